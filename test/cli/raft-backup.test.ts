@@ -1,7 +1,16 @@
 // `raft backup` and `raft restore`: a backup of a running cluster, or of one node's directory, becomes a new cluster.
 
 import { once } from "node:events";
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import {
+  type FileHandle,
+  mkdir,
+  mkdtemp,
+  open,
+  readdir,
+  readFile,
+  rm,
+  writeFile,
+} from "node:fs/promises";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -151,6 +160,21 @@ describe("raft backup and restore", () => {
     const client = new KvClient({ nodes: restored.addresses });
     expect(await client.getText("a")).toBe("19");
     client.close();
+  });
+
+  it("sync the file before it is renamed, and its folder afterwards", async () => {
+    const folder = await mkdtemp(join(base, "synced-"));
+    await using handle = await open(folder);
+    const { ino } = await handle.stat();
+    const synced: string[] = [];
+    const prototype = Object.getPrototypeOf(handle) as FileHandle;
+    using _ = vi.spyOn(prototype, "sync").mockImplementation(async function (this: FileHandle) {
+      const stats = await this.stat();
+      if (stats.isFile() || stats.ino === ino)
+        synced.push(`${stats.isFile() ? "file" : "folder"}: ${(await readdir(folder)).join()}`);
+    });
+    await run(backup, ["--data", join(base, "lost", "2"), "--output", join(folder, "backup")]);
+    expect(synced).toEqual(["file: backup.tmp", "folder: backup"]);
   });
 
   it("leave no file if the node ends the connection", async () => {

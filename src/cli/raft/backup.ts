@@ -1,6 +1,6 @@
 /**
  * `raft backup`: writes the store to a file, from a running node or from the data directory of a stopped one.
- * Exit status: 0, the file is complete and durable; 1, failed, and no file was written; 2, invalid command
+ * Exit status: 0, the file is complete and durable; 1, failed, and no partial file is left; 2, invalid command
  * line.
  */
 
@@ -8,6 +8,7 @@ import { randomUUID } from "node:crypto";
 import { open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { get as getPlain } from "node:http";
 import { get as getEncrypted } from "node:https";
+import { dirname } from "node:path";
 import process from "node:process";
 import { decodeBackup, encodeBackup } from "../../raft/kv/backup.ts";
 import { KvStore } from "../../raft/kv/store.ts";
@@ -66,13 +67,12 @@ export function backup(
             token: tokenOf(values["token-file"], environment),
             ca: ca === undefined ? undefined : fileOf("tls-ca", ca),
           });
-    const bytes = await writeWhole(file, pieces);
-    const { version } = decodeBackup(await readFile(file));
+    const { bytes, version } = await writeAtomically(file, pieces);
     output.out(`${file}: ${bytes} bytes, up to version ${version}\n`);
   });
 }
 
-async function writeWhole(file: string, pieces: AsyncIterable<Uint8Array>): Promise<number> {
+async function writeAtomically(file: string, pieces: AsyncIterable<Uint8Array>) {
   const temporary = `${file}.tmp`;
   const handle = await open(temporary, "w");
   let bytes = 0;
@@ -82,13 +82,15 @@ async function writeWhole(file: string, pieces: AsyncIterable<Uint8Array>): Prom
       bytes += piece.length;
     }
     await handle.sync();
-    decodeBackup(await readFile(temporary));
+    const { version } = decodeBackup(await readFile(temporary));
     await rename(temporary, file);
+    // Makes the new name durable. Windows cannot sync a directory.
+    if (process.platform !== "win32") await nodeDirectory(dirname(file)).sync();
+    return { bytes, version };
   } finally {
     await handle.close();
     await rm(temporary, { force: true });
   }
-  return bytes;
 }
 
 async function* backupOfNode(
