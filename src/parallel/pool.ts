@@ -40,8 +40,8 @@ import {
   RUN,
   RUN_ALONE,
   RUN_UNHEARD,
-  type SharedMemoryError,
   THREW,
+  takeBody,
   WorkerDiedError,
 } from "../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
@@ -301,14 +301,14 @@ class Pool implements Dispatcher, Overseer {
   // A goroutine on `worker` calls a parallel function.
   #relay(worker: PoolWorker, { kind, call, fn, body }: Message): void {
     const caller = new RelayedCaller(this.agent, worker, call, kind !== RUN_UNHEARD);
-    if (kind === RUN_ALONE)
-      worker.cancels.set(call, this.dispatchAlone(fn, body as Int32Array, caller));
-    else this.dispatch(fn, body as Int32Array, caller);
-  }
-
-  refused(worker: PoolWorker, told: Message, error: SharedMemoryError): void {
-    const call = this.#callOf(worker, told.call);
-    if (isCall(told) && call !== undefined) this.#fail(told.call, call, error);
+    const args = body as Int32Array;
+    try {
+      if (kind === RUN_ALONE) worker.cancels.set(call, this.dispatchAlone(fn, args, caller));
+      else this.dispatch(fn, args, caller);
+    } catch (error) {
+      this.agent.slots.discard(args, 0);
+      caller.failed(error); // no worker could be started
+    }
   }
 
   // Returns the call that `worker` knows by `number`; undefined if it was cancelled. Another may have that number now.
@@ -340,10 +340,14 @@ class Pool implements Dispatcher, Overseer {
   }
 
   #panic(worker: PoolWorker, body: Int32Array): void {
-    const { id, name, started, error } = this.agent.slots.take(body, 0) as Panic;
-    const owner = { id, name };
-    const note = `${started === null ? "" : `\nstarted by\n${started}`}\non worker ${worker.number}`;
-    throwUncaught(new PanicError(owner, carriedHome(error as Carried, whereOf(worker)), note));
+    const report = (panic: unknown) => {
+      const { id, name, started, error } = panic as Panic;
+      const note = `${started === null ? "" : `\nstarted by\n${started}`}\non worker ${worker.number}`;
+      throwUncaught(
+        new PanicError({ id, name }, carriedHome(error as Carried, whereOf(worker)), note),
+      );
+    };
+    takeBody(this.agent, body, report, throwUncaught);
   }
 
   #callsOf(worker: PoolWorker): [number: number, call: Call][] {
@@ -390,7 +394,7 @@ class RelayedCaller implements Caller {
 
   failed(error: unknown): void {
     const body = newSlot();
-    this.#agent.slots.put(carry(error), body, 0);
+    this.#agent.slots.putOrKeep(carry(error), body, 0);
     this.answered(message(THREW, this.#call, body));
   }
 }

@@ -108,12 +108,6 @@ class Server implements Dispatcher, Runner {
     caller?.answered(answer, "    at another worker");
   }
 
-  refused({ call }: Message, error: unknown): void {
-    const caller = this.#calls.get(call);
-    this.#calls.remove(call);
-    caller?.failed(error);
-  }
-
   #tellPanic(owner: Owner, thrown: unknown): void {
     const { id, name } = owner;
     const started = startStack(owner) ?? null;

@@ -6,13 +6,7 @@
  * - A worker that is leaving gets no more calls.
  */
 
-import {
-  type Agent,
-  CallThread,
-  type HostEnd,
-  type Message,
-  type SharedMemoryError,
-} from "../workers/index.ts";
+import { type Agent, CallThread, type HostEnd, type Message } from "../workers/index.ts";
 import { startServer } from "./server.ts";
 
 /** Receives the events of workers. */
@@ -21,8 +15,6 @@ export interface Overseer {
   heard(worker: PoolWorker, message: Message): void;
   /** A worker that was full can take calls again. */
   hasRoom(): void;
-  /** The message could not be sent because shared memory is full. */
-  refused(worker: PoolWorker, message: Message, error: SharedMemoryError): void;
   /** The worker has ended. It had not received the messages in `unread`. */
   ended(worker: PoolWorker, end: HostEnd, unread: readonly Message[]): void;
 }
@@ -53,7 +45,6 @@ export class PoolWorker {
           overseer.heard(this, message);
         },
         hasRoom: () => overseer.hasRoom(),
-        refused: (message, error) => overseer.refused(this, message, error),
         ended: (end, unread) => {
           this.#isLeaving = true;
           overseer.ended(this, end, unread);

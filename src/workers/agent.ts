@@ -41,7 +41,7 @@ export class Agent {
     const spins = { lock: LOCK_SPINS, ready: READY_SPINS };
     const record = recordOf(heap.words, heap.owner);
     this.thread = new Thread(heap.words, record, heap.owner, allocate, spins);
-    this.loop = new EventLoop(this.thread, (notice) => heap.freeToWait(notice));
+    this.loop = new EventLoop(this.thread, (notice) => heap.freeNotice(notice));
     this.handles = new Handles(this);
     this.slots = new Slots(heap, this.handles);
   }

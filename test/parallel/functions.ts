@@ -83,16 +83,6 @@ export const cancelCall = parallel(import.meta.url, async (running: SharedChan<s
   return [cancelled, await add.until(never, 1, 2)];
 });
 
-/** Makes a call with an argument of 1 MiB once `full` has received a value. Returns its error. */
-export const callWhenFull = parallel(
-  import.meta.url,
-  async (ready: SharedChan<void>, full: SharedChan<void>) => {
-    await ready.send();
-    await full.recv();
-    return echo(new Uint8Array(2 ** 20)).then(() => "none", String);
-  },
-);
-
 /** Starts a call that never yields, then ends its worker. */
 export const abandonCall = parallel(import.meta.url, async (running: SharedChan<string>) => {
   const never = new AbortController().signal;

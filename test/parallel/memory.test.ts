@@ -1,9 +1,10 @@
-// The capacity of shared memory for many calls, short-lived channels and large values.
+// The capacity of shared memory for many calls, short-lived channels and large values, and errors once it is full.
 
 import { afterAll, describe, expect, it } from "vitest";
 import { sharedChan, shutdown } from "../../src/parallel/index.ts";
 import { currentAgent } from "../../src/workers/index.ts";
-import { callWhenFull, echo } from "./functions.ts";
+import { runProgram } from "../run-program.ts";
+import { echo } from "./functions.ts";
 
 afterAll(shutdown);
 
@@ -44,21 +45,40 @@ describe("shared memory suffices for", () => {
   });
 });
 
-it("a call fails on the worker that makes it if shared memory stays full", async () => {
-  const { heap } = currentAgent();
-  const [ready, full] = [sharedChan<void>(), sharedChan<void>()];
-  const error = callWhenFull(ready, full);
-  await ready.recv();
-  const held: { readonly at: number; readonly words: number }[] = [];
-  for (let words = heap.largest; words >= 2 ** 17; ) {
-    const at = heap.tryAllocate(words);
-    if (at === 0) words >>= 1;
-    else held.push({ at, words });
-  }
-  await full.send();
-  try {
-    expect(await error).toContain("SharedMemoryError: shared memory is full");
-  } finally {
-    for (const { at, words } of held) heap.free(at, words);
-  }
+describe("when shared memory stays full", () => {
+  const run = (name: string) =>
+    runProgram(new URL("./programs/full-memory.ts", import.meta.url), name);
+
+  it.each([
+    ["its arguments", "arguments"],
+    ["its result", "result"],
+    ["its error", "error"],
+    ["its arguments, and a worker makes it", "nestedArguments"],
+    ["the cause of its worker's death, and a worker makes it", "nestedDeath"],
+    ["a new worker, and a worker makes it", "nestedStart"],
+  ])("a call fails with a SharedMemoryError if there is no room for %s", async (_, name) => {
+    expect(await run(name)).toEqual({ status: 0, stdout: "no memory\n", stderr: "" });
+  });
+
+  it("the death of a worker fails its call, and the program continues", async () => {
+    expect(await run("death")).toEqual({ status: 0, stdout: "WorkerDied\n", stderr: "" });
+  });
+
+  it("an error that escapes a goroutine on a worker ends the process", async () => {
+    const { status, stdout, stderr } = await run("panic");
+    expect([status, stdout]).toEqual([1, ""]);
+    expect(stderr).toContain("SharedMemoryError: shared memory is full");
+  });
+
+  it("a deadlock is reported", async () => {
+    const { status, stderr } = await run("deadlock");
+    expect(status).toBe(2);
+    expect(stderr).toContain("thread 2: no report, shared memory is full");
+  });
+
+  it("a process pool breaks if there is no room for the arguments of its initializer", async () => {
+    const { status, stdout, stderr } = await run("initializer");
+    expect([status, stdout]).toEqual([0, "BrokenProc\n"]);
+    expect(stderr).toMatch(/^Exception in initializer:.*shared memory is full/s);
+  });
 });

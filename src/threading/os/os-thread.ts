@@ -12,7 +12,6 @@
  */
 
 import { describe } from "../../runtime/goroutine.ts";
-import { throwUncaught } from "../../runtime/platform.ts";
 import { asyncWaiter, park, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import {
@@ -30,7 +29,6 @@ import {
   placeOf,
   READY,
   RUN_UNHEARD,
-  type SharedMemoryError,
   siteOf,
   takeAnswer,
   WorkerDiedError,
@@ -153,13 +151,6 @@ class Worker implements CallThreadListener {
       returned: () => this.#hasEnded(() => {}),
       threw: (error) => this.#hasEnded(() => throwAgain(error)),
     });
-  }
-
-  hasRoom(): void {}
-
-  refused(_message: Message, error: SharedMemoryError): void {
-    this.#hasEnded(() => throwAgain(error));
-    this.#worker.terminate().catch(throwUncaught);
   }
 
   // Called when the worker has ended, normally or not.

@@ -2,10 +2,9 @@
  * The worker thread of a ProcessPoolExecutor. It runs the calls that it receives, one after another, until
  * there are no more. If there is an initializer, that is the first call.
  *
- * Invariant: a worker whose initializer fails ends, as in Python.
+ * Invariant: a worker whose initializer fails, or cannot be called, ends before it runs a call, as in Python.
  */
 
-import { writeReport } from "../../runtime/platform.ts";
 import {
   type CallChannels,
   type CallEnd,
@@ -13,59 +12,51 @@ import {
   currentAgent,
   endThread,
   KeepAlive,
+  type Place,
   type PortableFunction,
   type Runner,
   role,
   type Start,
 } from "../../workers/index.ts";
-import { traceback } from "../traceback.ts";
 import { findAtStart } from "./bootstrapping.ts";
 import "./shared-objects.ts";
 
-/** The argument passed to the worker. */
-export interface Employment {
-  readonly channels: CallChannels;
-  /** True if the first call is the initializer. */
-  readonly hasInitializer: boolean;
-}
+/** The call number of the initializer. */
+export const INITIALIZER = 0;
 
 /** Starts a worker. */
-export const startPoolProcess: Start<Employment> = role(
+export const startPoolProcess: Start<CallChannels> = role(
   "ProcessPoolExecutor",
   import.meta.url,
-  ({ channels, hasInitializer }) => {
+  (channels) => {
     new KeepAlive().set(true); // the thread, until there are no more calls
-    new CallServer(currentAgent(), channels, new OneByOne(hasInitializer)).serve(channels);
+    new CallServer(currentAgent(), channels, new SerialRunner()).serve(channels);
   },
 );
 
-class OneByOne implements Runner {
-  readonly find = findAtStart;
+class SerialRunner implements Runner {
   readonly closed = endThread;
-  #isInitialized: boolean;
-  #last: Promise<void> = Promise.resolve();
+  #hasReturned = false;
+  #lastFind: Promise<unknown> = Promise.resolve();
+  #lastRun: Promise<void> = Promise.resolve();
 
-  constructor(hasInitializer: boolean) {
-    this.#isInitialized = !hasInitializer;
+  // One at a time, so that a call cannot overtake an initializer whose module takes longer to import.
+  find(place: Place): Promise<PortableFunction> {
+    const found = this.#lastFind.then(() => findAtStart(place));
+    this.#lastFind = found.catch(() => {});
+    return found;
   }
 
-  run(fn: PortableFunction, args: unknown[], end: CallEnd): void {
-    this.#last = this.#last.then(() => this.#run(fn, args, end));
+  run(fn: PortableFunction, args: unknown[], { returned, threw }: CallEnd): void {
+    this.#lastRun = this.#lastRun
+      .then(() => fn(...(args as never[])))
+      .then((result) => {
+        this.#hasReturned = true;
+        returned(result);
+      }, threw);
   }
 
-  async #run(fn: PortableFunction, args: unknown[], { returned, threw }: CallEnd): Promise<void> {
-    let result: unknown;
-    try {
-      result = await fn(...(args as never[]));
-    } catch (error) {
-      if (this.#isInitialized) threw(error);
-      else {
-        writeReport(`Exception in initializer:\n${traceback(error)}`);
-        endThread();
-      }
-      return;
-    }
-    this.#isInitialized = true;
-    returned(result);
+  answered(call: number): void {
+    if (call === INITIALIZER && !this.#hasReturned) endThread();
   }
 }

@@ -6,10 +6,11 @@
  * - If it ends before it has answered a call, its executor still finds that call in `call`.
  */
 
-import { throwUncaught } from "../../runtime/platform.ts";
+import { throwUncaught, writeReport } from "../../runtime/platform.ts";
 import {
   type Agent,
   addressOf,
+  type CallEnd,
   CallThread,
   type CallThreadListener,
   currentAgent,
@@ -20,11 +21,11 @@ import {
   READY,
   RUN,
   RUN_UNHEARD,
-  type SharedMemoryError,
   takeAnswer,
 } from "../../workers/index.ts";
 import type { Future } from "../futures/future.ts";
-import { startPoolProcess } from "./pool-process-role.ts";
+import { traceback } from "../traceback.ts";
+import { INITIALIZER, startPoolProcess } from "./pool-process-role.ts";
 
 /** A submitted call. */
 export interface Call {
@@ -48,9 +49,13 @@ export interface Employer {
   ended(worker: PoolProcess, end: HostEnd): void;
 }
 
-/** The numbers that distinguish the initializer from all other calls. */
-const INITIALIZER = 0;
-const CALL = 1;
+/** The number of every call except the initializer. */
+const CALL = INITIALIZER + 1;
+
+const initializerEnd: CallEnd = {
+  returned: () => {},
+  threw: (error) => writeReport(`Exception in initializer:\n${traceback(error)}`),
+};
 
 export class PoolProcess implements CallThreadListener {
   readonly #agent: Agent = currentAgent();
@@ -58,13 +63,17 @@ export class PoolProcess implements CallThreadListener {
   readonly #employer: Employer;
   readonly #thread: CallThread;
   #call: Call | null = null;
+  readonly #callEnd: CallEnd = {
+    returned: (value) => this.#ended((future) => future.setResult(value)),
+    threw: (error) => this.#ended((future) => future.setException(error)),
+  };
 
   constructor(name: string, { fn, args }: Initializer, employer: Employer) {
     this.#name = name;
     this.#employer = employer;
     const initargs = fn && args(); // may throw
     this.#thread = new CallThread(this.#agent, this, (channels, onEnd) =>
-      startPoolProcess({ channels, hasInitializer: fn !== undefined }, name, onEnd),
+      startPoolProcess(channels, name, onEnd),
     );
     if (fn && initargs) this.#tell(RUN_UNHEARD, INITIALIZER, fn, initargs);
   }
@@ -87,11 +96,9 @@ export class PoolProcess implements CallThreadListener {
   }
 
   heard(answer: Message): void {
-    if (answer.kind === READY || answer.call === INITIALIZER) return;
-    takeAnswer(this.#agent, answer, `    at ${this.#name}`, {
-      returned: (value) => this.#ended((future) => future.setResult(value)),
-      threw: (error) => this.#ended((future) => future.setException(error)),
-    });
+    if (answer.kind === READY) return;
+    const end = answer.call === INITIALIZER ? initializerEnd : this.#callEnd;
+    takeAnswer(this.#agent, answer, `    at ${this.#name}`, end);
   }
 
   #ended(settle: (future: Future<unknown>) => void): void {
@@ -99,12 +106,6 @@ export class PoolProcess implements CallThreadListener {
     this.#call = null;
     settle(future);
     this.#employer.idle(this);
-  }
-
-  hasRoom(): void {}
-
-  refused({ call }: Message, error: SharedMemoryError): void {
-    if (call === CALL) this.#ended((future) => future.setException(error));
   }
 
   ended(end: HostEnd): void {

@@ -45,10 +45,8 @@ export interface Runner {
   run(fn: PortableFunction, args: unknown[], end: CallEnd): void;
   /** Receives messages that are not calls. */
   heard?(message: Message): void;
-  /** A call that this thread has made could not be sent, because shared memory is full. */
-  refused?(call: Message, error: unknown): void;
-  /** Called after an answer was sent. */
-  answered?(): void;
+  /** Called after the answer to a call was sent. */
+  answered?(call: number): void;
   /** Called when there will be no more calls. */
   closed(): void;
 }
@@ -69,13 +67,7 @@ export class CallServer {
   constructor(agent: Agent, { answers }: CallChannels, runner: Runner) {
     this.#agent = agent;
     this.#runner = runner;
-    this.#outbox = new Outbox(agent, answers, {
-      hasRoom: () => {},
-      refused: (told, error) => {
-        if (isCall(told)) this.#runner.refused?.(told, error);
-        else this.#tellThrown(told.call, error);
-      },
-    });
+    this.#outbox = new Outbox(agent, answers);
   }
 
   /** Starts to receive calls. */
@@ -180,6 +172,11 @@ export class CallServer {
   // Unpacks the arguments only now: the classes of shared objects among them may be known only once the
   // function's module has been imported.
   #begin({ kind, call, body }: Message, fn: PortableFunction): void {
+    if (this.#agent.slots.isDropped(body as Int32Array, 0)) {
+      this.tell(message(THREW, call, body)); // the caller gets a SharedMemoryError from it
+      this.#hasAnswered(call);
+      return;
+    }
     const end: CallEnd = {
       returned: (value) => this.#returned(kind, call, value),
       threw: (error) => this.#threw(call, error),
@@ -195,17 +192,17 @@ export class CallServer {
     } catch (error) {
       this.#tellThrown(call, error);
     }
-    this.#hasAnswered();
+    this.#hasAnswered(call);
   }
 
   #threw(call: number, error: unknown): void {
     this.#tellThrown(call, error);
-    this.#hasAnswered();
+    this.#hasAnswered(call);
   }
 
-  #hasAnswered(): void {
+  #hasAnswered(call: number): void {
     this.#underWay--;
-    this.#runner.answered?.();
+    this.#runner.answered?.(call);
   }
 
   #tellThrown(call: number, error: unknown): void {

@@ -15,7 +15,7 @@ import type { StartedThread } from "../role.ts";
 import { attempt } from "../sync/monitor.ts";
 import { isBlocked } from "../waiting/idle.ts";
 import type { CallChannels } from "./call-server.ts";
-import { listen, Outbox, type OutboxListener, takeUnread } from "./mailbox.ts";
+import { listen, Outbox, takeUnread } from "./mailbox.ts";
 import { MESSAGE_SLOTS, type Message } from "./message.ts";
 
 /**
@@ -24,7 +24,9 @@ import { MESSAGE_SLOTS, type Message } from "./message.ts";
 const CAPACITY = 64;
 
 /** Receives the events of a started thread. */
-export interface CallThreadListener extends OutboxListener {
+export interface CallThreadListener {
+  /** A thread that was full can take messages again. */
+  hasRoom?(): void;
   /** The thread has sent a message. */
   heard(message: Message): void;
   /** The thread has ended. It had not received the messages in `unread`. */
@@ -54,7 +56,7 @@ export class CallThread {
     const answers = makeChannel(agent, CAPACITY, MESSAGE_SLOTS);
     this.#channels = { calls, answers };
     this.handles = [calls, answers].map((address) => agent.handles.hold({}, address));
-    this.#outbox = new Outbox(agent, calls, listener);
+    this.#outbox = new Outbox(agent, calls, () => listener.hasRoom?.());
     this.#thread = start(this.#channels, (end) => this.#hasEnded(end));
     const heard = (message: Message) => listener.heard(message);
     listen(agent, answers, heard, () => this.#hasDrained());

@@ -5,6 +5,8 @@
  * Invariants:
  * - Messages arrive in the order in which they were posted. They are handled one at a time: goroutines that
  *   one makes ready run before the next is received.
+ * - If shared memory stays full, a message is sent without its body, and the receiver gets a SharedMemoryError in
+ *   its place. So the failure is reported even if there is no room for an error.
  * - Neither end keeps the process alive while it waits for the other.
  */
 
@@ -13,7 +15,6 @@ import { spend } from "../../runtime/turn.ts";
 import type { Agent } from "../agent.ts";
 import { CLOSED, receive, send } from "../channel/channel.ts";
 import { freeBuffer } from "../channel/shared-channel.ts";
-import type { SharedMemoryError } from "../errors.ts";
 import { attempt, begin, DONE, outcomeOf, WAITS } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE, winnerOf } from "../waiting/shared-waiter.ts";
 import { Backlog } from "./backlog.ts";
@@ -66,31 +67,24 @@ export function takeUnread(agent: Agent, channel: number): Message[] {
   return unread;
 }
 
-/** How often to retry when shared memory is full, and for how long. */
+/** The interval between retries while shared memory is full, and their time limit. */
 const RETRY_MS = 5;
 const GIVE_UP_MS = 10_000;
-
-/** Receives events about messages that had to wait. */
-export interface OutboxListener {
-  /** All waiting messages have been sent, and there is room for more. */
-  hasRoom(): void;
-  /** The message was not sent, because shared memory was full for too long. */
-  refused(message: Message, error: SharedMemoryError): void;
-}
 
 export class Outbox {
   readonly #agent: Agent;
   readonly #channel: number;
-  readonly #listener: OutboxListener;
+  readonly #onRoom: () => void;
   readonly #waiting: Backlog<Message> = new Backlog();
   #waits = false;
   // When the first message began to wait for shared memory; 0 if none waits for that.
   #waitsForMemorySinceMs = 0;
 
-  constructor(agent: Agent, channel: number, listener: OutboxListener) {
+  /** @param onRoom called when all waiting messages have been sent. */
+  constructor(agent: Agent, channel: number, onRoom: () => void = () => {}) {
     this.#agent = agent;
     this.#channel = channel;
-    this.#listener = listener;
+    this.#onRoom = onRoom;
   }
 
   /** True if a new message would have to wait here. */
@@ -112,11 +106,9 @@ export class Outbox {
   #send(message: Message): void {
     const { loop, slots, thread } = this.#agent;
     const { body } = message;
-    if (body !== null && !slots.settle(body, 0)) {
-      this.#waitForMemory(message, body);
-      return;
-    }
-    this.#waitsForMemorySinceMs = 0;
+    if (body === null || slots.settle(body, 0)) this.#waitsForMemorySinceMs = 0;
+    else if (this.#retryLater(message)) return;
+    else slots.drop(body, 0);
     const waiter = thread.waiter();
     putMessage(thread.words, entryOf(waiter) + VALUE, message);
     const outcome = begin(thread, this.#channel, send, waiter);
@@ -142,18 +134,17 @@ export class Outbox {
   #sendWaiting(): void {
     this.#waits = false;
     while (!this.#waits && !this.#waiting.isEmpty) this.#send(this.#waiting.take());
-    if (!this.#waits) this.#listener.hasRoom();
+    if (!this.#waits) this.#onRoom();
   }
 
-  #waitForMemory(message: Message, body: Int32Array): void {
+  // Returns false if shared memory has been full for too long.
+  #retryLater(message: Message): boolean {
     const nowMs = performance.now();
     this.#waitsForMemorySinceMs ||= nowMs;
-    if (nowMs - this.#waitsForMemorySinceMs < GIVE_UP_MS) {
-      this.#waits = true;
-      this.#waiting.putBack(message);
-      setTimeout(() => this.#sendWaiting(), RETRY_MS);
-      return;
-    }
-    this.#listener.refused(message, this.#agent.slots.refuse(body, 0));
+    if (nowMs - this.#waitsForMemorySinceMs >= GIVE_UP_MS) return false;
+    this.#waits = true;
+    this.#waiting.putBack(message);
+    setTimeout(() => this.#sendWaiting(), RETRY_MS);
+    return true;
   }
 }

@@ -10,14 +10,14 @@
  * - A free block is either in the stock of a thread or free in its segment (segments.ts), which is protected
  *   by LOCK. Stocks are consistent after each step. If a thread dies, its stocks are returned, and at most
  *   the one block that it was moving is lost.
- * - The memory for waiting and for notices of death has a reserve, so a thread can still wait when memory is
- *   full.
+ * - The last two segments are reserves: one for waits, and one for notices. So a thread can still wait when
+ *   memory is full, and learns of a death however many goroutines wait.
  */
 
 import { SharedMemoryError, TooManyThreadsError } from "../errors.ts";
 import { LOCK_SPINS, lockOrTakeOver, unlock } from "./futex.ts";
 import { heldBy, KIND } from "./object-head.ts";
-import { classOf, Segments, SMALLEST } from "./segments.ts";
+import { classOf, RESERVES, Segments, SMALLEST } from "./segments.ts";
 import {
   countThread,
   firstRecord,
@@ -95,7 +95,7 @@ export class SharedHeap {
     this.owner = owner ?? enrol(this.words);
     this.#segments = new Segments(this.words, firstRecord(this.words));
     this.#largestKept = Math.min(LARGEST_KEPT, this.#segments.largest);
-    this.#stocks = this.#takeLast(STOCKS_WORDS);
+    this.#stocks = this.#takeOrThrow(STOCKS_WORDS, this.#segments.end - 1);
     this.words.fill(0, this.#stocks, this.#stocks + STOCKS_WORDS);
     this.words[recordOf(this.words, this.owner) + STOCKS] = this.#stocks;
   }
@@ -118,18 +118,18 @@ export class SharedHeap {
     return at;
   }
 
-  /**
-   * Like `allocate`, with access to the reserve. For what a thread needs to wait or to be told of a death.
-   */
+  /** Like `allocate`, with access to the reserve for waits. */
   allocateToWait(words: number): number {
-    return this.tryAllocate(words) || this.#takeLast(words);
+    return this.tryAllocate(words) || this.#takeOrThrow(words, this.#segments.end - 1);
   }
 
-  /**
-   * Frees a small block that any thread has allocated by `allocateToWait`. It may be from the reserve, so it does not go
-   * into the stock, which serves other allocations.
-   */
-  freeToWait(at: number): void {
+  /** Like `allocate`, with access to both reserves. */
+  allocateNotice(words: number): number {
+    return this.#takeOrThrow(words, this.#segments.end);
+  }
+
+  /** Frees a notice that any thread has allocated. It may be from a reserve, so it does not go into the stock. */
+  freeNotice(at: number): void {
     this.#lock();
     this.#segments.giveBack(at);
     unlock(this.words, LOCK);
@@ -175,7 +175,7 @@ export class SharedHeap {
   /** Like `allocate`, but returns 0 if shared memory is full. */
   tryAllocate(words: number): number {
     const size = classOf(words);
-    if (size > this.#largestKept) return this.#take(words, this.#segments.end - 1);
+    if (size > this.#largestKept) return this.#take(words, this.#segments.end - RESERVES);
     const stock = this.#stockOf(size);
     if (this.words[stock] === 0) this.#restock(size, stock);
     const count = this.words[stock] as number;
@@ -184,8 +184,8 @@ export class SharedHeap {
     return this.words[stock + count] as number;
   }
 
-  #takeLast(words: number): number {
-    const at = this.#take(words, this.#segments.end);
+  #takeOrThrow(words: number, end: number): number {
+    const at = this.#take(words, end);
     if (at === 0) throw this.fullError(words);
     return at;
   }
@@ -211,7 +211,7 @@ export class SharedHeap {
     const { words } = this;
     this.#lock();
     for (let count = 1; count <= mostInStock(size) >> 1; count++) {
-      const at = this.#segments.takeBlock(size, this.#segments.end - 1);
+      const at = this.#segments.takeBlock(size, this.#segments.end - RESERVES);
       if (at === 0) break;
       words[stock + count] = at;
       words[stock] = count;

@@ -46,6 +46,9 @@ export const SMALLEST = 4;
 const SEGMENT_SHIFT = 16;
 const SEGMENTS_SHIFT = 5;
 
+/** The number of segments at the end that ordinary allocations do not use; see heap.ts. */
+export const RESERVES = 2;
+
 /** Returns the class of the smallest blocks that hold `words` words. */
 export function classOf(words: number): number {
   return words <= 1 << SMALLEST ? SMALLEST : 32 - Math.clz32(words - 1);
@@ -54,7 +57,7 @@ export function classOf(words: number): number {
 export class Segments {
   /** The class of the largest blocks that share a segment. */
   readonly largest: number;
-  /** The end of the segments. The last one is the reserve for waits and notices. */
+  /** The end of the segments. */
   readonly end: number;
   readonly #words: Int32Array;
   readonly #shift: number;
@@ -73,9 +76,9 @@ export class Segments {
     this.#first = ((this.#bitmaps + (this.end << this.#bitmapShift) - 1) >> this.#shift) + 1;
   }
 
-  /** The size in words of all segments except the reserve. */
+  /** The size in words of all segments except the reserves. */
   get capacity(): number {
-    return (this.end - 1 - this.#first) << this.#shift;
+    return (this.end - RESERVES - this.#first) << this.#shift;
   }
 
   /**

@@ -114,7 +114,7 @@ function recoverAt({ slots, thread }: Agent, monitor: number, rule: Rule, dead: 
  * for waits that were lost by the death of `dead`.
  */
 export function notify({ heap }: Agent, record: number, dead = 0): void {
-  const notice = heap.allocateToWait(waiterWords(1));
+  const notice = heap.allocateNotice(waiterWords(1));
   makeNotice(heap.words, notice, record, dead);
   deliverNotice(heap.words, notice);
 }

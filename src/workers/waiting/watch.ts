@@ -49,6 +49,9 @@ const WHILE_MS = 100;
 /** How long a thread may take to report what it is doing. */
 const ANSWER_MS = 1000;
 
+/** The answer of a thread whose report does not fit into shared memory. */
+const NO_MEMORY = -1;
+
 /** The number of the main thread, which has made the memory. */
 const FIRST = 1;
 
@@ -232,7 +235,11 @@ class Watch implements Sleeper, LoopSleeper {
     const title = how === "" ? `thread ${heap.owner}` : `thread ${heap.owner}, ${how}`;
     const report = threadReport();
     const text = report === "" ? `${title}: no goroutines` : `${title}:\n\n${report}`;
-    answer(this.#words, this.#own, publish(heap, text));
+    try {
+      answer(this.#words, this.#own, publish(heap, text));
+    } catch {
+      answer(this.#words, this.#own, NO_MEMORY);
+    }
     return false;
   }
 
@@ -245,6 +252,7 @@ class Watch implements Sleeper, LoopSleeper {
       const leftMs = Math.max(0, endMs - performance.now());
       const address = awaitAnswer(this.#words, recordOf(this.#words, number), leftMs);
       if (address === 0) return `thread ${number}: busy, did not respond`;
+      if (address === NO_MEMORY) return `thread ${number}: no report, shared memory is full`;
       return published(this.#agent.heap, address);
     });
   }

@@ -8,10 +8,10 @@
  * - A value that cannot cross is rejected before a block is allocated and before any part of it is
  *   transferred.
  * - After `put`, the sender calls `sent` or `discard` once. The receiver calls `take` or `discard` once.
- * - A slot that was filled by `putOrKeep` can be sent once `settle` has returned true.
+ * - A slot that was filled by `putOrKeep` can be sent once `settle` has returned true, or after `drop`.
  */
 
-import { NoTransportError, type SharedMemoryError } from "../errors.ts";
+import { NoTransportError } from "../errors.ts";
 import type { SharedHeap } from "../memory/heap.ts";
 import { Attachments, type SharedObjects, type Transport } from "./attachments.ts";
 import { GraphPacker } from "./graph-packer.ts";
@@ -35,6 +35,8 @@ const BYTES = 19;
 const NODE_BUFFER = 20;
 /** A value that is not in shared memory yet. The next word is its key in `#kept`. */
 const KEPT = 21;
+/** A value that was dropped because shared memory stayed full. The next word is its size in words. */
+const DROPPED = 22;
 
 // The layout of a block with attachments: the number of shared objects; the thread and the number of the
 // transfer, which is 0 if there is none; then the addresses of the objects. The slot also holds the number of
@@ -106,7 +108,7 @@ export class Slots {
 
   /**
    * Like `put`, for a sender that can wait. If shared memory is full, the value is kept on this thread until
-   * `settle` moves it there or `refuse` gives it up.
+   * `settle` moves it there or `drop` gives it up.
    *
    * @throws {SharedMemoryError} if the value is larger than all of shared memory.
    */
@@ -127,22 +129,29 @@ export class Slots {
     return true;
   }
 
-  /** Discards a kept value that `settle` could not move. Returns the error that says why. */
-  refuse(slots: Int32Array, at: number): SharedMemoryError {
+  /** Discards a kept value that `settle` could not move. The slot can still be sent, and `take` throws. */
+  drop(slots: Int32Array, at: number): void {
     const { packed, attachments } = this.#kept.get(slots[at + 1] as number) as Kept;
-    const error = this.#heap.fullError(wordsFor(packed.size, attachments));
+    const words = wordsFor(packed.size, attachments);
     this.discard(slots, at);
-    return error;
+    slots[at] = DROPPED;
+    slots[at + 1] = words;
+  }
+
+  isDropped(slots: Int32Array, at: number): boolean {
+    return slots[at] === DROPPED;
   }
 
   /**
    * Takes the value out of the slot at `at`. Blocks the thread if `arrival` is a promise that has not
    * resolved yet.
+   *
+   * @throws {SharedMemoryError} if the sender has dropped the value.
    */
   take(slots: Int32Array, at: number): unknown {
     const type = slots[at] as number;
     if (type === INTEGER) return slots[at + 1];
-    if (type < PACKED || type > KEPT) return takeScalar(slots, at);
+    if (type < PACKED || type > DROPPED) return takeScalar(slots, at);
     const block = slots[at + 1] as number;
     const length = slots[at + 2] as number;
     switch (type) {
@@ -157,6 +166,8 @@ export class Slots {
         return this.#takeLoaded(block, length);
       case BYTES:
         return this.#takeBytes(block, length);
+      case DROPPED:
+        throw this.#heap.fullError(slots[at + 1] as number);
       default:
         return asNodeBuffer(this.#takeBytes(block, length));
     }

@@ -21,6 +21,7 @@ import {
   SharedQueue,
 } from "../../../src/threading/os/index.ts";
 import * as calls from "./calls.ts";
+import { initializeLate } from "./slow-initializer.ts";
 import { exitAbruptly } from "./targets.ts";
 
 // Shared by the tests that do not shut it down, because workers take a while to start.
@@ -110,6 +111,11 @@ describe("the initializer of a ProcessPoolExecutor", () => {
       initargs: ["argument"],
     });
     expect(await own.submit(calls.initializerArgument).result()).toBe("argument");
+  });
+
+  it("calls the initializer first, even if its module takes longer to import", async () => {
+    await using own = new ProcessPoolExecutor({ maxWorkers: 1, initializer: initializeLate });
+    expect(await own.submit(calls.initializerArgument).result()).toBe("late");
   });
 
   it("test_initializer: breaks the pool if it fails", async () => {
