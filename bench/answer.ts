@@ -10,11 +10,11 @@
  */
 
 /**
- * The numbers of rounds after which questions are evaluated. Undecided ones get more, up to MOST_ROUNDS.
+ * The numbers of rounds after which questions are evaluated. Undecided ones get more, up to MAX_ROUNDS.
  * Large differences are clear after three rounds, which leaves more time for the others.
  */
 export const EVALUATED_AFTER = [3, 6] as const;
-export const MOST_ROUNDS = 20;
+export const MAX_ROUNDS = 20;
 
 /** Two-sided critical values of Student's t at 1.67 %, from 1 degree of freedom up. */
 const CRITICAL_T: readonly number[] = [

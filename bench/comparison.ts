@@ -7,7 +7,7 @@
  * did different work has no ratio.
  */
 
-import { EVALUATED_AFTER, MOST_ROUNDS, ratioOf, verdictOf } from "./answer.ts";
+import { EVALUATED_AFTER, MAX_ROUNDS, ratioOf, verdictOf } from "./answer.ts";
 import { headlinesOf } from "./headlines.ts";
 import { type Progress, type Rounds, runInterleaved } from "./interleaved.ts";
 import { commit, machine, packageVersion } from "./machine.ts";
@@ -62,8 +62,8 @@ const [FEW_ROUNDS, FULL_ROUNDS] = EVALUATED_AFTER;
 /** The rounds of a run without an explicit number. */
 const ROUNDS: Readonly<Record<Effort, Rounds>> = {
   quick: { shown: 1, first: 1, most: 1 },
-  brief: { shown: 1, first: FEW_ROUNDS, most: MOST_ROUNDS },
-  full: { shown: FULL_ROUNDS, first: FULL_ROUNDS, most: MOST_ROUNDS },
+  brief: { shown: 1, first: FEW_ROUNDS, most: MAX_ROUNDS },
+  full: { shown: FULL_ROUNDS, first: FULL_ROUNDS, most: MAX_ROUNDS },
 };
 
 /** Prepares the requested comparison. Run its builds, then `measure`. */

@@ -8,7 +8,7 @@
  * - The samples of a pair come from the same rounds.
  * - A subject that is unsupported, not installed or failed is not measured again.
  * - Each round starts with a different row and subject, so none always follows the same one.
- * - LEAST_ROUNDS are run regardless of the deadline; only the signal ends them.
+ * - MIN_ROUNDS are run regardless of the deadline; only the signal ends them.
  * - Subjects that did different work have no question, since they are not compared.
  */
 
@@ -47,7 +47,7 @@ export interface Progress {
 
 export interface RunRequest {
   readonly rounds: Rounds;
-  /** In time of the clock. After LEAST_ROUNDS, no measurement starts that would end later. */
+  /** In time of the clock. After MIN_ROUNDS, no measurement starts that would end later. */
   readonly deadlineMs: number;
   /**
    * Ends the run early. The run still resolves, with the results so far; it rejects only if a measurement
@@ -57,7 +57,7 @@ export interface RunRequest {
   readonly onProgress: (progress: Progress) => void;
 }
 
-const [LEAST_ROUNDS] = EVALUATED_AFTER;
+const [MIN_ROUNDS] = EVALUATED_AFTER;
 
 /** Milliseconds, monotonic. */
 export type ClockMs = () => number;
@@ -169,7 +169,7 @@ class Run {
 
   #hasTime(due: readonly Seat[], round: number): boolean {
     const { deadlineMs } = this.#request;
-    if (round <= LEAST_ROUNDS) return true;
+    if (round <= MIN_ROUNDS) return true;
     return this.#clock() + due.reduce((sum, { tookMs }) => sum + tookMs, 0) <= deadlineMs;
   }
 
@@ -225,7 +225,7 @@ class Run {
     const { first, shown } = rounds;
     const isAsked = row.pairs.some(({ one, other }) => [one, other].includes(subject.name));
     const had = outcome.kind === "measured" ? outcome.samples.length : 0;
-    const most = Number.isFinite(deadlineMs) ? LEAST_ROUNDS : first;
+    const most = Number.isFinite(deadlineMs) ? MIN_ROUNDS : first;
     return Math.max(0, Math.min(most, isAsked ? first : shown) - had);
   }
 }

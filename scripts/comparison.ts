@@ -18,7 +18,7 @@ const SCHEMES = ["light", "dark"] as const;
 const SMALLEST_PX = 9;
 
 /** The contrast that WCAG requires for text. */
-const LEAST_CONTRAST = 4.5;
+const MIN_CONTRAST = 4.5;
 
 const folder = await mkdtemp(join(tmpdir(), "goroutine-kit-comparison-"));
 let failed = 0;
@@ -125,7 +125,7 @@ async function unreadable(page: Page): Promise<string[]> {
   return [
     ...(smallest < SMALLEST_PX ? [`chart text of only ${smallest.toFixed(1)} pixels`] : []),
     ...[...colours]
-      .filter((colour) => contrast(colour, paper) < LEAST_CONTRAST)
+      .filter((colour) => contrast(colour, paper) < MIN_CONTRAST)
       .map((colour) => `${colour} on ${paper}: too little contrast`),
   ];
 }

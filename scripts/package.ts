@@ -33,7 +33,7 @@ const documented = new Map(
   ].map(([, name = "", tried = ""]) => [name, tried.split("; ")]),
 );
 const total = { passed: 0, failed: 0, notRun: 0 };
-const workshop = await mkdtemp(join(tmpdir(), "goroutine-kit-installed-"));
+const scratch = await mkdtemp(join(tmpdir(), "goroutine-kit-installed-"));
 
 try {
   const project = await installPackage(values.package ?? (await pack()));
@@ -41,7 +41,7 @@ try {
 } catch (error) {
   report("packing and installing", false, String(error));
 } finally {
-  await rm(workshop, { recursive: true, maxRetries: 5, retryDelay: 200 });
+  await rm(scratch, { recursive: true, maxRetries: 5, retryDelay: 200 });
 }
 const { passed, failed, notRun } = total;
 console.log(`\n${passed} passed, ${failed} failed${notRun > 0 ? `, ${notRun} skipped` : ""}`);
@@ -81,15 +81,15 @@ function gist(output: string): string {
 
 /** Builds and packs the package, and returns the path of the tarball. */
 async function pack(): Promise<string> {
-  const { passed, output } = await runCommand(["npm", "pack", "--pack-destination", workshop]);
-  const tarball = (await readdir(workshop)).find((name) => name.endsWith(".tgz"));
+  const { passed, output } = await runCommand(["npm", "pack", "--pack-destination", scratch]);
+  const tarball = (await readdir(scratch)).find((name) => name.endsWith(".tgz"));
   if (!passed || tarball === undefined) throw new Error(`npm pack failed:\n${output}`);
-  return join(workshop, tarball);
+  return join(scratch, tarball);
 }
 
 /** Creates an empty project with the package installed. Returns null if the registry does not respond. */
 async function installPackage(tarball: string): Promise<string | null> {
-  const project = join(workshop, "project");
+  const project = join(scratch, "project");
   await mkdir(project);
   await writeFile(join(project, "package.json"), `{"private": true}`);
   const installed = await runCommand([...install, resolve(tarball)], project);

@@ -30,8 +30,8 @@ interface Stage {
 /** Enough time for all vitest tests on a busy machine. */
 const vitestLimitMs = 30 * 60_000;
 
-const workshop = mkdtempSync(join(tmpdir(), "goroutine-kit-test-"));
-process.once("exit", () => rmSync(workshop, { recursive: true, force: true }));
+const scratch = mkdtempSync(join(tmpdir(), "goroutine-kit-test-"));
+process.once("exit", () => rmSync(scratch, { recursive: true, force: true }));
 
 const { name, version, scripts } = JSON.parse(readFileSync("package.json", "utf8")) as {
   name: string;
@@ -39,9 +39,9 @@ const { name, version, scripts } = JSON.parse(readFileSync("package.json", "utf8
   scripts: Record<string, string>;
 };
 /** The package as it would be published. */
-const tarball = join(workshop, `${name}-${version}.tgz`);
+const tarball = join(scratch, `${name}-${version}.tgz`);
 /** The results of all of vitest's tests. */
-const report = join(workshop, "report.json");
+const report = join(scratch, "report.json");
 
 /** The comparison runs all programs of its suites, so one row is enough to test the command of each. */
 const oneRow = new Map(
@@ -54,7 +54,7 @@ const stages: readonly Stage[] = [
   { name: "format", run: each(["biome", "ci", "--colors=off", "."]) },
   { name: "lint", run: each(["oxlint"]) },
   { name: "types", run: each(["tsc"]) },
-  { name: "build", run: each(["npm", "pack", "--pack-destination", workshop]) },
+  { name: "build", run: each(["npm", "pack", "--pack-destination", scratch]) },
   {
     name: "benchmarks",
     // In order, since they build into the same folder.

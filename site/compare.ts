@@ -15,7 +15,7 @@ import type { Effort } from "../bench/suite.ts";
 import { wrapText } from "../src/cli/examples/wrap.ts";
 import { type Terminal, terminalOf } from "../src/cli/terminal.ts";
 import {
-  MOST_CELLS,
+  MAX_CELLS,
   renderAnswered,
   renderBlocks,
   renderFailures,
@@ -160,7 +160,7 @@ function textOf(results: ResultSet, { all }: Request, { width }: Output): string
     .filter((part) => part !== "")
     .join("\n\n")
     .split("\n")
-    .map((line) => wrapText(line, Math.min(width, MOST_CELLS)))
+    .map((line) => wrapText(line, Math.min(width, MAX_CELLS)))
     .join("\n");
 }
 

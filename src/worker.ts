@@ -46,8 +46,8 @@ const root = globalThis as unknown as Root;
  * If `load` rejects, the worker ends with that error.
  */
 export function serve(load: () => Promise<unknown>): void {
-  const begin = (born: unknown) => {
-    root[Symbol.for("goroutine-kit/birth")] = born;
+  const begin = (initial: unknown) => {
+    root[Symbol.for("goroutine-kit/start-data")] = initial;
     const loaded = load();
     root[Symbol.for("goroutine-kit/loaded")] = loaded;
     loaded.catch((error: unknown) => {

@@ -2,7 +2,7 @@
  * Benchmark results for the terminal: a block for each row, with a line for each subject that has its figure, a bar
  * on a log scale, and the answer in words.
  *
- * Invariants: no line is wider than the terminal or than MOST_CELLS; every figure has its unit.
+ * Invariants: no line is wider than the terminal or than MAX_CELLS; every figure has its unit.
  */
 
 import type {
@@ -15,7 +15,7 @@ import { wrapLine } from "../../src/cli/examples/wrap.ts";
 import { amount, digits } from "../amount.ts";
 
 /** Longer lines are hard to read, even on a wide terminal. */
-export const MOST_CELLS = 100;
+export const MAX_CELLS = 100;
 
 /** More libraries than this share one line, which shows the best of them. */
 const FEW_LIBRARIES = 3;
@@ -53,10 +53,10 @@ interface Line {
 function renderRow(row: Row, { width, eachLibrary }: BlockOptions): string {
   const lines = linesOf(row, eachLibrary);
   if (lines.length === 0) return "";
-  const cells = Math.min(width, MOST_CELLS);
+  const cells = Math.min(width, MAX_CELLS);
   const labels = Math.max(...lines.map(({ label }) => label.length));
   const figures = Math.max(...lines.map(({ figure }) => figure.length));
-  const bars = cells < MOST_CELLS ? 6 : 12;
+  const bars = cells < MAX_CELLS ? 6 : 12;
   const values = lines.flatMap(({ value }) => value ?? []);
   const text = lines.flatMap(({ label, figure, value, words }) => {
     const bar = value === null ? "" : barOf(value, values, bars);

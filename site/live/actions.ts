@@ -42,7 +42,7 @@ export interface Scene {
 
 /** Limits what a URL can ask for, since longer runs take long to compute. */
 const LAST_MS = 60_000;
-const MOST_ACTIONS = 60;
+const MAX_ACTIONS = 60;
 const FIRST_SEED = 7;
 
 const KINDS: ReadonlyMap<string, ActionKind> = new Map(
@@ -65,7 +65,7 @@ export function fromHash(hash: string): Scene {
   for (const word of words) {
     if (/^@\d{1,5}$/.test(word)) atMs = Math.min(Number(word.slice(1)), LAST_MS);
     const action = actionOf(word);
-    if (action !== null && actions.length < MOST_ACTIONS) actions.push(action);
+    if (action !== null && actions.length < MAX_ACTIONS) actions.push(action);
   }
   const seed = /^\d{1,9}$/.test(first) ? Number(first) : FIRST_SEED;
   return { seed, actions: lettered(actions), atMs };

@@ -14,7 +14,7 @@ const [CENTRE_X, CENTRE_Y] = [300, 152];
 const [RADIUS_X, RADIUS_Y] = [178, 112];
 
 /** The most messages drawn at once. */
-const MOST_FLIGHTS = 48;
+const MAX_FLIGHTS = 48;
 
 /** Messages keep this far to the right of the link, so that those in opposite directions do not overlap. */
 const ASIDE = 5;
@@ -50,7 +50,7 @@ export class Ring {
     narrow.addEventListener("change", () => this.element.setAttribute("viewBox", viewBox()));
     this.#addLinks(toggleLink);
     const air = svg("g", { "aria-hidden": "true" });
-    for (let i = 0; i < MOST_FLIGHTS; i++) {
+    for (let i = 0; i < MAX_FLIGHTS; i++) {
       const view = newFlightView();
       air.append(view.group);
       this.#flights.push(view);

@@ -11,7 +11,7 @@
 import { observe } from "../../src/observe/index.ts";
 import { newNode as newGoroutineNode } from "../../src/raft/csp/index.ts";
 import {
-  configurationOfNow,
+  currentConfiguration,
   type Message,
   type Raft,
   votersOf,
@@ -246,7 +246,7 @@ class ClusterRun {
       commit: raft.commitIndex,
       due: waits ? Math.max(raft.timerMs, 0) + (this.#timeouts.get(node) ?? 0) : 0,
       log: logOf(raft),
-      voters: votersOf(configurationOfNow(raft)),
+      voters: votersOf(currentConfiguration(raft)),
     };
   }
 

@@ -35,8 +35,8 @@ const START = "Five nodes start without a leader. Each waits a random time to he
 
 export function storyOf(moments: readonly Moment[], actions: readonly Action[]): StoryEvent[] {
   const events: StoryEvent[] = [{ t: 0, node: 0, mark: null, text: START }];
-  const teller = new Teller(events);
-  for (const moment of moments.toSorted((a, b) => a.t - b.t)) teller.hear(moment);
+  const narrator = new Narrator(events);
+  for (const moment of moments.toSorted((a, b) => a.t - b.t)) narrator.add(moment);
   for (const [i, action] of actions.entries()) {
     // Cuts at the same instant are one event.
     const next = actions[i + 1];
@@ -49,7 +49,7 @@ export function storyOf(moments: readonly Moment[], actions: readonly Action[]):
 }
 
 /** Follows the cluster and reports what changes. */
-class Teller {
+class Narrator {
   readonly #events: StoryEvent[];
   readonly #before: Map<number, Moment> = new Map();
   /** The committed entries by index, as `term text`. */
@@ -61,7 +61,7 @@ class Teller {
     this.#events = events;
   }
 
-  hear(moment: Moment): void {
+  add(moment: Moment): void {
     const before = this.#before.get(moment.node);
     this.#before.set(moment.node, moment);
     if (before?.role !== moment.role || before.term !== moment.term)

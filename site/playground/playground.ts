@@ -17,7 +17,7 @@ declare const PLAYGROUND_WORKER: string;
 declare const PROGRAMS: readonly ReadyProgram[];
 
 const SEEDS = 100;
-const MOST_OUTCOMES = 12;
+const MAX_OUTCOMES = 12;
 /** A worker that is silent for longer is stuck in a loop without an await, and is terminated. */
 const SILENCE_MS = 5000;
 const TYPING_MS = 350;
@@ -143,7 +143,7 @@ class Playground {
   #showOutcomes(outcomes: readonly Counted[], seeds: number): void {
     const count = outcomes.length === 1 ? "one outcome" : `${outcomes.length} outcomes`;
     byId("sum").textContent = `${seeds} seeds, ${count}`;
-    const shown = outcomes.slice(0, MOST_OUTCOMES).map((outcome) => this.#outcome(outcome, seeds));
+    const shown = outcomes.slice(0, MAX_OUTCOMES).map((outcome) => this.#outcome(outcome, seeds));
     const left = outcomes.length - shown.length;
     if (left > 0) shown.push(html("li", { class: "more" }, `and ${left} more`));
     byId("outcomes").replaceChildren(...shown);

@@ -19,10 +19,10 @@ import {
 } from "./examples/catalogue.ts";
 import { type ProgramRun, renderExample, renderList } from "./examples/page.ts";
 import {
-  EndlessProgramError,
   fromBuild,
   fromSources,
   GoBuildError,
+  ProgramTimeoutError,
   Runner,
 } from "./examples/runner.ts";
 import { type Terminal, terminalOf } from "./terminal.ts";
@@ -157,7 +157,7 @@ async function show(request: Show, output: Output): Promise<number> {
         ? programs.map((program) => ({ program }))
         : await runAll(example, programs);
   } catch (error) {
-    if (!(error instanceof GoBuildError || error instanceof EndlessProgramError)) throw error;
+    if (!(error instanceof GoBuildError || error instanceof ProgramTimeoutError)) throw error;
     output.err(`examples: ${error.message}\n`);
     return 1;
   }

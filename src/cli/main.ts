@@ -83,11 +83,11 @@ function startsWith(args: readonly string[], words: readonly string[]): boolean 
 
 function refuse([first = ""]: readonly string[], { err }: Terminal): number {
   const longer = COMMANDS.filter(({ name }) => name.startsWith(`${first} `));
-  const says =
+  const problem =
     longer.length > 0
       ? `${first} is incomplete; use ${longer.map(({ name }) => name).join(", ")}`
       : `unknown command ${first}`;
-  err(`goroutine-kit: ${says}\n\n${HELP}`);
+  err(`goroutine-kit: ${problem}\n\n${HELP}`);
   return 2;
 }
 

@@ -195,12 +195,12 @@ async function explore(request: Many, output: Output): Promise<number> {
 
 async function runSweep(twin: TwinName, { from, seeds }: Many, output: Output): Promise<Sweep> {
   const sweep = newSweep(twin, seeds);
-  const tell = progressTo(output);
+  const showProgress = progressTo(output);
   const range = Array.from({ length: seeds }, (_, i) => from + i);
   try {
     for await (const result of runSeeds(range, { makeNode: TWINS[twin] })) {
       addSeed(sweep, result);
-      tell(sweep);
+      showProgress(sweep);
       if (output.interrupted.aborted) break;
     }
   } catch (error) {
@@ -218,10 +218,10 @@ async function runSweep(twin: TwinName, { from, seeds }: Many, output: Output): 
 /** Reports progress: once a second on a terminal, otherwise every ten seconds. */
 function progressTo(output: Output): (sweep: Sweep) => void {
   const everyMs = output.isTerminal ? 1_000 : 10_000;
-  let toldMs = performance.now();
+  let reportedMs = performance.now();
   return (sweep) => {
-    if (performance.now() - toldMs < everyMs) return;
-    toldMs = performance.now();
+    if (performance.now() - reportedMs < everyMs) return;
+    reportedMs = performance.now();
     const line = renderProgress(sweep);
     output.err(output.isTerminal ? `\r\u001B[K${line}` : `${line}\n`);
   };
@@ -249,8 +249,8 @@ async function replay(request: One, output: Output): Promise<number> {
 }
 
 function describeResult({ seed, report, steps, virtualMs }: SeedResult): string {
-  const { reached, ...told } = report;
-  const counts = Object.entries(told).map(([name, value]) => `${value} ${name}`);
+  const { reached, ...totals } = report;
+  const counts = Object.entries(totals).map(([name, value]) => `${value} ${name}`);
   for (const name of stateNames) if (reached[name] > 0) counts.push(name);
   const seconds = (virtualMs / 1000).toFixed(1);
   return `seed ${seed} kept every property: ${steps} steps, ${seconds} virtual s, ${counts.join(", ")}`;

@@ -106,7 +106,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   /**
    * True if a completed operation need not count against the goroutine's time slice: it met a partner, who
    * cannot come back before this goroutine has waited. A buffer or a closed channel could keep one goroutine
-   * running for ever.
+   * running forever.
    */
   get handsOver(): boolean {
     return this.cap === 0 && !this.#closed && !simulated;

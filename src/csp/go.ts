@@ -37,12 +37,12 @@ export type GoroutineBody =
   | symbol;
 
 /** The method that functions of worker threads have. */
-export const SHIP: unique symbol = Symbol.for(nameForCopies("ship"));
+export const START_REMOTE: unique symbol = Symbol.for(nameForCopies("ship"));
 
 /** A function whose goroutines run on another thread. */
-export interface Shipped {
+export interface RemoteFunction {
   /** Starts the call on the other thread. Returns the function of a local goroutine that waits for it. */
-  [SHIP](args: unknown[]): GoroutineFunction;
+  [START_REMOTE](args: unknown[]): GoroutineFunction;
 }
 
 /**
@@ -56,7 +56,7 @@ export interface Shipped {
  */
 export function go<A extends unknown[]>(fn: (...args: A) => GoroutineBody, ...args: A): void {
   if (typeof fn !== "function") throw new NotAFunctionError("go", fn);
-  if (SHIP in fn) spawn((fn as unknown as Shipped)[SHIP](args), []);
+  if (START_REMOTE in fn) spawn((fn as unknown as RemoteFunction)[START_REMOTE](args), []);
   else spawn(fn, args);
 }
 

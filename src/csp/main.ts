@@ -4,22 +4,22 @@
  * Invariants:
  * - When main returns, the process ends with the exit code that the program has set, whatever else is still
  *   running.
- * - If the event loop runs dry while main waits, nothing can wake it: the deadlock report is printed and the
+ * - If the event loop runs empty while main waits, nothing can wake it: the deadlock report is printed and the
  *   process exits with 2, like Go's.
  */
 
-import { isMainThread } from "../runtime/birth.ts";
 import { isAsyncGenerator, isGenerator, isThenable, spawn } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
 import {
   exit,
   exitStatus,
-  onEventLoopDry,
+  onEventLoopEmpty,
   onQuitSignal,
   writeReport,
 } from "../runtime/platform.ts";
 import { deadlockReport, dumpOfAll } from "../runtime/report.ts";
 import { type GoroutineFunction } from "../runtime/runqueue.ts";
+import { isMainThread } from "../runtime/start-data.ts";
 import { NotAFunctionError } from "./errors.ts";
 import type { GoroutineBody } from "./go.ts";
 
@@ -34,7 +34,7 @@ const STATUS_DEADLOCK = 2;
  * come. SIGQUIT (Ctrl-\) prints every goroutine and exits with 2. An error that escapes `fn` is an uncaught
  * exception.
  *
- * A browser has no process to exit and no way to see that the event loop is dry, so there `main` is the same
+ * A browser has no process to exit and no way to see that the event loop is empty, so there `main` is the same
  * as `go`. A worker thread of this package imports the program for its parallel functions; there `main` does
  * nothing.
  *
@@ -43,7 +43,7 @@ const STATUS_DEADLOCK = 2;
 export function main(fn: () => GoroutineBody): void {
   if (typeof fn !== "function") throw new NotAFunctionError("main", fn);
   if (!isMainThread) return;
-  const stopWatching = onEventLoopDry(() => {
+  const stopWatching = onEventLoopEmpty(() => {
     stopWatching();
     writeReport(deadlockReport());
     exit(STATUS_DEADLOCK);

@@ -2,7 +2,7 @@
  * `recv(ch)` and `send(ch, v)`: select cases, and operations that a generator goroutine can `yield*`.
  *
  * Invariants:
- * - On a nil channel (null or undefined), a case is never ready and an operation blocks for ever, as in Go.
+ * - On a nil channel (null or undefined), a case is never ready and an operation blocks forever, as in Go.
  * - Anything else that is not a channel is rejected here, before anything waits.
  */
 

@@ -12,10 +12,10 @@
  */
 
 import { type Cancel, type CancelSignal, cancelWith, signalOf } from "../runtime/cancel.ts";
-import { interrupts, tellInterrupt } from "../runtime/diagnostics.ts";
+import { interrupts, publishInterrupt } from "../runtime/diagnostics.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { Operation } from "../runtime/operation.ts";
-import { randomBelow, takesPlace } from "../runtime/random.ts";
+import { randomBelow, replacesChoice } from "../runtime/random.ts";
 import { asyncWaiter, completedWith, fail, park } from "../runtime/scheduler.ts";
 import { SelectWait } from "../runtime/selecting.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
@@ -58,7 +58,7 @@ function look(cases: Cases): Event | null {
     if (!isCase(c)) throw new CaseError(name, c);
     if (c.remote !== null) return attemptInTurn(cases);
     if (!c.isReady()) continue;
-    if (++ready > 1 && !takesPlace(ready)) continue;
+    if (++ready > 1 && !replacesChoice(ready)) continue;
     chosen = c;
     chosenName = name;
   }
@@ -152,7 +152,7 @@ function cancelSelect(select: SelectWait, signal: CancelSignal): void {
   const abort = () => {
     if (!select.claim()) return; // what another thread has decided stays decided
     if (interrupts.hasSubscribers) {
-      tellInterrupt(owner, "select", select.waitedOn().join(", "), signal.reason);
+      publishInterrupt(owner, "select", select.waitedOn().join(", "), signal.reason);
     }
     select.end();
     fail(owner, signal.reason);
@@ -167,7 +167,7 @@ function cancelSelect(select: SelectWait, signal: CancelSignal): void {
  * random.
  *
  * @param cancel ends the wait: the promise rejects with its reason, and no case has fired.
- * @throws {NoCasesError} if there are no cases. If all of them are nil, select blocks for ever, as in Go.
+ * @throws {NoCasesError} if there are no cases. If all of them are nil, select blocks forever, as in Go.
  * @throws {CaseError} if a case is not a receive, a send, or nil.
  * @throws {MixedSelectError} if the cases mix channels of ts-chan with channels shared between threads.
  * @throws {SendOnClosedError} if the chosen case sends on a closed channel.

@@ -208,7 +208,7 @@ function member<M>(of: object, symbol: symbol, word: string): M {
   return get.call(of) as M;
 }
 
-const elsewhere: WaitedOn = { describe: () => "a channel of ts-chan" };
+const foreignChannel: WaitedOn = { describe: () => "a channel of ts-chan" };
 
 /** A case on a channel of ts-chan. */
 abstract class ForeignCase<T> extends Case<T> {
@@ -217,7 +217,7 @@ abstract class ForeignCase<T> extends Case<T> {
 
   constructor(reason: string) {
     super();
-    this.#queue = new WaitQueue(reason, elsewhere);
+    this.#queue = new WaitQueue(reason, foreignChannel);
   }
 
   override get remote(): string {

@@ -10,7 +10,7 @@ export interface Owner {
   /** Sends an answer and waits until the server has taken it. */
   request(subject: string, answer: Uint8Array, cancel: Cancel | undefined): Promise<void>;
   /** Stores the value among the failed ones. */
-  setAside(delivery: Delivery<unknown>, data: Uint8Array, error: unknown): Promise<void>;
+  moveToFailed(delivery: Delivery<unknown>, data: Uint8Array, error: unknown): Promise<void>;
 }
 
 /** JetStream's replies to a delivery. */
@@ -77,7 +77,7 @@ export class Delivery<T> implements Disposable {
     if (this.#settled) return;
     this.#settled = true; // by this call, which may outlast the block of the delivery
     try {
-      await this.#owner.setAside(this, this.#message.data, reason);
+      await this.#owner.moveToFailed(this, this.#message.data, reason);
     } catch (error) {
       this.#settled = false;
       this[Symbol.dispose]();

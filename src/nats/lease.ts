@@ -24,7 +24,7 @@ import type { Cancel } from "../runtime/cancel.ts";
 import { afterFunc, newTimer, now, sleep } from "../time/index.ts";
 import { LeaseLostError } from "./errors.ts";
 import { checkCount, checkName } from "./options.ts";
-import { awaitUntil, checkPasses, persevere } from "./waiting.ts";
+import { awaitUntil, persevere, throwUnlessTransient } from "./waiting.ts";
 
 /** The options of a bucket. */
 export interface LeaseBucketOptions {
@@ -203,7 +203,7 @@ class LeaseKey {
   }
 
   async read(cancel?: Cancel): Promise<Entry> {
-    const entry = await this.#persevere(() => this.#bucket.get(this.name), cancel);
+    const entry = await this.#withRetries(() => this.#bucket.get(this.name), cancel);
     if (entry === null) return nobody;
     // A deleted key is a free lease.
     const record = entry.operation === "PUT" ? entry.json<Record>() : nobody;
@@ -222,7 +222,7 @@ class LeaseKey {
           if (isWrongSequence(error)) return undefined;
           throw error;
         });
-      const revision = await this.#persevere(put, cancel);
+      const revision = await this.#withRetries(put, cancel);
       if (revision !== undefined) return revision;
       // This machine may have written it, in a request whose answer was lost.
       const entry = await this.read(cancel);
@@ -266,20 +266,21 @@ class LeaseKey {
       last = this.#bucket.watch({ key: this.name, include: KvWatchInclude.UpdatesOnly });
       return last;
     };
-    const entries = await this.#persevere(watching, cancel).catch((error: unknown) => {
+    const entries = await this.#withRetries(watching, cancel).catch((error: unknown) => {
       // The client cannot be told to stop before it has begun.
       last?.then((late) => late.stop()).catch(() => {});
       throw error;
     });
     const channel = chan<true>(1);
-    go(async function tellChanges() {
+    go(async function forwardChanges() {
       for await (const _ of entries) channel.trySend(true);
     });
     return { channel, [Symbol.dispose]: () => entries.stop() };
   }
 
-  #persevere<T>(attempt: () => Promise<T>, cancel: Cancel | undefined): Promise<T> {
-    const check = (error: unknown) => checkPasses(this.#connection, `lease ${this.name}`, error);
+  #withRetries<T>(attempt: () => Promise<T>, cancel: Cancel | undefined): Promise<T> {
+    const check = (error: unknown) =>
+      throwUnlessTransient(this.#connection, `lease ${this.name}`, error);
     return persevere(attempt, check, cancel);
   }
 }

@@ -40,7 +40,7 @@ import {
 } from "./errors.ts";
 import { checkCount, checkName, nanos } from "./options.ts";
 import { Receiver, type ReceiverOptions } from "./receiver.ts";
-import { checkPasses, isNotFound, persevere } from "./waiting.ts";
+import { isNotFound, persevere, throwUnlessTransient } from "./waiting.ts";
 
 /** The options of a queue. Those marked "fixed" are stored on the server by the first `open`. */
 export interface QueueOptions<In, Out = In> {
@@ -154,7 +154,7 @@ export class NatsQueue<In, Out = In> {
       () => establish(manager, name, ackWaitMs, replicas),
       (error) => {
         if ((error as Error).name === "JetStreamNotEnabled") throw error;
-        checkPasses(connection, `queue ${name}`, error);
+        throwUnlessTransient(connection, `queue ${name}`, error);
       },
       options.cancel,
     );
@@ -207,7 +207,7 @@ export class NatsQueue<In, Out = In> {
   /** Throws the error of a permanent failure. */
   async #check(error: unknown): Promise<void> {
     if (isNotFound(error)) throw new QueueDeletedError(this.name);
-    checkPasses(this.#connection, `queue ${this.name}`, error);
+    throwUnlessTransient(this.#connection, `queue ${this.name}`, error);
     // The client reports a missing stream as "jetstream is not enabled".
     if ((error as Error).name === "JetStreamNotEnabled" && (await this.#isDeleted())) {
       throw new QueueDeletedError(this.name);
@@ -243,7 +243,7 @@ export class NatsQueue<In, Out = In> {
           const value = this.#codec.decode(data);
           return schema === undefined ? (value as Out) : validate(schema, value);
         },
-        setAside: async ({ attempt, sequence }, data, reason) => {
+        moveToFailed: async ({ attempt, sequence }, data, reason) => {
           const error = textOf(reason).slice(0, longestError);
           const failed = await this.failed();
           const attempts = Math.min(attempt, maxAttempts ?? attempt);

@@ -43,7 +43,7 @@ export interface Origin<T> {
   readonly ackWaitMs: number;
   readonly maxAttempts: number;
   decode(data: Uint8Array): Promise<T>;
-  setAside(delivery: Delivery<unknown>, data: Uint8Array, error: unknown): Promise<void>;
+  moveToFailed(delivery: Delivery<unknown>, data: Uint8Array, error: unknown): Promise<void>;
   isDeleted(): Promise<boolean>;
 }
 
@@ -72,7 +72,7 @@ export class Receiver<T> implements AsyncDisposable {
   readonly #stopped = withCancel(background());
   #request: Request;
   /** The time of the last message from the server. */
-  #heardMs = now();
+  #lastMessageMs = now();
   #closed = false;
   #error: Error | undefined;
 
@@ -87,10 +87,10 @@ export class Receiver<T> implements AsyncDisposable {
       request: async (subject, answer, cancel) => {
         await awaitUntil(origin.connection.request(subject, answer, { timeout: closeMs }), cancel);
       },
-      setAside: (delivery, data, error) => origin.setAside(delivery, data, error),
+      moveToFailed: (delivery, data, error) => origin.moveToFailed(delivery, data, error),
     };
     this.#request = this.#subscribe();
-    this.#ask();
+    this.#pull();
     go(() => this.#watch());
   }
 
@@ -119,9 +119,9 @@ export class Receiver<T> implements AsyncDisposable {
   async close(): Promise<void> {
     if (!this.#closed) {
       this.#end();
-      const [patience, cancel] = withTimeout(background(), closeMs);
+      const [deadline, cancel] = withTimeout(background(), closeMs);
       using _ = cancel;
-      await awaitUntil(this.#request.subscription.drain(), patience).catch(() => {});
+      await awaitUntil(this.#request.subscription.drain(), deadline).catch(() => {});
     }
     if (this.#error !== undefined) throw this.#error;
   }
@@ -153,7 +153,7 @@ export class Receiver<T> implements AsyncDisposable {
     const inbox = `_INBOX.${crypto.randomUUID()}`;
     const callback = (error: Error | null, message: Msg): void => {
       if (error !== null) this.#fail(error);
-      else this.#hear(request, message);
+      else this.#onMessage(request, message);
     };
     const subscription = connection.subscribe(inbox, { callback });
     const request: Request = { inbox, subscription, left: 0 };
@@ -161,7 +161,7 @@ export class Receiver<T> implements AsyncDisposable {
   }
 
   /** Requests as many values as there is room for, unless that is too few to be worth a request. */
-  #ask(): void {
+  #pull(): void {
     const free = this.#window - this.#held.size;
     if (this.#closed || this.#request.left > 0 || free < Math.max(1, this.#window >> 2)) return;
     const { name, consumer, connection } = this.#origin;
@@ -171,35 +171,35 @@ export class Receiver<T> implements AsyncDisposable {
       expires: nanos(requestMs),
       idle_heartbeat: nanos(heartbeatMs),
     };
-    this.#heardMs = now();
+    this.#lastMessageMs = now();
     connection.publish(`$JS.API.CONSUMER.MSG.NEXT.${name}.${consumer}`, JSON.stringify(terms), {
       reply: this.#request.inbox,
     });
   }
 
-  #hear(request: Request, message: Msg): void {
-    if (request === this.#request) this.#heardMs = now();
+  #onMessage(request: Request, message: Msg): void {
+    if (request === this.#request) this.#lastMessageMs = now();
     if (message.subject !== request.inbox) {
       request.left--;
       const delivery = new Delivery<T>(message, this.#owner);
       this.#held.add(delivery);
       this.#take(delivery).catch((error: Error) => this.#fail(error));
-      this.#ask();
+      this.#pull();
       return;
     }
     const code = message.headers?.code;
     if (request !== this.#request || code === 100) return;
     if (code === 408) {
       request.left = 0;
-      this.#ask();
-    } else go(() => this.#askAnew());
+      this.#pull();
+    } else go(() => this.#renewRequest());
   }
 
   /**
    * The request has failed or the server was silent: finds out whether the queue still exists, and makes a new
    * request.
    */
-  async #askAnew(): Promise<void> {
+  async #renewRequest(): Promise<void> {
     if (this.#closed) return;
     const failed = this.#request;
     const request = this.#subscribe();
@@ -210,7 +210,7 @@ export class Receiver<T> implements AsyncDisposable {
     await sleep(100);
     if (request !== this.#request) return; // the server was silent for so long that there is a newer one
     request.left = 0;
-    this.#ask();
+    this.#pull();
   }
 
   // -------------------------------------------------------------------------------- what has come
@@ -230,7 +230,7 @@ export class Receiver<T> implements AsyncDisposable {
 
   #release(delivery: Delivery<unknown>): void {
     this.#held.delete(delivery);
-    this.#ask();
+    this.#pull();
     this.#stopWatch();
   }
 
@@ -252,9 +252,9 @@ export class Receiver<T> implements AsyncDisposable {
         keptAliveMs = now();
         for (const delivery of this.#held) delivery.keepAlive();
       }
-      if (!this.#closed && this.#request.left > 0 && now() - this.#heardMs > silenceMs) {
-        this.#heardMs = now();
-        await this.#askAnew();
+      if (!this.#closed && this.#request.left > 0 && now() - this.#lastMessageMs > silenceMs) {
+        this.#lastMessageMs = now();
+        await this.#renewRequest();
       }
     }
   }

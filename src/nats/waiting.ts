@@ -55,7 +55,11 @@ export function isNotFound(error: unknown): boolean {
  *
  * @param subject the subject of the request, for the message.
  */
-export function checkPasses(connection: NatsConnection, subject: string, error: unknown): void {
+export function throwUnlessTransient(
+  connection: NatsConnection,
+  subject: string,
+  error: unknown,
+): void {
   if (connection.isClosed() || connection.isDraining()) {
     throw new ConnectionClosedError(subject, error);
   }

@@ -36,13 +36,13 @@ export class EventLimitError extends RangeError {
   override readonly name = "EventLimitError";
   constructor(events: unknown) {
     super(
-      `flightRecorder: events: ${String(events)} is not a whole number from 1 to ${MOST_EVENTS}`,
+      `flightRecorder: events: ${String(events)} is not a whole number from 1 to ${MAX_EVENTS}`,
     );
   }
 }
 
 const DEFAULT_EVENTS = 65_536;
-const MOST_EVENTS = 16_777_216;
+const MAX_EVENTS = 16_777_216;
 
 /** A running recorder, made by `flightRecorder`. `using` stops it at the end of the block. */
 export class FlightRecorder implements Disposable {
@@ -52,7 +52,7 @@ export class FlightRecorder implements Disposable {
   #next = 0;
 
   constructor({ events = DEFAULT_EVENTS, file, signal }: FlightRecorderOptions) {
-    if (!Number.isInteger(events) || events < 1 || events > MOST_EVENTS) {
+    if (!Number.isInteger(events) || events < 1 || events > MAX_EVENTS) {
       throw new EventLimitError(events);
     }
     this.#limit = events;

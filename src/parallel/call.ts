@@ -8,13 +8,7 @@
 
 import { asyncWaiter, fail, park, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
-import {
-  type Agent,
-  type CallEnd,
-  type Message,
-  MOST_CALLS,
-  takeAnswer,
-} from "../workers/index.ts";
+import { type Agent, type CallEnd, MAX_CALLS, type Message, takeAnswer } from "../workers/index.ts";
 import { TooManyCallsError } from "./errors.ts";
 
 /** Receives the outcome of a call, once. */
@@ -22,7 +16,7 @@ export interface Caller {
   /** The name of the function, for messages. */
   readonly name: string;
   /** True if the caller wants the return value. */
-  readonly listens: boolean;
+  readonly wantsResult: boolean;
   /** The function has ended. `where` is appended to the stack of an error. */
   answered(answer: Message, where: string): void;
   /** The function did not run to its end. */
@@ -44,7 +38,7 @@ export interface Dispatcher {
    * Like `dispatch`, but on a worker of its own. Returns a function that ends the call with `reason`, even if
    * it never pauses.
    */
-  dispatchAlone(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void;
+  dispatchDedicated(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void;
 }
 
 /** The calls in progress, numbered from 1. */
@@ -67,7 +61,7 @@ export class Calls<C extends object> {
       this.#calls[free] = call;
       return free;
     }
-    if (this.#calls.length >= MOST_CALLS) throw new TooManyCallsError(MOST_CALLS);
+    if (this.#calls.length >= MAX_CALLS) throw new TooManyCallsError(MAX_CALLS);
     return this.#calls.push(call) - 1;
   }
 
@@ -96,15 +90,15 @@ const underWay: WaitQueue = new WaitQueue("parallel goroutine", onWorker);
 /** A goroutine of this thread that waits for a call. */
 export class WaitingCaller<R> implements Caller, CallEnd {
   readonly name: string;
-  readonly listens: boolean;
+  readonly wantsResult: boolean;
   readonly promise: Promise<R>;
   readonly #agent: Agent;
   readonly #waiter: Waiter;
 
-  constructor(agent: Agent, name: string, listens: boolean) {
+  constructor(agent: Agent, name: string, wantsResult: boolean) {
     const { waiter, promise } = asyncWaiter<R>(VALUE);
     this.name = name;
-    this.listens = listens;
+    this.wantsResult = wantsResult;
     this.promise = promise;
     this.#agent = agent;
     this.#waiter = waiter;

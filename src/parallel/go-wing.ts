@@ -8,9 +8,9 @@ import { Channel } from "../csp/chan.ts";
 import { Cond, Mutex, Once, RWMutex, Semaphore, WaitGroup } from "../sync/index.ts";
 import { Ticker } from "../time/ticker.ts";
 import { Timer } from "../time/timer.ts";
-import { registerStaying, sameEverywhere } from "../workers/index.ts";
+import { registerSentinel, registerThreadLocal } from "../workers/index.ts";
 
-sameEverywhere("context.Canceled", Canceled);
-sameEverywhere("context.DeadlineExceeded", DeadlineExceeded);
+registerSentinel("context.Canceled", Canceled);
+registerSentinel("context.DeadlineExceeded", DeadlineExceeded);
 
-registerStaying(Channel, Cond, Mutex, Once, RWMutex, Semaphore, WaitGroup, Ticker, Timer);
+registerThreadLocal(Channel, Cond, Mutex, Once, RWMutex, Semaphore, WaitGroup, Ticker, Timer);

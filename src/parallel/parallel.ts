@@ -8,7 +8,7 @@
  *   worker. It is counted and appears in dumps, and an error that escapes the function escapes it too.
  */
 
-import { SHIP, type Shipped } from "../csp/go.ts";
+import { type RemoteFunction, START_REMOTE } from "../csp/go.ts";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import type { StandIn } from "../runtime/live.ts";
 import type { Parked } from "../runtime/operation.ts";
@@ -68,7 +68,7 @@ export function parallel<A extends unknown[], R>(
 
   function submit(
     args: unknown[],
-    listens: boolean,
+    wantsResult: boolean,
     agent: Agent,
     dispatch: Dispatcher["dispatch"],
   ): Promise<ParallelResult<R>> {
@@ -76,7 +76,7 @@ export function parallel<A extends unknown[], R>(
     const address = addressOf(heap, placeOf(fn));
     const slot = newSlot();
     slots.putOrKeep(args, slot, 0);
-    const caller = new WaitingCaller<ParallelResult<R>>(agent, fn.name, listens);
+    const caller = new WaitingCaller<ParallelResult<R>>(agent, fn.name, wantsResult);
     try {
       dispatch(address, slot, caller);
     } catch (error) {
@@ -88,9 +88,9 @@ export function parallel<A extends unknown[], R>(
     return caller.promise;
   }
 
-  function start(args: unknown[], listens: boolean): Promise<ParallelResult<R>> {
+  function start(args: unknown[], wantsResult: boolean): Promise<ParallelResult<R>> {
     const to = dispatcherOf(fn.name);
-    return submit(args, listens, to.agent, (...told) => to.dispatch(...told));
+    return submit(args, wantsResult, to.agent, (...request) => to.dispatch(...request));
   }
 
   const call = ((...args: A) => {
@@ -99,14 +99,14 @@ export function parallel<A extends unknown[], R>(
     } catch (error) {
       return Promise.reject(error);
     }
-  }) as ParallelFunction<A, ParallelResult<R>> & Shipped;
+  }) as ParallelFunction<A, ParallelResult<R>> & RemoteFunction;
   call.until = async (cancel, ...args) => {
     const signal = signalOf(cancel);
     if (signal.aborted) throw signal.reason;
     const to = dispatcherOf(fn.name);
     let end: (reason: unknown) => void = () => {};
-    const promise = submit(args, true, to.agent, (...told) => {
-      end = to.dispatchAlone(...told);
+    const promise = submit(args, true, to.agent, (...request) => {
+      end = to.dispatchDedicated(...request);
     });
     const abort = () => end(signal.reason);
     signal.addEventListener("abort", abort);
@@ -116,7 +116,7 @@ export function parallel<A extends unknown[], R>(
       signal.removeEventListener("abort", abort);
     }
   };
-  call[SHIP] = (args: unknown[]): GoroutineFunction => {
+  call[START_REMOTE] = (args: unknown[]): GoroutineFunction => {
     const promise = start(args, false);
     const waits: StandIn = () => promise;
     waits.standsFor = call;

@@ -22,9 +22,6 @@ import {
   type Agent,
   Backlog,
   CANCEL,
-  type Carried,
-  carriedHome,
-  carry,
   cores,
   currentAgent,
   GIVEN_BACK,
@@ -36,26 +33,29 @@ import {
   message,
   newSlot,
   PANICKED,
+  type PackedError,
+  packError,
   READY,
   RUN,
-  RUN_ALONE,
-  RUN_UNHEARD,
+  RUN_DEDICATED,
+  RUN_NO_RESULT,
   THREW,
   takeBody,
+  unpackError,
   WorkerDiedError,
 } from "../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
 import "./go-wing.ts";
 import { ShutdownError } from "./errors.ts";
 import type { Panic } from "./server.ts";
-import { type Overseer, PoolWorker } from "./worker.ts";
+import { PoolWorker, type WorkerListener } from "./worker.ts";
 
 /** A call in progress. */
 interface Call {
   readonly caller: Caller;
   readonly fn: number;
   /** True if the call needs a worker to itself. */
-  readonly isAlone: boolean;
+  readonly needsOwnWorker: boolean;
   /** Null while the call waits for a worker. */
   worker: PoolWorker | null;
 }
@@ -70,14 +70,14 @@ interface Waiting {
   readonly args: Int32Array;
 }
 
-class Pool implements Dispatcher, Overseer {
+class Pool implements Dispatcher, WorkerListener {
   readonly agent: Agent = currentAgent();
   readonly #calls: Calls<Call> = new Calls();
   readonly #keepAlive: KeepAlive = new KeepAlive();
   #workers: PoolWorker[] = [];
   readonly #waiting: Backlog<Waiting> = new Backlog();
   /** Calls that need a worker to themselves. */
-  readonly #waitingAlone: Backlog<Waiting> = new Backlog();
+  readonly #waitingDedicated: Backlog<Waiting> = new Backlog();
   #checksBlocked = false;
   #started = 0;
   #processors = cores();
@@ -86,7 +86,7 @@ class Pool implements Dispatcher, Overseer {
   #hasShutDown: Promise<unknown> = Promise.resolve();
 
   constructor() {
-    this.agent.relieveBlocked = () => this.#relieve();
+    this.agent.reassignBlocked = () => this.#reassign();
   }
 
   get processors(): number {
@@ -100,11 +100,11 @@ class Pool implements Dispatcher, Overseer {
   }
 
   dispatch(fn: number, args: Int32Array, caller: Caller): void {
-    this.#add({ caller, fn, isAlone: false, worker: null }, args);
+    this.#add({ caller, fn, needsOwnWorker: false, worker: null }, args);
   }
 
-  dispatchAlone(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void {
-    const call: Call = { caller, fn, isAlone: true, worker: null };
+  dispatchDedicated(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void {
+    const call: Call = { caller, fn, needsOwnWorker: true, worker: null };
     const number = this.#add(call, args);
     return (reason) => {
       if (this.#calls.get(number) !== call) return;
@@ -128,7 +128,7 @@ class Pool implements Dispatcher, Overseer {
 
   /** Ends all workers. Calls in progress fail. Resolves when the workers have ended. */
   async shutdown(): Promise<void> {
-    const waiting = [...this.#waiting.takeAll(), ...this.#waitingAlone.takeAll()];
+    const waiting = [...this.#waiting.takeAll(), ...this.#waitingDedicated.takeAll()];
     for (const each of waiting) this.#refuse(each, new ShutdownError(each.call.caller.name));
     const workers = this.#workers;
     this.#workers = [];
@@ -154,36 +154,37 @@ class Pool implements Dispatcher, Overseer {
   // ------------------------------------------------------------------------- giving calls to workers
 
   #place(waiting: Waiting): void {
-    const { isAlone } = waiting.call;
-    const backlog = isAlone ? this.#waitingAlone : this.#waiting;
-    const worker = backlog.isEmpty ? this.#choose(isAlone) : undefined;
+    const { needsOwnWorker } = waiting.call;
+    const backlog = needsOwnWorker ? this.#waitingDedicated : this.#waiting;
+    const worker = backlog.isEmpty ? this.#choose(needsOwnWorker) : undefined;
     if (worker === undefined) backlog.add(waiting);
-    else this.#give(worker, waiting);
+    else this.#assign(worker, waiting);
   }
 
-  #give(worker: PoolWorker, { call, number, args }: Waiting): void {
+  #assign(worker: PoolWorker, { call, number, args }: Waiting): void {
     if (this.#calls.get(number) !== call) {
       this.agent.slots.discard(args, 0); // cancelled while it waited
       return;
     }
     call.worker = worker;
     worker.load++;
-    worker.isTaken = call.isAlone;
-    worker.tell(message(call.caller.listens ? RUN : RUN_UNHEARD, number, args, call.fn));
+    worker.isDedicated = call.needsOwnWorker;
+    worker.post(message(call.caller.wantsResult ? RUN : RUN_NO_RESULT, number, args, call.fn));
   }
 
   // Returns the worker for the next call, which may have to be started; undefined if the call must wait. Throws if
   // there is none and none can be started.
-  #choose(isAlone: boolean): PoolWorker | undefined {
+  #choose(needsOwnWorker: boolean): PoolWorker | undefined {
     let least: PoolWorker | undefined;
     let count = 0;
     for (const worker of this.#workers) {
-      if (worker.isTaken === isAlone) count++;
-      if (worker.isTaken || worker.isLeaving || worker.isBlocked) continue;
-      if (worker.isFull || (isAlone && worker.load > 0)) continue;
+      if (worker.isDedicated === needsOwnWorker) count++;
+      if (worker.isDedicated || worker.isLeaving || worker.isBlocked) continue;
+      if (worker.isFull || (needsOwnWorker && worker.load > 0)) continue;
       if (least === undefined || worker.load < least.load) least = worker;
     }
-    if (least?.load === 0 || count - this.#blocked(isAlone) >= this.#processors) return least;
+    if (least?.load === 0 || count - this.#blocked(needsOwnWorker) >= this.#processors)
+      return least;
     try {
       const worker = new PoolWorker(this.agent, this.#started + 1, this);
       this.#started++;
@@ -195,25 +196,27 @@ class Pool implements Dispatcher, Overseer {
     }
   }
 
-  #blocked(isAlone: boolean): number {
-    return isAlone ? 0 : this.#workers.filter((each) => !each.isTaken && each.isBlocked).length;
+  #blocked(needsOwnWorker: boolean): number {
+    return needsOwnWorker
+      ? 0
+      : this.#workers.filter((each) => !each.isDedicated && each.isBlocked).length;
   }
 
   hasRoom(): void {
-    for (const [backlog, isAlone] of [
-      [this.#waitingAlone, true],
+    for (const [backlog, needsOwnWorker] of [
+      [this.#waitingDedicated, true],
       [this.#waiting, false],
     ] as const) {
       while (!backlog.isEmpty) {
         let worker: PoolWorker | undefined;
         try {
-          worker = this.#choose(isAlone);
+          worker = this.#choose(needsOwnWorker);
         } catch (error) {
           this.#refuse(backlog.take(), error);
           continue;
         }
         if (worker === undefined) break;
-        this.#give(worker, backlog.take());
+        this.#assign(worker, backlog.take());
       }
     }
   }
@@ -241,19 +244,19 @@ class Pool implements Dispatcher, Overseer {
     laterIfAlive(BLOCKED_CHECK_MS, () => {
       this.#checksBlocked = false;
       if (this.#calls.size === 0) return;
-      this.#relieve();
+      this.#reassign();
       this.#checkBlockedLater();
     });
   }
 
   // Moves the calls that blocked workers have not received to other workers. Returns whether there were any.
-  #relieve(): boolean {
+  #reassign(): boolean {
     const held: Waiting[] = [];
     for (const worker of this.#workers) {
       if (!worker.isBlocked) continue;
       for (const unread of worker.takeBack()) {
-        const call = this.#notBegun(worker, unread);
-        if (call === null) worker.tell(unread);
+        const call = this.#withdraw(worker, unread);
+        if (call === null) worker.post(unread);
         else held.push(call);
       }
     }
@@ -264,7 +267,7 @@ class Pool implements Dispatcher, Overseer {
 
   // Withdraws the call in `unread`, which `worker` has not begun. Returns null if there is none or if it has
   // ended.
-  #notBegun(worker: PoolWorker, unread: Message): Waiting | null {
+  #withdraw(worker: PoolWorker, unread: Message): Waiting | null {
     const { call: number, body } = unread;
     const call = this.#callOf(worker, number);
     if (!isCall(unread) || body === null || call === undefined) return null;
@@ -275,7 +278,7 @@ class Pool implements Dispatcher, Overseer {
 
   // `worker` is blocked and returns a call that it has not begun.
   #takeBack(worker: PoolWorker, { call: number, body }: Message): void {
-    const call = this.#notBegun(worker, message(RUN, number, body));
+    const call = this.#withdraw(worker, message(RUN, number, body));
     if (call === null) this.agent.slots.discard(body as Int32Array, 0);
     else this.#waiting.addFirst([call]);
     this.hasRoom();
@@ -283,27 +286,28 @@ class Pool implements Dispatcher, Overseer {
 
   // --------------------------------------------------------------------------- hearing from workers
 
-  heard(worker: PoolWorker, told: Message): void {
-    const { kind, call: number, body } = told;
-    if (isCall(told)) this.#relay(worker, told);
+  onMessage(worker: PoolWorker, received: Message): void {
+    const { kind, call: number, body } = received;
+    if (isCall(received)) this.#relay(worker, received);
     else if (kind === CANCEL) worker.cancels.get(number)?.(undefined);
     else if (kind === PANICKED) this.#panic(worker, body as Int32Array);
-    else if (kind === GIVEN_BACK) this.#takeBack(worker, told);
+    else if (kind === GIVEN_BACK) this.#takeBack(worker, received);
     else if (kind !== READY) {
       const call = this.#callOf(worker, number);
       if (call !== undefined) {
         this.#remove(number, call);
-        call.caller.answered(told, whereOf(worker));
+        call.caller.answered(received, whereOf(worker));
       } else if (body !== null) this.agent.slots.discard(body, 0);
     }
   }
 
   // A goroutine on `worker` calls a parallel function.
   #relay(worker: PoolWorker, { kind, call, fn, body }: Message): void {
-    const caller = new RelayedCaller(this.agent, worker, call, kind !== RUN_UNHEARD);
+    const caller = new RelayedCaller(this.agent, worker, call, kind !== RUN_NO_RESULT);
     const args = body as Int32Array;
     try {
-      if (kind === RUN_ALONE) worker.cancels.set(call, this.dispatchAlone(fn, args, caller));
+      if (kind === RUN_DEDICATED)
+        worker.cancels.set(call, this.dispatchDedicated(fn, args, caller));
       else this.dispatch(fn, args, caller);
     } catch (error) {
       this.agent.slots.discard(args, 0);
@@ -319,18 +323,18 @@ class Pool implements Dispatcher, Overseer {
 
   ended(worker: PoolWorker, end: HostEnd, unread: readonly Message[]): void {
     this.#workers = this.#workers.filter((each) => each !== worker);
-    const notBegun: Waiting[] = [];
-    for (const told of unread) {
+    const unstarted: Waiting[] = [];
+    for (const received of unread) {
       // One that has never begun would be followed by others that never begin.
-      const call = worker.isReady ? this.#notBegun(worker, told) : null;
-      if (call !== null) notBegun.push(call);
-      else if (told.body !== null) this.agent.slots.discard(told.body, 0);
+      const call = worker.isReady ? this.#withdraw(worker, received) : null;
+      if (call !== null) unstarted.push(call);
+      else if (received.body !== null) this.agent.slots.discard(received.body, 0);
     }
     const lost = this.#callsOf(worker);
     for (const [number, call] of lost) this.#fail(number, call, died(worker, call, end));
     // Nobody else can cancel the calls that it has made by `until`.
     for (const cancel of [...worker.cancels.values()]) cancel(undefined);
-    this.#waiting.addFirst(notBegun);
+    this.#waiting.addFirst(unstarted);
     this.#ending.get(worker)?.();
     this.#ending.delete(worker);
     this.hasRoom();
@@ -344,7 +348,7 @@ class Pool implements Dispatcher, Overseer {
       const { id, name, started, error } = panic as Panic;
       const note = `${started === null ? "" : `\nstarted by\n${started}`}\non worker ${worker.number}`;
       throwUncaught(
-        new PanicError({ id, name }, carriedHome(error as Carried, whereOf(worker)), note),
+        new PanicError({ id, name }, unpackError(error as PackedError, whereOf(worker)), note),
       );
     };
     takeBody(this.agent, body, report, throwUncaught);
@@ -363,9 +367,9 @@ class Pool implements Dispatcher, Overseer {
     this.#calls.remove(number);
     if (this.#calls.size === 0 && this.#ending.size === 0) this.#keepAlive.set(false);
     if (call.worker !== null && --call.worker.load === 0) {
-      call.worker.isTaken = false;
+      call.worker.isDedicated = false;
       this.#retire();
-      if (!this.#waitingAlone.isEmpty) this.hasRoom();
+      if (!this.#waitingDedicated.isEmpty) this.hasRoom();
     }
   }
 }
@@ -373,14 +377,14 @@ class Pool implements Dispatcher, Overseer {
 /** A goroutine on a worker that has called a parallel function. */
 class RelayedCaller implements Caller {
   readonly name: string;
-  readonly listens: boolean;
+  readonly wantsResult: boolean;
   readonly #agent: Agent;
   readonly #worker: PoolWorker;
   readonly #call: number;
 
-  constructor(agent: Agent, worker: PoolWorker, call: number, listens: boolean) {
+  constructor(agent: Agent, worker: PoolWorker, call: number, wantsResult: boolean) {
     this.name = `call ${call} of worker ${worker.number}`;
-    this.listens = listens;
+    this.wantsResult = wantsResult;
     this.#agent = agent;
     this.#worker = worker;
     this.#call = call;
@@ -388,13 +392,13 @@ class RelayedCaller implements Caller {
 
   answered({ kind, body }: Message): void {
     this.#worker.cancels.delete(this.#call);
-    if (!this.#worker.isLeaving) this.#worker.tell(message(kind, this.#call, body));
+    if (!this.#worker.isLeaving) this.#worker.post(message(kind, this.#call, body));
     else if (body !== null) this.#agent.slots.discard(body, 0);
   }
 
   failed(error: unknown): void {
     const body = newSlot();
-    this.#agent.slots.putOrKeep(carry(error), body, 0);
+    this.#agent.slots.putOrKeep(packError(error), body, 0);
     this.answered(message(THREW, this.#call, body));
   }
 }

@@ -1,6 +1,6 @@
 /** Functions that control the worker threads: Go's runtime.GOMAXPROCS and NumCPU, and `shutdown`. */
 
-import { isMainThread } from "../runtime/birth.ts";
+import { isMainThread } from "../runtime/start-data.ts";
 import { cores } from "../workers/index.ts";
 import { OnMainThreadOnlyError, ProcessorsError } from "./errors.ts";
 import { thePool } from "./pool.ts";

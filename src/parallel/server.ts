@@ -25,8 +25,8 @@ import {
   PANICKED,
   type PortableFunction,
   RUN,
-  RUN_ALONE,
-  RUN_UNHEARD,
+  RUN_DEDICATED,
+  RUN_NO_RESULT,
   type Runner,
   role,
 } from "../workers/index.ts";
@@ -51,21 +51,21 @@ class Server implements Dispatcher, Runner {
 
   constructor(channels: CallChannels) {
     this.#server = new CallServer(this.agent, channels, this);
-    swapPanicHandler((owner, error) => this.#tellPanic(owner, error));
+    swapPanicHandler((owner, error) => this.#postPanic(owner, error));
     new KeepAlive().set(true); // until the thread is closed
     this.#server.serve(channels);
   }
 
   dispatch(fn: number, args: Int32Array, caller: Caller): void {
-    this.#dispatch(caller.listens ? RUN : RUN_UNHEARD, fn, args, caller);
+    this.#dispatch(caller.wantsResult ? RUN : RUN_NO_RESULT, fn, args, caller);
   }
 
-  dispatchAlone(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void {
+  dispatchDedicated(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void {
     let hasEnded = false;
     // The call keeps its number until the main thread has answered, even if it was cancelled before.
-    const call = this.#dispatch(RUN_ALONE, fn, args, {
+    const call = this.#dispatch(RUN_DEDICATED, fn, args, {
       name: caller.name,
-      listens: true,
+      wantsResult: true,
       answered: (answer, where) => {
         if (!hasEnded) caller.answered(answer, where);
         else if (answer.body !== null) this.agent.slots.discard(answer.body, 0);
@@ -79,7 +79,7 @@ class Server implements Dispatcher, Runner {
     return (reason) => {
       if (hasEnded) return;
       hasEnded = true;
-      this.#server.tell(message(CANCEL, call, null));
+      this.#server.post(message(CANCEL, call, null));
       caller.failed(reason);
     };
   }
@@ -90,7 +90,7 @@ class Server implements Dispatcher, Runner {
       throw new StartedWhileImportedError(caller.name);
     }
     const call = this.#calls.add(caller);
-    this.#server.tell(message(kind, call, args, fn));
+    this.#server.post(message(kind, call, args, fn));
     return call;
   }
 
@@ -102,17 +102,17 @@ class Server implements Dispatcher, Runner {
   }
 
   /** Receives the answer to a call that this worker has made. */
-  heard(answer: Message): void {
+  onMessage(answer: Message): void {
     const caller = this.#calls.get(answer.call);
     this.#calls.remove(answer.call);
     caller?.answered(answer, "    at another worker");
   }
 
-  #tellPanic(owner: Owner, thrown: unknown): void {
+  #postPanic(owner: Owner, thrown: unknown): void {
     const { id, name } = owner;
     const started = startStack(owner) ?? null;
-    const told = (error: unknown): Panic => ({ id, name, started, error });
-    this.#server.tellError(PANICKED, 0, thrown, told);
+    const toBody = (error: unknown): Panic => ({ id, name, started, error });
+    this.#server.postError(PANICKED, 0, thrown, toBody);
   }
 }
 

@@ -29,29 +29,29 @@ import {
   type Agent,
   attempt,
   begin,
-  type Carried,
-  carriedHome,
-  carry,
   counter,
   describeThrown,
   type Handle,
   KIND,
+  type PackedError,
+  packError,
   registerConversion,
   registerKind,
+  unpackError,
   WAITS,
   withdraw,
 } from "../workers/index.ts";
 import "./go-wing.ts";
 
 // The layout of a shared context, after the words of its counter.
-const NATURE: number = counter.COUNTER_WORDS;
+const FLAGS: number = counter.COUNTER_WORDS;
 /** The slot of the cause. */
-const CAUSE: number = NATURE + 1;
+const CAUSE: number = FLAGS + 1;
 /** The deadline in milliseconds, or Infinity: a 64-bit float in two words. */
 const DEADLINE: number = CAUSE + 4;
 const CONTEXT_WORDS: number = DEADLINE + 2;
 
-// The bits of NATURE.
+// The bits of FLAGS.
 const IS_SIGNAL = 1;
 const NEVER_ENDS = 2;
 const BY_DEADLINE = 4;
@@ -92,7 +92,7 @@ function share(agent: Agent, value: Context | AbortSignal): number {
   const address = handles.allocate(KIND.context, CONTEXT_WORDS);
   const ctx = value instanceof AbortSignal ? contextFromSignal(value) : value;
   const neverEnds = ctx.done() === NEVER;
-  words[address + NATURE] = (ctx === value ? 0 : IS_SIGNAL) | (neverEnds ? NEVER_ENDS : 0);
+  words[address + FLAGS] = (ctx === value ? 0 : IS_SIGNAL) | (neverEnds ? NEVER_ENDS : 0);
   words[address + counter.COUNT] = 1;
   putDeadline(words, address, ctx.deadline() ?? Number.POSITIVE_INFINITY);
   handles.hold(value, address, abandoning(agent, address));
@@ -109,18 +109,18 @@ function announce(agent: Agent, address: number, ended: CancelContext): void {
   const { words } = agent.heap;
   putCause(agent, ended.cause, address + CAUSE);
   if (ended.err() === DeadlineExceeded) {
-    words[address + NATURE] = (words[address + NATURE] as number) | BY_DEADLINE;
+    words[address + FLAGS] = (words[address + FLAGS] as number) | BY_DEADLINE;
   }
   attempt(agent.thread, address, counter.finish, 0);
 }
 
 // Returns the function to call when the original has been garbage-collected. It ends the watches of other threads,
-// which would otherwise keep their signals alive for ever. (Made here, so that it does not refer to the original.)
+// which would otherwise keep their signals alive forever. (Made here, so that it does not refer to the original.)
 function abandoning({ heap, thread }: Agent, address: number): () => void {
   const { words } = heap;
   return () => {
     if (words[address + counter.COUNT] === 0) return;
-    words[address + NATURE] = (words[address + NATURE] as number) | IS_ABANDONED;
+    words[address + FLAGS] = (words[address + FLAGS] as number) | IS_ABANDONED;
     attempt(thread, address, counter.finish, 0);
   };
 }
@@ -128,9 +128,9 @@ function abandoning({ heap, thread }: Agent, address: number): () => void {
 // Writes the cause, or a description of it if it cannot cross. If shared memory has no room for either, the
 // context ends without a cause: cancelling must not fail.
 function putCause({ heap, slots }: Agent, cause: unknown, at: number): void {
-  for (const carried of [() => carry(cause), () => describeThrown(cause)]) {
+  for (const packed of [() => packError(cause), () => describeThrown(cause)]) {
     try {
-      slots.put(carried(), heap.words, at);
+      slots.put(packed(), heap.words, at);
       if (slots.isPlain(heap.words, at)) return;
       slots.discard(heap.words, at);
     } catch {
@@ -159,18 +159,23 @@ function deadlineOf(words: Int32Array, address: number): number | undefined {
 class ReceivedContext extends CancelContext {
   readonly #address: number;
   readonly #deadlineMs: number | undefined;
-  readonly #look: () => void;
+  readonly #refresh: () => void;
 
   /** @param look ends this context if the original has ended. */
-  constructor(parent: Context, address: number, deadlineMs: number | undefined, look: () => void) {
+  constructor(
+    parent: Context,
+    address: number,
+    deadlineMs: number | undefined,
+    refresh: () => void,
+  ) {
     super("receive", parent);
     this.#address = address;
     this.#deadlineMs = deadlineMs;
-    this.#look = look;
+    this.#refresh = refresh;
   }
 
   override err(): Error | undefined {
-    this.#look();
+    this.#refresh();
     return super.err();
   }
 
@@ -192,26 +197,26 @@ const forgotten = new FinalizationRegistry<() => void>((stop) => stop());
 
 function revive(agent: Agent, address: number): object {
   const { words } = agent.heap;
-  const nature = words[address + NATURE] as number;
-  const isSignal = (nature & IS_SIGNAL) !== 0;
-  const neverEnds = (nature & NEVER_ENDS) !== 0;
+  const flags = words[address + FLAGS] as number;
+  const isSignal = (flags & IS_SIGNAL) !== 0;
+  const neverEnds = (flags & NEVER_ENDS) !== 0;
   if (neverEnds && !isSignal) return background();
   // Everything that stands for the original on this thread ends with `source`, which refers to it weakly,
   // like any parent.
   const source = new CancelContext("receive", background());
   const controller = isSignal ? new AbortController() : null;
   const end = () => {
-    const last = words[address + NATURE] as number;
+    const last = words[address + FLAGS] as number;
     if (source.err() !== undefined || (last & IS_ABANDONED) !== 0) return;
     const cause = causeOf(agent, address);
     const byDeadline = (last & BY_DEADLINE) !== 0;
     source.cancel(byDeadline ? DeadlineExceeded : Canceled, cause);
     controller?.abort(cause);
   };
-  const look = () => {
+  const refresh = () => {
     if (Atomics.load(words, address + counter.COUNT) === 0) end();
   };
-  const ctx = new ReceivedContext(source, address, deadlineOf(words, address), look);
+  const ctx = new ReceivedContext(source, address, deadlineOf(words, address), refresh);
   ctx.endWith(source);
   const stop = neverEnds ? () => {} : watch(agent, address, end);
   if (controller === null) {
@@ -219,7 +224,7 @@ function revive(agent: Agent, address: number): object {
     return ctx;
   }
   addressesOf(agent).set(controller.signal, address);
-  return lookingFirst(controller.signal, look);
+  return refreshingSignal(controller.signal, refresh);
 }
 
 /**
@@ -240,7 +245,7 @@ function watch(agent: Agent, address: number, onEnd: () => void): () => void {
     isWatching = false;
     thread.putBack(waiter);
   };
-  loop.attend(waiter, () => {
+  loop.awaitUnref(waiter, () => {
     end();
     onEnd();
     handles.drop(address);
@@ -253,20 +258,20 @@ function watch(agent: Agent, address: number, onEnd: () => void): () => void {
   };
 }
 
-// Returns `signal`, changed to call `look` before it answers. A goroutine that never pauses does not let its
+// Returns `signal`, changed to call `refresh` before it answers. A goroutine that never pauses does not let its
 // abort event run.
-function lookingFirst(signal: AbortSignal, look: () => void): AbortSignal {
+function refreshingSignal(signal: AbortSignal, refresh: () => void): AbortSignal {
   const { prototype } = AbortSignal;
   return Object.defineProperties(signal, {
     aborted: {
       get: () => {
-        look();
+        refresh();
         return Reflect.get(prototype, "aborted", signal);
       },
     },
     throwIfAborted: {
       value: () => {
-        look();
+        refresh();
         prototype.throwIfAborted.call(signal);
       },
     },
@@ -276,8 +281,8 @@ function lookingFirst(signal: AbortSignal, look: () => void): AbortSignal {
 function causeOf({ heap, slots }: Agent, address: number): unknown {
   const { words } = heap;
   // No cause was written if the wait was ended by the death of a thread.
-  const carried = words[address + CAUSE] === 0 ? undefined : slots.peek(words, address + CAUSE);
-  return carried && carriedHome(carried as Carried, "    at another thread");
+  const packed = words[address + CAUSE] === 0 ? undefined : slots.peek(words, address + CAUSE);
+  return packed && unpackError(packed as PackedError, "    at another thread");
 }
 
 registerKind<Agent>(KIND.context, {

@@ -53,7 +53,7 @@ export class SharedOnce
     this.#thread = agent.thread.owner;
     this.#entering = new BlockingOp(agent, address, this.#queue, {
       step: once.enterOnce,
-      conclude: (outcome) => outcome === once.YOURS,
+      conclude: (outcome) => outcome === once.MUST_RUN,
     });
     this.#leaving = new ImmediateOp(agent, address, once.leaveOnce);
   }

@@ -107,7 +107,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
    * `yield* rLock(rw)` of `goroutine-kit/gen`.
    *
    * A goroutine that holds the lock for reading must not lock it for reading again: if a writer has come in
-   * between, the two wait for each other for ever, as in Go.
+   * between, the two wait for each other forever, as in Go.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the lock is not held.
    */

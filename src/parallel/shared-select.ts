@@ -27,7 +27,7 @@ import {
   entryOf,
   freeBuffer,
   leaveSelect,
-  MOST_ENTRIES,
+  MAX_ENTRIES,
   receive,
   type Selected,
   type SharedCase,
@@ -52,11 +52,11 @@ export class SelectAttempt {
   readonly #waiter: number;
 
   /**
-   * @throws {TooManyCasesError} if there are more than MOST_ENTRIES cases.
+   * @throws {TooManyCasesError} if there are more than MAX_ENTRIES cases.
    * @throws {CannotCrossError, SharedMemoryError} if a value cannot be sent to another thread.
    */
   constructor(agent: Agent, cases: readonly ChannelCase[]) {
-    if (cases.length > MOST_ENTRIES) throw new TooManyCasesError(cases.length, MOST_ENTRIES);
+    if (cases.length > MAX_ENTRIES) throw new TooManyCasesError(cases.length, MAX_ENTRIES);
     const { slots, thread } = agent;
     this.#agent = agent;
     this.#cases = cases.map(({ channel, sends }) => {

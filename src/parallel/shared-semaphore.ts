@@ -135,7 +135,7 @@ function checkSize(size: number): void {
   throw new SemaphoreSizeError(size, semaphore.MOST);
 }
 
-// A weight above the size is allowed: the request waits for ever, as in Go. It only has to fit into 32 bits.
+// A weight above the size is allowed: the request waits forever, as in Go. It only has to fit into 32 bits.
 function isWeight(weight: number): boolean {
   return Number.isInteger(weight) && weight >= 0 && weight <= semaphore.MOST;
 }

@@ -10,9 +10,9 @@ import { type Agent, CallThread, type HostEnd, type Message } from "../workers/i
 import { startServer } from "./server.ts";
 
 /** Receives the events of workers. */
-export interface Overseer {
+export interface WorkerListener {
   /** The worker has sent a message. */
-  heard(worker: PoolWorker, message: Message): void;
+  onMessage(worker: PoolWorker, message: Message): void;
   /** A worker that was full can take calls again. */
   hasRoom(): void;
   /** The worker has ended. It had not received the messages in `unread`. */
@@ -24,7 +24,7 @@ export class PoolWorker {
   readonly number: number;
   load = 0;
   /** True while one call has the worker to itself. */
-  isTaken = false;
+  isDedicated = false;
   /** True once the worker has sent a message. */
   isReady = false;
   /**
@@ -35,19 +35,19 @@ export class PoolWorker {
   #isLeaving = false;
   readonly #thread: CallThread;
 
-  constructor(agent: Agent, number: number, overseer: Overseer) {
+  constructor(agent: Agent, number: number, listener: WorkerListener) {
     this.number = number;
     this.#thread = new CallThread(
       agent,
       {
-        heard: (message) => {
+        onMessage: (message) => {
           this.isReady = true;
-          overseer.heard(this, message);
+          listener.onMessage(this, message);
         },
-        hasRoom: () => overseer.hasRoom(),
+        hasRoom: () => listener.hasRoom(),
         ended: (end, unread) => {
           this.#isLeaving = true;
-          overseer.ended(this, end, unread);
+          listener.ended(this, end, unread);
         },
       },
       (channels, onEnd) => startServer(channels, `goroutine-kit ${number}`, onEnd),
@@ -74,8 +74,8 @@ export class PoolWorker {
     return this.#isLeaving;
   }
 
-  tell(message: Message): void {
-    this.#thread.tell(message);
+  post(message: Message): void {
+    this.#thread.post(message);
   }
 
   /** Lets the worker end once it has received everything that was sent to it. */

@@ -92,7 +92,7 @@ function start<T, R>(
     const results = ordered && out.all === null ? new InOrder<R>(out, 2 * limit, ctx) : null;
     if (results !== null) group.tryGo(() => results.send());
     let [workers, idle, count] = [0, 0, 0];
-    const hire = () => {
+    const startWorker = () => {
       workers++;
       idle++;
       group.tryGo(work);
@@ -106,7 +106,7 @@ function start<T, R>(
         const number = count++;
         const entry = results?.add();
         reading.unlock();
-        if (--idle === 0 && workers < limit) hire();
+        if (--idle === 0 && workers < limit) startWorker();
         const returned = fn(next.value, ctx);
         const steps = stepsOf(returned, called);
         const result = (steps === null ? returned : yield* steps) as R;
@@ -120,7 +120,7 @@ function start<T, R>(
       reading.unlock();
       results?.end();
     }
-    hire();
+    startWorker();
     try {
       yield* wait(group);
     } finally {

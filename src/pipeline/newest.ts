@@ -37,32 +37,32 @@ export function debounce<T>(source: Source<T>, quietMs: number, cancel?: Cancel)
   return newest("debounce", source, quietMs, "received", cancel);
 }
 
-/** Emits nothing for `restMs` milliseconds after a value was sent, or received, whichever `restAfter` says. */
+/** Emits nothing for `pauseMs` milliseconds after a value was sent, or received, whichever `pauseAfter` says. */
 function newest<T>(
   word: string,
   source: Source<T>,
-  restMs: number,
-  restAfter: "sent" | "received",
+  pauseMs: number,
+  pauseAfter: "sent" | "received",
   cancel: Cancel | undefined,
 ): Stream<T> {
-  checkDuration(word, restMs);
+  checkDuration(word, pauseMs);
   const values = channelOf(word, source);
   return new Stream<T>(function* (out, ctx) {
     const timer = newTimer(Number.POSITIVE_INFINITY);
     let open = true;
-    let resting = false;
+    let isPaused = false;
     let kept: T[] = [];
     const rest = () => {
-      timer.reset(restMs);
-      resting = true;
+      timer.reset(pauseMs);
+      isPaused = true;
     };
     const sent = () => {
       kept = [];
-      if (restAfter === "sent") rest();
+      if (pauseAfter === "sent") rest();
     };
     try {
       while (open || kept.length > 0) {
-        const due = kept.length > 0 && !resting;
+        const due = kept.length > 0 && !isPaused;
         // A waiting receiver gets the kept value before the next one could replace it.
         if (due && out.channel.trySend(kept[0] as T)) {
           sent();
@@ -71,19 +71,19 @@ function newest<T>(
         const event = yield* select(
           {
             value: open ? recv(values) : null,
-            rested: resting ? recv(timer.c) : null,
+            rested: isPaused ? recv(timer.c) : null,
             sent: due ? send(out.channel, kept[0] as T) : null,
           },
           ctx,
         );
-        if (event.case === "rested") resting = false;
+        if (event.case === "rested") isPaused = false;
         else if (event.case === "sent") sent();
         else if (event.ok) {
           kept = [event.value];
-          if (restAfter === "received") rest();
+          if (pauseAfter === "received") rest();
         } else {
           open = false;
-          if (restAfter === "received") resting = false;
+          if (pauseAfter === "received") isPaused = false;
         }
       }
     } finally {

@@ -14,7 +14,7 @@
  */
 
 import { type ClockTimer, startTimer } from "./clock.ts";
-import { interrupts, tellInterrupt } from "./diagnostics.ts";
+import { interrupts, publishInterrupt } from "./diagnostics.ts";
 import { describe, type Goroutine } from "./goroutine.ts";
 import { awaitTimeout, hasTimeout } from "./platform.ts";
 import { asyncWaiter, fail, park, ready } from "./scheduler.ts";
@@ -146,7 +146,7 @@ function interruptible(w: Waiter, disarm: () => void): (error?: unknown) => bool
     // A waiter without a queue that was never readied belongs to a simulation that has ended.
     if (!waiting || queue === null) return false;
     waiting = false;
-    if (interrupts.hasSubscribers) tellInterrupt(w, queue.reason, queue.on.describe(), error);
+    if (interrupts.hasSubscribers) publishInterrupt(w, queue.reason, queue.on.describe(), error);
     queue.remove(w);
     w.mode = mode;
     w.resume = resume;

@@ -9,7 +9,7 @@
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
  */
 
-import { everySecond, requestsApart } from "./platform.ts";
+import { everySecond, isolatesRequests } from "./platform.ts";
 
 /** A started timer. */
 export interface ClockTimer {
@@ -168,7 +168,7 @@ let stopTicking: (() => void) | null = null;
 /** Returns the time in whole seconds and keeps `second` up to date for as long as it is read. */
 export function coarseSecond(): number {
   // In that case no timer outlives its request.
-  if (requestsApart) return Math.floor(clock.now() / 1000);
+  if (isolatesRequests) return Math.floor(clock.now() / 1000);
   asked = true;
   if (stopTicking === null) stopTicking = everySecond(tick);
   if (second < 0) second = Math.floor(clock.now() / 1000);

@@ -38,7 +38,7 @@ export interface Maker {
 export const thisCopy: Maker = { version: VERSION, protocol: PROTOCOL };
 
 /** A note for error messages if `value` comes from an incompatible copy, else an empty string. */
-export function strangeMaker(value: object): string {
+export function incompatibleCopyNote(value: object): string {
   const maker = (value as { [MAKER]?: Maker })[MAKER];
   if (maker === undefined || maker.protocol === PROTOCOL) return "";
   return ` of goroutine-kit ${maker.version}, which goroutine-kit ${VERSION} cannot work with (protocols ${maker.protocol} and ${PROTOCOL}): install one version of both`;

@@ -34,7 +34,7 @@ export function identityOf({ id, name }: Owner): Owner {
 }
 
 /** Publishes that the wait of `w`, which is still parked, is about to be cancelled or to time out. */
-export function tellInterrupt(w: Waiter, reason: string, on: string, error: unknown): void {
+export function publishInterrupt(w: Waiter, reason: string, on: string, error: unknown): void {
   const { owner } = w;
   interrupts.publish({ goroutine: owner && identityOf(owner), reason, on, error });
 }

@@ -14,7 +14,7 @@
  *   where the request that would resume the waiter may have ended.
  */
 
-import { afterMicrotasks, requestsApart } from "./platform.ts";
+import { afterMicrotasks, isolatesRequests } from "./platform.ts";
 import { ready } from "./scheduler.ts";
 import { simulated } from "./turn.ts";
 import { CALL, START, type Waiter } from "./waiter.ts";
@@ -65,7 +65,7 @@ const paces: Set<Pace> = new Set();
 let watching = false;
 
 function readyLate(w: Waiter, pace: Pace): void {
-  if (simulated || requestsApart || w.mode <= START || w.mode >= CALL) {
+  if (simulated || isolatesRequests || w.mode <= START || w.mode >= CALL) {
     ready(w);
     return;
   }

@@ -80,7 +80,7 @@ export function delist(g: Live): boolean {
   if (newer === null) return false;
   if (newer.id === AGED) {
     aged.end(g);
-    tellEnd(g);
+    publishEnd(g);
     return true;
   }
   newer.older = older;
@@ -88,11 +88,11 @@ export function delist(g: Live): boolean {
   g.older = null;
   g.newer = null;
   count--;
-  tellEnd(g);
+  publishEnd(g);
   return true;
 }
 
-function tellEnd(g: Live): void {
+function publishEnd(g: Live): void {
   if (watch !== null) watch.ended(g);
   if (ends.hasSubscribers) ends.publish({ goroutine: identityOf(g) });
 }
@@ -196,7 +196,7 @@ export function swapWorld(world: World): World {
 }
 
 /** Removes all goroutines from the list when their world ends. */
-export function leaveBehind(): void {
+export function abandonGoroutines(): void {
   let g = list.older;
   while (g !== null) {
     const { older } = g;

@@ -111,7 +111,7 @@ export class Wait implements WaitInfo {
 /** Wrapped, so that the same observer can be added twice. */
 let observers: readonly { readonly observer: Observer }[] = [];
 
-function tell<E extends keyof Observer>(
+function emit<E extends keyof Observer>(
   event: E,
   ...args: Parameters<NonNullable<Observer[E]>>
 ): void {
@@ -129,25 +129,25 @@ class Watch {
   readonly #waits = new WeakMap<Waiter, Wait>();
 
   started(g: Owner): void {
-    tell("started", g);
+    emit("started", g);
   }
 
   ended(g: Owner): void {
-    tell("ended", g);
+    emit("ended", g);
   }
 
   panicked(g: Owner, error: unknown): void {
-    tell("panicked", g, error);
+    emit("panicked", g, error);
   }
 
   leaked(leak: GoroutineLeak): void {
-    tell("leaked", leak);
+    emit("leaked", leak);
   }
 
   parked(w: Waiter, reason: string, on: readonly WaitedOn[]): void {
     const wait = new Wait(w, reason, on);
     this.#waits.set(w, wait);
-    tell("parked", wait);
+    emit("parked", wait);
   }
 
   /** `w` is being readied. May be called more than once for a wait that adapters resume in several steps. */
@@ -156,7 +156,7 @@ class Watch {
     if (wait === undefined) return;
     this.#waits.delete(w);
     const failed = w.mode === THROW || w.mode === FAILURE || w.mode === CALL_FAILURE;
-    tell("woken", wait, w.value, failed);
+    emit("woken", wait, w.value, failed);
   }
 
   passed(
@@ -165,11 +165,11 @@ class Watch {
     to: Owner | "buffer" | null,
     value: unknown,
   ): void {
-    tell("passed", { channel, from, to, value });
+    emit("passed", { channel, from, to, value });
   }
 
   stepped(g: Owner | null): void {
-    tell("stepped", g);
+    emit("stepped", g);
   }
 }
 

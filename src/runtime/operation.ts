@@ -87,11 +87,11 @@ export function performer(): Goroutine {
 }
 
 // Returns the running goroutine of each copy of this package.
-const everyRunning = sharedByCopies<(() => Owner | null)[]>("running", () => []);
-everyRunning.push(() => running);
+const runningByCopy = sharedByCopies<(() => Owner | null)[]>("running", () => []);
+runningByCopy.push(() => running);
 
 function performerOfOtherCopy(): Goroutine {
-  for (const runningThere of everyRunning) {
+  for (const runningThere of runningByCopy) {
     const g = runningThere() as Goroutine | null;
     if (g !== null && g.mode === GOROUTINE) return g;
   }

@@ -1,13 +1,13 @@
 /**
  * An interface to the other threads of the process, which may wake this thread after its event loop has run
- * dry, and which have a section each in a deadlock report. `src/workers` implements it when loaded.
+ * empty, and which have a section each in a deadlock report. `src/workers` implements it when loaded.
  *
  * Invariant: without `src/workers` there are no other threads.
  */
 
 export interface OtherThreads {
   /**
-   * Called when this thread's event loop has run dry. Returns whether it was kept alive because other threads
+   * Called when this thread's event loop has run empty. Returns whether it was kept alive because other threads
    * can still run and wake it.
    */
   keepAlive(): boolean;

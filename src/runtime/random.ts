@@ -59,7 +59,7 @@ let highest = 0;
  * Chooses uniformly among candidates that arrive one by one: returns whether the `nth` candidate (from 2 on)
  * replaces the current choice. Each candidate draws a number, and the highest wins.
  */
-export function takesPlace(nth: number): boolean {
+export function replacesChoice(nth: number): boolean {
   if (chooser !== null) return chooser(2) === 1;
   if (nth === 2) highest = randomBits();
   const drawn = randomBits();

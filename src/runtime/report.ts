@@ -145,7 +145,7 @@ function waitText(wait: ParkedWait): string {
 }
 
 /** Go's message when nothing can run: `runtime/proc.go`, checkdead. */
-export function deadlockWords({ goroutines }: Snapshot): string {
+export function deadlockMessage({ goroutines }: Snapshot): string {
   return goroutines.length === 0
     ? "fatal error: no goroutines (main called runtime.Goexit) - deadlock!"
     : "fatal error: all goroutines are asleep - deadlock!";
@@ -154,7 +154,7 @@ export function deadlockWords({ goroutines }: Snapshot): string {
 /** The deadlock message followed by every goroutine, with a section for each other thread. */
 export function deadlockReport(): string {
   const all = snapshot();
-  return [deadlockWords(all), withLeaks(dumpOf(all)), ...otherThreads.reports()].join("\n\n");
+  return [deadlockMessage(all), withLeaks(dumpOf(all)), ...otherThreads.reports()].join("\n\n");
 }
 
 /** Like `dump`, with a section for each other thread of the process. Blocks until they have answered. */

@@ -15,7 +15,7 @@
 import { coarseSecond, second } from "./clock.ts";
 import { watch } from "./observer.ts";
 import { currentOwner } from "./owner.ts";
-import { macrotask, requestsApart } from "./platform.ts";
+import { isolatesRequests, macrotask } from "./platform.ts";
 import { enqueue, promiseResolved, type Runnable, runOne, runQueueLength } from "./runqueue.ts";
 import { beginSimulatedTurns, endSimulatedTurns, onTurn, simulated, spend } from "./turn.ts";
 import {
@@ -66,7 +66,7 @@ export function heldPromise<T>(value: T): Promise<T> {
 
 /** Holds a waiter that is in no queue. */
 export function hold(w: Wakeable): void {
-  if (requestsApart && !simulated) macrotask(() => resume(w));
+  if (isolatesRequests && !simulated) macrotask(() => resume(w));
   else held.push(w);
 }
 
@@ -109,7 +109,7 @@ export function ready(w: Waiter): void {
   const { mode } = w;
   if (mode <= START) makeRunnable(w as unknown as Runnable);
   else if (mode >= CALL) (w.resume as Resume)(w);
-  else if (spend() || (requestsApart && !simulated)) settle(w);
+  else if (spend() || (isolatesRequests && !simulated)) settle(w);
   else held.push(w);
 }
 

@@ -1,6 +1,6 @@
 /**
  * Turns keep the event loop responsive. Promise jobs run before timers and I/O, so goroutines that keep
- * waking each other would otherwise block the process for ever.
+ * waking each other would otherwise block the process forever.
  *
  * Terms:
  * - A turn is the time between two visits to the platform's macrotask queue.
@@ -10,12 +10,12 @@
  * - A turn that exceeds TURN_MS ends: `spend` returns false until a macrotask starts the next turn, and the
  *   refused operations complete in that turn.
  * - Where requests are isolated (platform.ts) there are no turns, because the clock does not advance while
- *   code runs. Instead, `spend` returns false once every OPERATIONS_APART operations, and only that operation
+ *   code runs. Instead, `spend` returns false once every OPERATIONS_PER_ISOLATED_TURN operations, and only that operation
  *   takes a macrotask.
  * - In a simulation, `spend` always returns false, because the simulation decides who runs.
  */
 
-import { macrotask, requestsApart } from "./platform.ts";
+import { isolatesRequests, macrotask } from "./platform.ts";
 
 // With 1 ms, timers are late by about a millisecond at most; a macrotask costs 0.9 us.
 const TURN_MS = 1;
@@ -24,7 +24,7 @@ const TURN_MS = 1;
 const FIRST_STRIDE = 16;
 const LARGEST_STRIDE = 512;
 
-const OPERATIONS_APART = 4096;
+const OPERATIONS_PER_ISOLATED_TURN = 4096;
 
 // The platform's clock, captured at import since a test may replace it: a turn is real time.
 const { performance } = globalThis;
@@ -32,7 +32,7 @@ const { performance } = globalThis;
 let stride = FIRST_STRIDE;
 let credit = FIRST_STRIDE;
 let startMs = 0;
-let lookedAtMs = 0;
+let checkedAtMs = 0;
 let over = false;
 const listeners: (() => void)[] = [];
 
@@ -42,25 +42,25 @@ export let simulated = false;
 /** Counts completed operations. Returns false if the last one must wait for the next turn. */
 export function spend(operations = 1): boolean {
   credit -= operations;
-  return credit >= 0 || look();
+  return credit >= 0 || checkClock();
 }
 
-function look(): boolean {
+function checkClock(): boolean {
   if (simulated || over) {
     credit = 0;
     return false;
   }
-  if (requestsApart) {
-    credit = OPERATIONS_APART;
+  if (isolatesRequests) {
+    credit = OPERATIONS_PER_ISOLATED_TURN;
     return false;
   }
   const nowMs = performance.now();
-  const sinceLookMs = nowMs - lookedAtMs;
-  lookedAtMs = nowMs;
+  const sinceCheckMs = nowMs - checkedAtMs;
+  checkedAtMs = nowMs;
   // The cost of an operation includes what its goroutine does in between. Adapt the stride so that the clock
   // is read about four times a turn.
-  if (sinceLookMs > TURN_MS / 2) stride = stride > 1 ? stride >> 1 : 1;
-  else if (sinceLookMs < TURN_MS / 4 && stride < LARGEST_STRIDE) stride <<= 1;
+  if (sinceCheckMs > TURN_MS / 2) stride = stride > 1 ? stride >> 1 : 1;
+  else if (sinceCheckMs < TURN_MS / 4 && stride < LARGEST_STRIDE) stride <<= 1;
   if (nowMs - startMs < TURN_MS) {
     credit = stride;
     return true;
@@ -75,7 +75,7 @@ function next(): void {
   over = false;
   if (simulated) return;
   startMs = performance.now();
-  lookedAtMs = startMs;
+  checkedAtMs = startMs;
   credit = stride;
   for (const listener of listeners) listener();
 }

@@ -24,7 +24,7 @@ export class Semaphore implements WaitedOn {
   readonly size: number;
   readonly #id = nextWaitedOnId();
   readonly #waiters: WaitQueue = new WaitQueue("semaphore.Acquire", this);
-  readonly #hopeless: WaitQueue = new WaitQueue("semaphore.Acquire (more than its size)", this);
+  readonly #oversized: WaitQueue = new WaitQueue("semaphore.Acquire (more than its size)", this);
   // Most requests have a weight of 1, so their permit and promise are made only once.
   readonly #unit = new Permit(this, 1);
   readonly #acquiredUnit: Promise<Permit> = Promise.resolve(this.#unit);
@@ -119,7 +119,7 @@ export class Semaphore implements WaitedOn {
   }
 
   #queueFor(weight: number): WaitQueue {
-    return weight > this.size ? this.#hopeless : this.#waiters;
+    return weight > this.size ? this.#oversized : this.#waiters;
   }
 
   #permit(weight: number): Permit {

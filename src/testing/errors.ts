@@ -5,7 +5,7 @@
 
 import { describe } from "../runtime/goroutine.ts";
 import { textOf } from "../runtime/panic.ts";
-import { deadlockWords, dumpOf, type Snapshot } from "../runtime/report.ts";
+import { deadlockMessage, dumpOf, type Snapshot } from "../runtime/report.ts";
 
 /** The source of a run's choices: a seed, or a schedule of `exploreAll`. */
 export type Origin = number | readonly number[];
@@ -41,7 +41,7 @@ export class DeadlockError extends SimulationError {
 
 function deadlockText(all: Snapshot): string {
   const { goroutines } = all;
-  const text = deadlockWords(all);
+  const text = deadlockMessage(all);
   const silent = goroutines.filter((g) => g.waits.length === 0).map((g) => `${g.id} (${g.name})`);
   if (silent.length === 0) return text;
   return `${text}\nNot parked: goroutine ${silent.join(", ")}. It awaits a promise that no goroutine settles, or one of the platform (fetch, a file, setTimeout), which never settles in a simulation. Wrap it in external(), or sleep with goroutine-kit/time.`;

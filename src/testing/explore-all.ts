@@ -29,11 +29,11 @@ export interface FullExploration {
   /** Whether there are no other schedules after the first one tried. */
   readonly complete: boolean;
   /** The different results, by their text (JSON if possible), in the order of their first occurrence. */
-  readonly outcomes: ReadonlyMap<string, ScheduleSightings>;
+  readonly outcomes: ReadonlyMap<string, ScheduleOccurrences>;
 }
 
 /** The occurrences of a result. */
-export interface ScheduleSightings {
+export interface ScheduleOccurrences {
   /** The number of schedules that gave it. */
   readonly count: number;
   /** The first schedule that gave it. */
@@ -67,9 +67,9 @@ export async function exploreAll<T>(
     try {
       const { value } = await run(begun, fn, checked, path.choose);
       const text = textOf(value);
-      const sightings = outcomes.get(text);
-      if (sightings === undefined) outcomes.set(text, { count: 1, schedule: begun });
-      else sightings.count++;
+      const occurrences = outcomes.get(text);
+      if (occurrences === undefined) outcomes.set(text, { count: 1, schedule: begun });
+      else occurrences.count++;
     } catch (error) {
       const cause = error instanceof PanicError ? error.cause : error;
       throw cause instanceof NotRepeatableError ? cause : new ScheduleError(begun, tried, error);

@@ -19,7 +19,7 @@ export interface Exploration {
   /** The number of seeds tried. */
   readonly seeds: number;
   /** The different results, by their text (JSON if possible), in the order of their first occurrence. */
-  readonly outcomes: ReadonlyMap<string, Sightings>;
+  readonly outcomes: ReadonlyMap<string, Occurrences>;
   /** The number of steps of all runs. */
   readonly steps: number;
   /** The virtual time of all runs, in milliseconds. */
@@ -27,7 +27,7 @@ export interface Exploration {
 }
 
 /** The occurrences of a result. */
-export interface Sightings {
+export interface Occurrences {
   /** The number of runs that gave it. */
   readonly count: number;
   /** The first seed that gave it. */
@@ -57,9 +57,9 @@ export async function explore<T>(
     steps += seen.steps;
     elapsedMs += seen.elapsedMs;
     const text = textOf(seen.value);
-    const sightings = outcomes.get(text);
-    if (sightings === undefined) outcomes.set(text, { count: 1, seed });
-    else sightings.count++;
+    const occurrences = outcomes.get(text);
+    if (occurrences === undefined) outcomes.set(text, { count: 1, seed });
+    else occurrences.count++;
     await new Promise<void>((resolve) => macrotask(resolve));
   }
   if (tried === 0) throw new SeedsError(seeds);

@@ -1,12 +1,12 @@
 /** Testing: programs in virtual time on seeded schedules, and a check for leaked goroutines. */
 
 export * from "./errors.ts";
-export { type Exploration, explore, type Seeds, type Sightings } from "./explore.ts";
+export { type Exploration, explore, type Occurrences, type Seeds } from "./explore.ts";
 export {
   type ExploreAllOptions,
   exploreAll,
   type FullExploration,
-  type ScheduleSightings,
+  type ScheduleOccurrences,
 } from "./explore-all.ts";
 export { type LeakCheck, leakCheck } from "./leaks.ts";
 export type { SimulateOptions } from "./options.ts";

@@ -79,5 +79,5 @@ async function checkAndRun<T>(
  */
 export function external<T>(what: () => PromiseLike<T>): PromiseLike<T> {
   const promise = what();
-  return current()?.standStill(promise) ?? promise;
+  return current()?.pauseFor(promise) ?? promise;
 }

@@ -20,7 +20,7 @@
 
 import { swapClock } from "../runtime/clock.ts";
 import { Goroutine, spawn } from "../runtime/goroutine.ts";
-import { emptyWorld, leaveBehind, liveCount, swapWorld } from "../runtime/live.ts";
+import { abandonGoroutines, emptyWorld, liveCount, swapWorld } from "../runtime/live.ts";
 import { watch } from "../runtime/observer.ts";
 import { ambient, setRunning } from "../runtime/owner.ts";
 import { PanicError, swapPanicHandler } from "../runtime/panic.ts";
@@ -137,7 +137,7 @@ export class Simulation<T> {
     beginSimulation();
     this.#leave = () => {
       abandonWaits(outsiders);
-      leaveBehind();
+      abandonGoroutines();
       endSimulation();
       stopTranscript?.();
       swapPanicHandler(handler);
@@ -183,7 +183,7 @@ export class Simulation<T> {
   #takeSteps(): void {
     let drained = true;
     for (let steps = 0; steps < STEPS_PER_JOB; steps++) {
-      if (this.#unsettled > 0) return; // `standStill` goes on
+      if (this.#unsettled > 0) return; // `pauseFor` goes on
       const over = this.#over();
       if (!drained && (over || this.#idle)) break;
       if (over) {
@@ -283,7 +283,7 @@ export class Simulation<T> {
   // ----------------------------------------------------------------------------- platform promises
 
   /** Stops the run until `promise`, which the platform settles, has settled. */
-  async standStill<R>(promise: PromiseLike<R>): Promise<R> {
+  async pauseFor<R>(promise: PromiseLike<R>): Promise<R> {
     const resumed = parkAsync<void>(this.#external, VALUE);
     this.#unsettled++;
     const goOn = () => {

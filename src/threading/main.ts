@@ -4,15 +4,15 @@
  * Invariants:
  * - The process ends when the function and all non-daemon threads have ended. Daemons are stopped wherever
  *   they are.
- * - If the event loop runs dry before that, the remaining threads can never resume. Python would hang; here a
+ * - If the event loop runs empty before that, the remaining threads can never resume. Python would hang; here a
  *   report is written, and the process exits with 2.
  */
 
-import { isMainThread } from "../runtime/birth.ts";
 import { enlist } from "../runtime/live.ts";
 import { otherThreads } from "../runtime/other-threads.ts";
-import { exit, exitStatus, onEventLoopDry, writeReport } from "../runtime/platform.ts";
+import { exit, exitStatus, onEventLoopEmpty, writeReport } from "../runtime/platform.ts";
 import { type GoroutineState, type ParkedWait, snapshot } from "../runtime/report.ts";
+import { isMainThread } from "../runtime/start-data.ts";
 import { tracing } from "../runtime/trace.ts";
 import { enumerate, mainThread } from "./current.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";
@@ -38,7 +38,7 @@ const STATUS_DEADLOCK = 2;
 export function main(fn: () => unknown): void {
   if (typeof fn !== "function") throw new NotCallableError("main: fn", fn);
   if (!isMainThread) return;
-  const stopWatching = onEventLoopDry(() => {
+  const stopWatching = onEventLoopEmpty(() => {
     stopWatching();
     writeReport(deadlockReport());
     exit(STATUS_DEADLOCK);

@@ -14,7 +14,7 @@ import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.
 import { checkDuration } from "./duration.ts";
 
 /**
- * Waits for at least `durationMs` milliseconds. Does not wait if that is 0 or negative, and waits for ever if it is
+ * Waits for at least `durationMs` milliseconds. Does not wait if that is 0 or negative, and waits forever if it is
  * infinite.
  *
  * @param cancel ends the sleep: the promise rejects with the signal's reason.

@@ -26,7 +26,7 @@ export class Agent {
   /** Returns the calls that this thread has not begun. Called once the thread has been blocked for long. */
   giveBack: () => void = () => {};
   /** Moves the calls that wait for blocked threads to other threads. Returns whether there were any. */
-  relieveBlocked: () => boolean = () => false;
+  reassignBlocked: () => boolean = () => false;
 
   /**
    * Joins this thread to `buffer`, which was made by `makeHeap`.

@@ -42,7 +42,7 @@ type Levels = [1, 1, 1, 1, 1];
 type Below<L extends unknown[]> = L extends [unknown, ...infer Rest] ? Rest : [];
 
 /** `never` if `T` can cross, else the paths of the parts that cannot, as string literals. */
-type Stuck<T, More, Path extends string, L extends unknown[]> = L extends []
+type Uncrossable<T, More, Path extends string, L extends unknown[]> = L extends []
   ? never
   : unknown extends T
     ? never
@@ -52,17 +52,18 @@ type Stuck<T, More, Path extends string, L extends unknown[]> = L extends []
         ? Path
         : T extends ReadonlyMap<infer K, infer V>
           ?
-              | Stuck<K, More, `${Path}.keys()`, Below<L>>
-              | Stuck<V, More, `${Path}.values()`, Below<L>>
+              | Uncrossable<K, More, `${Path}.keys()`, Below<L>>
+              | Uncrossable<V, More, `${Path}.values()`, Below<L>>
           : T extends ReadonlySet<infer V>
-            ? Stuck<V, More, `${Path}.values()`, Below<L>>
+            ? Uncrossable<V, More, `${Path}.values()`, Below<L>>
             : T extends readonly (infer V)[]
-              ? Stuck<V, More, `${Path}[]`, Below<L>>
-              : { [K in keyof T & string]: Stuck<T[K], More, `${Path}.${K}`, Below<L>> }[keyof T &
-                  string];
+              ? Uncrossable<V, More, `${Path}[]`, Below<L>>
+              : {
+                  [K in keyof T & string]: Uncrossable<T[K], More, `${Path}.${K}`, Below<L>>;
+                }[keyof T & string];
 
-type StuckArguments<A extends unknown[], More> = {
-  [I in keyof A]-?: Stuck<A[I], More, `argument ${I & string}`, Levels>;
+type UncrossableArguments<A extends unknown[], More> = {
+  [I in keyof A]-?: Uncrossable<A[I], More, `argument ${I & string}`, Levels>;
 }[number];
 
 /**
@@ -78,7 +79,7 @@ interface CannotCross<Paths extends string> {
  * `More` are additional types that cross as a whole.
  */
 export type CheckedWith<More, A extends unknown[], R> = [
-  StuckArguments<A, More> | Stuck<R, More, "result", Levels>,
+  UncrossableArguments<A, More> | Uncrossable<R, More, "result", Levels>,
 ] extends [never]
   ? unknown
-  : CannotCross<StuckArguments<A, More> | Stuck<R, More, "result", Levels>>;
+  : CannotCross<UncrossableArguments<A, More> | Uncrossable<R, More, "result", Levels>>;

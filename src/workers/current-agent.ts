@@ -8,8 +8,8 @@
 import { Agent } from "./agent.ts";
 import { NoSharedMemoryError } from "./errors.ts";
 import { makeHeap } from "./memory/heap.ts";
-import { birth } from "./platform.ts";
-import { keepWatch } from "./waiting/watch.ts";
+import { startData } from "./platform.ts";
+import { detectDeadlocks } from "./waiting/deadlock.ts";
 import { Transfers } from "./wire/transfers.ts";
 
 let agent: Agent | undefined;
@@ -24,13 +24,13 @@ let transfers: Transfers | undefined;
 export function currentAgent(): Agent {
   if (agent === undefined) {
     if (typeof SharedArrayBuffer === "undefined") throw new NoSharedMemoryError();
-    const born = birth();
-    agent = new Agent(born?.memory ?? makeHeap(), born?.number);
-    if (born === undefined || born.port !== undefined) {
-      transfers = new Transfers(agent, born?.port ?? null);
+    const initial = startData();
+    agent = new Agent(initial?.memory ?? makeHeap(), initial?.number);
+    if (initial === undefined || initial.port !== undefined) {
+      transfers = new Transfers(agent, initial?.port ?? null);
       agent.slots.transport = transfers;
     }
-    keepWatch(agent);
+    detectDeadlocks(agent);
   }
   return agent;
 }

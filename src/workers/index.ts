@@ -5,13 +5,6 @@ export { Backlog } from "./calls/backlog.ts";
 export { type CallChannels, CallServer, type Runner } from "./calls/call-server.ts";
 export { CallThread, type CallThreadListener } from "./calls/call-thread.ts";
 export * from "./calls/message.ts";
-export {
-  type Carried,
-  carriedHome,
-  carry,
-  describeThrown,
-  sameEverywhere,
-} from "./carried-error.ts";
 export { recvBatch, recvBatchSync, sendBatch, sendBatchSync } from "./channel/batching.ts";
 export { CLOSED, receive, send } from "./channel/channel.ts";
 export {
@@ -40,7 +33,21 @@ export {
 } from "./memory/handles.ts";
 export { makeHeap } from "./memory/heap.ts";
 export { KIND, type Kind } from "./memory/object-head.ts";
-export { cores, endThread, type HostEnd, KeepAlive, laterIfAlive, onLoopDry } from "./platform.ts";
+export {
+  describeThrown,
+  type PackedError,
+  packError,
+  registerSentinel,
+  unpackError,
+} from "./packed-error.ts";
+export {
+  cores,
+  endThread,
+  type HostEnd,
+  KeepAlive,
+  laterIfAlive,
+  onLoopEmpty,
+} from "./platform.ts";
 export {
   addressOf,
   declare,
@@ -65,7 +72,7 @@ export * as rLock from "./sync/r-lock.ts";
 export * as rwMutex from "./sync/rw-mutex.ts";
 export * as semaphore from "./sync/semaphore.ts";
 export { type Plan, registerShared, SharedObject, Site, siteOf } from "./sync/shared-object.ts";
-export { DIED, entryOf, MOST_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
-export { registerStaying } from "./wire/refusal.ts";
+export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
+export { registerThreadLocal } from "./wire/refusal.ts";
 export { copySlot, newSlot } from "./wire/slot.ts";
 export { transfer } from "./wire/transfer.ts";

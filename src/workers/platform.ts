@@ -4,8 +4,8 @@
  * Invariant: no other file of this folder depends on the platform.
  */
 
-import { BIRTH, bornWith, isMainThread } from "../runtime/birth.ts";
 import { workerEnds, workerStarts } from "../runtime/diagnostics.ts";
+import { isMainThread, rawStartData, START_DATA } from "../runtime/start-data.ts";
 import type { StartWorker } from "../worker.ts";
 
 /** Keeps the process alive while it is held, until the platform has delivered something. */
@@ -29,7 +29,7 @@ export class Hold {
 
 /**
  * Like Hold, for deliveries from other threads. When all threads may be waiting for each other, a thread
- * releases all of these for a moment to see whether anything else keeps it alive; see watch.ts.
+ * releases all of these for a moment to see whether anything else keeps it alive; see deadlock.ts.
  */
 export class KeepAlive {
   static readonly #allHeld: Set<KeepAlive> = new Set();
@@ -58,11 +58,11 @@ export class KeepAlive {
 
 const LONGEST_INTERVAL_MS = 0x7fff_ffff;
 
-/** Whether this thread gets an event when its event loop runs dry, before it ends. Deno's workers do not. */
-export const hearsDryLoop: boolean = isMainThread || !("Deno" in globalThis);
+/** Whether this thread gets an event when its event loop runs empty, before it ends. Deno's workers do not. */
+export const hasEmptyLoopEvent: boolean = isMainThread || !("Deno" in globalThis);
 
-/** Calls `listener` each time the event loop of this thread runs dry, before the thread would end. */
-export function onLoopDry(listener: () => void): void {
+/** Calls `listener` each time the event loop of this thread runs empty, before the thread would end. */
+export function onLoopEmpty(listener: () => void): void {
   node?.on?.("beforeExit", listener);
 }
 
@@ -83,14 +83,14 @@ const latin1: Latin1 | undefined = (globalThis as { Buffer?: { prototype: Latin1
   ?.prototype;
 
 /** A number of arguments that every engine accepts. */
-const MOST_ARGUMENTS = 4096;
+const MAX_ARGUMENTS = 4096;
 
 /** Returns the string whose character codes are the bytes from `start` to `end`. */
 export function stringOf(bytes: Uint8Array, start: number, end: number): string {
   if (latin1?.latin1Slice !== undefined) return latin1.latin1Slice.call(bytes, start, end);
   let text = "";
-  for (let at = start; at < end; at += MOST_ARGUMENTS) {
-    const chunk = bytes.subarray(at, Math.min(end, at + MOST_ARGUMENTS));
+  for (let at = start; at < end; at += MAX_ARGUMENTS) {
+    const chunk = bytes.subarray(at, Math.min(end, at + MAX_ARGUMENTS));
     text += String.fromCharCode.apply(null, chunk as unknown as number[]);
   }
   return text;
@@ -111,9 +111,9 @@ export function writeString(text: string, bytes: Uint8Array, at: number): void {
 export type Port = InstanceType<typeof MessagePort>;
 
 /**
- * The initial data of a worker thread, in place before any module is evaluated there; see runtime/birth.ts.
+ * The initial data of a worker thread, in place before any module is evaluated there; see runtime/start-data.ts.
  */
-export interface Birth {
+export interface StartData {
   /** The shared memory of the process. */
   readonly memory: SharedArrayBuffer;
   /** The thread's number in the shared memory. */
@@ -133,8 +133,8 @@ export interface Birth {
 }
 
 /** Returns the initial data of this thread; undefined on the main thread. */
-export function birth(): Birth | undefined {
-  return bornWith() as Birth | undefined;
+export function startData(): StartData | undefined {
+  return rawStartData() as StartData | undefined;
 }
 
 /** A thread of the platform, as seen by the thread that started it. It does not keep the process alive. */
@@ -170,8 +170,8 @@ export function watchOtherEnd(port: Port): () => boolean {
   // The types do not know that `postMessage` returns whether anyone can receive the message. It returns undefined once
   // this end has closed too, which may be before the thread's end is reported.
   const reaches = () => (port.postMessage(null) as unknown) === true;
-  const tells = reaches();
-  return () => tells && !reaches();
+  const isSupported = reaches();
+  return () => isSupported && !reaches();
 }
 
 /** Returns the number of cores that this process can use. */
@@ -181,28 +181,28 @@ export function cores(): number {
 }
 
 /**
- * Starts a thread that gets `born` as its initial data and imports `born.entry`. `onEnd` is called once, when
+ * Starts a thread that gets `initial` as its initial data and imports `born.entry`. `onEnd` is called once, when
  * it has ended.
  */
-export function startHost(born: Birth, name: string, onEnd: (end: HostEnd) => void): Host {
-  const tellEnd = (end: HostEnd): void => {
+export function startHost(initial: StartData, name: string, onEnd: (end: HostEnd) => void): Host {
+  const reportEnd = (end: HostEnd): void => {
     if (workerEnds.hasSubscribers) workerEnds.publish({ name, ...end });
     onEnd(end);
   };
   if (workerStarts.hasSubscribers) workerStarts.publish({ name });
-  const start = programsOwn("start-worker") as StartWorker | undefined;
-  if (start !== undefined) return startByProgram(start, born, name, tellEnd);
+  const start = workerScriptValue("start-worker") as StartWorker | undefined;
+  if (start !== undefined) return startByProgram(start, initial, name, reportEnd);
   return workerThreads === undefined
-    ? startInBrowser(born, name, tellEnd)
-    : startInNode(workerThreads, born, name, tellEnd);
+    ? startInBrowser(initial, name, reportEnd)
+    : startInNode(workerThreads, initial, name, reportEnd);
 }
 
-function portsOf({ lifeline, port }: Birth): Port[] {
+function portsOf({ lifeline, port }: StartData): Port[] {
   return port === undefined ? [lifeline] : [lifeline, port];
 }
 
 /** Returns the value that worker.ts has stored under `name`. */
-export function programsOwn(name: "start-worker" | "loaded"): unknown {
+export function workerScriptValue(name: "start-worker" | "loaded"): unknown {
   return (globalThis as Record<symbol, unknown>)[Symbol.for(`goroutine-kit/${name}`)];
 }
 
@@ -210,7 +210,7 @@ type Listens = (event: string, listener: (value: never) => void) => void;
 
 function startByProgram(
   start: StartWorker,
-  born: Birth,
+  initial: StartData,
   name: string,
   onEnd: (end: HostEnd) => void,
 ): Host {
@@ -241,7 +241,7 @@ function startByProgram(
     worker.onmessage = () => end(undefined, 0); // see endThread
   }
   worker.unref?.();
-  worker.postMessage(born, portsOf(born) as never[]);
+  worker.postMessage(initial, portsOf(initial) as never[]);
   return {
     terminate: async () => {
       await worker.terminate();
@@ -281,30 +281,30 @@ function sourceOf(url: URL): URL {
 }
 
 /** Part of a message, between the URL of a module that a worker thread could not import and the reason. */
-const WRITE_INSTEAD: string =
+const IMPORT_ADVICE: string =
   ' could not be imported on a worker thread (in a bundle, give parallel and portable an id, "#name", and start the workers with serve and workersFrom of goroutine-kit/worker): ';
 
 // The boot code is a string rather than a file, so it also exists in a bundle and needs no loader.
 const NODE_BOOT = `
 const { workerData } = process.getBuiltinModule("node:worker_threads");
-globalThis[Symbol.for(${JSON.stringify(BIRTH)})] = workerData;
+globalThis[Symbol.for(${JSON.stringify(START_DATA)})] = workerData;
 (async () => {
   if (workerData.loader !== undefined) (await import(workerData.loader)).register();
   try {
     await import(workerData.entry);
   } catch (cause) {
-    throw new Error(workerData.entry + ${JSON.stringify(WRITE_INSTEAD)} + cause, { cause });
+    throw new Error(workerData.entry + ${JSON.stringify(IMPORT_ADVICE)} + cause, { cause });
   }
 })();`;
 
 function startInNode(
   { Worker }: WorkerThreads,
-  born: Birth,
+  initial: StartData,
   name: string,
   onEnd: (end: HostEnd) => void,
 ): Host {
-  const transferList = portsOf(born) as never[];
-  const worker = new Worker(NODE_BOOT, { eval: true, workerData: born, transferList, name });
+  const transferList = portsOf(initial) as never[];
+  const worker = new Worker(NODE_BOOT, { eval: true, workerData: initial, transferList, name });
   let failure: unknown;
   worker.on("error", (error: unknown) => {
     failure = error;
@@ -321,15 +321,15 @@ function startInNode(
 const BROWSER_BOOT = `
 onmessage = ({ data }) => {
   onmessage = null;
-  globalThis[Symbol.for(${JSON.stringify(BIRTH)})] = data;
+  globalThis[Symbol.for(${JSON.stringify(START_DATA)})] = data;
   import(data.entry).catch((cause) => setTimeout(() => {
-    throw new Error(data.entry + ${JSON.stringify(WRITE_INSTEAD)} + cause, { cause });
+    throw new Error(data.entry + ${JSON.stringify(IMPORT_ADVICE)} + cause, { cause });
   }));
 };`;
 
 // A browser does not end a worker after an error and does not report that a worker has closed itself.
 // `endThread` sends a message in that case.
-function startInBrowser(born: Birth, name: string, onEnd: (end: HostEnd) => void): Host {
+function startInBrowser(initial: StartData, name: string, onEnd: (end: HostEnd) => void): Host {
   const boot = URL.createObjectURL(new Blob([BROWSER_BOOT], { type: "text/javascript" }));
   const worker = new Worker(boot, { type: "module", name });
   let ended = false;
@@ -345,7 +345,7 @@ function startInBrowser(born: Birth, name: string, onEnd: (end: HostEnd) => void
     event.preventDefault();
     end(event.error ?? new Error(event.message));
   };
-  worker.postMessage(born, portsOf(born));
+  worker.postMessage(initial, portsOf(initial));
   return {
     terminate: async () => end(undefined),
   };
@@ -399,7 +399,7 @@ let loading: Promise<unknown> | undefined;
 
 /** Makes sure that this thread, which is not the main thread, can import `module`. */
 export async function makeLoadable(module: string): Promise<void> {
-  if (birth()?.loader !== undefined) return;
+  if (startData()?.loader !== undefined) return;
   const loader = loaderOf(module);
   if (loader === undefined) return;
   loading ??= import(

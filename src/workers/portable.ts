@@ -21,7 +21,7 @@ import {
 } from "./errors.ts";
 import type { SharedHeap } from "./memory/heap.ts";
 import { publish, published } from "./memory/published.ts";
-import { birth, makeLoadable, programsOwn, urlOf } from "./platform.ts";
+import { makeLoadable, startData, urlOf, workerScriptValue } from "./platform.ts";
 
 /** The location of a portable function, which can be sent to another thread. */
 export interface Place {
@@ -56,7 +56,7 @@ export function declare(module: string, fn: PortableFunction): Place {
   const url = isId ? module : module === undefined ? "" : urlOf(module);
   if (url === undefined) throw new ModuleUrlError(module);
   // A development server evaluates a changed module again, which declares the same ids again. Workers do not.
-  if (isId && birth() !== undefined && modules.has(url)) throw new DuplicateIdError(url);
+  if (isId && startData() !== undefined && modules.has(url)) throw new DuplicateIdError(url);
   const declared = isId ? [] : (modules.get(url) ?? []);
   if (declared.length === 0) modules.set(url, declared);
   const index = declared.length;
@@ -120,7 +120,7 @@ async function importModule(module: string): Promise<unknown> {
 }
 
 async function findById(place: Place): Promise<PortableFunction> {
-  const loaded = programsOwn("loaded") as Promise<unknown> | undefined;
+  const loaded = workerScriptValue("loaded") as Promise<unknown> | undefined;
   // If loading fails, this thread ends with the error, which fails all waiting calls. So never settle.
   await loaded?.catch(() => new Promise(() => {}));
   const fn = foundAlready(place);

@@ -14,10 +14,10 @@ import { addChild, recoverChild } from "./memory/children.ts";
 import { enrol } from "./memory/heap.ts";
 import { markEnding, setParent } from "./memory/thread-records.ts";
 import {
-  birth,
   type Host,
   type HostEnd,
   loaderOf,
+  startData,
   startHost,
   urlOf,
   watchOtherEnd,
@@ -55,10 +55,10 @@ export type Start<A> = (
  *   starts the workers.
  * @param play the function that a thread in this role runs. An error that it throws ends the thread.
  */
-export function role<A>(name: string, entry: string, play: (argument: A) => unknown): Start<A> {
-  const born = birth();
+export function role<A>(name: string, entry: string, run: (argument: A) => unknown): Start<A> {
+  const initial = startData();
   // Wait until this module and those that import it have been evaluated.
-  if (born?.role === name) setTimeout(() => play(born.argument as A), 0);
+  if (initial?.role === name) setTimeout(() => run(initial.argument as A), 0);
   return (argument, threadName, onEnd, onDeath) => {
     const { heap } = currentAgent();
     const number = enrol(heap.words);
@@ -67,7 +67,7 @@ export function role<A>(name: string, entry: string, play: (argument: A) => unkn
     const url = urlOf(entry) ?? "goroutine-kit";
     const loader = loaderOf(url);
     // Only threads started by the main thread get a port. Others could be reached only through their parent.
-    const transfers = born === undefined ? currentTransfers() : undefined;
+    const transfers = initial === undefined ? currentTransfers() : undefined;
     const channel = transfers && new MessageChannel();
     if (channel !== undefined) transfers?.connect(number, channel.port1);
     const { port1: line, port2: lifeline } = new MessageChannel();

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import {
   EVALUATED_AFTER,
-  MOST_ROUNDS,
+  MAX_ROUNDS,
   type Ratio,
   ratioOf,
   type Verdict,
@@ -65,7 +65,7 @@ async function answerUnder(
   const found = await runInterleaved(
     [row],
     {
-      rounds: { shown: 1, first: FEW_ROUNDS, most: MOST_ROUNDS },
+      rounds: { shown: 1, first: FEW_ROUNDS, most: MAX_ROUNDS },
       deadlineMs: Number.POSITIVE_INFINITY,
       signal: new AbortController().signal,
       onProgress: () => {},

@@ -48,7 +48,7 @@ export class TypeScriptProgram {
         await this.#start((g, line) => logs[g]?.push(line)).wait();
         ended = true;
       });
-      // No program uses timers, so goroutines that are idle after a macrotask are blocked for ever.
+      // No program uses timers, so goroutines that are idle after a macrotask are blocked forever.
       do await new Promise<void>((resolve) => setImmediate(resolve));
       while (!isIdle());
     } finally {

@@ -37,7 +37,7 @@ class SlowServer {
         ackWaitMs: 30_000,
         maxAttempts: 1,
         decode: () => Promise.resolve(1),
-        setAside: () => Promise.resolve(),
+        moveToFailed: () => Promise.resolve(),
         isDeleted: () => sleep(5000).then(() => false),
       },
       { window: 4 },

@@ -14,7 +14,7 @@ function blocksOf({ stderr }: ProgramResult): string[] {
 
 const MESSAGE = "fatal error: all goroutines are asleep - deadlock!";
 
-describe("a program whose goroutines all wait for ever exits with status 2 and a report", () => {
+describe("a program whose goroutines all wait forever exits with status 2 and a report", () => {
   it("that lists the goroutines of each thread", async () => {
     const result = await run("allThreads");
     const blocks = blocksOf(result);

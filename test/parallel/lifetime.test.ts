@@ -125,7 +125,7 @@ describe("a transferred buffer", () => {
     const nothing = () => {};
     agent.slots.transport = {
       pack: () => 1,
-      sendOff: nothing,
+      send: nothing,
       discard: nothing,
       arrival: () => null,
       receive: lost,

@@ -100,7 +100,7 @@ describe("a program ends", () => {
     expect(lines).toContain("thread 2 [Lock.acquire on <locked Lock>]: two");
   });
 
-  it("with status 2 if a remaining thread waits for ever", () => {
+  it("with status 2 if a remaining thread waits forever", () => {
     const { status, stderr } = run(`
       t.main(() => {
         new t.Thread({ target: () => new t.Event().wait(), name: "left" }).start();

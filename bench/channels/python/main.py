@@ -56,7 +56,7 @@ def main() -> None:
             )
             line = {"size": size, **how(program, size, scale)}
         print(json.dumps({"workload": name, **line}), flush=True)
-    # Some programs leave threads that wait for ever; a normal exit would join them.
+    # Some programs leave threads that wait forever; a normal exit would join them.
     sys.stdout.flush()
     os._exit(0)
 

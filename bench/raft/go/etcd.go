@@ -303,12 +303,12 @@ func (c *etcdCluster) stopLeader() {
 }
 
 func (c *etcdCluster) awaitLeader() error {
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
 		if leader := c.leader.Load(); leader != nil && leader.leads.Load() {
 			return nil
 		}
 	}
-	return fmt.Errorf("no leader within %v", patience)
+	return fmt.Errorf("no leader within %v", waitTimeout)
 }
 
 func (c *etcdCluster) ledgers() []*ledger {

@@ -55,7 +55,7 @@ func (c *etcdServers) start() error {
 			return err
 		}
 	}
-	c.client, err = clientv3.New(clientv3.Config{Endpoints: c.endpoints, DialTimeout: patience})
+	c.client, err = clientv3.New(clientv3.Config{Endpoints: c.endpoints, DialTimeout: waitTimeout})
 	if err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func freeAddress() string {
 }
 
 func (c *etcdServers) propose(client int, command []byte) (uint64, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	response, err := c.client.Put(ctx, fmt.Sprint("client-", client), string(command))
 	if err != nil {
@@ -84,7 +84,7 @@ func (c *etcdServers) propose(client int, command []byte) (uint64, error) {
 func (c *etcdServers) stopLeader() { panic("failover is not measured with processes") }
 
 func (c *etcdServers) awaitLeader() error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	response, err := c.client.Get(ctx, "leader")
 	if err != nil {
@@ -97,7 +97,7 @@ func (c *etcdServers) awaitLeader() error {
 // ledgers computes one ledger from all keys: each has the sequence number of its client's latest applied
 // command. The revision must have grown by one for each command.
 func (c *etcdServers) ledgers() []*ledger {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	response, err := c.client.Get(ctx, "client-", clientv3.WithPrefix())
 	if err != nil {

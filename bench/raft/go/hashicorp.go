@@ -38,7 +38,7 @@ func (c *hashicorpCluster) start() error {
 	var transports []*raft.InmemTransport
 	for i := 1; i <= c.settings.nodes; i++ {
 		address, transport := raft.NewInmemTransportWithTimeout(
-			raft.ServerAddress(fmt.Sprint("node-", i)), patience)
+			raft.ServerAddress(fmt.Sprint("node-", i)), waitTimeout)
 		servers = append(servers, raft.Server{ID: raft.ServerID(address), Address: address})
 		transports = append(transports, transport)
 	}
@@ -87,7 +87,7 @@ func (c *hashicorpCluster) newNode(id raft.ServerID, transport *raft.InmemTransp
 }
 
 func (c *hashicorpCluster) propose(_ int, command []byte) (uint64, error) {
-	future := c.leader.Load().raft.Apply(command, patience)
+	future := c.leader.Load().raft.Apply(command, waitTimeout)
 	switch err := future.Error(); err {
 	case nil:
 		return future.Response().(uint64), nil
@@ -111,7 +111,7 @@ func (c *hashicorpCluster) stopLeader() {
 }
 
 func (c *hashicorpCluster) awaitLeader() error {
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
 		for _, node := range c.nodes {
 			if node.raft.State() == raft.Leader && node.raft.VerifyLeader().Error() == nil {
 				c.leader.Store(node)
@@ -119,7 +119,7 @@ func (c *hashicorpCluster) awaitLeader() error {
 			}
 		}
 	}
-	return fmt.Errorf("no leader within %v", patience)
+	return fmt.Errorf("no leader within %v", waitTimeout)
 }
 
 func (c *hashicorpCluster) ledgers() []*ledger {

@@ -225,7 +225,7 @@ func quantiles(sample []time.Duration) []float64 {
 
 // settled waits until every ledger has all confirmed commands, and compares them.
 func settled(ledgers []*ledger, expected uint64) error {
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(waitTimeout)
 	var first uint32
 	for i, l := range ledgers {
 		count, disorder, sum := l.read()

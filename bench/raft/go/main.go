@@ -15,7 +15,7 @@ import (
 )
 
 // The time limit for elections and commits.
-const patience = 20 * time.Second
+const waitTimeout = 20 * time.Second
 
 // A cluster is the interface of a measured cluster.
 type cluster interface {

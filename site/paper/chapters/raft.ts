@@ -76,7 +76,7 @@ function basics(): readonly Block[] {
       "*State machine safety*: no two nodes ever apply different commands at one index.",
     ),
     paragraph(
-      "A cluster in production needs more than this core: *snapshots*, so that logs do not grow for ever; " +
+      "A cluster in production needs more than this core: *snapshots*, so that logs do not grow forever; " +
         "*membership changes* by joint consensus, which for a while needs a majority of both the old and the new " +
         "members; *leadership transfer*; *linearizable reads* that add nothing to the log; and *client sessions*, so " +
         "that a command sent twice is applied once.",

@@ -27,8 +27,8 @@ export function renderList(examples: readonly Example[], { width, paint }: Paper
         ? []
         : [`${i === 0 ? "" : "\n"}${paint.rule(chapter)}`]),
       `${number}  ${paint.label(name)}`,
-      ...setIn(shows, width),
-      ...(paper === undefined ? [] : setIn(`Paper: ${paper}`, width)),
+      ...indented(shows, width),
+      ...(paper === undefined ? [] : indented(`Paper: ${paper}`, width)),
     ].join("\n"),
   );
   return `${blocks.join("\n")}\n`;
@@ -36,7 +36,7 @@ export function renderList(examples: readonly Example[], { width, paint }: Paper
 
 const MARGIN = "    ";
 
-function setIn(text: string, width: number): string[] {
+function indented(text: string, width: number): string[] {
   return wrapLine(MARGIN + text, width, MARGIN);
 }
 

@@ -48,8 +48,8 @@ export class GoBuildError extends Error {
 }
 
 /** A program did not end within the time limit. */
-export class EndlessProgramError extends Error {
-  override readonly name = "EndlessProgramError";
+export class ProgramTimeoutError extends Error {
+  override readonly name = "ProgramTimeoutError";
   constructor(file: string, limitMs: number, output: string) {
     super(`${file}: did not end within ${limitMs} ms; its output was:\n${output}`);
   }
@@ -91,14 +91,14 @@ export class Runner implements AsyncDisposable {
   /**
    * Runs `program` and returns its outcome.
    *
-   * @throws {EndlessProgramError} (as a rejection) if it has not ended within a minute.
+   * @throws {ProgramTimeoutError} (as a rejection) if it has not ended within a minute.
    */
   async run(example: Example, program: Program): Promise<Outcome> {
     const { language, file } = program;
     if (language.name === "go" && !this.#hasGo) return { kind: "not installed", what: "Go" };
     const ending = await execute(this.#commandOf(example, program), this.#root);
     if (ending === undefined) return { kind: "not installed", what: language.title };
-    if (ending.late) throw new EndlessProgramError(file, LIMIT_MS, ending.stdout + ending.stderr);
+    if (ending.late) throw new ProgramTimeoutError(file, LIMIT_MS, ending.stdout + ending.stderr);
     return { kind: "ended", text: terminalText(language.name, ending) };
   }
 

@@ -16,12 +16,12 @@ import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
 import {
   type Environment,
-  FaultError,
   fileOf,
-  needed,
   type Output,
+  required,
   runCommand,
   tokenOf,
+  UsageError,
 } from "./options.ts";
 
 const HELP = `usage: goroutine-kit raft backup --output FILE --from URL [--tls-ca FILE] [--token-file FILE]
@@ -56,9 +56,9 @@ export function backup(
 ): Promise<number> {
   return runCommand(command, args, environment, output, async (values) => {
     const { from, data } = values;
-    const file = needed("output", values.output);
+    const file = required("output", values.output);
     if ((from === undefined) === (data === undefined))
-      throw new FaultError("either --from or --data is required");
+      throw new UsageError("either --from or --data is required");
     const ca = values["tls-ca"];
     const pieces =
       from === undefined
@@ -98,7 +98,7 @@ async function* backupOfNode(
   { token, ca }: { readonly token: string | undefined; readonly ca: string | undefined },
 ): AsyncGenerator<Uint8Array, void, void> {
   if (!URL.canParse(from))
-    throw new FaultError(`--from is ${from}; it must be a URL such as http://127.0.0.1:8001`);
+    throw new UsageError(`--from is ${from}; it must be a URL such as http://127.0.0.1:8001`);
   const url = new URL("/backup", from);
   const get = url.protocol === "https:" ? getEncrypted : getPlain;
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
@@ -113,10 +113,10 @@ async function* backupOfNode(
     }
     return;
   }
-  const said: Uint8Array[] = [];
-  for await (const piece of response as AsyncIterable<Uint8Array>) said.push(piece);
+  const body: Uint8Array[] = [];
+  for await (const piece of response as AsyncIterable<Uint8Array>) body.push(piece);
   throw new Error(
-    `${url} responded with status ${response.statusCode}: ${Buffer.concat(said).toString().trim()}`,
+    `${url} responded with status ${response.statusCode}: ${Buffer.concat(body).toString().trim()}`,
   );
 }
 

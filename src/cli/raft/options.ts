@@ -17,7 +17,7 @@ export interface Output {
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The command line is invalid. */
-export class FaultError extends Error {}
+export class UsageError extends Error {}
 
 type Kinds = Readonly<Record<string, "string" | "boolean">>;
 export type Values<K extends Kinds> = {
@@ -27,7 +27,7 @@ export type Values<K extends Kinds> = {
 /**
  * Returns the given options by name.
  *
- * @throws {FaultError}
+ * @throws {UsageError}
  */
 function readOptions<const K extends Kinds>(
   args: readonly string[],
@@ -47,7 +47,7 @@ function readOptions<const K extends Kinds>(
     }
     return read as Values<K>;
   } catch (error) {
-    if (error instanceof TypeError) throw new FaultError(error.message);
+    if (error instanceof TypeError) throw new UsageError(error.message);
     throw error;
   }
 }
@@ -55,47 +55,47 @@ function readOptions<const K extends Kinds>(
 function isYes(name: string, text: string | undefined): boolean {
   if (text === undefined || text === "false" || text === "0") return false;
   if (text === "true" || text === "1") return true;
-  throw new FaultError(
+  throw new UsageError(
     `${name} is ${JSON.stringify(text)} in the environment; it must be true or false`,
   );
 }
 
-/** @throws {FaultError} if the option was not given. */
-export function needed(name: string, value: string | undefined): string {
-  if (value === undefined) throw new FaultError(`--${name} is missing`);
+/** @throws {UsageError} if the option was not given. */
+export function required(name: string, value: string | undefined): string {
+  if (value === undefined) throw new UsageError(`--${name} is missing`);
   return value;
 }
 
 /**
  * Parses `1=host:port,2=host:port`.
  *
- * @throws {FaultError}
+ * @throws {UsageError}
  */
 export function peersOf(text: string): ReadonlyMap<number, Address> {
   const peers = new Map<number, Address>();
   for (const part of text.split(",")) {
     const [id = "", address = ""] = part.split("=");
-    const node = whole("a node in --peers", id);
-    if (peers.has(node)) throw new FaultError(`--peers names node ${node} twice`);
+    const node = integer("a node in --peers", id);
+    if (peers.has(node)) throw new UsageError(`--peers names node ${node} twice`);
     peers.set(node, addressOf(address));
   }
   return peers;
 }
 
-/** @throws {FaultError} */
+/** @throws {UsageError} */
 export function addressOf(text: string): Address {
   try {
     return parseAddress(text);
   } catch (error) {
-    if (error instanceof AddressError) throw new FaultError(error.message);
+    if (error instanceof AddressError) throw new UsageError(error.message);
     throw error;
   }
 }
 
-/** @throws {FaultError} */
-export function whole(what: string, text: string): number {
+/** @throws {UsageError} */
+export function integer(what: string, text: string): number {
   if (!/^[1-9]\d{0,14}$/.test(text))
-    throw new FaultError(
+    throw new UsageError(
       `${what} is ${JSON.stringify(text)}; it must be a whole number of at least 1`,
     );
   return Number(text);
@@ -104,13 +104,13 @@ export function whole(what: string, text: string): number {
 /**
  * Reads the file that an option names.
  *
- * @throws {FaultError}
+ * @throws {UsageError}
  */
 export function fileOf(name: string, path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
-    throw new FaultError(`--${name} cannot be read: ${(error as Error).message}`);
+    throw new UsageError(`--${name} cannot be read: ${(error as Error).message}`);
   }
 }
 
@@ -121,7 +121,7 @@ export function fileOf(name: string, path: string): string {
 export function tokenOf(file: string | undefined, environment: Environment): string | undefined {
   if (file === undefined) return environment["RAFT_TOKEN"] || undefined;
   const token = fileOf("token-file", file).trim();
-  if (token === "") throw new FaultError(`the file ${file} given by --token-file is empty`);
+  if (token === "") throw new UsageError(`the file ${file} given by --token-file is empty`);
   return token;
 }
 
@@ -150,7 +150,7 @@ export async function runCommand<const K extends Kinds>(
     return 0;
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    if (error instanceof FaultError) {
+    if (error instanceof UsageError) {
       err(`${name}: ${error.message}\n\n${help}`);
       return 2;
     }

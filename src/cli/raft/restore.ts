@@ -14,12 +14,12 @@ import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
 import {
   type Environment,
-  FaultError,
-  needed,
+  integer,
   type Output,
   peersOf,
+  required,
   runCommand,
-  whole,
+  UsageError,
 } from "./options.ts";
 
 const HELP = `usage: goroutine-kit raft restore --backup FILE --id N --data DIR --peers N=HOST:PORT,...
@@ -55,11 +55,13 @@ export function restore(
   environment: Environment = process.env,
 ): Promise<number> {
   return runCommand(command, args, environment, output, async (values) => {
-    const id = whole("--id", needed("id", values.id));
-    const data = needed("data", values.data);
-    const nodes = [...peersOf(needed("peers", values.peers)).keys()].sort((a, b) => a - b);
-    if (!nodes.includes(id)) throw new FaultError(`--peers has no address for node ${id}`);
-    const { nonce, version, state } = decodeBackup(await readFile(needed("backup", values.backup)));
+    const id = integer("--id", required("id", values.id));
+    const data = required("data", values.data);
+    const nodes = [...peersOf(required("peers", values.peers)).keys()].sort((a, b) => a - b);
+    if (!nodes.includes(id)) throw new UsageError(`--peers has no address for node ${id}`);
+    const { nonce, version, state } = decodeBackup(
+      await readFile(required("backup", values.backup)),
+    );
     const store = new KvStore();
     await store.restore(state);
     // The same for all nodes of the new cluster, and different from any other cluster's.

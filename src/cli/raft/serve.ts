@@ -11,19 +11,19 @@ import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
 import { newNode as newThreadsNode } from "../../raft/threads/node.ts";
 import { describeAddress } from "../../raft/transport/address.ts";
-import { observerWith, sayAs } from "./log.ts";
+import { loggerFor, observerWith } from "./log.ts";
 import {
   addressOf,
   type Environment,
-  FaultError,
   fileOf,
-  needed,
+  integer,
   type Output,
   peersOf,
+  required,
   runCommand,
   tokenOf,
+  UsageError,
   type Values,
-  whole,
 } from "./options.ts";
 
 const HELP = `usage: goroutine-kit raft serve --id N --data DIR --peers N=HOST:PORT,... [options]
@@ -99,22 +99,22 @@ export function serve(
 ): Promise<number> {
   return runCommand(command, args, environment, output, async (values) => {
     const { id, data, twin, options } = served(values, environment);
-    const say = sayAs(id, output.out);
+    const log = loggerFor(id, output.out);
     try {
       const storage = new DiskStorage(nodeDirectory(data), {
         node: id,
         founders: values.join ? [] : [...options.peers.keys()],
         onSync: (tookMs) => server.service.metrics.syncs.observe(tookMs),
         onTornTail: ({ file, offset, bytesCut }) =>
-          say(
+          log(
             "warn",
             `cut ${bytesCut} bytes at byte ${offset} of ${file}, an incomplete write left by a crash`,
           ),
       });
-      const server = new KvServer({ ...options, id, storage, observer: observerWith(say) });
-      await run(server, stop, twin, say);
+      const server = new KvServer({ ...options, id, storage, observer: observerWith(log) });
+      await run(server, stop, twin, log);
     } catch (error) {
-      if (error instanceof OptionError) throw new FaultError(error.message);
+      if (error instanceof OptionError) throw new UsageError(error.message);
       if (error instanceof Error) error.message = `node ${id}: ${error.message}`;
       throw error;
     }
@@ -126,34 +126,34 @@ async function run(
   server: KvServer,
   stop: AbortSignal,
   twin: string,
-  say: ReturnType<typeof sayAs>,
+  log: ReturnType<typeof loggerFor>,
 ): Promise<void> {
   await server.start();
   const { httpAddress, service } = server;
   const http = httpAddress === null ? "" : `, ${service.scheme}://${describeAddress(httpAddress)}`;
-  say("info", `ready (${twin}) at ${describeAddress(server.transport.address)}${http}`);
-  const told = new Promise<"told">((resolve) => {
-    if (stop.aborted) resolve("told");
-    stop.addEventListener("abort", () => resolve("told"), { once: true });
+  log("info", `ready (${twin}) at ${describeAddress(server.transport.address)}${http}`);
+  const stopped = new Promise<"stopped">((resolve) => {
+    if (stop.aborted) resolve("stopped");
+    stop.addEventListener("abort", () => resolve("stopped"), { once: true });
   });
-  if ((await Promise.race([told, server.ended()])) === "told") {
-    say("info", "stopping");
+  if ((await Promise.race([stopped, server.ended()])) === "stopped") {
+    log("info", "stopping");
     await server.handOver();
   }
   await server.stop();
-  say("info", "stopped");
+  log("info", "stopped");
 }
 
 function served(values: Values<typeof optionKinds>, environment: Environment) {
   const { twin = "csp", http, cluster } = values;
   const makeNode = twins[twin];
-  const id = whole("--id", needed("id", values.id));
-  const data = needed("data", values.data);
-  const peers = peersOf(needed("peers", values.peers));
+  const id = integer("--id", required("id", values.id));
+  const data = required("data", values.data);
+  const peers = peersOf(required("peers", values.peers));
   if (makeNode === undefined)
-    throw new FaultError(`--twin is ${twin}; it must be one of ${Object.keys(twins).join(", ")}`);
+    throw new UsageError(`--twin is ${twin}; it must be one of ${Object.keys(twins).join(", ")}`);
   const own = peers.get(id);
-  if (own === undefined) throw new FaultError(`--peers has no address for node ${id}`);
+  if (own === undefined) throw new UsageError(`--peers has no address for node ${id}`);
   const tls = certificatesOf(values);
   const token = tokenOf(values["token-file"], environment);
   const quota = values["quota-mb"];
@@ -175,9 +175,9 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
     tls,
     token,
     limits: {
-      maxStoreBytes: quota === undefined ? undefined : whole("--quota-mb", quota) * 2 ** 20,
+      maxStoreBytes: quota === undefined ? undefined : integer("--quota-mb", quota) * 2 ** 20,
     },
-    ...wholes(numbers),
+    ...integers(numbers),
   };
   return { id, data, twin, options };
 }
@@ -190,14 +190,14 @@ function certificatesOf(
   const names = ["tls-cert", "tls-key", "tls-ca"] as const;
   if (names.every((name) => values[name] === undefined)) return undefined;
   const [cert = "", key = "", ca = ""] = names.map((name) =>
-    fileOf(name, needed(name, values[name])),
+    fileOf(name, required(name, values[name])),
   );
   return { cert, key, ca };
 }
 
-function wholes(texts: Readonly<Record<string, string | undefined>>): Record<string, number> {
+function integers(texts: Readonly<Record<string, string | undefined>>): Record<string, number> {
   const numbers: Record<string, number> = {};
   for (const [name, text] of Object.entries(texts))
-    if (text !== undefined) numbers[name] = whole(name, text);
+    if (text !== undefined) numbers[name] = integer(name, text);
   return numbers;
 }

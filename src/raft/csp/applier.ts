@@ -21,6 +21,6 @@ export async function applyCommitted<Answer>(
   for await (const work of works) {
     const report = await application.carryOut(work);
     if (!applied.trySend(report))
-      await select({ told: send(applied, report), stopped: recv(ctx.done()) });
+      await select({ sent: send(applied, report), stopped: recv(ctx.done()) });
   }
 }

@@ -177,12 +177,12 @@ class Node<Answer> implements RaftNode<Answer> {
   /** Passes a request to the owner, and returns what the caller is told. */
   #ask<R, T>(channel: SendChan<R>, request: R & { readonly reply: ParkedReply<T> }): Promise<T> {
     const { reply } = request;
-    const { told } = reply;
+    const { promise } = reply;
     if (this.#state !== "started") reply.refuse(this.#notRunning());
-    if (reply.isOver || channel.trySend(request)) return told;
+    if (reply.isOver || channel.trySend(request)) return promise;
     // The channel is full. The caller waits for room, unless it cancels first.
     const sent = select({ sent: send(channel, request), ended: recv(this.#ended) });
-    return Promise.race([told, sent.then(() => told)]);
+    return Promise.race([promise, sent.then(() => promise)]);
   }
 
   #notRunning(): NotRunningError {

@@ -15,14 +15,14 @@ import type { Reply } from "../node/reply.ts";
 
 export class ParkedReply<T> implements Reply<T> {
   /** Resolves to the answer, or rejects with the reason for the refusal or cancellation. */
-  readonly told: Promise<T>;
+  readonly promise: Promise<T>;
   readonly #caller: Waiter;
 
   constructor(queue: WaitQueue) {
     const { waiter, promise } = asyncWaiter<T>(VALUE);
     park(waiter, queue);
     this.#caller = waiter;
-    this.told = promise;
+    this.promise = promise;
   }
 
   get isOver(): boolean {

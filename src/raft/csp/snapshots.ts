@@ -22,7 +22,7 @@ export async function saveSnapshots(
   for await (const { description, capture } of snapshots) {
     await storage.saveSnapshot(description, await capture.encode());
     const report: SnapshotReport = { kind: "saved", description };
-    await select({ told: send(reports, report), stopped: recv(ctx.done()) });
+    await select({ sent: send(reports, report), stopped: recv(ctx.done()) });
   }
 }
 
@@ -36,6 +36,6 @@ export async function readPieces(
   for await (const { node, offset, maxBytes } of requests) {
     const chunk = await storage.readChunk(offset, maxBytes);
     const report: SnapshotReport = { kind: "read", node, chunk };
-    await select({ told: send(reports, report), stopped: recv(ctx.done()) });
+    await select({ sent: send(reports, report), stopped: recv(ctx.done()) });
   }
 }

@@ -55,7 +55,7 @@ type OwnerCases = {
 };
 
 /** An event, other than the end of the node. */
-type Happening = Exclude<SelectEvent<OwnerCases>, { readonly case: "stopped" }>;
+type Input = Exclude<SelectEvent<OwnerCases>, { readonly case: "stopped" }>;
 
 export class Owner<Answer> {
   readonly #raft: Raft;
@@ -119,9 +119,9 @@ export class Owner<Answer> {
   #turn(cases: OwnerCases, event: SelectEvent<OwnerCases>): boolean {
     if (event.case === "stopped") return false;
     const nowMs = this.#clock.now();
-    this.#takeIn(event, nowMs);
+    this.#handle(event, nowMs);
     this.#takeMore(nowMs);
-    this.#carryOut();
+    this.#dispatchEffects();
     this.#arm(cases);
     return true;
   }
@@ -158,7 +158,7 @@ export class Owner<Answer> {
     cases.read = requested === null ? null : send(ch.requested, requested);
   }
 
-  #takeIn(event: Happening, nowMs: number): void {
+  #handle(event: Input, nowMs: number): void {
     const raft = this.#raft;
     const agenda = this.#agenda;
     switch (event.case) {
@@ -239,7 +239,7 @@ export class Owner<Answer> {
     }
   }
 
-  #carryOut(): void {
+  #dispatchEffects(): void {
     const raft = this.#raft;
     const roleChange = this.#agenda.conclude();
     if (roleChange !== null) this.#heartbeat.follow(roleChange);

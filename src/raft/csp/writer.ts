@@ -22,7 +22,7 @@ export async function writeToDisk(
     if (last !== undefined) {
       await storage.write(writes);
       if (!persisted.trySend(last.number))
-        await select({ told: send(persisted, last.number), stopped: recv(ctx.done()) });
+        await select({ sent: send(persisted, last.number), stopped: recv(ctx.done()) });
     }
     if (purgeTo > 0) await storage.purge(purgeTo);
   }

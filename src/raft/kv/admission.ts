@@ -28,7 +28,7 @@ export interface HttpAccess {
 }
 
 /** The response to a request that is denied. */
-export interface Objection {
+export interface Denial {
   readonly status: number;
   readonly error: string;
   readonly message: string;
@@ -36,35 +36,35 @@ export interface Objection {
 }
 
 /** Returns null if the request is allowed. `header` takes names in lower case. */
-export function objectionTo(
+export function denialOf(
   path: string,
   header: (name: string) => string | null,
   { scheme, token, hosts }: HttpAccess,
-): Objection | null {
+): Denial | null {
   const host = header("host") ?? "";
   const origin = header("origin");
   if (origin !== null && origin !== `${scheme}://${host}`)
-    return objection(403, "origin", `pages of ${origin} may not use this node`);
+    return denial(403, "origin", `pages of ${origin} may not use this node`);
   // Open to monitoring without a token: it reveals only which node is the leader.
   if (path === "/health") return null;
   if (token !== undefined) {
     if (isToken(tokenIn(header("authorization") ?? ""), token)) return null;
     const message =
       "a token is required: send Authorization: Bearer TOKEN, or the token as the password of any user";
-    return objection(401, "token", message, { "www-authenticate": 'Basic realm="Raft node"' });
+    return denial(401, "token", message, { "www-authenticate": 'Basic realm="Raft node"' });
   }
   const name = host.replace(/:\d+$/, "").toLowerCase();
   if (isIp(name) || name === "localhost" || hosts.has(name)) return null;
   const message = `${JSON.stringify(name)} is not a known name of this node; use its IP address, or start it with a token`;
-  return objection(403, "host", message);
+  return denial(403, "host", message);
 }
 
-function objection(
+function denial(
   status: number,
   error: string,
   message: string,
   headers: Readonly<Record<string, string>> = {},
-): Objection {
+): Denial {
   return { status, error, message, headers };
 }
 

@@ -41,7 +41,7 @@ export class ClientCalls {
       opened: () => {
         for (const [id, entry] of this.#calls) this.#send(id, entry);
       },
-      value: (value) => this.#heard(responseOf(value)),
+      value: (value) => this.#onValue(responseOf(value)),
       wanted: () => this.#calls.size > 0,
     });
   }
@@ -77,7 +77,7 @@ export class ClientCalls {
     this.#link.close();
   }
 
-  #heard(response: Response): void {
+  #onValue(response: Response): void {
     const entry = this.#calls.get(response.id);
     if (entry === undefined) return;
     if (response.kind === "refused") {

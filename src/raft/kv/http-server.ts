@@ -25,7 +25,7 @@ import { pipeline } from "node:stream/promises";
 import type { Address } from "../transport/address.ts";
 import { drained } from "../transport/sockets.ts";
 import type { TlsCertificates } from "../transport/tcp-options.ts";
-import { type HttpAccess, objectionTo } from "./admission.ts";
+import { denialOf, type HttpAccess } from "./admission.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { errorResponse, type HttpResponse, jsonOf, respondTo } from "./http.ts";
 import { refusalOf } from "./refusals.ts";
@@ -124,9 +124,9 @@ export class HttpServer {
       const value = request.headers[name];
       return typeof value === "string" ? value : null;
     };
-    const objection = objectionTo(path, header, this.#access);
-    if (objection !== null) {
-      const { status, error, message, headers } = objection;
+    const denial = denialOf(path, header, this.#access);
+    if (denial !== null) {
+      const { status, error, message, headers } = denial;
       answer(response, errorResponse(status, error, message, { ...headers, connection: "close" }));
       return;
     }

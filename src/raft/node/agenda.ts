@@ -72,7 +72,7 @@ export type SnapshotReport =
 type AgendaOptions<Answer> = Pick<CheckedNodeOptions<Answer>, "transport" | "storage" | "observer">;
 
 /** The maximum number of entries applied within a turn, so that a long catch-up does not delay heartbeats. */
-const MOST_APPLIED_AT_ONCE = 256;
+const MAX_APPLIED_AT_ONCE = 256;
 
 export class Agenda<Answer> {
   readonly proposals: Proposals<Answer> = new Proposals();
@@ -150,7 +150,7 @@ export class Agenda<Answer> {
    */
   conclude(): RoleChange | null {
     let { roleChange } = this.#takeEffects();
-    let room = MOST_APPLIED_AT_ONCE;
+    let room = MAX_APPLIED_AT_ONCE;
     for (;;) {
       const hasWritten = this.#writeNow();
       const applied = this.#applyNow(room);

@@ -18,7 +18,7 @@ import { startTimer } from "../../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform.ts";
 import { isIdle } from "../../runtime/scheduler.ts";
 import { simulated } from "../../runtime/turn.ts";
-import { type Raft, tellCommit } from "../rules/index.ts";
+import { broadcastCommit, type Raft } from "../rules/index.ts";
 import type { Proposal, Proposals } from "./proposals.ts";
 
 /** The duration of a round in a simulation. */
@@ -71,14 +71,14 @@ export class Gathering<Answer> {
     for (let n = 0; n < this.#maxTurnInputs && queue.length > 0 && hasRoom(raft); n++)
       proposals.propose(raft, queue.shift());
     this.#hasMore = queue.length > 0;
-    if (!this.#hasMore || !hasRoom(raft)) tellCommit(raft);
+    if (!this.#hasMore || !hasRoom(raft)) broadcastCommit(raft);
   }
 
   /** Ends a turn of the node. If commands are left and may be proposed, requests another turn. */
   goOn(raft: Raft): void {
     this.#isBusy = raft.uncommittedBytes > 0;
     if (this.#hasMore && hasRoom(raft)) this.#ready();
-    else if (raft.commitUntold) this.begin();
+    else if (raft.commitUnsent) this.begin();
   }
 }
 

@@ -16,7 +16,7 @@ import {
   type Configuration,
   changeJointly,
   changeSimply,
-  configurationOfNow,
+  currentConfiguration,
   hasLiveMajority,
   isJoint,
   lastIndex,
@@ -86,8 +86,8 @@ class Change {
     nowMs: number,
   ) {
     requireReady(raft);
-    const { voters, learners } = configurationOfNow(raft);
-    const newVoters = votersAfter(configurationOfNow(raft), changes).filter(
+    const { voters, learners } = currentConfiguration(raft);
+    const newVoters = votersAfter(currentConfiguration(raft), changes).filter(
       (node) => !voters.includes(node),
     );
     const joining = newVoters.filter((node) => !learners.includes(node));
@@ -129,7 +129,7 @@ class Change {
   #mayEnter(raft: Raft): boolean {
     if (!this.#leads(raft)) throw new OutcomeUnknownError("lost its leadership");
     if (!this.#haveCaughtUp(raft)) return false;
-    const voters = votersAfter(configurationOfNow(raft), this.#changes);
+    const voters = votersAfter(currentConfiguration(raft), this.#changes);
     if (hasLiveMajority(raft, voters)) return true;
     // A new leader may not have heard from all live nodes yet.
     if (raft.nowMs - this.#sinceMs < raft.options.electionTimeoutMs) return false;
@@ -161,10 +161,10 @@ class Change {
   #enter(raft: Raft): Entered | null {
     const { nowMs } = raft;
     try {
-      const index = needsJoint(configurationOfNow(raft), this.#changes)
+      const index = needsJoint(currentConfiguration(raft), this.#changes)
         ? changeJointly(raft, this.#changes, "automatic", nowMs)
         : changeSimply(raft, this.#changes, nowMs);
-      const now = configurationOfNow(raft);
+      const now = currentConfiguration(raft);
       return isJoint(now)
         ? { index, isJoint: true, configuration: leaveJoint(now) }
         : { index, isJoint: false, configuration: now };

@@ -7,7 +7,7 @@
 import type { Cancel } from "../../runtime/cancel.ts";
 import {
   type Configuration,
-  configurationOfNow,
+  currentConfiguration,
   lastIndex,
   type MembershipChange,
   type NodeId,
@@ -156,6 +156,6 @@ export function statusOf(raft: Raft): NodeStatus {
     commitIndex,
     appliedIndex,
     snapshotIndex: snapshot?.index ?? 0,
-    configuration: configurationOfNow(raft),
+    configuration: currentConfiguration(raft),
   };
 }

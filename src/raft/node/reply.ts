@@ -51,7 +51,7 @@ export class ReplyQueue<Answer> {
     const reply = this.#replies[this.#head] as Reply<Answer>;
     this.#replies[this.#head++] = null;
     if (this.#head === this.#replies.length) this.#clear();
-    else if (this.#head >= LONGEST_GONE && this.#head * 2 >= this.#replies.length) this.#sweep();
+    else if (this.#head >= MAX_VACANT && this.#head * 2 >= this.#replies.length) this.#sweep();
     return reply;
   }
 
@@ -69,4 +69,4 @@ export class ReplyQueue<Answer> {
 }
 
 /** The number of removed elements at the front that is always tolerated. */
-const LONGEST_GONE = 256;
+const MAX_VACANT = 256;

@@ -44,7 +44,7 @@ export interface Decisions {
    * 4.2.3: a node that has heard from a leader within the minimum election timeout ignores vote requests and
    * their term.
    */
-  standsByLeader(sinceLeaderMs: number, electionTimeoutMs: number): boolean;
+  hasRecentLeader(sinceLeaderMs: number, electionTimeoutMs: number): boolean;
   /** 5.2, 6: an election takes a majority, in a joint configuration of both halves. */
   electionTally(
     configuration: Configuration,
@@ -87,7 +87,7 @@ export const decisions: Decisions = {
 
   wouldVote: isUpToDate,
 
-  standsByLeader(sinceLeaderMs, electionTimeoutMs) {
+  hasRecentLeader(sinceLeaderMs, electionTimeoutMs) {
     return sinceLeaderMs < electionTimeoutMs;
   },
 

@@ -5,7 +5,7 @@
 
 import { describeConfiguration } from "./membership/configuration.ts";
 import type { Message } from "./messages.ts";
-import { configurationOfNow, type Raft } from "./raft.ts";
+import { currentConfiguration, type Raft } from "./raft.ts";
 import { lastIndex } from "./replication/log.ts";
 
 /** Formats a message, such as `1 -> 2 append term 3: after 7 of term 2, entries 8 to 9, commit 7`. */
@@ -67,6 +67,6 @@ export function describeNode(raft: Raft): string {
     `node ${options.id} ${role} term ${term}, leader ${leader ?? "unknown"}, ` +
     `vote ${votedFor ?? "none"}, log ${log.purgedIndex + 1} to ${lastIndex(log)}, ` +
     `durable ${raft.durability.stableIndex}, committed ${commitIndex}, applied ${appliedIndex}, ` +
-    describeConfiguration(configurationOfNow(raft))
+    describeConfiguration(currentConfiguration(raft))
   );
 }

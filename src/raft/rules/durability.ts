@@ -96,7 +96,7 @@ export function isUnwritten(durability: Durability, lastIndex: number): boolean 
 }
 
 /** Returns the number of the write after which the present state is durable. */
-export function writeOfNow(durability: Durability, lastIndex: number): number {
+export function currentWrite(durability: Durability, lastIndex: number): number {
   return durability.writesIssued + (isUnwritten(durability, lastIndex) ? 1 : 0);
 }
 

@@ -88,13 +88,18 @@ export type * from "./messages.ts";
 export { type CheckedOptions, checkOptions, type RaftOptions, withDefaults } from "./options.ts";
 export {
   type ChunkRequest,
-  configurationOfNow,
+  currentConfiguration,
   type Raft,
   type ReadyRead,
   type Role,
 } from "./raft.ts";
 export { receive } from "./receive.ts";
-export { nextAppend, replicate, tellCommit, unreachable } from "./replication/append-entries.ts";
+export {
+  broadcastCommit,
+  nextAppend,
+  replicate,
+  unreachable,
+} from "./replication/append-entries.ts";
 export { hasCommittedInTerm } from "./replication/commit.ts";
 export { type Entry, type EntryKind, entryBytes, noData } from "./replication/entry.ts";
 export { checkQuorum, heartbeatTimeout } from "./replication/heartbeat.ts";

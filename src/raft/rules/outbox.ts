@@ -8,7 +8,7 @@
  *   other vote.
  */
 
-import { writeOfNow } from "./durability.ts";
+import { currentWrite } from "./durability.ts";
 import type { Message } from "./messages.ts";
 import type { Raft } from "./raft.ts";
 import { lastIndex } from "./replication/log.ts";
@@ -16,7 +16,7 @@ import { lastIndex } from "./replication/log.ts";
 /** Sends the message as soon as it may leave. */
 export function send(raft: Raft, message: Message): void {
   const { durability } = raft;
-  const afterWrite = writeOfNow(durability, lastIndex(raft.log));
+  const afterWrite = currentWrite(durability, lastIndex(raft.log));
   const held = message.to === raft.options.id || raft.decisions.waitsForDisk(message);
   if (held && afterWrite > durability.writesPersisted)
     durability.held.push({ afterWrite, message });

@@ -107,8 +107,8 @@ export interface Raft {
   /** The followers to consider for the next appends. */
   readonly due: Progress[];
   uncommittedBytes: number;
-  /** True if some followers may not know the commit index yet; see tellCommit. */
-  commitUntold: boolean;
+  /** True if some followers may not know the commit index yet; see broadcastCommit. */
+  commitUnsent: boolean;
   round: number;
   readonly readRounds: ReadRound[];
   waitingReads: WaitingRead[];
@@ -132,7 +132,7 @@ export interface Raft {
 }
 
 /** Returns the configuration in force: the latest one in the log, committed or not (thesis 4.1). */
-export function configurationOfNow(raft: Raft): Configuration {
+export function currentConfiguration(raft: Raft): Configuration {
   return inForce(raft.history).configuration;
 }
 

@@ -12,11 +12,11 @@
 
 import { confirmReads, receiveReadReply, receiveReadRequest } from "./clients/reads.ts";
 import {
+  hasRecentLeader,
   receivePreVote,
   receivePreVoteReply,
   receiveVote,
   receiveVoteReply,
-  standsByLeader,
 } from "./election/election.ts";
 import { receiveTimeoutNow } from "./election/transfer.ts";
 import { MessageError } from "./errors.ts";
@@ -76,7 +76,7 @@ export function receive(raft: Raft, message: Message, nowMs: number): void {
 function enterTermOf(raft: Raft, message: Message): boolean {
   const { kind, from, term } = message;
   if (kind === "preVote" || (kind === "preVoteReply" && message.granted)) return true;
-  if (kind === "vote" && message.cause === "timeout" && standsByLeader(raft)) return false;
+  if (kind === "vote" && message.cause === "timeout" && hasRecentLeader(raft)) return false;
   const isLeader = kind === "append" || kind === "heartbeat" || kind === "snapshotChunk";
   becomeFollower(raft, term, isLeader ? from : null);
   return true;

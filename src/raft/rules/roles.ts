@@ -13,7 +13,7 @@ import { BrokenSafetyError } from "./errors.ts";
 import { isVoter } from "./membership/configuration.ts";
 import { markAllDue, trackMembers } from "./membership/members.ts";
 import { send } from "./outbox.ts";
-import { configurationOfNow, type Raft, type Role } from "./raft.ts";
+import { currentConfiguration, type Raft, type Role } from "./raft.ts";
 import { entryBytes, noData } from "./replication/entry.ts";
 import { entriesBetween, lastIndex } from "./replication/log.ts";
 
@@ -48,7 +48,7 @@ export function becomeCandidate(raft: Raft): void {
   enterTerm(raft, raft.term + 1, id);
   enterRole(raft, "candidate", null);
   raft.timerMs = raft.nowMs;
-  if (isVoter(configurationOfNow(raft), id))
+  if (isVoter(currentConfiguration(raft), id))
     send(raft, { kind: "voteReply", from: id, to: id, term: raft.term, granted: true });
 }
 

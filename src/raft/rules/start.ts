@@ -87,7 +87,7 @@ export function startRaft(
     progress: new Map(),
     due: [],
     uncommittedBytes: 0,
-    commitUntold: false,
+    commitUnsent: false,
     round: 0,
     readRounds: [],
     waitingReads: [],

@@ -17,7 +17,7 @@ import {
 } from "../rules/index.ts";
 import { isUpToDate } from "../rules/replication/log.ts";
 import type { MemoryDisk } from "../storage/memory.ts";
-import { soundNetwork } from "../transport/memory.ts";
+import { reliableNetwork } from "../transport/memory.ts";
 import type { FaultProfile } from "./fault-profile.ts";
 import type { RunOptions } from "./run.ts";
 import { runSeed, SeedFailedError } from "./sweep.ts";
@@ -28,7 +28,7 @@ export interface Bug {
   /** The wrong decisions. */
   readonly decisions?: Partial<Decisions>;
   /** Damages the disk at each restart. */
-  readonly spoilDisk?: (disk: MemoryDisk) => void;
+  readonly corruptDisk?: (disk: MemoryDisk) => void;
   /** Makes the conditions that expose the bug more frequent than in random profiles. */
   readonly alter?: (profile: FaultProfile) => FaultProfile;
   /** The number of seeds within which the bug must be caught. */
@@ -53,7 +53,7 @@ export async function findBug(bug: Bug, makeNode: RunOptions["makeNode"]): Promi
   const options: RunOptions = {
     makeNode,
     decisions: { ...decisions, ...bug.decisions },
-    spoilDisk: bug.spoilDisk,
+    corruptDisk: bug.corruptDisk,
   };
   for (let seed = 1; seed <= bug.seeds; seed++)
     try {
@@ -96,7 +96,7 @@ function shortLeaderships(profile: FaultProfile): FaultProfile {
       heartbeatMs: 30,
       syncMs: [0.1, 5],
       limits: { ...cluster.limits, maxAppendEntries: 1, maxInflightAppends: 1 },
-      network: { ...soundNetwork, minDelayMs: 10, maxDelayMs: 20 },
+      network: { ...reliableNetwork, minDelayMs: 10, maxDelayMs: 20 },
     },
     weights: { ...noFaults, deposeLeaders: 10, heal: 8, start: 4 },
     intervalMs: [0, 50],
@@ -106,7 +106,7 @@ function shortLeaderships(profile: FaultProfile): FaultProfile {
 
 /** Leaders are isolated, completely or in part, while clients continue to read from them. */
 function deposedLeaders(profile: FaultProfile): FaultProfile {
-  const network = { ...soundNetwork, minDelayMs: 0.5, maxDelayMs: 5 };
+  const network = { ...reliableNetwork, minDelayMs: 0.5, maxDelayMs: 5 };
   return {
     cluster: {
       ...profile.cluster,
@@ -142,7 +142,7 @@ function frequentMembershipChanges(profile: FaultProfile): FaultProfile {
       heartbeatMs: 30,
       syncMs: [0.1, 5],
       snapshotEveryEntries: 10_000,
-      network: { ...soundNetwork, dropRate: 0.02, minDelayMs: 1, maxDelayMs: 15 },
+      network: { ...reliableNetwork, dropRate: 0.02, minDelayMs: 1, maxDelayMs: 15 },
     },
     weights: { ...noFaults, change: 3, replace: 12, split: 1, heal: 8 },
     intervalMs: [20, 600],
@@ -157,12 +157,18 @@ function frequentReboots(profile: FaultProfile): FaultProfile {
     cluster: {
       ...cluster,
       voters: 5,
-      // Only this kind of disk supports `spoilDisk`.
+      // Only this kind of disk supports `corruptDisk`.
       disk: "wholeWrites",
       electionTimeoutMs: 150,
       heartbeatMs: 30,
       syncMs: [0.1, 1],
-      network: { ...soundNetwork, reorderRate: 0.3, reorderMs: 200, minDelayMs: 1, maxDelayMs: 60 },
+      network: {
+        ...reliableNetwork,
+        reorderRate: 0.3,
+        reorderMs: 200,
+        minDelayMs: 1,
+        maxDelayMs: 60,
+      },
     },
     weights: { ...noFaults, reboot: 20, isolate: 2, heal: 2 },
     intervalMs: [5, 60],
@@ -208,7 +214,7 @@ export const bugs: readonly Bug[] = [
   },
   {
     name: "forgets its vote when it restarts (3.8)",
-    spoilDisk: (disk) => {
+    corruptDisk: (disk) => {
       const forgetful: HardState = { ...disk.hardState, votedFor: null };
       disk.hardState = forgetful;
     },
@@ -217,7 +223,7 @@ export const bugs: readonly Bug[] = [
   },
   {
     name: "forgets its term when it restarts (figure 2)",
-    spoilDisk: (disk) => {
+    corruptDisk: (disk) => {
       disk.hardState = { ...disk.hardState, term: Math.max(0, disk.hardState.term - 1) };
     },
     alter: frequentReboots,
@@ -266,7 +272,7 @@ export const bugs: readonly Bug[] = [
   },
   {
     name: "does not ignore vote requests while it has a leader (4.2.3)",
-    decisions: { standsByLeader: () => false },
+    decisions: { hasRecentLeader: () => false },
     alter: deposedLeaders,
     seeds: 1000,
   },

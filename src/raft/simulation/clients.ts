@@ -12,7 +12,7 @@ import { type NodeId, RefusedError } from "../rules/index.ts";
 import type { Cluster } from "./cluster.ts";
 import { type Answer, type Call, describeCall } from "./history.ts";
 import { encodeCommand } from "./registers.ts";
-import { drawMs, PatienceError, pause, within } from "./waiting.ts";
+import { drawMs, pause, WaitTimeoutError, within } from "./waiting.ts";
 
 export interface ClientOptions extends ClientLoad {
   readonly id: number;
@@ -49,9 +49,9 @@ const ATTEMPTS_PER_OPERATION = 4;
 export async function runClient(cluster: Cluster, options: ClientOptions): Promise<ClientReport> {
   const report: ClientReport = { answered: 0, unknown: 0, refused: 0 };
   const known: Known = { values: new Map(), node: null };
-  const mostAttempts = ATTEMPTS_PER_OPERATION * options.operations;
+  const maxAttempts = ATTEMPTS_PER_OPERATION * options.operations;
   const isDone = () => report.answered + report.unknown >= options.operations;
-  for (let n = 0; n < mostAttempts && !isDone(); n++) {
+  for (let n = 0; n < maxAttempts && !isDone(); n++) {
     await pause(drawMs(0, options.idleMs));
     const key = options.keys[randomBelow(options.keys.length)] as string;
     const value = `${options.id}.${n}`;
@@ -94,17 +94,17 @@ async function perform(
   if (node === null) return { outcome: "refused" };
   const number = cluster.history.call(options.id, call);
   const client = `client ${options.id}`;
-  cluster.tell(`${client} asks node ${node} to ${describeCall(call)}`);
+  cluster.log(`${client} asks node ${node} to ${describeCall(call)}`);
   try {
     const answer = await within(options.timeoutMs, (signal) =>
       ask(cluster, options.leases, node, call, signal),
     );
     cluster.history.answered(number, answer);
-    cluster.tell(`${client} receives the answer ${JSON.stringify(answer)}`);
+    cluster.log(`${client} receives the answer ${JSON.stringify(answer)}`);
     return { outcome: "answered", answer };
   } catch (error) {
     const outcome = outcomeOf(error);
-    cluster.tell(`${client} receives no answer: ${(error as Error).message}`);
+    cluster.log(`${client} receives no answer: ${(error as Error).message}`);
     if (outcome === "refused" || call.kind === "get") cluster.history.dropped(number);
     return { outcome };
   }
@@ -138,7 +138,7 @@ function ask(
 
 /** Rethrows errors that a client should never receive. */
 function outcomeOf(error: unknown): "unknown" | "refused" {
-  if (error instanceof OutcomeUnknownError || error instanceof PatienceError) return "unknown";
+  if (error instanceof OutcomeUnknownError || error instanceof WaitTimeoutError) return "unknown";
   if (
     error instanceof RefusedError ||
     error instanceof NotRunningError ||

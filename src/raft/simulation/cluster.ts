@@ -23,7 +23,7 @@ import {
   RemovedError,
 } from "../rules/index.ts";
 import { StorageGoneError } from "../storage/errors.ts";
-import { MemoryNetwork, soundNetwork } from "../transport/memory.ts";
+import { MemoryNetwork, reliableNetwork } from "../transport/memory.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { ClusterOptions } from "./cluster-options.ts";
 import { type SimulatedDisk, TornWriteDisk, WholeWriteDisk } from "./disks.ts";
@@ -34,7 +34,7 @@ import { Machine } from "./machine.ts";
 import { StateWatch } from "./rare-states.ts";
 import type { RegisterAnswer } from "./registers.ts";
 import { drawClock } from "./skewed-clock.ts";
-import { drawMs, PatienceError, pause, together } from "./waiting.ts";
+import { drawMs, pause, together, WaitTimeoutError } from "./waiting.ts";
 
 export type { ClusterOptions } from "./cluster-options.ts";
 
@@ -88,7 +88,7 @@ class StateDifferenceError extends Error {
 }
 
 /** The default timeout for events that are certain to happen in a cluster without faults. */
-const PATIENCE_MS = 10_000;
+const WAIT_TIMEOUT_MS = 10_000;
 
 export class Cluster {
   /** All nodes, including those that are down. */
@@ -110,13 +110,13 @@ export class Cluster {
 
   constructor(options: ClusterOptions) {
     this.#options = options;
-    const { network = soundNetwork, networkObserver = null, disk, spoilDisk = null } = options;
+    const { network = reliableNetwork, networkObserver = null, disk, corruptDisk = null } = options;
     this.network = new MemoryNetwork(network, networkObserver);
     const voters = Array.from({ length: options.voters }, (_, i) => i + 1);
     this.#bootstrap = configurationOf(voters);
     this.members = Array.from({ length: options.voters + (options.spares ?? 0) }, (_, i) => ({
       id: i + 1,
-      disk: disk === "tornWrites" ? new TornWriteDisk() : new WholeWriteDisk(spoilDisk),
+      disk: disk === "tornWrites" ? new TornWriteDisk() : new WholeWriteDisk(corruptDisk),
       slowDiskMs: 0,
       life: null,
       raft: null,
@@ -175,7 +175,7 @@ export class Cluster {
   async start(id: NodeId): Promise<void> {
     const member = this.member(id);
     if (member.life !== null) return;
-    this.tell(`node ${id} starts`);
+    this.log(`node ${id} starts`);
     const life = this.#newLife(member);
     member.life = life;
     await life.node.start();
@@ -188,7 +188,7 @@ export class Cluster {
       await life.node.ended();
     } catch (error) {
       if (!(error instanceof RemovedError) || member.life !== life) return;
-      this.tell(error.message);
+      this.log(error.message);
       this.tally.removals++;
       member.life = null;
     }
@@ -203,7 +203,7 @@ export class Cluster {
   async stop(id: NodeId): Promise<void> {
     const { life } = this.member(id);
     if (life === null) return;
-    this.tell(`node ${id} stops`);
+    this.log(`node ${id} stops`);
     this.member(id).life = null;
     try {
       await life.node.stop();
@@ -223,7 +223,7 @@ export class Cluster {
   async crash(id: NodeId): Promise<void> {
     const { life, disk } = this.member(id);
     if (life === null) return;
-    this.tell(`node ${id} crashes`);
+    this.log(`node ${id} crashes`);
     this.member(id).life = null;
     this.tally.crashes++;
     disk.crash();
@@ -254,14 +254,14 @@ export class Cluster {
    * Waits for a leader and returns its status. If several running nodes are leaders, that is the one of the latest
    * term.
    *
-   * @throws {PatienceError} if there is none within `patienceMs`.
+   * @throws {WaitTimeoutError} if there is none within `timeoutMs`.
    */
-  async leader(patienceMs: number = PATIENCE_MS): Promise<NodeStatus> {
-    const endMs = now() + patienceMs;
+  async leader(timeoutMs: number = WAIT_TIMEOUT_MS): Promise<NodeStatus> {
+    const endMs = now() + timeoutMs;
     for (;;) {
       const raft = this.#leading();
       if (raft !== null) return this.node(raft.options.id).status();
-      if (now() >= endMs) throw new PatienceError(patienceMs, "no leader");
+      if (now() >= endMs) throw new WaitTimeoutError(timeoutMs, "no leader");
       await pause(10);
     }
   }
@@ -279,15 +279,15 @@ export class Cluster {
   /**
    * Waits until the given nodes have applied every entry that is committed at the time of the call.
    *
-   * @throws {PatienceError} if they have not within `patienceMs`.
+   * @throws {WaitTimeoutError} if they have not within `timeoutMs`.
    */
-  async settle(ids: readonly NodeId[], patienceMs: number = PATIENCE_MS): Promise<void> {
+  async settle(ids: readonly NodeId[], timeoutMs: number = WAIT_TIMEOUT_MS): Promise<void> {
     const index = this.safety.committedIndex;
-    const endMs = now() + patienceMs;
+    const endMs = now() + timeoutMs;
     const lags = () => ids.some((id) => (this.member(id).life?.raft?.appliedIndex ?? 0) < index);
     while (lags()) {
       if (now() >= endMs)
-        throw new PatienceError(patienceMs, `not every node has applied entry ${index}`);
+        throw new WaitTimeoutError(timeoutMs, `not every node has applied entry ${index}`);
       await pause(10);
     }
   }
@@ -393,8 +393,8 @@ export class Cluster {
         this.safety.checkLeases(raft, (leader) => this.#timeOf(leader));
     });
     if (this.#options.transcript === undefined) return;
-    if (roleChange !== null) this.tell(`node ${id} is a ${raft.role} of term ${raft.term}`);
-    for (const message of messages) this.tell(describeMessage(message));
+    if (roleChange !== null) this.log(`node ${id} is a ${raft.role} of term ${raft.term}`);
+    for (const message of messages) this.log(describeMessage(message));
   }
 
   #timeOf(raft: Raft): number | null {
@@ -415,7 +415,7 @@ export class Cluster {
   }
 
   /** Adds a line to the transcript, if there is one, with the current time. */
-  tell(what: string): void {
+  log(what: string): void {
     this.#options.transcript?.(`${now().toFixed(3)} ms  ${what}`);
   }
 }

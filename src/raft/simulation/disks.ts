@@ -35,18 +35,18 @@ export interface SimulatedDisk {
   crash(): void;
 }
 
-/** A disk that keeps or loses complete writes. `spoil` damages it at each restart. */
+/** A disk that keeps or loses complete writes. `corrupt` damages it at each restart. */
 export class WholeWriteDisk implements SimulatedDisk {
   readonly watched: MemoryDisk = new MemoryDisk();
-  readonly #spoil: ((disk: MemoryDisk) => void) | null;
+  readonly #corrupt: ((disk: MemoryDisk) => void) | null;
   #storage: MemoryStorage | null = null;
 
-  constructor(spoil: ((disk: MemoryDisk) => void) | null = null) {
-    this.#spoil = spoil;
+  constructor(corrupt: ((disk: MemoryDisk) => void) | null = null) {
+    this.#corrupt = corrupt;
   }
 
   open(delays: DiskDelays): Storage {
-    if (this.#storage !== null) this.#spoil?.(this.watched);
+    if (this.#storage !== null) this.#corrupt?.(this.watched);
     this.#storage = new SlowMemoryStorage(this.watched, delays);
     return this.#storage;
   }

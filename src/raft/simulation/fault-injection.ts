@@ -15,10 +15,10 @@ import {
   type NodeId,
   RefusedError,
 } from "../rules/index.ts";
-import { soundNetwork } from "../transport/memory.ts";
+import { reliableNetwork } from "../transport/memory.ts";
 import type { Cluster } from "./cluster.ts";
 import type { RegisterAnswer } from "./registers.ts";
-import { drawMs, PatienceError, pause, within } from "./waiting.ts";
+import { drawMs, pause, WaitTimeoutError, within } from "./waiting.ts";
 
 /** The relative frequency of each fault. */
 export type Weights = Readonly<Record<keyof typeof faults, number>>;
@@ -42,9 +42,9 @@ export async function injectFaults(
     await pause(drawMs(...intervalMs));
     await faults[drawFault(weights)](cluster);
   }
-  cluster.tell("fault injection ends");
+  cluster.log("fault injection ends");
   cluster.network.heal();
-  cluster.network.faults = soundNetwork;
+  cluster.network.faults = reliableNetwork;
   for (const member of cluster.members) member.slowDiskMs = 0;
   // By then, every request has ended.
   await pause(REQUEST_TIMEOUT_MS);
@@ -145,7 +145,7 @@ async function startOne(cluster: Cluster): Promise<void> {
 async function slowDisk(cluster: Cluster): Promise<void> {
   const member = pick(cluster.members);
   member.slowDiskMs = member.slowDiskMs > 0 ? 0 : drawMs(5, 300);
-  cluster.tell(`the disk of node ${member.id} is slower by ${member.slowDiskMs.toFixed(0)} ms`);
+  cluster.log(`the disk of node ${member.id} is slower by ${member.slowDiskMs.toFixed(0)} ms`);
 }
 
 // ----------------------------------------------------------------------------------------- network
@@ -165,7 +165,7 @@ async function split(cluster: Cluster): Promise<void> {
 
 function partition(cluster: Cluster, group: readonly NodeId[]): void {
   const others = idsOf(cluster).filter((id) => !group.includes(id));
-  cluster.tell(`the network is partitioned into nodes ${group.join(" ")} and ${others.join(" ")}`);
+  cluster.log(`the network is partitioned into nodes ${group.join(" ")} and ${others.join(" ")}`);
   cluster.network.partition(group, others);
 }
 
@@ -179,31 +179,31 @@ async function cutOneWay(cluster: Cluster): Promise<void> {
     cutOutgoing(cluster, id, cut);
     return;
   }
-  cluster.tell(`the links to node ${id} from ${cut.join(" ")} are cut`);
+  cluster.log(`the links to node ${id} from ${cut.join(" ")} are cut`);
   for (const other of cut) cluster.network.cutOneWay(other, id);
 }
 
 /** Cuts the links from a node to others, but not those to the node. */
 function cutOutgoing(cluster: Cluster, id: NodeId, others: readonly NodeId[]): void {
-  cluster.tell(`the links from node ${id} to ${others.join(" ")} are cut`);
+  cluster.log(`the links from node ${id} to ${others.join(" ")} are cut`);
   for (const other of others) cluster.network.cutOneWay(id, other);
 }
 
 /** Cuts the link between two nodes, in both directions. */
 async function cutLink(cluster: Cluster): Promise<void> {
   const [one, other] = shuffled(idsOf(cluster)) as [NodeId, NodeId];
-  cluster.tell(`the link between ${one} and ${other} is cut`);
+  cluster.log(`the link between ${one} and ${other} is cut`);
   cluster.network.cut(one, other);
 }
 
 async function slowLink(cluster: Cluster): Promise<void> {
   const [one, other, byMs] = [pick(cluster.members).id, pick(cluster.members).id, drawMs(10, 400)];
-  cluster.tell(`the link between ${one} and ${other} is slower by ${byMs.toFixed(0)} ms`);
+  cluster.log(`the link between ${one} and ${other} is slower by ${byMs.toFixed(0)} ms`);
   cluster.network.slow(one, other, byMs);
 }
 
 async function heal(cluster: Cluster): Promise<void> {
-  cluster.tell("all links are restored");
+  cluster.log("all links are restored");
   cluster.network.heal();
 }
 
@@ -266,7 +266,7 @@ type AdminRequest = (node: RaftNode<RegisterAnswer>, signal: AbortSignal) => Pro
 function askLeader(cluster: Cluster, what: string, request: AdminRequest): void {
   const leader = cluster.leaderNow();
   if (leader === null) return;
-  cluster.tell(`node ${leader} is asked to ${what}`);
+  cluster.log(`node ${leader} is asked to ${what}`);
   spawn(perform, [cluster.node(leader), request]);
 }
 
@@ -286,7 +286,7 @@ function isExpected(error: unknown): boolean {
     error instanceof OutcomeUnknownError ||
     error instanceof NotRunningError ||
     error instanceof TransferFailedError ||
-    error instanceof PatienceError
+    error instanceof WaitTimeoutError
   );
 }
 

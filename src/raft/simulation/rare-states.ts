@@ -6,7 +6,7 @@
  */
 
 import {
-  configurationOfNow,
+  currentConfiguration,
   type Effects,
   type Entry,
   entryAt,
@@ -51,7 +51,7 @@ const rareStates = {
   },
   "a leader is elected in a joint configuration": {
     within: 300,
-    isReached: (turn) => becomesLeader(turn) && isJoint(configurationOfNow(turn.raft)),
+    isReached: (turn) => becomesLeader(turn) && isJoint(currentConfiguration(turn.raft)),
   },
   "a leader steps down after removing itself": {
     within: 100,
@@ -59,7 +59,7 @@ const rareStates = {
       before.role === "leader" &&
       raft.role !== "leader" &&
       raft.term === before.term &&
-      !isVoter(configurationOfNow(raft), raft.options.id),
+      !isVoter(currentConfiguration(raft), raft.options.id),
   },
   "a leadership transfer is abandoned": {
     within: 100,

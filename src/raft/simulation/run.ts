@@ -21,7 +21,7 @@ import { pause, together, within } from "./waiting.ts";
 
 /** The options of a run that are not part of its fault profile: the implementation, a planted bug, a transcript. */
 export type RunOptions = Pick<ClusterOptions, "makeNode"> &
-  Partial<Pick<ClusterOptions, "decisions" | "spoilDisk" | "transcript">>;
+  Partial<Pick<ClusterOptions, "decisions" | "corruptDisk" | "transcript">>;
 
 /** Counts of events in a run, which show how much it has tested. */
 export interface RunReport extends RunCounts {
@@ -47,7 +47,7 @@ const RECOVERY_MS = 60_000;
  * the whole simulation with a SafetyViolation.
  *
  * @throws {LinearizabilityError} if the history of the clients is not linearizable.
- * @throws {PatienceError} if the cluster does not recover in time.
+ * @throws {WaitTimeoutError} if the cluster does not recover in time.
  * @throws {StateDifferenceError} if the state machines differ after the recovery.
  */
 export async function runCluster(profile: FaultProfile, options: RunOptions): Promise<RunReport> {
@@ -66,7 +66,7 @@ export async function runCluster(profile: FaultProfile, options: RunOptions): Pr
 async function recoverMajority(cluster: Cluster): Promise<void> {
   const majority = bareMajority(cluster);
   const others = cluster.members.map(({ id }) => id).filter((id) => !majority.includes(id));
-  cluster.tell(`only nodes ${majority.join(" ")} can recover`);
+  cluster.log(`only nodes ${majority.join(" ")} can recover`);
   for (const id of others) if (randomBelow(2) === 0) await cluster.crash(id);
   cluster.network.partition(majority, others);
   await withNodesUp(cluster, majority, () =>

@@ -41,14 +41,14 @@ export async function together(bodies: readonly (() => Promise<void>)[]): Promis
   if (running > 0) await parkAsync<void>(queue, VALUE);
 }
 
-/** Calls `body` with a signal that aborts with a PatienceError after `timeoutMs` milliseconds. */
+/** Calls `body` with a signal that aborts with a WaitTimeoutError after `timeoutMs` milliseconds. */
 export async function within<T>(
   timeoutMs: number,
   body: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const controller = new AbortController();
   const timer: ClockTimer = startTimer(timeoutMs, () =>
-    controller.abort(new PatienceError(timeoutMs)),
+    controller.abort(new WaitTimeoutError(timeoutMs)),
   );
   try {
     return await body(controller.signal);
@@ -58,8 +58,8 @@ export async function within<T>(
 }
 
 /** An event did not happen in time. */
-export class PatienceError extends Error {
-  override readonly name = "PatienceError";
+export class WaitTimeoutError extends Error {
+  override readonly name = "WaitTimeoutError";
 
   constructor(timeoutMs: number, what = "no answer") {
     super(`${what} within ${timeoutMs} ms`);

@@ -47,7 +47,7 @@ export class DiskStorage implements Storage, ClusterMemory {
   #loading: Promise<Recovered> | null = null;
   #closing: Promise<void> | null = null;
   /** Reads and writes of other files, which run in parallel with the commit loop. */
-  readonly #beside: Set<Promise<unknown>> = new Set();
+  readonly #unqueued: Set<Promise<unknown>> = new Set();
   #failure: DiskFailedError | null = null;
   #unlock: () => Promise<void> = nothingMore;
   readonly #queue: CommitQueue;
@@ -153,7 +153,7 @@ export class DiskStorage implements Storage, ClusterMemory {
 
   async saveSnapshot(description: SnapshotDescription, state: StateBytes): Promise<void> {
     this.#requireOpen("saveSnapshot");
-    const writer = await this.#besideTheLoop(() => this.#writeState(description, state));
+    const writer = await this.#outsideQueue(() => this.#writeState(description, state));
     await this.#ask("saveSnapshot", 0, async () => {
       const number = await this.#adopt(writer, description);
       return number === null
@@ -176,7 +176,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     this.#requireOpen("keepClusterId");
     this.#identity = { ...this.#identity, clusterId };
     if (this.#options.node === undefined) return;
-    await this.#besideTheLoop(() =>
+    await this.#outsideQueue(() =>
       this.#orFail(() => writeIdentity(this.#directory, this.#identity)),
     );
   }
@@ -197,7 +197,7 @@ export class DiskStorage implements Storage, ClusterMemory {
 
   /** @throws {DamagedFileError} if the snapshot is damaged. */
   async readChunk(offset: number, maxBytes: number): Promise<Chunk | null> {
-    return this.#besideTheLoop(() => this.#readChunk(offset, maxBytes));
+    return this.#outsideQueue(() => this.#readChunk(offset, maxBytes));
   }
 
   async #readChunk(offset: number, maxBytes: number): Promise<Chunk | null> {
@@ -254,7 +254,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     this.#state = "closed";
     if (before !== "open") return;
     this.#sealTimer?.stop();
-    await Promise.allSettled(this.#beside);
+    await Promise.allSettled(this.#unqueued);
     await this.#queue.idle();
     if (!this.#sealed) await this.#seal();
     await this.#tail?.close();
@@ -268,13 +268,13 @@ export class DiskStorage implements Storage, ClusterMemory {
     if (this.#state !== "open") throw new StorageOrderError(operation, "has not loaded yet");
   }
 
-  async #besideTheLoop<T>(body: () => Promise<T>): Promise<T> {
+  async #outsideQueue<T>(body: () => Promise<T>): Promise<T> {
     const running = body();
-    this.#beside.add(running);
+    this.#unqueued.add(running);
     try {
       return await running;
     } finally {
-      this.#beside.delete(running);
+      this.#unqueued.delete(running);
     }
   }
 

@@ -113,42 +113,42 @@ export class MemoryStorage implements Storage {
   }
 
   async load(): Promise<Recovered> {
-    this.#requireHere("load");
+    this.#requireOpen("load");
     this.#disk.forgetPieces();
     return this.#disk.recovered();
   }
 
   async write(writes: readonly Write[]): Promise<void> {
-    this.#requireHere("write");
+    this.#requireOpen("write");
     this.#underWay = writes;
     if (this.#sync !== null) await this.#sync();
-    this.#requireHere("write");
+    this.#requireOpen("write");
     this.#underWay = [];
     for (const write of writes) this.#disk.write(write);
   }
 
   writeNow(writes: readonly Write[]): boolean {
-    this.#requireHere("write");
+    this.#requireOpen("write");
     if (this.#sync !== null) return false;
     for (const write of writes) this.#disk.write(write);
     return true;
   }
 
   async saveSnapshot(description: SnapshotDescription, state: StateBytes): Promise<void> {
-    this.#requireHere("saveSnapshot");
+    this.#requireOpen("saveSnapshot");
     const whole = state instanceof Uint8Array ? state : joined(await arrayOf(state));
     if (this.#sync !== null) await this.#sync();
-    this.#requireHere("saveSnapshot");
+    this.#requireOpen("saveSnapshot");
     this.#disk.save(description, whole);
   }
 
   async readSnapshot(): Promise<StoredSnapshot | null> {
-    this.#requireHere("readSnapshot");
+    this.#requireOpen("readSnapshot");
     return this.#disk.snapshot;
   }
 
   async readChunk(offset: number, maxBytes: number): Promise<Chunk | null> {
-    this.#requireHere("readChunk");
+    this.#requireOpen("readChunk");
     if (this.#disk.snapshot === null) return null;
     const { description: snapshot, state } = this.#disk.snapshot;
     const data = state.subarray(offset, offset + maxBytes);
@@ -156,7 +156,7 @@ export class MemoryStorage implements Storage {
   }
 
   async purge(index: number): Promise<void> {
-    this.#requireHere("purge");
+    this.#requireOpen("purge");
     this.#disk.purge(index);
   }
 
@@ -176,7 +176,7 @@ export class MemoryStorage implements Storage {
     this.#disk.forgetPieces();
   }
 
-  #requireHere(operation: string): void {
+  #requireOpen(operation: string): void {
     if (this.#gone !== null) throw new StorageGoneError(operation, this.#gone);
   }
 }

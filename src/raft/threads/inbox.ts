@@ -14,10 +14,10 @@ import type { Receiver } from "../transport/transport.ts";
 import type { Monitor } from "./state.ts";
 
 /** A message, or the id of an unreachable node. */
-type News = Message | NodeId;
+type Input = Message | NodeId;
 
 export class Inbox implements Receiver {
-  readonly #queue: Queue<News>;
+  readonly #queue: Queue<Input>;
 
   constructor(maxQueuedMessages: number) {
     this.#queue = new Queue(maxQueuedMessages);
@@ -31,8 +31,8 @@ export class Inbox implements Receiver {
     this.#put(node);
   }
 
-  #put(news: News): void {
-    if (!this.#queue.isShutdown && !this.#queue.full()) this.#queue.putNowait(news);
+  #put(input: Input): void {
+    if (!this.#queue.isShutdown && !this.#queue.full()) this.#queue.putNowait(input);
   }
 
   /** Runs until the inbox is closed. */
@@ -40,20 +40,20 @@ export class Inbox implements Receiver {
     try {
       for (;;) {
         const first = await this.#queue.get();
-        await monitor.turn(() => this.#takeIn(monitor, first));
+        await monitor.turn(() => this.#handle(monitor, first));
       }
     } catch (error) {
       if (!(error instanceof ShutDown)) throw error;
     }
   }
 
-  #takeIn<Answer>({ raft, agenda, clock, maxTurnInputs }: Monitor<Answer>, first: News): void {
-    let news = first;
+  #handle<Answer>({ raft, agenda, clock, maxTurnInputs }: Monitor<Answer>, first: Input): void {
+    let input = first;
     for (let n = 1; ; n++) {
-      if (typeof news === "number") unreachable(raft, news);
-      else agenda.receive(news, clock.now());
+      if (typeof input === "number") unreachable(raft, input);
+      else agenda.receive(input, clock.now());
       if (n === maxTurnInputs || this.#queue.empty()) return;
-      news = this.#queue.getNowait();
+      input = this.#queue.getNowait();
     }
   }
 

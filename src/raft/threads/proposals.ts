@@ -13,7 +13,7 @@ import { Queue } from "../../threading/queue/queue.ts";
 import type { ProposalQueue } from "../node/gathering.ts";
 import type { Proposal } from "../node/proposals.ts";
 import type { Monitor } from "./state.ts";
-import { waitToSee } from "./waiting.ts";
+import { waitForResult } from "./waiting.ts";
 
 export class QueuedProposals<Answer> implements ProposalQueue<Answer> {
   readonly #queue: Queue<Proposal<Answer>>;
@@ -42,7 +42,7 @@ export class QueuedProposals<Answer> implements ProposalQueue<Answer> {
     try {
       using _ = await monitor.acquire();
       const hasPlace = () => (this.#queue.full() ? null : true);
-      await waitToSee(monitor, monitor.progress, hasPlace, cancel);
+      await waitForResult(monitor, monitor.progress, hasPlace, cancel);
       if (monitor.stopping) return false;
       this.#queue.putNowait(proposal);
       monitor.gathering.begin();

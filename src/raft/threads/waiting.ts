@@ -13,19 +13,19 @@ import { type NodeId, transferLeadership } from "../rules/index.ts";
 import type { Monitor } from "./state.ts";
 
 /**
- * Waits until `look` returns a value other than null, and returns it, or null if the node stops first. The
- * caller must hold the lock, which is released during the wait. Throws what `look` throws, or the reason of
+ * Waits until `check` returns a value other than null, and returns it, or null if the node stops first. The
+ * caller must hold the lock, which is released during the wait. Throws what `check` throws, or the reason of
  * `cancel` if that is cancelled.
  */
-export async function waitToSee<Answer, T>(
+export async function waitForResult<Answer, T>(
   monitor: Monitor<Answer>,
   condition: Condition,
-  look: () => T | null,
+  check: () => T | null,
   cancel: Cancel | undefined,
 ): Promise<T | null> {
   let seen: T | null = null;
   const isOver = () => {
-    seen = look();
+    seen = check();
     return seen !== null || monitor.stopping;
   };
   if (cancel === undefined) {
@@ -60,7 +60,12 @@ export async function transferTo<Answer>(
   const { raft, progress } = monitor;
   const target = transferLeadership(raft, to, monitor.clock.now());
   monitor.conclude();
-  const outcome = await waitToSee(monitor, progress, () => outcomeOfTransfer(raft, target), cancel);
+  const outcome = await waitForResult(
+    monitor,
+    progress,
+    () => outcomeOfTransfer(raft, target),
+    cancel,
+  );
   if (outcome instanceof Error) throw outcome;
   return outcome !== null;
 }
@@ -75,6 +80,6 @@ export async function waitUntilApplied<Answer>(
   cancel: Cancel | undefined,
 ): Promise<boolean> {
   const { raft, progress } = monitor;
-  const hasCome = () => (raft.appliedIndex >= index ? true : null);
-  return (await waitToSee(monitor, progress, hasCome, cancel)) !== null;
+  const isApplied = () => (raft.appliedIndex >= index ? true : null);
+  return (await waitForResult(monitor, progress, isApplied, cancel)) !== null;
 }

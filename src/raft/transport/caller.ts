@@ -10,7 +10,7 @@
 import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
 import type { Address } from "./address.ts";
 import { FramedStream } from "./framed-stream.ts";
-import { type Hello, receptionOf, valueOfHello } from "./handshake.ts";
+import { type Hello, helloReplyOf, valueOfHello } from "./handshake.ts";
 import { connect, type StreamSecurity } from "./sockets.ts";
 
 export interface CallOptions {
@@ -46,7 +46,7 @@ export class Caller {
       this.stream.send(valueOfHello(owner.hello())),
     );
     this.stream = new FramedStream(bytes, maxFrameBytes, {
-      value: (value) => this.#heard(value),
+      value: (value) => this.#onValue(value),
       closed: (reason) => {
         this.#timer.stop();
         owner.ended(reason);
@@ -60,14 +60,14 @@ export class Caller {
     return this.#isWelcome;
   }
 
-  #heard(value: unknown): void {
+  #onValue(value: unknown): void {
     if (this.#isWelcome) {
       if (value !== null) this.#owner.value(value);
       return;
     }
-    const reception = receptionOf(value);
-    if (reception.kind === "refused") {
-      this.stream.destroy(`refused: ${reception.reason}`);
+    const reply = helloReplyOf(value);
+    if (reply.kind === "refused") {
+      this.stream.destroy(`refused: ${reply.reason}`);
       return;
     }
     this.#isWelcome = true;

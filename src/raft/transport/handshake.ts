@@ -73,7 +73,7 @@ export function helloOf(value: unknown, cluster: string, ownId: string | null): 
   const whole = isNode(from) && isNode(to) && isText(address) && isText(service);
   if (role !== "node" || !whole || !isText(clusterId))
     throw new HandshakeError("the other end does not say which node it is");
-  if (areOfTwoClusters(clusterId, ownId))
+  if (areDifferentClusters(clusterId, ownId))
     throw new HandshakeError(
       `node ${from} belongs to the cluster with id ${clusterId}, but node ${to} to the one with id ${ownId}`,
     );
@@ -81,15 +81,17 @@ export function helloOf(value: unknown, cluster: string, ownId: string | null): 
 }
 
 /** Reports whether both ids are known and differ. */
-export function areOfTwoClusters(one: string | null, other: string | null): boolean {
+export function areDifferentClusters(one: string | null, other: string | null): boolean {
   return one !== null && other !== null && one !== other;
 }
 
 /** The reply to a hello. */
-export type Reception = { readonly kind: "welcome" } | { readonly kind: "refused"; reason: string };
+export type HelloReply =
+  | { readonly kind: "welcome" }
+  | { readonly kind: "refused"; reason: string };
 
-export function valueOfReception(reception: Reception): unknown {
-  return reception.kind === "welcome" ? [magic, "welcome"] : [magic, "refused", reception.reason];
+export function valueOfHelloReply(reply: HelloReply): unknown {
+  return reply.kind === "welcome" ? [magic, "welcome"] : [magic, "refused", reply.reason];
 }
 
 /**
@@ -97,7 +99,7 @@ export function valueOfReception(reception: Reception): unknown {
  *
  * @throws {HandshakeError} if the value is not such a reply.
  */
-export function receptionOf(value: unknown): Reception {
+export function helloReplyOf(value: unknown): HelloReply {
   const [first, kind, reason] = Array.isArray(value) ? (value as readonly unknown[]) : [];
   if (first === magic && kind === "welcome") return { kind };
   if (first === magic && kind === "refused" && typeof reason === "string") return { kind, reason };

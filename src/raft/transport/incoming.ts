@@ -16,7 +16,7 @@ import {
   isToken,
   maxHelloBytes,
   type NodeHello,
-  valueOfReception,
+  valueOfHelloReply,
 } from "./handshake.ts";
 import { messageOf } from "./message-frames.ts";
 import type { ByteStream } from "./sockets.ts";
@@ -26,7 +26,7 @@ import type { CheckedTcpOptions } from "./tcp-options.ts";
 const overheadBytes = 32;
 
 /** The transport that has accepted the stream. */
-export interface Reception {
+export interface HelloReply {
   /** Accepts the stream of a node and returns null, or returns the reason for a refusal. */
   admit(incoming: Incoming, hello: NodeHello): string | null;
   deliver(message: Message): void;
@@ -36,25 +36,25 @@ export interface Reception {
 export class Incoming {
   readonly stream: FramedStream;
   readonly #options: CheckedTcpOptions;
-  readonly #reception: Reception;
+  readonly #reception: HelloReply;
   readonly #remote: string;
-  readonly #proven: boolean;
+  readonly #isAuthenticated: boolean;
   #node: NodeId | null = null;
   #clusterId: string | null = null;
   #silence: ClockTimer;
   #silentPings = 0;
   #isWelcome = false;
 
-  constructor(options: CheckedTcpOptions, bytes: ByteStream, reception: Reception) {
+  constructor(options: CheckedTcpOptions, bytes: ByteStream, reply: HelloReply) {
     this.#options = options;
-    this.#reception = reception;
+    this.#reception = reply;
     this.#remote = bytes.remote;
-    this.#proven = bytes.proven;
+    this.#isAuthenticated = bytes.isAuthenticated;
     this.stream = new FramedStream(bytes, maxHelloBytes, {
       value: (value) => this.#greeted(value),
       closed: (reason) => this.#ended(reason),
     });
-    this.#silence = this.#lookLater();
+    this.#silence = this.#checkLater();
   }
 
   get node(): NodeId | null {
@@ -81,7 +81,7 @@ export class Incoming {
 
   #welcomeNode(hello: NodeHello): void {
     const { maxEntries, maxMessageBytes } = this.#options;
-    const reason = this.#objectionTo(hello) ?? this.#reception.admit(this, hello);
+    const reason = this.#denialOf(hello) ?? this.#reception.admit(this, hello);
     if (reason !== null) {
       this.#refuse(reason);
       return;
@@ -89,16 +89,16 @@ export class Incoming {
     this.#node = hello.from;
     this.#clusterId = hello.clusterId;
     const handler = {
-      value: (value: unknown) => this.#heard(value),
+      value: (value: unknown) => this.#onValue(value),
       closed: (why: string) => this.#ended(why),
     };
     this.stream.handOver(handler, maxMessageBytes + overheadBytes * (maxEntries + 64));
     this.#welcome();
   }
 
-  #objectionTo({ from, to }: NodeHello): string | null {
+  #denialOf({ from, to }: NodeHello): string | null {
     const { id, tls } = this.#options;
-    if (tls !== undefined && !this.#proven)
+    if (tls !== undefined && !this.#isAuthenticated)
       return `node ${from} has no certificate that node ${id} trusts`;
     return to === id ? null : `node ${from} called node ${to}, but this is node ${id}`;
   }
@@ -109,7 +109,7 @@ export class Incoming {
       this.#refuse("this address does not accept clients");
       return;
     }
-    if (!this.#proven && !isToken(token, this.#options.token)) {
+    if (!this.#isAuthenticated && !isToken(token, this.#options.token)) {
       this.#refuse("the client did not send the cluster's token");
       return;
     }
@@ -126,7 +126,7 @@ export class Incoming {
   }
 
   // Null is a ping. The answer is another ping, followed by this node's report, if it has one.
-  #heard(value: unknown): void {
+  #onValue(value: unknown): void {
     if (value === null) {
       this.stream.send(null);
       this.#options.report?.().then(
@@ -142,15 +142,15 @@ export class Incoming {
   }
 
   #welcome(): void {
-    this.stream.send(valueOfReception({ kind: "welcome" }));
+    this.stream.send(valueOfHelloReply({ kind: "welcome" }));
     this.#isWelcome = true;
     this.#silentPings = 0;
-    this.#silence = this.#lookLater();
+    this.#silence = this.#checkLater();
   }
 
   // The other end sends a ping at least every `pingMs`, but a large message may delay it. Intervals without data are
   // counted, instead of measuring the time, so that this node reads what has arrived if it was busy or suspended.
-  #lookLater(): ClockTimer {
+  #checkLater(): ClockTimer {
     const { silenceMs, pingMs } = this.#options;
     const { receivedBytes } = this.stream;
     return startTimer(pingMs, () => {
@@ -159,13 +159,13 @@ export class Incoming {
         // The pings of the other end may be waiting behind a large message.
         this.stream.send(null);
       } else this.#silentPings++;
-      if (this.#silentPings * pingMs < silenceMs) this.#silence = this.#lookLater();
+      if (this.#silentPings * pingMs < silenceMs) this.#silence = this.#checkLater();
       else this.stream.destroy(this.#isWelcome ? `silent for ${silenceMs} ms` : "no hello in time");
     });
   }
 
   #refuse(reason: string): void {
-    this.stream.send(valueOfReception({ kind: "refused", reason }));
+    this.stream.send(valueOfHelloReply({ kind: "refused", reason }));
     this.stream.end(reason);
   }
 

@@ -2,7 +2,12 @@
 
 export { type Address, parseAddress } from "./address.ts";
 export * from "./errors.ts";
-export { MemoryNetwork, type NetworkFaults, type NetworkObserver, soundNetwork } from "./memory.ts";
+export {
+  MemoryNetwork,
+  type NetworkFaults,
+  type NetworkObserver,
+  reliableNetwork,
+} from "./memory.ts";
 export { weightOf } from "./message-frames.ts";
 export { type PeerStatus, TcpTransport } from "./tcp.ts";
 export type { TcpObserver, TcpOptions, TlsCertificates } from "./tcp-options.ts";

@@ -34,7 +34,7 @@ export interface NetworkFaults {
 }
 
 /** A network without faults or delays. */
-export const soundNetwork: NetworkFaults = {
+export const reliableNetwork: NetworkFaults = {
   dropRate: 0,
   duplicateRate: 0,
   reorderRate: 0,
@@ -58,7 +58,7 @@ export class MemoryNetwork {
   /** By sender, then by receiver. */
   readonly #links: Map<NodeId, Map<NodeId, Link>> = new Map();
 
-  constructor(faults: NetworkFaults = soundNetwork, observer: NetworkObserver | null = null) {
+  constructor(faults: NetworkFaults = reliableNetwork, observer: NetworkObserver | null = null) {
     this.faults = faults;
     this.#observer = observer;
   }

@@ -86,7 +86,7 @@ export class PeerLink {
   }
 
   /** Calls the node without further delay, since there is a sign that it is up. */
-  hurry(): void {
+  reconnectNow(): void {
     if (this.#caller !== null || this.#closed) return;
     this.#backoffMs = this.#options.minBackoffMs;
     this.#call();
@@ -101,7 +101,7 @@ export class PeerLink {
     if (this.connected) return;
     this.#caller?.stream.destroy("the address of the node has changed");
     this.#at = addresses.length - 1;
-    this.hurry();
+    this.reconnectNow();
   }
 
   close(): void {

@@ -53,7 +53,7 @@ export class ByteStream {
   }
 
   /** True if the other end has a certificate signed by the trusted authority. */
-  get proven(): boolean {
+  get isAuthenticated(): boolean {
     const socket = this.#socket;
     if (!(socket instanceof TLSSocket) || !socket.authorized) return false;
     // A resumed session counts as authorized even if there never was a certificate.
@@ -172,7 +172,7 @@ export async function listen(
     security === undefined
       ? createServer(take)
       : createTlsServer(
-          // Clients have no certificate. `proven` distinguishes them from nodes.
+          // Clients have no certificate. `isAuthenticated` distinguishes them from nodes.
           {
             ...security,
             requestCert: true,

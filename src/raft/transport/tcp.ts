@@ -16,7 +16,7 @@
 
 import { type Message, MessageError, type NodeId } from "../rules/index.ts";
 import { type Address, describeAddress, parseAddress } from "./address.ts";
-import { areOfTwoClusters, type NodeHello } from "./handshake.ts";
+import { areDifferentClusters, type NodeHello } from "./handshake.ts";
 import { Incoming } from "./incoming.ts";
 import { PeerLink, type Traffic } from "./peer-link.ts";
 import { type ByteStream, type Listener, listen } from "./sockets.ts";
@@ -39,7 +39,7 @@ export class TcpTransport implements Transport {
   readonly #options: CheckedTcpOptions;
   readonly #links: Map<NodeId, PeerLink> = new Map();
   /** The addresses from `setPeer`. */
-  readonly #told: Map<NodeId, Address> = new Map();
+  readonly #advertised: Map<NodeId, Address> = new Map();
   readonly #incoming: Set<Incoming> = new Set();
   readonly #services: Map<NodeId, string> = new Map();
   #listener: Listener | null = null;
@@ -76,7 +76,7 @@ export class TcpTransport implements Transport {
       observer?.left?.(remote, null, reason),
     );
     this.#receiver = receiver;
-    for (const node of new Set([...(peers?.keys() ?? []), ...this.#told.keys()]))
+    for (const node of new Set([...(peers?.keys() ?? []), ...this.#advertised.keys()]))
       if (node !== this.#options.id) this.#link(node, this.#addressesOf(node));
   }
 
@@ -87,7 +87,7 @@ export class TcpTransport implements Transport {
   /** Sets the address of a node. An address in the options is tried as well. */
   setPeer(node: NodeId, address: Address): void {
     if (node === this.#options.id) return;
-    this.#told.set(node, address);
+    this.#advertised.set(node, address);
     if (this.#receiver === null) return;
     const link = this.#links.get(node);
     if (link === undefined) this.#link(node, this.#addressesOf(node));
@@ -96,7 +96,7 @@ export class TcpTransport implements Transport {
 
   /** Disconnects from a node. If it connects again, it is answered, so it can be told that it was removed. */
   removePeer(node: NodeId): void {
-    this.#told.delete(node);
+    this.#advertised.delete(node);
     this.#links.get(node)?.close();
     this.#links.delete(node);
     for (const { node: from, stream } of this.#incoming)
@@ -110,7 +110,7 @@ export class TcpTransport implements Transport {
   clusterIdKnown(): void {
     const own = this.#options.clusterId?.() ?? null;
     for (const { clusterId, stream, node } of this.#incoming)
-      if (areOfTwoClusters(clusterId, own))
+      if (areDifferentClusters(clusterId, own))
         stream.destroy(`node ${node} belongs to the cluster with id ${clusterId}, not ${own}`);
   }
 
@@ -145,7 +145,7 @@ export class TcpTransport implements Transport {
 
   /** The address from the options comes first, since the operator knows better than the log. */
   #addressesOf(node: NodeId): readonly Address[] {
-    const addresses = [this.#options.peers?.get(node), this.#told.get(node)];
+    const addresses = [this.#options.peers?.get(node), this.#advertised.get(node)];
     return addresses.filter((address) => address !== undefined);
   }
 
@@ -165,7 +165,7 @@ export class TcpTransport implements Transport {
           other.stream.destroy(`node ${from} has connected again`);
       if (service !== null) this.#services.set(from, service);
       const link = this.#links.get(from);
-      if (link !== undefined) link.hurry();
+      if (link !== undefined) link.reconnectNow();
       else if (address !== null) this.#link(from, [parseAddress(address)]);
       return null;
     },

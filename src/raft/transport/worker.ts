@@ -34,7 +34,7 @@ import type { Receiver, Transport } from "./transport.ts";
 export type Inbox = SharedChannel<Uint8Array>;
 
 /** The maximum number of messages received at once. */
-const MOST_AT_ONCE = 64;
+const MAX_BATCH = 64;
 
 const defaultLimits: MessageLimits = { maxEntries: 65_536, maxBytes: 64 << 20 };
 
@@ -87,7 +87,7 @@ export class WorkerTransport implements Transport {
   async #receive(inbox: Inbox, receiver: Receiver): Promise<void> {
     const { signal } = this.#closing;
     for (;;) {
-      const batch = await recvBatch(inbox, MOST_AT_ONCE, signal).catch((error: unknown) => {
+      const batch = await recvBatch(inbox, MAX_BATCH, signal).catch((error: unknown) => {
         if (signal.aborted) return [];
         throw error;
       });
@@ -113,7 +113,7 @@ function offer(inbox: Inbox, bytes: Uint8Array): boolean {
   }
 }
 
-const nonsense = [FrameError, BadInputError, LimitError];
+const malformedErrors = [FrameError, BadInputError, LimitError];
 
 /** Decodes a message. Returns null if it is invalid. */
 function messageIn(bytes: Uint8Array, limits: MessageLimits): Message | null {
@@ -122,7 +122,7 @@ function messageIn(bytes: Uint8Array, limits: MessageLimits): Message | null {
     // The inbox is private to this program, so the sender can be trusted.
     return messageOf(value, Array.isArray(value) ? Number(value[1]) : 0, limits);
   } catch (error) {
-    if (nonsense.some((kind) => error instanceof kind)) return null;
+    if (malformedErrors.some((kind) => error instanceof kind)) return null;
     throw error;
   }
 }

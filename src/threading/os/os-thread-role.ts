@@ -16,7 +16,7 @@ import {
   CallServer,
   counter,
   currentAgent,
-  onLoopDry,
+  onLoopEmpty,
   type PortableFunction,
   role,
   type Start,
@@ -34,9 +34,9 @@ export interface Task {
 }
 
 /** Starts the worker. */
-export const startOsThread: Start<Task> = role("OsThread", import.meta.url, play);
+export const startOsThread: Start<Task> = role("OsThread", import.meta.url, run);
 
-function play({ name, channels, end }: Task): void {
+function run({ name, channels, end }: Task): void {
   const agent = currentAgent();
   const server = new CallServer(agent, channels, {
     find: findAtStart,
@@ -65,7 +65,7 @@ async function runNamed(
   };
   let hasEnded = false;
   // Otherwise Node would end the thread although the target waits for the timeout of an AbortSignal.
-  onLoopDry(() => {
+  onLoopEmpty(() => {
     if (!hasEnded) staysForTimeout();
   });
   const thread = new Thread({ name, target });

@@ -28,7 +28,7 @@ import {
   type Place,
   placeOf,
   READY,
-  RUN_UNHEARD,
+  RUN_NO_RESULT,
   siteOf,
   takeAnswer,
   WorkerDiedError,
@@ -140,16 +140,16 @@ class Worker implements CallThreadListener {
     this.#worker = new CallThread(this.#agent, this, (channels, onEnd) =>
       startOsThread({ name, channels, end: siteOf(ended).address }, name, onEnd, () => ended.set()),
     );
-    this.#worker.tell(message(RUN_UNHEARD, 0, args, addressOf(this.#agent.heap, target)));
+    this.#worker.post(message(RUN_NO_RESULT, 0, args, addressOf(this.#agent.heap, target)));
     this.#agent.slots.sent(args, 0);
     this.#keepAlive.set(!thread.daemon);
   }
 
-  heard(answer: Message): void {
+  onMessage(answer: Message): void {
     if (answer.kind === READY) return;
     takeAnswer(this.#agent, answer, `    at ${this.#thread.name}`, {
       returned: () => this.#hasEnded(() => {}),
-      threw: (error) => this.#hasEnded(() => throwAgain(error)),
+      threw: (error) => this.#hasEnded(() => rethrow(error)),
     });
   }
 
@@ -188,7 +188,7 @@ class Worker implements CallThreadListener {
   }
 }
 
-function throwAgain(error: unknown): never {
+function rethrow(error: unknown): never {
   throw error instanceof Error && error.name === "SystemExit"
     ? new SystemExit((error as Partial<SystemExit>).code)
     : error;

@@ -20,7 +20,7 @@ import {
   type Place,
   READY,
   RUN,
-  RUN_UNHEARD,
+  RUN_NO_RESULT,
   takeAnswer,
 } from "../../workers/index.ts";
 import type { Future } from "../futures/future.ts";
@@ -43,7 +43,7 @@ export interface Initializer {
 }
 
 /** The executor, as its workers see it. */
-export interface Employer {
+export interface PoolListener {
   /** Called when the worker has finished its call and can be given another. */
   idle(worker: PoolProcess): void;
   ended(worker: PoolProcess, end: HostEnd): void;
@@ -60,7 +60,7 @@ const initializerEnd: CallEnd = {
 export class PoolProcess implements CallThreadListener {
   readonly #agent: Agent = currentAgent();
   readonly #name: string;
-  readonly #employer: Employer;
+  readonly #listener: PoolListener;
   readonly #thread: CallThread;
   #call: Call | null = null;
   readonly #callEnd: CallEnd = {
@@ -68,19 +68,19 @@ export class PoolProcess implements CallThreadListener {
     threw: (error) => this.#ended((future) => future.setException(error)),
   };
 
-  constructor(name: string, { fn, args }: Initializer, employer: Employer) {
+  constructor(name: string, { fn, args }: Initializer, listener: PoolListener) {
     this.#name = name;
-    this.#employer = employer;
+    this.#listener = listener;
     const initargs = fn && args(); // may throw
     this.#thread = new CallThread(this.#agent, this, (channels, onEnd) =>
       startPoolProcess(channels, name, onEnd),
     );
-    if (fn && initargs) this.#tell(RUN_UNHEARD, INITIALIZER, fn, initargs);
+    if (fn && initargs) this.#post(RUN_NO_RESULT, INITIALIZER, fn, initargs);
   }
 
-  #tell(kind: number, call: number, fn: Place, args: Int32Array): void {
+  #post(kind: number, call: number, fn: Place, args: Int32Array): void {
     const { heap, slots } = this.#agent;
-    this.#thread.tell(message(kind, call, args, addressOf(heap, fn)));
+    this.#thread.post(message(kind, call, args, addressOf(heap, fn)));
     slots.sent(args, 0);
   }
 
@@ -92,10 +92,10 @@ export class PoolProcess implements CallThreadListener {
   /** Gives the worker a call to run. */
   give(call: Call): void {
     this.#call = call;
-    this.#tell(RUN, CALL, call.fn, call.args);
+    this.#post(RUN, CALL, call.fn, call.args);
   }
 
-  heard(answer: Message): void {
+  onMessage(answer: Message): void {
     if (answer.kind === READY) return;
     const end = answer.call === INITIALIZER ? initializerEnd : this.#callEnd;
     takeAnswer(this.#agent, answer, `    at ${this.#name}`, end);
@@ -105,11 +105,11 @@ export class PoolProcess implements CallThreadListener {
     const { future } = this.#call as Call;
     this.#call = null;
     settle(future);
-    this.#employer.idle(this);
+    this.#listener.idle(this);
   }
 
   ended(end: HostEnd): void {
-    this.#employer.ended(this, end);
+    this.#listener.ended(this, end);
   }
 
   /** Ends the worker once it has finished its call. */

@@ -26,7 +26,7 @@ import { Executor, type ShutdownOptions } from "../futures/executor.ts";
 import { Future } from "../futures/future.ts";
 import { Thread } from "../thread.ts";
 import { checkBootstrapped } from "./bootstrapping.ts";
-import { type Call, type Employer, type Initializer, PoolProcess } from "./pool-process.ts";
+import { type Call, type Initializer, type PoolListener, PoolProcess } from "./pool-process.ts";
 
 /** The options of a ProcessPoolExecutor. */
 export interface ProcessPoolOptions<I extends readonly unknown[] = readonly []> {
@@ -56,7 +56,7 @@ const TERMINATED =
  */
 export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
   extends Executor
-  implements Employer
+  implements PoolListener
 {
   readonly #maxWorkers: number;
   readonly #name: string;
@@ -113,7 +113,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     this.#waiting.add(call);
     this.#manage();
     try {
-      this.#giveOut();
+      this.#assignCalls();
     } catch (error) {
       this.#drop(call);
       this.#keepAlive.set(this.#isBusy);
@@ -124,7 +124,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
 
   // ----------------------------------------------------------------------------------- scheduling
 
-  #giveOut(): void {
+  #assignCalls(): void {
     let worker: PoolProcess | null = null;
     for (const call of this.#waiting) {
       if (call.future.cancelled()) {
@@ -163,7 +163,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
 
   idle(worker: PoolProcess): void {
     if (this.#state !== "broken") this.#idle.push(worker);
-    this.#giveOut();
+    this.#assignCalls();
   }
 
   // Removes a call that no worker will run, and frees its arguments.
@@ -208,7 +208,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
   async shutdown({ wait = true, cancelFutures = false }: ShutdownOptions = {}): Promise<void> {
     if (this.#state === "open") this.#state = "shut down"; // before `cancel`, which runs callbacks
     if (cancelFutures) for (const call of this.#waiting) call.future.cancel();
-    this.#giveOut();
+    this.#assignCalls();
     if (wait && this.#manager !== null) await this.#manager.join();
   }
 

@@ -96,7 +96,7 @@ export class SharedQueue<T> extends SharedObject {
    */
   async put(value: T, timeoutMs?: number): Promise<void> {
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
-    return this.#putting.enter(this.#bring(value), { timeoutMs, late: this.#isFull });
+    return this.#putting.enter(this.#preparePut(value), { timeoutMs, late: this.#isFull });
   }
 
   /**
@@ -106,7 +106,7 @@ export class SharedQueue<T> extends SharedObject {
    */
   putSync(value: T, timeoutMs?: number): void {
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
-    this.#putting.block("putSync", this.#bring(value), { timeoutMs, late: this.#isFull });
+    this.#putting.block("putSync", this.#preparePut(value), { timeoutMs, late: this.#isFull });
   }
 
   /**
@@ -124,7 +124,7 @@ export class SharedQueue<T> extends SharedObject {
   };
 
   /** Stores `value` in a new cell, and returns a waiter that will put it. */
-  #bring(value: T): number {
+  #preparePut(value: T): number {
     const { heap, slots } = siteOf(this).agent;
     const cell = heap.allocate(queue.CELL_WORDS);
     try {

@@ -1,6 +1,6 @@
 /** A FIFO queue for long backlogs: taking the first entry is O(1). */
 
-const LEAST_TAKEN = 1024;
+const MIN_TAKEN = 1024;
 
 export class Backlog<T> {
   #waiting: T[] = [];
@@ -28,7 +28,7 @@ export class Backlog<T> {
   /** Removes and returns the first entry. The queue must not be empty. */
   take(): T {
     const one = this.#waiting[this.#taken++] as T;
-    const isMostlyTaken = this.#taken > LEAST_TAKEN && this.#taken * 2 > this.#waiting.length;
+    const isMostlyTaken = this.#taken > MIN_TAKEN && this.#taken * 2 > this.#waiting.length;
     if (isMostlyTaken) this.#waiting = this.takeAll();
     return one;
   }

@@ -12,8 +12,8 @@
 import { liveCount } from "../../runtime/live.ts";
 import { afterMicrotasks } from "../../runtime/platform.ts";
 import type { Agent } from "../agent.ts";
-import { type Carried, carry, describeThrown } from "../carried-error.ts";
 import { mayBlock } from "../memory/futex.ts";
+import { describeThrown, type PackedError, packError } from "../packed-error.ts";
 import { type Place, type PortableFunction, placeAt } from "../portable.ts";
 import { newSlot } from "../wire/slot.ts";
 import { listen, Outbox } from "./mailbox.ts";
@@ -44,7 +44,7 @@ export interface Runner {
   /** Calls `fn(...args)` and reports the outcome to `end`, once. */
   run(fn: PortableFunction, args: unknown[], end: CallEnd): void;
   /** Receives messages that are not calls. */
-  heard?(message: Message): void;
+  onMessage?(message: Message): void;
   /** Called after the answer to a call was sent. */
   answered?(call: number): void;
   /** Called when there will be no more calls. */
@@ -62,7 +62,7 @@ export class CallServer {
   readonly #ready: { readonly call: Message; readonly fn: PortableFunction }[] = [];
   // True while `#beginReady` is scheduled.
   #isBeginning = false;
-  #underWay = 0;
+  #inProgress = 0;
 
   constructor(agent: Agent, { answers }: CallChannels, runner: Runner) {
     this.#agent = agent;
@@ -74,8 +74,8 @@ export class CallServer {
   serve({ calls }: CallChannels): void {
     const { loop } = this.#agent;
     this.#agent.giveBack = () => this.#giveBack();
-    if (mayBlock) loop.isIdle = () => this.#underWay === 0 && liveCount() === 0;
-    this.tell(message(READY, 0, null));
+    if (mayBlock) loop.isIdle = () => this.#inProgress === 0 && liveCount() === 0;
+    this.post(message(READY, 0, null));
     const take = (taken: Message) => this.#take(taken);
     listen(this.#agent, calls, take, () => this.#runner.closed());
   }
@@ -86,30 +86,30 @@ export class CallServer {
   }
 
   /** Sends a message to the caller. */
-  tell(told: Message): void {
-    this.#outbox.post(told);
+  post(outgoing: Message): void {
+    this.#outbox.post(outgoing);
   }
 
-  /** Sends a message about a thrown value. `told` makes its body from the packed value. */
-  tellError(
+  /** Sends a message about a thrown value. `toBody` makes its body from the packed value. */
+  postError(
     kind: number,
     call: number,
     thrown: unknown,
-    told: (carried: Carried) => unknown,
+    toBody: (packed: PackedError) => unknown,
   ): void {
     try {
-      this.#tellValue(kind, call, told(carry(thrown)));
+      this.#postValue(kind, call, toBody(packError(thrown)));
     } catch {
-      this.#tellValue(kind, call, told(describeThrown(thrown)));
+      this.#postValue(kind, call, toBody(describeThrown(thrown)));
     }
   }
 
   #take(taken: Message): void {
     if (!isCall(taken)) {
-      this.#runner.heard?.(taken);
+      this.#runner.onMessage?.(taken);
       return;
     }
-    this.#underWay++;
+    this.#inProgress++;
     const fn = this.#functions.get(taken.fn);
     const searching = this.#searching.get(taken.fn);
     if (fn !== undefined && this.#agent.thread.blockedIn === null) this.#begin(taken, fn);
@@ -164,8 +164,8 @@ export class CallServer {
     const calls = [...this.#searching.values()].flatMap((waiting) => waiting.splice(0));
     for (const { call } of this.#ready.splice(0)) calls.push(call);
     for (const { call, body } of calls) {
-      this.#underWay--;
-      this.tell(message(GIVEN_BACK, call, body));
+      this.#inProgress--;
+      this.post(message(GIVEN_BACK, call, body));
     }
   }
 
@@ -173,7 +173,7 @@ export class CallServer {
   // function's module has been imported.
   #begin({ kind, call, body }: Message, fn: PortableFunction): void {
     if (this.#agent.slots.isDropped(body as Int32Array, 0)) {
-      this.tell(message(THREW, call, body)); // the caller gets a SharedMemoryError from it
+      this.post(message(THREW, call, body)); // the caller gets a SharedMemoryError from it
       this.#hasAnswered(call);
       return;
     }
@@ -187,34 +187,34 @@ export class CallServer {
 
   #returned(kind: number, call: number, value: unknown): void {
     try {
-      if (kind === RUN) this.#tellValue(RETURNED, call, [value]);
-      else this.tell(message(ENDED, call, null));
+      if (kind === RUN) this.#postValue(RETURNED, call, [value]);
+      else this.post(message(ENDED, call, null));
     } catch (error) {
-      this.#tellThrown(call, error);
+      this.#postThrown(call, error);
     }
     this.#hasAnswered(call);
   }
 
   #threw(call: number, error: unknown): void {
-    this.#tellThrown(call, error);
+    this.#postThrown(call, error);
     this.#hasAnswered(call);
   }
 
   #hasAnswered(call: number): void {
-    this.#underWay--;
+    this.#inProgress--;
     this.#runner.answered?.(call);
   }
 
-  #tellThrown(call: number, error: unknown): void {
-    this.tellError(THREW, call, error, (carried) => carried);
+  #postThrown(call: number, error: unknown): void {
+    this.postError(THREW, call, error, (packed) => packed);
   }
 
   // Packs the value first, so that nothing is sent if that fails.
-  #tellValue(kind: number, call: number, value: unknown): void {
+  #postValue(kind: number, call: number, value: unknown): void {
     const { slots } = this.#agent;
     const body = newSlot();
     slots.putOrKeep(value, body, 0);
     slots.sent(body, 0);
-    this.tell(message(kind, call, body));
+    this.post(message(kind, call, body));
   }
 }

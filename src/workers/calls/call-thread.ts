@@ -28,7 +28,7 @@ export interface CallThreadListener {
   /** A thread that was full can take messages again. */
   hasRoom?(): void;
   /** The thread has sent a message. */
-  heard(message: Message): void;
+  onMessage(message: Message): void;
   /** The thread has ended. It had not received the messages in `unread`. */
   ended(end: HostEnd, unread: readonly Message[]): void;
 }
@@ -58,8 +58,8 @@ export class CallThread {
     this.handles = [calls, answers].map((address) => agent.handles.hold({}, address));
     this.#outbox = new Outbox(agent, calls, () => listener.hasRoom?.());
     this.#thread = start(this.#channels, (end) => this.#hasEnded(end));
-    const heard = (message: Message) => listener.heard(message);
-    listen(agent, answers, heard, () => this.#hasDrained());
+    const onMessage = (message: Message) => listener.onMessage(message);
+    listen(agent, answers, onMessage, () => this.#hasDrained());
   }
 
   /** True if a new message would have to wait before it could be sent. */
@@ -67,7 +67,7 @@ export class CallThread {
     return this.#outbox.isFull;
   }
 
-  tell(message: Message): void {
+  post(message: Message): void {
     this.#outbox.post(message);
   }
 
@@ -100,16 +100,16 @@ export class CallThread {
 
   #hasEnded(end: HostEnd): void {
     this.#end = end;
-    if (this.#isDrained) this.#tellEnd(end);
+    if (this.#isDrained) this.#reportEnd(end);
     else this.#close(this.#channels.answers);
   }
 
   #hasDrained(): void {
     this.#isDrained = true;
-    if (this.#end !== null) this.#tellEnd(this.#end);
+    if (this.#end !== null) this.#reportEnd(this.#end);
   }
 
-  #tellEnd(end: HostEnd): void {
+  #reportEnd(end: HostEnd): void {
     const unread = this.takeBack();
     this.close();
     this.#listener.ended(end, unread);

@@ -35,7 +35,7 @@ export function listen(
   const waiter = thread.waiter();
   const next = (): void => {
     const outcome = begin(thread, channel, receive, waiter);
-    if (outcome === WAITS) loop.attend(waiter, () => take(outcomeOf(words, waiter)));
+    if (outcome === WAITS) loop.awaitUnref(waiter, () => take(outcomeOf(words, waiter)));
     else take(outcome);
   };
   const take = (outcome: number): void => {
@@ -117,7 +117,7 @@ export class Outbox {
       return;
     }
     this.#waits = true;
-    loop.attend(waiter, () => {
+    loop.awaitUnref(waiter, () => {
       this.#sent(waiter, outcomeOf(thread.words, waiter), body);
       this.#sendWaiting();
     });

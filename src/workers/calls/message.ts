@@ -10,18 +10,18 @@
  */
 
 import type { Agent } from "../agent.ts";
-import { type Carried, carriedHome } from "../carried-error.ts";
+import { type PackedError, unpackError } from "../packed-error.ts";
 import { copySlot, newSlot, SLOT_WORDS } from "../wire/slot.ts";
 
 /** Runs a function and returns its result. The body is the array of arguments. */
 export const RUN = 1;
 /** Like RUN, but the caller does not want the result. */
-export const RUN_UNHEARD = 2;
-/** Answers RUN_UNHEARD: the function has returned. No body. */
+export const RUN_NO_RESULT = 2;
+/** Answers RUN_NO_RESULT: the function has returned. No body. */
 export const ENDED = 3;
 /** Answers RUN: the function has returned. The body is an array with the result. */
 export const RETURNED = 4;
-/** The function has thrown. The body is the thrown value, packed by carried-error.ts. */
+/** The function has thrown. The body is the thrown value, packed by packed-error.ts. */
 export const THREW = 5;
 /** From a worker: an error has escaped one of its goroutines. The body is a Panic. */
 export const PANICKED = 6;
@@ -33,12 +33,12 @@ export const READY = 7;
 export const GIVEN_BACK = 8;
 
 /** From a worker: like RUN, on a worker that the call has to itself. */
-export const RUN_ALONE = 9;
-/** From a worker: ends a call made by RUN_ALONE, even if it never pauses. No body. */
+export const RUN_DEDICATED = 9;
+/** From a worker: ends a call made by RUN_DEDICATED, even if it never pauses. No body. */
 export const CANCEL = 10;
 
 /** The largest call number. */
-export const MOST_CALLS = 0x7fff_ffff;
+export const MAX_CALLS = 0x7fff_ffff;
 
 export interface Message {
   readonly kind: number;
@@ -59,7 +59,7 @@ export function message(kind: number, call: number, body: Int32Array | null, fn 
 
 /** Reports whether a message is a request to run a function. */
 export function isCall({ kind }: Message): boolean {
-  return kind === RUN || kind === RUN_UNHEARD || kind === RUN_ALONE;
+  return kind === RUN || kind === RUN_NO_RESULT || kind === RUN_DEDICATED;
 }
 
 /** Writes a message to the two slots from `at`. */
@@ -133,7 +133,7 @@ export function takeAnswer(
     return;
   }
   const take = (value: unknown): void => {
-    if (kind === THREW) end.threw(carriedHome(value as Carried, where));
+    if (kind === THREW) end.threw(unpackError(value as PackedError, where));
     else end.returned((value as unknown[])[0]);
   };
   takeBody(agent, body, take, end.threw);

@@ -20,11 +20,11 @@ import { CLOSED, receiveMany, sendMany, takeSpareBuffer } from "./channel.ts";
 import { freeBuffer, type SharedChannel } from "./shared-channel.ts";
 
 /** The maximum number of values moved under one lock, which takes about a microsecond. */
-const MOST_AT_ONCE = 256;
+const MAX_BATCH = 256;
 
 // The current part of a batch. Shared by all batches of this thread, so a batch copies its part before it
 // waits.
-const part = new Int32Array(MOST_AT_ONCE * SLOT_WORDS);
+const part = new Int32Array(MAX_BATCH * SLOT_WORDS);
 
 /**
  * Sends the values in the slots from `from` up to `to` as far as possible without waiting. Returns how many
@@ -57,7 +57,7 @@ function discard(of: Slots, slots: Int32Array, from: number, to: number): void {
  * Packs the next values, from `from`, into `part`. Returns how many. If one is rejected, `part` holds none.
  */
 function pack(slots: Slots, values: ArrayLike<unknown>, from: number): number {
-  const count = Math.min(MOST_AT_ONCE, values.length - from);
+  const count = Math.min(MAX_BATCH, values.length - from);
   let next = 0;
   try {
     for (; next < count; next++) slots.put(values[from + next], part, next * SLOT_WORDS);
@@ -71,7 +71,7 @@ function pack(slots: Slots, values: ArrayLike<unknown>, from: number): number {
 /** Sends `values`. Yields a waiter for each value that has to wait for room; the caller sends it. */
 function* sendAll<T>(channel: SharedChannel<T>, values: ArrayLike<T>): Generator<number, void> {
   const { slots } = channel.agent;
-  for (let next = 0; next < values.length; next += MOST_AT_ONCE) {
+  for (let next = 0; next < values.length; next += MAX_BATCH) {
     const total = pack(slots, values, next);
     let own = part;
     let sent = 0;
@@ -110,7 +110,7 @@ export function sendBatchSync<T>(channel: SharedChannel<T>, values: ArrayLike<T>
 function receiveSlots<T>({ agent, address }: SharedChannel<T>, most: number): number {
   let received = 0;
   const step: Step = (words, ch) => {
-    received = receiveMany(words, ch, part, Math.min(most, MOST_AT_ONCE));
+    received = receiveMany(words, ch, part, Math.min(most, MAX_BATCH));
     return takeSpareBuffer(words, ch);
   };
   const outcome = attempt(agent.thread, address, step, 0);
@@ -146,7 +146,7 @@ export async function recvBatch<T>(
     const own = arrivals.length === 0 ? part : part.slice(); // others use `part` meanwhile
     if (arrivals.length > 0) await Promise.all(arrivals);
     take(slots, own, received, values);
-    if (received < MOST_AT_ONCE || values.length === most) break;
+    if (received < MAX_BATCH || values.length === most) break;
     received = receiveSlots(channel, most - values.length);
   }
   if (!proceed()) await heldPromise(undefined);
@@ -180,7 +180,7 @@ export function recvBatchSync<T>(channel: SharedChannel<T>, most: number): T[] {
   }
   while (received > 0) {
     take(channel.agent.slots, part, received, values);
-    if (received < MOST_AT_ONCE || values.length === most) break;
+    if (received < MAX_BATCH || values.length === most) break;
     received = receiveSlots(channel, most - values.length);
   }
   return values;

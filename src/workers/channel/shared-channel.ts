@@ -99,7 +99,7 @@ export function freeBuffer({ heap }: Agent, outcome: number): void {
 // If both sides queued for each single value, they would run at the speed at which a cache line moves between
 // cores. This pays only if recent waits were short, that is, if the other side is active.
 const lingers = ({ thread }: Agent, ch: number): boolean =>
-  thread.looks > 0 && thread.spin.isDue && capacityOf(thread.words, ch) >= LARGE_BUFFER;
+  thread.readySpins > 0 && thread.spin.isDue && capacityOf(thread.words, ch) >= LARGE_BUFFER;
 
 const sending: OpRules<void> = {
   step: send,

@@ -74,14 +74,14 @@ export function lockOrTakeOver(
  * Decides what becomes of a lock whose owner has died. `held` is its value. Returns whether the caller holds
  * it now.
  */
-type Succession = (words: Int32Array, at: number, held: number, mine: number) => boolean;
+type OnOwnerDeath = (words: Int32Array, at: number, held: number, mine: number) => boolean;
 
-const breakLock: Succession = (words, at, held) => {
+const breakLock: OnOwnerDeath = (words, at, held) => {
   if (Atomics.compareExchange(words, at, held, BROKEN) === held) Atomics.notify(words, at);
   return false;
 };
 
-const takeOver: Succession = (words, at, held, mine) =>
+const takeOver: OnOwnerDeath = (words, at, held, mine) =>
   Atomics.compareExchange(words, at, held, mine | 1) === held;
 
 /** Breaks the lock at `at` if its owner has died. Returns whether it is broken. */
@@ -100,7 +100,7 @@ function lockContended(
   at: number,
   mine: number,
   spins: number,
-  succession: Succession,
+  onOwnerDeath: OnOwnerDeath,
 ): number {
   for (let round = 1; round <= spins; round++) {
     pause(Math.min(round * SHORTEST_PAUSE_MS, LONGEST_PAUSE_MS));
@@ -119,7 +119,7 @@ function lockContended(
       // The owner may itself wait for the lock of a child of this thread.
       markEndedChildren(words);
       if (!hasDied(words, held >> 1)) continue;
-      if (succession(words, at, held | 1, mine)) return TAKEN_OVER;
+      if (onOwnerDeath(words, at, held | 1, mine)) return TAKEN_OVER;
     }
   }
 }

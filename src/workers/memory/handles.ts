@@ -98,7 +98,7 @@ export class Handles implements SharedObjects {
 
   constructor(agent: Joined) {
     this.#agent = agent;
-    this.#registry = new FinalizationRegistry((gone) => this.#letGo(gone));
+    this.#registry = new FinalizationRegistry((gone) => this.#release(gone));
   }
 
   /**
@@ -207,7 +207,7 @@ export class Handles implements SharedObjects {
     return null;
   }
 
-  #letGo({ address, place, handle, onCollected }: Gone): void {
+  #release({ address, place, handle, onCollected }: Gone): void {
     onCollected?.();
     // A new handle may have taken the place of the collected one.
     if (this.#handles.get(address) === handle) this.#handles.delete(address);

@@ -149,7 +149,7 @@ export class SharedHeap {
     const count = (this.words[stock] as number) + 1;
     this.words[stock + count] = at;
     this.words[stock] = count;
-    if (count >= mostInStock(size)) this.#giveBack(stock, count >> 1);
+    if (count >= maxInStock(size)) this.#giveBack(stock, count >> 1);
   }
 
   /** Frees the stocks of a dead thread, whose record is at `record`. */
@@ -210,7 +210,7 @@ export class SharedHeap {
   #restock(size: number, stock: number): void {
     const { words } = this;
     this.#lock();
-    for (let count = 1; count <= mostInStock(size) >> 1; count++) {
+    for (let count = 1; count <= maxInStock(size) >> 1; count++) {
       const at = this.#segments.takeBlock(size, this.#segments.end - RESERVES);
       if (at === 0) break;
       words[stock + count] = at;
@@ -237,14 +237,14 @@ export class SharedHeap {
   }
 }
 
-function mostInStock(size: number): number {
+function maxInStock(size: number): number {
   return size <= LARGEST_IN_FULL_STOCK ? STOCK : LARGE_STOCK;
 }
 
 // ------------------------------------------------------------------------------- what fills memory
 
 /** The maximum number of entries in each list of a message. */
-const MOST_TOLD = 3;
+const MAX_LISTED = 3;
 
 const names: ReadonlyMap<number, string> = new Map(
   Object.entries(KIND).map(([name, kind]) => [kind, name]),
@@ -260,8 +260,8 @@ function describeUse(
   words: Int32Array,
   blocks: readonly { readonly size: number; readonly count: number }[],
 ): string {
-  const told = blocks
-    .slice(0, MOST_TOLD)
+  const listed = blocks
+    .slice(0, MAX_LISTED)
     .map(({ size, count }) => `${count} of ${size * 4} bytes`)
     .join(", ");
   const threads: string[] = [];
@@ -269,7 +269,7 @@ function describeUse(
     const held = describeHeld(words, recordOf(words, number));
     if (held !== "") threads.push(`thread ${number} refers to ${held}`);
   }
-  return [`blocks in use: ${told}`, ...threads.slice(0, MOST_TOLD)].join("; ");
+  return [`blocks in use: ${listed}`, ...threads.slice(0, MAX_LISTED)].join("; ");
 }
 
 function describeHeld(words: Int32Array, record: number): string {
@@ -278,6 +278,6 @@ function describeHeld(words: Int32Array, record: number): string {
     const name = names.get(kind);
     if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
   }
-  const most = [...counts].sort(([, a], [, b]) => b - a).slice(0, MOST_TOLD);
+  const most = [...counts].sort(([, a], [, b]) => b - a).slice(0, MAX_LISTED);
   return most.map(([name, count]) => `${count} of kind ${name}`).join(", ");
 }

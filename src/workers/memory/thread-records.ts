@@ -47,11 +47,11 @@ const RECOVERED = 3;
 const THREADS = 3;
 
 /** The largest thread number: locks and waiters have 16 bits for it. */
-const MOST_NUMBERS = 0xffff;
+const MAX_THREAD_NUMBER = 0xffff;
 
 /** Returns the number of thread records in a memory. */
 export function recordCount(words: Int32Array): number {
-  return Math.min((words.length >> 4) >> 4, MOST_NUMBERS);
+  return Math.min((words.length >> 4) >> 4, MAX_THREAD_NUMBER);
 }
 
 /** Returns the address of the first record, which is the end of the rest of the memory. */

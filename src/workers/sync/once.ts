@@ -24,15 +24,15 @@ const RUNNING = 1;
 const FINISHED = 2;
 
 /** The outcome for the caller that must run its function. For others, a function has run. */
-export const YOURS = -1;
+export const MUST_RUN = -1;
 
-/** Waits until a function has run. Returns YOURS if the caller must run its own. */
+/** Waits until a function has run. Returns MUST_RUN if the caller must run its own. */
 export function enterOnce(words: Int32Array, once: number, entry: number): number {
   if (words[once + STAGE] === FINISHED) return DONE;
   if (words[once + STAGE] === RUNNING) return once + WAITING;
   words[once + STAGE] = RUNNING;
   words[once + RUNNER] = ownerOf(words, entry);
-  return YOURS;
+  return MUST_RUN;
 }
 
 /** Reports the end of the function and wakes all waiters. */
@@ -51,5 +51,5 @@ export function recoverOnce(words: Int32Array, once: number, dead: number): void
     return;
   }
   words[once + RUNNER] = ownerOf(words, next);
-  wake(words, once, next, YOURS);
+  wake(words, once, next, MUST_RUN);
 }

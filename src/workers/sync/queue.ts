@@ -39,7 +39,7 @@ export const SHARED_QUEUE_WORDS: number = JOINERS + QUEUE_WORDS;
  */
 export const SHUT = -1;
 /** The outcome of a `taskDone` without a `put`. */
-export const TOO_OFTEN = -2;
+export const TOO_MANY_DONE = -2;
 
 /** Puts a cell, whose address is the requested amount. */
 export function put(words: Int32Array, queue: number, entry: number): number {
@@ -68,10 +68,10 @@ export function get(words: Int32Array, queue: number): number {
   return -cell;
 }
 
-/** Marks one `put` as done. Returns TOO_OFTEN if none is left. */
+/** Marks one `put` as done. Returns TOO_MANY_DONE if none is left. */
 export function taskDone(words: Int32Array, queue: number): number {
   const unfinished = words[queue + UNFINISHED] as number;
-  if (unfinished === 0) return TOO_OFTEN;
+  if (unfinished === 0) return TOO_MANY_DONE;
   setUnfinished(words, queue, unfinished - 1);
   return DONE;
 }

@@ -20,9 +20,9 @@ export const LIMIT: number = FREE + 1;
 export const HOLDERS: number = LIMIT + 1;
 export const WAITING: number = HOLDERS + 1;
 /** The queue for requests above the limit. */
-export const HOPELESS: number = WAITING + QUEUE_WORDS;
+export const OVERSIZED: number = WAITING + QUEUE_WORDS;
 
-export const SEMAPHORE_WORDS: number = HOPELESS + QUEUE_WORDS;
+export const SEMAPHORE_WORDS: number = OVERSIZED + QUEUE_WORDS;
 
 export const NO_LIMIT = -1;
 
@@ -41,7 +41,7 @@ export function initSemaphore(words: Int32Array, sem: number, free: number, limi
 export function acquire(words: Int32Array, sem: number, entry: number): number {
   const amount = amountOf(words, entry);
   const limit = words[sem + LIMIT] as number;
-  if (limit !== NO_LIMIT && amount > limit) return sem + HOPELESS;
+  if (limit !== NO_LIMIT && amount > limit) return sem + OVERSIZED;
   if (amount > (words[sem + FREE] as number) || firstOf(words, sem + WAITING) !== 0) {
     return sem + WAITING;
   }

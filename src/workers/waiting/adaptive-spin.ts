@@ -7,7 +7,7 @@
  *
  * Invariants:
  * - After a failed long spin, there is no other until a number of sleeps have been so short that spinning
- *   would have succeeded. This number is 1 at first and doubles with each further failure, up to MOST_SLEEPS.
+ *   would have succeeded. This number is 1 at first and doubles with each further failure, up to MAX_SLEEPS.
  *   A success resets it.
  * - Long waits never lead to a long spin, so they cost no more than the sleep.
  */
@@ -20,7 +20,7 @@ export const LONG_SPIN_MS = 0.1;
 
 /** A sleep up to this length consists of little more than the wake-up. */
 const SHORT_SLEEP_MS = 0.2;
-const MOST_SLEEPS = 64;
+const MAX_SLEEPS = 64;
 
 export class AdaptiveSpin {
   // The number of short sleeps until the next long spin, and the value that it gets after the next failure.
@@ -40,7 +40,7 @@ export class AdaptiveSpin {
   /** Reports that a long spin has failed. */
   miss(): void {
     this.#sleepsToCome = this.#sleepsNext;
-    this.#sleepsNext = Math.min(MOST_SLEEPS, this.#sleepsNext * 2);
+    this.#sleepsNext = Math.min(MAX_SLEEPS, this.#sleepsNext * 2);
   }
 
   /** Reports a sleep of `ms` milliseconds. */

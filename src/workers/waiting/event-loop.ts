@@ -10,7 +10,7 @@
  *   blocks, for a few milliseconds, because waking it from that is cheaper than waking its event loop.
  * - At most one `waitAsync` is pending. It cannot be cancelled, so it is kept for the next sleep.
  * - The process stays alive while a goroutine waits (`waitAsync` alone would not keep it alive), but not for
- *   waits made by `attend`.
+ *   waits made by `awaitUnref`.
  * - Waiters are handled in the order in which they were delivered, each once. A wait that was lost by a death
  *   (death.ts) is ended with DIED and handled as if it had been delivered.
  */
@@ -39,11 +39,11 @@ export interface LoopSleeper {
 /** A wait: the function to call at its end, and whether it leaves the process free to end. */
 interface Waiting {
   readonly onDelivered: () => void;
-  readonly isAttended: boolean;
+  readonly isUnref: boolean;
 }
 
 export class EventLoop {
-  /** Set by watch.ts. */
+  /** Set by deadlock.ts. */
   sleeper: LoopSleeper | null = null;
   /** Receives the notices that are not about a death, also while the thread is blocked. Must not run user code. */
   onNotice: () => void = () => {};
@@ -55,11 +55,11 @@ export class EventLoop {
   // The number of waits that keep the process alive.
   #goroutines = 0;
   readonly #keepAlive: KeepAlive = new KeepAlive();
-  readonly #look: () => void = () => this.#lookOnce();
+  readonly #poll: () => void = () => this.#pollOnce();
   // Whether to listen for deliveries even if nothing waits.
-  #rests = false;
-  #lookIsDue = false;
-  #waitIsUnderWay = false;
+  #alwaysListens = false;
+  #pollIsDue = false;
+  #waitIsPending = false;
   #asleepSinceMs = 0;
   // The end of the current long spin; 0 if there is none.
   #spinEndsMs = 0;
@@ -77,36 +77,36 @@ export class EventLoop {
   await(waiter: number, onDelivered: () => void): void {
     this.#goroutines++;
     this.#keepAlive.set(true);
-    this.#add(waiter, { onDelivered, isAttended: false });
+    this.#add(waiter, { onDelivered, isUnref: false });
   }
 
   /** Like `await`, but does not keep the process alive. For services of this package. */
-  attend(waiter: number, onDelivered: () => void): void {
-    this.#add(waiter, { onDelivered, isAttended: true });
+  awaitUnref(waiter: number, onDelivered: () => void): void {
+    this.#add(waiter, { onDelivered, isUnref: true });
   }
 
   #add(waiter: number, waiting: Waiting): void {
     this.#waiting.set(waiter, waiting);
-    this.#callForLook();
+    this.#schedulePoll();
   }
 
   /** From now on, listens for deliveries even if nothing waits. */
-  rest(): void {
-    this.#rests = true;
-    this.#callForLook();
+  keepListening(): void {
+    this.#alwaysListens = true;
+    this.#schedulePoll();
   }
 
   /** Removes a waiter that was cancelled and will not be delivered. */
   forget(waiter: number): void {
     this.#remove(waiter);
-    if (this.#goroutines === 0) this.#callForLook(); // lets the process end
+    if (this.#goroutines === 0) this.#schedulePoll(); // lets the process end
   }
 
   #remove(waiter: number): Waiting | undefined {
     const waiting = this.#waiting.get(waiter);
     if (waiting === undefined) return undefined;
     this.#waiting.delete(waiter);
-    if (!waiting.isAttended) this.#goroutines--;
+    if (!waiting.isUnref) this.#goroutines--;
     return waiting;
   }
 
@@ -128,44 +128,44 @@ export class EventLoop {
     }
   }
 
-  #callForLook(): void {
-    if (this.#lookIsDue) return;
-    this.#lookIsDue = true;
-    afterMicrotasks(this.#look);
+  #schedulePoll(): void {
+    if (this.#pollIsDue) return;
+    this.#pollIsDue = true;
+    afterMicrotasks(this.#poll);
   }
 
   // Uses a macrotask, so that timers and I/O run in between.
-  #callForLaterLook(): void {
-    this.#lookIsDue = true;
-    macrotask(this.#look);
+  #schedulePollNextTurn(): void {
+    this.#pollIsDue = true;
+    macrotask(this.#poll);
   }
 
-  #lookOnce(): void {
-    this.#lookIsDue = false;
+  #pollOnce(): void {
+    this.#pollIsDue = false;
     const { words, record, spin } = this.#thread;
     this.sleeper?.loopWoke();
     stayAwake(words, record);
-    const isAwaited = this.#waiting.size > 0 || this.#rests;
-    if (this.#thread.poll() || (isAwaited && this.#thread.glance())) {
+    const isAwaited = this.#waiting.size > 0 || this.#alwaysListens;
+    if (this.#thread.poll() || (isAwaited && this.#thread.spinBriefly())) {
       if (this.#spinEndsMs !== 0) spin.hit();
       this.#spinEndsMs = 0;
-      this.#callForLook();
+      this.#schedulePoll();
       return;
     }
     if (this.#goroutines === 0 && isAwaited && this.isIdle() && this.#blocks()) return;
     if (isAwaited && this.#spinsOn()) {
-      this.#callForLaterLook();
+      this.#schedulePollNextTurn();
       return;
     }
     if (this.#goroutines === 0) this.#keepAlive.set(false);
     if (!isAwaited) return;
     this.#asleepSinceMs = performance.now();
     if (!fallAsleep(words, record)) {
-      this.#callForLook();
+      this.#schedulePoll();
       return;
     }
-    if (!this.#waitIsUnderWay) this.#wait();
-    if (!this.#lookIsDue) this.sleeper?.loopFellAsleep();
+    if (!this.#waitIsPending) this.#wait();
+    if (!this.#pollIsDue) this.sleeper?.loopFellAsleep();
   }
 
   // Blocks for a while, unless timers and I/O are due. Returns whether another check is scheduled.
@@ -174,12 +174,12 @@ export class EventLoop {
     const nowMs = performance.now();
     if (nowMs - this.#turnedMs > TURN_MS) {
       this.#turnedMs = nowMs;
-      this.#callForLaterLook();
+      this.#schedulePollNextTurn();
       return true;
     }
     sleep(words, record, IDLE_BLOCK_MS);
     if (!this.#thread.poll()) return false;
-    this.#callForLook();
+    this.#schedulePoll();
     return true;
   }
 
@@ -202,15 +202,15 @@ export class EventLoop {
     const { words, record, spin } = this.#thread;
     const wait = Atomics.waitAsync(words, futexOf(record), 0);
     if (!wait.async) {
-      this.#callForLook();
+      this.#schedulePoll();
       return;
     }
-    this.#waitIsUnderWay = true;
+    this.#waitIsPending = true;
     wait.value.then(
       () => {
-        this.#waitIsUnderWay = false;
+        this.#waitIsPending = false;
         spin.slept(performance.now() - this.#asleepSinceMs);
-        this.#callForLook();
+        this.#schedulePoll();
       },
       () => {}, // it never rejects
     );

@@ -20,8 +20,8 @@ import { hasReady } from "./parker.ts";
 /** No question; "are you idle?"; "what are your goroutines doing?", before the process ends. */
 export type Question = 0 | 1 | 2;
 const NONE = 0;
-export const ARE_YOU_IDLE = 1;
-export const WHAT_ARE_YOU_DOING = 2;
+export const IDLE_QUERY = 1;
+export const REPORT_QUERY = 2;
 
 /** Marks the calling thread as idle. `sleep` is a number from 1 that it has not used before. */
 export function becomeIdle(words: Int32Array, record: number, sleep: number): void {
@@ -48,7 +48,7 @@ export function isBlocked(words: Int32Array, record: number): boolean {
   return Atomics.load(words, record + BLOCKED) === 1;
 }
 
-/** Reports whether threads wait for each other for ever. `records` must be those of all living threads. */
+/** Reports whether threads wait for each other forever. `records` must be those of all living threads. */
 export function areIdleForGood(words: Int32Array, records: readonly number[]): boolean {
   const sleeps = records.map((record) => idleSleep(words, record));
   if (sleeps.includes(0)) return false;
@@ -88,9 +88,9 @@ export function answer(words: Int32Array, record: number, address: number): void
 }
 
 /**
- * Returns the address of a thread's answer. Blocks until there is one; returns 0 after `mostMs` milliseconds.
+ * Returns the address of a thread's answer. Blocks until there is one; returns 0 after `maxMs` milliseconds.
  */
-export function awaitAnswer(words: Int32Array, record: number, mostMs: number): number {
-  Atomics.wait(words, record + ANSWER, 0, mostMs);
+export function awaitAnswer(words: Int32Array, record: number, maxMs: number): number {
+  Atomics.wait(words, record + ANSWER, 0, maxMs);
   return Atomics.load(words, record + ANSWER);
 }

@@ -48,7 +48,7 @@ const ofMutex: Rule = { queues: [mutex.WAITING], recover: mutex.recoverMutex };
 const ofCounter: Rule = { queues: [counter.WAITING] };
 const ofCondition: Rule = { queues: [condition.WAITING] };
 const ofSemaphore: Rule = {
-  queues: [semaphore.WAITING, semaphore.HOPELESS],
+  queues: [semaphore.WAITING, semaphore.OVERSIZED],
   recover: semaphore.recoverSemaphore,
 };
 

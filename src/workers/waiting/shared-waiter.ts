@@ -59,7 +59,7 @@ const OFFSETS: number = (1 << OFFSET_BITS) - 1;
 const COMMITTERS: number = (1 << (31 - OFFSET_BITS)) - 1;
 
 /** The maximum number of entries of a waiter. */
-export const MOST_ENTRIES: number = Math.floor((OFFSETS - HEAD_WORDS) / ENTRY_WORDS);
+export const MAX_ENTRIES: number = Math.floor((OFFSETS - HEAD_WORDS) / ENTRY_WORDS);
 
 /** Returns the size in words of a waiter. With one entry it fills a cache line. */
 export function waiterWords(entries: number): number {

@@ -20,7 +20,7 @@ export interface Sleeper {
   /** The thread has slept for `longMs` and goes on sleeping until something is delivered to it. */
   hasBlockedLong(): void;
   /** The thread has woken from a long sleep. */
-  goesOn(): void;
+  hasWoken(): void;
 }
 
 const forever = () => Number.POSITIVE_INFINITY;
@@ -34,13 +34,13 @@ export class Thread {
   /** How often it checks a lock before it sleeps. */
   readonly lockSpins: number;
   /** How often it checks for deliveries, at least, before it sleeps. */
-  readonly looks: number;
+  readonly readySpins: number;
   readonly spin: AdaptiveSpin = new AdaptiveSpin();
   /** Receives the waiters that no goroutine blocks for. Must not run user code. */
   onReady: (waiter: number) => void = () => {};
   /** The queue in which a goroutine blocks this thread, for reports; null if none does. */
   blockedIn: WaitQueue | null = null;
-  /** Set by watch.ts. */
+  /** Set by deadlock.ts. */
   sleeper: Sleeper | null = null;
   readonly #allocate: (words: number) => number;
   // The threads whose death was noticed since this thread last checked whether the wait that it blocks for is lost.
@@ -52,7 +52,7 @@ export class Thread {
 
   /**
    * @param allocate allocates shared memory for a waiter.
-   * @param spins the values of `lockSpins` and `looks`. With 0 the thread never spins.
+   * @param spins the values of `lockSpins` and `readySpins`. With 0 the thread never spins.
    */
   constructor(
     words: Int32Array,
@@ -66,7 +66,7 @@ export class Thread {
     this.owner = owner;
     this.#allocate = allocate;
     this.lockSpins = spins.lock;
-    this.looks = spins.ready;
+    this.readySpins = spins.ready;
   }
 
   /** Takes a waiter with that many entries from the stock, or makes one. */
@@ -103,7 +103,7 @@ export class Thread {
       if (this.#isLost(waiter)) return true;
       const left = leftMs();
       if (!(left > 0)) return false;
-      if (!this.glance() && !this.#spinLong()) this.#sleep(left);
+      if (!this.spinBriefly() && !this.#spinLong()) this.#sleep(left);
     }
     return true;
   }
@@ -120,15 +120,15 @@ export class Thread {
     return this.#dead.splice(0).some((dead) => endIfLost(this.words, waiter, dead));
   }
 
-  #sleep(mostMs: number): void {
+  #sleep(maxMs: number): void {
     const { sleeper } = this;
     const beganMs = performance.now();
-    const isLimited = sleeper === null || mostMs < Number.POSITIVE_INFINITY;
-    let childHasEnded = sleep(this.words, this.record, isLimited ? mostMs : sleeper.longMs);
+    const isLimited = sleeper === null || maxMs < Number.POSITIVE_INFINITY;
+    let childHasEnded = sleep(this.words, this.record, isLimited ? maxMs : sleeper.longMs);
     if (!isLimited && !childHasEnded && !hasReady(this.words, this.record)) {
       sleeper.hasBlockedLong();
       childHasEnded = sleep(this.words, this.record);
-      sleeper.goesOn();
+      sleeper.hasWoken();
     }
     if (childHasEnded) recoverChildren();
     this.spin.slept(performance.now() - beganMs);
@@ -142,19 +142,19 @@ export class Thread {
   }
 
   /** Spins briefly, for less time than a sleep costs. Returns whether anything was delivered. */
-  glance(): boolean {
+  spinBriefly(): boolean {
     const { words, record } = this;
-    for (let left = this.looks; left > 0; left--) if (hasReady(words, record)) return true;
+    for (let left = this.readySpins; left > 0; left--) if (hasReady(words, record)) return true;
     return false;
   }
 
   // Spins for long if that is due. Returns whether anything was delivered.
   #spinLong(): boolean {
-    if (this.looks === 0 || !this.spin.isDue) return false;
+    if (this.readySpins === 0 || !this.spin.isDue) return false;
     // Uses the real clock even in a simulation, since a wake-up takes real time.
     const endMs = performance.now() + LONG_SPIN_MS;
     do {
-      if (!this.glance()) continue;
+      if (!this.spinBriefly()) continue;
       this.spin.hit();
       return true;
     } while (performance.now() < endMs);

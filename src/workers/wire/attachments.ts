@@ -7,7 +7,7 @@
  * - An address from `depart` comes with one reference to the object, which is given up once, by `arrive` or
  *   `drop`, on any thread.
  * - A transfer is packed when its value is put into a slot. Nothing moves until the value has been sent: then
- *   `sendOff` sends the transfer. If the value will not be sent, `discard` discards it. A transfer's number is
+ *   `send` sends the transfer. If the value will not be sent, `discard` discards it. A transfer's number is
  *   unique on its thread.
  */
 
@@ -31,7 +31,7 @@ export interface Transport {
    */
   pack(objects: readonly object[], given: readonly object[]): number;
   /** Sends a transfer, after its value was sent. */
-  sendOff(transfer: number): void;
+  send(transfer: number): void;
   /**
    * Discards a transfer whose value nobody will take, whether it was sent or not. The transfer is identified by its
    * sender's number and its own.

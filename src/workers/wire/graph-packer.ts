@@ -12,14 +12,14 @@
 import { CannotCrossError } from "../errors.ts";
 import type { Attachments } from "./attachments.ts";
 import { isNodeBuffer } from "./node-buffer.ts";
-import { natureOf, refuse, staysHere } from "./refusal.ts";
+import { categoryOf, isThreadLocal, refuse } from "./refusal.ts";
 import { ERRORS, TAG, VIEWS } from "./tags.ts";
 import { Writer } from "./writer.ts";
 
 const refused = new Error("cannot cross");
 
 export class GraphPacker extends Writer {
-  readonly #met: Map<object, number> = new Map();
+  readonly #visited: Map<object, number> = new Map();
   readonly #attachments: Attachments;
 
   constructor(attachments: Attachments) {
@@ -45,7 +45,7 @@ export class GraphPacker extends Writer {
       refuse(value, (inner) => given.includes(inner) || this.#attachments.isShared(inner));
       throw new CannotCrossError("value", value); // it has changed since
     } finally {
-      this.#met.clear();
+      this.#visited.clear();
     }
   }
 
@@ -56,9 +56,9 @@ export class GraphPacker extends Writer {
   }
 
   #object(value: object): void {
-    const met = this.#met.get(value);
-    if (met !== undefined) return this.#tagged(TAG.met, met);
-    this.#met.set(value, this.#met.size);
+    const visited = this.#visited.get(value);
+    if (visited !== undefined) return this.#tagged(TAG.visited, visited);
+    this.#visited.set(value, this.#visited.size);
     if (this.#attachments.given.includes(value)) return this.#platform(value);
     if (Array.isArray(value)) return this.#array(value);
     if (Object.getPrototypeOf(value) === Object.prototype) return this.#properties(value);
@@ -81,10 +81,10 @@ export class GraphPacker extends Writer {
   }
 
   #instance(value: object): void {
-    if (staysHere(value)) throw refused;
-    const nature = natureOf(value);
-    if (nature === "refused") throw refused;
-    if (nature === "platform") this.#platform(value);
+    if (isThreadLocal(value)) throw refused;
+    const category = categoryOf(value);
+    if (category === "refused") throw refused;
+    if (category === "platform") this.#platform(value);
     else this.#properties(value);
   }
 

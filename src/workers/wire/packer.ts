@@ -21,7 +21,7 @@ export const NOT_PLAIN: number = -1;
  * The maximum number of objects in a value. With more, the linear search for repeated references takes too
  * long.
  */
-const MOST_OBJECTS = 64;
+const MAX_OBJECTS = 64;
 
 const notPlain = new Error("not plain data");
 
@@ -33,7 +33,7 @@ export function isBytes(value: unknown): value is Uint8Array {
 }
 
 export class Packer extends Writer {
-  readonly #met: object[] = [];
+  readonly #visited: object[] = [];
   readonly #attachments: Attachments;
 
   constructor(attachments: Attachments) {
@@ -52,7 +52,7 @@ export class Packer extends Writer {
       if (error === notPlain) return NOT_PLAIN;
       throw error;
     } finally {
-      this.#met.length = 0;
+      this.#visited.length = 0;
     }
   }
 
@@ -63,8 +63,8 @@ export class Packer extends Writer {
   }
 
   #object(value: object): void {
-    if (this.#met.length === MOST_OBJECTS || this.#met.includes(value)) throw notPlain;
-    this.#met.push(value);
+    if (this.#visited.length === MAX_OBJECTS || this.#visited.includes(value)) throw notPlain;
+    this.#visited.push(value);
     if (Array.isArray(value)) return this.#array(value);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === Object.prototype) return this.#plain(value as Record<string, unknown>);
@@ -102,8 +102,8 @@ export class Packer extends Writer {
   #byteArray(value: Uint8Array, tag: number): void {
     // Two views of one buffer must arrive as views of one buffer.
     const { buffer } = value;
-    if (buffer instanceof SharedArrayBuffer || this.#met.includes(buffer)) throw notPlain;
-    this.#met.push(buffer);
+    if (buffer instanceof SharedArrayBuffer || this.#visited.includes(buffer)) throw notPlain;
+    this.#visited.push(buffer);
     this.byte(tag);
     this.raw(value);
   }

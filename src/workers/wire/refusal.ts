@@ -13,7 +13,7 @@ import { CannotCrossError } from "../errors.ts";
 type Class = abstract new (...args: never[]) => unknown;
 
 /** Classes whose instances cannot leave their thread. */
-const staying: Class[] = [Promise, WeakMap, WeakSet, WeakRef];
+const threadLocalClasses: Class[] = [Promise, WeakMap, WeakSet, WeakRef];
 
 /** Classes of which only the value is copied, without added properties. */
 const opaque: readonly Class[] = [
@@ -22,13 +22,13 @@ const opaque: readonly Class[] = [
 ];
 
 /** Registers classes whose instances cannot leave their thread. */
-export function registerStaying(...classes: readonly Class[]): void {
-  staying.push(...classes);
+export function registerThreadLocal(...classes: readonly Class[]): void {
+  threadLocalClasses.push(...classes);
 }
 
 /** Reports whether `value` is an instance of a class whose instances cannot leave their thread. */
-export function staysHere(value: object): boolean {
-  return staying.some((no) => value instanceof no);
+export function isThreadLocal(value: object): boolean {
+  return threadLocalClasses.some((no) => value instanceof no);
 }
 
 /**
@@ -43,7 +43,7 @@ export function refuse(value: unknown, crosses: (value: object) => boolean): voi
 
 class Search {
   readonly #crosses: (value: object) => boolean;
-  readonly #met: Set<object> = new Set();
+  readonly #visited: Set<object> = new Set();
 
   constructor(crosses: (value: object) => boolean) {
     this.#crosses = crosses;
@@ -53,10 +53,10 @@ class Search {
     if (typeof value === "function" || typeof value === "symbol") {
       throw new CannotCrossError(path, value);
     }
-    if (typeof value !== "object" || value === null || this.#met.has(value)) return;
-    this.#met.add(value);
+    if (typeof value !== "object" || value === null || this.#visited.has(value)) return;
+    this.#visited.add(value);
     if (this.#crosses(value)) return;
-    if (staysHere(value)) throw new CannotCrossError(path, value);
+    if (isThreadLocal(value)) throw new CannotCrossError(path, value);
     if (value instanceof Map) this.#map(path, value);
     else if (value instanceof Set) this.#set(path, value);
     else if (value instanceof Error) this.walk(`${path}.cause`, value.cause);
@@ -78,9 +78,9 @@ class Search {
   }
 
   #properties(path: string, value: object): void {
-    if (natureOf(value) === "platform") return;
+    if (categoryOf(value) === "platform") return;
     for (const [key, inner] of Object.entries(value)) this.walk(step(path, value, key), inner);
-    if (natureOf(value) === "refused") throw new CannotCrossError(path, value);
+    if (categoryOf(value) === "refused") throw new CannotCrossError(path, value);
   }
 }
 
@@ -89,24 +89,24 @@ function step(path: string, value: object, key: string): string {
   return /^[A-Za-z_$][\w$]*$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`;
 }
 
-export type Nature = "data" | "platform" | "refused";
+export type Category = "data" | "platform" | "refused";
 
-const natures = new WeakMap<object, Nature>();
+const categories = new WeakMap<object, Category>();
 
 /** Classifies an object that has no tag of its own in tags.ts. */
-export function natureOf(value: object): Nature {
+export function categoryOf(value: object): Category {
   if (value instanceof SharedArrayBuffer) return "platform";
   if (Array.isArray(value)) return "data";
   const prototype: unknown = Object.getPrototypeOf(value);
   if (typeof prototype !== "object" || prototype === null || prototype === Object.prototype) {
     return "data";
   }
-  let nature = natures.get(prototype);
-  if (nature === undefined) {
-    nature = isOrdinary(value) ? "data" : tried(value);
-    natures.set(prototype, nature);
+  let category = categories.get(prototype);
+  if (category === undefined) {
+    category = isOrdinary(value) ? "data" : tried(value);
+    categories.set(prototype, category);
   }
-  return nature;
+  return category;
 }
 
 /** Reports whether `value` is an instance of an ordinary JavaScript class. */
@@ -123,7 +123,7 @@ function isOrdinary(value: object): boolean {
 
 // Classifies an object by cloning it. Structured clone refuses objects that must be transferred or cannot
 // cross.
-function tried(value: object): Nature {
+function tried(value: object): Category {
   try {
     return Object.getPrototypeOf(structuredClone(value)) === Object.prototype ? "data" : "platform";
   } catch {

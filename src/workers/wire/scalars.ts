@@ -18,7 +18,7 @@ const BIGINT = 7;
  * A string of up to 12 characters, one byte each, in the next three words. The type is this plus the length.
  */
 const SHORT_STRING = 32;
-const MOST_CHARACTERS = 12;
+const MAX_CHARACTERS = 12;
 /** Added to the type of a value that is the only element of an array. */
 const IN_ARRAY = 64;
 
@@ -78,7 +78,7 @@ function putInArray(value: unknown, slots: Int32Array, at: number): boolean {
 
 function putString(value: string, slots: Int32Array, at: number): boolean {
   const { length } = value;
-  if (length > MOST_CHARACTERS) return false;
+  if (length > MAX_CHARACTERS) return false;
   for (let i = 0; i < length; i++) {
     const code = value.charCodeAt(i);
     if (code > 255) return false;

@@ -28,7 +28,7 @@ const PACKED = 16;
 /** A shared object. The next word is its address. */
 const SHARED = 17;
 /** Like PACKED, with attachments before the bytes. The last word is the number of their transfer. */
-const LOADED = 18;
+const WITH_ATTACHMENTS = 18;
 /** A block of raw bytes. The next two words are the same. */
 const BYTES = 19;
 /** The same, for a Buffer. */
@@ -162,8 +162,8 @@ export class Slots {
       }
       case SHARED:
         return this.#objects.arrive(block);
-      case LOADED:
-        return this.#takeLoaded(block, length);
+      case WITH_ATTACHMENTS:
+        return this.#takeWithAttachments(block, length);
       case BYTES:
         return this.#takeBytes(block, length);
       case DROPPED:
@@ -175,7 +175,7 @@ export class Slots {
 
   /** Reports whether the slot holds a scalar or plain data, which `peek` can read. */
   isPlain(slots: Int32Array, at: number): boolean {
-    return slots[at] !== LOADED && slots[at] !== SHARED;
+    return slots[at] !== WITH_ATTACHMENTS && slots[at] !== SHARED;
   }
 
   /** Like `take`, but leaves the value in the slot, which must hold a scalar or plain data. */
@@ -189,7 +189,7 @@ export class Slots {
    * once part of it is known to be lost; `take` throws then.
    */
   arrival(slots: Int32Array, at: number): Promise<void> | null {
-    if (slots[at] !== LOADED || slots[at + 3] === 0) return null;
+    if (slots[at] !== WITH_ATTACHMENTS || slots[at + 3] === 0) return null;
     const from = this.#heap.words[(slots[at + 1] as number) + FROM] as number;
     return this.#transport.arrival(from, slots[at + 3] as number);
   }
@@ -197,7 +197,8 @@ export class Slots {
   /** Called after the value in the slot was sent. Sends its transfer. */
   sent(slots: Int32Array, at: number): void {
     const type = slots[at] as number;
-    if (type === LOADED && slots[at + 3] !== 0) this.#transport.sendOff(slots[at + 3] as number);
+    if (type === WITH_ATTACHMENTS && slots[at + 3] !== 0)
+      this.#transport.send(slots[at + 3] as number);
     else if (type === KEPT) (this.#kept.get(slots[at + 1] as number) as Kept).isSent = true;
   }
 
@@ -207,7 +208,8 @@ export class Slots {
     if (type < PACKED || type > KEPT) return;
     const block = slots[at + 1] as number;
     if (type === SHARED) this.#objects.drop(block);
-    else if (type === LOADED) this.#discardLoaded(block, slots[at + 2] as number);
+    else if (type === WITH_ATTACHMENTS)
+      this.#discardWithAttachments(block, slots[at + 2] as number);
     else if (type === KEPT) {
       this.#kept.get(block)?.attachments.discard();
       this.#kept.delete(block);
@@ -293,7 +295,7 @@ export class Slots {
     words[block + TRANSFER] = transfer;
     words.set(addresses, block + ADDRESSES);
     packed.copyTo(this.#heap.bytes, (block + ADDRESSES + wordsOfAddresses(addresses.length)) * 4);
-    slots[at] = LOADED;
+    slots[at] = WITH_ATTACHMENTS;
     slots[at + 3] = transfer;
     attachments.clear();
   }
@@ -315,7 +317,7 @@ export class Slots {
     return value;
   }
 
-  #takeLoaded(block: number, length: number): unknown {
+  #takeWithAttachments(block: number, length: number): unknown {
     const { words } = this.#heap;
     const transfer = words[block + TRANSFER] as number;
     let platform: readonly object[] = [];
@@ -324,23 +326,23 @@ export class Slots {
         platform = this.#transport.receive(words[block + FROM] as number, transfer);
       }
     } catch (error) {
-      this.#discardLoaded(block, length);
+      this.#discardWithAttachments(block, length);
       throw error;
     }
     const addresses = this.#addressesIn(block);
     const objects = addresses.map((address) => this.#objects.arrive(address));
     const begin = (block + ADDRESSES + wordsOfAddresses(addresses.length)) * 4;
     const value = unpack(this.#heap.bytes, begin, objects, platform);
-    this.#freeLoaded(block, length, addresses);
+    this.#freeWithAttachments(block, length, addresses);
     return value;
   }
 
-  #discardLoaded(block: number, length: number): void {
+  #discardWithAttachments(block: number, length: number): void {
     const { words } = this.#heap;
     const transfer = words[block + TRANSFER] as number;
     if (transfer !== 0) this.transport?.discard(words[block + FROM] as number, transfer);
     const addresses = this.#addressesIn(block);
-    this.#freeLoaded(block, length, addresses);
+    this.#freeWithAttachments(block, length, addresses);
     for (const address of addresses) this.#objects.drop(address);
   }
 
@@ -350,7 +352,11 @@ export class Slots {
     return [...words.subarray(begin, begin + (words[block + OBJECTS] as number))];
   }
 
-  #freeLoaded(block: number, length: number, { length: objects }: readonly number[]): void {
+  #freeWithAttachments(
+    block: number,
+    length: number,
+    { length: objects }: readonly number[],
+  ): void {
     this.#heap.free(block, ADDRESSES + wordsOfAddresses(objects) + blockWords(length));
   }
 

@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - A value begins with its tag. Lengths and indices are 32-bit varints.
- * - In a graph, objects are numbered in the order in which they begin, and `met` refers to an earlier one by
+ * - In a graph, objects are numbered in the order in which they begin, and `visited` refers to an earlier one by
  *   its number. Outside a graph, no object occurs twice.
  */
 
@@ -35,7 +35,7 @@ export const TAG = {
   /** A graph follows. */
   graph: 14,
   /** A repeated reference: the number of the object. */
-  met: 15,
+  visited: 15,
   /**
    * An array with gaps or other properties: its length, the number of keys, then alternating keys and values.
    */

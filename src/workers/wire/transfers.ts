@@ -26,8 +26,8 @@ import type { Transport } from "./attachments.ts";
  * will not come. `drop` says that nobody will want it.
  */
 type Message =
-  | { readonly does: "bring"; readonly key: string; readonly objects: readonly object[] }
-  | { readonly does: "want" | "lost" | "drop"; readonly key: string };
+  | { readonly kind: "bring"; readonly key: string; readonly objects: readonly object[] }
+  | { readonly kind: "want" | "lost" | "drop"; readonly key: string };
 
 interface Packed {
   readonly objects: readonly object[];
@@ -101,7 +101,7 @@ export class Transfers implements Transport {
     return this.#last;
   }
 
-  sendOff(transfer: number): void {
+  send(transfer: number): void {
     const packed = this.#packed.get(transfer);
     if (packed === undefined) return; // already received on this thread
     this.#packed.delete(transfer);
@@ -112,14 +112,14 @@ export class Transfers implements Transport {
     } catch {
       // One of the objects was transferred elsewhere after the value had been put into a slot.
       if (this.#up === null) this.#take(key, null);
-      else tell(this.#up, { does: "lost", key });
+      else post(this.#up, { kind: "lost", key });
     }
     this.#noticeMain();
   }
 
   #want(key: string): void {
     if (this.#up === null) return;
-    tell(this.#up, { does: "want", key });
+    post(this.#up, { kind: "want", key });
     this.#noticeMain();
   }
 
@@ -135,7 +135,7 @@ export class Transfers implements Transport {
   #drop(key: string): void {
     if (this.#here.delete(key) || this.#isLost(key)) return;
     if (this.#up === null) this.#unwanted.add(key);
-    else tell(this.#up, { does: "drop", key });
+    else post(this.#up, { kind: "drop", key });
   }
 
   arrival(from: number, transfer: number): Promise<void> | null {
@@ -194,10 +194,10 @@ export class Transfers implements Transport {
   }
 
   #handle(port: Port, message: Message): void {
-    const { does, key } = message;
-    if (does === "want") this.#handOn(key, port);
-    else if (does === "drop") this.#drop(key);
-    else this.#take(key, does === "bring" ? message.objects : null);
+    const { kind, key } = message;
+    if (kind === "want") this.#handOn(key, port);
+    else if (kind === "drop") this.#drop(key);
+    else this.#take(key, kind === "bring" ? message.objects : null);
   }
 
   // Passes a transfer on to the thread at `port`, now or when it arrives.
@@ -215,7 +215,7 @@ export class Transfers implements Transport {
     const port = this.#wanted.get(key);
     if (port !== undefined) {
       this.#wanted.delete(key);
-      if (objects === null) tell(port, { does: "lost", key });
+      if (objects === null) post(port, { kind: "lost", key });
       else bring(port, key, objects, objects.filter(mustMove));
       return;
     }
@@ -238,7 +238,7 @@ export class Transfers implements Transport {
   }
 }
 
-function tell(port: Port, message: Message): void {
+function post(port: Port, message: Message): void {
   port.postMessage(message);
 }
 
@@ -248,7 +248,7 @@ function bring(
   objects: readonly object[],
   given: readonly object[],
 ): void {
-  const message: Message = { does: "bring", key, objects };
+  const message: Message = { kind: "bring", key, objects };
   port.postMessage(message, given as Transferable[]);
 }
 

@@ -149,13 +149,13 @@ function classNamed(name: string | undefined): Construct {
 
 /** A graph that is being read. */
 class Graph {
-  readonly #met: unknown[] = [];
+  readonly #visited: unknown[] = [];
 
   read(): unknown {
     switch (bytes[next]) {
-      case TAG.met:
+      case TAG.visited:
         next++;
-        return this.#met[varint()];
+        return this.#visited[varint()];
       case TAG.shared:
       case TAG.platform:
         return this.#is(bytes[next++] === TAG.shared ? shared[varint()] : platform[varint()]);
@@ -214,7 +214,7 @@ class Graph {
 
   /** Numbers `value` and returns it. */
   #is<V>(value: V): V {
-    this.#met.push(value);
+    this.#visited.push(value);
     return value;
   }
 
@@ -274,12 +274,12 @@ class Graph {
   }
 
   #view(): object {
-    const number = this.#met.push(null) - 1;
+    const number = this.#visited.push(null) - 1;
     const View = classNamed(VIEWS[varint()]);
     const begins = varint();
     const length = varint();
     const view = new View(this.read(), begins, length);
-    this.#met[number] = view;
+    this.#visited[number] = view;
     return view;
   }
 }

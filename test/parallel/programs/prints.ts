@@ -1,4 +1,4 @@
-// A program whose worker prints more than a pipe holds, tells main, and then blocks for ever.
+// A program whose worker prints more than a pipe holds, tells main, and then blocks forever.
 
 import { go, main } from "../../../src/index.ts";
 import { parallel, SharedWaitGroup } from "../../../src/parallel/index.ts";

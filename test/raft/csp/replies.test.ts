@@ -11,7 +11,7 @@ describe("the replies of a node", () => {
     reply.answer(2);
     reply.refuse(new RangeError("too late"));
     expect(reply.isOver).toBe(true);
-    expect(await reply.told).toBe(1);
+    expect(await reply.promise).toBe(1);
   });
 
   it("are over once the caller has cancelled, even before the request", async () => {
@@ -22,10 +22,10 @@ describe("the replies of a node", () => {
     const late = replies.open(controller.signal);
     for (const reply of [waiting, late]) {
       expect(reply.isOver).toBe(true);
-      await expect(reply.told).rejects.toThrow("enough");
+      await expect(reply.promise).rejects.toThrow("enough");
     }
     const wrong = replies.open({} as AbortSignal);
-    await expect(wrong.told).rejects.toThrow(TypeError);
+    await expect(wrong.promise).rejects.toThrow(TypeError);
   });
 
   it("are refused when the node ends, unless they were answered", async () => {
@@ -37,7 +37,7 @@ describe("the replies of a node", () => {
     ];
     answered.answer("in time");
     replies.refuse(() => new RangeError("the end"));
-    expect(await answered.told).toBe("in time");
+    expect(await answered.promise).toBe("in time");
     const errors = await Promise.all([one, other].map(({ told }) => told.catch((error) => error)));
     expect(errors).toEqual([new RangeError("the end"), new RangeError("the end")]);
     expect(errors[0] === errors[1]).toBe(false);

@@ -1,7 +1,7 @@
 // Admission of HTTP requests by host, origin and token, and the addresses that require a token and certificates.
 
 import { describe, expect, it } from "vitest";
-import { checkExposure, type HttpAccess, objectionTo } from "../../../src/raft/kv/admission.ts";
+import { checkExposure, denialOf, type HttpAccess } from "../../../src/raft/kv/admission.ts";
 import { parseAddress } from "../../../src/raft/transport/address.ts";
 
 const open: HttpAccess = { scheme: "http", token: undefined, hosts: new Set(["raft-1"]) };
@@ -12,7 +12,7 @@ function statusOf(
   headers: Record<string, string>,
   path = "/kv/a",
 ): number | null {
-  return objectionTo(path, (name) => headers[name] ?? null, access)?.status ?? null;
+  return denialOf(path, (name) => headers[name] ?? null, access)?.status ?? null;
 }
 
 describe("a node without a token", () => {

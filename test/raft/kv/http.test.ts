@@ -388,14 +388,14 @@ describe("the cluster", () => {
   });
 
   it("provides a backup that contains all acknowledged changes", async () => {
-    await put("/kv/kept", "for ever");
+    await put("/kv/kept", "forever");
     const { unsavedBytes } = follower.store;
     const response = await fetch(url("/backup", follower));
     const { state, version } = decodeBackup(new Uint8Array(await response.arrayBuffer()));
     const store = new KvStore();
     await store.restore(state);
     expect(store.version).toBe(version);
-    expect(store.get("kept")?.value).toEqual(new TextEncoder().encode("for ever"));
+    expect(store.get("kept")?.value).toEqual(new TextEncoder().encode("forever"));
     // Unlike a snapshot, a backup does not shorten the log.
     expect(follower.store.unsavedBytes).toBeGreaterThanOrEqual(unsavedBytes);
   });

@@ -8,7 +8,7 @@ import { encodeCommand } from "../../../src/raft/simulation/registers.ts";
 import { drawMs, pause, within } from "../../../src/raft/simulation/waiting.ts";
 import type { MemoryDisk } from "../../../src/raft/storage/memory.ts";
 import { recordBytes } from "../../../src/raft/storage/record.ts";
-import { type NetworkFaults, soundNetwork } from "../../../src/raft/transport/memory.ts";
+import { type NetworkFaults, reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { weightOf } from "../../../src/raft/transport/message-frames.ts";
 import { now } from "../../../src/runtime/clock.ts";
 import { spawn } from "../../../src/runtime/goroutine.ts";
@@ -22,7 +22,7 @@ const AGREEMENT_BUDGET_MS = 10_000;
 export const SETTLE_MS = 1_000;
 
 /** Loses one in ten requests and replies, and delays the others by up to 26 ms. */
-export const unreliable: NetworkFaults = { ...soundNetwork, dropRate: 0.1, maxDelayMs: 26 };
+export const unreliable: NetworkFaults = { ...reliableNetwork, dropRate: 0.1, maxDelayMs: 26 };
 
 /** The lab delays two thirds of the replies by 0.2 to 2.2 s. This delays a third of all messages. */
 export const reordering: NetworkFaults = { ...unreliable, reorderRate: 1 / 3, reorderMs: 2_200 };
@@ -54,7 +54,7 @@ export class Lab {
       electionTimeoutMs: 400,
       heartbeatMs: 100,
       syncMs: [0.1, 1],
-      network: { ...soundNetwork, minDelayMs: 0.1, maxDelayMs: 1 },
+      network: { ...reliableNetwork, minDelayMs: 0.1, maxDelayMs: 1 },
       networkObserver: {
         sent: (message) => {
           this.messages++;

@@ -2,7 +2,7 @@
 
 import { expect } from "vitest";
 import { pause, together } from "../../../src/raft/simulation/waiting.ts";
-import { soundNetwork } from "../../../src/raft/transport/memory.ts";
+import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { type Lab, type LabCase, reordering, SETTLE_MS, unreliable } from "./lab.ts";
 
 /** Waits for up to 13 ms, or in one of ten cases for up to half a second. */
@@ -45,7 +45,7 @@ async function churn(lab: Lab): Promise<void> {
     isOver = true;
   };
   await together([injectFaults, client, client, client]);
-  lab.cluster.network.faults = soundNetwork;
+  lab.cluster.network.faults = reliableNetwork;
   await lab.start(...lab.ids);
   lab.connect(...lab.ids);
   await lab.agree(lab.ids.length);
@@ -149,7 +149,7 @@ export const persistence: readonly LabCase[] = [
         agreed.push(await lab.agree(1));
       };
       for (let round = 0; round < 50; round++) await together([agree, agree, agree, agree, agree]);
-      lab.cluster.network.faults = soundNetwork;
+      lab.cluster.network.faults = reliableNetwork;
       await lab.agree(5);
       for (const value of agreed) expect(lab.appliedOn(value)).toBe(5);
     },

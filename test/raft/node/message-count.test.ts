@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../src/raft/simulation/index.ts";
 import { encodeCommand } from "../../../src/raft/simulation/registers.ts";
 import { together } from "../../../src/raft/simulation/waiting.ts";
-import { soundNetwork } from "../../../src/raft/transport/memory.ts";
+import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { variants } from "../twins.ts";
 
@@ -15,9 +15,9 @@ const command = encodeCommand({ kind: "set", key: "x", value: "y" });
 
 /** In memory, nothing takes time. On disk, syncs and the network do. */
 const environments = {
-  "in memory": { network: soundNetwork },
+  "in memory": { network: reliableNetwork },
   "on disk": {
-    network: { ...soundNetwork, minDelayMs: 0.05, maxDelayMs: 0.2 },
+    network: { ...reliableNetwork, minDelayMs: 0.05, maxDelayMs: 0.2 },
     syncMs: [0.5, 2],
   },
 } as const;

@@ -3,7 +3,7 @@
 
 import { expect, it } from "vitest";
 import { Cluster } from "../../../src/raft/simulation/index.ts";
-import { soundNetwork } from "../../../src/raft/transport/memory.ts";
+import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { now } from "../../../src/runtime/clock.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { type NewNode, variants } from "../twins.ts";
@@ -16,7 +16,7 @@ async function election(newNode: NewNode, seed: number): Promise<{ id: number; a
     const cluster = new Cluster({
       voters: DRAWS.length,
       syncMs: [1, 1],
-      network: { ...soundNetwork, minDelayMs: 2, maxDelayMs: 2 },
+      network: { ...reliableNetwork, minDelayMs: 2, maxDelayMs: 2 },
       makeNode: (options) =>
         newNode({ ...options, random: () => DRAWS[options.id - 1] ?? Number.NaN }),
     });

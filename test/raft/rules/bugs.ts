@@ -127,7 +127,7 @@ export const bugs: readonly Bug[] = [
   {
     name: "forgets its vote when it restarts (3.8)",
     faults: {
-      spoilDisk: (disk) => {
+      corruptDisk: (disk) => {
         disk.hardState = { ...disk.hardState, votedFor: null };
       },
     },
@@ -156,7 +156,7 @@ export const bugs: readonly Bug[] = [
   {
     name: "loses its last entry when it restarts (figure 2)",
     faults: {
-      spoilDisk: (disk) => {
+      corruptDisk: (disk) => {
         disk.entries.pop();
       },
     },
@@ -192,7 +192,7 @@ export const bugs: readonly Bug[] = [
   },
   {
     name: "does not ignore vote requests while it has a leader (4.2.3)",
-    faults: { decisions: { standsByLeader: () => false } },
+    faults: { decisions: { hasRecentLeader: () => false } },
     seeds: 50,
   },
   {

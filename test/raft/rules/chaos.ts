@@ -4,7 +4,7 @@
 import {
   changeJointly,
   changeSimply,
-  configurationOfNow,
+  currentConfiguration,
   type MembershipChange,
   membersOf,
   needsJoint,
@@ -172,7 +172,7 @@ class Chaos {
       const { term } = leader.raft;
       if (sentInTerm < term && this.tryRequest(leader, "proposes", (raft) => propose(raft, data)))
         sentInTerm = term;
-      const members = membersOf(configurationOfNow(leader.raft));
+      const members = membersOf(currentConfiguration(leader.raft));
       const { index } = leader.machine;
       return members.every((id) => {
         const { machine } = cluster.node(id);
@@ -186,7 +186,7 @@ class Chaos {
   private compareMachines(): void {
     const leader = this.cluster.leader() as Node;
     const expected = leader.machine.commands.join();
-    for (const id of membersOf(configurationOfNow(leader.raft))) {
+    for (const id of membersOf(currentConfiguration(leader.raft))) {
       const { machine } = this.cluster.node(id);
       if (machine.commands.join() !== expected) throw new Error(`node ${id} has a different state`);
     }
@@ -278,7 +278,7 @@ class Chaos {
     const target = this.cluster.random.pick([...leader.raft.progress.values(), undefined]);
     if (target === undefined) return;
     const { node } = target;
-    if (!configurationOfNow(leader.raft).voters.includes(node)) return;
+    if (!currentConfiguration(leader.raft).voters.includes(node)) return;
     this.tryRequest(leader, `hands over to ${node}`, (raft) =>
       transferLeadership(raft, node, this.cluster.nowMs),
     );
@@ -294,7 +294,7 @@ class Chaos {
         kind: random.pick(["addVoter", "addVoter", "addLearner", "remove"] as const),
         node: random.pick(nodes).id,
       });
-    const before = configurationOfNow(leader.raft);
+    const before = currentConfiguration(leader.raft);
     const voters = new Set(before.voters);
     for (const { kind, node } of changes) {
       if (kind === "addVoter") voters.add(node);

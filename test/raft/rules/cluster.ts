@@ -3,6 +3,7 @@
 
 import {
   applied,
+  broadcastCommit,
   type Configuration,
   checkQuorum,
   chunkRead,
@@ -28,7 +29,6 @@ import {
   snapshotTaken,
   startRaft,
   takeEffects,
-  tellCommit,
 } from "../../../src/raft/rules/index.ts";
 import { Safety } from "../../../src/raft/simulation/invariants.ts";
 import { Disk } from "./disk.ts";
@@ -41,7 +41,7 @@ const heartbeatMs = 20;
 export interface Faults {
   readonly decisions?: Partial<Decisions>;
   /** Damages the disk before each restart. */
-  readonly spoilDisk?: (disk: Disk) => void;
+  readonly corruptDisk?: (disk: Disk) => void;
 }
 
 export interface ClusterOptions {
@@ -111,7 +111,7 @@ export class Cluster {
 
   /** Handles the node's effects. Work for the disk and the state machine is only queued. */
   settle(node: Node): void {
-    if (this.random.chance(0.5)) tellCommit(node.raft);
+    if (this.random.chance(0.5)) broadcastCommit(node.raft);
     replicate(node.raft);
     this.carryOut(node, takeEffects(node.raft));
     this.safety.check(node);
@@ -193,7 +193,7 @@ export class Cluster {
   }
 
   restart(node: Node): void {
-    this.options.faults?.spoilDisk?.(node.disk);
+    this.options.faults?.corruptDisk?.(node.disk);
     this.transcript.push(`${this.nowMs} ms: node ${node.id} starts`);
     const { bootstrap } = node.raft.options;
     node.raft = this.newRaft(node.id, bootstrap, node.disk);
@@ -249,9 +249,9 @@ export class Cluster {
           busy = true;
           this.apply(node);
         }
-        if (node.up && node.raft.commitUntold) {
+        if (node.up && node.raft.commitUnsent) {
           busy = true;
-          this.act(node, "tells what is committed", tellCommit);
+          this.act(node, "tells what is committed", broadcastCommit);
         }
       }
     }

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import {
   applied,
   configurationOf,
-  configurationOfNow,
+  currentConfiguration,
   describeConfiguration,
   describeSnapshot,
   encodeConfiguration,
@@ -129,7 +129,7 @@ describe("section 7: log compaction", () => {
     snapshotTaken(raft, snapshot);
     expect(raft.history).toEqual([{ index: 3, configuration }]);
     const again = startNode({ snapshot, entries: entries.slice(4) });
-    expect(describeConfiguration(configurationOfNow(again))).toBe("voters 1 2 3 4");
+    expect(describeConfiguration(currentConfiguration(again))).toBe("voters 1 2 3 4");
     expect([again.commitIndex, again.appliedIndex, termsOf(again)]).toEqual([4, 4, [1]]);
   });
 

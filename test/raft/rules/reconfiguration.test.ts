@@ -9,7 +9,7 @@ import {
   changeJointly,
   changeSimply,
   configurationOf,
-  configurationOfNow,
+  currentConfiguration,
   type Decisions,
   decisions,
   describeConfiguration,
@@ -60,7 +60,7 @@ function configurationEntry(index: number, term: number, configuration: Configur
 }
 
 function inForce(raft: Raft): string {
-  return describeConfiguration(configurationOfNow(raft));
+  return describeConfiguration(currentConfiguration(raft));
 }
 
 describe("thesis 4.1: a configuration takes effect once it is in the log", () => {

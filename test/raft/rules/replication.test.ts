@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import {
   type Append,
+  broadcastCommit,
   heartbeatTimeout,
   LimitError,
   type Message,
@@ -13,7 +14,6 @@ import {
   receive,
   replicate,
   takeEffects,
-  tellCommit,
   unreachable,
 } from "../../../src/raft/rules/index.ts";
 import { Cluster } from "./cluster.ts";
@@ -215,10 +215,10 @@ describe("thesis 10.2.1: pipelining and its limits", () => {
     expect(takeEffects(raft).messages.map(({ to }) => to)).toEqual([2, 2]);
   });
 
-  it("a new commit index is sent with the next append, or by tellCommit in a heartbeat", () => {
+  it("a new commit index is sent with the next append, or by broadcastCommit in a heartbeat", () => {
     const raft = makeSettledLeader(startNode());
     const notices = () => {
-      tellCommit(raft);
+      broadcastCommit(raft);
       const beats = ofKind(drain(raft).messages, "heartbeat");
       return beats.map(({ to, commit, round }) => [to, commit, round]);
     };
@@ -239,7 +239,7 @@ describe("thesis 10.2.1: pipelining and its limits", () => {
     expect(raft.progress.get(2)?.sentCommit).toBe(3);
   });
 
-  it("a follower does not answer the heartbeat of tellCommit", () => {
+  it("a follower does not answer the heartbeat of broadcastCommit", () => {
     const follower = startNode();
     const entries = logOf([1]);
     receive(follower, appendFrom(2, 1, 1, { entries }), startMs);

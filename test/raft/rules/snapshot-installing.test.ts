@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import {
   applied,
   configurationOf,
-  configurationOfNow,
+  currentConfiguration,
   describeConfiguration,
   electionTimeout,
   MessageError,
@@ -64,7 +64,7 @@ describe("figure 13: a follower that receives a snapshot", () => {
     receive(raft, chunk(), startMs);
     expect([raft.log.purgedIndex, raft.log.purgedTerm, termsOf(raft)]).toEqual([8, 3, []]);
     expect(raft.commitIndex).toBe(8);
-    expect(describeConfiguration(configurationOfNow(raft))).toBe("voters 1 2 3, learners 4");
+    expect(describeConfiguration(currentConfiguration(raft))).toBe("voters 1 2 3, learners 4");
   });
 
   it("restores and acknowledges a snapshot only once it is durable", () => {

@@ -5,7 +5,7 @@ import {
   ConfigurationError,
   changeJointly,
   changeSimply,
-  configurationOfNow,
+  currentConfiguration,
   heartbeatTimeout,
   NotLeaderError,
   propose,
@@ -142,11 +142,11 @@ describe("thesis 3.10: leadership transfer", () => {
     cluster.act(leader, "hands over to 3", (raft) => transferLeadership(raft, 3, cluster.nowMs));
     cluster.quiesce();
     // It leaves the joint configuration only when the transfer has been abandoned.
-    expect(configurationOfNow(leader.raft).outgoing).toEqual([1, 2, 3]);
+    expect(currentConfiguration(leader.raft).outgoing).toEqual([1, 2, 3]);
     cluster.nowMs += electionTimeoutMs;
     cluster.act(leader, "beats", (raft) => heartbeatTimeout(raft, cluster.nowMs));
-    expect(configurationOfNow(leader.raft).voters).toEqual([1, 2]);
-    expect(configurationOfNow(leader.raft).outgoing).toEqual([]);
+    expect(currentConfiguration(leader.raft).voters).toEqual([1, 2]);
+    expect(currentConfiguration(leader.raft).outgoing).toEqual([]);
     expect(leader.raft.transfer).toBeNull();
   });
 

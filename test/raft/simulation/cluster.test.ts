@@ -17,7 +17,7 @@ import {
 } from "../../../src/raft/rules/index.ts";
 import { Cluster, type ClusterOptions } from "../../../src/raft/simulation/cluster.ts";
 import { encodeCommand } from "../../../src/raft/simulation/registers.ts";
-import { PatienceError, pause, within } from "../../../src/raft/simulation/waiting.ts";
+import { pause, WaitTimeoutError, within } from "../../../src/raft/simulation/waiting.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { variants } from "../twins.ts";
 
@@ -124,7 +124,7 @@ describe.each(variants)("a cluster of nodes in %s", (_name, makeNode) => {
       const second = within(20, (signal) =>
         cluster.node(id).propose(commandOf("x", "second"), signal),
       );
-      await expect(second).rejects.toBeInstanceOf(PatienceError);
+      await expect(second).rejects.toBeInstanceOf(WaitTimeoutError);
       cluster.network.heal();
       expect(await first).toBe(true);
       await pause(100);
@@ -255,7 +255,7 @@ describe.each(variants)("a cluster of nodes in %s", (_name, makeNode) => {
       await set(cluster, "x", "1");
       const addVoter = [{ kind: "addVoter", node: 4 }] as const;
       const change = within(1, (signal) => cluster.node(id).changeMembership(addVoter, signal));
-      await expect(change).rejects.toBeInstanceOf(PatienceError);
+      await expect(change).rejects.toBeInstanceOf(WaitTimeoutError);
       await pause(500);
       expect((await cluster.leader()).configuration).toEqual(configurationOf([1, 2, 3], [4]));
     }));
@@ -360,7 +360,7 @@ describe.each(variants)("a cluster of nodes in %s", (_name, makeNode) => {
     run({}, async (cluster) => {
       await set(cluster, "x", "1");
       const never = within(50, (signal) => cluster.node(1).applied(1_000_000, signal));
-      await expect(never).rejects.toBeInstanceOf(PatienceError);
+      await expect(never).rejects.toBeInstanceOf(WaitTimeoutError);
     }));
 
   it("reports an unknown outcome to waiting callers when a node stops, and rejects later requests", () =>

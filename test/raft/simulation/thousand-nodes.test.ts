@@ -6,7 +6,7 @@ import { newNode } from "../../../src/raft/csp/node.ts";
 import { Cluster } from "../../../src/raft/simulation/cluster.ts";
 import { encodeCommand } from "../../../src/raft/simulation/registers.ts";
 import { pause } from "../../../src/raft/simulation/waiting.ts";
-import { soundNetwork } from "../../../src/raft/transport/memory.ts";
+import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
 
 const nodes = 1_000;
@@ -25,7 +25,7 @@ it("a thousand nodes elect a leader, keep it, and elect another one after it sto
         voters: nodes,
         electionTimeoutMs: 2_000,
         heartbeatMs,
-        network: { ...soundNetwork, minDelayMs: 0.5, maxDelayMs: 5 },
+        network: { ...reliableNetwork, minDelayMs: 0.5, maxDelayMs: 5 },
         transcript: () => {
           messages++;
         },

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import {
   configurationOf,
-  configurationOfNow,
+  currentConfiguration,
   encodeConfiguration,
   receive,
   startRaft,
@@ -61,11 +61,11 @@ it("restores the founders as voters if the only configuration entry is truncated
   const after = new DiskStorage(directory, { node: 1, founders: named });
   const options = { id: 1, bootstrap: configurationOf(named), electionTimeoutMs: 100, reader: 1 };
   const raft = startRaft(options, await after.load(), 0);
-  expect(configurationOfNow(raft).voters).toEqual([1, 2, 3, 4]);
+  expect(currentConfiguration(raft).voters).toEqual([1, 2, 3, 4]);
   // The leader of term 2 never had the change.
   const replacement = { prevIndex: 1, prevTerm: 1, entries: [entry(2, 2)] };
   receive(raft, appendFrom(2, 1, 2, replacement), 1);
-  expect(configurationOfNow(raft).voters).toEqual([1, 2, 3]);
+  expect(currentConfiguration(raft).voters).toEqual([1, 2, 3]);
   await after.close();
 });
 

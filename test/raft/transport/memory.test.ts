@@ -7,7 +7,7 @@ import { EndpointInUseError } from "../../../src/raft/transport/errors.ts";
 import {
   MemoryNetwork,
   type NetworkFaults,
-  soundNetwork,
+  reliableNetwork,
 } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
 
@@ -42,33 +42,33 @@ const all = Array.from({ length: 100 }, (_, i) => i + 1);
 
 describe("MemoryNetwork", () => {
   it("delivers every message once and in order", async () => {
-    expect(await arrivals(1, soundNetwork)).toEqual(all);
+    expect(await arrivals(1, reliableNetwork)).toEqual(all);
   });
 
   it("keeps the order of messages despite random delays", async () => {
-    expect(await arrivals(1, { ...soundNetwork, minDelayMs: 1, maxDelayMs: 50 })).toEqual(all);
+    expect(await arrivals(1, { ...reliableNetwork, minDelayMs: 1, maxDelayMs: 50 })).toEqual(all);
   });
 
   it("loses messages at dropRate", async () => {
-    const terms = await arrivals(1, { ...soundNetwork, dropRate: 0.3 });
+    const terms = await arrivals(1, { ...reliableNetwork, dropRate: 0.3 });
     expect(terms.length).toBeGreaterThan(40);
     expect(terms.length).toBeLessThan(95);
   });
 
   it("duplicates messages at duplicateRate", async () => {
-    const terms = await arrivals(1, { ...soundNetwork, duplicateRate: 0.3 });
+    const terms = await arrivals(1, { ...reliableNetwork, duplicateRate: 0.3 });
     expect(terms.length).toBeGreaterThan(105);
     expect([...new Set(terms)]).toEqual(all);
   });
 
   it("reorders messages at reorderRate", async () => {
-    const terms = await arrivals(1, { ...soundNetwork, reorderRate: 0.3, reorderMs: 100 });
+    const terms = await arrivals(1, { ...reliableNetwork, reorderRate: 0.3, reorderMs: 100 });
     expect(terms).not.toEqual(all);
     expect(terms.toSorted((one, other) => one - other)).toEqual(all);
   });
 
   it("repeats a run with the same seed, and differs with another", async () => {
-    const faults = { ...soundNetwork, dropRate: 0.3, reorderRate: 0.3, reorderMs: 100 };
+    const faults = { ...reliableNetwork, dropRate: 0.3, reorderRate: 0.3, reorderMs: 100 };
     const first = await arrivals(1, faults);
     expect(await arrivals(1, faults)).toEqual(first);
     expect(await arrivals(2, faults)).not.toEqual(first);
@@ -76,24 +76,24 @@ describe("MemoryNetwork", () => {
 
   it("delivers nothing across a partition, and everything after it has healed", async () => {
     const partition = (network: MemoryNetwork) => network.partition([1], [2]);
-    expect(await arrivals(1, soundNetwork, partition)).toEqual([]);
+    expect(await arrivals(1, reliableNetwork, partition)).toEqual([]);
     const heal = (network: MemoryNetwork) => {
       partition(network);
       network.heal();
     };
-    expect(await arrivals(1, soundNetwork, heal)).toEqual(all);
+    expect(await arrivals(1, reliableNetwork, heal)).toEqual(all);
   });
 
   it("can cut a link in one direction only", async () => {
     const there = (network: MemoryNetwork) => network.cutOneWay(1, 2);
-    expect(await arrivals(1, soundNetwork, there)).toEqual([]);
+    expect(await arrivals(1, reliableNetwork, there)).toEqual([]);
     const back = (network: MemoryNetwork) => network.cutOneWay(2, 1);
-    expect(await arrivals(1, soundNetwork, back)).toEqual(all);
+    expect(await arrivals(1, reliableNetwork, back)).toEqual(all);
   });
 
   it("loses messages in transit when their link is cut or their receiver closes", () =>
     simulate(1, async () => {
-      const network = new MemoryNetwork({ ...soundNetwork, minDelayMs: 10, maxDelayMs: 10 });
+      const network = new MemoryNetwork({ ...reliableNetwork, minDelayMs: 10, maxDelayMs: 10 });
       const terms: number[] = [];
       const [one, two] = [network.endpoint(1), network.endpoint(2)];
       await one.open({ deliver: () => {}, unreachable: () => {} });

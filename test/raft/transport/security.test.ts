@@ -6,7 +6,7 @@ import { afterEach, expect, it } from "vitest";
 import type { Message, NodeId } from "../../../src/raft/rules/index.ts";
 import { FramedStream } from "../../../src/raft/transport/framed-stream.ts";
 import { frameOf } from "../../../src/raft/transport/frames.ts";
-import { receptionOf, valueOfHello } from "../../../src/raft/transport/handshake.ts";
+import { helloReplyOf, valueOfHello } from "../../../src/raft/transport/handshake.ts";
 import { connect, type StreamSecurity } from "../../../src/raft/transport/sockets.ts";
 import { TcpTransport } from "../../../src/raft/transport/tcp.ts";
 import type { TcpOptions } from "../../../src/raft/transport/tcp-options.ts";
@@ -56,7 +56,7 @@ function connectClient(
       4_096,
       {
         value: (value) => {
-          resolve(receptionOf(value));
+          resolve(helloReplyOf(value));
           stream.destroy("done");
         },
         closed: resolve,

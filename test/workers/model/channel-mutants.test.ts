@@ -60,7 +60,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
   Atomics.store(words, thread + ASLEEP, 1);
   if (empty) Atomics.wait(words, thread + ASLEEP, 1);
   return empty;`,
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "a waiter is delivered without a compare-and-swap of the list": {
     file: "waiting/parker.ts",

@@ -304,7 +304,7 @@ function faultOf(p: Protocol, layout: Layout, program: Program, end: State): str
     return !t.point.next || command === undefined ? [] : [{ thread, command, on: t.asleepOn }];
   });
   for (const w of waiting) {
-    if (w.on !== layout.recordAt[w.thread]) return `thread ${w.thread} sleeps for ever on a lock`;
+    if (w.on !== layout.recordAt[w.thread]) return `thread ${w.thread} sleeps forever on a lock`;
     if (end.memory.words[w.on] !== 0)
       return `thread ${w.thread} sleeps on what was delivered to it`;
   }
@@ -348,7 +348,7 @@ function channelFault(
   const sent = all.flatMap((r) => (r.sent === null ? [] : [r.sent]));
   const received = all.flatMap((r) => (r.received === null ? [] : [r.received]));
   const closed = all.some((r) => r.closes);
-  if (memory[at + p.LOCK] !== 0) return "the lock is held for ever";
+  if (memory[at + p.LOCK] !== 0) return "the lock is held forever";
   if (all.filter((r) => r.closes).length > 1) return "closed twice";
   if (new Set(received).size !== received.length) return `received twice: ${received.join()}`;
   const unsent = received.find((value) => !sent.includes(value));

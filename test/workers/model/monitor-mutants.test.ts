@@ -27,7 +27,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
     file: "sync/mutex.ts",
     original: "  if (next !== 0) wake(words, mutex, next, DONE);",
     replacement: "",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "an unlock leaves the mutex free before the next waiter has it": {
     program: "two threads lock a mutex twice",
@@ -55,14 +55,14 @@ const mutations: Readonly<Record<string, Mutation>> = {
     file: "sync/monitor.ts",
     original: "    waiter = next;\n",
     replacement: "    waiter = next & 0;\n",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "the second woken waiter is not linked to the first": {
     program: "two threads wait until a third has counted down to 0",
     file: "sync/monitor.ts",
     original: "else words[(words[monitor + LAST_WOKEN] as number) + NEXT] = waiter;",
     replacement: "",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "a woken waiter is delivered again by the next step": {
     program: "two threads lock a mutex twice",
@@ -90,7 +90,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
     file: "sync/monitor.ts",
     original: "    withdrawn(words, monitor, entryOf(waiter));\n",
     replacement: "",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "a reader does not wait for a writer": {
     program: "one thread writes and one reads",
@@ -111,7 +111,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
     file: "sync/rw-mutex.ts",
     original: "  if (readers === 1) admitWriter(words, rw);",
     replacement: "",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "an unlocking writer admits readers and the next writer at once": {
     program: "two threads write and one reads",
@@ -135,14 +135,14 @@ const mutations: Readonly<Record<string, Mutation>> = {
       "  if (limit !== NO_LIMIT) giveBack(words, sem + HOLDERS, ownerOf(words, entry), amount);\n  return serve(words, sem);",
     replacement:
       "  if (limit !== NO_LIMIT) giveBack(words, sem + HOLDERS, ownerOf(words, entry), amount);\n  return DONE;",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "a thread waits at a counter that is already 0": {
     program: "two threads wait until a third has counted down to 0",
     file: "sync/counter.ts",
     original: "return words[counter + COUNT] === 0 ? DONE : counter + WAITING;",
     replacement: "return counter + WAITING;",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "once runs the function for every early caller": {
     program: "three threads call once",
@@ -156,28 +156,28 @@ const mutations: Readonly<Record<string, Mutation>> = {
     file: "sync/barrier.ts",
     original: "    wake(words, barrier, entry, index++);",
     replacement: "",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "a broken barrier does not wake its waiters": {
     program: "two threads wait at a barrier that a third aborts",
     file: "sync/barrier.ts",
     original: "  wakeAll(words, barrier, barrier + WAITING, BROKEN);",
     replacement: "",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "a put does not wake a waiting get": {
     program: "one thread puts and two get",
     file: "sync/queue.ts",
     original: "if (getter !== 0) wake(words, queue, getter, -cell);",
     replacement: "if (getter !== 0) store(words, queue, cell);",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "a get does not wake a waiting put": {
     program: "two threads put into a queue of size 1, and one gets",
     file: "sync/queue.ts",
     original: "  const putter = dequeue(words, queue + PUTTERS);\n  if (putter !== 0) {",
     replacement: "  const putter = 0;\n  if (putter !== 0) {",
-    fault: /sleeps for ever/,
+    fault: /sleeps forever/,
   },
   "a put that had to wait is not counted as unfinished": {
     program: "one thread joins a queue whose tasks another completes",
@@ -206,7 +206,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
     file: "sync/condition.ts",
     original: "for (let left = amountOf(words, entry); left > 0; left--) {",
     replacement: "for (let left = amountOf(words, entry) - 1; left > 0; left--) {",
-    fault: /sleeps for ever|neither/,
+    fault: /sleeps forever|neither/,
   },
 };
 

@@ -50,7 +50,7 @@ describe("a monitor", () => {
     ["queue", [queue.GETTERS, queue.PUTTERS, queue.JOINERS]],
     ["reentrant lock", [rLock.WAITING]],
     ["rw mutex", [rwMutex.WAITING_READERS, rwMutex.WAITING_WRITERS]],
-    ["semaphore", [semaphore.WAITING, semaphore.HOPELESS]],
+    ["semaphore", [semaphore.WAITING, semaphore.OVERSIZED]],
   ])("has its queues in the cache line of its lock: a %s", (_name, queues) => {
     const at = 16 + 2; // objects begin two words into a block
     for (const offset of queues) expect(waiter.lockOf(at + offset)).toBe(at + monitor.LOCK);

@@ -135,14 +135,14 @@ function faultOf(p: Monitors, program: Program, end: State): string | null {
   const asleep = end.threads.flatMap((t, thread) => (!t.point.next ? [] : [thread]));
   for (const monitor of [MONITOR, SECOND_MONITOR]) {
     if (end.memory.words[monitor + p.monitor.LOCK] !== 0)
-      return "the lock of a monitor is held for ever";
+      return "the lock of a monitor is held forever";
   }
   for (const thread of asleep) {
     const on = end.threads[thread]?.asleepOn as number;
     if (end.memory.words[on] !== 0) return `thread ${thread} sleeps on what was delivered to it`;
   }
   if (program.maySleepAtEnd === undefined && asleep.length > 0) {
-    return `thread ${asleep.join()} sleeps for ever`;
+    return `thread ${asleep.join()} sleeps forever`;
   }
   const results = end.threads.map((t) => t.point.results);
   return program.check({ p, memory: end.memory.words, results, asleep });

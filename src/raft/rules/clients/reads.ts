@@ -14,7 +14,7 @@
 import { LimitError, NotLeaderError, RangeOfStateError } from "../errors.ts";
 import type { ReadReply, ReadRequest } from "../messages.ts";
 import { send } from "../outbox.ts";
-import { configurationOfNow, observeTime, type Raft, type WaitingRead } from "../raft.ts";
+import { currentConfiguration, observeTime, type Raft, type WaitingRead } from "../raft.ts";
 import { hasCommittedInTerm } from "../replication/commit.ts";
 import { sendHeartbeats } from "../replication/heartbeat.ts";
 import type { Progress } from "../replication/progress.ts";
@@ -71,7 +71,7 @@ export function requestLeaseRead(raft: Raft, id: number, nowMs: number): void {
 export function holdsLease(raft: Raft): boolean {
   if (raft.role !== "leader" || raft.leaseGivenUp || !hasCommittedInTerm(raft)) return false;
   const { id, electionTimeoutMs, clockDriftBound } = raft.options;
-  const agreedSentMs = raft.decisions.agreedValue(configurationOfNow(raft), (node) =>
+  const agreedSentMs = raft.decisions.agreedValue(currentConfiguration(raft), (node) =>
     node === id ? raft.nowMs : promisedSinceMs(raft.progress.get(node)),
   );
   return raft.nowMs < raft.decisions.leaseEndMs(agreedSentMs, electionTimeoutMs, clockDriftBound);
@@ -103,7 +103,7 @@ export function startReadRound(raft: Raft): void {
 export function confirmReads(raft: Raft): void {
   if (raft.readRounds.length === 0) return;
   const { id } = raft.options;
-  const confirmed = raft.decisions.confirmedRound(configurationOfNow(raft), (node) =>
+  const confirmed = raft.decisions.confirmedRound(currentConfiguration(raft), (node) =>
     node === id ? raft.round : (raft.progress.get(node)?.answeredRound ?? 0),
   );
   let next = raft.readRounds[0];

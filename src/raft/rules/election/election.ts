@@ -12,10 +12,10 @@
 
 import { isVoter, type NodeId, votersOf } from "../membership/configuration.ts";
 import { isPromotable } from "../membership/members.ts";
-import { tellIfRemoved } from "../membership/removal.ts";
+import { notifyIfRemoved } from "../membership/removal.ts";
 import type { Campaign, PreVote, PreVoteReply, Vote, VoteReply } from "../messages.ts";
 import { send } from "../outbox.ts";
-import { configurationOfNow, observeTime, type Raft } from "../raft.ts";
+import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
 import { lastIndex, lastTerm } from "../replication/log.ts";
 import {
   becomeCandidate,
@@ -34,11 +34,11 @@ import {
 export function electionTimeout(raft: Raft, nowMs: number): void {
   observeTime(raft, nowMs);
   raft.timerMs = raft.nowMs;
-  if (raft.role === "leader" || standsByLeader(raft)) return;
+  if (raft.role === "leader" || hasRecentLeader(raft)) return;
   const isCandidate = isPromotable(raft);
   if (isCandidate) becomePreCandidate(raft);
   askForVotes(raft, (to) => ({ kind: "preVote", term: raft.term + 1, to, ...candidacy(raft) }));
-  if (isCandidate && isVoter(configurationOfNow(raft), raft.options.id))
+  if (isCandidate && isVoter(currentConfiguration(raft), raft.options.id))
     countVote(raft, raft.options.id, true);
 }
 
@@ -52,14 +52,14 @@ export function startElection(raft: Raft, cause: Campaign): void {
  * Reports whether a vote request, including its term, is to be ignored because there is a working leader. A
  * leader always ignores them; `checkQuorum` makes sure that it still reaches a majority.
  */
-export function standsByLeader(raft: Raft): boolean {
+export function hasRecentLeader(raft: Raft): boolean {
   const sinceLeaderMs = raft.role === "leader" ? 0 : raft.nowMs - raft.leaderHeardMs;
-  return raft.decisions.standsByLeader(sinceLeaderMs, raft.options.electionTimeoutMs);
+  return raft.decisions.hasRecentLeader(sinceLeaderMs, raft.options.electionTimeoutMs);
 }
 
 export function receivePreVote(raft: Raft, message: PreVote): void {
-  tellIfRemoved(raft, message.from);
-  if (standsByLeader(raft)) return;
+  notifyIfRemoved(raft, message.from);
+  if (hasRecentLeader(raft)) return;
   const granted =
     message.term > raft.term &&
     raft.decisions.wouldVote(
@@ -68,7 +68,7 @@ export function receivePreVote(raft: Raft, message: PreVote): void {
       lastTerm(raft.log),
       lastIndex(raft.log),
     );
-  if (granted) makeWay(raft, message.from);
+  if (granted) deferTo(raft, message.from);
   const term = granted ? message.term : raft.term;
   const from = raft.options.id;
   send(raft, { kind: "preVoteReply", from, to: message.from, term, granted });
@@ -79,8 +79,8 @@ export function receivePreVote(raft: Raft, message: PreVote): void {
  * pre-candidates, the one with the larger id gives up. Otherwise many nodes of a large cluster would compete
  * and split the vote.
  */
-function makeWay(raft: Raft, candidate: NodeId): void {
-  if (!isVoter(configurationOfNow(raft), candidate)) return;
+function deferTo(raft: Raft, candidate: NodeId): void {
+  if (!isVoter(currentConfiguration(raft), candidate)) return;
   if (raft.role === "preCandidate" && candidate < raft.options.id)
     becomeFollower(raft, raft.term, null);
   if (raft.role === "follower") raft.timerMs = raft.nowMs;
@@ -99,7 +99,7 @@ export function receivePreVoteReply(raft: Raft, message: PreVoteReply): void {
 export function receiveVote(raft: Raft, message: Vote): void {
   const granted =
     message.term === raft.term &&
-    (message.cause === "transfer" || !standsByLeader(raft)) &&
+    (message.cause === "transfer" || !hasRecentLeader(raft)) &&
     raft.decisions.mayVote(
       raft.votedFor,
       message.from,
@@ -121,7 +121,7 @@ export function receiveVoteReply(raft: Raft, message: VoteReply): void {
 /** Counts the first reply of each node. */
 function countVote(raft: Raft, voter: NodeId, granted: boolean): void {
   if (!raft.votes.has(voter)) raft.votes.set(voter, granted);
-  const tally = raft.decisions.electionTally(configurationOfNow(raft), (node) =>
+  const tally = raft.decisions.electionTally(currentConfiguration(raft), (node) =>
     raft.votes.get(node),
   );
   if (tally === "pending") return;
@@ -131,7 +131,7 @@ function countVote(raft: Raft, voter: NodeId, granted: boolean): void {
 }
 
 function askForVotes(raft: Raft, request: (to: NodeId) => PreVote | Vote): void {
-  for (const node of votersOf(configurationOfNow(raft)))
+  for (const node of votersOf(currentConfiguration(raft)))
     if (node !== raft.options.id) send(raft, request(node));
 }
 

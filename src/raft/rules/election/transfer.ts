@@ -20,7 +20,7 @@ import { isVoter, type NodeId } from "../membership/configuration.ts";
 import { isPromotable } from "../membership/members.ts";
 import type { TimeoutNow } from "../messages.ts";
 import { send } from "../outbox.ts";
-import { configurationOfNow, observeTime, type Raft } from "../raft.ts";
+import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
 import { settleConfiguration } from "../replication/commit.ts";
 import { lastIndex } from "../replication/log.ts";
 import { startElection } from "./election.ts";
@@ -42,7 +42,7 @@ export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number)
   const target = to ?? raft.transfer?.target ?? successorOf(raft);
   if (raft.transfer !== null && raft.transfer.target !== target)
     throw new TransferInProgressError(raft.transfer.target);
-  if (target === id || !isVoter(configurationOfNow(raft), target))
+  if (target === id || !isVoter(currentConfiguration(raft), target))
     throw new ConfigurationError(
       `node ${target} ${target === id ? "is already the leader" : "is not a voter"}`,
     );
@@ -55,7 +55,7 @@ export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number)
 
 function successorOf(raft: Raft): NodeId {
   const { id } = raft.options;
-  const [first, ...others] = configurationOfNow(raft).voters.filter(
+  const [first, ...others] = currentConfiguration(raft).voters.filter(
     (node) => node !== id && isLive(raft, node),
   );
   if (first === undefined) throw new NoSuccessorError(`no voter except node ${id} is alive`);

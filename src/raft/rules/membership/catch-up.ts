@@ -18,7 +18,7 @@ export interface CatchUp {
 const rounds = 10;
 
 /** The number of election timeouts without a response after which the learner is considered down. */
-const patienceTimeouts = 5;
+const maxSilentTimeouts = 5;
 
 export function beginCatchUp(lastIndex: number, nowMs: number): CatchUp {
   return { goalIndex: lastIndex, sinceMs: nowMs, roundsLeft: rounds };
@@ -37,7 +37,7 @@ export function advanceCatchUp(
 ): CatchUp | "ready" | "stuck" {
   const silentMs = nowMs - Math.max(heardMs, round.sinceMs);
   if (matchIndex < round.goalIndex)
-    return silentMs < patienceTimeouts * electionTimeoutMs ? round : "stuck";
+    return silentMs < maxSilentTimeouts * electionTimeoutMs ? round : "stuck";
   if (nowMs - round.sinceMs < electionTimeoutMs) return "ready";
   if (round.roundsLeft <= 1) return "stuck";
   return { goalIndex: lastIndex, sinceMs: nowMs, roundsLeft: round.roundsLeft - 1 };

@@ -8,7 +8,7 @@
  * - A follower is in `raft.due` exactly if its `due` is true, and only once.
  */
 
-import { configurationOfNow, type Raft } from "../raft.ts";
+import { currentConfiguration, type Raft } from "../raft.ts";
 import { lastIndex } from "../replication/log.ts";
 import { newProgress, type Progress } from "../replication/progress.ts";
 import { type Configuration, isVoter, membersOf, type NodeId } from "./configuration.ts";
@@ -28,7 +28,7 @@ export function dropConfigurations(raft: Raft, index: number): void {
 /** Starts or stops tracking followers to match the configuration in force. */
 export function trackMembers(raft: Raft): void {
   const { options, progress } = raft;
-  const members = new Set(membersOf(configurationOfNow(raft)));
+  const members = new Set(membersOf(currentConfiguration(raft)));
   for (const [node, follower] of progress) if (!members.has(node)) dropFollower(raft, follower);
   for (const node of members) {
     if (node === options.id || progress.has(node)) continue;

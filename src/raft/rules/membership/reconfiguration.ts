@@ -9,7 +9,7 @@
 
 import { appendConfiguration, requireLeading } from "../clients/propose.ts";
 import { ChangePendingError } from "../errors.ts";
-import { configurationOfNow, observeTime, type Raft } from "../raft.ts";
+import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
 import { advanceCommit, hasCommittedInTerm } from "../replication/commit.ts";
 import { termAt } from "../replication/log.ts";
 import type { Configuration } from "./configuration.ts";
@@ -38,7 +38,7 @@ export function changeSimply(
   nowMs: number,
 ): number {
   requireReady(raft);
-  return begin(raft, simpleChange(configurationOfNow(raft), changes), nowMs);
+  return begin(raft, simpleChange(currentConfiguration(raft), changes), nowMs);
 }
 
 /**
@@ -53,7 +53,7 @@ export function changeJointly(
   nowMs: number,
 ): number {
   requireReady(raft);
-  return begin(raft, enterJoint(configurationOfNow(raft), changes, leaving), nowMs);
+  return begin(raft, enterJoint(currentConfiguration(raft), changes, leaving), nowMs);
 }
 
 /**
@@ -62,7 +62,7 @@ export function changeJointly(
  */
 export function leaveJointly(raft: Raft, nowMs: number): number {
   requireReady(raft);
-  return begin(raft, leaveJoint(configurationOfNow(raft)), nowMs);
+  return begin(raft, leaveJoint(currentConfiguration(raft)), nowMs);
 }
 
 function begin(raft: Raft, configuration: Configuration, nowMs: number): number {

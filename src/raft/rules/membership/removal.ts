@@ -22,7 +22,7 @@ import { asOf, inForce } from "./history.ts";
  * Sends the notice if `node`, which has sent a pre-vote, has been removed. Does nothing unless this node is
  * the leader.
  */
-export function tellIfRemoved(raft: Raft, node: NodeId): void {
+export function notifyIfRemoved(raft: Raft, node: NodeId): void {
   const { index, configuration } = inForce(raft.history);
   if (raft.role !== "leader" || index === 0 || index > raft.commitIndex) return;
   if (membersOf(configuration).includes(node)) return;

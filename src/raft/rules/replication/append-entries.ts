@@ -80,9 +80,9 @@ export function replicate(raft: Raft): void {
  * Sends the commit index in heartbeats to followers that no append will tell. For an owner that has nothing
  * more to propose for the moment.
  */
-export function tellCommit(raft: Raft): void {
-  if (!raft.commitUntold) return;
-  raft.commitUntold = false;
+export function broadcastCommit(raft: Raft): void {
+  if (!raft.commitUnsent) return;
+  raft.commitUnsent = false;
   replicate(raft);
   for (const follower of raft.progress.values()) {
     const commit = Math.min(raft.commitIndex, follower.matchIndex);
@@ -104,9 +104,9 @@ function makeAppend(raft: Raft, follower: Progress): Append | undefined {
   const { log, options } = raft;
   const prevIndex = follower.nextIndex - 1;
   const last = lastIndex(log);
-  const entriesMayGo = maySend(follower);
-  const isProbe = follower.state === "probe" && entriesMayGo;
-  const bringsEntries = entriesMayGo && prevIndex < last;
+  const maySendEntries = maySend(follower);
+  const isProbe = follower.state === "probe" && maySendEntries;
+  const bringsEntries = maySendEntries && prevIndex < last;
   if (!bringsEntries && !isProbe && !follower.inDoubt) return undefined;
   const prevTerm = termAt(log, prevIndex);
   if (prevTerm === undefined) {
@@ -160,7 +160,7 @@ export function receiveAppendAccepted(raft: Raft, message: AppendAccepted): void
   markDue(raft, follower);
   if (follower.matchIndex === before) return;
   if (follower.matchIndex > raft.commitIndex) advanceCommit(raft);
-  if (follower.sentCommit < raft.commitIndex) raft.commitUntold = true;
+  if (follower.sentCommit < raft.commitIndex) raft.commitUnsent = true;
   if (raft.transfer?.target === follower.node) handOver(raft);
 }
 

@@ -13,7 +13,7 @@ import { appendConfiguration } from "../clients/propose.ts";
 import { isJoint, isVoter } from "../membership/configuration.ts";
 import { inForce } from "../membership/history.ts";
 import { leaveJoint } from "../membership/membership.ts";
-import { configurationOfNow, type Raft } from "../raft.ts";
+import { currentConfiguration, type Raft } from "../raft.ts";
 import { becomeFollower } from "../roles.ts";
 import { type Entry, entryBytes } from "./entry.ts";
 import { entryAt, termAt } from "./log.ts";
@@ -56,12 +56,12 @@ export function settleConfiguration(raft: Raft): boolean {
 
 function commitByCount(raft: Raft): boolean {
   const { decisions, log } = raft;
-  const agreed = decisions.agreedValue(configurationOfNow(raft), raft.matchOf);
+  const agreed = decisions.agreedValue(currentConfiguration(raft), raft.matchOf);
   if (agreed <= raft.commitIndex) return false;
   if (!decisions.mayCommit(termAt(log, agreed), raft.term)) return false;
   for (let index = raft.commitIndex + 1; index <= agreed; index++)
     raft.uncommittedBytes -= entryBytes(entryAt(log, index) as Entry);
   commitTo(raft, agreed);
-  raft.commitUntold = true;
+  raft.commitUnsent = true;
   return true;
 }

@@ -15,7 +15,7 @@ import { BrokenSafetyError } from "../errors.ts";
 import { followerOf, markDue } from "../membership/members.ts";
 import type { Heartbeat, HeartbeatReply } from "../messages.ts";
 import { send } from "../outbox.ts";
-import { configurationOfNow, observeTime, type Raft } from "../raft.ts";
+import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
 import { becomeFollower, hearLeader } from "../roles.ts";
 import { resumeSnapshot } from "../snapshots/install-snapshot.ts";
 import { commitTo } from "./commit.ts";
@@ -40,7 +40,7 @@ export function heartbeatTimeout(raft: Raft, nowMs: number): void {
 export function checkQuorum(raft: Raft, nowMs: number): void {
   observeTime(raft, nowMs);
   if (raft.role !== "leader") return;
-  const tally = raft.decisions.electionTally(configurationOfNow(raft), (node) =>
+  const tally = raft.decisions.electionTally(currentConfiguration(raft), (node) =>
     isHeard(raft, node),
   );
   if (tally !== "won") becomeFollower(raft, raft.term, null);
@@ -97,7 +97,7 @@ export function receiveHeartbeatReply(raft: Raft, message: HeartbeatReply): void
 /**
  * Continues replication after a heartbeat reply. An unanswered probe is sent again. If no append has been
  * acknowledged since the last heartbeat, all appends in flight may be lost, and the window would stay full
- * for ever. An empty append then finds out: the follower accepts or rejects it.
+ * forever. An empty append then finds out: the follower accepts or rejects it.
  */
 function resumeAppends(raft: Raft, follower: Progress): void {
   follower.probeSent = false;

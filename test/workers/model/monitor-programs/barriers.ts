@@ -25,17 +25,17 @@ const readAtZero: Action = (a) => {
   return readGuarded(a);
 };
 const doOnce: Action = (a) => {
-  if (perform(a, a.p.once.enterOnce, a.t.owner) === a.p.once.YOURS) {
+  if (perform(a, a.p.once.enterOnce, a.t.owner) === a.p.once.MUST_RUN) {
     increment(a);
     attempt(a, a.p.once.leaveOnce, 0);
   }
   return readGuarded(a);
 };
 const doOnceOrCancel: Action = (a) => {
-  const { enterOnce, leaveOnce, YOURS } = a.p.once;
+  const { enterOnce, leaveOnce, MUST_RUN } = a.p.once;
   const outcome = performOrCancel(a, enterOnce, a.p.monitor.nobodyElse, a.t.owner);
   if (outcome === CANCELLED) return CANCELLED;
-  if (outcome === YOURS) {
+  if (outcome === MUST_RUN) {
     increment(a);
     attempt(a, leaveOnce, 0);
   }

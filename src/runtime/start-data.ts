@@ -8,11 +8,11 @@
  */
 
 /** The name of the registered symbol. */
-export const BIRTH = "goroutine-kit/birth";
+export const START_DATA = "goroutine-kit/start-data";
 
 /** The data that this thread was started with; undefined on the program's thread. */
-export function bornWith(): unknown {
-  return (globalThis as Record<symbol, unknown>)[Symbol.for(BIRTH)];
+export function rawStartData(): unknown {
+  return (globalThis as Record<symbol, unknown>)[Symbol.for(START_DATA)];
 }
 
 /**
@@ -20,4 +20,4 @@ export function bornWith(): unknown {
  * whose functions they run, including the program's entry module, so put startup code in `main(...)`, which
  * does nothing on a worker, or behind this flag.
  */
-export const isMainThread: boolean = bornWith() === undefined;
+export const isMainThread: boolean = rawStartData() === undefined;

@@ -3,48 +3,48 @@
  *
  * When all threads have slept for a while, each one finds out whether it is idle. A thread that blocks is
  * idle. A thread with an event loop stops keeping the loop alive on behalf of other threads. If the loop has
- * anything else to wait for, such as a timer or a socket, it goes on. Otherwise it runs dry, so the thread is
+ * anything else to wait for, such as a timer or a socket, it goes on. Otherwise it runs empty, so the thread is
  * idle, and keeps the loop alive again. A thread that has become idle asks the next one.
  *
- * The main thread comes last: the process ends only with it, and its program may listen for a dry loop. If
- * all others are idle, the main thread lets its loop stay dry or, if it blocks, reports a deadlock as if its
- * loop had run dry.
+ * The main thread comes last: the process ends only with it, and its program may listen for an empty loop. If
+ * all others are idle, the main thread lets its loop stay empty or, if it blocks, reports a deadlock as if its
+ * loop had run empty.
  *
  * Invariants:
- * - A loop stays dry only if all threads are idle for good.
- * - Nothing is tried before all threads have slept for WHILE_MS, so a busy program does not pay for this.
- * - Deadlocks are not detected on platforms without processes, which have no dry loops, nor if a thread that
- *   gets no event for a dry loop waits without blocking.
+ * - A loop stays empty only if all threads are idle for good.
+ * - Nothing is tried before all threads have slept for IDLE_CHECK_MS, so a busy program does not pay for this.
+ * - Deadlocks are not detected on platforms without processes, which have no empty loops, nor if a thread that
+ *   gets no event for an empty loop waits without blocking.
  */
 
 import { setOtherThreads } from "../../runtime/other-threads.ts";
-import { endAsIfDry, staysForTimeout } from "../../runtime/platform.ts";
+import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform.ts";
 import { threadReport } from "../../runtime/report.ts";
 import type { Agent } from "../agent.ts";
 import { publish, published } from "../memory/published.ts";
 import { isAnyDying, livingThreads, recordOf } from "../memory/thread-records.ts";
-import { hearsDryLoop, KeepAlive, laterIfAlive, onLoopDry } from "../platform.ts";
+import { hasEmptyLoopEvent, KeepAlive, laterIfAlive, onLoopEmpty } from "../platform.ts";
 import type { LoopSleeper } from "./event-loop.ts";
 import {
-  ARE_YOU_IDLE,
   answer,
   areIdleForGood,
   ask,
   awaitAnswer,
   becomeBusy,
   becomeIdle,
+  IDLE_QUERY,
   isIdle,
   type Question,
+  REPORT_QUERY,
   setBlocked,
   takeQuestion,
-  WHAT_ARE_YOU_DOING,
 } from "./idle.ts";
 import { isAsleep } from "./parker.ts";
 import { notify } from "./recovery.ts";
 import type { Sleeper } from "./thread.ts";
 
 /** How long all threads must have slept before one checks whether it is idle. */
-const WHILE_MS = 100;
+const IDLE_CHECK_MS = 100;
 
 /** How long a thread may take to report what it is doing. */
 const ANSWER_MS = 1000;
@@ -53,34 +53,34 @@ const ANSWER_MS = 1000;
 const NO_MEMORY = -1;
 
 /** The number of the main thread, which has made the memory. */
-const FIRST = 1;
+const MAIN = 1;
 
-class Watch implements Sleeper, LoopSleeper {
+class DeadlockDetector implements Sleeper, LoopSleeper {
   readonly #agent: Agent;
   readonly #words: Int32Array;
   /** The record of this thread. */
   readonly #own: number;
-  readonly #isFirst: boolean;
-  /** Keeps the loop alive from when it has run dry until it wakes. */
-  readonly #vigil: KeepAlive = new KeepAlive();
+  readonly #isMain: boolean;
+  /** Keeps the loop alive from when it has run empty until it wakes. */
+  readonly #keepAlive: KeepAlive = new KeepAlive();
   // The number of times that the loop has fallen asleep, and that the thread has become idle.
   #sleeps = 0;
   #idleSleeps = 0;
   #isAsleep = false;
   #isIdle = false;
   #alarmIsSet = false;
-  // True while the loop is not kept alive, to see whether it runs dry.
-  #isTrying = false;
-  #listensForDry = false;
+  // True while the loop is not kept alive, to see whether it runs empty.
+  #isProbing = false;
+  #listensForEmpty = false;
 
   constructor(agent: Agent) {
     this.#agent = agent;
     this.#words = agent.heap.words;
     this.#own = agent.thread.record;
-    this.#isFirst = agent.heap.owner === FIRST;
+    this.#isMain = agent.heap.owner === MAIN;
     agent.thread.sleeper = this;
     agent.loop.sleeper = this;
-    if (this.#isFirst) {
+    if (this.#isMain) {
       setOtherThreads({
         keepAlive: () => this.#staysAlive(),
         reports: () => this.#reports(),
@@ -91,7 +91,7 @@ class Watch implements Sleeper, LoopSleeper {
   // -------------------------------------------------------------------------------- threads that block
 
   get longMs(): number {
-    return WHILE_MS;
+    return IDLE_CHECK_MS;
   }
 
   hasBlockedLong(): void {
@@ -99,12 +99,12 @@ class Watch implements Sleeper, LoopSleeper {
     this.#answer(`blocked in ${this.#blockedIn()}`);
     this.#becomeIdle();
     setBlocked(this.#words, this.#own, 1);
-    if (!this.#isFirst) this.#askNext();
-    else if (this.#isTheEnd()) endAsIfDry();
+    if (!this.#isMain) this.#askNext();
+    else if (this.#isDeadlocked()) endAsIfLoopEmpty();
     else this.#askNext();
   }
 
-  goesOn(): void {
+  hasWoken(): void {
     setBlocked(this.#words, this.#own, 0);
     this.#becomeBusy();
   }
@@ -122,7 +122,7 @@ class Watch implements Sleeper, LoopSleeper {
     this.#isAsleep = true;
     this.#sleeps++;
     if (this.#answer("")) {
-      this.#try();
+      this.#probe();
       return;
     }
     if (!this.#alarmIsSet) this.#setAlarm();
@@ -131,55 +131,55 @@ class Watch implements Sleeper, LoopSleeper {
   loopWoke(): void {
     if (!this.#isAsleep) return;
     this.#isAsleep = false;
-    this.#isTrying = false;
+    this.#isProbing = false;
     this.#becomeBusy();
     KeepAlive.areIdle = false;
-    this.#vigil.set(false);
+    this.#keepAlive.set(false);
   }
 
   #setAlarm(): void {
     const sleep = this.#sleeps;
     this.#alarmIsSet = true;
-    laterIfAlive(WHILE_MS, () => {
+    laterIfAlive(IDLE_CHECK_MS, () => {
       this.#alarmIsSet = false;
       if (!this.#isAsleep) return;
       if (this.#sleeps !== sleep) this.#setAlarm();
-      else this.#suspect();
+      else this.#checkIdle();
     });
   }
 
-  #suspect(): void {
+  #checkIdle(): void {
     const others = this.#others();
     if (!others.every((record) => isAsleep(this.#words, record))) return;
-    if (this.#isFirst && !others.every((record) => isIdle(this.#words, record))) this.#askNext();
-    else this.#try();
+    if (this.#isMain && !others.every((record) => isIdle(this.#words, record))) this.#askNext();
+    else this.#probe();
   }
 
-  // Tries whether the loop runs dry.
-  #try(): void {
-    if (!hearsDryLoop) return; // this thread would end
-    if (!this.#listensForDry) onLoopDry(() => this.#ranDry());
-    this.#listensForDry = true;
-    this.#isTrying = true;
+  // Tries whether the loop runs empty.
+  #probe(): void {
+    if (!hasEmptyLoopEvent) return; // this thread would end
+    if (!this.#listensForEmpty) onLoopEmpty(() => this.#ranEmpty());
+    this.#listensForEmpty = true;
+    this.#isProbing = true;
     KeepAlive.areIdle = true;
   }
 
   // Ignores the event if this thread was not trying, or if nothing here waits for another thread. A thread that waits
   // for the timeout of an AbortSignal is not idle, although Node does not keep the loop alive for it.
-  #ranDry(): void {
-    if (this.#isTrying && KeepAlive.isAnyHeld && !staysForTimeout()) this.#staysAlive();
+  #ranEmpty(): void {
+    if (this.#isProbing && KeepAlive.isAnyHeld && !staysForTimeout()) this.#staysAlive();
   }
 
-  // Called when the loop has run dry. Keeps it alive and returns true, unless there is a deadlock. In that
+  // Called when the loop has run empty. Keeps it alive and returns true, unless there is a deadlock. In that
   // case another listener reports it.
   #staysAlive(): boolean {
     this.#becomeIdle();
-    if (this.#isFirst && this.#isTheEnd()) return false;
-    this.#isTrying = false;
-    this.#vigil.set(true);
+    if (this.#isMain && this.#isDeadlocked()) return false;
+    this.#isProbing = false;
+    this.#keepAlive.set(true);
     KeepAlive.areIdle = false;
     // Without a wait, the loop would not notice questions.
-    if (!this.#isAsleep) this.#agent.loop.rest();
+    if (!this.#isAsleep) this.#agent.loop.keepListening();
     this.#askNext();
     return true;
   }
@@ -200,10 +200,10 @@ class Watch implements Sleeper, LoopSleeper {
 
   // Whether there is a deadlock. There is none before somebody has cleaned up after every dead thread, since that may
   // wake others; nor if blocked threads hold calls that others could run, which are moved then.
-  #isTheEnd(): boolean {
+  #isDeadlocked(): boolean {
     if (!areIdleForGood(this.#words, [this.#own, ...this.#others()])) return false;
     if (isAnyDying(this.#words)) return false;
-    return !this.#agent.relieveBlocked();
+    return !this.#agent.reassignBlocked();
   }
 
   /** Returns the records of the other living threads, the main thread's last. */
@@ -215,12 +215,12 @@ class Watch implements Sleeper, LoopSleeper {
   // Asks a sleeping thread that is not marked as idle. If only the main thread is left, asks that in any
   // case, since it decides about all of them together.
   #askNext(): void {
-    const first = recordOf(this.#words, FIRST);
+    const first = recordOf(this.#words, MAIN);
     const others = this.#others().filter((record) => record !== first);
     const busy = others.filter((record) => !isIdle(this.#words, record));
     const next = busy.find((record) => isAsleep(this.#words, record));
-    if (next !== undefined) this.#ask(next, ARE_YOU_IDLE);
-    else if (busy.length === 0 && !this.#isFirst) this.#ask(first, ARE_YOU_IDLE);
+    if (next !== undefined) this.#ask(next, IDLE_QUERY);
+    else if (busy.length === 0 && !this.#isMain) this.#ask(first, IDLE_QUERY);
   }
 
   #ask(record: number, question: Question): void {
@@ -230,7 +230,7 @@ class Watch implements Sleeper, LoopSleeper {
   // Answers a pending question. Returns whether the question was if this thread is idle.
   #answer(how: string): boolean {
     const question = takeQuestion(this.#words, this.#own);
-    if (question !== WHAT_ARE_YOU_DOING) return question === ARE_YOU_IDLE;
+    if (question !== REPORT_QUERY) return question === IDLE_QUERY;
     const { heap } = this.#agent;
     const title = how === "" ? `thread ${heap.owner}` : `thread ${heap.owner}, ${how}`;
     const report = threadReport();
@@ -246,7 +246,7 @@ class Watch implements Sleeper, LoopSleeper {
   #reports(): string[] {
     const { owner } = this.#agent.heap;
     const numbers = livingThreads(this.#words).filter((number) => number !== owner);
-    for (const number of numbers) this.#ask(recordOf(this.#words, number), WHAT_ARE_YOU_DOING);
+    for (const number of numbers) this.#ask(recordOf(this.#words, number), REPORT_QUERY);
     const endMs = performance.now() + ANSWER_MS;
     return numbers.map((number) => {
       const leftMs = Math.max(0, endMs - performance.now());
@@ -259,6 +259,6 @@ class Watch implements Sleeper, LoopSleeper {
 }
 
 /** Makes the thread of `agent` take part in the detection of deadlocks. */
-export function keepWatch(agent: Agent): void {
-  new Watch(agent);
+export function detectDeadlocks(agent: Agent): void {
+  new DeadlockDetector(agent);
 }

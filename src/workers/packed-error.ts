@@ -18,7 +18,7 @@ const unique: Map<string, unknown> = new Map();
  * Registers an error that exists once. It arrives as itself on every thread that registers it under the same
  * name.
  */
-export function sameEverywhere(name: string, error: unknown): void {
+export function registerSentinel(name: string, error: unknown): void {
   unique.set(name, error);
 }
 
@@ -33,12 +33,12 @@ const classes: readonly ErrorConstructor[] = [
 ];
 
 /** The maximum depth of nested causes. It also ends a cycle of causes. */
-const MOST_CAUSES = 16;
+const MAX_CAUSE_DEPTH = 16;
 
 type Primitive = string | number | boolean | bigint | null | undefined;
 
 /** A thrown value as plain data. */
-export type Carried =
+export type PackedError =
   | { readonly unique: string }
   | { readonly thrown: unknown }
   | {
@@ -47,50 +47,50 @@ export type Carried =
       readonly message: string;
       readonly stack: string;
       readonly own: Readonly<Record<string, Primitive>>;
-      readonly causes: readonly Carried[];
-      readonly errors: readonly Carried[] | null;
+      readonly causes: readonly PackedError[];
+      readonly errors: readonly PackedError[] | null;
     };
 
 /**
  * Packs a thrown value. A value that is not an error must be able to cross; if it is not, use
  * `describeThrown`.
  */
-export function carry(thrown: unknown, depth = 0): Carried {
+export function packError(thrown: unknown, depth = 0): PackedError {
   for (const [name, error] of unique) if (error === thrown) return { unique: name };
   if (!(thrown instanceof Error)) {
     return { thrown: depth === 0 || isPrimitive(thrown) ? thrown : describe(thrown) };
   }
-  const deeper = depth < MOST_CAUSES;
+  const deeper = depth < MAX_CAUSE_DEPTH;
   return {
     kind: kindOf(thrown),
     name: String(thrown.name),
     message: String(thrown.message),
     stack: String(thrown.stack ?? ""),
     own: ownOf(thrown),
-    causes: deeper && thrown.cause !== undefined ? [carry(thrown.cause, depth + 1)] : [],
+    causes: deeper && thrown.cause !== undefined ? [packError(thrown.cause, depth + 1)] : [],
     errors:
       deeper && thrown instanceof AggregateError
-        ? thrown.errors.map((error) => carry(error, depth + 1))
+        ? thrown.errors.map((error) => packError(error, depth + 1))
         : null,
   };
 }
 
 /** Packs a description of a thrown value that cannot cross. */
-export function describeThrown(thrown: unknown): Carried {
+export function describeThrown(thrown: unknown): PackedError {
   return { thrown: describe(thrown) };
 }
 
 /** Unpacks a thrown value. `where` is appended to its stack. */
-export function carriedHome(carried: Carried, where: string): unknown {
-  if ("unique" in carried) return unique.get(carried.unique) ?? new Error(carried.unique);
-  if ("thrown" in carried) return carried.thrown;
-  const causes = carried.causes.map((cause) => carriedHome(cause, where));
+export function unpackError(packed: PackedError, where: string): unknown {
+  if ("unique" in packed) return unique.get(packed.unique) ?? new Error(packed.unique);
+  if ("thrown" in packed) return packed.thrown;
+  const causes = packed.causes.map((cause) => unpackError(cause, where));
   const options = causes.length > 0 ? { cause: causes[0] } : undefined;
-  const errors = carried.errors?.map((error) => carriedHome(error, where));
-  const error = make(carried.kind, carried.name, carried.message, errors, options);
-  Object.assign(error, carried.own);
-  hidden(error, "stack", carried.stack === "" ? where : `${carried.stack}\n${where}`);
-  if (error.name !== carried.name) hidden(error, "name", carried.name);
+  const errors = packed.errors?.map((error) => unpackError(error, where));
+  const error = make(packed.kind, packed.name, packed.message, errors, options);
+  Object.assign(error, packed.own);
+  hidden(error, "stack", packed.stack === "" ? where : `${packed.stack}\n${where}`);
+  if (error.name !== packed.name) hidden(error, "name", packed.name);
   return error;
 }
 
