@@ -15,7 +15,7 @@ function changedFiles(): string[] {
     .map((line) => line.slice(3).replace(/.* -> /, ""));
 }
 
-/** Returns the test folder for a file or folder, for example test/raft/kv for src/raft/kv/store.ts. */
+/** Returns the test folder for a file or folder, for example test/raft/kv for src/raft/kv/store/store.ts. */
 function testsOf(path: string): string[] {
   const [top = "", ...rest] = path.split("/");
   const parts = top === "src" || top === "test" ? rest : [top, ...rest];

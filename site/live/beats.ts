@@ -9,7 +9,7 @@ import type { GoroutineInfo, Observer, WaitInfo } from "../../src/observe/index.
 import { now } from "../../src/runtime/clock.ts";
 import { heldAt, heldCount } from "../../src/runtime/scheduler.ts";
 import { Waiter } from "../../src/runtime/waiter.ts";
-import { Held } from "../../src/threading/held.ts";
+import { Held } from "../../src/threading/lockable.ts";
 import type { Beat } from "./recording.ts";
 
 interface Routine {

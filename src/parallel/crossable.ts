@@ -1,12 +1,17 @@
 /**
- * Compile-time checks of the arguments and results of parallel functions; see workers/crossable.ts. Values
- * that types cannot rule out are rejected at run time by a CannotCrossError, which names the value and its
- * path.
+ * The Go values that can cross between threads; see workers/crossable.ts. Values that types cannot rule out are
+ * rejected at run time by a CannotCrossError, which names the value and its path.
  */
 
 import type { Context } from "../context/index.ts";
+import { Canceled, DeadlineExceeded } from "../context/index.ts";
+import { Channel } from "../csp/chan.ts";
 import type { RecvChan, SendChan } from "../csp/directions.ts";
+import { Cond, Mutex, Once, RWMutex, Semaphore, WaitGroup } from "../sync/index.ts";
+import { Ticker } from "../time/ticker.ts";
+import { Timer } from "../time/timer.ts";
 import type { CheckedWith } from "../workers/crossable.ts";
+import { registerSentinel, registerThreadLocal } from "../workers/index.ts";
 
 /**
  * `unknown` if the arguments and the result of a function can cross, else a type that no function satisfies.
@@ -17,3 +22,10 @@ export type Checked<A extends unknown[], R> = CheckedWith<
   A,
   R
 >;
+
+// The same on every thread, since programs compare them by identity.
+registerSentinel("context.Canceled", Canceled);
+registerSentinel("context.DeadlineExceeded", DeadlineExceeded);
+
+// A copy of these would not work.
+registerThreadLocal(Channel, Cond, Mutex, Once, RWMutex, Semaphore, WaitGroup, Ticker, Timer);

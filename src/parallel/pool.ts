@@ -45,7 +45,7 @@ import {
   WorkerDiedError,
 } from "../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
-import "./go-wing.ts";
+import "./crossable.ts";
 import { ShutdownError } from "./errors.ts";
 import type { Panic } from "./server.ts";
 import { PoolWorker, type WorkerListener } from "./worker.ts";

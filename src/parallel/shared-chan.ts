@@ -28,7 +28,7 @@ import {
   sendBatchSync,
 } from "../workers/index.ts";
 import "./shared-context.ts";
-import "./go-wing.ts";
+import "./crossable.ts";
 import { SharedReceive, SharedSend } from "./shared-cases.ts";
 
 /** A channel shared between threads, made by `sharedChan`. */

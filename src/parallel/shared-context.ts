@@ -41,7 +41,7 @@ import {
   WAITS,
   withdraw,
 } from "../workers/index.ts";
-import "./go-wing.ts";
+import "./crossable.ts";
 
 // The layout of a shared context, after the words of its counter.
 const FLAGS: number = counter.COUNTER_WORDS;

@@ -14,7 +14,7 @@ import { isThenable } from "../runtime/goroutine.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import { CALL, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
-import type { Held } from "./held.ts";
+import type { Held } from "./lockable.ts";
 import { acquireRestore, isOwned, type Lockable, releaseSave } from "./lockable.ts";
 import { RLock } from "./rlock.ts";
 import { endless } from "./timeout.ts";

@@ -24,14 +24,12 @@ export {
   type WaitOptions,
   wait,
 } from "./futures/wait.ts";
-export type { Held } from "./held.ts";
 export { local } from "./local.ts";
 export { Lock } from "./lock.ts";
-export type { Lockable } from "./lockable.ts";
+export type { Held, Lockable } from "./lockable.ts";
 export { main } from "./main.ts";
 export { LifoQueue } from "./queue/lifo-queue.ts";
-export { type Compare, naturalOrder } from "./queue/order.ts";
-export { PriorityQueue } from "./queue/priority-queue.ts";
+export { type Compare, naturalOrder, PriorityQueue } from "./queue/priority-queue.ts";
 export { Queue } from "./queue/queue.ts";
 export { SimpleQueue } from "./queue/simple-queue.ts";
 export { RLock } from "./rlock.ts";

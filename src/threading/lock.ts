@@ -11,8 +11,7 @@
 import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
-import { Held } from "./held.ts";
-import { Lockable } from "./lockable.ts";
+import { Held, Lockable } from "./lockable.ts";
 import { checkLockTimeout, parkFor } from "./timeout.ts";
 
 /**

@@ -5,7 +5,6 @@
  */
 
 import type { Waiter } from "../runtime/waiter.ts";
-import type { Held } from "./held.ts";
 
 /** For Condition: whether the caller may release `lock`. */
 export let isOwned: (lock: Lockable) => boolean;
@@ -38,4 +37,21 @@ export abstract class Lockable {
   protected abstract isOwned(): boolean;
   protected abstract releaseSave(): number;
   protected abstract acquireRestore(w: Waiter, depth: number): void;
+}
+
+/**
+ * A held lock or semaphore. It is truthy, as in Python. Disposing of it releases it, once for each acquire:
+ * `using _ = await lock.acquire()` replaces Python's `with lock:`.
+ */
+export class Held implements Disposable {
+  readonly #of: { release(): void };
+
+  constructor(of: { release(): void }) {
+    this.#of = of;
+  }
+
+  /** Releases the lock. `using` calls this at the end of the block. */
+  [Symbol.dispose](): void {
+    this.#of.release();
+  }
 }

@@ -11,9 +11,8 @@
 import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
 import { type Owner, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
-import { Held } from "./held.ts";
 import { caller, ownerOf, track } from "./identity.ts";
-import { Lockable } from "./lockable.ts";
+import { Held, Lockable } from "./lockable.ts";
 import { checkLockTimeout, parkFor } from "./timeout.ts";
 
 /**

@@ -9,7 +9,7 @@
 import { heldPromise, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
-import { Held } from "./held.ts";
+import { Held } from "./lockable.ts";
 import { parkFor } from "./timeout.ts";
 
 /** A counter that `acquire` decrements and `release` increments, and that is never negative. */

@@ -18,7 +18,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest
 import { backup } from "../../src/cli/raft/backup.ts";
 import { restore } from "../../src/cli/raft/restore.ts";
 import { serve } from "../../src/cli/raft/serve.ts";
-import { KvClient } from "../../src/raft/kv/client.ts";
+import { KvClient } from "../../src/raft/kv/client/client.ts";
 import { DiskStorage } from "../../src/raft/storage/disk.ts";
 import { freePorts } from "../free-ports.ts";
 import { runCaptured } from "../run-captured.ts";

@@ -2,7 +2,7 @@
 
 import { expect, it } from "vitest";
 import { newNode } from "../../src/raft/csp/index.ts";
-import { KvServer } from "../../src/raft/kv/server.ts";
+import { KvServer } from "../../src/raft/kv/server/server.ts";
 import { checkNodeOptions, type NodeOptions } from "../../src/raft/node/options.ts";
 import { checkOptions, configurationOf } from "../../src/raft/rules/index.ts";
 import { checkDiskOptions } from "../../src/raft/storage/disk-options.ts";

@@ -10,8 +10,8 @@ import { get as getPlain } from "node:http";
 import { get as getEncrypted } from "node:https";
 import { dirname } from "node:path";
 import process from "node:process";
-import { decodeBackup, encodeBackup } from "../../raft/kv/backup.ts";
-import { KvStore } from "../../raft/kv/store.ts";
+import { decodeBackup, encodeBackup } from "../../raft/kv/store/backup.ts";
+import { KvStore } from "../../raft/kv/store/store.ts";
 import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
 import {

@@ -1,6 +1,6 @@
 /** Formats a node's log lines with time and level, and keeps connection messages few. */
 
-import type { KvObserver } from "../../raft/kv/server.ts";
+import type { KvObserver } from "../../raft/kv/server/server.ts";
 
 export type Logger = (level: "info" | "warn" | "error", text: string) => void;
 

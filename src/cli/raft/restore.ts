@@ -7,8 +7,8 @@
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
-import { decodeBackup } from "../../raft/kv/backup.ts";
-import { KvStore } from "../../raft/kv/store.ts";
+import { decodeBackup } from "../../raft/kv/store/backup.ts";
+import { KvStore } from "../../raft/kv/store/store.ts";
 import { configurationOf } from "../../raft/rules/index.ts";
 import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";

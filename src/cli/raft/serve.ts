@@ -5,7 +5,7 @@
 
 import process from "node:process";
 import { newNode as newCspNode } from "../../raft/csp/node.ts";
-import { KvServer, type KvServerOptions } from "../../raft/kv/server.ts";
+import { KvServer, type KvServerOptions } from "../../raft/kv/server/server.ts";
 import { OptionError } from "../../raft/rules/index.ts";
 import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";

@@ -3,13 +3,13 @@
  * and its state machine, which can also be used in other servers.
  */
 
-export type { Change, Keys } from "./change-feed.ts";
-export { KvClient, type KvClientOptions, type KvValue } from "./client.ts";
-export type { Condition, KvAnswer, KvEntry, KvOutcome, Operation } from "./commands.ts";
+export { KvClient, type KvClientOptions, type KvValue } from "./client/client.ts";
 export * from "./errors.ts";
 export type { KvLimits } from "./limits.ts";
 export type { KvConsistency } from "./protocol.ts";
-export { type KvObserver, KvServer, type KvServerOptions } from "./server.ts";
-export type { KvService } from "./service.ts";
-export type { KvMember, KvStatus } from "./status.ts";
-export { type KvPage, KvStore, type KvStoreOptions } from "./store.ts";
+export { type KvObserver, KvServer, type KvServerOptions } from "./server/server.ts";
+export type { KvService } from "./server/service.ts";
+export type { KvMember, KvStatus } from "./server/status.ts";
+export type { Change, Keys } from "./store/change-feed.ts";
+export type { Condition, KvAnswer, KvEntry, KvOutcome, Operation } from "./store/commands.ts";
+export { type KvPage, KvStore, type KvStoreOptions } from "./store/store.ts";

@@ -1,8 +1,8 @@
 /** The limits of a node. They are checked before a command is appended to the log. */
 
-import type { Operation } from "./commands.ts";
 import { KvInputError } from "./errors.ts";
 import { consistencies, type KvConsistency } from "./protocol.ts";
+import type { Operation } from "./store/commands.ts";
 
 /** The limits of a node, which should be the same on all nodes of a cluster. */
 export interface KvLimits {

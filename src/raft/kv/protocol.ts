@@ -13,10 +13,10 @@
 
 import type { ReadConsistency } from "../node/node.ts";
 import { FrameError } from "../transport/errors.ts";
-import type { Change, Keys } from "./change-feed.ts";
-import type { KvAnswer, KvEntry } from "./commands.ts";
 import { type Refusal, refusalReasons } from "./refusals.ts";
-import type { KvPage } from "./store.ts";
+import type { Change, Keys } from "./store/change-feed.ts";
+import type { KvAnswer, KvEntry } from "./store/commands.ts";
+import type { KvPage } from "./store/store.ts";
 
 /**
  * The consistency of a read. "quorum" is linearizable. "lease" is linearizable as long as the nodes' clocks

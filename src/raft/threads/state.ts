@@ -13,8 +13,8 @@
 
 import { Condition } from "../../threading/condition.ts";
 import { Event } from "../../threading/event.ts";
-import type { Held } from "../../threading/held.ts";
 import { Lock } from "../../threading/lock.ts";
+import type { Held } from "../../threading/lockable.ts";
 import type { Agenda } from "../node/agenda.ts";
 import type { NodeClock } from "../node/clock.ts";
 import { Gathering } from "../node/gathering.ts";

@@ -20,7 +20,7 @@ import {
   siteOf,
 } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
-import type { Held } from "../held.ts";
+import type { Held } from "../lockable.ts";
 import { SharedLock } from "./shared-lock.ts";
 import {
   acquireRestore,

@@ -14,7 +14,7 @@ import {
   type Step,
   siteOf,
 } from "../../workers/index.ts";
-import { Held } from "../held.ts";
+import { Held } from "../lockable.ts";
 import { checkLockTimeout } from "../timeout.ts";
 
 /** The steps of a kind of lock, with its parameters. */

@@ -25,7 +25,7 @@ import {
   siteOf,
 } from "../../workers/index.ts";
 import { ValueError } from "../errors.ts";
-import { Held } from "../held.ts";
+import { Held } from "../lockable.ts";
 
 const late = () => false as const;
 

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import { afterEach, expect, it } from "vitest";
-import { KvClient } from "../../../src/raft/kv/client.ts";
+import { KvClient } from "../../../src/raft/kv/client/client.ts";
 import { QuotaError } from "../../../src/raft/kv/errors.ts";
 import { refusalReasons } from "../../../src/raft/kv/refusals.ts";
 import { FrameReader, frameOf } from "../../../src/raft/transport/frames.ts";

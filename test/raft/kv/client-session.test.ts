@@ -1,12 +1,12 @@
 // Client sessions, which make each change once even if the session expires (thesis 6.3).
 
 import { describe, expect, it } from "vitest";
-import type { Call, ClientCalls } from "../../../src/raft/kv/client-calls.ts";
-import { ClientSession } from "../../../src/raft/kv/client-session.ts";
-import { decodeCommand, type KvOutcome } from "../../../src/raft/kv/commands.ts";
+import type { Call, ClientCalls } from "../../../src/raft/kv/client/calls.ts";
+import type { Pending } from "../../../src/raft/kv/client/pending.ts";
+import { ClientSession } from "../../../src/raft/kv/client/session.ts";
 import { SessionExpiredError } from "../../../src/raft/kv/errors.ts";
-import type { Pending } from "../../../src/raft/kv/pending.ts";
 import type { Response } from "../../../src/raft/kv/protocol.ts";
+import { decodeCommand, type KvOutcome } from "../../../src/raft/kv/store/commands.ts";
 
 /** A client without a network. The test answers its calls. */
 class Client {

@@ -4,9 +4,7 @@
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { newNode } from "../../../src/raft/csp/index.ts";
-import type { Change } from "../../../src/raft/kv/change-feed.ts";
-import { KvClient } from "../../../src/raft/kv/client.ts";
-import { encodeCommand } from "../../../src/raft/kv/commands.ts";
+import { KvClient } from "../../../src/raft/kv/client/client.ts";
 import {
   ClientClosedError,
   HistoryGoneError,
@@ -14,7 +12,9 @@ import {
   KvTimeoutError,
   QuotaError,
 } from "../../../src/raft/kv/errors.ts";
-import { KvServer } from "../../../src/raft/kv/server.ts";
+import { KvServer } from "../../../src/raft/kv/server/server.ts";
+import type { Change } from "../../../src/raft/kv/store/change-feed.ts";
+import { encodeCommand } from "../../../src/raft/kv/store/commands.ts";
 import { OptionError, RemovedError } from "../../../src/raft/rules/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { describeAddress } from "../../../src/raft/transport/address.ts";

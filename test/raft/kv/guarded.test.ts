@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { newNode } from "../../../src/raft/csp/index.ts";
-import type { KvServer } from "../../../src/raft/kv/server.ts";
+import type { KvServer } from "../../../src/raft/kv/server/server.ts";
 import { OptionError } from "../../../src/raft/rules/index.ts";
 import { ServerCluster } from "./servers.ts";
 

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { OrderedMap } from "../../../src/raft/kv/ordered-map.ts";
+import { OrderedMap } from "../../../src/raft/kv/store/ordered-map.ts";
 
 interface Thing {
   readonly key: string;

@@ -1,7 +1,7 @@
 // Generators of random commands for the key-value store.
 
 import fc from "fast-check";
-import type { Condition, KvCommand, Operation } from "../../../src/raft/kv/commands.ts";
+import type { Condition, KvCommand, Operation } from "../../../src/raft/kv/store/commands.ts";
 
 export const keys = fc.constantFrom("a", "ab", "abc", "b", "ключ", "𝒳");
 export const values: fc.Arbitrary<Uint8Array> = fc.uint8Array({ maxLength: 3, max: 2 });

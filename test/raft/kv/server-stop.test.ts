@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, describe, expect, it } from "vitest";
-import type { KvServer } from "../../../src/raft/kv/server.ts";
+import type { KvServer } from "../../../src/raft/kv/server/server.ts";
 import { NotLeaderError } from "../../../src/raft/rules/index.ts";
 import { twins } from "../twins.ts";
 import { ServerCluster } from "./servers.ts";

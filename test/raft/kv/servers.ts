@@ -1,8 +1,8 @@
 // Clusters of key-value servers in this process, on free TCP ports, with disks in memory that survive restarts.
 
-import { KvClient, type KvClientOptions } from "../../../src/raft/kv/client.ts";
+import { KvClient, type KvClientOptions } from "../../../src/raft/kv/client/client.ts";
 
-import { KvServer, type KvServerOptions } from "../../../src/raft/kv/server.ts";
+import { KvServer, type KvServerOptions } from "../../../src/raft/kv/server/server.ts";
 import { OutcomeUnknownError } from "../../../src/raft/node/errors.ts";
 
 import { type NodeId, NotLeaderError } from "../../../src/raft/rules/index.ts";

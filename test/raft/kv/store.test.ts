@@ -3,20 +3,20 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Change } from "../../../src/raft/kv/change-feed.ts";
+import {
+  HistoryGoneError,
+  SnapshotFormatError,
+  WatchLaggedError,
+} from "../../../src/raft/kv/errors.ts";
+import type { Change } from "../../../src/raft/kv/store/change-feed.ts";
 import {
   type Condition,
   encodeCommand,
   entryBytes,
   type KvAnswer,
   type Operation,
-} from "../../../src/raft/kv/commands.ts";
-import {
-  HistoryGoneError,
-  SnapshotFormatError,
-  WatchLaggedError,
-} from "../../../src/raft/kv/errors.ts";
-import { KvStore } from "../../../src/raft/kv/store.ts";
+} from "../../../src/raft/kv/store/commands.ts";
+import { KvStore } from "../../../src/raft/kv/store/store.ts";
 import { commands, keys, operations } from "./random-commands.ts";
 
 interface Held {

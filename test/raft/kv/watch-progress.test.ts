@@ -2,13 +2,13 @@
 // resume from there on another node. The changes since its own last one may have been discarded by then.
 
 import { expect, it } from "vitest";
-import type { ClientCalls } from "../../../src/raft/kv/client-calls.ts";
-import { ClientConnection } from "../../../src/raft/kv/client-connection.ts";
-import { startWatch } from "../../../src/raft/kv/client-watch.ts";
-import { encodeCommand } from "../../../src/raft/kv/commands.ts";
+import type { ClientCalls } from "../../../src/raft/kv/client/calls.ts";
+import { startWatch } from "../../../src/raft/kv/client/watch.ts";
 import { responseOf, valueOfRequest } from "../../../src/raft/kv/protocol.ts";
-import type { KvService } from "../../../src/raft/kv/service.ts";
-import { KvStore } from "../../../src/raft/kv/store.ts";
+import { ClientConnection } from "../../../src/raft/kv/server/client-connection.ts";
+import type { KvService } from "../../../src/raft/kv/server/service.ts";
+import { encodeCommand } from "../../../src/raft/kv/store/commands.ts";
+import { KvStore } from "../../../src/raft/kv/store/store.ts";
 import type { FramedStream } from "../../../src/raft/transport/framed-stream.ts";
 
 function setAt(store: KvStore, key: string, version: number): void {

@@ -2,7 +2,6 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { decodeCommand, encodeCommand, type KvAnswer } from "../../../src/raft/kv/commands.ts";
 import { CommandError } from "../../../src/raft/kv/errors.ts";
 import {
   consistencies,
@@ -14,6 +13,11 @@ import {
   valueOfResponse,
 } from "../../../src/raft/kv/protocol.ts";
 import { refusalReasons } from "../../../src/raft/kv/refusals.ts";
+import {
+  decodeCommand,
+  encodeCommand,
+  type KvAnswer,
+} from "../../../src/raft/kv/store/commands.ts";
 import { FrameError } from "../../../src/raft/transport/errors.ts";
 import { FrameReader, frameOf } from "../../../src/raft/transport/frames.ts";
 import { commands, keys, values } from "./random-commands.ts";

@@ -1,6 +1,6 @@
 // The commands that a TestThread can run.
 
-import type { Held } from "../../../src/threading/held.ts";
+import type { Held } from "../../../src/threading/lockable.ts";
 import {
   portable,
   type SharedBarrier,

@@ -5,7 +5,7 @@
  * change that the feed has had already.
  */
 
-import { WatchLaggedError } from "./errors.ts";
+import { WatchLaggedError } from "../errors.ts";
 import { Fifo } from "./fifo.ts";
 
 /** A change of one key. */

@@ -8,13 +8,13 @@
  * - New kinds of frames may be added, since version 0.1 skips those that it does not know.
  */
 
-import type { NodeId, SessionsImage } from "../rules/index.ts";
-import { WorkTurn } from "../storage/work-turn.ts";
-import { FrameReader, frameOf } from "../transport/frames.ts";
+import type { NodeId, SessionsImage } from "../../rules/index.ts";
+import { WorkTurn } from "../../storage/work-turn.ts";
+import { FrameReader, frameOf } from "../../transport/frames.ts";
+import { SnapshotFormatError } from "../errors.ts";
 import type { Change } from "./change-feed.ts";
 import type { ChangesImage } from "./changes.ts";
 import { entryBytes, type KvEntry, type KvOutcome } from "./commands.ts";
-import { SnapshotFormatError } from "./errors.ts";
 import { OrderedMap } from "./ordered-map.ts";
 
 export interface KvImage {

@@ -6,9 +6,9 @@
  * Invariant: a backup that is damaged or truncated is refused.
  */
 
-import { crc32c } from "../storage/checksum.ts";
-import { FrameReader, frameOf } from "../transport/frames.ts";
-import { SnapshotFormatError } from "./errors.ts";
+import { crc32c } from "../../storage/checksum.ts";
+import { FrameReader, frameOf } from "../../transport/frames.ts";
+import { SnapshotFormatError } from "../errors.ts";
 
 const format = "goroutine-kit backup 1";
 const checksumBytes = 4;

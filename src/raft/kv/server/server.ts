@@ -7,9 +7,9 @@
  * - A node that fails closes its ports and its storage.
  */
 
-import { TransferFailedError } from "../node/errors.ts";
-import type { RaftNode } from "../node/node.ts";
-import type { NodeOptions } from "../node/options.ts";
+import { TransferFailedError } from "../../node/errors.ts";
+import type { RaftNode } from "../../node/node.ts";
+import type { NodeOptions } from "../../node/options.ts";
 import {
   configurationOf,
   type NodeId,
@@ -17,20 +17,20 @@ import {
   OptionError,
   type RoleChange,
   withDefaults,
-} from "../rules/index.ts";
-import type { ClusterMemory, Storage } from "../storage/storage.ts";
-import { type Address, describeAddress, parseAddress } from "../transport/address.ts";
-import { AddressError } from "../transport/errors.ts";
-import { TcpTransport } from "../transport/tcp.ts";
-import type { TcpObserver, TlsCertificates } from "../transport/tcp-options.ts";
+} from "../../rules/index.ts";
+import type { ClusterMemory, Storage } from "../../storage/storage.ts";
+import { type Address, describeAddress, parseAddress } from "../../transport/address.ts";
+import { AddressError } from "../../transport/errors.ts";
+import { TcpTransport } from "../../transport/tcp.ts";
+import type { TcpObserver, TlsCertificates } from "../../transport/tcp-options.ts";
+import { defaultLimits, type KvLimits } from "../limits.ts";
+import type { KvAnswer } from "../store/commands.ts";
+import { KvStore } from "../store/store.ts";
 import { checkExposure } from "./admission.ts";
 import { ClientConnection } from "./client-connection.ts";
-import type { KvAnswer } from "./commands.ts";
 import { HttpServer } from "./http-server.ts";
-import { defaultLimits, type KvLimits } from "./limits.ts";
 import { KvService } from "./service.ts";
 import { reportOn, valueOfReport } from "./status.ts";
-import { KvStore } from "./store.ts";
 
 const maxHttpConnections = 4_096;
 

@@ -22,13 +22,13 @@ import {
 import { createServer as createTlsServer, request as requestEncrypted } from "node:https";
 import { Server as TcpServer } from "node:net";
 import { pipeline } from "node:stream/promises";
-import type { Address } from "../transport/address.ts";
-import { drained } from "../transport/sockets.ts";
-import type { TlsCertificates } from "../transport/tcp-options.ts";
+import type { Address } from "../../transport/address.ts";
+import { drained } from "../../transport/sockets.ts";
+import type { TlsCertificates } from "../../transport/tcp-options.ts";
+import { refusalOf } from "../refusals.ts";
+import { ChangeFeed } from "../store/change-feed.ts";
 import { denialOf, type HttpAccess } from "./admission.ts";
-import { ChangeFeed } from "./change-feed.ts";
 import { errorResponse, type HttpResponse, jsonOf, respondTo } from "./http.ts";
-import { refusalOf } from "./refusals.ts";
 import type { KvService } from "./service.ts";
 
 export interface HttpOptions {

@@ -6,9 +6,9 @@
  * - Once a request has ended, further responses to it are ignored.
  */
 
-import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
-import { ClientLink, type LinkOptions } from "./client-link.ts";
-import { type Request, type Response, responseOf, valueOfRequest } from "./protocol.ts";
+import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
+import { type Request, type Response, responseOf, valueOfRequest } from "../protocol.ts";
+import { ClientLink, type LinkOptions } from "./link.ts";
 
 /** A request and the handler of its responses. */
 export interface Call {

@@ -8,9 +8,9 @@
  *   snapshot, so they survive a restart and reach nodes that receive a snapshot.
  */
 
-import { WorkTurn } from "../storage/work-turn.ts";
+import { WorkTurn } from "../../storage/work-turn.ts";
+import { HistoryGoneError } from "../errors.ts";
 import { type Change, ChangeFeed, changeBytes, type Keys } from "./change-feed.ts";
-import { HistoryGoneError } from "./errors.ts";
 import { Fifo } from "./fifo.ts";
 
 export interface ChangesLimits {

@@ -8,7 +8,7 @@
  * - Entries are immutable, so a copy of the map is a snapshot.
  */
 
-import type { StateMachine } from "../node/state-machine.ts";
+import type { StateMachine } from "../../node/state-machine.ts";
 import {
   admitCommand,
   imageOfSessions,
@@ -19,7 +19,8 @@ import {
   restoreSessions,
   type SessionCommand,
   type Sessions,
-} from "../rules/index.ts";
+} from "../../rules/index.ts";
+import { CommandError } from "../errors.ts";
 import type { ChangeFeed, Keys } from "./change-feed.ts";
 import { Changes } from "./changes.ts";
 import {
@@ -32,7 +33,6 @@ import {
   type KvOutcome,
   type Operation,
 } from "./commands.ts";
-import { CommandError } from "./errors.ts";
 import { decodeImage, encodeImage, type KvImage } from "./image.ts";
 import { OrderedMap } from "./ordered-map.ts";
 

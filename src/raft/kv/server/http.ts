@@ -7,23 +7,23 @@
  *   The only POST opens a session, which is harmless.
  */
 
-import { NotRunningError } from "../node/errors.ts";
-import type { NodeId } from "../rules/index.ts";
-import type { ChangeFeed } from "./change-feed.ts";
+import { NotRunningError } from "../../node/errors.ts";
+import type { NodeId } from "../../rules/index.ts";
+import { KvInputError } from "../errors.ts";
+import { consistencies, type KvConsistency } from "../protocol.ts";
+import { type Refusal, refusalOf } from "../refusals.ts";
+import type { ChangeFeed } from "../store/change-feed.ts";
 import {
   type Condition,
   encodeCommand,
   type KvAnswer,
   type KvEntry,
   type Operation,
-} from "./commands.ts";
-import { KvInputError } from "./errors.ts";
+} from "../store/commands.ts";
+import { maxListed } from "../store/store.ts";
 import { metricsText } from "./metrics.ts";
-import { consistencies, type KvConsistency } from "./protocol.ts";
-import { type Refusal, refusalOf } from "./refusals.ts";
 import type { KvService } from "./service.ts";
 import { statusPage } from "./status-page.ts";
-import { maxListed } from "./store.ts";
 
 export interface HttpRequest {
   readonly method: string;

@@ -18,8 +18,8 @@
  * Invariant: `decodeCommand` returns a command or throws CommandError, whatever the bytes are.
  */
 
-import type { NodeId, SessionCommand } from "../rules/index.ts";
-import { CommandError } from "./errors.ts";
+import type { NodeId, SessionCommand } from "../../rules/index.ts";
+import { CommandError } from "../errors.ts";
 
 /** A condition for a change: the key has this version, has this value, or is absent. */
 export type Condition =

@@ -5,8 +5,8 @@
  * closing of the client. Its timer and abort listener are removed then.
  */
 
-import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancel.ts";
-import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
+import { type Cancel, type CancelSignal, signalOf } from "../../../runtime/cancel.ts";
+import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
 
 export class Pending<T> {
   readonly promise: Promise<T>;

@@ -1,8 +1,8 @@
 /** The status of a node, as returned by `GET /status`. */
 
-import type { NodeStatus } from "../node/node.ts";
-import type { NodeId, Role } from "../rules/index.ts";
-import type { PeerStatus } from "../transport/tcp.ts";
+import type { NodeStatus } from "../../node/node.ts";
+import type { NodeId, Role } from "../../rules/index.ts";
+import type { PeerStatus } from "../../transport/tcp.ts";
 
 /** A member of the cluster, as seen by the node that returns the status. */
 export interface KvMember {

@@ -9,9 +9,9 @@
  *   more.
  */
 
-import { OptionError } from "../rules/index.ts";
-import type { Address } from "../transport/address.ts";
-import { isToken } from "../transport/handshake.ts";
+import { OptionError } from "../../rules/index.ts";
+import type { Address } from "../../transport/address.ts";
+import { isToken } from "../../transport/handshake.ts";
 
 export interface HttpAccess {
   readonly scheme: "http" | "https";

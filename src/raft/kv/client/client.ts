@@ -8,15 +8,10 @@
  *   so many answers. Further changes wait.
  */
 
-import type { Cancel } from "../../runtime/cancel.ts";
-import { OptionError } from "../rules/index.ts";
-import { parseAddress } from "../transport/address.ts";
-import type { Change, ChangeFeed, Keys } from "./change-feed.ts";
-import { ClientCalls } from "./client-calls.ts";
-import { ClientSession, type RequestedChange } from "./client-session.ts";
-import { startWatch } from "./client-watch.ts";
-import type { Condition, KvEntry, KvOutcome, Operation } from "./commands.ts";
-import { ClientClosedError, KvInputError, KvTimeoutError } from "./errors.ts";
+import type { Cancel } from "../../../runtime/cancel.ts";
+import { OptionError } from "../../rules/index.ts";
+import { parseAddress } from "../../transport/address.ts";
+import { ClientClosedError, KvInputError, KvTimeoutError } from "../errors.ts";
 import {
   checkConsistency,
   checkKey,
@@ -24,10 +19,15 @@ import {
   checkText,
   checkVersion,
   defaultLimits,
-} from "./limits.ts";
+} from "../limits.ts";
+import type { KvConsistency, Request } from "../protocol.ts";
+import type { Change, ChangeFeed, Keys } from "../store/change-feed.ts";
+import type { Condition, KvEntry, KvOutcome, Operation } from "../store/commands.ts";
+import { type KvPage, maxListed, sessionLimits } from "../store/store.ts";
+import { ClientCalls } from "./calls.ts";
 import { Pending, PendingRequests } from "./pending.ts";
-import type { KvConsistency, Request } from "./protocol.ts";
-import { type KvPage, maxListed, sessionLimits } from "./store.ts";
+import { ClientSession, type RequestedChange } from "./session.ts";
+import { startWatch } from "./watch.ts";
 
 /** Options of a KvClient. */
 export interface KvClientOptions {

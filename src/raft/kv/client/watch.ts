@@ -5,10 +5,10 @@
  * which the previous node reported no other changes. So no change is lost or repeated.
  */
 
-import { ChangeFeed, type Keys } from "./change-feed.ts";
-import type { ClientCalls } from "./client-calls.ts";
-import { HistoryGoneError, KvInputError, WatchLaggedError } from "./errors.ts";
-import type { Response } from "./protocol.ts";
+import { HistoryGoneError, KvInputError, WatchLaggedError } from "../errors.ts";
+import type { Response } from "../protocol.ts";
+import { ChangeFeed, type Keys } from "../store/change-feed.ts";
+import type { ClientCalls } from "./calls.ts";
 
 const maxQueued = 65_536;
 

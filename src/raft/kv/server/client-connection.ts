@@ -9,11 +9,11 @@
  *   client can still continue on another node from a recent version.
  */
 
-import type { FramedStream, ValueHandler } from "../transport/framed-stream.ts";
-import type { ChangeFeed } from "./change-feed.ts";
-import { KvInputError } from "./errors.ts";
-import { type Request, type Response, requestOf, valueOfResponse } from "./protocol.ts";
-import { refusalOf } from "./refusals.ts";
+import type { FramedStream, ValueHandler } from "../../transport/framed-stream.ts";
+import { KvInputError } from "../errors.ts";
+import { type Request, type Response, requestOf, valueOfResponse } from "../protocol.ts";
+import { refusalOf } from "../refusals.ts";
+import type { ChangeFeed } from "../store/change-feed.ts";
 import { type KvService, maxPageBytes } from "./service.ts";
 
 const maxOutstanding = 1_024;

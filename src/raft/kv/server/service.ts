@@ -8,21 +8,24 @@
  * - The cluster gets its id before it answers the first change.
  */
 
-import { now } from "../../runtime/clock.ts";
-import { randomBelow } from "../../runtime/random.ts";
-import { OutcomeUnknownError } from "../node/errors.ts";
-import type { NodeStatus, RaftNode } from "../node/node.ts";
+import { now } from "../../../runtime/clock.ts";
+import { randomBelow } from "../../../runtime/random.ts";
+import { OutcomeUnknownError } from "../../node/errors.ts";
+import type { NodeStatus, RaftNode } from "../../node/node.ts";
 import {
   type Configuration,
   type MembershipChange,
   type NodeId,
   NotLeaderError,
   RefusedError,
-} from "../rules/index.ts";
-import { describeAddress, parseAddress } from "../transport/address.ts";
-import type { PeerStatus, TcpTransport } from "../transport/tcp.ts";
-import { encodeBackup } from "./backup.ts";
-import type { ChangeFeed, Keys } from "./change-feed.ts";
+} from "../../rules/index.ts";
+import { describeAddress, parseAddress } from "../../transport/address.ts";
+import type { PeerStatus, TcpTransport } from "../../transport/tcp.ts";
+import { CommandError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";
+import { checkKey, checkOperation, type KvLimits } from "../limits.ts";
+import type { KvConsistency } from "../protocol.ts";
+import { encodeBackup } from "../store/backup.ts";
+import type { ChangeFeed, Keys } from "../store/change-feed.ts";
 import {
   decodeCommand,
   encodeCommand,
@@ -30,13 +33,10 @@ import {
   type KvAnswer,
   type KvCommand,
   type KvEntry,
-} from "./commands.ts";
-import { CommandError, KvBusyError, KvInputError, QuotaError } from "./errors.ts";
-import { checkKey, checkOperation, type KvLimits } from "./limits.ts";
+} from "../store/commands.ts";
+import { type KvPage, type KvStore, maxListed } from "../store/store.ts";
 import { KvMetrics } from "./metrics.ts";
-import type { KvConsistency } from "./protocol.ts";
 import { type KvMember, type KvStatus, readReport, reportOn } from "./status.ts";
-import { type KvPage, type KvStore, maxListed } from "./store.ts";
 
 /**
  * The maximum size of a page with more than one entry, so that a request cannot keep the node busy for long.

@@ -7,11 +7,11 @@
  * - A change that was sent more than once is never moved to another session, because it may have been made.
  */
 
-import type { Call, ClientCalls } from "./client-calls.ts";
-import { encodeCommand, type KvOutcome, type Operation } from "./commands.ts";
-import { KvInputError, QuotaError, SessionExpiredError } from "./errors.ts";
+import { KvInputError, QuotaError, SessionExpiredError } from "../errors.ts";
+import type { Request, Response } from "../protocol.ts";
+import { encodeCommand, type KvOutcome, type Operation } from "../store/commands.ts";
+import type { Call, ClientCalls } from "./calls.ts";
 import type { Pending } from "./pending.ts";
-import type { Request, Response } from "./protocol.ts";
 
 /** A requested change and its pending outcome. */
 export interface RequestedChange {

@@ -6,11 +6,11 @@
  * as `wanted` returns true, after a delay that doubles with each attempt.
  */
 
-import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
-import { randomUnit } from "../../runtime/random.ts";
-import { type Address, describeAddress, parseAddress } from "../transport/address.ts";
-import { Caller, type CallOptions } from "../transport/caller.ts";
-import { AddressError } from "../transport/errors.ts";
+import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
+import { randomUnit } from "../../../runtime/random.ts";
+import { type Address, describeAddress, parseAddress } from "../../transport/address.ts";
+import { Caller, type CallOptions } from "../../transport/caller.ts";
+import { AddressError } from "../../transport/errors.ts";
 
 export interface LinkOptions extends CallOptions {
   readonly cluster: string;
