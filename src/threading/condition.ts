@@ -14,8 +14,7 @@ import { isThenable } from "../runtime/goroutine.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import { CALL, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
-import type { Held } from "./lockable.ts";
-import { acquireRestore, isOwned, type Lockable, releaseSave } from "./lockable.ts";
+import { ACQUIRE_RESTORE, type Held, IS_OWNED, type Lockable, RELEASE_SAVE } from "./lockable.ts";
 import { RLock } from "./rlock.ts";
 import { endless } from "./timeout.ts";
 
@@ -75,7 +74,7 @@ export class Condition implements WaitedOn {
   wait(timeoutMs?: number): Promise<boolean> {
     let owned: boolean;
     try {
-      owned = isOwned(this.#lock);
+      owned = this.#lock[IS_OWNED]();
     } catch (error) {
       return Promise.reject(error);
     }
@@ -86,10 +85,10 @@ export class Condition implements WaitedOn {
     waiter.resume = () => {
       waiter.mode = VALUE;
       waiter.resume = resume;
-      acquireRestore(this.#lock, waiter, depth);
+      this.#lock[ACQUIRE_RESTORE](waiter, depth);
     };
     this.#park(waiter, timeoutMs);
-    const depth = releaseSave(this.#lock);
+    const depth = this.#lock[RELEASE_SAVE]();
     return promise;
   }
 
@@ -128,7 +127,7 @@ export class Condition implements WaitedOn {
    * @throws {RuntimeError} if the lock is not held.
    */
   notify(n = 1): void {
-    if (!isOwned(this.#lock)) throw new RuntimeError("cannot notify on un-acquired lock");
+    if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot notify on un-acquired lock");
     for (let left = n; left > 0; left--) {
       const w = this.#queue.shift();
       if (w === null) return;

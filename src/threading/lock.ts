@@ -11,7 +11,7 @@
 import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
-import { Held, Lockable } from "./lockable.ts";
+import { ACQUIRE_RESTORE, Held, IS_OWNED, Lockable, RELEASE_SAVE } from "./lockable.ts";
 import { checkLockTimeout, parkFor } from "./timeout.ts";
 
 /**
@@ -86,16 +86,16 @@ export class Lock extends Lockable implements WaitedOn {
   }
 
   // A lock without an owner counts as held by the caller, as in CPython's Condition.
-  protected override isOwned(): boolean {
+  override [IS_OWNED](): boolean {
     return this.#locked;
   }
 
-  protected override releaseSave(): number {
+  override [RELEASE_SAVE](): number {
     this.release();
     return 1;
   }
 
-  protected override acquireRestore(w: Waiter): void {
+  override [ACQUIRE_RESTORE](w: Waiter): void {
     if (this.#locked) {
       park(w, this.#queue);
       return;

@@ -4,23 +4,16 @@
  * from users of the lock.
  */
 
+import { nameForCopies } from "../runtime/copies.ts";
 import type { Waiter } from "../runtime/waiter.ts";
 
-/** For Condition: whether the caller may release `lock`. */
-export let isOwned: (lock: Lockable) => boolean;
-/** For Condition: releases `lock` completely, and returns how often it was acquired. */
-export let releaseSave: (lock: Lockable) => number;
-/** For Condition: acquires `lock` `depth` times for a waiter that is in no queue, and wakes the waiter. */
-export let acquireRestore: (lock: Lockable, w: Waiter, depth: number) => void;
+export const IS_OWNED: unique symbol = Symbol.for(nameForCopies("isOwned"));
+export const RELEASE_SAVE: unique symbol = Symbol.for(nameForCopies("releaseSave"));
+export const ACQUIRE_RESTORE: unique symbol = Symbol.for(nameForCopies("acquireRestore"));
+export const ACQUIRE_RESTORE_SYNC: unique symbol = Symbol.for(nameForCopies("acquireRestoreSync"));
 
 /** A lock that a Condition can use: a Lock or an RLock. */
 export abstract class Lockable {
-  static {
-    isOwned = (lock) => lock.isOwned();
-    releaseSave = (lock) => lock.releaseSave();
-    acquireRestore = (lock, w, depth) => lock.acquireRestore(w, depth);
-  }
-
   /** Acquires the lock, waiting while another thread holds it. */
   abstract acquire(): Promise<Held>;
   /** Acquires the lock within `timeoutMs` milliseconds, or returns false. */
@@ -34,9 +27,12 @@ export abstract class Lockable {
   /** Describes the lock like Python's `repr`: its kind and whether it is locked. */
   abstract toString(): string;
 
-  protected abstract isOwned(): boolean;
-  protected abstract releaseSave(): number;
-  protected abstract acquireRestore(w: Waiter, depth: number): void;
+  /** Whether the caller may release the lock. */
+  abstract [IS_OWNED](): boolean;
+  /** Releases the lock completely, and returns how often it was acquired. */
+  abstract [RELEASE_SAVE](): number;
+  /** Acquires the lock `depth` times for a waiter that is in no queue, and wakes the waiter. */
+  abstract [ACQUIRE_RESTORE](w: Waiter, depth: number): void;
 }
 
 /**

@@ -12,7 +12,7 @@ import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/schedul
 import { type Owner, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
 import { caller, ownerOf, track } from "./identity.ts";
-import { Held, Lockable } from "./lockable.ts";
+import { ACQUIRE_RESTORE, Held, IS_OWNED, Lockable, RELEASE_SAVE } from "./lockable.ts";
 import { checkLockTimeout, parkFor } from "./timeout.ts";
 
 /**
@@ -113,18 +113,18 @@ export class RLock extends Lockable implements WaitedOn {
     return this.toString();
   }
 
-  protected override isOwned(): boolean {
+  override [IS_OWNED](): boolean {
     return this.#owner !== null && this.#owner === caller();
   }
 
-  protected override releaseSave(): number {
+  override [RELEASE_SAVE](): number {
     const depth = this.#depth;
     this.#depth = 0;
     this.#handOn();
     return depth;
   }
 
-  protected override acquireRestore(w: Waiter, depth: number): void {
+  override [ACQUIRE_RESTORE](w: Waiter, depth: number): void {
     this.#depths.set(w, depth);
     if (this.#owner === null) this.#grant(w);
     else park(w, this.#queue);

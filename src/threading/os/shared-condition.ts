@@ -20,15 +20,15 @@ import {
   siteOf,
 } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
-import type { Held } from "../lockable.ts";
-import { SharedLock } from "./shared-lock.ts";
 import {
-  acquireRestore,
-  acquireRestoreSync,
-  isOwned,
-  releaseSave,
-  type SharedLockable,
-} from "./shared-lockable.ts";
+  ACQUIRE_RESTORE,
+  ACQUIRE_RESTORE_SYNC,
+  type Held,
+  IS_OWNED,
+  RELEASE_SAVE,
+} from "../lockable.ts";
+import { SharedLock } from "./shared-lock.ts";
+import { type SharedLockable } from "./shared-lockable.ts";
 
 /** The address of the lock. */
 const LOCK = condition.CONDITION_WORDS;
@@ -116,7 +116,7 @@ export class SharedCondition extends SharedObject {
     try {
       return await this.#waiting.enter(this.#waiting.request(), limits);
     } finally {
-      if (release.depth > 0) await acquireRestore(this.#lock, release.depth);
+      if (release.depth > 0) await this.#lock[ACQUIRE_RESTORE](release.depth);
     }
   }
 
@@ -131,15 +131,15 @@ export class SharedCondition extends SharedObject {
     try {
       return this.#waiting.block("waitSync", this.#waiting.request(), limits);
     } finally {
-      if (release.depth > 0) acquireRestoreSync(this.#lock, release.depth);
+      if (release.depth > 0) this.#lock[ACQUIRE_RESTORE_SYNC](release.depth);
     }
   }
 
   /** Returns a function that releases the lock and stores in `depth` how often it was acquired, at first 0. */
   #releasing(): (() => void) & { depth: number } {
-    if (!isOwned(this.#lock)) throw new RuntimeError("cannot wait on un-acquired lock");
+    if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot wait on un-acquired lock");
     const release = () => {
-      release.depth = releaseSave(this.#lock);
+      release.depth = this.#lock[RELEASE_SAVE]();
     };
     release.depth = 0;
     return release;
@@ -181,7 +181,7 @@ export class SharedCondition extends SharedObject {
    * @throws {RuntimeError} if the lock is not held.
    */
   notify(n = 1): void {
-    if (!isOwned(this.#lock)) throw new RuntimeError("cannot notify on un-acquired lock");
+    if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot notify on un-acquired lock");
     this.#notifying.take(0, Math.min(n, condition.ALL));
   }
 

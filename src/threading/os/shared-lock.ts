@@ -11,6 +11,7 @@
 
 import { DONE, KIND, mutex, registerShared, type Site, siteOf } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
+import { ACQUIRE_RESTORE, ACQUIRE_RESTORE_SYNC, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
 import { SharedLockable } from "./shared-lockable.ts";
 
 const plan = { kind: KIND.lock, words: mutex.MUTEX_WORDS };
@@ -72,20 +73,20 @@ export class SharedLock extends SharedLockable {
   }
 
   // A lock without an owner counts as held by the caller, as in CPython's Condition.
-  protected override isOwned(): boolean {
+  override [IS_OWNED](): boolean {
     return this.locked();
   }
 
-  protected override releaseSave(): number {
+  override [RELEASE_SAVE](): number {
     this.release();
     return 1;
   }
 
-  protected override async acquireRestore(): Promise<void> {
+  override async [ACQUIRE_RESTORE](): Promise<void> {
     await this.acquire();
   }
 
-  protected override acquireRestoreSync(): void {
+  override [ACQUIRE_RESTORE_SYNC](): void {
     this.acquireSync();
   }
 }

@@ -1,7 +1,5 @@
 /**
- * The base class of SharedLock and SharedRLock, so that a SharedCondition can use either. Besides acquire and
- * release, a condition needs what CPython calls `_is_owned`, `_release_save` and `_acquire_restore`; these
- * are hidden from users of the lock.
+ * The base class of SharedLock and SharedRLock, so that a SharedCondition can use either. See ../lockable.ts.
  */
 
 import { WaitQueue } from "../../runtime/waiter.ts";
@@ -14,7 +12,13 @@ import {
   type Step,
   siteOf,
 } from "../../workers/index.ts";
-import { Held } from "../lockable.ts";
+import {
+  ACQUIRE_RESTORE,
+  ACQUIRE_RESTORE_SYNC,
+  Held,
+  IS_OWNED,
+  RELEASE_SAVE,
+} from "../lockable.ts";
 import { checkLockTimeout } from "../timeout.ts";
 
 /** The steps of a kind of lock, with its parameters. */
@@ -29,24 +33,8 @@ export interface LockSteps {
 
 const late = () => false as const;
 
-/** For SharedCondition: whether the caller may release `lock`. */
-export let isOwned: (lock: SharedLockable) => boolean;
-/** For SharedCondition: releases `lock` completely, and returns how often it was acquired. */
-export let releaseSave: (lock: SharedLockable) => number;
-/** For SharedCondition: acquires `lock` `depth` times. */
-export let acquireRestore: (lock: SharedLockable, depth: number) => Promise<void>;
-/** Like `acquireRestore`, but blocks the calling thread. */
-export let acquireRestoreSync: (lock: SharedLockable, depth: number) => void;
-
 /** A lock that a SharedCondition can use: a SharedLock or a SharedRLock. */
 export abstract class SharedLockable extends SharedObject {
-  static {
-    isOwned = (lock) => lock.isOwned();
-    releaseSave = (lock) => lock.releaseSave();
-    acquireRestore = (lock, depth) => lock.acquireRestore(depth);
-    acquireRestoreSync = (lock, depth) => lock.acquireRestoreSync(depth);
-  }
-
   protected readonly acquiring: BlockingOp<Held | false>;
   protected readonly releasing: ImmediateOp;
   /** The thread that uses this handle. */
@@ -117,8 +105,12 @@ export abstract class SharedLockable extends SharedObject {
     return Atomics.load(agent.heap.words, address + offset);
   }
 
-  protected abstract isOwned(): boolean;
-  protected abstract releaseSave(): number;
-  protected abstract acquireRestore(depth: number): Promise<void>;
-  protected abstract acquireRestoreSync(depth: number): void;
+  /** Whether the caller may release the lock. */
+  abstract [IS_OWNED](): boolean;
+  /** Releases the lock completely, and returns how often it was acquired. */
+  abstract [RELEASE_SAVE](): number;
+  /** Acquires the lock `depth` times. */
+  abstract [ACQUIRE_RESTORE](depth: number): Promise<void>;
+  /** The same, but blocks the calling thread. */
+  abstract [ACQUIRE_RESTORE_SYNC](depth: number): void;
 }

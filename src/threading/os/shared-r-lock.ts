@@ -9,6 +9,7 @@
 
 import { DONE, KIND, registerShared, rLock, type Site, siteOf } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
+import { ACQUIRE_RESTORE, ACQUIRE_RESTORE_SYNC, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
 import { SharedLockable } from "./shared-lockable.ts";
 
 const plan = { kind: KIND.rLock, words: rLock.R_LOCK_WORDS };
@@ -67,21 +68,21 @@ export class SharedRLock extends SharedLockable {
     return `shared rlock ${siteOf(this).address}`;
   }
 
-  protected override isOwned(): boolean {
+  override [IS_OWNED](): boolean {
     return this.word(rLock.OWNER) === this.thread;
   }
 
-  protected override releaseSave(): number {
+  override [RELEASE_SAVE](): number {
     const depth = this.word(rLock.DEPTH);
     this.#release(depth);
     return depth;
   }
 
-  protected override async acquireRestore(depth: number): Promise<void> {
+  override async [ACQUIRE_RESTORE](depth: number): Promise<void> {
     await this.acquiring.enter(this.acquiring.request(this.thread, depth));
   }
 
-  protected override acquireRestoreSync(depth: number): void {
+  override [ACQUIRE_RESTORE_SYNC](depth: number): void {
     this.acquiring.block("waitSync", this.acquiring.request(this.thread, depth));
   }
 }

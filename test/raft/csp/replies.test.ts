@@ -38,7 +38,9 @@ describe("the replies of a node", () => {
     answered.answer("in time");
     replies.refuse(() => new RangeError("the end"));
     expect(await answered.promise).toBe("in time");
-    const errors = await Promise.all([one, other].map(({ promise }) => promise.catch((error) => error)));
+    const errors = await Promise.all(
+      [one, other].map(({ promise }) => promise.catch((error) => error)),
+    );
     expect(errors).toEqual([new RangeError("the end"), new RangeError("the end")]);
     expect(errors[0] === errors[1]).toBe(false);
   });
