@@ -111,21 +111,23 @@ function deposedLeaders(profile: FaultProfile): FaultProfile {
     cluster: {
       ...profile.cluster,
       voters: 3,
+      spares: 0,
       electionTimeoutMs: 300,
       heartbeatMs: 60,
       syncMs: [0.1, 1],
       network,
     },
-    weights: { ...noFaults, isolate: 8, cutOneWay: 4, cutLink: 8, heal: 8 },
-    intervalMs: [100, 900],
+    weights: { ...noFaults, isolate: 16, cutOneWay: 4, cutLink: 8, heal: 8 },
+    intervalMs: [500, 900],
     clients: {
       count: 4,
       operations: 80,
       keys: ["x"],
       reads: 0.8,
       leases: 0.5,
-      timeoutMs: 500,
-      idleMs: 40,
+      // Short, so that clients reach the new leader while the old one still answers.
+      timeoutMs: 60,
+      idleMs: 80,
     },
   };
 }
@@ -150,13 +152,14 @@ function frequentMembershipChanges(profile: FaultProfile): FaultProfile {
   };
 }
 
-/** Nodes crash and restart at once, often while votes are in transit. */
+/** Nodes crash and restart at once, and late copies of vote requests reach them afterwards. */
 function frequentReboots(profile: FaultProfile): FaultProfile {
   const { cluster, clients } = profile;
   return {
     cluster: {
       ...cluster,
       voters: 5,
+      spares: 0,
       // Only this kind of disk supports `corruptDisk`.
       disk: "wholeWrites",
       electionTimeoutMs: 150,
@@ -164,15 +167,16 @@ function frequentReboots(profile: FaultProfile): FaultProfile {
       syncMs: [0.1, 1],
       network: {
         ...reliableNetwork,
-        reorderRate: 0.3,
-        reorderMs: 200,
+        reorderRate: 0.4,
+        reorderMs: 600,
+        duplicateRate: 0.5,
         minDelayMs: 1,
         maxDelayMs: 60,
       },
     },
-    weights: { ...noFaults, reboot: 20, isolate: 2, heal: 2 },
-    intervalMs: [5, 60],
-    clients,
+    weights: { ...noFaults, reboot: 20, heal: 2 },
+    intervalMs: [20, 150],
+    clients: { ...clients, count: 1 },
   };
 }
 
