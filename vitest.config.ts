@@ -1,5 +1,5 @@
 // The test projects:
-// - "repository" checks the source files themselves.
+// - "stateless" has the tests that change no global state, so their files can share a process and its modules.
 // - "seeds" runs many seeds of the simulator, in files named .seeds.test.ts, and takes longer.
 // - "examples" runs the examples in each of their languages.
 // - "threads" starts worker threads.
@@ -28,6 +28,7 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
 );
 
 const threads = "test/{parallel,threading/os,workers}/**/*.test.ts";
+const stateless = "test/{bench,raft/rules,repository,site}/**/*.test.ts";
 const seeds = "test/**/*.seeds.test.ts";
 /** Compiles the code that tests run in other processes and threads. */
 const globalSetup = ["test/compiled.ts"];
@@ -35,6 +36,10 @@ const globalSetup = ["test/compiled.ts"];
 const plugins = process.argv.includes("--coverage") ? [] : [importCompiled];
 /** For stack traces of compiled code. */
 const execArgv = ["--enable-source-maps"];
+
+// Node parses these certificates at every start, which can triple its time. The tests start hundreds of processes, and
+// connect to no other machine.
+delete process.env["NODE_EXTRA_CA_CERTS"];
 
 export default defineConfig({
   resolve: { alias: sources },
@@ -46,13 +51,22 @@ export default defineConfig({
     coverage: { provider: "v8", include: ["src/**/*.ts"], reporter: ["text-summary", "html"] },
     testTimeout: 60_000,
     projects: [
-      { extends: true, test: { name: "repository", include: ["test/repository/**/*.test.ts"] } },
+      {
+        extends: true,
+        test: {
+          name: "stateless",
+          include: [stateless],
+          exclude: [seeds],
+          isolate: false,
+          globalSetup,
+        },
+      },
       {
         extends: true,
         test: {
           name: "unit",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/{repository,examples}/**", threads, seeds],
+          exclude: ["test/examples/**", stateless, threads, seeds],
           globalSetup,
         },
       },

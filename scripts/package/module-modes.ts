@@ -49,6 +49,8 @@ export async function compilers(
       strict: true,
       exactOptionalPropertyTypes: true,
       skipLibCheck: false,
+      // Skips only TypeScript's own lib.*.d.ts, which would take most of the time.
+      skipDefaultLibCheck: true,
       noEmit: true,
     };
     const settings = `tsconfig-${index}.json`;

@@ -1,5 +1,6 @@
 // Reclamation of shared memory: an object is freed once neither a handle nor a value in transit refers to it.
 
+import { setImmediate as turn } from "node:timers/promises";
 import { background, type Context, withCancel } from "goroutine-kit";
 import { describe, expect, it } from "vitest";
 import { sharedChan, TransferLostError, transfer } from "../../src/parallel/index.ts";
@@ -16,8 +17,10 @@ async function collect(): Promise<void> {
 async function repeat(operation: () => unknown): Promise<void> {
   for (let rounds = 0; rounds < 40; rounds++) {
     operation();
-    await collect();
+    await collectGarbage();
+    await turn(); // runs the finalizers
   }
+  await collect();
 }
 
 const setUp = () => new Agent(makeHeap(1 << 18));
