@@ -13,11 +13,11 @@ import {
   siteOf,
 } from "../../workers/index.ts";
 import {
-  ACQUIRE_RESTORE,
-  ACQUIRE_RESTORE_SYNC,
+  type ACQUIRE_RESTORE,
+  type ACQUIRE_RESTORE_SYNC,
   Held,
-  IS_OWNED,
-  RELEASE_SAVE,
+  type IS_OWNED,
+  type RELEASE_SAVE,
 } from "../lockable.ts";
 import { checkLockTimeout } from "../timeout.ts";
 
