@@ -1,9 +1,10 @@
-// The test projects:
-// - "stateless" has the tests that change no global state, so their files can share a process and its modules.
-// - "seeds" runs many seeds of the simulator, in files named .seeds.test.ts, and takes longer.
+// The test projects. Vitest runs them in alphabetical order:
 // - "examples" runs the examples in each of their languages.
+// - "isolated" is the default: each file has its own process. Many of these tests wait for servers, so they come
+//   early, while the other stages of `npm test` can use the cores.
+// - "seeds" runs many seeds of the simulator, in files named .seeds.test.ts, and takes longer.
 // - "threads" starts worker threads.
-// - "unit" is the rest.
+// - "unisolated" has the tests that depend on no global state, so their files can share a process and its modules.
 // "seeds" and "threads" run compiled sources, in which calls between modules are faster. Tests can import the package
 // by its name, as the examples do.
 
@@ -28,7 +29,8 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
 );
 
 const threads = "test/{parallel,threading/os,workers}/**/*.test.ts";
-const stateless = "test/{bench,raft/rules,repository,site}/**/*.test.ts";
+const unisolated =
+  "test/{bench,pipeline,raft/node,raft/rules,raft/simulation,repository,site,sync}/**/*.test.ts";
 const seeds = "test/**/*.seeds.test.ts";
 /** Compiles the code that tests run in other processes and threads. */
 const globalSetup = ["test/compiled.ts"];
@@ -54,8 +56,8 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: "stateless",
-          include: [stateless],
+          name: "unisolated",
+          include: [unisolated],
           exclude: [seeds],
           isolate: false,
           globalSetup,
@@ -64,9 +66,9 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: "unit",
+          name: "isolated",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/examples/**", stateless, threads, seeds],
+          exclude: ["test/examples/**", unisolated, threads, seeds],
           globalSetup,
         },
       },
@@ -79,7 +81,14 @@ export default defineConfig({
       {
         extends: true,
         plugins,
-        test: { name: "seeds", include: [seeds], execArgv, globalSetup, testTimeout: 160_000 },
+        test: {
+          name: "seeds",
+          include: [seeds],
+          execArgv,
+          globalSetup,
+          isolate: false,
+          testTimeout: 160_000,
+        },
       },
     ],
   },
