@@ -86,7 +86,6 @@ export default defineConfig({
           include: [seeds],
           execArgv,
           globalSetup,
-          isolate: false,
           testTimeout: 160_000,
         },
       },
