@@ -25,7 +25,7 @@ const CRITICAL_T: readonly number[] = [
 /** Ratios in this range count as no difference. */
 const SAME: { readonly low: number; readonly high: number } = { low: 0.9, high: 1.1 };
 
-/** How many times better the first program is; below 1 if it is worse. */
+/** The factor by which the first program is better; below 1 if it is worse. */
 export interface Ratio {
   readonly mean: number;
   /** The lower end of the interval that contains the true ratio. */

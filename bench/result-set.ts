@@ -16,7 +16,7 @@ export type SummedSubject = Subject & { readonly summary?: Summary };
 /** The answer to a question: is the first of a pair better than the other, and by how much? */
 export interface Answer extends Pair {
   readonly verdict: Verdict | "different work";
-  /** How many times better the first is; missing if the two did different work. */
+  /** The factor by which the first is better; missing if the two did different work. */
   readonly ratio?: Ratio;
   /** Follows the name of the first: "1.9 x as fast as Go (1.6 to 2.2)". */
   readonly words: string;

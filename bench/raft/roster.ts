@@ -13,7 +13,7 @@ import { onOneCore, onOneCoreOnceWarm } from "../one-core.ts";
 import type { Missing, SubjectPlan } from "../suite.ts";
 import type { Batching, Idiom, StorageKind, Substrate } from "./cluster.ts";
 
-/** What a row measures, for all its subjects. */
+/** The measurement of a row, for all its subjects. */
 export interface Question {
   readonly measure: "commits" | "failover" | "memory" | "stable";
   readonly storage: StorageKind;

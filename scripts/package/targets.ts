@@ -77,7 +77,7 @@ async function attemptPage(name: string, folder: string, server?: Command): Prom
   }
 }
 
-/** What a deadlocked program prints. The name of its goroutine must survive each build. */
+/** The output of a deadlocked program. The name of its goroutine must survive each build. */
 const deadlock = `fatal error: all goroutines are asleep - deadlock!
 
 goroutine 1 [chan receive on chan 1 (cap 0)]: main

@@ -284,7 +284,7 @@ class Pool implements Dispatcher, WorkerListener {
     this.hasRoom();
   }
 
-  // --------------------------------------------------------------------------- hearing from workers
+  // -------------------------------------------------------------------------- messages from workers
 
   onMessage(worker: PoolWorker, received: Message): void {
     const { kind, call: number, body } = received;
@@ -325,7 +325,7 @@ class Pool implements Dispatcher, WorkerListener {
     this.#workers = this.#workers.filter((each) => each !== worker);
     const unstarted: Waiting[] = [];
     for (const received of unread) {
-      // One that has never begun would be followed by others that never begin.
+      // If the worker never started, a new one would fail too, so its calls are not retried.
       const call = worker.isReady ? this.#withdraw(worker, received) : null;
       if (call !== null) unstarted.push(call);
       else if (received.body !== null) this.agent.slots.discard(received.body, 0);

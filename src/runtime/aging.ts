@@ -17,7 +17,7 @@ import { simulated } from "./turn.ts";
 
 /** The number of oldest entries in each list that never age. */
 export const HELD = 1000;
-/** How many entries age at once. Creating a WeakRef costs about as much as starting a goroutine. */
+/** The number of entries that age at once. Creating a WeakRef costs about as much as starting a goroutine. */
 export const BATCH = 1000;
 
 // Cloudflare's workerd has neither class before compatibility date 2025-05-05.

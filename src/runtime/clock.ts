@@ -36,7 +36,7 @@ const LONGEST_TIMEOUT_MS = 0x7fff_ffff;
 const platformSetTimeout = globalThis.setTimeout;
 const PlatformDate = globalThis.Date;
 
-/** How far fake timers are ahead of `performance.now()`. */
+/** The lead of fake timers over `performance.now()`. */
 let aheadMs = 0;
 
 function monotonicMs(): number {

@@ -23,7 +23,7 @@ export interface ParkedWait {
   readonly reason: string;
   /** The object waited on, for instance `chan 7 (cap 0)`. A select may have several. */
   readonly on: string;
-  /** How long it has waited, in whole seconds. */
+  /** The duration of the wait, in whole seconds. */
   readonly seconds: number;
   /** The stack at the time of parking; only while tracing. */
   readonly stack: string | undefined;

@@ -44,7 +44,7 @@ export const CALL_FAILURE = 9;
 /** Like CALL, but other threads can also end the wait, so it must be won with `claim` first. */
 export const CLAIM = 10;
 
-/** How a waiter resumes. The order matters: goroutines, then promises, then functions. */
+/** The way to resume a waiter. The order matters: goroutines, then promises, then functions. */
 export type WakeMode =
   | typeof GOROUTINE
   | typeof GOROUTINE_OK

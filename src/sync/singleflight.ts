@@ -27,7 +27,7 @@ export type Fetch<V> = () => PromiseLike<V> | Generator<Parked, V, unknown> | V;
 
 /** The result of `do`. */
 export interface Flight<V> {
-  /** What the function returned. */
+  /** The result of the function. */
   readonly value: V;
   /** True if the value was given to more than one caller. */
   readonly shared: boolean;

@@ -19,7 +19,7 @@ import {
 import { randomBelow, seedRandom } from "../../src/runtime/random.ts";
 import { type Both, both, kinds, run, type T } from "../conformance/kinds.ts";
 
-/** How a value is sent or received. */
+/** The ways to send or receive a value. */
 type Form = "plain" | "select" | "select of two" | "cancellable" | "cancelled";
 
 const form = fc.constantFrom<Form>(

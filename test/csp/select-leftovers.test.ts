@@ -1,4 +1,4 @@
-// What a select leaves behind: nothing for the selects after it, which reuse its waiters, and none of them in a channel.
+// A select leaves nothing behind for the selects after it, which reuse its waiters, and none of them in a channel.
 
 import { expect, it } from "vitest";
 import { chan, recv, select, send } from "../../src/index.ts";

@@ -50,7 +50,7 @@ export interface Example {
   readonly title: string;
   /** The title of its chapter; empty if there are no chapters. */
   readonly chapter: string;
-  /** What it shows, in one sentence. */
+  /** Its topic, in one sentence. */
   readonly shows: string;
   /** The section of the paper it belongs to, if any. */
   readonly paper: string | undefined;

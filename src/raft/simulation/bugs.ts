@@ -23,7 +23,7 @@ import type { RunOptions } from "./run.ts";
 import { runSeed, SeedFailedError } from "./sweep.ts";
 
 export interface Bug {
-  /** What a node with the bug does: a verb phrase that completes "a node that …". */
+  /** The faulty behaviour: a verb phrase that completes "a node that …". */
   readonly name: string;
   /** The wrong decisions. */
   readonly decisions?: Partial<Decisions>;

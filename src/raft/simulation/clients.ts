@@ -69,7 +69,7 @@ export async function runClient(cluster: Cluster, options: ClientOptions): Promi
   return report;
 }
 
-/** What a client has learned: the last value it read from each register, and the node that answered its last read. */
+/** The knowledge of a client: the last value it read from each register, and the node that answered its last read. */
 interface Known {
   readonly values: Map<string, string | null>;
   node: NodeId | null;

@@ -102,7 +102,7 @@ const rareStates = {
 
 export type RareStateName = keyof typeof rareStates;
 
-/** How often each state was reached. */
+/** The number of times that each state was reached. */
 export type Reached = Record<RareStateName, number>;
 
 export const stateNames: readonly RareStateName[] = Object.keys(rareStates) as RareStateName[];

@@ -37,7 +37,7 @@ export const LOCK_SPINS = 16;
 const SHORTEST_PAUSE_MS = 0.0005;
 const LONGEST_PAUSE_MS = 0.002;
 
-/** How long a thread sleeps before it checks whether the owner of the lock has died. */
+/** The interval at which a sleeping thread checks whether the owner of the lock has died. */
 const PROBE_MS = 100;
 
 /** The value of a broken lock. */

@@ -77,7 +77,7 @@ export function registerConversion<A extends Joined>(
   conversions.push(conversion as Conversion);
 }
 
-/** What the registry knows about a handle that was garbage-collected. */
+/** The registry's record of a handle that was garbage-collected. */
 interface Gone {
   readonly address: number;
   readonly place: number;

@@ -12,7 +12,7 @@ import { amountOf, DONE, MONITOR_WORDS, ownerOf, wake } from "./monitor.ts";
 
 /** The number of the thread that holds it, or 0. */
 export const OWNER: number = MONITOR_WORDS;
-/** How often the owner has acquired it. */
+/** The number of times that the owner has acquired it. */
 export const DEPTH: number = OWNER + 1;
 export const OWNER_DIED: number = DEPTH + 1;
 export const WAITING: number = OWNER_DIED + 1;

@@ -43,10 +43,10 @@ import { isAsleep } from "./parker.ts";
 import { notify } from "./recovery.ts";
 import type { Sleeper } from "./thread.ts";
 
-/** How long all threads must have slept before one checks whether it is idle. */
+/** The time for which all threads must have slept before one checks whether it is idle. */
 const IDLE_CHECK_MS = 100;
 
-/** How long a thread may take to report what it is doing. */
+/** The time limit for a thread to report what it is doing. */
 const ANSWER_MS = 1000;
 
 /** The answer of a thread whose report does not fit into shared memory. */

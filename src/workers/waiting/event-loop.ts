@@ -22,10 +22,10 @@ import { endIfLost } from "./death.ts";
 import { fallAsleep, futexOf, sleep, stayAwake } from "./parker.ts";
 import type { Thread } from "./thread.ts";
 
-/** How long an idle thread blocks before its event loop sleeps. */
+/** The time for which an idle thread blocks before its event loop sleeps. */
 const IDLE_BLOCK_MS = 5;
 
-/** How long timers and I/O may have been delayed before it blocks again. */
+/** The maximum delay of timers and I/O before it blocks again. */
 const TURN_MS = 5;
 
 /** Receives the sleeps of an event loop. */

@@ -32,7 +32,7 @@ import { deliverNotice } from "./parker.ts";
 import { makeNotice, VALUE, waiterWords } from "./shared-waiter.ts";
 import { removeAllOf } from "./wait-queue.ts";
 
-/** How to recover one kind of monitor. */
+/** The recovery of one kind of monitor. */
 interface Rule {
   readonly queues: readonly number[];
   /**

@@ -31,9 +31,9 @@ export class Thread {
   readonly record: number;
   /** The thread's number, from 1, by which it owns locks. */
   readonly owner: number;
-  /** How often it checks a lock before it sleeps. */
+  /** The number of checks of a lock before it sleeps. */
   readonly lockSpins: number;
-  /** How often it checks for deliveries, at least, before it sleeps. */
+  /** The minimum number of checks for deliveries before it sleeps. */
   readonly readySpins: number;
   readonly spin: AdaptiveSpin = new AdaptiveSpin();
   /** Receives the waiters that no goroutine blocks for. Must not run user code. */

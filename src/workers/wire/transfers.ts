@@ -34,7 +34,7 @@ interface Packed {
   readonly given: readonly object[];
 }
 
-/** How long a blocked thread sleeps between checks of its ports. */
+/** The interval at which a blocked thread checks its ports. */
 const SLICE_MS = 1;
 
 /** The number of the main thread, which has made the memory. */

@@ -1,4 +1,4 @@
-// How server processes exit: the status, the reported reason, and whether they can start again.
+// The exit of server processes: the status, the reported reason, and whether they can start again.
 
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

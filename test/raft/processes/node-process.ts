@@ -23,7 +23,7 @@ export class NodeProcess {
   readonly #fullDisk: string;
   #child: ChildProcess | null = null;
   #exited: Promise<number | null> = Promise.resolve(null);
-  /** What it has written to stdout and stderr since it was last started. */
+  /** Its output on stdout and stderr since it was last started. */
   output = "";
 
   constructor(id: number, data: string, args: readonly string[]) {

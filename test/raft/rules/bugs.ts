@@ -7,7 +7,7 @@ import type { FaultProfile } from "./chaos.ts";
 import type { Faults } from "./cluster.ts";
 
 export interface Bug {
-  /** What a node with the bug does: a verb phrase that completes "a node that …". */
+  /** The faulty behaviour: a verb phrase that completes "a node that …". */
   readonly name: string;
   readonly faults: Faults;
   /** The profile that makes the conditions of the bug frequent, if it needs one. */

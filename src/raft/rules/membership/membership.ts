@@ -27,7 +27,7 @@ export interface MembershipChange {
   readonly node: NodeId;
 }
 
-/** How a joint configuration ends: by the leader on its own once it is committed, or on request. */
+/** The way to leave a joint configuration: by the leader on its own once it is committed, or on request. */
 export type Leaving = "automatic" | "explicit";
 
 /**
