@@ -9,13 +9,8 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { setMaxListeners } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
+import type { Start } from "./one-core.ts";
 import { IN_TURN, TURN } from "./turn.ts";
-
-/** The command and environment of a process. */
-export interface Start {
-  readonly command: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-}
 
 /** The output of a finished process. */
 export interface Ended<Line> {

@@ -8,7 +8,12 @@
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import type { Start } from "./measured-process.ts";
+
+/** The command and environment of a process. */
+export interface Start {
+  readonly command: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
 
 /** Names the core to a Node process. */
 const CORE = "MEASURED_ON_CORE";

@@ -10,7 +10,8 @@ import { argumentOf, sizeFault } from "./asked.ts";
 import { LATENCY_SHARES } from "./channels/latency.ts";
 import type { Measurement } from "./channels/measure.ts";
 import { askedOf, count, type Size, workOfSize } from "./channels/workload.ts";
-import { type Ended, runInTurn, type Start } from "./measured-process.ts";
+import { type Ended, runInTurn } from "./measured-process.ts";
+import type { Start } from "./one-core.ts";
 import type { Effort, MeasureRound, Missing, Outcome, SubjectPlan } from "./suite.ts";
 
 /** The part of a workload needed to check an answer. */

@@ -15,8 +15,7 @@ import {
   prepareLanguages,
 } from "../languages.ts";
 import { packageVersion } from "../machine.ts";
-import type { Start } from "../measured-process.ts";
-import { onOneCore, onOneCoreOnceWarm } from "../one-core.ts";
+import { onOneCore, onOneCoreOnceWarm, type Start } from "../one-core.ts";
 import { measureBy, type Programs } from "../programs.ts";
 import type { Effort, Missing, Pair, RowPlan, Styles, SubjectPlan, Suite } from "../suite.ts";
 import { REFERENCE, ROSTER, type RosterEntry } from "./roster.ts";

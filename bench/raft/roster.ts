@@ -8,8 +8,7 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { BENCH_DIST, buildGo, type Toolchain } from "../build.ts";
 import { NO_GO, NODE } from "../languages.ts";
-import type { Start } from "../measured-process.ts";
-import { onOneCore, onOneCoreOnceWarm } from "../one-core.ts";
+import { onOneCore, onOneCoreOnceWarm, type Start } from "../one-core.ts";
 import type { Missing, SubjectPlan } from "../suite.ts";
 import type { Batching, Idiom, StorageKind, Substrate } from "./cluster.ts";
 

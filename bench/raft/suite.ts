@@ -7,7 +7,8 @@
  */
 
 import { buildPrograms } from "../build.ts";
-import { type Ended, runInTurn, type Start } from "../measured-process.ts";
+import { type Ended, runInTurn } from "../measured-process.ts";
+import type { Start } from "../one-core.ts";
 import type { Effort, Figure, Outcome, Suite, Unit } from "../suite.ts";
 import { ONE_OPERATION, workOf } from "../work.ts";
 import { LATENCY_SHARES } from "./load.ts";

@@ -5,7 +5,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { runInTurn, type Start } from "../../bench/measured-process.ts";
+import { runInTurn } from "../../bench/measured-process.ts";
+import type { Start } from "../../bench/one-core.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-turns-"));
 afterAll(() => rmSync(folder, { recursive: true }));
