@@ -60,6 +60,14 @@ describe("when shared memory stays full", () => {
     expect(await run(name)).toEqual({ status: 0, stdout: "no memory\n", stderr: "" });
   });
 
+  it("a call waits for room even if an earlier one has given up", async () => {
+    expect(await run("recovery")).toEqual({
+      status: 0,
+      stdout: "no memory, returned\n",
+      stderr: "",
+    });
+  });
+
   it("the death of a worker fails its call, and the program continues", async () => {
     expect(await run("death")).toEqual({ status: 0, stdout: "WorkerDied\n", stderr: "" });
   });

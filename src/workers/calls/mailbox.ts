@@ -135,6 +135,8 @@ export class Outbox {
     this.#waits = false;
     while (!this.#waits && !this.#waiting.isEmpty) this.#send(this.#waiting.take());
     if (!this.#waits) this.#onRoom();
+    // Messages that had queued up share one time limit. Later ones get a new one.
+    if (!this.#waits) this.#waitsForMemorySinceMs = 0;
   }
 
   // Returns false if shared memory has been full for too long.

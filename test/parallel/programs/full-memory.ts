@@ -76,6 +76,7 @@ const callAlone = parallel(import.meta.url, async (start: SharedChan<void>) => {
   return outcomeOf(act.until(new AbortController().signal, "nothing"));
 });
 
+const echoLength = parallel(import.meta.url, (value: string) => value.length);
 const lengthOf = portable(import.meta.url, (bytes: Uint8Array) => bytes.length);
 
 /** Makes a call, and lets it continue once `prepare` has run. */
@@ -93,6 +94,15 @@ const programs: Record<string, () => Promise<unknown>> = {
     await act("nothing");
     fill();
     return outcomeOf(act(text));
+  },
+  async recovery() {
+    await echoLength("");
+    const spare = currentAgent().heap.allocate(2 ** 20);
+    fill();
+    const first = await outcomeOf(echoLength(text));
+    const second = outcomeOf(echoLength(text));
+    currentAgent().heap.free(spare, 2 ** 20);
+    return `${first}, ${await second}`;
   },
   result: () => outcomeOf(act("return")),
   error: () => outcomeOf(act("throw")),
