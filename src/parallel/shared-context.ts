@@ -128,9 +128,9 @@ function abandoning({ heap, thread }: Agent, address: number): () => void {
 // Writes the cause, or a description of it if it cannot cross. If shared memory has no room for either, the
 // context ends without a cause: cancelling must not fail.
 function putCause({ heap, slots }: Agent, cause: unknown, at: number): void {
-  for (const packed of [() => packError(cause), () => describeThrown(cause)]) {
+  for (const pack of [() => packError(cause), () => describeThrown(cause)]) {
     try {
-      slots.put(packed(), heap.words, at);
+      slots.put(pack(), heap.words, at);
       if (slots.isPlain(heap.words, at)) return;
       slots.discard(heap.words, at);
     } catch {
@@ -161,7 +161,7 @@ class ReceivedContext extends CancelContext {
   readonly #deadlineMs: number | undefined;
   readonly #refresh: () => void;
 
-  /** @param look ends this context if the original has ended. */
+  /** @param refresh ends this context if the original has ended. */
   constructor(
     parent: Context,
     address: number,

@@ -52,13 +52,13 @@ function newest<T>(
     let open = true;
     let isPaused = false;
     let kept: T[] = [];
-    const rest = () => {
+    const pause = () => {
       timer.reset(pauseMs);
       isPaused = true;
     };
     const sent = () => {
       kept = [];
-      if (pauseAfter === "sent") rest();
+      if (pauseAfter === "sent") pause();
     };
     try {
       while (open || kept.length > 0) {
@@ -71,16 +71,16 @@ function newest<T>(
         const event = yield* select(
           {
             value: open ? recv(values) : null,
-            rested: isPaused ? recv(timer.c) : null,
+            resumed: isPaused ? recv(timer.c) : null,
             sent: due ? send(out.channel, kept[0] as T) : null,
           },
           ctx,
         );
-        if (event.case === "rested") isPaused = false;
+        if (event.case === "resumed") isPaused = false;
         else if (event.case === "sent") sent();
         else if (event.ok) {
           kept = [event.value];
-          if (pauseAfter === "received") rest();
+          if (pauseAfter === "received") pause();
         } else {
           open = false;
           if (pauseAfter === "received") isPaused = false;

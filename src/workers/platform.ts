@@ -58,7 +58,7 @@ export class KeepAlive {
 
 const LONGEST_INTERVAL_MS = 0x7fff_ffff;
 
-/** Whether this thread gets an event when its event loop runs empty, before it ends. Deno's workers do not. */
+/** True if this thread gets an event when its event loop runs empty, before it ends. Deno's workers do not. */
 export const hasEmptyLoopEvent: boolean = isMainThread || !("Deno" in globalThis);
 
 /** Calls `listener` each time the event loop of this thread runs empty, before the thread would end. */
@@ -181,7 +181,7 @@ export function cores(): number {
 }
 
 /**
- * Starts a thread that gets `initial` as its initial data and imports `born.entry`. `onEnd` is called once, when
+ * Starts a thread that gets `initial` as its initial data and imports `initial.entry`. `onEnd` is called once, when
  * it has ended.
  */
 export function startHost(initial: StartData, name: string, onEnd: (end: HostEnd) => void): Host {

@@ -53,7 +53,7 @@ export type Start<A> = (
  *
  * @param entry the declaring module: `import.meta.url`. In some bundles this is undefined; there the program
  *   starts the workers.
- * @param play the function that a thread in this role runs. An error that it throws ends the thread.
+ * @param run the function that a thread in this role runs. An error that it throws ends the thread.
  */
 export function role<A>(name: string, entry: string, run: (argument: A) => unknown): Start<A> {
   const initial = startData();

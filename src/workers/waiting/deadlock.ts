@@ -21,6 +21,7 @@ import { setOtherThreads } from "../../runtime/other-threads.ts";
 import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform.ts";
 import { threadReport } from "../../runtime/report.ts";
 import type { Agent } from "../agent.ts";
+import { SharedMemoryError } from "../errors.ts";
 import { publish, published } from "../memory/published.ts";
 import { isAnyDying, livingThreads, recordOf } from "../memory/thread-records.ts";
 import { hasEmptyLoopEvent, KeepAlive, laterIfAlive, onLoopEmpty } from "../platform.ts";
@@ -237,7 +238,8 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     const text = report === "" ? `${title}: no goroutines` : `${title}:\n\n${report}`;
     try {
       answer(this.#words, this.#own, publish(heap, text));
-    } catch {
+    } catch (error) {
+      if (!(error instanceof SharedMemoryError)) throw error;
       answer(this.#words, this.#own, NO_MEMORY);
     }
     return false;
