@@ -10,11 +10,11 @@
  *   waits in `join`.
  */
 
+import { Fifo } from "../../runtime/fifo.ts";
 import { completed, completedWith, fail, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import { Empty, Full, ShutDown, ValueError } from "../errors.ts";
 import { checkTimeout, parkOrThrow } from "../timeout.ts";
-import { Ring } from "./ring.ts";
 
 /**
  * A first-in, first-out queue between threads.
@@ -26,7 +26,7 @@ export class Queue<T> implements WaitedOn {
   readonly #getters: WaitQueue = new WaitQueue("Queue.get", this);
   readonly #putters: WaitQueue = new WaitQueue("Queue.put", this);
   readonly #joiners: WaitQueue = new WaitQueue("Queue.join", this);
-  readonly #ring: Ring<T> = new Ring<T>();
+  readonly #ring: Fifo<T> = new Fifo<T>();
   #maxsize: number;
   #unfinished = 0;
   #isShutdown = false;
@@ -50,7 +50,7 @@ export class Queue<T> implements WaitedOn {
 
   /** Removes and returns the next value, or throws: Python's `_get`. Called only if there is a value. */
   protected remove(): T {
-    return this.#ring.shift();
+    return this.#ring.shift() as T;
   }
 
   /** Removes all values. */

@@ -4,16 +4,16 @@
  * Invariant: if a thread waits, the queue is empty.
  */
 
+import { Fifo } from "../../runtime/fifo.ts";
 import { completedWith, parkAsync, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import { Empty } from "../errors.ts";
 import { checkTimeout, parkOrThrow } from "../timeout.ts";
-import { Ring } from "./ring.ts";
 
 /** An unbounded first-in, first-out queue between threads. `put` never waits. */
 export class SimpleQueue<T> implements WaitedOn {
   readonly #getters: WaitQueue = new WaitQueue("SimpleQueue.get", this);
-  readonly #ring: Ring<T> = new Ring<T>();
+  readonly #ring: Fifo<T> = new Fifo<T>();
 
   /** Puts `value` into the queue. */
   put(value: T): void {
@@ -41,7 +41,7 @@ export class SimpleQueue<T> implements WaitedOn {
   get(timeoutMs?: number): Promise<T> {
     if (timeoutMs !== undefined) return this.#getWithin(timeoutMs);
     if (this.#ring.length === 0) return parkAsync(this.#getters, VALUE);
-    const value = this.#ring.shift();
+    const value = this.#ring.shift() as T;
     return completedWith(value);
   }
 
@@ -59,7 +59,7 @@ export class SimpleQueue<T> implements WaitedOn {
    */
   getNowait(): T {
     if (this.#ring.length === 0) throw new Empty();
-    return this.#ring.shift();
+    return this.#ring.shift() as T;
   }
 
   /** Whether the queue is empty. */
