@@ -1,16 +1,15 @@
 // Finds browsers, and runs the programs of test/runtimes in headless Chromium or Firefox. A local server
 // serves the project with the package installed. The page loads the package through an import map and posts
-// its report to the server. Workers have no import maps, so for them the server replaces the package's name
+// its report to the server. Workers have no import maps, so in their program the package's name is replaced
 // with URLs, as development servers do.
 
 import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { access, mkdtemp, readFile, rm } from "node:fs/promises";
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import { EventEmitter, once } from "node:events";
+import { access, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { delimiter, join, normalize, sep } from "node:path";
-import { text } from "node:stream/consumers";
+import { delimiter, join, posix } from "node:path";
+import { json } from "node:stream/consumers";
+import { serveFolder } from "../site/build/static-server.ts";
 import { runCommand } from "./command.ts";
 
 export interface Browser {
@@ -78,15 +77,19 @@ smoke().then(async (here) => {
   post({ failed: here.failed + there.failed, lines: [...here.lines, ...there.lines] });
 }).catch((error) => post({ failed: 1, lines: [String(error?.stack ?? error)] }));
 </script>`;
-  const { server, report } = serve(folder, page, imports, isIsolated);
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
+  await writeFile(join(folder, "index.html"), page);
+  await resolveImports(join(folder, "threads.mjs"), imports);
+  const posts = new EventEmitter();
+  const report = once(posts, "post").then(([request]) => json(request) as Promise<Report>);
+  const server = await serveFolder(folder, {
+    isIsolated,
+    onPost: (request) => posts.emit("post", request),
+  });
   const flags =
     browser.kind === "firefox"
       ? ["--headless", "--no-remote", "--profile", profile]
       : ["--headless=new", "--no-sandbox", "--disable-gpu", `--user-data-dir=${profile}`];
-  const child = spawn(browser.program, [...flags, `http://127.0.0.1:${port}/`], {
+  const child = spawn(browser.program, [...flags, server.url], {
     stdio: "ignore",
   });
   const exited = once(child, "exit");
@@ -102,8 +105,7 @@ smoke().then(async (here) => {
     clearTimeout(overdue);
     child.kill();
     await exited;
-    server.close();
-    server.closeAllConnections();
+    server.stop();
     await rm(profile, { recursive: true, force: true, maxRetries: 5, retryDelay: 200 });
   }
 }
@@ -113,59 +115,16 @@ interface Report {
   readonly lines: readonly string[];
 }
 
-/** Serves the page at /, and the files of the folder by path. Receives the page's report. */
-function serve(
-  folder: string,
-  page: string,
-  imports: Readonly<Record<string, string>>,
-  isIsolated: boolean,
-): { server: Server; report: Promise<Report> } {
-  const { promise, resolve } = withResolvers<Report>();
-  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const path = new URL(request.url ?? "/", "http://localhost").pathname;
-    if (path === "/report") {
-      resolve(JSON.parse(await text(request)) as Report);
-      response.end();
-      return;
-    }
-    const file = normalize(join(folder, path));
-    const body = path === "/" ? page : await readWithin(folder, file, imports);
-    response.writeHead(body === undefined ? 404 : 200, {
-      "content-type": path === "/" ? "text/html" : "text/javascript",
-      ...(isIsolated ? ISOLATED : {}),
-    });
-    response.end(body);
-  };
-  const server = createServer((request, response) => {
-    answer(request, response).catch((error: unknown) => response.destroy(error as Error));
-  });
-  return { server, report: promise };
-}
-
-/** The headers that a page and its worker scripts need for shared memory. */
-const ISOLATED = {
-  "cross-origin-opener-policy": "same-origin",
-  "cross-origin-embedder-policy": "require-corp",
-};
-
-async function readWithin(
-  folder: string,
+/** Replaces the names of packages in a module with their URLs. */
+async function resolveImports(
   file: string,
   imports: Readonly<Record<string, string>>,
-): Promise<string | undefined> {
-  if (!file.startsWith(folder + sep)) return undefined;
-  const source = await readFile(file, "utf8").catch(() => undefined);
-  return source?.replace(/(\bfrom ")([^"]+)(")/g, (_, before, name: string, after) => {
-    return `${before}${imports[name] ?? name}${after}`;
-  });
-}
-
-function withResolvers<T>(): { promise: Promise<T>; resolve: (value: T) => void } {
-  let resolve: (value: T) => void = () => {};
-  const promise = new Promise<T>((settle) => {
-    resolve = settle;
-  });
-  return { promise, resolve };
+): Promise<void> {
+  const source = await readFile(file, "utf8");
+  await writeFile(
+    file,
+    source.replace(/(?<=\bfrom ")[^"]+/g, (name) => imports[name] ?? name),
+  );
 }
 
 /** Returns the import map of a project: the package, its subpaths and their dependencies. */
@@ -176,7 +135,7 @@ async function importMap(folder: string): Promise<Record<string, string>> {
     const path = join(folder, "node_modules", name, "package.json");
     const manifest = JSON.parse(await readFile(path, "utf8")) as Manifest;
     for (const [subpath, file] of entries(manifest.exports)) {
-      map[join(name, subpath)] = `/${join("node_modules", name, file)}`;
+      map[posix.join(name, subpath)] = `/${posix.join("node_modules", name, file)}`;
     }
     open.push(...Object.keys(manifest.dependencies ?? {}));
   }

@@ -1,8 +1,8 @@
 // Runs commands. A command that exceeds its time limit is killed with all processes it started, so nothing
 // can hang a run.
 
-import { spawn } from "node:child_process";
 import { delimiter, resolve } from "node:path";
+import spawn from "cross-spawn";
 
 /** A program and its arguments. Programs in node_modules/.bin are found by name. */
 export type Command = readonly string[];
@@ -22,7 +22,8 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
 
 /** The environment of commands: the package's own tools come first on PATH, and output has no colours. */
 export const environment: NodeJS.ProcessEnv = {
-  ...process.env,
+  // Windows calls it Path, and a copy of the environment would have both.
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => name !== "Path")),
   PATH: [resolve("node_modules/.bin"), process.env["PATH"]].join(delimiter),
   NO_COLOR: "1",
   FORCE_COLOR: undefined,
@@ -43,6 +44,7 @@ export async function runCommand(
   command: Command,
   cwd: string = process.cwd(),
   limitMs: number = defaultLimitMs,
+  onOutput?: (text: string) => void,
 ): Promise<Ending> {
   const [program = "", ...args] = command;
   let output = "";
@@ -51,16 +53,15 @@ export async function runCommand(
     env: environment,
     stdio: ["ignore", "pipe", "pipe"],
     detached: process.platform !== "win32",
-    shell: process.platform === "win32",
   });
   const { pid } = child;
   if (pid !== undefined) running.add(pid);
-  child.stdout.on("data", (chunk) => {
-    output += chunk;
-  });
-  child.stderr.on("data", (chunk) => {
-    output += chunk;
-  });
+  for (const stream of [child.stdout, child.stderr]) {
+    stream?.setEncoding("utf8").on("data", (text: string) => {
+      output += text;
+      onOutput?.(text);
+    });
+  }
   const overdue = setTimeout(() => {
     output += `\nkilled after ${limitMs / 1000} s\n`;
     endGroup(pid);
@@ -84,7 +85,8 @@ export async function runCommand(
 export function endGroup(pid: number | undefined): void {
   if (pid === undefined) return;
   try {
-    process.kill(process.platform === "win32" ? pid : -pid, "SIGKILL");
+    if (process.platform === "win32") spawn.sync("taskkill", ["/pid", `${pid}`, "/t", "/f"]);
+    else process.kill(-pid, "SIGKILL");
   } catch {
     // It has already ended.
   }

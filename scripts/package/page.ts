@@ -1,26 +1,17 @@
 // Opens pages served by a tool, and reads the reports of their programs.
 
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { readFile } from "node:fs/promises";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
-import { extname, join } from "node:path";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import spawn from "cross-spawn";
 import { chromium } from "playwright-core";
+import { type Server, serveFolder } from "../../site/build/static-server.ts";
 import { type Command, endGroup, environment } from "../command.ts";
-
-/** The server of a tool. */
-export interface Server {
-  readonly url: string;
-  readonly stop: () => void;
-}
 
 const limitMs = 60_000;
 
 /** Starts a server, and resolves once it has printed its URL. */
 export async function startServer([program = "", ...args]: Command, cwd: string): Promise<Server> {
-  const onWindows = process.platform === "win32";
-  const options = { cwd, env: environment, detached: !onWindows, shell: onWindows };
+  const options = { cwd, env: environment, detached: process.platform !== "win32" };
   const child = spawn(program, args, options);
   const stop = () => endGroup(child.pid);
   process.once("exit", stop);
@@ -31,8 +22,8 @@ export async function startServer([program = "", ...args]: Command, cwd: string)
       const found = /https?:\/\/(?:localhost|127\.0\.0\.1):\d+/.exec(output);
       if (found !== null) resolve(found[0]);
     };
-    child.stdout.on("data", hear);
-    child.stderr.on("data", hear);
+    child.stdout?.on("data", hear);
+    child.stderr?.on("data", hear);
     child.on("error", (error) => hear(Buffer.from(error.message)));
     child.on("close", () => resolve(undefined));
     setTimeout(() => resolve(undefined), limitMs).unref();
@@ -70,32 +61,9 @@ export async function readPage(program: string, url: string): Promise<PageOutcom
   }
 }
 
-const types: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "text/javascript" };
-
 /** Serves the files of a folder to a cross-origin isolated page with the script page.js. */
 export async function serveFiles(folder: string): Promise<Server> {
-  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const path = new URL(request.url ?? "/", "http://localhost").pathname;
-    const body =
-      path === "/"
-        ? `<!doctype html><title>page</title><script type="module" src="/page.js"></script>`
-        : await readFile(join(folder, path)).catch(() => undefined);
-    response.writeHead(body === undefined ? 404 : 200, {
-      "Content-Type": types[extname(path)] ?? "text/html",
-      "Cross-Origin-Opener-Policy": "same-origin",
-      "Cross-Origin-Embedder-Policy": "require-corp",
-    });
-    response.end(body);
-  };
-  const server = createServer((request, response) => {
-    answer(request, response).catch((error: unknown) => response.destroy(error as Error));
-  });
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  const stop = () => {
-    server.close();
-    server.closeAllConnections();
-  };
-  return { url: `http://127.0.0.1:${port}`, stop };
+  const page = `<!doctype html><title>page</title><script type="module" src="/page.js"></script>`;
+  await writeFile(join(folder, "index.html"), page);
+  return serveFolder(folder, { isIsolated: true });
 }

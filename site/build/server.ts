@@ -3,45 +3,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { watch } from "node:fs";
-import { readFile } from "node:fs/promises";
-import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
-import { extname, join, normalize, sep } from "node:path";
+import { join } from "node:path";
 import process from "node:process";
 import type { Terminal } from "../../src/cli/terminal.ts";
-
-const TYPES: Readonly<Record<string, string>> = {
-  ".html": "text/html; charset=utf-8",
-  ".css": "text/css; charset=utf-8",
-  ".js": "text/javascript; charset=utf-8",
-  ".json": "application/json",
-  ".svg": "image/svg+xml",
-  ".woff2": "font/woff2",
-};
-
-/** Serves the files of a folder like any static host. */
-export function staticServer(folder: string): Server {
-  return createServer((request, response) => {
-    const address = request.url ?? "/";
-    pathOf(folder, address)
-      .then(async (path) => ({ path, content: await readFile(path) }))
-      .then(
-        ({ path, content }) => {
-          response.writeHead(200, { "content-type": TYPES[extname(path)] ?? "text/plain" });
-          response.end(content);
-        },
-        () => response.writeHead(404).end("there is no such page\n"),
-      );
-  });
-}
-
-/** The file for a URL. Rejects if the path leaves the folder. */
-async function pathOf(folder: string, address: string): Promise<string> {
-  const { pathname } = new URL(address, "http://localhost");
-  const path = normalize(decodeURIComponent(pathname.replace(/\/$/, "/index.html")));
-  if (path.split(sep).includes("..")) throw new RangeError(`${path} is outside of the folder`);
-  return join(folder, path);
-}
+import { serveFolder } from "./static-server.ts";
 
 /** Serves until the command is interrupted. */
 export async function serveSite(
@@ -50,9 +15,8 @@ export async function serveSite(
   port: number,
   { out, err, interrupted }: Pick<Terminal, "out" | "err" | "interrupted">,
 ): Promise<void> {
-  const server = staticServer(folder).listen(port, "127.0.0.1");
-  await once(server, "listening");
-  out(`http://127.0.0.1:${(server.address() as AddressInfo).port}/ (Ctrl-C ends it)\n`);
+  const server = await serveFolder(folder, { port });
+  out(`${server.url} (Ctrl-C ends it)\n`);
   const watchers = ["site", "examples", "src", "docs"].map((name) =>
     watch(join(root, name), { recursive: true }, (_, file) => {
       if (file !== null && !join(root, name, file).startsWith(folder)) rebuild();
@@ -73,6 +37,5 @@ export async function serveSite(
   if (!interrupted.aborted) await once(interrupted, "abort");
   clearTimeout(pending);
   for (const watcher of watchers) watcher.close();
-  server.close();
-  server.closeAllConnections();
+  server.stop();
 }

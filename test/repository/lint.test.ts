@@ -74,8 +74,8 @@ void [Mutex, recv, select];
     writeFileSync(fileOf(index), text);
   });
   const config = join(root, ".oxlintrc.json");
-  const bin = join(root, "node_modules/.bin/oxlint");
-  const run = spawnSync(bin, ["--format", "json", "-c", config, folder], {
+  const bin = join(root, "node_modules/oxlint/bin/oxlint");
+  const run = spawnSync(process.execPath, [bin, "--format", "json", "-c", config, folder], {
     cwd: folder,
     encoding: "utf8",
   });

@@ -1,14 +1,12 @@
 // The built site in headless Chromium.
 
-import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { findBrowser } from "../../scripts/browser.ts";
 import { buildSite } from "../../site/build/build.ts";
-import { staticServer } from "../../site/build/server.ts";
+import { serveFolder } from "../../site/build/static-server.ts";
 import { ROOT } from "../../src/cli/examples/catalogue.ts";
 
 const found = await findBrowser();
@@ -31,9 +29,7 @@ export interface Site {
 export async function openSite(): Promise<Site> {
   const folder = await mkdtemp(join(tmpdir(), "goroutine-kit-site-"));
   const pages = await buildSite(ROOT, folder);
-  const server = staticServer(folder).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const { url: address, stop } = await serveFolder(folder);
   const browser: Browser = await chromium.launch({
     executablePath: found?.program ?? "",
     args: ["--no-sandbox", "--disable-gpu"],
@@ -52,8 +48,7 @@ export async function openSite(): Promise<Site> {
     },
     close: async () => {
       await browser.close();
-      server.close();
-      server.closeAllConnections();
+      stop();
       await rm(folder, { recursive: true });
     },
   };
