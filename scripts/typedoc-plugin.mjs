@@ -17,6 +17,19 @@ const SAME_EVERYWHERE = new Map([
 /** Internal members, whose names are symbols. */
 const OWN = /^\[([A-Z_]+|parked)\]$/;
 
+/** Internals that a release has exported. They keep working, but are no part of the manual. */
+const LEAKED = [
+  /testing\.(replay|Origin)$/,
+  /transport\.weightOf$/,
+  /raft\.noConfiguration$/,
+  /\.(SharedChan|Inbox)\.(address|agent|sendq|recvq|sending|receiving|receivingOk|bring|bringSlot|receiveCase|sendCase|receiveOkOperation)$/,
+  /\.SharedR?Lock\.(acquiring|releasing)$/,
+  /\.Group\.constructor\.\w+\.(cancel|results)$/,
+  /\.KvStore\.(refound|hasAnswered|copy)$/,
+  /\.KvService\.foundCluster$/,
+  /\.TcpTransport\.(clusterIdKnown|reportOf)$/,
+];
+
 /** The entry points of the package by typedoc's name, each with its import path and source. */
 const ENTRY_POINTS = new Map(
   Object.entries(JSON.parse(readFileSync("package.json", "utf8")).exports)
@@ -37,7 +50,7 @@ export function load(app) {
       module.name = name;
       module.comment = new Comment([{ kind: "text", text: introductionOf(source) }]);
     }
-    for (const reflection of all.filter(({ name }) => OWN.test(name))) {
+    for (const reflection of all.filter(isInternal)) {
       project.removeReflection(reflection);
     }
     // Functions are documented by their signatures. This is the comment above an `export { ... }`.
@@ -66,6 +79,10 @@ export function load(app) {
       parameter.name = /[A-Z][a-z]*$/.exec(parameter.type.name)?.[0].toLowerCase() ?? "options";
     }
   });
+}
+
+function isInternal(reflection) {
+  return OWN.test(reflection.name) || LEAKED.some((name) => name.test(reflection.getFullName()));
 }
 
 /** Returns the first paragraph of a file's opening comment. The others are for maintainers. */

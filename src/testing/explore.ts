@@ -103,3 +103,6 @@ export function textOf(value: unknown): string {
     return String(value); // a bigint or a circular structure
   }
 }
+
+/** @deprecated Use {@link Occurrences}. */
+export type Sightings = Occurrences;

@@ -1,7 +1,13 @@
 /** Testing: programs in virtual time on seeded schedules, and a check for leaked goroutines. */
 
 export * from "./errors.ts";
-export { type Exploration, explore, type Occurrences, type Seeds } from "./explore.ts";
+export {
+  type Exploration,
+  explore,
+  type Occurrences,
+  type Seeds,
+  type Sightings,
+} from "./explore.ts";
 export {
   type ExploreAllOptions,
   exploreAll,

@@ -1,0 +1,88 @@
+// `npm run api`: records the public API in test/api. API Extractor writes the signatures of each entry point into
+// report/, so that a review sees every change. names.txt only ever grows, so a removal fails the tests even after this
+// command has run. `-- --check` changes nothing, and fails if either is out of date.
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import {
+  CompilerState,
+  Extractor,
+  ExtractorConfig,
+  ExtractorLogLevel,
+} from "@microsoft/api-extractor";
+import { entryPoints, mergeNames, parseNames, readSurface } from "./api/surface.ts";
+import { runCommand } from "./command.ts";
+
+const options = process.argv.slice(2).join(" ");
+if (options !== "" && options !== "--check") {
+  console.error(`unknown option ${options}\n\nusage: npm run api -- [--check]`);
+  process.exit(2);
+}
+const isCheck = options === "--check";
+const root = process.cwd();
+// Not below node_modules, where API Extractor would take the declarations for those of a dependency.
+const scratch = mkdtempSync(resolve(".api-"));
+process.once("exit", () => rmSync(scratch, { recursive: true }));
+
+function configOf([name, path]: readonly [string, string]): ExtractorConfig {
+  const mainEntryPointFilePath = join(scratch, `${path}.d.ts`);
+  const silent = { default: { logLevel: ExtractorLogLevel.None } };
+  return ExtractorConfig.prepare({
+    configObjectFullPath: undefined,
+    packageJsonFullPath: resolve("package.json"),
+    configObject: {
+      projectFolder: root,
+      mainEntryPointFilePath,
+      newlineKind: "lf",
+      compiler: {
+        overrideTsconfig: { extends: "./tsconfig.base.json", files: [mainEntryPointFilePath] },
+        skipLibCheck: true,
+      },
+      apiReport: {
+        enabled: true,
+        reportFileName: name.replace("goroutine-kit/", "").replaceAll("/", "-"),
+        reportFolder: resolve("test/api/report"),
+        reportTempFolder: scratch,
+      },
+      // TypeDoc checks the comments.
+      messages: { extractorMessageReporting: silent, tsdocMessageReporting: silent },
+    },
+  });
+}
+
+const built = await runCommand([
+  "tsc",
+  "-p",
+  "tsconfig.build.json",
+  "--emitDeclarationOnly",
+  "--outDir",
+  scratch,
+]);
+if (!built.passed) throw new Error(built.output);
+
+const configs = entryPoints(root).map(configOf);
+const additionalEntryPoints = configs.map((config) => config.mainEntryPointFilePath);
+let compilerState: CompilerState | undefined;
+let isCurrent = true;
+for (const config of configs) {
+  compilerState ??= CompilerState.create(config, { additionalEntryPoints });
+  const { succeeded } = Extractor.invoke(config, {
+    compilerState,
+    localBuild: !isCheck,
+    printApiReportDiff: isCheck,
+    messageCallback: (message) => {
+      message.handled = message.logLevel === ExtractorLogLevel.Info;
+    },
+  });
+  isCurrent &&= succeeded;
+}
+
+const file = "test/api/names.txt";
+const recorded = readFileSync(file, "utf8");
+const names = mergeNames(parseNames(recorded), readSurface(root).exports);
+if (isCheck) isCurrent &&= names === recorded;
+else writeFileSync(file, names);
+
+if (!isCurrent)
+  console.error("test/api does not match the sources. If the change is intended, run: npm run api");
+process.exitCode = isCurrent ? 0 : 1;

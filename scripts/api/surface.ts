@@ -1,0 +1,119 @@
+// The names that the package offers, as the compiler sees them: exports, and their members, inherited ones included.
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import ts from "typescript-6";
+
+export interface Surface {
+  /** The members of each export, by a key such as `goroutine-kit/sync Mutex`. Static members start with a dot. */
+  readonly exports: ReadonlyMap<string, readonly string[]>;
+  /** Optional properties of `…Options` types that reject `undefined` under `exactOptionalPropertyTypes`. */
+  readonly optionsRejectingUndefined: readonly string[];
+}
+
+/** Returns the import name of each entry point, and its path below `src` or `dist` without an extension. */
+export function entryPoints(root: string): [name: string, path: string][] {
+  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
+    exports: Record<string, { default?: string }>;
+  };
+  return Object.entries(exports).flatMap(([subpath, { default: file }]): [string, string][] =>
+    file === undefined
+      ? []
+      : [[`goroutine-kit${subpath.slice(1)}`, file.replace(/^\.\/dist\/|\.js$/g, "")]],
+  );
+}
+
+/** Reads the surface of the checkout in `root` from its sources. */
+export function readSurface(root: string): Surface {
+  const entries = entryPoints(root).map(([name, path]) => ({
+    name,
+    file: join(root, `src/${path}.ts`),
+  }));
+  const program = ts.createProgram(
+    entries.map(({ file }) => file),
+    {
+      module: ts.ModuleKind.NodeNext,
+      lib: ["lib.esnext.d.ts"],
+      strict: true,
+      exactOptionalPropertyTypes: true,
+    },
+  );
+  const checker = program.getTypeChecker();
+  const exports = new Map<string, readonly string[]>();
+  const optionsRejectingUndefined: string[] = [];
+
+  const membersOf = (type: ts.Type): ts.Symbol[] => type.getProperties().filter(isPublic);
+  const visit = (module: ts.Symbol, prefix: string): void => {
+    for (const exported of checker.getExportsOfModule(module)) {
+      const key = `${prefix}${exported.name}`;
+      const symbol =
+        exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+      if (symbol.flags & ts.SymbolFlags.Module) visit(symbol, `${key}.`);
+      const members = membersOf(checker.getDeclaredTypeOfSymbol(symbol));
+      const statics = membersOf(checker.getTypeOfSymbol(symbol));
+      exports.set(key, [
+        ...(symbol.flags & ts.SymbolFlags.Value ? ["(value)"] : []),
+        ...statics.map(({ name }) => `.${name}`),
+        ...members.map(({ name }) => name),
+      ]);
+      if (!key.endsWith("Options")) continue;
+      for (const { name, valueDeclaration: option } of members) {
+        if (
+          option === undefined ||
+          !ts.isPropertySignature(option) ||
+          !option.questionToken ||
+          !option.type
+        )
+          continue;
+        if (
+          checker.isTypeAssignableTo(
+            checker.getUndefinedType(),
+            checker.getTypeFromTypeNode(option.type),
+          )
+        )
+          continue;
+        optionsRejectingUndefined.push(`${key}.${name}`);
+      }
+    }
+  };
+  for (const { name, file } of entries) {
+    const source = program.getSourceFile(file);
+    const module = source && checker.getSymbolAtLocation(source);
+    if (module === undefined) throw new Error(`${file}, the source of ${name}, is not a module`);
+    visit(module, `${name} `);
+  }
+  return { exports, optionsRejectingUndefined };
+}
+
+/** Reports whether the package declares this member, and a program can name it. */
+function isPublic({ name, declarations: [declaration] = [] }: ts.Symbol): boolean {
+  if (declaration === undefined || /^(#|__@)/.test(name)) return false;
+  if (declaration.getSourceFile().isDeclarationFile) return false;
+  return !(
+    ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier
+  );
+}
+
+/** Parses a list of names: one export a line, with its members after a colon. */
+export function parseNames(text: string): Map<string, readonly string[]> {
+  const lines = [...text.matchAll(/^(.+?):(.*)$/gm)];
+  return new Map(lines.map(([, key = "", members = ""]) => [key, members.match(/\S+/g) ?? []]));
+}
+
+/** Returns the list of all names that are in either of two, in the form that `parseNames` reads. */
+export function mergeNames(a: Surface["exports"], b: Surface["exports"]): string {
+  const lines = [...new Set([...a.keys(), ...b.keys()])].sort().map((key) => {
+    const members = new Set([...(a.get(key) ?? []), ...(b.get(key) ?? [])]);
+    return [`${key}:`, ...[...members].sort()].join(" ");
+  });
+  return `${lines.join("\n")}\n`;
+}
+
+/** Returns the exports and members of `promised` that `offered` lacks. */
+export function missingNames(promised: Surface["exports"], offered: Surface["exports"]): string[] {
+  return [...promised].flatMap(([key, members]) => {
+    const found = offered.get(key);
+    if (found === undefined) return [key];
+    return members.filter((name) => !found.includes(name)).map((name) => `${key}: ${name}`);
+  });
+}

@@ -1,0 +1,30 @@
+// Programs keep working: names.txt has the exports and members of every release, and all of them still exist.
+
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { mergeNames, missingNames, parseNames, readSurface } from "../../scripts/api/surface.ts";
+import { root } from "../repository/sources.ts";
+
+const promised = parseNames(readFileSync(new URL("names.txt", import.meta.url), "utf8"));
+const { exports, optionsRejectingUndefined } = readSurface(root);
+
+describe("the public API", () => {
+  it("has every name that it ever had", () => {
+    expect(missingNames(promised, exports)).toEqual([]);
+  });
+
+  it("reports a removed export or member, also after the names are recorded again", () => {
+    const mutex = "goroutine-kit/sync Mutex";
+    const fewer = new Map(exports).set(
+      mutex,
+      exports.get(mutex)?.filter((name) => name !== "tryLock") ?? [],
+    );
+    fewer.delete("goroutine-kit go");
+    const recorded = parseNames(mergeNames(promised, fewer));
+    expect(missingNames(recorded, fewer)).toEqual(["goroutine-kit go", `${mutex}: tryLock`]);
+  });
+
+  it("accepts undefined for every option, so that a caller can pass on one that may be missing", () => {
+    expect(optionsRejectingUndefined).toEqual([]);
+  });
+});
