@@ -10,6 +10,9 @@ export type Command = readonly string[];
 /** Longer than any command takes on a busy machine, except the tests. */
 const defaultLimitMs = 10 * 60_000;
 
+/** In CI, a check that cannot run fails. */
+export const isCi: boolean = !["", "0", "false"].includes(process.env["CI"] ?? "");
+
 /** The running process groups, which are killed when this process exits. */
 const running = new Set<number>();
 

@@ -1,7 +1,7 @@
 // `npm run test:package`: installs the packed package into an empty project. There, each runtime, browser and
 // tool of docs/where-it-works.md runs, bundles or compiles the same programs. `-- --quick` tests only what
 // needs no further downloads, `-- vite jest` only names with these prefixes, and `-- --package FILE` an
-// existing tarball. Tools that cannot be installed are reported as not run.
+// existing tarball. Tools that cannot be installed are reported as not run, which in CI is a failure.
 
 import { existsSync } from "node:fs";
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { transform } from "esbuild";
-import { runCommand } from "./command.ts";
+import { isCi, runCommand } from "./command.ts";
 import { type Place, type Target, targets } from "./package/targets.ts";
 
 /** Programs that use the package like its users do, on any platform. */
@@ -45,7 +45,7 @@ try {
 }
 const { passed, failed, notRun } = total;
 console.log(`\n${passed} passed, ${failed} failed${notRun > 0 ? `, ${notRun} skipped` : ""}`);
-process.exitCode = failed === 0 && passed + notRun > 0 ? 0 : 1;
+process.exitCode = failed === 0 && passed > 0 ? 0 : 1;
 
 function readOptions() {
   try {
@@ -65,12 +65,12 @@ function readOptions() {
   }
 }
 
-/** `passed` is null if the attempt could not run here, which is not a failure. */
+/** `passed` is null if the attempt could not run here. */
 function report(name: string, passed: boolean | null, output: string): void {
   if (passed === null) console.log(`not run: ${name}: ${output}`);
   else console.log(`${passed ? "ok     " : "FAILED "} ${name}`);
   if (passed === false) console.log(output.trimEnd().replace(/^/gm, "    "));
-  total[passed === null ? "notRun" : passed ? "passed" : "failed"]++;
+  total[passed === null && !isCi ? "notRun" : passed ? "passed" : "failed"]++;
 }
 
 /** Returns the most informative line of a failed command's output. */

@@ -3,6 +3,7 @@
 
 import { chmod, readdir, readFile, rename, symlink } from "node:fs/promises";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { type Browser, findBrowser, runInBrowser } from "../browser.ts";
 import { type Command, type Ending, runCommand } from "../command.ts";
 import { compilers } from "./module-modes.ts";
@@ -104,6 +105,21 @@ const node: Target = {
   async *run({ folder }) {
     yield* asModules(folder, ["node"]);
     yield* asCommonJs(folder, "node");
+  },
+};
+
+/** The last commit, installed from git instead of the tarball. npm has to build it. */
+const git: Target = {
+  name: "git",
+  async *run({ folder }) {
+    const address = `git+${pathToFileURL(process.cwd()).href}`;
+    const install = ["npm", "install", "--no-audit", "--no-fund", "--prefer-offline", address];
+    const cli = join(folder, "node_modules/.bin/goroutine-kit");
+    const installed = await attempt("npm install", folder, install, [cli, "--version"]);
+    yield installed;
+    if (!installed.passed) return;
+    yield await attempt("import", folder, ["node", "run-smoke.mjs"]);
+    yield await attempt("require", folder, ["node", "run-smoke.cjs"]);
   },
 };
 
@@ -312,6 +328,7 @@ function typescript(name: string, version: string, tools?: readonly string[]): T
 
 export const targets: readonly Target[] = [
   node,
+  git,
   command,
   browser("chromium"),
   browser("firefox"),

@@ -1,11 +1,11 @@
 // The documents in the published package.
 
-import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";
 import { describe, expect, it } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
 import { targets } from "../../scripts/package/targets.ts";
-import { root } from "./sources.ts";
+import { root, sourceFiles } from "./sources.ts";
 
 function read(path: string): string {
   return readFileSync(join(root, path), "utf8");
@@ -13,15 +13,16 @@ function read(path: string): string {
 
 /** The files of the package, except compiled ones. */
 const shipped = new Set(
-  (
-    JSON.parse(
-      execFileSync("npm", ["pack", "--dry-run", "--ignore-scripts", "--json"], {
-        cwd: root,
-        encoding: "utf8",
-        shell: process.platform === "win32",
-      }),
-    ) as [{ files: { path: string }[] }]
-  )[0].files.map(({ path }) => path),
+  ["README.md", "LICENSE", ...manifest.files.filter((entry) => entry !== "dist")].flatMap(
+    (entry) => {
+      const [folder = "", ending = ""] = entry.split("/*");
+      if (folder.includes(".") || folder === "LICENSE")
+        return existsSync(join(root, entry)) ? [entry] : [];
+      return sourceFiles(root, [folder], [ending])
+        .map(({ path }) => path)
+        .filter((path) => ending === "" || dirname(path) === folder);
+    },
+  ),
 );
 
 describe("the documents of the package", () => {
