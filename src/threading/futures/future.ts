@@ -12,8 +12,8 @@
  */
 
 import { writeReport } from "../../runtime/platform.ts";
-import { completed, parkAsync, READY, ready } from "../../runtime/scheduler.ts";
-import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
+import { completed, fail, parkAsync, READY, ready } from "../../runtime/scheduler.ts";
+import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import {
   CancelledError,
   InvalidStateError,
@@ -26,6 +26,9 @@ import { traceback } from "../traceback.ts";
 
 /** The state of a Future; `cancelled and notified` if its executor has noticed the cancellation. */
 type State = "pending" | "running" | "cancelled" | "cancelled and notified" | "finished";
+
+/** The mark of a waiter that is handed the result or the error when it is woken, which saves it a promise. */
+const WANTS_OUTCOME: unique symbol = Symbol("wants outcome");
 
 /** Called when a Future is completed. */
 export interface Observer {
@@ -61,7 +64,13 @@ export class Future<T> implements WaitedOn {
    * @throws (as a rejection) the error of the call; {CancelledError} if the future was cancelled;
    *   {TimeoutError} if it is not done in time.
    */
-  async result(timeoutMs?: number): Promise<T> {
+  result(timeoutMs?: number): Promise<T> {
+    if (timeoutMs === undefined && !this.done())
+      return parkAsync(this.#waiting, VALUE, WANTS_OUTCOME);
+    return this.#resultWithin(timeoutMs);
+  }
+
+  async #resultWithin(timeoutMs: number | undefined): Promise<T> {
     await this.#waitWithin(timeoutMs);
     this.#requireDone(timeoutMs);
     if (this.#failure !== undefined) throw this.#failure.error;
@@ -178,11 +187,21 @@ export class Future<T> implements WaitedOn {
   #becomeDone(state: "cancelled" | "finished"): void {
     this.#state = state;
     if (state === "finished") this.#notify();
-    this.#waiting.drain(ready);
+    for (let w = this.#waiting.shift(); w !== null; w = this.#waiting.shift()) this.#wake(w);
     const callbacks = this.#callbacks;
     if (callbacks === null) return;
     this.#callbacks = null;
     for (const call of callbacks) this.#call(call);
+  }
+
+  #wake(w: Waiter): void {
+    if (w.value !== WANTS_OUTCOME) ready(w);
+    else if (this.cancelled()) fail(w, new CancelledError());
+    else if (this.#failure !== undefined) fail(w, this.#failure.error);
+    else {
+      w.value = this.#result;
+      ready(w);
+    }
   }
 
   #call(call: () => void): void {
