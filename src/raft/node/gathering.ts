@@ -71,15 +71,20 @@ export class Gathering<Answer> {
     for (let n = 0; n < this.#maxTurnInputs && queue.length > 0 && hasRoom(raft); n++)
       proposals.propose(raft, queue.shift());
     this.#hasMore = queue.length > 0;
-    if (!this.#hasMore || !hasRoom(raft)) broadcastCommit(raft);
+    if (owesNotice(raft) && (!this.#hasMore || !hasRoom(raft))) broadcastCommit(raft);
   }
 
   /** Ends a turn of the node. If commands are left and may be proposed, requests another turn. */
   goOn(raft: Raft): void {
     this.#isBusy = raft.uncommittedBytes > 0;
     if (this.#hasMore && hasRoom(raft)) this.#ready();
-    else if (raft.commitUnsent) this.begin();
+    else if (owesNotice(raft)) this.begin();
   }
+}
+
+/** Reports whether followers are to learn the commit index before the next append or heartbeat. */
+function owesNotice({ commitUnsent, options }: Raft): boolean {
+  return commitUnsent && options.commitNotice === "prompt";
 }
 
 /**

@@ -53,6 +53,11 @@ export interface RaftOptions {
   readonly keptEntries?: number | undefined;
   /** The maximum size of these entries, in bytes. */
   readonly keptBytes?: number | undefined;
+  /**
+   * The time at which followers learn of a commit. "prompt", the default, sends a message if no append follows at
+   * once. "withNext" saves that message: they learn of it from the next append or heartbeat.
+   */
+  readonly commitNotice?: "prompt" | "withNext" | undefined;
 }
 
 export type CheckedOptions = {
@@ -73,6 +78,7 @@ const defaults = {
   maxWaitingReads: 65_536,
   keptEntries: 1024,
   keptBytes: 32 * 1024 * 1024,
+  commitNotice: "prompt",
 } as const satisfies Partial<RaftOptions>;
 
 /** The options that must be integers, with their minimum. */
@@ -112,6 +118,8 @@ export function checkOptions(options: RaftOptions): CheckedOptions {
     );
   if (!Number.isFinite(checked.clockDriftBound) || checked.clockDriftBound < 1)
     throw new OptionError(`clockDriftBound is ${checked.clockDriftBound}, not a number from 1`);
+  if (!["prompt", "withNext"].includes(checked.commitNotice))
+    throw new OptionError(`commitNotice is ${checked.commitNotice}, not "prompt" or "withNext"`);
   checkConfiguration(checked.bootstrap);
   return checked;
 }
