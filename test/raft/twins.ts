@@ -1,6 +1,6 @@
 // The two implementations of a Raft node, for tests that run with each.
 
-import { newNode as newCspNode, newGeneratorNode } from "../../src/raft/csp/node.ts";
+import { newNode as newCspNode } from "../../src/raft/csp/node.ts";
 import type { NodeOptions, RaftNode } from "../../src/raft/node/index.ts";
 import { newNode as newThreadsNode } from "../../src/raft/threads/node.ts";
 
@@ -10,6 +10,3 @@ export const twins: readonly (readonly [name: string, makeNode: NewNode])[] = [
   ["goroutines", newCspNode],
   ["threads", newThreadsNode],
 ];
-
-/** The twins, and the first one with generators instead of async functions. */
-export const variants: typeof twins = [...twins, ["generators", newGeneratorNode]];

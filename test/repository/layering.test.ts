@@ -60,9 +60,24 @@ describe("the rules of layering", () => {
       [`src/${from}/one.ts`]: `import "${up}/${to}/two.ts";`,
       [`src/${to}/two.ts`]: "export {};",
     });
-    expect(layeringErrors(base)).toEqual([
+    expect(layeringErrors(base).filter((error) => !error.endsWith("the idiom"))).toEqual([
       `src/${from}/one.ts: ${from} may not import ${to} (${up}/${to}/two.ts)`,
       `src/${from}/one.ts: imports the other wing (src/${to}/two.ts)`,
+    ]);
+  });
+
+  it.each([
+    ["csp", `import { park } from "../../runtime/scheduler.ts";`, "park of"],
+    ["csp", `import { Channel } from "../../csp/chan.ts";`, "Channel of"],
+    ["csp", "await Promise.race([]);", "Promise.race"],
+    ["threads", `import { cancelWith, signalOf } from "../../runtime/cancel.ts";`, "cancelWith of"],
+    ["threads", `await import("../../threading/timeout.ts");`, "* of"],
+    ["threads", "await new Promise(() => {});", "new Promise"],
+    ["node", `import { isIdle, ready } from "../../runtime/scheduler.ts";`, "ready of"],
+  ])("forbid raft/%s the shortcut %s", (folder, source, what) => {
+    const path = `src/raft/${folder}/reply.ts`;
+    expect(layeringErrors(folderWith({ [path]: source }))).toEqual([
+      expect.stringContaining(`${path}: ${what}`),
     ]);
   });
 

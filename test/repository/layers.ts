@@ -4,11 +4,13 @@
 // - A module may import only those listed for it, and their dependencies.
 // - The wings of goroutines and of threads never import each other, not even indirectly. Otherwise a comparison of
 //   them would mean nothing.
+// - The two Rafts wait only through the entry point of their wing, as a user's program would.
 // - There are no import cycles, not even of types.
 // - Each other package is imported in one place, and node: modules by one file per module, so that the rest also
 //   runs in a browser.
 
 import { dirname, join } from "node:path/posix";
+import { shortcutsOf } from "./layers-of-twins.ts";
 import { imports, type SourceFile, sourceFiles } from "./sources.ts";
 
 const goWing = ["csp", "time", "context", "sync"];
@@ -30,7 +32,7 @@ const dependencies: Readonly<Record<string, readonly string[]>> = {
   nats: ["csp", "context"],
   "raft/rules": [],
   "raft/node": ["raft/rules", "raft/storage", "raft/transport"],
-  "raft/csp": [...goWing, "raft/node"],
+  "raft/csp": ["index.ts", "raft/node"],
   "raft/threads": ["threading", "raft/node"],
   "raft/storage": ["raft/rules", "runtime"],
   "raft/transport": ["raft/rules", "workers"],
@@ -65,6 +67,7 @@ export function layeringErrors(base: string): string[] {
   const graph = new Map(files.map((file) => [file.path, imports(file)]));
   return [
     ...files.flatMap((file) => checkFile(file, graph.get(file.path) ?? [])),
+    ...files.flatMap(shortcutsOf),
     ...spreadNodeImports(graph),
     ...importsBetweenWings(graph),
     ...cycles(graph),

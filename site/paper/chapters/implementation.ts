@@ -71,8 +71,8 @@ function differences(material: Material): readonly Block[] {
         material,
         "src/raft/csp/state.ts",
         "Goroutines: `csp/state.ts`",
-        "stopped: recv(ctx.done()),",
-        "write: null,",
+        "const cases = {",
+        "const nowMs",
       ),
       linesListing(
         material,

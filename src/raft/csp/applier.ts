@@ -5,8 +5,7 @@
  * Invariant: batches of work are carried out and reported one at a time, in order.
  */
 
-import type { Context } from "../../context/index.ts";
-import { type RecvChan, recv, type SendChan, select, send } from "../../csp/index.ts";
+import { type Context, type RecvChan, recv, type SendChan, select, send } from "../../index.ts";
 import type { Application, Applied, Work } from "../node/application.ts";
 
 /**

@@ -9,7 +9,7 @@
  *   each other.
  */
 
-import { type Chan, chan } from "../../csp/index.ts";
+import { type Chan, chan } from "../../index.ts";
 import type { DiskBatch, SnapshotReport, SnapshotToSave } from "../node/agenda.ts";
 import type { Applied, Work } from "../node/application.ts";
 import type { ChangeRequest } from "../node/membership.ts";

@@ -4,8 +4,7 @@
  * Invariant: the timer runs only while the node is leader.
  */
 
-import type { RecvChan } from "../../csp/index.ts";
-import { newTimer, type Timer } from "../../time/index.ts";
+import { newTimer, type RecvChan, type Timer } from "../../index.ts";
 import type { NodeClock } from "../node/clock.ts";
 import { heartbeatTimeout, type Raft, type RoleChange } from "../rules/index.ts";
 

@@ -8,20 +8,34 @@
  * - The first goroutine to fail ends the others, and `stop` throws its error.
  */
 
-import { background, type CancelFunc, type Context, withCancel } from "../../context/index.ts";
-import { type Chan, chan, go, named, recv, type SendChan, select, send } from "../../csp/index.ts";
-import type { Cancel } from "../../runtime/cancel.ts";
-import { errgroup } from "../../sync/index.ts";
+import {
+  background,
+  type Cancel,
+  type CancelFunc,
+  type Chan,
+  type Context,
+  chan,
+  errgroup,
+  go,
+  named,
+  recv,
+  type SendChan,
+  select,
+  send,
+  withCancel,
+} from "../../index.ts";
 import { recover } from "../node/agenda.ts";
 import type { Application } from "../node/application.ts";
+import { Callers } from "../node/callers.ts";
 import { NotRunningError, OutcomeUnknownError, StartedTwiceError } from "../node/errors.ts";
 import { Gathering } from "../node/gathering.ts";
 import type { NodeStatus, RaftNode, ReadConsistency } from "../node/node.ts";
 import { type CheckedNodeOptions, checkNodeOptions, type NodeOptions } from "../node/options.ts";
+import type { Reply } from "../node/reply.ts";
 import type { Configuration, MembershipChange, NodeId } from "../rules/index.ts";
 import { applyCommitted } from "./applier.ts";
-import { type Channels, newChannels } from "./channels.ts";
-import { type ParkedReply, Replies } from "./reply.ts";
+import { type Channels, newChannels, type Request } from "./channels.ts";
+import { ReplyChannel, unwrap } from "./reply.ts";
 import { readPieces, saveSnapshots } from "./snapshots.ts";
 import { Owner } from "./state.ts";
 import { writeToDisk } from "./writer.ts";
@@ -32,37 +46,35 @@ import { writeToDisk } from "./writer.ts";
  * @throws {OptionError} if an option is out of range.
  */
 export function newNode<Answer>(options: NodeOptions<Answer>): RaftNode<Answer> {
-  return new Node(checkNodeOptions(options), (owner, ctx) => () => owner.run(ctx));
+  return new Node(checkNodeOptions(options));
 }
 
 /**
- * Like `newNode`, but the goroutine that owns the state is a generator. This makes commits faster, most of
- * all with few concurrent clients. There is no other difference.
+ * Makes the same node as `newNode`.
+ *
+ * @deprecated Use `newNode`.
  */
 export function newGeneratorNode<Answer>(options: NodeOptions<Answer>): RaftNode<Answer> {
-  return new Node(checkNodeOptions(options), (owner, ctx) => () => owner.steps(ctx));
+  return newNode(options);
 }
 
-/** Returns the body of the goroutine that owns the state. */
-type OwnerBody<Answer> = (owner: Owner<Answer>, ctx: Context) => errgroup.MemberFunction;
+const outcomeUnknown = (): Error => new OutcomeUnknownError("stopped");
 
 class Node<Answer> implements RaftNode<Answer> {
   readonly #options: CheckedNodeOptions<Answer>;
-  readonly #ownerBody: OwnerBody<Answer>;
   readonly #channels: Channels<Answer>;
   readonly #gathering: Gathering<Answer>;
   readonly #ctx: Context;
   readonly #cancel: CancelFunc;
   /** The callers that wait for a change, and those that wait for anything else. */
-  readonly #changes: Replies = new Replies();
-  readonly #questions: Replies = new Replies();
+  readonly #changes: Callers = new Callers();
+  readonly #questions: Callers = new Callers();
   readonly #ended: Chan<never> = chan<never>();
   #state: "new" | "starting" | "started" | "stopped" = "new";
   #failure: { readonly error: unknown } | null = null;
 
-  constructor(options: CheckedNodeOptions<Answer>, ownerBody: OwnerBody<Answer>) {
+  constructor(options: CheckedNodeOptions<Answer>) {
     this.#options = options;
-    this.#ownerBody = ownerBody;
     this.#channels = newChannels(options.maxQueuedMessages, options.maxQueuedRequests);
     this.#gathering = new Gathering(
       options.maxTurnInputs,
@@ -103,7 +115,7 @@ class Node<Answer> implements RaftNode<Answer> {
     const [group, ctx] = errgroup.withContext(this.#ctx);
     const start = (name: string, run: errgroup.MemberFunction) =>
       group.tryGo(named(`node ${this.id}: ${name}`, run));
-    start("owner", this.#ownerBody(owner, ctx));
+    start("owner", () => owner.run(ctx));
     start("writer", () => writeToDisk(ctx, storage, batches, persisted));
     start("applier", () => applyCommitted(ctx, application, works, applied));
     start("snapshots", () => saveSnapshots(ctx, storage, snapshots, reports));
@@ -125,8 +137,8 @@ class Node<Answer> implements RaftNode<Answer> {
     for (const each of closed)
       if (each.status === "rejected") this.#failure ??= { error: each.reason };
     this.#ended.close();
-    this.#changes.refuse(() => new OutcomeUnknownError("stopped"));
-    this.#questions.refuse(() => this.#notRunning());
+    this.#changes.refuseAll();
+    this.#questions.refuseAll();
   }
 
   async stop(): Promise<void> {
@@ -143,51 +155,62 @@ class Node<Answer> implements RaftNode<Answer> {
   }
 
   propose(command: Uint8Array, cancel?: Cancel): Promise<Answer> {
-    const reply = this.#changes.open<Answer>(cancel);
-    const answer = this.#ask(this.#channels.proposals, { command, reply });
+    const back = new ReplyChannel<Answer>();
+    const reply = this.#changes.add(back, outcomeUnknown, cancel);
+    const answer = this.#call(this.#channels.proposals, { command, reply }, back);
     this.#gathering.begin();
     return answer;
   }
 
   read<T>(query: () => T, consistency: ReadConsistency = "quorum", cancel?: Cancel): Promise<T> {
-    const reply = this.#questions.open<T>(cancel);
-    return this.#ask(this.#channels.requests, { kind: "read", query, consistency, reply });
+    return this.#ask((reply) => ({ kind: "read", query, consistency, reply }), cancel);
   }
 
   changeMembership(changes: readonly MembershipChange[], cancel?: Cancel): Promise<Configuration> {
-    const reply = this.#changes.open<Configuration>(cancel);
-    return this.#ask(this.#channels.requests, { kind: "change", changes, reply });
+    const back = new ReplyChannel<Configuration>();
+    const reply = this.#changes.add(back, outcomeUnknown, cancel);
+    return this.#call(this.#channels.requests, { kind: "change", changes, reply }, back);
   }
 
   transferLeadership(target: NodeId | null, cancel?: Cancel): Promise<void> {
-    const reply = this.#questions.open<void>(cancel);
-    return this.#ask(this.#channels.requests, { kind: "transfer", target, reply });
+    return this.#ask((reply) => ({ kind: "transfer", target, reply }), cancel);
   }
 
   status(cancel?: Cancel): Promise<NodeStatus> {
-    const reply = this.#questions.open<NodeStatus>(cancel);
-    return this.#ask(this.#channels.requests, { kind: "status", reply });
+    return this.#ask((reply) => ({ kind: "status", reply }), cancel);
   }
 
   applied(index: number, cancel?: Cancel): Promise<void> {
-    const reply = this.#questions.open<void>(cancel);
-    return this.#ask(this.#channels.requests, { kind: "applied", index, reply });
+    return this.#ask((reply) => ({ kind: "applied", index, reply }), cancel);
   }
 
-  /** Passes a request to the owner, and returns what the caller is told. */
-  #ask<R, T>(channel: SendChan<R>, request: R & { readonly reply: ParkedReply<T> }): Promise<T> {
-    const { reply } = request;
-    const { promise } = reply;
-    if (this.#state !== "started") reply.refuse(this.#notRunning());
-    if (reply.isOver || channel.trySend(request)) return promise;
-    // The channel is full. The caller waits for room, unless it cancels first.
-    const sent = select({ sent: send(channel, request), ended: recv(this.#ended) });
-    return Promise.race([promise, sent.then(() => promise)]);
+  /** Makes a request that adds nothing to the log. */
+  #ask<T>(requestWith: (reply: Reply<T>) => Request, cancel: Cancel | undefined): Promise<T> {
+    const back = new ReplyChannel<T>();
+    const reply = this.#questions.add(back, this.#notRunning, cancel);
+    return this.#call(this.#channels.requests, requestWith(reply), back);
   }
 
-  #notRunning(): NotRunningError {
+  /** Sends a request to the owner, and receives the reply. */
+  #call<R extends { readonly reply: Reply<never> }, T>(
+    channel: SendChan<R>,
+    request: R,
+    back: ReplyChannel<T>,
+  ): Promise<T> {
+    if (this.#state !== "started") request.reply.refuse(this.#notRunning());
+    if (request.reply.isOver || channel.trySend(request)) return back.c.recv().then(unwrap);
+    return this.#callOnceRoom(channel, request, back);
+  }
+
+  /** Waits for room in a full channel. A cancellation or the end of the node arrives as a refusal. */
+  async #callOnceRoom<R, T>(channel: SendChan<R>, request: R, back: ReplyChannel<T>): Promise<T> {
+    const event = await select({ sent: send(channel, request), refused: recv(back.c) });
+    return unwrap(event.case === "refused" ? event.value : await back.c.recv());
+  }
+
+  readonly #notRunning = (): NotRunningError => {
     if (this.#state === "new" || this.#state === "starting")
       return new NotRunningError(this.id, "not started");
     return new NotRunningError(this.id, "stopped", this.#failure?.error);
-  }
+  };
 }

@@ -6,8 +6,7 @@
  * another.
  */
 
-import type { Context } from "../../context/index.ts";
-import { type RecvChan, recv, type SendChan, select, send } from "../../csp/index.ts";
+import { type Context, type RecvChan, recv, type SendChan, select, send } from "../../index.ts";
 import type { SnapshotReport, SnapshotToSave } from "../node/agenda.ts";
 import type { ChunkRequest } from "../rules/index.ts";
 import type { Storage } from "../storage/storage.ts";

@@ -11,58 +11,26 @@
  *   goroutine.
  */
 
-import type { Context } from "../../context/index.ts";
-import {
-  type RecvCase,
-  recv,
-  type SelectEvent,
-  type SendCase,
-  select,
-  send,
-  trySelect,
-} from "../../csp/index.ts";
-import { selectOperation } from "../../csp/select.ts";
-import type { Parked } from "../../runtime/operation.ts";
-import type { Agenda, SnapshotReport } from "../node/agenda.ts";
-import type { Applied } from "../node/application.ts";
+import { type Context, newTimer, recv, select, send, type Timer, trySelect } from "../../index.ts";
+import type { Agenda } from "../node/agenda.ts";
 import type { NodeClock } from "../node/clock.ts";
+import { ElectionTiming } from "../node/election-timing.ts";
 import type { Gathering, ProposalQueue } from "../node/gathering.ts";
 import { statusOf } from "../node/node.ts";
 import type { CheckedNodeOptions } from "../node/options.ts";
 import type { Proposal } from "../node/proposals.ts";
-import { type Message, type NodeId, type Raft, unreachable } from "../rules/index.ts";
+import { type Raft, unreachable } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
-import { ElectionTimer } from "./election.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { AppliedWaits, Transfers } from "./waiting.ts";
-
-/** The cases of the owner's select. A send case is null if there is nothing to send. */
-type OwnerCases = {
-  readonly stopped: RecvCase<never>;
-  readonly message: RecvCase<Message>;
-  readonly unreachable: RecvCase<NodeId>;
-  readonly gathered: RecvCase<true>;
-  readonly request: RecvCase<Request>;
-  readonly election: RecvCase<number>;
-  readonly heartbeat: RecvCase<number>;
-  readonly persisted: RecvCase<number>;
-  readonly applied: RecvCase<Applied>;
-  readonly report: RecvCase<SnapshotReport>;
-  write: SendCase | null;
-  apply: SendCase | null;
-  save: SendCase | null;
-  read: SendCase | null;
-};
-
-/** An event, other than the end of the node. */
-type Input = Exclude<SelectEvent<OwnerCases>, { readonly case: "stopped" }>;
 
 export class Owner<Answer> {
   readonly #raft: Raft;
   readonly #channels: Channels<Answer>;
   readonly #maxTurnInputs: number;
   readonly #clock: NodeClock;
-  readonly #election: ElectionTimer;
+  readonly #timing: ElectionTiming;
+  readonly #election: Timer;
   readonly #heartbeat: Heartbeat;
   readonly #agenda: Agenda<Answer>;
   readonly #gathering: Gathering<Answer>;
@@ -89,119 +57,87 @@ export class Owner<Answer> {
     this.#maxTurnInputs = options.maxTurnInputs;
     this.#clock = options.clock;
     this.#agenda = agenda;
-    this.#election = new ElectionTimer(options.electionTimeoutMs, options.clock, options.random);
+    this.#timing = new ElectionTiming(options);
+    this.#election = newTimer(this.#timing.waitMs);
     this.#heartbeat = new Heartbeat(options.heartbeatMs, options.clock);
   }
 
   /** Runs until the context ends. Throws any error that must stop the node, such as BrokenSafetyError. */
   async run(ctx: Context): Promise<void> {
-    const cases = this.#casesUntil(ctx);
     try {
-      // Usually an event is ready, and there is no need to wait.
-      for (;;) if (!this.#turn(cases, trySelect(cases) ?? (await select(cases)))) return;
+      await this.#loop(ctx);
     } finally {
       this.#end();
     }
   }
 
-  /** Like `run`, for a generator goroutine, which waits without allocating a promise. */
-  *steps(ctx: Context): Generator<Parked, void, unknown> {
-    const cases = this.#casesUntil(ctx);
-    const selecting = selectOperation(cases);
-    try {
-      for (;;) if (!this.#turn(cases, trySelect(cases) ?? (yield* selecting))) return;
-    } finally {
-      this.#end();
-    }
-  }
-
-  /** Handles an event and carries out its effects. Returns false if the node is to stop. */
-  #turn(cases: OwnerCases, event: SelectEvent<OwnerCases>): boolean {
-    if (event.case === "stopped") return false;
-    const nowMs = this.#clock.now();
-    this.#handle(event, nowMs);
-    this.#takeMore(nowMs);
-    this.#dispatchEffects();
-    this.#arm(cases);
-    return true;
-  }
-
-  /** Returns all cases. Those that receive never change, so they are made only once. */
-  #casesUntil(ctx: Context): OwnerCases {
-    const ch = this.#channels;
-    const cases: OwnerCases = {
-      stopped: recv(ctx.done()),
-      message: recv(ch.inbox),
-      unreachable: recv(ch.unreachable),
-      gathered: recv(ch.gathered),
-      request: recv(ch.requests),
-      election: recv(this.#election.c),
-      heartbeat: recv(this.#heartbeat.c),
-      persisted: recv(ch.persisted),
-      applied: recv(ch.applied),
-      report: recv(ch.reports),
-      write: null,
-      apply: null,
-      save: null,
-      read: null,
-    };
-    this.#arm(cases);
-    return cases;
-  }
-
-  #arm(cases: OwnerCases): void {
-    const ch = this.#channels;
-    const { batch, work, snapshot, requested } = this.#agenda;
-    cases.write = batch === null ? null : send(ch.batches, batch);
-    cases.apply = work === null ? null : send(ch.works, work);
-    cases.save = snapshot === null ? null : send(ch.snapshots, snapshot);
-    cases.read = requested === null ? null : send(ch.requested, requested);
-  }
-
-  #handle(event: Input, nowMs: number): void {
-    const raft = this.#raft;
-    const agenda = this.#agenda;
-    switch (event.case) {
-      case "message":
-        if (event.ok) agenda.receive(event.value, nowMs);
-        return;
-      case "unreachable":
-        if (event.ok) unreachable(raft, event.value);
-        return;
-      case "gathered":
-        this.#gathering.takeIn(raft, agenda.proposals, this.#proposals);
-        return;
-      case "request":
-        if (event.ok) this.#begin(event.value, nowMs);
-        return;
-      case "election":
-        agenda.reads.expire(raft, nowMs);
-        this.#election.fired(raft);
-        return;
-      case "heartbeat":
-        this.#heartbeat.fired(raft);
-        return;
-      case "persisted":
-        if (event.ok) agenda.notePersisted(event.value, nowMs);
-        return;
-      case "applied":
-        if (event.ok) agenda.noteApplied(event.value);
-        return;
-      case "report":
-        if (event.ok) agenda.noteSnapshot(event.value, nowMs);
-        return;
-      case "write":
-        agenda.batchTaken();
-        return;
-      case "apply":
-        agenda.workTaken();
-        return;
-      case "save":
-        agenda.snapshotTaken();
-        return;
-      case "read":
-        agenda.requestTaken();
-        return;
+  async #loop(ctx: Context): Promise<void> {
+    const [raft, agenda, ch] = [this.#raft, this.#agenda, this.#channels];
+    for (;;) {
+      const { batch, work, snapshot, requested } = agenda;
+      const cases = {
+        stopped: recv(ctx.done()),
+        message: recv(ch.inbox),
+        unreachable: recv(ch.unreachable),
+        gathered: recv(ch.gathered),
+        request: recv(ch.requests),
+        election: recv(this.#election.c),
+        heartbeat: recv(this.#heartbeat.c),
+        persisted: recv(ch.persisted),
+        applied: recv(ch.applied),
+        report: recv(ch.reports),
+        write: batch && send(ch.batches, batch),
+        apply: work && send(ch.works, work),
+        save: snapshot && send(ch.snapshots, snapshot),
+        read: requested && send(ch.requested, requested),
+      };
+      const event = trySelect(cases) ?? (await select(cases));
+      const nowMs = this.#clock.now();
+      switch (event.case) {
+        case "stopped":
+          return;
+        case "message":
+          agenda.receive(received(event), nowMs);
+          break;
+        case "unreachable":
+          unreachable(raft, received(event));
+          break;
+        case "gathered":
+          this.#gathering.takeIn(raft, agenda.proposals, this.#proposals);
+          break;
+        case "request":
+          this.#begin(received(event), nowMs);
+          break;
+        case "election":
+          this.#timing.expired(agenda);
+          this.#election.reset(this.#timing.waitMs);
+          break;
+        case "heartbeat":
+          this.#heartbeat.fired(raft);
+          break;
+        case "persisted":
+          agenda.notePersisted(received(event), nowMs);
+          break;
+        case "applied":
+          agenda.noteApplied(received(event));
+          break;
+        case "report":
+          agenda.noteSnapshot(received(event), nowMs);
+          break;
+        case "write":
+          agenda.batchTaken();
+          break;
+        case "apply":
+          agenda.workTaken();
+          break;
+        case "save":
+          agenda.snapshotTaken();
+          break;
+        case "read":
+          agenda.requestTaken();
+      }
+      this.#takeMore(nowMs);
+      this.#dispatchEffects();
     }
   }
 
@@ -262,4 +198,9 @@ export class Owner<Answer> {
     this.#heartbeat.stop();
     for (const channel of [batches, works, snapshots, requested]) channel.close();
   }
+}
+
+/** Returns the value of a receive case. The channels that lead to the owner are never closed. */
+function received<T>(event: { readonly value: T | undefined }): T {
+  return event.value as T;
 }

@@ -5,8 +5,7 @@
  * Invariant: batches are written and acknowledged one at a time, in order.
  */
 
-import type { Context } from "../../context/index.ts";
-import { type RecvChan, recv, type SendChan, select, send } from "../../csp/index.ts";
+import { type Context, type RecvChan, recv, type SendChan, select, send } from "../../index.ts";
 import type { DiskBatch } from "../node/agenda.ts";
 import type { Storage } from "../storage/storage.ts";
 

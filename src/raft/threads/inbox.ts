@@ -7,8 +7,7 @@
  * - The transport never blocks.
  */
 
-import { ShutDown } from "../../threading/errors.ts";
-import { Queue } from "../../threading/queue/queue.ts";
+import { Queue, ShutDown } from "../../threading/index.ts";
 import { type Message, type NodeId, unreachable } from "../rules/index.ts";
 import type { Receiver } from "../transport/transport.ts";
 import type { Monitor } from "./state.ts";
@@ -48,10 +47,11 @@ export class Inbox implements Receiver {
   }
 
   #handle<Answer>({ raft, agenda, clock, maxTurnInputs }: Monitor<Answer>, first: Input): void {
+    const nowMs = clock.now();
     let input = first;
     for (let n = 1; ; n++) {
       if (typeof input === "number") unreachable(raft, input);
-      else agenda.receive(input, clock.now());
+      else agenda.receive(input, nowMs);
       if (n === maxTurnInputs || this.#queue.empty()) return;
       input = this.#queue.getNowait();
     }

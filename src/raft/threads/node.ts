@@ -9,22 +9,21 @@
  */
 
 import { type Cancel, signalOf } from "../../runtime/cancel.ts";
-import { Event } from "../../threading/event.ts";
-import { Thread } from "../../threading/thread.ts";
+import { Event, Future, Thread } from "../../threading/index.ts";
 import { recover } from "../node/agenda.ts";
 import type { Application } from "../node/application.ts";
+import { Callers } from "../node/callers.ts";
+import { ElectionTiming } from "../node/election-timing.ts";
 import { NotRunningError, OutcomeUnknownError, StartedTwiceError } from "../node/errors.ts";
 import { type NodeStatus, type RaftNode, type ReadConsistency, statusOf } from "../node/node.ts";
 import { type CheckedNodeOptions, checkNodeOptions, type NodeOptions } from "../node/options.ts";
 import type { Proposal } from "../node/proposals.ts";
-import type { Reply } from "../node/reply.ts";
 import type { Configuration, MembershipChange, NodeId } from "../rules/index.ts";
 import { applyCommitted } from "./applier.ts";
-import { ElectionTimer } from "./election.ts";
+import { timeElections } from "./election.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { Inbox } from "./inbox.ts";
 import { QueuedProposals } from "./proposals.ts";
-import { FutureReply } from "./reply.ts";
 import { readPieces, saveSnapshots } from "./snapshots.ts";
 import { Monitor } from "./state.ts";
 import { transferTo, waitUntilApplied } from "./waiting.ts";
@@ -39,12 +38,13 @@ export function newNode<Answer>(options: NodeOptions<Answer>): RaftNode<Answer> 
   return new Node(checkNodeOptions(options));
 }
 
+const outcomeUnknown = (): Error => new OutcomeUnknownError("stopped");
+
 class Node<Answer> implements RaftNode<Answer> {
   readonly #options: CheckedNodeOptions<Answer>;
   readonly #inbox: Inbox;
   readonly #proposals: QueuedProposals<Answer>;
-  /** The pending replies, each with the error to reject it with if the node ends first. */
-  readonly #waiting: Map<Reply<never>, () => Error> = new Map();
+  readonly #callers: Callers = new Callers();
   readonly #ended: Event = new Event();
   #monitor: Monitor<Answer> | null = null;
   #state: "new" | "started" | "stopped" = "new";
@@ -78,13 +78,13 @@ class Node<Answer> implements RaftNode<Answer> {
 
   /** Runs the threads of the node until they have ended. */
   async #run(monitor: Monitor<Answer>, application: Application<Answer>): Promise<void> {
-    const { storage, electionTimeoutMs, heartbeatMs, random } = this.#options;
-    const election = new ElectionTimer(electionTimeoutMs, random);
+    const { storage, heartbeatMs } = this.#options;
+    const timing = new ElectionTiming(this.#options);
     const heartbeat = new Heartbeat(heartbeatMs);
     const threads = [
       this.#startThread("inbox", () => this.#inbox.run(monitor)),
       this.#startThread("proposals", () => this.#proposals.run(monitor)),
-      this.#startThread("election", () => election.run(monitor)),
+      this.#startThread("election", () => timeElections(monitor, timing)),
       this.#startThread("heartbeat", () => heartbeat.run(monitor)),
       this.#startThread("writer", () => writeToDisk(monitor, storage)),
       this.#startThread("applier", () => applyCommitted(monitor, application)),
@@ -126,7 +126,7 @@ class Node<Answer> implements RaftNode<Answer> {
     const closed = await Promise.allSettled([transport.close(), storage.close()]);
     for (const each of closed)
       if (each.status === "rejected") this.#failure ??= { error: each.reason };
-    for (const [reply, orElse] of this.#waiting) reply.refuse(orElse());
+    this.#callers.refuseAll();
     this.#ended.set();
   }
 
@@ -143,12 +143,16 @@ class Node<Answer> implements RaftNode<Answer> {
     if (this.#failure !== null) throw this.#failure.error;
   }
 
-  async propose(command: Uint8Array, cancel?: Cancel): Promise<Answer> {
-    const monitor = this.#running(cancel);
-    const reply = this.#newReply<Answer>(() => new OutcomeUnknownError("stopped"), cancel);
-    const proposal = { command, reply };
-    if (!this.#proposals.tryPut(monitor, proposal)) await this.#putLater(monitor, proposal, cancel);
-    return this.#answerOf(reply);
+  propose(command: Uint8Array, cancel?: Cancel): Promise<Answer> {
+    try {
+      const monitor = this.#running(cancel);
+      const future = new Future<Answer>();
+      const proposal = { command, reply: this.#callers.add(future, outcomeUnknown, cancel) };
+      if (this.#proposals.tryPut(monitor, proposal)) return future.result();
+      return this.#putLater(monitor, proposal, cancel).then(() => future.result());
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   async #putLater(
@@ -170,12 +174,13 @@ class Node<Answer> implements RaftNode<Answer> {
     cancel?: Cancel,
   ): Promise<T> {
     const monitor = this.#running(cancel);
-    const reply = this.#newReply<unknown>(() => this.#notRunning(), cancel);
+    const future = new Future<T>();
+    const reply = this.#callers.add(future, this.#notRunning, cancel);
     const read = { query, consistency, reply };
     const { raft, agenda, clock } = monitor;
     const asked = await monitor.turn(() => agenda.reads.request(raft, read, clock.now()));
     if (!asked) reply.refuse(this.#notRunning());
-    return this.#answerOf(reply) as Promise<T>;
+    return future.result();
   }
 
   async changeMembership(
@@ -183,13 +188,14 @@ class Node<Answer> implements RaftNode<Answer> {
     cancel?: Cancel,
   ): Promise<Configuration> {
     const monitor = this.#running(cancel);
-    const reply = this.#newReply<Configuration>(() => new OutcomeUnknownError("stopped"), cancel);
+    const future = new Future<Configuration>();
+    const reply = this.#callers.add(future, outcomeUnknown, cancel);
     const { raft, agenda, clock } = monitor;
     const asked = await monitor.turn(() =>
       agenda.membership.request(raft, { changes, reply }, clock.now()),
     );
     if (!asked) reply.refuse(this.#notRunning());
-    return this.#answerOf(reply);
+    return future.result();
   }
 
   async transferLeadership(target: NodeId | null, cancel?: Cancel): Promise<void> {
@@ -213,21 +219,6 @@ class Node<Answer> implements RaftNode<Answer> {
     if (!(await waitUntilApplied(monitor, index, cancel))) throw this.#notRunning();
   }
 
-  /** Returns a reply that is refused with the result of `orElse` if the node ends first, or by `cancel`. */
-  #newReply<T>(orElse: () => Error, cancel: Cancel | undefined): FutureReply<T> {
-    const reply = new FutureReply<T>(cancel);
-    this.#waiting.set(reply, orElse);
-    return reply;
-  }
-
-  async #answerOf<T>(reply: FutureReply<T>): Promise<T> {
-    try {
-      return await reply.result();
-    } finally {
-      this.#waiting.delete(reply);
-    }
-  }
-
   /**
    * Returns the monitor of a running node. Throws NotRunningError, or the reason of `cancel` if that is
    * cancelled. Both can also happen while a caller waits for the lock, so it calls this again.
@@ -240,10 +231,10 @@ class Node<Answer> implements RaftNode<Answer> {
     return monitor;
   }
 
-  #notRunning(): NotRunningError {
+  readonly #notRunning = (): NotRunningError => {
     if (this.#state !== "stopped" && this.#monitor === null)
       return new NotRunningError(this.id, "not started");
     const failure = this.#failure ?? this.#monitor?.failure;
     return new NotRunningError(this.id, "stopped", failure?.error);
-  }
+  };
 }

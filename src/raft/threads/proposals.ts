@@ -9,7 +9,7 @@
  */
 
 import type { Cancel } from "../../runtime/cancel.ts";
-import { Queue } from "../../threading/queue/queue.ts";
+import { Queue } from "../../threading/index.ts";
 import type { ProposalQueue } from "../node/gathering.ts";
 import type { Proposal } from "../node/proposals.ts";
 import type { Monitor } from "./state.ts";

@@ -11,10 +11,7 @@
  * - `failure` is the first error that stopped the node.
  */
 
-import { Condition } from "../../threading/condition.ts";
-import { Event } from "../../threading/event.ts";
-import { Lock } from "../../threading/lock.ts";
-import type { Held } from "../../threading/lockable.ts";
+import { Condition, Event, type Held, Lock } from "../../threading/index.ts";
 import type { Agenda } from "../node/agenda.ts";
 import type { NodeClock } from "../node/clock.ts";
 import { Gathering } from "../node/gathering.ts";

@@ -6,8 +6,7 @@
  */
 
 import { type Cancel, signalOf } from "../../runtime/cancel.ts";
-import type { Condition } from "../../threading/condition.ts";
-import { Thread } from "../../threading/thread.ts";
+import { type Condition, Thread } from "../../threading/index.ts";
 import { outcomeOfTransfer } from "../node/transfer.ts";
 import { type NodeId, transferLeadership } from "../rules/index.ts";
 import type { Monitor } from "./state.ts";

@@ -6,7 +6,7 @@ import { encodeCommand } from "../../../src/raft/simulation/registers.ts";
 import { together } from "../../../src/raft/simulation/waiting.ts";
 import { reliableNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { variants } from "../twins.ts";
+import { twins } from "../twins.ts";
 
 /** The number of commands that each client proposes. */
 const COMMANDS = 10;
@@ -24,7 +24,7 @@ const environments = {
 
 /** Lets each client propose commands one after another. Returns the number of messages per command. */
 async function messagesPerCommand(
-  makeNode: (typeof variants)[number][1],
+  makeNode: (typeof twins)[number][1],
   where: keyof typeof environments,
   clients: number,
 ): Promise<number> {
@@ -52,7 +52,7 @@ async function messagesPerCommand(
   return messages / (clients * COMMANDS);
 }
 
-describe.each(variants)("a node in %s", (_name, makeNode) => {
+describe.each(twins)("a node in %s", (_name, makeNode) => {
   it.each([
     ["in memory", 1],
     ["in memory", 16],

@@ -1,0 +1,103 @@
+// The waits of callers in each idiom, and the time at which followers learn of a commit.
+
+import { describe, expect, it } from "vitest";
+import { observe } from "../../../src/observe/index.ts";
+import { newGeneratorNode, newNode as withGoroutines } from "../../../src/raft/csp/index.ts";
+import { configurationOf, type NodeOptions, type RaftNode } from "../../../src/raft/node/index.ts";
+import { pause } from "../../../src/raft/simulation/waiting.ts";
+import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
+import { newNode as withThreads } from "../../../src/raft/threads/index.ts";
+import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
+import { simulate } from "../../../src/testing/index.ts";
+import { type NewNode, twins } from "../twins.ts";
+
+type Node = RaftNode<number>;
+
+/** Runs `use` with a cluster of two, whose state machines answer with the first byte of a command. */
+function withCluster<T>(
+  newNode: NewNode,
+  options: Partial<NodeOptions<number>>,
+  use: (leader: Node, follower: Node) => Promise<T>,
+): Promise<T> {
+  return simulate(1, async () => {
+    const network = new MemoryNetwork();
+    const nodes = [1, 2].map((id) =>
+      newNode<number>({
+        id,
+        bootstrap: configurationOf([1, 2]),
+        electionTimeoutMs: 1_000,
+        heartbeatMs: 400,
+        random: () => (id - 1) * 0.9,
+        storage: new MemoryStorage(new MemoryDisk()),
+        transport: network.endpoint(id),
+        stateMachine: {
+          apply: ([byte = 0]) => byte,
+          capture: () => () => new Uint8Array(),
+          restore() {},
+        },
+        ...options,
+      }),
+    ) as [Node, Node];
+    for (const node of nodes) await node.start();
+    await pause(1_500);
+    const result = await use(...nodes);
+    for (const node of nodes) await node.stop();
+    return result;
+  });
+}
+
+it.each([
+  ["newNode of goroutines", "chan receive", withGoroutines],
+  ["newGeneratorNode", "chan receive", newGeneratorNode],
+  ["newNode of threads", "Future.result", withThreads],
+])("a caller of %s waits in %s", (_name, expected, newNode) =>
+  withCluster(newNode, {}, async (leader) => {
+    const reasons: string[] = [];
+    const stop = observe({ parked: ({ reason }) => void reasons.push(reason) });
+    const answer = leader.propose(Uint8Array.of(7));
+    stop();
+    expect([reasons, await answer]).toEqual([[expected], 7]);
+  }),
+);
+
+describe.each(twins)("a node in %s", (_name, newNode) => {
+  it("serves callers that wait for room, except one that cancels", () =>
+    withCluster(newNode, { maxQueuedRequests: 1 }, async (leader) => {
+      const { lastIndex } = await leader.status();
+      const controller = new AbortController();
+      const answers = [1, 2, 3, 4].map((byte) =>
+        leader
+          .propose(Uint8Array.of(byte), byte === 3 ? controller.signal : undefined)
+          .catch(String),
+      );
+      controller.abort("cancelled");
+      expect(await Promise.all(answers)).toEqual([1, 2, "cancelled", 4]);
+      expect((await leader.status()).lastIndex).toBe(lastIndex + 3);
+    }));
+
+  it.each([
+    [undefined, 0],
+    ["prompt", 0],
+    ["withNext", 1],
+  ] as const)(
+    "with commitNotice %s has a follower %i behind until the next heartbeat",
+    (commitNotice, behind) =>
+      withCluster(newNode, { limits: { commitNotice } }, async (leader, follower) => {
+        await leader.propose(Uint8Array.of(1));
+        const { commitIndex } = await leader.status();
+        await pause(50);
+        expect((await follower.status()).commitIndex).toBe(commitIndex - behind);
+        await pause(400);
+        expect((await follower.status()).commitIndex).toBe(commitIndex);
+      }),
+  );
+
+  it("refuses another commitNotice", async () => {
+    const started = withCluster(
+      newNode,
+      { limits: { commitNotice: "late" as never } },
+      async () => {},
+    );
+    await expect(started).rejects.toThrow('commitNotice is late, not "prompt" or "withNext"');
+  });
+});
