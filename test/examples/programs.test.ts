@@ -39,7 +39,7 @@ describe("the examples", () => {
     const between = ofPaper.slice(ofPaper.indexOf(false), ofPaper.lastIndexOf(false));
     expect(between).not.toContain(true);
     expect(ofPaper[0]).toBe(true);
-    expect(examples.at(-1)).toMatchObject({ name: "election", paper: expect.any(String) });
+    expect(examples.at(-1)).toMatchObject({ name: "raft", paper: expect.any(String) });
   });
 
   it("print the same in all four languages, or have a note that says why not", () => {

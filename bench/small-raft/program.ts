@@ -1,0 +1,33 @@
+/**
+ * The TypeScript programs of examples/27-raft as modules. Like every example, they call `main`, which ends the
+ * process. Here they are compiled as they are, and linked to a `main` that does nothing.
+ */
+
+import { readFileSync } from "node:fs";
+import { compileFunction } from "node:vm";
+import { transformSync } from "esbuild";
+import type { Cluster as Example } from "../../examples/27-raft/raft.ts";
+import * as kit from "../../src/index.ts";
+import * as threading from "../../src/threading/index.ts";
+
+const FILES = { csp: "raft.ts", threads: "raft.threads.ts" };
+const MODULES: Record<string, object> = {
+  "goroutine-kit": kit,
+  "goroutine-kit/threading": threading,
+};
+
+export type Idiom = keyof typeof FILES;
+/** The class `Cluster`, which has the same members in both programs. */
+export type ClusterClass = typeof Example;
+
+export function sourceOf(idiom: Idiom): string {
+  return readFileSync(new URL(`../../examples/27-raft/${FILES[idiom]}`, import.meta.url), "utf8");
+}
+
+export function compileCluster(source: string): ClusterClass {
+  const { code } = transformSync(source, { loader: "ts", format: "cjs", target: "es2022" });
+  const module = { exports: {} as { Cluster: ClusterClass } };
+  const link = (name: string) => ({ ...MODULES[name], main() {} });
+  compileFunction(code, ["module", "require"])(module, link);
+  return module.exports.Cluster;
+}

@@ -1,0 +1,422 @@
+// A node is state under one lock. Its two threads take the
+// lock for each message and each timeout. Clients take it
+// too, and wait for their commit on a Condition.
+
+import {
+  Condition,
+  Lock,
+  main,
+  monotonic,
+  SimpleQueue,
+  sleep,
+  Thread,
+} from "goroutine-kit/threading";
+
+const ELECTION_TIMEOUT_MS = 150;
+const HEARTBEAT_MS = 50;
+const CLIENT_TIMEOUT_MS = 300;
+const RETRY_MS = 5;
+const MAX_ENTRIES = 16; // in one message
+const INBOX_SIZE = 1024;
+const NO_OP = "";
+
+export interface Entry {
+  term: number;
+  command: string;
+}
+
+// The state that survives a restart. A real node would
+// flush each change before it sends its next message.
+export class Disk {
+  term = 0;
+  votedFor: number | null = null;
+  log: Entry[] = [{ term: 0, command: NO_OP }]; // real entries start at 1
+}
+
+export interface Message {
+  from: number;
+  to: number;
+  term: number;
+  body: RequestVote | VoteReply | AppendEntries | AppendReply;
+}
+
+interface RequestVote {
+  kind: "RequestVote";
+  lastIndex: number;
+  lastTerm: number;
+}
+
+interface VoteReply {
+  kind: "VoteReply";
+  granted: boolean;
+}
+
+interface AppendEntries {
+  kind: "AppendEntries";
+  prevIndex: number;
+  prevTerm: number;
+  entries: Entry[];
+  commitIndex: number;
+}
+
+interface AppendReply {
+  kind: "AppendReply";
+  success: boolean;
+  index: number; // the leader continues after this entry
+}
+
+// A leader's view of another node's log.
+interface Peer {
+  id: number;
+  nextIndex: number;
+  matchIndex: number;
+}
+
+function electionTimeout(): number {
+  return ELECTION_TIMEOUT_MS * (1 + Math.random());
+}
+
+class Node {
+  readonly #id: number;
+  readonly #cluster: Cluster;
+  readonly #inbox = new SimpleQueue<Message | null>();
+  readonly #threads = [
+    new Thread({ target: () => this.#receive(), daemon: true }),
+    new Thread({ target: () => this.#keepTime(), daemon: true }),
+  ];
+  readonly #lock = new Lock();
+  readonly #timerChanged = new Condition(this.#lock);
+
+  // The lock guards these.
+  readonly #disk: Disk;
+  readonly #peers = new Map<number, Peer>();
+  readonly #votes = new Set<number>();
+  readonly #waiting = new Map<number, Condition>(); // clients by log index
+  #timeoutMs = electionTimeout();
+  #deadlineMs = monotonic() + this.#timeoutMs;
+  #stopping = false;
+  #role: "follower" | "candidate" | "leader" = "follower";
+  #commitIndex = 0;
+
+  constructor(id: number, disk: Disk, cluster: Cluster) {
+    this.#id = id;
+    this.#disk = disk;
+    this.#cluster = cluster;
+    for (const peer of cluster.disks.keys()) {
+      if (peer !== id) this.#peers.set(peer, { id: peer, nextIndex: 0, matchIndex: 0 });
+    }
+  }
+
+  start() {
+    for (const thread of this.#threads) thread.start();
+  }
+
+  async stop() {
+    {
+      using _held = await this.#lock.acquire();
+      this.#stopping = true;
+      this.#becomeFollower();
+      this.#timerChanged.notify();
+    }
+    this.#inbox.put(null); // wakes the receiving thread
+    for (const thread of this.#threads) await thread.join();
+  }
+
+  // The sender holds its own lock. If it took this node's
+  // too, two nodes could wait for each other forever.
+  deliver(message: Message) {
+    if (this.#inbox.qsize() < INBOX_SIZE) this.#inbox.put(message);
+  }
+
+  async #receive() {
+    for (;;) {
+      const message = await this.#inbox.get();
+      using _held = await this.#lock.acquire();
+      if (message === null || this.#stopping) return;
+      this.#onMessage(message);
+    }
+  }
+
+  async #keepTime() {
+    using _held = await this.#lock.acquire();
+    while (!this.#stopping) {
+      const leftMs = this.#deadlineMs - monotonic();
+      if (leftMs > 0) await this.#timerChanged.wait(leftMs);
+      else this.#onTimeout();
+    }
+  }
+
+  #resetTimer(durationMs: number) {
+    const deadlineMs = monotonic() + durationMs;
+    // The timer thread finds a later deadline by itself.
+    if (deadlineMs < this.#deadlineMs) this.#timerChanged.notify();
+    this.#deadlineMs = deadlineMs;
+  }
+
+  // Waits for the command to commit. After false, it may
+  // still commit later, or never.
+  async propose(command: string): Promise<boolean> {
+    using _held = await this.#lock.acquire();
+    if (this.#role !== "leader") return false;
+    const index = this.#lastIndex() + 1;
+    const term = this.#disk.term;
+    const settled = new Condition(this.#lock);
+    this.#waiting.set(index, settled);
+    this.#append(command);
+
+    await settled.waitFor(() => !this.#waiting.has(index), CLIENT_TIMEOUT_MS);
+    // Another leader may have filled the index meanwhile.
+    return this.#commitIndex >= index && this.#termAt(index) === term;
+  }
+
+  // All methods from here on run with the lock held.
+
+  #onTimeout() {
+    if (this.#role !== "leader") return this.#becomeCandidate();
+    for (const peer of this.#peers.values()) this.#replicate(peer);
+    this.#resetTimer(HEARTBEAT_MS);
+  }
+
+  #onMessage({ from, term, body }: Message) {
+    if (term > this.#disk.term) {
+      this.#disk.term = term;
+      this.#disk.votedFor = null;
+      this.#becomeFollower();
+    }
+    if (term < this.#disk.term) return this.#refuse(from, body);
+    switch (body.kind) {
+      case "RequestVote":
+        return this.#send(from, this.#onRequestVote(from, body));
+      case "VoteReply":
+        return this.#onVoteReply(from, body);
+      case "AppendEntries":
+        return this.#send(from, this.#onAppendEntries(body));
+      case "AppendReply":
+        return this.#onAppendReply(from, body);
+    }
+  }
+
+  // A refusal tells the sender that its term is over (§5.1).
+  #refuse(from: number, { kind }: Message["body"]) {
+    if (kind === "RequestVote") this.#send(from, { kind: "VoteReply", granted: false });
+    if (kind === "AppendEntries") {
+      this.#send(from, { kind: "AppendReply", success: false, index: this.#commitIndex });
+    }
+  }
+
+  #becomeFollower() {
+    if (this.#role === "leader") this.#resetTimer(this.#timeoutMs);
+    this.#role = "follower";
+    for (const client of this.#waiting.values()) client.notify();
+    this.#waiting.clear();
+  }
+
+  #becomeCandidate() {
+    this.#role = "candidate";
+    this.#disk.term++;
+    this.#disk.votedFor = this.#id;
+    this.#timeoutMs = electionTimeout(); // a new draw breaks a tie
+    this.#resetTimer(this.#timeoutMs);
+    const lastIndex = this.#lastIndex();
+    const lastTerm = this.#termAt(lastIndex);
+    for (const id of this.#peers.keys()) {
+      this.#send(id, { kind: "RequestVote", lastIndex, lastTerm });
+    }
+    this.#votes.clear();
+    this.#onVoteReply(this.#id, { kind: "VoteReply", granted: true });
+  }
+
+  #becomeLeader() {
+    this.#role = "leader";
+    for (const peer of this.#peers.values()) {
+      peer.nextIndex = this.#lastIndex() + 1;
+      peer.matchIndex = 0;
+    }
+    this.#resetTimer(HEARTBEAT_MS);
+    // Entries of earlier terms commit with this one (§8).
+    this.#append(NO_OP);
+  }
+
+  // One vote a term (§5.2), and none for a candidate whose
+  // log is behind: it may lack a committed entry (§5.4.1).
+  #onRequestVote(from: number, request: RequestVote): VoteReply {
+    const lastTerm = this.#termAt(this.#lastIndex());
+    const upToDate =
+      request.lastTerm > lastTerm ||
+      (request.lastTerm === lastTerm && request.lastIndex >= this.#lastIndex());
+    const free = this.#disk.votedFor === null || this.#disk.votedFor === from;
+    const granted = free && upToDate;
+    if (granted) {
+      this.#disk.votedFor = from;
+      this.#resetTimer(this.#timeoutMs);
+    }
+    return { kind: "VoteReply", granted };
+  }
+
+  #onVoteReply(from: number, reply: VoteReply) {
+    if (this.#role !== "candidate" || !reply.granted) return;
+    this.#votes.add(from);
+    if (this.#votes.size >= this.#cluster.majority) this.#becomeLeader();
+  }
+
+  #append(command: string) {
+    this.#disk.log.push({ term: this.#disk.term, command });
+    for (const peer of this.#peers.values()) this.#replicate(peer);
+    this.#advanceCommit();
+  }
+
+  // Sends the next entries, or none as a heartbeat. If they
+  // are lost, the peer refuses the message after them.
+  #replicate(peer: Peer) {
+    const entries = this.#disk.log.slice(peer.nextIndex, peer.nextIndex + MAX_ENTRIES);
+    this.#send(peer.id, {
+      kind: "AppendEntries",
+      prevIndex: peer.nextIndex - 1,
+      prevTerm: this.#termAt(peer.nextIndex - 1),
+      entries,
+      commitIndex: this.#commitIndex,
+    });
+    peer.nextIndex += entries.length;
+  }
+
+  #onAppendEntries(request: AppendEntries): AppendReply {
+    this.#becomeFollower();
+    this.#resetTimer(this.#timeoutMs);
+    let index = request.prevIndex;
+    if (index > this.#lastIndex()) {
+      return { kind: "AppendReply", success: false, index: this.#lastIndex() };
+    }
+    if (this.#termAt(index) !== request.prevTerm) {
+      // Logs that differ still share all committed entries.
+      return { kind: "AppendReply", success: false, index: this.#commitIndex };
+    }
+    for (const entry of request.entries) {
+      index++;
+      // Only a conflict cuts the log; a late copy must not (§5.3).
+      if (index > this.#lastIndex() || this.#termAt(index) !== entry.term) {
+        this.#disk.log.length = index;
+        this.#disk.log.push(entry);
+      }
+    }
+    this.#commit(Math.min(request.commitIndex, index));
+    return { kind: "AppendReply", success: true, index };
+  }
+
+  #onAppendReply(from: number, reply: AppendReply) {
+    if (this.#role !== "leader") return;
+    const peer = this.#peers.get(from) as Peer;
+    if (!reply.success) {
+      peer.nextIndex = reply.index + 1;
+    } else if (reply.index > peer.matchIndex) {
+      peer.matchIndex = reply.index;
+      this.#advanceCommit();
+    }
+    if (peer.nextIndex <= this.#lastIndex()) this.#replicate(peer);
+  }
+
+  #advanceCommit() {
+    const stored = [this.#lastIndex()];
+    for (const peer of this.#peers.values()) stored.push(peer.matchIndex);
+    stored.sort((a, b) => a - b);
+    const index = stored.at(-this.#cluster.majority) as number;
+    // An entry of an earlier term can be overwritten even
+    // though a majority has it (§5.4.2, Figure 8).
+    if (this.#termAt(index) === this.#disk.term) this.#commit(index);
+  }
+
+  #commit(upTo: number) {
+    for (const { command } of this.#disk.log.slice(this.#commitIndex + 1, upTo + 1)) {
+      const index = ++this.#commitIndex;
+      this.#cluster.apply(this.#id, index, command);
+      this.#waiting.get(index)?.notify();
+      this.#waiting.delete(index);
+    }
+  }
+
+  #send(to: number, body: Message["body"]) {
+    this.#cluster.network({ from: this.#id, to, term: this.#disk.term, body });
+  }
+
+  #lastIndex(): number {
+    return this.#disk.log.length - 1;
+  }
+
+  #termAt(index: number): number {
+    return (this.#disk.log[index] as Entry).term;
+  }
+}
+
+// The state machine. Each node calls it in log order, and
+// from index 1 again after a restart.
+type Apply = (id: number, index: number, command: string) => void;
+
+export class Cluster {
+  readonly disks: Disk[];
+  readonly majority: number;
+  readonly apply: Apply;
+  readonly nodes: Node[] = [];
+  // Replace this to lose, delay or repeat messages.
+  network = (message: Message) => this.deliver(message);
+  #leader = 0; // a guess
+
+  constructor(size: number, apply: Apply) {
+    this.disks = Array.from({ length: size }, () => new Disk());
+    this.majority = Math.floor(size / 2) + 1;
+    this.apply = apply;
+  }
+
+  start(id: number) {
+    const node = new Node(id, this.disks[id] as Disk, this);
+    this.nodes[id] = node;
+    node.start();
+  }
+
+  async stop(id: number) {
+    await this.nodes[id]?.stop();
+  }
+
+  deliver(message: Message) {
+    this.nodes[message.to]?.deliver(message);
+  }
+
+  // Tries node after node, and returns the one that commits
+  // the command. A retry can commit it a second time.
+  async update(command: string): Promise<number> {
+    let id = this.#leader;
+    while (!(await this.nodes[id]?.propose(command))) {
+      id = (id + 1) % this.disks.length;
+      await sleep(RETRY_MS);
+    }
+    this.#leader = id;
+    return id;
+  }
+}
+
+main(async () => {
+  const applied = Array.from({ length: 3 }, () => new SimpleQueue<string>());
+  const cluster = new Cluster(3, (id, _index, status) => applied[id]?.put(status));
+  const waitFor = async (status: string, ...ids: number[]) => {
+    for (const id of ids) {
+      while ((await applied[id]?.get()) !== status) {}
+    }
+  };
+  for (const id of applied.keys()) cluster.start(id);
+  console.log("three nodes start");
+
+  const first = await cluster.update("green");
+  await waitFor("green", 0, 1, 2);
+  console.log("the status is green on all three");
+
+  await cluster.stop(first);
+  console.log("the leader stops");
+  await cluster.update("red");
+  await waitFor("red", (first + 1) % 3, (first + 2) % 3);
+  console.log("the status is red on the other two");
+
+  cluster.start(first);
+  await waitFor("red", first);
+  console.log("the old leader returns and catches up: red");
+
+  for (const id of applied.keys()) await cluster.stop(id);
+  console.log("all nodes have stopped");
+});
