@@ -7,9 +7,14 @@
  * Invariant: the imports and the lines of all steps, in order, are the whole program.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Example, LanguageName, Program } from "../../src/cli/examples/catalogue.ts";
+import {
+  type Example,
+  type LanguageName,
+  type Program,
+  readText,
+} from "../../src/cli/examples/catalogue.ts";
 
 export interface Step {
   /** A sentence; empty for the imports before the first step. */
@@ -30,7 +35,7 @@ interface Written {
 /** The steps of an example, or its whole programs as one step if it has no `steps.txt`. */
 export function stepsOf(root: string, example: Example): readonly Step[] {
   const file = join(root, "examples", example.folder, "steps.txt");
-  const written = existsSync(file) ? readSteps(readFileSync(file, "utf8")) : [];
+  const written = existsSync(file) ? readSteps(readText(file)) : [];
   const parts = example.programs.map((program) => ({
     name: program.language.name,
     code: partsOf(example, program, written),

@@ -91,6 +91,11 @@ export function readExamples(root: string = ROOT): Example[] {
   );
 }
 
+/** Reads a text file with LF line ends, even from a CRLF checkout. */
+export function readText(path: string): string {
+  return readFileSync(path, "utf8").replaceAll("\r\n", "\n");
+}
+
 interface Chapter {
   readonly title: string;
   readonly examples: readonly string[];
@@ -106,7 +111,7 @@ function readExample(home: string, folder: string, chapter: string): Example {
   const [number, name] = [folder.slice(0, 2), folder.slice(3)];
   const read = (...files: readonly string[]): string => {
     const found = files.find((file) => existsSync(join(home, folder, file)));
-    if (found !== undefined) return readFileSync(join(home, folder, found), "utf8");
+    if (found !== undefined) return readText(join(home, folder, found));
     throw new ExampleIncompleteError(folder, `has no ${files.join(" and no ")}`);
   };
   const programs = LANGUAGES.map((language) => {
@@ -126,7 +131,7 @@ function readReadme(folder: string, text: string): Description {
   const [heading = "", shows, ...rest] = text
     .trim()
     .split(/\n{2,}/)
-    .map((paragraph) => paragraph.replaceAll("\n", " "));
+    .map((paragraph) => paragraph.replace(/\n */g, " "));
   if (!heading.startsWith("# ") || shows === undefined) {
     throw new ExampleIncompleteError(
       folder,

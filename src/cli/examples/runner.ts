@@ -4,7 +4,8 @@
  * Invariants:
  * - The outcome of a program is text, as shown on a terminal: its standard output, then its standard error,
  *   then its exit status unless that is 0.
- * - A language that is not installed is a result, not an error.
+ * - A language that is not installed is a result, not an error. A placeholder that only fails, such as the
+ *   `python3` of a new Windows or macOS, counts as not installed.
  * - Nothing is written next to the sources. Build output is removed when the runner is closed.
  */
 
@@ -13,7 +14,7 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import type { Example, LanguageName, Program } from "./catalogue.ts";
+import { type Example, type LanguageName, type Program, ROOT } from "./catalogue.ts";
 
 /** The outcome of a program. */
 export type Outcome =
@@ -63,6 +64,7 @@ export class Runner implements AsyncDisposable {
   readonly #typescript: TypeScriptStart;
   readonly #binaries: string;
   readonly #hasGo: boolean;
+  #python: Promise<string | undefined> | undefined;
 
   private constructor(root: string, typescript: TypeScriptStart, binaries: string, hasGo: boolean) {
     this.#root = root;
@@ -95,23 +97,28 @@ export class Runner implements AsyncDisposable {
    */
   async run(example: Example, program: Program): Promise<Outcome> {
     const { language, file } = program;
-    if (language.name === "go" && !this.#hasGo) return { kind: "not installed", what: "Go" };
-    const ending = await execute(this.#commandOf(example, program), this.#root);
+    const command = await this.#commandOf(example, program);
+    const ending = command && (await execute(command, this.#root));
     if (ending === undefined) return { kind: "not installed", what: language.title };
     if (ending.late) throw new ProgramTimeoutError(file, LIMIT_MS, ending.stdout + ending.stderr);
     return { kind: "ended", text: terminalText(language.name, ending) };
   }
 
-  #commandOf(example: Example, program: Program): readonly string[] {
+  /** Returns undefined if the language is not installed. */
+  async #commandOf(example: Example, program: Program): Promise<readonly string[] | undefined> {
     switch (program.language.name) {
       case "ts":
       case "threads":
         return this.#typescript(example, program);
       case "go":
-        return [join(this.#binaries, executable(example.folder))];
-      case "py":
+        return this.#hasGo ? [join(this.#binaries, executable(example.folder))] : undefined;
+      case "py": {
+        this.#python ??= findPython();
+        const python = await this.#python;
+        if (python === undefined) return undefined;
         // -B: writes no compiled files next to the sources.
-        return [PYTHON, "-B", join(this.#root, "examples", example.folder, program.file)];
+        return [python, "-B", join(this.#root, "examples", example.folder, program.file)];
+      }
     }
   }
 
@@ -126,11 +133,25 @@ export class Runner implements AsyncDisposable {
 }
 
 const onWindows = process.platform === "win32";
-const PYTHON = onWindows ? "python" : "python3";
 const executable = (name: string): string => (onWindows ? `${name}.exe` : name);
+
+/** Returns the command of a working Python 3, or undefined if there is none. */
+export async function findPython(): Promise<string | undefined> {
+  for (const name of onWindows ? ["python", "py", "python3"] : ["python3", "python"]) {
+    if (await prints([name, "--version"], "Python 3.")) return name;
+  }
+  return undefined;
+}
+
+/** Whether `command` starts, succeeds and prints a text that begins with `start`. */
+async function prints(command: readonly string[], start: string): Promise<boolean> {
+  const ending = await execute(command, ROOT).catch(() => undefined);
+  return ending?.status === 0 && ending.stdout.startsWith(start);
+}
 
 /** Builds the Go programs of `examples` into a folder. Returns false if Go is not installed. */
 async function buildGo(root: string, examples: readonly Example[], into: string): Promise<boolean> {
+  if (!(await prints(["go", "version"], "go version"))) return false;
   await mkdir(into, { recursive: true });
   const packages = examples.map(({ folder }) => `./${folder}`);
   // Without -buildvcs=false Go runs git in the folder, which need not be a repository.
