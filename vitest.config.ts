@@ -1,7 +1,6 @@
 // The test projects. Vitest runs them in alphabetical order:
 // - "examples" runs the examples in each of their languages.
-// - "isolated" is the default: each file has its own process. Many of these tests wait for servers, so they come
-//   early, while the other stages of `npm test` can use the cores.
+// - "isolated" is the default: each file has its own process.
 // - "seeds" runs many seeds of the simulator, in files named .seeds.test.ts, and takes longer.
 // - "threads" starts worker threads.
 // - "unisolated" has the tests that depend on no global state, so their files can share a process and its modules.
@@ -9,9 +8,11 @@
 // by its name, as the examples do.
 
 import { availableParallelism } from "node:os";
+import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import manifest from "./package.json" with { type: "json" };
 import { importCompiled } from "./test/compiled.ts";
+import { leftOut } from "./test/selection.ts";
 
 /** The source of each entry point of the package. */
 const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
@@ -20,10 +21,12 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
     : [
         {
           find: new RegExp(`^goroutine-kit${subpath.slice(1)}$`),
-          replacement: new URL(
-            target.default.replace("./dist/", "./src/").replace(/\.js$/, ".ts"),
-            import.meta.url,
-          ).pathname,
+          replacement: fileURLToPath(
+            new URL(
+              target.default.replace("./dist/", "./src/").replace(/\.js$/, ".ts"),
+              import.meta.url,
+            ),
+          ),
         },
       ],
 );
@@ -43,7 +46,7 @@ const execArgv = ["--enable-source-maps"];
 // connect to no other machine.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
-export default defineConfig({
+export default defineConfig(({ mode }) => ({
   resolve: { alias: sources },
   test: {
     // Some tests wait, for which one more worker than cores is useful.
@@ -52,9 +55,10 @@ export default defineConfig({
     hookTimeout: 120_000,
     coverage: { provider: "v8", include: ["src/**/*.ts"], reporter: ["text-summary", "html"] },
     testTimeout: 60_000,
+    // The progress has a line for each file, and for each test that takes longer than this.
+    slowTestThreshold: 20_000,
     projects: [
       {
-        extends: true,
         test: {
           name: "unisolated",
           include: [unisolated],
@@ -64,7 +68,6 @@ export default defineConfig({
         },
       },
       {
-        extends: true,
         test: {
           name: "isolated",
           include: ["test/**/*.test.ts"],
@@ -73,13 +76,11 @@ export default defineConfig({
         },
       },
       {
-        extends: true,
         plugins,
         test: { name: "threads", include: [threads], exclude: [seeds], execArgv, globalSetup },
       },
-      { extends: true, test: { name: "examples", include: ["test/examples/**/*.test.ts"] } },
+      { test: { name: "examples", include: ["test/examples/**/*.test.ts"] } },
       {
-        extends: true,
         plugins,
         test: {
           name: "seeds",
@@ -89,6 +90,10 @@ export default defineConfig({
           testTimeout: 160_000,
         },
       },
-    ],
+    ].map((project) => ({
+      ...project,
+      extends: true as const,
+      test: { ...project.test, exclude: [...(project.test.exclude ?? []), ...leftOut(mode)] },
+    })),
   },
-});
+}));

@@ -1,6 +1,6 @@
 // `npm run check`, to run while editing: format, lint, types, the tests of the sources themselves, and the
 // tests of all folders changed since the last commit, without the long runs over many seeds. `npm run check
-// -- src/csp` selects folders. `npm test` runs everything.
+// -- src/csp` selects folders. `npm test` and `npm run test:long` run the rest.
 
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";

@@ -111,7 +111,10 @@ for (const section of sections) {
     notApplicable++;
   }
 }
-const differential = reportDifferential(results, await goVersion());
+// A report of `npm test` lacks the random programs, which belong to the long tests.
+const hasPrograms =
+  report === undefined || results.some(({ file }) => file.startsWith("differential/differential."));
+const differential = !hasPrograms || reportDifferential(results, await goVersion());
 
 console.log();
 console.log(`${held} of ${all} names hold, ${notApplicable} do not apply`);

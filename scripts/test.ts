@@ -1,8 +1,8 @@
-// `npm test`: runs everything that must pass before a change is complete. `npm test -- lint types` runs only
-// these stages and those they need. If a stage fails, its output follows its line, and the others still run.
-// In the total, each vitest test and each other stage counts as one.
+// `npm test` runs the product's tests, which need only Node. `npm run test:long` runs all other checks. Either takes
+// the names of stages, as in `npm test -- lint types`, and then runs only these and those they need. If a stage fails,
+// the others still run. In the total, each vitest test and each other stage counts as one.
 //
-// To add a check, add a line to the table `stages`.
+// Invariant: in CI, a long check that could not run has failed.
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -10,7 +10,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { SUITES } from "../bench/suites.ts";
-import { type Command, runCommand } from "./command.ts";
+import { type Command, isCi, runCommand } from "./command.ts";
 
 /** The counts of a stage, and its output. */
 interface Outcome {
@@ -19,6 +19,9 @@ interface Outcome {
   readonly skipped: number;
   readonly output: string;
 }
+
+/** The two parts of the tests; see test/selection.ts. */
+type Mode = "quick" | "long";
 
 interface Stage {
   readonly name: string;
@@ -40,20 +43,30 @@ const { name, version, scripts } = JSON.parse(readFileSync("package.json", "utf8
 };
 /** The package as it would be published. */
 const tarball = join(scratch, `${name}-${version}.tgz`);
-/** The results of all of vitest's tests. */
-const report = join(scratch, "report.json");
+/** The file with the results of a run of vitest. */
+const reportOf = (mode: Mode) => join(scratch, `${mode}.json`);
 
 /** The comparison runs all programs of its suites, so one row is enough to test the command of each. */
 const oneRow = new Map(
   SUITES.map(({ name: suite, rows: [row = ""] }) => [`bench:${suite}`, ["--only", row]]),
 );
 
-const stages: readonly Stage[] = [
-  // First, since it takes longer than all others together.
-  { name: "tests", run: runVitest },
+const quickStages: readonly Stage[] = [
+  { name: "tests", run: () => runVitest("quick") },
+  {
+    name: "conformance",
+    needs: "tests",
+    run: each(["npm", "run", "conformance", "--", "--report", reportOf("quick")]),
+  },
+];
+
+const longStages: readonly Stage[] = [
+  // First, since it takes longest.
+  { name: "long-tests", run: () => runVitest("long") },
   { name: "format", run: each(["biome", "ci", "--colors=off", "."]) },
   { name: "lint", run: each(["oxlint"]) },
   { name: "types", run: each(["tsc"]) },
+  { name: "api", run: each(["npm", "run", "api", "--", "--check"]) },
   { name: "build", run: each(["npm", "pack", "--pack-destination", scratch]) },
   {
     name: "benchmarks",
@@ -83,12 +96,17 @@ const stages: readonly Stage[] = [
       ["npm", "run", "test:package", "--", "--quick", "--package", tarball],
     ),
   },
-  {
-    name: "conformance",
-    needs: "tests",
-    run: each(["npm", "run", "conformance", "--", "--report", report]),
-  },
 ];
+
+const stages = [...quickStages, ...longStages];
+
+/** Former names of stages. */
+const aliases = new Map([
+  ["house", "tests"],
+  ["unit", "tests"],
+  ["seeds", "long-tests"],
+  ["examples", "long-tests"],
+]);
 
 /**
  * Runs all commands in order, even if some fail. The stage passes if all pass. It fails if there are no
@@ -101,7 +119,8 @@ function each(...commands: readonly Command[]): () => Promise<Outcome> {
     for (const command of commands) {
       const { passed, output } = await runCommand(command);
       all += `${output}\n`;
-      if (!passed) failure += `$ ${command.join(" ")}\n${output}\n`;
+      if (!passed || (isCi && notRun(output) !== ""))
+        failure += `$ ${command.join(" ")}\n${output}\n`;
     }
     return failure === ""
       ? { passed: 1, failed: 0, skipped: 0, output: all }
@@ -117,48 +136,54 @@ interface VitestReport {
 }
 
 /**
- * Runs all vitest tests and takes the counts from the JSON report, which it leaves in `report`. A run that
+ * Runs vitest, shows its progress, and takes the counts from its JSON report. A run that
  * fails without a failed test, because of a file that does not load, an uncaught error or no tests at all,
  * counts as one failure.
  */
-async function runVitest(): Promise<Outcome> {
-  const reporters = ["--reporter=dot", "--reporter=json", `--outputFile.json=${report}`];
+async function runVitest(mode: Mode): Promise<Outcome> {
+  const report = reportOf(mode);
+  const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
   const { passed, output } = await runCommand(
-    ["vitest", "run", ...reporters],
+    ["vitest", "run", "--mode", mode, ...reporters],
     process.cwd(),
     vitestLimitMs,
+    (text) => process.stdout.write(text),
   );
   const results = await readFile(report, "utf8").then(
     (text) => JSON.parse(text) as VitestReport,
     () => undefined,
   );
-  const failed = results?.numFailedTests ?? 0;
-  return {
-    passed: results?.numPassedTests ?? 0,
-    failed: passed || failed > 0 ? failed : 1,
-    skipped: (results?.numPendingTests ?? 0) + (results?.numTodoTests ?? 0),
-    output,
-  };
+  const failed = Math.max(results?.numFailedTests ?? 1, passed ? 0 : 1);
+  const skipped = (results?.numPendingTests ?? 0) + (results?.numTodoTests ?? 0);
+  const counts =
+    isCi && mode === "long" ? { failed: failed + skipped, skipped: 0 } : { failed, skipped };
+  const reason =
+    counts.failed > failed ? `\n${skipped} tests could not run, which in CI is a failure` : "";
+  return { passed: results?.numPassedTests ?? 0, ...counts, output: notRun(output) + reason };
 }
 
-/** Returns the stages with these names and those they need, or all stages. */
+/** Returns the stages with these names and those they need. */
 function select(names: readonly string[]): readonly Stage[] {
   const unknown = names.filter((name) => !stages.some((stage) => stage.name === name));
   if (unknown.length > 0) {
     const known = stages.map((stage) => stage.name).join(", ");
     throw new RangeError(`unknown stage ${unknown.join(", ")}; choose from ${known}`);
   }
-  if (names.length === 0) return stages;
   const needed = stages.flatMap(({ name, needs }) => (names.includes(name) ? [name, needs] : []));
   return stages.filter((stage) => needed.includes(stage.name));
 }
 
 function readStages(): readonly Stage[] {
   try {
-    return select(parseArgs({ allowPositionals: true }).positionals);
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: { long: { type: "boolean" } },
+    });
+    if (positionals.length === 0) return values.long ? longStages : quickStages;
+    return select(positionals.map((name) => aliases.get(name) ?? name));
   } catch (error) {
     console.error(error instanceof Error ? error.message : String(error));
-    console.error("\nusage: npm test -- [STAGE ...]");
+    console.error("\nusage: npm test -- [--long] [STAGE ...]");
     process.exit(2);
   }
 }

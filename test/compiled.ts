@@ -7,7 +7,7 @@
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plugin } from "vitest/config";
 import manifest from "../package.json" with { type: "json" };
@@ -52,7 +52,7 @@ export default function compile(): void {
 
 /** The path of the compiled form of a source file. */
 export function compiledFile(source: string): string {
-  return source.replace(root, `${compiledRoot}/`).replace(/\.ts$/, ".js");
+  return join(compiledRoot, relative(root, source)).replace(/\.ts$/, ".js");
 }
 
 /** The arguments for `node` to run the compiled form of `source`. */
@@ -66,7 +66,7 @@ export const importCompiled: Plugin = {
   enforce: "pre",
   async resolveId(id, importer, options) {
     const found = await this.resolve(id, importer, { ...options, skipSelf: true });
-    const path = found?.id.startsWith(root) ? found.id.slice(root.length) : "";
+    const path = found === null ? "" : relative(root, found.id).replaceAll(sep, "/");
     const isCompiled =
       path.endsWith(".ts") &&
       !path.endsWith(".test.ts") &&

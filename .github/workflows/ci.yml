@@ -1,5 +1,5 @@
-# Runs all tests on each supported version of Node, and tests the packed package in other runtimes, browsers, tools and
-# operating systems.
+# Runs the README's two commands on each system and version of Node, all checks on Debian, and the packed package in
+# other runtimes, browsers and tools.
 name: ci
 
 on:
@@ -11,29 +11,45 @@ permissions:
   contents: read
 
 jobs:
-  test:
-    name: test on node ${{ matrix.node }}
-    runs-on: ubuntu-latest
+  readme:
+    name: node ${{ matrix.node }} on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
+        os: [ubuntu-latest, macos-latest, windows-latest]
+        node: [20, 24]
+        include:
+          - { os: ubuntu-latest, node: 22 }
+          - { os: ubuntu-latest, node: 26 }
+    defaults:
+      run:
+        shell: bash # PowerShell drops the -- of npm's arguments
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - uses: actions/setup-go@v5
-        with:
-          go-version: stable
-          cache: false
-      - uses: actions/setup-python@v5
-        with:
-          python-version: "3.11"
       - run: npm ci
       - run: npm test
+      - run: npm start -- --quick
+      - run: npm run test:package -- --quick node git command tsx vitest typescript
+
+  all:
+    name: all checks, with Go, Python, NATS, etcd and browsers
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    container:
+      image: node:20-bookworm
+      options: --init --privileged # a test of the directory lock creates namespaces
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # some tests run earlier releases
+      - run: git config --global --add safe.directory '*'
+      - run: bash .ci/run
 
   package:
     name: packed, in the runtimes, browsers and tools of its users
@@ -47,20 +63,3 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:package
-
-  platforms:
-    name: packed, on ${{ matrix.os }}
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [windows-latest, macos-latest]
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-          cache: npm
-      - run: npm ci
-      - run: npm run test:package -- --quick
