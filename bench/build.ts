@@ -8,7 +8,7 @@
 
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { copyFile, mkdir, rm, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -17,6 +17,7 @@ const run = promisify(execFile);
 
 export const ROOT = fileURLToPath(new URL("..", import.meta.url));
 export const BENCH_DIST = join(ROOT, "bench", "dist");
+export const BUILT_SUITES = join(BENCH_DIST, "bench", "suites");
 
 /** The program of a language: the command that starts it, and the language's version. */
 export interface Toolchain {
@@ -28,35 +29,25 @@ let built: Promise<void> | undefined;
 
 /** Builds the package and the benchmark, once per process. */
 export function buildPrograms(): Promise<void> {
-  built ??= buildPackage().then(buildBenchmark);
+  built ??= compile();
   return built;
 }
 
-/**
- * Builds the package as it is published, but next to the benchmark. Changes to the sources or to dist during
- * a run therefore have no effect. Types are checked elsewhere.
- */
-async function buildPackage(): Promise<void> {
-  const home = join(BENCH_DIST, "node_modules", "goroutine-kit");
-  const stamp = join(home, "package.json");
-  if (existsSync(stamp) && newest(join(ROOT, "src")) <= statSync(stamp).mtimeMs) return;
-  await rm(home, { recursive: true, force: true });
-  await compile("tsconfig.package.json");
-  await copyFile(join(ROOT, "package.json"), stamp);
-}
+/** The folders with the sources of measured processes. */
+const SOURCES = ["src", "examples", "bench/harness", "bench/suites"];
 
-/** Strips the types from the benchmark; they are checked elsewhere. */
-async function buildBenchmark(): Promise<void> {
-  await mkdir(BENCH_DIST, { recursive: true });
-  // A package of its own, so that "goroutine-kit" resolves to the copy built next to it.
-  await writeFile(join(BENCH_DIST, "package.json"), '{ "private": true, "type": "module" }\n');
-  await compile("tsconfig.json");
-}
-
-async function compile(config: string): Promise<void> {
+/** Compiles into a folder of its own, so that changes to the sources or to dist during a run have no effect. */
+async function compile(): Promise<void> {
+  const manifest = join(BENCH_DIST, "package.json");
+  const changedMs = Math.max(...SOURCES.map((folder) => newest(join(ROOT, folder))));
+  if (existsSync(BUILT_SUITES) && existsSync(manifest) && changedMs <= statSync(manifest).mtimeMs)
+    return;
   const compiler = fileURLToPath(import.meta.resolve("typescript/package.json"));
   const tsc = join(compiler, "..", "bin", "tsc");
-  await runOrExplain(process.execPath, [tsc, "-p", join(ROOT, "bench", config)]);
+  await runOrExplain(process.execPath, [tsc, "-p", join(ROOT, "bench", "tsconfig.json")]);
+  // With this manifest, "goroutine-kit" resolves to the copy that was just compiled.
+  const published = await readFile(join(ROOT, "package.json"), "utf8");
+  await writeFile(manifest, published.replaceAll('"./dist/', '"./src/'));
 }
 
 /** Additional options of a Go build. */

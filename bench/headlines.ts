@@ -3,8 +3,8 @@
  * libraries.
  */
 
-import type { Answer, AnsweredSuite } from "./result-set.ts";
-import { figure } from "./words.ts";
+import type { Answer, AnsweredSuite } from "../src/cli/compare/rounds/result-set.ts";
+import { figure } from "../src/cli/compare/text/words.ts";
 
 /** Returns one sentence for each question that the run has answered. */
 export function headlinesOf(suites: readonly AnsweredSuite[]): readonly string[] {

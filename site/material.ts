@@ -2,12 +2,12 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ResultSet } from "../bench/result-set.ts";
+import type { ResultSet } from "../src/cli/compare/rounds/result-set.ts";
 import { ROOT } from "../src/cli/examples/catalogue.ts";
-import { recordTraces } from "./compare/trace.ts";
-import { allExamples, type Comparison, compare } from "./metrics/comparison.ts";
-import { openMeasurer } from "./metrics/measure.ts";
-import { groupsUnder, twinGroups } from "./metrics/sources.ts";
+import { allExamples, type Comparison, compare } from "../src/cli/metrics/comparison.ts";
+import { openMeasurer } from "../src/cli/metrics/measure.ts";
+import { groupsUnder, twinGroups } from "../src/cli/metrics/sources.ts";
+import { recordTraces } from "./trace/record.ts";
 import type { Trace } from "./trace/trace.ts";
 
 export interface Material {

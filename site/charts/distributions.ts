@@ -4,9 +4,12 @@
  */
 
 import * as Plot from "@observablehq/plot";
-import type { AnsweredRow as Row, SummedSubject as Subject } from "../../bench/result-set.ts";
-import type { Measured } from "../../bench/suite.ts";
-import { amount } from "../amount.ts";
+import type {
+  AnsweredRow as Row,
+  SummedSubject as Subject,
+} from "../../src/cli/compare/rounds/result-set.ts";
+import type { Measured } from "../../src/cli/compare/rounds/suite.ts";
+import { amount } from "../../src/cli/compare/text/amount.ts";
 import { type Chart, draw } from "./draw.ts";
 import { powers } from "./ranges.ts";
 import { MARK_DY, rowLabels, rowLayout } from "./rows.ts";

@@ -4,7 +4,7 @@
  * Invariant: only questions that the run has decided become claims.
  */
 
-import type { Answer } from "../../bench/result-set.ts";
+import type { Answer } from "../../src/cli/compare/rounds/result-set.ts";
 import { rangesChart } from "../charts/ranges.ts";
 import { type Block, charts, escaped, heading, paragraph } from "../document/document.ts";
 import type { Facts, RowId } from "./facts.ts";

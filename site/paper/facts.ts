@@ -6,13 +6,13 @@
  */
 
 import { basename } from "node:path";
-import type { Answer, AnsweredRow as Row } from "../../bench/result-set.ts";
-import type { SubjectPlan } from "../../bench/suite.ts";
-import { amount } from "../amount.ts";
+import type { Answer, AnsweredRow as Row } from "../../src/cli/compare/rounds/result-set.ts";
+import type { SubjectPlan } from "../../src/cli/compare/rounds/suite.ts";
+import { amount } from "../../src/cli/compare/text/amount.ts";
+import type { Comparison } from "../../src/cli/metrics/comparison.ts";
+import { type Totals, totalsOf } from "../../src/cli/metrics/measure.ts";
 import type { Pair } from "../charts/complexity.ts";
 import type { Material } from "../material.ts";
-import type { Comparison } from "../metrics/comparison.ts";
-import { type Totals, totalsOf } from "../metrics/measure.ts";
 
 export type Idiom = NonNullable<SubjectPlan["idiom"]>;
 

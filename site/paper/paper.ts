@@ -1,6 +1,6 @@
 /** Builds the paper as a document from the material of one run. */
 
-import type { ResultSet } from "../../bench/result-set.ts";
+import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
 import { marked } from "../charts/draw.ts";
 import { type Block, type Document, escaped, notice } from "../document/document.ts";
 import type { Material } from "../material.ts";

@@ -49,6 +49,11 @@ const COMMANDS: readonly Command[] = [
     summary: "test Raft clusters in virtual time, with injected faults",
     run: async (args, terminal) => (await import("./simulate.ts")).simulate(args, terminal),
   },
+  {
+    name: "metrics",
+    summary: "measure the length and complexity of TypeScript, Go and Python sources",
+    run: async (args, terminal) => (await import("./metrics.ts")).metrics(args, terminal),
+  },
 ];
 
 const WIDEST = Math.max(...COMMANDS.map(({ name }) => name.length));

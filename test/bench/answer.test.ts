@@ -8,10 +8,10 @@ import {
   ratioOf,
   type Verdict,
   verdictOf,
-} from "../../bench/answer.ts";
-import { runInterleaved } from "../../bench/interleaved.ts";
-import type { RowPlan, SubjectPlan } from "../../bench/suite.ts";
-import { ONE_OPERATION } from "../../bench/work.ts";
+} from "../../src/cli/compare/rounds/answer.ts";
+import { runInterleaved } from "../../src/cli/compare/rounds/interleaved.ts";
+import type { RowPlan, SubjectPlan } from "../../src/cli/compare/rounds/suite.ts";
+import { ONE_OPERATION } from "../../src/cli/compare/rounds/work.ts";
 import { oneByOne } from "./suites.ts";
 
 const one: SubjectPlan = { name: "one", title: "one", side: "ours" };

@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 const root = join(import.meta.dirname, "../..");
 
 function bench(name: string, ...args: string[]): Promise<{ status: number; text: string }> {
-  const program = ["--import", "tsx", join("bench", name, "run.ts"), ...args];
+  const program = ["--import", "tsx", join("bench", "suites", name, "run.ts"), ...args];
   return new Promise((resolve) => {
     execFile(process.execPath, program, { cwd: root }, (error, stdout, stderr) => {
       resolve({ status: Number(error?.code ?? 0), text: stdout + stderr });

@@ -1,9 +1,14 @@
 /** Comparisons: the results of several suites, with an answer for each question. */
 
 import { describe, expect, it } from "vitest";
-import { type ComparisonRequest, comparisonOf, namesOf } from "../../bench/comparison.ts";
-import type { Outcome, RowPlan, Suite } from "../../bench/suite.ts";
-import { workOf } from "../../bench/work.ts";
+import { headlinesOf } from "../../bench/headlines.ts";
+import {
+  type ComparisonRequest,
+  comparisonOf,
+  namesOf,
+} from "../../src/cli/compare/rounds/comparison.ts";
+import type { Outcome, RowPlan, Suite } from "../../src/cli/compare/rounds/suite.ts";
+import { workOf } from "../../src/cli/compare/rounds/work.ts";
 import { type Outcomes, suitesOf } from "./suites.ts";
 
 const request: ComparisonRequest = {
@@ -16,7 +21,7 @@ const request: ComparisonRequest = {
 };
 
 async function resultsOf(found: Outcomes, changes: Partial<ComparisonRequest> = {}) {
-  const comparison = comparisonOf({ ...request, ...changes }, suitesOf(found));
+  const comparison = comparisonOf({ ...request, ...changes }, suitesOf(found), headlinesOf);
   await comparison.measure(() => {});
   return comparison.results();
 }

@@ -1,9 +1,18 @@
 /** Interleaved measurement: the order of rows and subjects, and the number of rounds. */
 
 import { describe, expect, it } from "vitest";
-import { type Progress, type RunRequest, runInterleaved } from "../../bench/interleaved.ts";
-import type { Measured, Outcome, RowPlan, SubjectPlan } from "../../bench/suite.ts";
-import { ONE_OPERATION, workOf } from "../../bench/work.ts";
+import {
+  type Progress,
+  type RunRequest,
+  runInterleaved,
+} from "../../src/cli/compare/rounds/interleaved.ts";
+import type {
+  Measured,
+  Outcome,
+  RowPlan,
+  SubjectPlan,
+} from "../../src/cli/compare/rounds/suite.ts";
+import { ONE_OPERATION, workOf } from "../../src/cli/compare/rounds/work.ts";
 import { type MeasureOne, oneByOne } from "./suites.ts";
 
 const ours: SubjectPlan = { name: "ours", title: "ours", side: "ours" };

@@ -8,9 +8,9 @@ import {
   measureSpeed,
   measureWake,
   type Surroundings,
-} from "../../bench/channels/measure.ts";
-import { pingPong } from "../../bench/channels/workloads/ping-pong.ts";
-import { spawn } from "../../bench/channels/workloads/spawn.ts";
+} from "../../bench/harness/measure.ts";
+import { pingPong } from "../../bench/suites/channels/workloads/ping-pong.ts";
+import { spawn } from "../../bench/suites/channels/workloads/spawn.ts";
 
 /** A program that takes `nsPerOperation`, and records the sizes it ran. */
 function programTaking(nsPerOperation: number) {

@@ -5,8 +5,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { runInTurn } from "../../bench/measured-process.ts";
-import type { Start } from "../../bench/one-core.ts";
+import { runInTurn } from "../../src/cli/compare/processes/measured-process.ts";
+import type { Start } from "../../src/cli/compare/processes/one-core.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-turns-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,14 +3,14 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { onOneCore, onOneCoreOnceWarm } from "../../bench/one-core.ts";
+import { onOneCore, onOneCoreOnceWarm } from "../../src/cli/compare/processes/one-core.ts";
 
 const coresOf = `/^Cpus_allowed_list:\\s*(.*)$/m.exec(readFileSync("/proc/self/status", "utf8"))[1]`;
 
 it.runIf(process.platform === "linux")(
   "a Node process is pinned to one core after it has warmed up",
   () => {
-    const module = join(import.meta.dirname, "../../bench/one-core.ts");
+    const module = join(import.meta.dirname, "../../src/cli/compare/processes/one-core.ts");
     const script = `
     import { readFileSync } from "node:fs";
     import { stayOnOneCore } from ${JSON.stringify(module)};

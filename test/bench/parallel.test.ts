@@ -1,13 +1,13 @@
 /** The worker-thread benchmark: its payloads, expected answers, peers and aims. */
 
 import { describe, expect, it } from "vitest";
-import { type Aim, reached } from "../../bench/parallel/aims.ts";
-import { KINDS, PAYLOADS, weightOf } from "../../bench/parallel/payload.ts";
-import { type Abilities, peerOf } from "../../bench/parallel/peer.ts";
-import { countPrimes } from "../../bench/parallel/primes.ts";
-import { CPU_PARTS, WORKLOAD_NAMES, WORKLOADS } from "../../bench/parallel/workload.ts";
-import type { Row } from "../../bench/suite.ts";
-import { ONE_OPERATION } from "../../bench/work.ts";
+import { type Aim, reached } from "../../bench/suites/parallel/aims.ts";
+import { KINDS, PAYLOADS, weightOf } from "../../bench/suites/parallel/payload.ts";
+import { type Abilities, peerOf } from "../../bench/suites/parallel/peer.ts";
+import { countPrimes } from "../../bench/suites/parallel/primes.ts";
+import { CPU_PARTS, WORKLOAD_NAMES, WORKLOADS } from "../../bench/suites/parallel/workload.ts";
+import type { Row } from "../../src/cli/compare/rounds/suite.ts";
+import { ONE_OPERATION } from "../../src/cli/compare/rounds/work.ts";
 
 describe("a payload", () => {
   it.each(PAYLOADS)("of %s has the expected checksum", (payload) => {

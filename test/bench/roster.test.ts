@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { LATENCY_AIMS_MS, OUR_PEERS, RATIO_AIMS } from "../../bench/channels/aims.ts";
-import { REFERENCE, ROSTER } from "../../bench/channels/roster.ts";
-import { WORKLOADS } from "../../bench/channels/workloads/all.ts";
+import { LATENCY_AIMS_MS, OUR_PEERS, RATIO_AIMS } from "../../bench/suites/channels/aims.ts";
+import { REFERENCE, ROSTER } from "../../bench/suites/channels/roster.ts";
+import { WORKLOADS } from "../../bench/suites/channels/workloads/all.ts";
 
 const libraries = ROSTER.flatMap(({ subject: { name }, runtime }) =>
   runtime.kind === "node" ? [{ name, file: runtime.module.replace(/\.js$/, ".ts") }] : [],
@@ -17,7 +17,9 @@ describe("the roster", () => {
   });
 
   it.each(libraries)("has the programs of $name", ({ file }) => {
-    expect(existsSync(new URL(file, new URL("../../bench/channels/", import.meta.url)))).toBe(true);
+    expect(
+      existsSync(new URL(file, new URL("../../bench/suites/channels/", import.meta.url))),
+    ).toBe(true);
   });
 
   it("contains the reference of all ratios", () => {

@@ -8,8 +8,8 @@ import type {
   RowPlan,
   SubjectPlan,
   Suite,
-} from "../../bench/suite.ts";
-import { ONE_OPERATION } from "../../bench/work.ts";
+} from "../../src/cli/compare/rounds/suite.ts";
+import { ONE_OPERATION } from "../../src/cli/compare/rounds/work.ts";
 
 /** The samples of each subject, one per round, or its outcome; by `suite/row` and the subject's name. */
 export type Outcomes = Readonly<

@@ -1,9 +1,9 @@
 /** Answers and ratios in words. */
 
 import { describe, expect, it } from "vitest";
-import { verdictOf } from "../../bench/answer.ts";
-import type { RowPlan, SubjectPlan } from "../../bench/suite.ts";
-import { answerInWords, figure } from "../../bench/words.ts";
+import { verdictOf } from "../../src/cli/compare/rounds/answer.ts";
+import type { RowPlan, SubjectPlan } from "../../src/cli/compare/rounds/suite.ts";
+import { answerInWords, figure } from "../../src/cli/compare/text/words.ts";
 
 const go: SubjectPlan = { name: "go-1", title: "Go, one core", side: "language" };
 

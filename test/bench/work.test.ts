@@ -1,14 +1,14 @@
 /** Subjects are compared only if they did the same work. */
 
 import { describe, expect, it } from "vitest";
-import { argumentOf, readAsked, sizeFault } from "../../bench/asked.ts";
-import { WORKLOADS as CHANNELS } from "../../bench/channels/workloads/all.ts";
-import { WORKLOADS as PARALLEL } from "../../bench/parallel/workload.ts";
-import { type JudgedWorkload, judge, type Line } from "../../bench/programs.ts";
-import type { Effort } from "../../bench/suite.ts";
+import { argumentOf, readAsked, sizeFault } from "../../bench/harness/asked.ts";
+import { type JudgedWorkload, judge, type Line } from "../../bench/harness/programs.ts";
+import { WORKLOADS as CHANNELS } from "../../bench/suites/channels/workloads/all.ts";
+import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
-import { differenceInWords } from "../../bench/words.ts";
-import { differenceInWork, ONE_OPERATION, workOf } from "../../bench/work.ts";
+import type { Effort } from "../../src/cli/compare/rounds/suite.ts";
+import { differenceInWork, ONE_OPERATION, workOf } from "../../src/cli/compare/rounds/work.ts";
+import { differenceInWords } from "../../src/cli/compare/text/words.ts";
 
 const messages = (each: number) => ({ work: [workOf("messages a commit", each)] });
 

@@ -1,18 +1,13 @@
 /** The expected answers of the channel workloads. */
 
 import { describe, expect, it } from "vitest";
-import {
-  SIZE_STEP,
-  sizeFor,
-  sumBelow,
-  WORKLOAD_NAMES,
-  type WorkloadName,
-} from "../../bench/channels/workload.ts";
-import { WORKLOADS } from "../../bench/channels/workloads/all.ts";
-import { firstPrimes } from "../../bench/channels/workloads/sieve.ts";
-import { judge as judgeLine, type Line } from "../../bench/programs.ts";
-import type { Outcome } from "../../bench/suite.ts";
-import { ONE_OPERATION } from "../../bench/work.ts";
+import { judge as judgeLine, type Line } from "../../bench/harness/programs.ts";
+import { SIZE_STEP, sizeFor, sumBelow } from "../../bench/harness/size.ts";
+import { WORKLOAD_NAMES, type WorkloadName } from "../../bench/suites/channels/workload.ts";
+import { WORKLOADS } from "../../bench/suites/channels/workloads/all.ts";
+import { firstPrimes } from "../../bench/suites/channels/workloads/sieve.ts";
+import type { Outcome } from "../../src/cli/compare/rounds/suite.ts";
+import { ONE_OPERATION } from "../../src/cli/compare/rounds/work.ts";
 
 function line(workload: WorkloadName, size: number, answer: number): Line<WorkloadName> {
   return { workload, size, answer, value: 12, batches: [12] };

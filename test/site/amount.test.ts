@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { amount, digits } from "../../site/amount.ts";
+import { amount, digits } from "../../src/cli/compare/text/amount.ts";
 
 describe("amount", () => {
   it.each([

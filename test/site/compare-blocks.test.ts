@@ -1,14 +1,14 @@
 // The terminal output of the comparison.
 
 import { describe, expect, it } from "vitest";
-import { roundText } from "../../bench/progress.ts";
+import { roundText } from "../../bench/report/progress.ts";
 import {
   renderAnswered,
   renderBlocks,
   renderFailures,
   renderMissing,
   renderRight,
-} from "../../site/compare/blocks.ts";
+} from "../../src/cli/compare/text/blocks.ts";
 import { resultsOf } from "./results.ts";
 
 const wide = { width: 120, eachLibrary: false };

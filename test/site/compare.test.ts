@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { ResultSet } from "../../bench/result-set.ts";
-import { compare } from "../../site/compare.ts";
+import { compare } from "../../bench/start.ts";
+import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
 import { runCaptured } from "../run-captured.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-compare-"));

@@ -5,8 +5,8 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import type { Comparison } from "../../site/metrics/comparison.ts";
-import { metrics } from "../../site/metrics.ts";
+import type { Comparison } from "../../src/cli/metrics/comparison.ts";
+import { metrics } from "../../src/cli/metrics.ts";
 import { runCaptured } from "../run-captured.ts";
 import { createFolder } from "../temporary-folder.ts";
 
@@ -27,7 +27,7 @@ const run = (...args: string[]) => runCaptured((output) => metrics(args, output)
 /** Runs the command as a separate process in the folder `cwd`. */
 function runProgram(cwd: string) {
   const loader = new URL("../../node_modules/tsx/dist/esm/index.mjs", import.meta.url);
-  const program = fileURLToPath(new URL("../../site/metrics.ts", import.meta.url));
+  const program = fileURLToPath(new URL("../../src/cli/metrics.ts", import.meta.url));
   return spawnSync(process.execPath, ["--import", loader.href, program], { cwd, encoding: "utf8" });
 }
 
@@ -97,12 +97,12 @@ describe("metrics", () => {
     const { status, out, err } = await run(...args);
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(words);
-    expect(err).toContain("usage: npm run metrics");
+    expect(err).toContain("usage: goroutine-kit metrics");
   });
 
   it("prints its usage with --help", async () => {
     expect(await run("--help")).toMatchObject({ status: 0, err: "" });
-    expect((await run("--help")).out).toContain("usage: npm run metrics");
+    expect((await run("--help")).out).toContain("usage: goroutine-kit metrics");
   });
 
   it("measures the folder examples by default", () => {

@@ -1,9 +1,10 @@
 // Benchmark results with given figures, and the paper's material with such results and the real sources and traces.
 
-import { comparisonOf } from "../../bench/comparison.ts";
-import type { ResultSet } from "../../bench/result-set.ts";
+import { headlinesOf } from "../../bench/headlines.ts";
 import type { Material } from "../../site/material.ts";
 import { gatherMaterial } from "../../site/material.ts";
+import { comparisonOf } from "../../src/cli/compare/rounds/comparison.ts";
+import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
 import { type Outcomes, type SuiteOptions, suitesOf } from "../bench/suites.ts";
 
 export type { Outcomes };
@@ -17,7 +18,7 @@ export interface RunOptions extends SuiteOptions {
 export async function resultsOf(found: Outcomes, options: RunOptions = {}): Promise<ResultSet> {
   const { effort = "brief", signal = new AbortController().signal } = options;
   const request = { effort, signal, styles: "usual", rounds: 3, only: null, peers: null } as const;
-  const comparison = comparisonOf(request, suitesOf(found, options));
+  const comparison = comparisonOf(request, suitesOf(found, options), headlinesOf);
   await comparison.measure(() => {});
   return JSON.parse(JSON.stringify(comparison.results())) as ResultSet;
 }

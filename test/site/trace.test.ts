@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { storyOf } from "../../site/charts/timeline.ts";
-import { recordTraces } from "../../site/compare/trace.ts";
+import { recordTraces } from "../../site/trace/record.ts";
 import { type Trace, windowOf, withoutPauses } from "../../site/trace/trace.ts";
 
 const traces = await recordTraces();

@@ -3,7 +3,8 @@
  * questions and all other answers are in one folded table.
  */
 
-import type { AnsweredRow as Row } from "../../../bench/result-set.ts";
+import type { AnsweredRow as Row } from "../../../src/cli/compare/rounds/result-set.ts";
+import type { Totals } from "../../../src/cli/metrics/measure.ts";
 import { complexityChart } from "../../charts/complexity.ts";
 import { distributionOf, distributionsChart } from "../../charts/distributions.ts";
 import { scalingChart } from "../../charts/scaling.ts";
@@ -16,7 +17,6 @@ import {
   paragraph,
   table,
 } from "../../document/document.ts";
-import type { Totals } from "../../metrics/measure.ts";
 import { claims, type Question } from "../claims.ts";
 import { comparedCode, type Facts } from "../facts.ts";
 

@@ -1,7 +1,7 @@
 // Each complexity rule on small function bodies with a known result, in every language that has the construct.
 
 import { describe, expect, it } from "vitest";
-import { openMeasurer } from "../../../site/metrics/measure.ts";
+import { openMeasurer } from "../../../src/cli/metrics/measure.ts";
 import { inFunction, type LanguageName } from "./snippets.ts";
 
 const measurer = await openMeasurer();

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { SourceSyntaxError, UnknownLanguageError } from "../../../site/metrics/errors.ts";
-import { openMeasurer } from "../../../site/metrics/measure.ts";
+import { SourceSyntaxError, UnknownLanguageError } from "../../../src/cli/metrics/errors.ts";
+import { openMeasurer } from "../../../src/cli/metrics/measure.ts";
 
 const repository = new URL("../../../", import.meta.url);
 const measurer = await openMeasurer();
@@ -68,7 +68,7 @@ describe("measuring", () => {
     // Outside the repository, the optional packages are missing, as for users of the package.
     const alone = await mkdtemp(join(tmpdir(), "goroutine-kit-alone-"));
     try {
-      await cp(fileURLToPath(new URL("site/metrics", repository)), alone, { recursive: true });
+      await cp(fileURLToPath(new URL("src/cli/metrics", repository)), alone, { recursive: true });
       await writeFile(join(alone, "package.json"), '{ "type": "module" }');
       const loader = new URL("node_modules/tsx/dist/esm/index.mjs", repository).href;
       const opening = 'import("./measure.ts").then((metrics) => metrics.openMeasurer())';

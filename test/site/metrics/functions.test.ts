@@ -1,7 +1,7 @@
 // Nested functions, top-level code, names and recursion.
 
 import { describe, expect, it } from "vitest";
-import { type FileMetrics, openMeasurer } from "../../../site/metrics/measure.ts";
+import { type FileMetrics, openMeasurer } from "../../../src/cli/metrics/measure.ts";
 
 const measurer = await openMeasurer();
 

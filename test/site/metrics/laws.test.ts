@@ -3,7 +3,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type FileMetrics, openMeasurer, totalsOf } from "../../../site/metrics/measure.ts";
+import { type FileMetrics, openMeasurer, totalsOf } from "../../../src/cli/metrics/measure.ts";
 import { knownComplexity, type Line, linesOf, programs } from "./programs.ts";
 import type { LanguageName } from "./snippets.ts";
 

@@ -1,7 +1,7 @@
 // Lines and tokens of small sources with known results, in each language.
 
 import { describe, expect, it } from "vitest";
-import { openMeasurer } from "../../../site/metrics/measure.ts";
+import { openMeasurer } from "../../../src/cli/metrics/measure.ts";
 
 const measurer = await openMeasurer();
 

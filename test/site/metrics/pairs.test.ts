@@ -1,7 +1,7 @@
 // The same program has the same complexity in TypeScript and in the language whose idiom it follows.
 
 import { describe, expect, it } from "vitest";
-import { openMeasurer } from "../../../site/metrics/measure.ts";
+import { openMeasurer } from "../../../src/cli/metrics/measure.ts";
 
 const measurer = await openMeasurer();
 

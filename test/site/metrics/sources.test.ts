@@ -2,14 +2,14 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { allExamples, compare } from "../../../site/metrics/comparison.ts";
+import { allExamples, compare } from "../../../src/cli/metrics/comparison.ts";
 import {
   NothingToMeasureError,
   SourceMissingError,
   UnknownLanguageError,
-} from "../../../site/metrics/errors.ts";
-import { openMeasurer } from "../../../site/metrics/measure.ts";
-import { groupsUnder, twinGroups } from "../../../site/metrics/sources.ts";
+} from "../../../src/cli/metrics/errors.ts";
+import { openMeasurer } from "../../../src/cli/metrics/measure.ts";
+import { groupsUnder, twinGroups } from "../../../src/cli/metrics/sources.ts";
 import { folderWith } from "../../temporary-folder.ts";
 
 const measurer = await openMeasurer();

@@ -1,8 +1,8 @@
 // Sentences about code metrics.
 
 import { describe, expect, it } from "vitest";
-import type { Totals } from "../../../site/metrics/measure.ts";
 import { comparedCode, Facts } from "../../../site/paper/facts.ts";
+import type { Totals } from "../../../src/cli/metrics/measure.ts";
 import { materialOf } from "../results.ts";
 
 const real = await materialOf({});

@@ -1,0 +1,52 @@
+/**
+ * The main program of a measured Node process. It loads one peer, measures the given workloads, and prints a
+ * line of JSON for each.
+ *
+ *     node child.js --module ./peers/medium.js --effort brief "ping-pong>=80"
+ *     node child.js --module ./peers/medium.js --effort quick "ping-pong>=80" spawn=80
+ *
+ * Invariant: every workload that starts prints a line, unless the process dies.
+ */
+
+import { dirname, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import type { Effort } from "../../src/cli/compare/rounds/suite.ts";
+import { readAsked } from "./asked.ts";
+
+/** Measures a program of a peer at the given size. */
+export type MeasurePeer<Peer, Name> = (
+  peer: Peer,
+  name: Name,
+  size: number,
+  effort: Effort,
+) => Promise<object>;
+
+/** Measures the workloads on the command line, then exits. */
+export async function runChild<Peer, Name extends string>(
+  names: readonly Name[],
+  measure: MeasurePeer<Peer, Name>,
+): Promise<never> {
+  const { values, positionals } = parseArgs({
+    options: { module: { type: "string" }, effort: { type: "string", default: "full" } },
+    allowPositionals: true,
+  });
+  if (values.module === undefined)
+    throw new Error("child: --module is required; it names the peer's file");
+  // Peers are located relative to the script of the process.
+  const file = resolve(dirname(process.argv[1] as string), values.module);
+  const { peer } = (await import(pathToFileURL(file).href)) as { peer: Peer };
+  for (const argument of positionals) {
+    const { name, size } = readAsked(argument, names);
+    const measured = await measure(peer, name, size, values.effort as Effort);
+    await print({ workload: name, ...measured });
+  }
+  process.exit(0);
+}
+
+/** Resolves once the line is written, since exiting discards data that a pipe has not accepted yet. */
+function print(line: object): Promise<void> {
+  return new Promise((resolve) => {
+    process.stdout.write(`${JSON.stringify(line)}\n`, () => resolve());
+  });
+}

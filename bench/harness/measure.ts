@@ -1,0 +1,226 @@
+/**
+ * Measures a program in its own process: warms up, finds the size of a run, and measures batches of runs, one
+ * per turn. Go and Python do the same (measure/measure.go, measure.py).
+ *
+ * Invariants: the clock is monotonic, in nanoseconds, and passed in; all runs of one size must give the same
+ * answer, otherwise an error is thrown at once.
+ */
+
+import { STEADY_PARTS, warmUp } from "../../src/cli/compare/processes/warm-up.ts";
+import { geometricMean, median } from "../../src/cli/compare/rounds/statistics.ts";
+import type { ParkProgram, Program } from "./program.ts";
+import { SIZE_STEP, type Size } from "./size.ts";
+
+/** The part of a workload needed to measure it. */
+export interface Measured {
+  readonly size: Size;
+  /** The number of operations in a run of the given size. */
+  operations(size: number): number;
+}
+
+/** The quantiles in a latency measurement, the same in every language. */
+export const LATENCY_SHARES = [0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 1] as const;
+
+/** The line of JSON printed for each workload. */
+export interface Measurement {
+  readonly size: number;
+  readonly answer: number;
+  /** In the workload's unit: nanoseconds per operation, bytes or milliseconds. */
+  readonly value: number;
+  /** The value of each batch; for latencies, the quantiles at LATENCY_SHARES. */
+  readonly batches: readonly number[];
+}
+
+export type ClockNs = () => number;
+
+/** Resolves when this process may measure because the compared processes are idle. */
+export type Turn = () => Promise<void>;
+
+/** The durations of a measurement. Go and Python warm up for less time in brief runs. */
+export interface Pace {
+  /** Long enough that the clock and the start of a run are negligible. */
+  readonly runNs: number;
+  /** The duration of the runs in one turn. */
+  readonly batchNs: number;
+  /** The minimum warm-up time. It goes on while the program gets faster. */
+  readonly warmNs: number;
+  readonly batches: number;
+  /** No further batch starts after this total time. */
+  readonly enoughNs: number;
+}
+
+export const FULL_PACE: Pace = {
+  runNs: 2e6,
+  batchNs: 60e6,
+  warmNs: 250e6,
+  batches: 10,
+  enoughNs: 1e9,
+};
+
+/** For many peers in a few minutes. More rounds make up for the shorter measurements. */
+export const BRIEF_PACE: Pace = {
+  runNs: 2e6,
+  batchNs: 15e6,
+  warmNs: 100e6,
+  batches: 8,
+  enoughNs: 240e6,
+};
+
+/** The minimum number of releases, since the first ones include the cost of growing the heap. */
+const WAKE_BATCHES = 6;
+
+interface Run {
+  readonly answer: number;
+  readonly elapsedNs: number;
+}
+
+async function timed(program: Program, size: number, clock: ClockNs): Promise<Run> {
+  const start = clock();
+  const answer = await program(size);
+  return { answer, elapsedNs: clock() - start };
+}
+
+/** Runs the smallest size once to check the answer; its speed means little. */
+export async function measureOnce(
+  program: Program,
+  workload: Measured,
+  size: number,
+  clock: ClockNs,
+): Promise<Measurement> {
+  const { answer, elapsedNs } = await timed(program, size, clock);
+  const value = elapsedNs / workload.operations(size);
+  return { size, answer, value, batches: [value] };
+}
+
+/** The environment of a measurement. */
+export interface Surroundings {
+  readonly clock: ClockNs;
+  readonly turn: Turn;
+}
+
+/** Finds the size, warms up and measures batches. */
+export async function measureSpeed(
+  program: Program,
+  workload: Measured,
+  firstSize: number,
+  pace: Pace,
+  { clock, turn }: Surroundings,
+): Promise<Measurement> {
+  const run = (size: number) => timed(program, size, clock);
+  const isFixed = workload.size.kind !== "calibrated";
+  const first = isFixed ? firstSize : await calibrate(run, firstSize, pace);
+  await warmUp(async () => {
+    const { runs, elapsedNs } = await batchOf(run, first, pace.warmNs / (STEADY_PARTS + 1));
+    return elapsedNs / runs;
+  });
+  // A warm program may need a larger size.
+  const size = isFixed ? firstSize : await calibrate(run, first, pace);
+  const batches: number[] = [];
+  let answer: number | undefined;
+  for (let totalNs = 0; batches.length < pace.batches && totalNs < pace.enoughNs; ) {
+    await turn();
+    const batch = await batchOf(run, size, pace.batchNs);
+    answer ??= batch.answer;
+    refuseChangedAnswer(answer, batch.answer, size);
+    totalNs += batch.elapsedNs;
+    batches.push(batch.elapsedNs / batch.runs / workload.operations(size));
+  }
+  return { size, answer: answer as number, value: geometricMean(batches), batches };
+}
+
+type RunOnce = (size: number) => Promise<Run>;
+
+/** Repeats the program for at least `lengthNs`. */
+async function batchOf(
+  run: RunOnce,
+  size: number,
+  lengthNs: number,
+): Promise<Run & { readonly runs: number }> {
+  const { answer, ...first } = await run(size);
+  let { elapsedNs } = first;
+  let runs = 1;
+  for (; elapsedNs < lengthNs; runs++) {
+    const next = await run(size);
+    refuseChangedAnswer(answer, next.answer, size);
+    elapsedNs += next.elapsedNs;
+  }
+  return { answer, elapsedNs, runs };
+}
+
+/**
+ * The number of times that a size is tried again before it is accepted, since a single run may have been
+ * delayed.
+ */
+const TRIES = 3;
+
+/** Increases the size, at most tenfold per step, until the fastest of several runs is long enough. */
+async function calibrate(run: RunOnce, firstSize: number, { runNs }: Pace): Promise<number> {
+  let size = firstSize;
+  for (;;) {
+    let { elapsedNs } = await run(size);
+    for (let tries = 0; tries < TRIES && elapsedNs >= runNs / 2; tries++) {
+      elapsedNs = Math.min(elapsedNs, (await run(size)).elapsedNs);
+    }
+    if (elapsedNs >= runNs / 2) return size;
+    const factor = Math.min(10, Math.max(1.5, runNs / Math.max(1, elapsedNs)));
+    size = Math.ceil((size * factor) / SIZE_STEP) * SIZE_STEP;
+  }
+}
+
+function refuseChangedAnswer(before: number, now: number, size: number): void {
+  if (now === before) return;
+  throw new Error(`the answer for size ${size} changed from ${before} to ${now}`);
+}
+
+/**
+ * Measures how long it takes to wake `count` parked goroutines, for each of them. The first half of the
+ * measurements is warm-up.
+ */
+export async function measureWake(
+  park: ParkProgram,
+  count: number,
+  rounds: "once" | "enough",
+  clock: ClockNs,
+  pace: Pace = FULL_PACE,
+): Promise<Measurement> {
+  const batches: number[] = [];
+  let answer = Number.NaN;
+  const start = clock();
+  let elapsedNs: number;
+  do {
+    const release = await park(count);
+    const run = await timed(release, count, clock);
+    refuseChangedAnswer(batches.length === 0 ? run.answer : answer, run.answer, count);
+    answer = run.answer;
+    batches.push(run.elapsedNs / count);
+    elapsedNs = clock() - start;
+  } while (rounds === "enough" && !wokenEnough(batches.length, elapsedNs, pace));
+  const settled = batches.slice(Math.floor(batches.length / 2));
+  return { size: count, answer, value: median(settled), batches: settled };
+}
+
+/** Slow libraries take seconds to wake a hundred thousand goroutines, so they get fewer measurements. */
+function wokenEnough(batches: number, elapsedNs: number, { enoughNs }: Pace): boolean {
+  return elapsedNs >= (batches < WAKE_BATCHES ? 5 * enoughNs : enoughNs);
+}
+
+/**
+ * Measures the resident bytes that each of `count` parked goroutines adds. `collect` runs the garbage
+ * collector.
+ */
+export async function measureMemory(
+  park: ParkProgram,
+  count: number,
+  collect: () => void,
+  residentBytes: () => number,
+): Promise<Measurement> {
+  const few = await park(Math.min(count, 100));
+  await few();
+  collect();
+  const before = residentBytes();
+  const release = await park(count);
+  collect();
+  const value = (residentBytes() - before) / count;
+  const answer = await release();
+  return { size: count, answer, value, batches: [value] };
+}

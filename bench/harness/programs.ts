@@ -1,0 +1,167 @@
+/**
+ * Runs the programs of a suite in all languages, and checks their output.
+ *
+ * Invariants: answers are checked here for all languages; a program that ran the wrong size has failed; a
+ * crash, a hang or missing output is a failure with a reason; each measurement has its own process, and a
+ * quick run has one per subject.
+ */
+
+import { type Ended, runInTurn } from "../../src/cli/compare/processes/measured-process.ts";
+import type { Start } from "../../src/cli/compare/processes/one-core.ts";
+import type {
+  Effort,
+  MeasureRound,
+  Missing,
+  Outcome,
+  SubjectPlan,
+} from "../../src/cli/compare/rounds/suite.ts";
+import { argumentOf, sizeFault } from "./asked.ts";
+import type { Measurement } from "./measure.ts";
+import { LATENCY_SHARES } from "./measure.ts";
+import { askedOf, count, type Size, workOfSize } from "./size.ts";
+
+/** The part of a workload needed to check an answer. */
+export interface JudgedWorkload {
+  readonly size: Size;
+  /** The right answer. */
+  expected(size: number): number;
+}
+
+/** The line that a program prints for each workload. */
+export type Line<Name extends string> = { readonly workload: Name } & (
+  | Measurement
+  | { readonly cannot: string }
+);
+
+export interface Programs<Name extends string> {
+  readonly workloads: Readonly<Record<Name, JudgedWorkload>>;
+  /** Workloads measured as a distribution of latencies. */
+  readonly latencies: readonly Name[];
+  /** The command that starts a subject's program, or the missing language. */
+  startOf(subject: SubjectPlan): Start | Missing;
+  /** The largest size that a subject can run in reasonable time and memory, if limited. */
+  limitOf(subject: SubjectPlan, name: Name): number | undefined;
+}
+
+/** Longer than any measurement that is not stuck. */
+const TIMEOUT_MS: Readonly<Record<Effort, number>> = {
+  quick: 30_000,
+  brief: 120_000,
+  full: 180_000,
+};
+
+/** Measures by running the subjects' programs. A quick run starts each program once for all workloads. */
+export function measureBy<Name extends string>(
+  programs: Programs<Name>,
+  effort: Effort,
+): MeasureRound {
+  if (effort === "quick") return measureAllAtOnce(programs);
+  return async ({ name }, subjects, signal) => {
+    const workload = name as Name;
+    const plans = subjects.map(
+      (subject) =>
+        refusalOf(programs, subject, workload, effort) ??
+        startFor(programs, subject, [workload], effort),
+    );
+    const starts = plans.filter(isStart);
+    const ended = await runInTurn<Line<Name>>(starts, TIMEOUT_MS[effort], signal);
+    return plans.map((plan) =>
+      isStart(plan)
+        ? judgeEnded(ended[starts.indexOf(plan)] as Ended<Line<Name>>, workload, programs, effort)
+        : plan,
+    );
+  };
+}
+
+function measureAllAtOnce<Name extends string>(programs: Programs<Name>): MeasureRound {
+  const names = Object.keys(programs.workloads) as Name[];
+  const processes = new Map<string, Promise<readonly Ended<Line<Name>>[]>>();
+  const outcomeOf = async (subject: SubjectPlan, name: Name, signal: AbortSignal) => {
+    const refusal = refusalOf(programs, subject, name, "quick");
+    if (refusal !== null) return refusal;
+    const asked = names.filter((each) => refusalOf(programs, subject, each, "quick") === null);
+    const process =
+      processes.get(subject.name) ??
+      runInTurn([startFor(programs, subject, asked, "quick")], TIMEOUT_MS.quick, signal);
+    processes.set(subject.name, process);
+    const [ended] = await process;
+    return judgeEnded(ended as Ended<Line<Name>>, name, programs, "quick");
+  };
+  return async ({ name }, subjects, signal) => {
+    const outcomes: Outcome[] = [];
+    for (const subject of subjects) outcomes.push(await outcomeOf(subject, name as Name, signal));
+    return outcomes;
+  };
+}
+
+function isStart(plan: Start | Outcome): plan is Start {
+  return "command" in plan;
+}
+
+/** Returns why the subject cannot run this workload, or null if it can. */
+function refusalOf<Name extends string>(
+  programs: Programs<Name>,
+  subject: SubjectPlan,
+  name: Name,
+  effort: Effort,
+): Outcome | null {
+  const start = programs.startOf(subject);
+  if ("what" in start) return { kind: "not installed", ...start };
+  const { size } = programs.workloads[name];
+  const limit = programs.limitOf(subject, name) ?? Number.POSITIVE_INFINITY;
+  if (size.kind === "calibrated" || size[effort] <= limit) return null;
+  return {
+    kind: "cannot",
+    reason: `${count(size[effort])} ${size.of} would take too much time or memory`,
+  };
+}
+
+/** The command that runs these workloads of an installed subject. */
+function startFor<Name extends string>(
+  programs: Programs<Name>,
+  subject: SubjectPlan,
+  names: readonly Name[],
+  effort: Effort,
+): Start {
+  const { command, env } = programs.startOf(subject) as Start;
+  const sizes = names.map((name) =>
+    argumentOf(askedOf(name, programs.workloads[name].size, effort)),
+  );
+  return { command: [...command, "--effort", effort, ...sizes], env };
+}
+
+function judgeEnded<Name extends string>(
+  { lines, trouble }: Ended<Line<Name>>,
+  name: Name,
+  programs: Programs<Name>,
+  effort: Effort,
+): Outcome {
+  const line = lines.find(({ workload }) => workload === name);
+  if (line === undefined) return { kind: "failed", reason: trouble || "printed no result" };
+  return judge(line, programs, effort);
+}
+
+/** Checks the answer and the size of a printed line. */
+export function judge<Name extends string>(
+  line: Line<Name>,
+  { workloads, latencies }: Pick<Programs<Name>, "workloads" | "latencies">,
+  effort: Effort,
+): Outcome {
+  if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
+  const { workload: name, size, answer, value, batches } = line;
+  const workload = workloads[name];
+  const fault = sizeFault(askedOf(name, workload.size, effort), size);
+  if (fault !== null) return { kind: "failed", reason: fault };
+  const expected = workload.expected(size);
+  if (answer !== expected) {
+    const reason = `wrong answer for size ${size}: ${answer} instead of ${expected}`;
+    return { kind: "failed", reason };
+  }
+  const distribution = LATENCY_SHARES.map((share, i) => ({ share, value: batches[i] as number }));
+  return {
+    kind: "measured",
+    samples: [value],
+    work: workOfSize(workload.size, size),
+    ...(latencies.includes(name) ? { distribution } : {}),
+  };
+}

@@ -1,0 +1,60 @@
+/** The sizes of workloads. Invariant: a calibrated size is always a multiple of SIZE_STEP. */
+
+import type { Effort, Figure } from "../../src/cli/compare/rounds/suite.ts";
+import { ONE_OPERATION, workOf } from "../../src/cli/compare/rounds/work.ts";
+import type { Asked } from "./asked.ts";
+
+/** Calibrated sizes are multiples of this, so they divide evenly among 16 channels or 10 goroutines. */
+export const SIZE_STEP = 80;
+
+/** The size of a workload. */
+export type Size =
+  /** Each program finds the size at which a run is long enough. */
+  | { readonly kind: "calibrated"; readonly quick: number }
+  /** The same for all programs, since the cost of an operation depends on it. */
+  | {
+      readonly kind: "fixed";
+      readonly full: number;
+      readonly brief: number;
+      readonly quick: number;
+      /** The unit of the size: "parked", "primes found". */
+      readonly of: string;
+    };
+
+/** 0 + 1 + ... + (count - 1), the answer of every workload that sends the numbers below its size. */
+export function sumBelow(count: number): number {
+  return (count * (count - 1)) / 2;
+}
+
+/** One operation for each unit of size. */
+export function oneEach(size: number): number {
+  return size;
+}
+
+/** The initial size for this effort. */
+export function sizeFor(size: Size, effort: Effort): number {
+  return size.kind === "calibrated" ? size.quick : size[effort];
+}
+
+/** The operation, and how many there are if the size is fixed. */
+export function operationOf(
+  { operation, size }: { readonly operation: string; readonly size: Size },
+  effort: Effort,
+): string {
+  return size.kind === "calibrated" ? operation : `${operation}; ${count(size[effort])} ${size.of}`;
+}
+
+/** The argument by which a process in any language is told its workload and size. */
+export function askedOf<Name extends string>(name: Name, size: Size, effort: Effort): Asked<Name> {
+  return { name, size: sizeFor(size, effort), mayGrow: size.kind === "calibrated" };
+}
+
+/** The work behind a sample of a program that ran this size. */
+export function workOfSize(size: Size, ran: number): readonly Figure[] {
+  return size.kind === "calibrated" ? ONE_OPERATION : [workOf(size.of, ran)];
+}
+
+/** Formats a size with separators: 100,000. */
+export function count(size: number): string {
+  return size.toLocaleString("en-US");
+}

@@ -1,0 +1,92 @@
+/**
+ * Targets for goroutine-kit: ratios to Go with GOMAXPROCS=1 in the same run on Node 20, and maximum
+ * event-loop latencies in milliseconds.
+ */
+
+import { median, medianRatio } from "../../../src/cli/compare/rounds/statistics.ts";
+import type { Row } from "../../../src/cli/compare/rounds/suite.ts";
+import { amount, columns } from "../../report/columns.ts";
+import { samplesOf } from "../../report/table.ts";
+import { REFERENCE } from "./roster.ts";
+import type { WorkloadName } from "./workload.ts";
+
+export const OUR_PEERS = [
+  "ours-generator",
+  "ours-generator-try",
+  "ours-async",
+  "ours-async-try",
+] as const;
+
+export type OurPeer = (typeof OUR_PEERS)[number];
+
+type Aims = Readonly<Partial<Record<OurPeer, number>>>;
+
+function inOrder(generator: number, generatorTry: number, async: number, asyncTry: number): Aims {
+  return {
+    "ours-generator": generator,
+    "ours-generator-try": generatorTry,
+    "ours-async": async,
+    "ours-async-try": asyncTry,
+  };
+}
+
+/** Upper limits for the ratio to Go's value. */
+export const RATIO_AIMS: Readonly<Partial<Record<WorkloadName, Aims>>> = {
+  "ping-pong": inOrder(0.55, 0.35, 1.25, 0.85),
+  "stream-0": inOrder(0.85, 0.45, 1.6, 1.0),
+  "stream-128": inOrder(1.3, 0.65, 3.5, 0.55),
+  "select-2": inOrder(0.7, 0.5, 1.1, 0.8),
+  "select-16": inOrder(0.15, 0.12, 0.25, 0.2),
+  spawn: { "ours-generator": 0.25, "ours-async": 0.2 },
+  sieve: inOrder(0.65, 0.52, 2.4, 1.8),
+  mutex: inOrder(2.5, 0.7, 11, 0.65),
+  "mutex-contended": inOrder(0.6, 0.5, 1.0, 0.9),
+  memory: { "ours-generator": 0.13, "ours-async": 0.3 },
+};
+
+/** Upper limits for the 99th percentile, in milliseconds. */
+export const LATENCY_AIMS_MS: Readonly<Partial<Record<WorkloadName, Aims>>> = {
+  "timer-latency": { "ours-generator": 3, "ours-async": 3 },
+  "stat-latency": { "ours-generator": 5, "ours-async": 5 },
+};
+
+/** A table of goroutine-kit in each row, with its target in brackets, and the best of the other libraries. */
+export function aimsTable(rows: readonly Row[]): string {
+  const lines = rows.map((row) => [
+    row.title,
+    ...OUR_PEERS.map((peer) => againstAim(row, peer)),
+    bestLibrary(row),
+  ]);
+  const heads = ["", "generators", "try first", "await", "try first", "best other library"];
+  return [
+    "goroutine-kit: time relative to Go, or ms for latencies (with the target; ! means missed)",
+    ...columns(heads, lines),
+  ].join("\n");
+}
+
+/** The figure that a target applies to: a time for latencies, otherwise the ratio to Go. */
+function figureOf(row: Row, subject: string): number | undefined {
+  const samples = samplesOf([row], row.name, subject);
+  if (samples.length === 0) return undefined;
+  if (row.unit === "ms") return median(samples);
+  return medianRatio(samples, samplesOf([row], row.name, REFERENCE));
+}
+
+function againstAim(row: Row, peer: OurPeer): string {
+  const value = figureOf(row, peer);
+  if (value === undefined) return "";
+  const aims = row.unit === "ms" ? LATENCY_AIMS_MS : RATIO_AIMS;
+  const aim = aims[row.name as WorkloadName]?.[peer];
+  if (aim === undefined) return amount(value);
+  return `${amount(value)} (${aim})${value <= aim ? "" : " !"}`;
+}
+
+function bestLibrary(row: Row): string {
+  const [best] = row.subjects
+    .flatMap(({ name, title, side }) => {
+      const value = side === "library" ? figureOf(row, name) : undefined;
+      return value === undefined ? [] : [{ title, value }];
+    })
+    .sort((a, b) => a.value - b.value);
+  return best === undefined ? "" : `${amount(best.value)} ${best.title}`;
+}

@@ -1,0 +1,85 @@
+/**
+ * Measures event-loop latency while two goroutines ping-pong: the delay of timers and the duration of file
+ * stats.
+ *
+ * Invariant: an unfinished wait counts with its duration so far. A library that starves the event loop
+ * therefore shows the whole time, not an empty sample.
+ */
+
+import { stat } from "node:fs";
+import { quantile } from "../../../src/cli/compare/rounds/statistics.ts";
+import { LATENCY_SHARES, type Measurement } from "../../harness/measure.ts";
+import type { EndlessProgram } from "./peer.ts";
+import type { LatencyName } from "./workload.ts";
+
+/** The number of ping-pong rounds between two readings of the clock. */
+const ROUNDS_A_LOOK = 256;
+const TIMER_MS = 1;
+
+/** Milliseconds, monotonic. */
+export type ClockMs = () => number;
+
+/** Runs the ping-pong for `durationMs` and returns the 99th percentile of the latencies. */
+export async function measureLatency(
+  name: LatencyName,
+  pingPongUntil: EndlessProgram,
+  durationMs: number,
+  clock: ClockMs,
+): Promise<Measurement> {
+  const watch = name === "timer-latency" ? watchTimers(clock) : watchStats(clock);
+  const deadline = clock() + durationMs;
+  let rounds = 0;
+  const answer = await pingPongUntil(() => ++rounds % ROUNDS_A_LOOK === 0 && clock() >= deadline);
+  const sample = watch.end();
+  return {
+    size: durationMs,
+    answer,
+    value: quantile(sample, 0.99),
+    batches: LATENCY_SHARES.map((share) => quantile(sample, share)),
+  };
+}
+
+interface Watch {
+  /** Stops watching. Returns all waits in milliseconds, including the unfinished one. */
+  end(): number[];
+}
+
+function watchTimers(clock: ClockMs): Watch {
+  const lateMs: number[] = [];
+  let armed = clock();
+  const fire = () => {
+    lateMs.push(clock() - armed - TIMER_MS);
+    armed = clock();
+    timer = setTimeout(fire, TIMER_MS);
+  };
+  let timer = setTimeout(fire, TIMER_MS);
+  return {
+    end() {
+      clearTimeout(timer);
+      return [...lateMs, Math.max(0, clock() - armed - TIMER_MS)];
+    },
+  };
+}
+
+function watchStats(clock: ClockMs): Watch {
+  const tookMs: number[] = [];
+  let ended = false;
+  let asked = clock();
+  const ask = () => {
+    asked = clock();
+    stat(process.execPath, answered);
+  };
+  const answered = (error: Error | null) => {
+    if (error !== null) throw error;
+    if (ended) return;
+    tookMs.push(clock() - asked);
+    ask();
+  };
+  ask();
+  return {
+    end() {
+      ended = true;
+      return [...tookMs, clock() - asked];
+    },
+  };
+}

@@ -1,0 +1,167 @@
+/**
+ * `npm run bench:nats`: compares a work queue on NATS with the plain client, on a server started for this.
+ *
+ *     npm run bench:nats -- --rounds 5
+ *     npm run bench:nats -- --smoke         run everything once on a small input to check the answers
+ *
+ * Invariants: in each round, both sides store the same 16-byte values on the same server, one side after the
+ * other, with 256 sends at a time; both acknowledge every value they receive; the sum of the received values
+ * is checked. Exits with 1 if a sum is wrong or ours takes more than 1.3 times as long.
+ */
+
+import { AckPolicy, jetstream, jetstreamManager, RetentionPolicy } from "@nats-io/jetstream";
+import type { NatsConnection } from "@nats-io/transport-node";
+import { median, medianRatio } from "../../../src/cli/compare/rounds/statistics.ts";
+import { WaitGroup } from "../../../src/index.ts";
+import { bytes, NatsQueue } from "../../../src/nats/index.ts";
+import { natsServer, Server } from "../../../test/nats/server.ts";
+import { readRounds, readValues, runCommand } from "../../harness/command-line.ts";
+
+const USAGE = `usage: npm run bench:nats -- [--rounds N]
+       npm run bench:nats -- --smoke
+
+  --rounds  the number of rounds, 5 by default
+  --smoke   run everything once on a small input to check the answers
+  --help    show this help`;
+
+const UNDER_WAY = 256;
+const LIMIT = 1.3;
+
+/** One side of the comparison, with its own queue. */
+interface Side {
+  send(value: Uint8Array): Promise<unknown>;
+  /** Receives and acknowledges `count` values, and passes each to `take`. */
+  receive(count: number, take: (value: Uint8Array) => void): Promise<void>;
+}
+
+async function ours(connection: NatsConnection): Promise<Side> {
+  const queue = await NatsQueue.open<Uint8Array>(connection, "ours", { codec: bytes });
+  return {
+    send: (value) => queue.send(value),
+    async receive(count, take) {
+      await using receiver = await queue.receiver({ window: UNDER_WAY });
+      for (let left = count; left > 0; left--) {
+        const job = await receiver.channel.recv();
+        if (job === undefined) throw new Error("the receiver has ended");
+        take(job.value);
+        job.ack();
+      }
+    },
+  };
+}
+
+async function plain(connection: NatsConnection): Promise<Side> {
+  const manager = await jetstreamManager(connection);
+  const retention = RetentionPolicy.Workqueue;
+  await manager.streams.add({ name: "plain", subjects: ["plain"], retention });
+  await manager.consumers.add("plain", { durable_name: "workers", ack_policy: AckPolicy.Explicit });
+  const client = jetstream(connection);
+  const consumer = await client.consumers.get("plain", "workers");
+  return {
+    send: (value) => client.publish("plain", value, { msgID: crypto.randomUUID() }),
+    async receive(count, take) {
+      let left = count;
+      const messages = await consumer.consume({ max_messages: UNDER_WAY });
+      for await (const message of messages) {
+        take(message.data);
+        message.ack();
+        if (--left === 0) break;
+      }
+    },
+  };
+}
+
+interface Times {
+  readonly send: number;
+  readonly receive: number;
+  readonly one: number;
+}
+
+/**
+ * Measures microseconds per value: sending many at a time, receiving, and sending one at a time to a
+ * receiver.
+ */
+async function measure(side: Side, count: number): Promise<Times> {
+  const value = new Uint8Array(16);
+  const view = new DataView(value.buffer);
+  let next = 0;
+  const senders = new WaitGroup();
+  const begun = performance.now();
+  for (let i = 0; i < UNDER_WAY; i++) {
+    senders.go(async () => {
+      while (next < count) {
+        view.setUint32(0, next++);
+        await side.send(value.slice());
+      }
+    });
+  }
+  await senders.wait();
+  const sent = performance.now();
+
+  let sum = 0;
+  await side.receive(count, (received) => {
+    sum += new DataView(received.buffer, received.byteOffset).getUint32(0);
+  });
+  const received = performance.now();
+  if (sum !== (count * (count - 1)) / 2) throw new Error(`the sum of ${count} values is ${sum}`);
+
+  const alone = Math.ceil(count / 20);
+  const arrived: Promise<void> = side.receive(alone, () => {});
+  for (let i = 0; i < alone; i++) await side.send(value);
+  await arrived;
+  const over = performance.now();
+  return {
+    send: ((sent - begun) * 1000) / count,
+    receive: ((received - sent) * 1000) / count,
+    one: ((over - received) * 1000) / alone,
+  };
+}
+
+const TITLES: Readonly<Record<keyof Times, string>> = {
+  send: `send, ${UNDER_WAY} at a time`,
+  receive: "receive and acknowledge",
+  one: "send one at a time",
+};
+
+await runCommand(USAGE, async () => {
+  const values = readValues(
+    {
+      rounds: { type: "string", default: "5" },
+      smoke: { type: "boolean", default: false },
+    },
+    USAGE,
+  );
+  const rounds = values.smoke ? 1 : readRounds(values.rounds);
+  if (natsServer === null) {
+    console.log(
+      "not run: the comparison with the plain client, because nats-server is not installed",
+    );
+    return;
+  }
+  await using server = await Server.start();
+  const connection = await server.connect();
+  const sides = { ours: await ours(connection), plain: await plain(connection) };
+  const times: Record<keyof typeof sides, Times[]> = { ours: [], plain: [] };
+  const count = values.smoke ? 500 : 20_000;
+  for (let round = 0; round < rounds; round++) {
+    const order = round % 2 === 0 ? (["ours", "plain"] as const) : (["plain", "ours"] as const);
+    for (const side of order) times[side].push(await measure(sides[side], count));
+  }
+
+  console.log(`${natsServer}, ${rounds} rounds, microseconds per value\n`);
+  console.log(`${"".padEnd(28)}     ours    plain client    ratio`);
+  for (const name of Object.keys(TITLES) as (keyof Times)[]) {
+    const [mine, theirs] = [times.ours, times.plain].map((all) => all.map((one) => one[name]));
+    const ratio = medianRatio(mine ?? [], theirs ?? []) ?? Number.NaN;
+    const cells = [
+      median(mine ?? [])
+        .toFixed(1)
+        .padStart(9),
+      median(theirs ?? [])
+        .toFixed(1)
+        .padStart(16),
+    ];
+    console.log(`${TITLES[name].padEnd(28)}${cells.join("")}${ratio.toFixed(2).padStart(9)}`);
+    if (!values.smoke && ratio > LIMIT) process.exitCode = 1;
+  }
+});

@@ -1,0 +1,69 @@
+/** The measured process for Node peers of the thread benchmark. */
+
+import { turn } from "../../../src/cli/compare/processes/turn.ts";
+import type { Effort } from "../../../src/cli/compare/rounds/suite.ts";
+import { runChild } from "../../harness/child.ts";
+import {
+  type Measured,
+  type Measurement,
+  measureOnce,
+  measureSpeed,
+  FULL_PACE as ONE_THREAD,
+  type Pace,
+} from "../../harness/measure.ts";
+import type { Cannot } from "../../harness/program.ts";
+import type { Peer } from "./peer.ts";
+import { WORKLOAD_NAMES, WORKLOADS, type Workload, type WorkloadName } from "./workload.ts";
+
+const NS_IN_MS = 1e6;
+
+/**
+ * Two threads need a longer warm-up than one: they sleep while they wait for each other's slow code, and V8
+ * compiles on the same two cores.
+ */
+const WARM_NS = 600e6;
+
+const BRIEF_PACE: Pace = {
+  runNs: 15e6,
+  batchNs: 30e6,
+  warmNs: WARM_NS,
+  batches: 6,
+  enoughNs: 300e6,
+};
+/** Longer runs than for one thread, since each run has to synchronise its threads first. */
+const FULL_PACE: Pace = {
+  ...ONE_THREAD,
+  runNs: 80e6,
+  batchNs: 80e6,
+  warmNs: 2 * WARM_NS,
+  batches: 8,
+};
+
+const clockNs = () => Number(process.hrtime.bigint());
+
+/**
+ * Selects the divisor of a duration: operations for nanoseconds each, or a constant for the whole job in
+ * milliseconds.
+ */
+function measured({ size, unit }: Workload): Measured {
+  return { size, operations: (count) => (unit === "ns" ? count : NS_IN_MS) };
+}
+
+async function measure(
+  peer: Peer,
+  name: WorkloadName,
+  size: number,
+  effort: Effort,
+): Promise<Measurement | Cannot> {
+  const workload = WORKLOADS[name];
+  const program = peer.programs[name];
+  if ("cannot" in program) return program;
+  // A process has only one first call.
+  if (effort === "quick" || name === "start") {
+    return measureOnce(program, measured(workload), size, clockNs);
+  }
+  const pace = effort === "brief" ? BRIEF_PACE : FULL_PACE;
+  return measureSpeed(program, measured(workload), size, pace, { clock: clockNs, turn });
+}
+
+await runChild(WORKLOAD_NAMES, measure);

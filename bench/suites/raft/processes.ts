@@ -1,0 +1,102 @@
+/**
+ * A cluster of local processes that communicate over TCP and keep their logs on disk. They run `raft
+ * serve` of the package, and one client sends many commands at a time. Each simulated client writes its
+ * commands to its own key, so the keys show which commands were applied last.
+ */
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { KvClient } from "goroutine-kit/raft/kv";
+import type { Cluster, ClusterSettings } from "../../../src/cli/compare/raft/cluster.ts";
+import { sequenceOf, type Tally } from "../../../src/cli/compare/raft/ledger.ts";
+import { Clients, type Loaded } from "../../../src/cli/compare/raft/load.ts";
+import { NO_TRAFFIC, type Traffic } from "../../../src/cli/compare/raft/traffic.ts";
+
+const MANIFEST = fileURLToPath(import.meta.resolve("goroutine-kit/package.json"));
+
+export class ProcessesCluster implements Cluster {
+  readonly settings: ClusterSettings;
+  readonly #clients: Clients;
+  #processes: ChildProcess[] = [];
+  /** Has one client once the cluster has started. */
+  readonly #connections: KvClient[] = [];
+
+  constructor(settings: ClusterSettings) {
+    this.settings = settings;
+    this.#clients = Clients.of(settings.clients);
+  }
+
+  async start(): Promise<void> {
+    const { nodes, folder, idiom } = this.settings;
+    const addresses = (await freePorts(nodes)).map((port) => `127.0.0.1:${port}`);
+    const peers = addresses.map((address, i) => `${i + 1}=${address}`).join(",");
+    const program = join(MANIFEST, "..", "src", "cli", "main.js");
+    this.#processes = addresses.map((_, i) => {
+      const id = `${i + 1}`;
+      const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--twin", idiom];
+      return spawn(process.execPath, [program, "raft", "serve", ...args], { stdio: "ignore" });
+    });
+    this.#connections.push(
+      new KvClient({ nodes: addresses, timeoutMs: 30_000, maxOutstanding: 256 }),
+    );
+  }
+
+  /** The client finds the leader by itself, so a successful request shows that there is one. */
+  async leader(): Promise<number> {
+    await this.#connected().get("leader");
+    return 1;
+  }
+
+  propose(command: Uint8Array): Promise<number> {
+    const [low = 0, high = 0] = command;
+    return this.#connected().set(`client-${low + high * 256}`, command);
+  }
+
+  load(durationMs: number): Promise<Loaded> {
+    return this.#clients.run((command) => this.propose(command), durationMs);
+  }
+
+  stopLeader(): void {
+    throw new Error("failover is not measured with processes");
+  }
+
+  /** A ledger computed from all keys: each has the sequence number of its client's latest applied command. */
+  async tallies(): Promise<readonly Tally[]> {
+    const entries = await this.#connected().list("client-", { limit: 1_000 });
+    const count = entries.reduce((sum, { value }) => sum + sequenceOf(value), 0);
+    return [{ count, disorder: 0, sum: 0 }];
+  }
+
+  async weigh(): Promise<void> {
+    // The traffic between the processes is not measured.
+  }
+
+  async traffic(): Promise<Traffic> {
+    return NO_TRAFFIC;
+  }
+
+  async stop(): Promise<void> {
+    for (const client of this.#connections) client.close();
+    for (const server of this.#processes) server.kill("SIGKILL");
+    const running = this.#processes.filter(({ exitCode }) => exitCode === null);
+    await Promise.all(running.map((server) => once(server, "exit")));
+  }
+
+  #connected(): KvClient {
+    const [client] = this.#connections;
+    if (client === undefined) throw new Error("the cluster has not started");
+    return client;
+  }
+}
+
+/** Returns unused ports. */
+async function freePorts(count: number): Promise<readonly number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const ports = servers.map((server) => (server.address() as { port: number }).port);
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return ports;
+}

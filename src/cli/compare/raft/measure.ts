@@ -1,0 +1,117 @@
+/**
+ * Measures throughput, failover and stability of a cluster. A measurement is valid only if all state machines
+ * have applied all commands in the same order.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { turn } from "../processes/turn.ts";
+import { STEADY_PARTS, warmUp } from "../processes/warm-up.ts";
+import { awaitLeader, type Cluster, heartbeatMsOf } from "./cluster.ts";
+import { leaderLost } from "./leader-lost.ts";
+import { commandOf } from "./ledger.ts";
+import { type Loaded, quantilesOf, settled } from "./load.ts";
+
+/** The line that a process prints; go/main.go and go/load.go print the same. */
+export interface CommitsLine {
+  readonly commits: number;
+  readonly commitsASecond: number;
+  readonly messages: number;
+  readonly bytes: number;
+  /** At each of LATENCY_SHARES. */
+  readonly latencyUs: readonly number[];
+}
+
+export interface FailoverLine {
+  /** From the start of the nodes to the first leader. */
+  readonly electMs: number;
+  /** From the stop of the leader to the first command committed by another. */
+  readonly failoverMs: number;
+}
+
+/** The number of parts of a measurement, one per turn. */
+const TURNS = 5;
+
+/** Starts the cluster, warms it up for at least `warmMs`, and measures how many commands it commits. */
+export async function measureCommits(
+  cluster: Cluster,
+  warmMs: number,
+  runMs: number,
+): Promise<CommitsLine> {
+  await cluster.start();
+  await awaitLeader(cluster);
+  const partMs = warmMs / (STEADY_PARTS + 1);
+  // The size of messages is determined before the measurement, since encoding them takes time, and at the very start,
+  // since they grow with the log indexes.
+  await cluster.weigh("each");
+  const weighed = await cluster.load(partMs);
+  const { bytes } = await cluster.traffic();
+  await cluster.weigh("none");
+  let unmeasured = weighed.commits;
+  await warmUp(async () => {
+    const { commits, commitsASecond } = await cluster.load(partMs);
+    unmeasured += commits;
+    return 1 / commitsASecond;
+  });
+  const { messages: before } = await cluster.traffic();
+  const parts: Loaded[] = [];
+  while (parts.length < TURNS) {
+    await turn();
+    // The cluster may have elected another leader between its turns.
+    await awaitLeader(cluster);
+    parts.push(await cluster.load(runMs / TURNS));
+  }
+  const commits = parts.reduce((sum, part) => sum + part.commits, 0);
+  const messages = (await cluster.traffic()).messages - before;
+  await settled(() => cluster.tallies(), unmeasured + commits);
+  await cluster.stop();
+  return {
+    commits,
+    commitsASecond: parts.reduce((sum, part) => sum + part.commitsASecond, 0) / TURNS,
+    messages,
+    bytes: Math.round((bytes / weighed.commits) * commits),
+    latencyUs: quantilesOf(parts.flatMap(({ latenciesMs }) => latenciesMs)).map(
+      (latencyMs) => latencyMs * 1_000,
+    ),
+  };
+}
+
+/** Starts the cluster, stops its leader, and waits until another has committed a command. */
+export async function measureFailover(cluster: Cluster): Promise<FailoverLine> {
+  await turn();
+  const begunMs = performance.now();
+  await cluster.start();
+  await awaitLeader(cluster);
+  const electMs = performance.now() - begunMs;
+  const propose = (sequence: number) =>
+    cluster.propose(commandOf(0, sequence)).catch((error: unknown) => {
+      throw leaderLost(error);
+    });
+  await propose(1);
+  const stoppedMs = performance.now();
+  cluster.stopLeader();
+  await awaitLeader(cluster);
+  await propose(2);
+  const failoverMs = performance.now() - stoppedMs;
+  await settled(() => cluster.tallies(), 2);
+  await cluster.stop();
+  return { electMs, failoverMs };
+}
+
+/** A leader counts as stable after this many heartbeats. */
+const STABLE_HEARTBEATS = 40;
+
+/** True if the cluster elects a leader that stays in office and commits commands that all nodes apply. */
+export async function keepsLeader(cluster: Cluster): Promise<boolean> {
+  try {
+    await cluster.start();
+    const first = await awaitLeader(cluster);
+    await cluster.propose(commandOf(0, 1));
+    await sleep(STABLE_HEARTBEATS * heartbeatMsOf(cluster.settings));
+    if ((await cluster.leader()) !== first) return false;
+    await cluster.propose(commandOf(0, 2));
+    await settled(() => cluster.tallies(), 2);
+    return (await cluster.leader()) === first;
+  } catch {
+    return false;
+  }
+}
