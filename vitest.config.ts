@@ -79,7 +79,7 @@ export default defineConfig(({ mode }) => ({
         plugins,
         test: { name: "threads", include: [threads], exclude: [seeds], execArgv, globalSetup },
       },
-      { test: { name: "examples", include: ["test/examples/**/*.test.ts"] } },
+      { test: { name: "examples", include: ["test/examples/**/*.test.ts"], exclude: [seeds] } },
       {
         plugins,
         test: {
