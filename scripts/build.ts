@@ -4,7 +4,8 @@
 
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { transform } from "esbuild";
+import { transform as substitute } from "esbuild";
+import { transform } from "sucrase";
 import { runCommand } from "./command.ts";
 
 const folder = "dist/commonjs";
@@ -32,16 +33,29 @@ async function translate(path: string): Promise<void> {
   await writeFile(target, path.endsWith(".js") ? await commonJsOf(text) : text);
 }
 
-/** Converts an ES module to CommonJS. `import()` is kept, since it can also load ES modules. */
+/**
+ * Converts an ES module to CommonJS. `import()` is kept, since it can also load ES modules. Sucrase exports plain
+ * properties; esbuild exports getters, which make each use of an import a call.
+ */
 async function commonJsOf(text: string): Promise<string> {
-  const { code } = await transform(text, {
-    format: "cjs",
-    platform: "node",
+  const { code: module } = await substitute(text, {
     target: "es2022",
     define: { "import.meta.url": "thisFile" },
     banner: text.includes("import.meta.url")
       ? 'var thisFile = typeof __filename === "string" ? __filename : undefined;'
       : "",
   });
-  return code;
+  const { code } = transform(module, {
+    transforms: ["imports"],
+    preserveDynamicImport: true,
+    disableESTransforms: true,
+  });
+  // Re-exports in the forms in which Node finds their names, for ES modules that import this build through another.
+  return code
+    .replace(
+      /_createNamedExportFrom\((\w+), '(\w+)', '(\w+)'\)/g,
+      'Object.defineProperty(exports, "$2", { enumerable: true, get: function () { return $1.$3; } })',
+    )
+    .replace(/var \w+ = (require\('[^']+'\)); _createStarExport\(\w+\)/g, "__exportStar($1)")
+    .replace("function _createStarExport", "function __exportStar");
 }
