@@ -49,7 +49,7 @@ const reportOf = (mode: Mode) => join(scratch, `${mode}.json`);
 /** The comparison runs all programs of its suites, so one row is enough to test the command of each. */
 const oneRow = new Map(
   SUITES.map(({ name: suite, rows: [row = ""] }) => [`bench:${suite}`, ["--only", row]]),
-);
+).set("bench:against", ["--only", "await/ping-pong,context,p-map,explore,require"]);
 
 const quickStages: readonly Stage[] = [
   { name: "tests", run: () => runVitest("quick") },

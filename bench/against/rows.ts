@@ -1,0 +1,119 @@
+/** The rows of `bench:against`: our programs of the channel suite, and uses that have no counterpart there. */
+
+import {
+  background,
+  chan,
+  go,
+  Mutex,
+  sleep,
+  WaitGroup,
+  withCancel,
+  withValue,
+} from "goroutine-kit";
+import type { Program } from "../harness/program.ts";
+import { sumBelow } from "../harness/size.ts";
+import type { Peer } from "../suites/channels/peer.ts";
+import { peer as awaits } from "../suites/channels/peers/ours-async.ts";
+import { peer as generators } from "../suites/channels/peers/ours-generator.ts";
+import { WORKLOADS } from "../suites/channels/workloads/all.ts";
+
+export interface Row {
+  readonly program: Program;
+  readonly size: number;
+  readonly operations: number;
+  readonly expected: number;
+}
+
+/** A multiple of the numbers of channels and contenders in the workloads. */
+const SIZE = 4000;
+
+function rowsOf(kind: string, peer: Peer): [string, Row][] {
+  return Object.values(WORKLOADS).flatMap((workload): [string, Row][] => {
+    if (workload.measure.kind !== "speed") return [];
+    const { name } = workload.measure;
+    const program = peer.programs[name];
+    if ("cannot" in program) return [];
+    const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
+    return [
+      [
+        `${kind}/${name}`,
+        { program, size, operations: workload.operations(size), expected: workload.expected(size) },
+      ],
+    ];
+  });
+}
+
+/** A row whose program adds up the numbers below its size. */
+function summing(program: Program, size = SIZE): Row {
+  return { program, size, operations: size, expected: sumBelow(size) };
+}
+
+/** Imports a module at its first use, so that the other rows also run with a commit that lacks it. */
+function lazy<Module>(load: () => Promise<Module>): () => Promise<Module> {
+  let loaded: Promise<Module> | undefined;
+  return () => (loaded ??= load());
+}
+
+const pipeline = lazy(() => import("goroutine-kit/pipeline"));
+const testing = lazy(() => import("goroutine-kit/testing"));
+const pMap = lazy(() => import("p-map"));
+const numbers = Array.from({ length: SIZE }, (_, i) => i);
+const same = async (n: number): Promise<number> => n;
+
+async function sumOf(values: AsyncIterable<number>): Promise<number> {
+  let sum = 0;
+  for await (const n of values) sum += n;
+  return sum;
+}
+
+const contexts: Program = async (size) => {
+  let sum = 0;
+  for (let i = 0; i < size; i++) {
+    const [ctx, cancel] = withCancel(withValue(background(), "request", i));
+    sum += ctx.value("request") as number;
+    cancel();
+  }
+  return sum;
+};
+
+/** A typical test: three workers with a channel, a lock and timers. */
+async function smallTest(): Promise<number> {
+  const [jobs, mutex, workers] = [chan<number>(), new Mutex(), new WaitGroup()];
+  let sum = 0;
+  for (let w = 0; w < 3; w++) {
+    workers.go(async () => {
+      for await (const n of jobs) {
+        await mutex.lock();
+        await sleep(1);
+        sum += n;
+        mutex.unlock();
+      }
+    });
+  }
+  go(async () => {
+    for (let n = 0; n < 10; n++) await jobs.send(n);
+    jobs.close();
+  });
+  await workers.wait();
+  return sum;
+}
+
+const seeds: Program = async (size) => {
+  let right = 0;
+  await (await testing()).explore(size, async () => {
+    if ((await smallTest()) === sumBelow(10)) right++;
+  });
+  return Math.min(right, size); // an exploration may add runs of its own
+};
+
+export const ROWS: ReadonlyMap<string, Row> = new Map([
+  ...rowsOf("await", awaits),
+  ...rowsOf("generator", generators),
+  ["context", summing(contexts)],
+  ["map", summing(async () => sumOf((await pipeline()).map(numbers, same, { limit: 8 })))],
+  [
+    "p-map",
+    summing(async () => sumOf((await pMap()).pMapIterable(numbers, same, { concurrency: 8 }))),
+  ],
+  ["explore", { program: seeds, size: 100, operations: 100, expected: 100 }],
+]);
