@@ -3,13 +3,14 @@
  *
  * Invariants:
  * - When main returns, the process ends with the exit code that the program has set, whatever else is still
- *   running.
+ *   running. An error that has escaped a goroutine by then is still raised.
  * - If the event loop runs empty while main waits, nothing can wake it: the deadlock report is printed and the
  *   process exits with 2, like Go's.
  */
 
 import { isAsyncGenerator, isGenerator, isThenable, spawn } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
+import { GOEXIT } from "../runtime/panic.ts";
 import {
   exit,
   exitStatus,
@@ -23,6 +24,7 @@ import { isMainThread } from "../runtime/start-data.ts";
 import { NotAFunctionError } from "./errors.ts";
 import type { GoroutineBody } from "./go.ts";
 
+const STATUS_FAILED = 1;
 const STATUS_DEADLOCK = 2;
 
 /**
@@ -32,7 +34,7 @@ const STATUS_DEADLOCK = 2;
  * If nothing can run any more while `fn` waits, the deadlock report goes to standard error and the process
  * exits with 2. A program that listens for a signal keeps waiting, like Go's, since the signal may still
  * come. SIGQUIT (Ctrl-\) prints every goroutine and exits with 2. An error that escapes `fn` is an uncaught
- * exception.
+ * exception; output that is still on its way to a pipe gets up to five seconds before that ends the process.
  *
  * A browser has no process to exit and no way to see that the event loop is empty, so there `main` is the same
  * as `go`. A worker thread of this package imports the program for its parallel functions; there `main` does
@@ -43,8 +45,11 @@ const STATUS_DEADLOCK = 2;
 export function main(fn: () => GoroutineBody): void {
   if (typeof fn !== "function") throw new NotAFunctionError("main", fn);
   if (!isMainThread) return;
+  let hasFailed = false;
   const stopWatching = onEventLoopEmpty(() => {
     stopWatching();
+    // The program has handled the uncaught exception. A deadlock report would hide it.
+    if (hasFailed) return exit(exitStatus() || STATUS_FAILED);
     writeReport(deadlockReport());
     exit(STATUS_DEADLOCK);
   });
@@ -56,17 +61,30 @@ export function main(fn: () => GoroutineBody): void {
     stopWatching();
     exit(exitStatus());
   };
-  spawn(runThen(fn, finish), []);
+  const fail = (error: unknown): never => {
+    hasFailed = error !== GOEXIT;
+    throw error;
+  };
+  spawn(runThen(fn, finish, fail), []);
 }
 
-function runThen(fn: () => GoroutineBody, finish: () => void): GoroutineFunction {
+function runThen(
+  fn: () => GoroutineBody,
+  finish: () => void,
+  fail: (error: unknown) => never,
+): GoroutineFunction {
   // Reports show the name. Bundlers keep that of a method, but rename a function that shadows another.
   const named = {
     main(this: void) {
-      const body = fn();
+      let body: GoroutineBody;
+      try {
+        body = fn();
+      } catch (error) {
+        fail(error);
+      }
       if (typeof body !== "object" || body === null) return finish();
-      if (isGenerator(body)) return finishAfter(body, finish);
-      if (isThenable(body)) return body.then(finish);
+      if (isGenerator(body)) return finishAfter(body, finish, fail);
+      if (isThenable(body)) return body.then(finish, fail);
       if (isAsyncGenerator(body)) return body; // refused, as by any goroutine
       return finish();
     },
@@ -77,7 +95,12 @@ function runThen(fn: () => GoroutineBody, finish: () => void): GoroutineFunction
 function* finishAfter(
   body: Generator<Parked, unknown, unknown>,
   finish: () => void,
+  fail: (error: unknown) => never,
 ): Generator<Parked, void, unknown> {
-  yield* body;
+  try {
+    yield* body;
+  } catch (error) {
+    fail(error);
+  }
   finish();
 }
