@@ -5,10 +5,11 @@
  * nobody.
  */
 
-import { type Cancel, cancelWith, signalOf } from "../runtime/cancel.ts";
+import { type Cancel, cancellable } from "../runtime/cancel.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
-import { fail, park, ready } from "../runtime/scheduler.ts";
+import { fail, inTurn, park, ready } from "../runtime/scheduler.ts";
 import { type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
+import { promiseCase } from "./one-shot.ts";
 
 const outside: WaitedOn = { describe: () => "" };
 
@@ -19,11 +20,13 @@ const outside: WaitedOn = { describe: () => "" };
  * @param cancel ends the wait and throws its reason. The promise itself is not cancelled.
  */
 export function awaiting<T>(promise: PromiseLike<T>, cancel?: Cancel): Operation<Awaited<T>> {
+  if (cancel !== undefined) {
+    // Cancelled waits must leave nothing behind on a promise that outlives them.
+    const settled = promiseCase(Promise.resolve(promise));
+    return operation(cancellable((g) => settled.perform(g), cancel));
+  }
   return operation<Awaited<T>>((g) => {
-    const signal = cancel === undefined ? undefined : signalOf(cancel);
-    if (signal?.aborted) throw signal.reason;
     parkUntilSettled(g, new WaitQueue("await", outside), promise);
-    if (signal !== undefined) cancelWith(g, signal);
     return false;
   });
 }
@@ -37,16 +40,18 @@ export function parkUntilSettled(w: Waiter, queue: WaitQueue, promise: PromiseLi
   park(w, queue);
   // A thenable may call back at once, or more than once; a promise does not.
   Promise.resolve(promise).then(
-    (value) => {
-      if (w.queue !== queue) return;
-      queue.remove(w);
-      w.value = value;
-      ready(w);
-    },
-    (error) => {
-      if (w.queue !== queue) return;
-      queue.remove(w);
-      fail(w, error);
-    },
+    (value) =>
+      inTurn(() => {
+        if (w.queue !== queue) return;
+        queue.remove(w);
+        w.value = value;
+        ready(w);
+      }),
+    (error) =>
+      inTurn(() => {
+        if (w.queue !== queue) return;
+        queue.remove(w);
+        fail(w, error);
+      }),
   );
 }

@@ -73,12 +73,19 @@ export interface CaseResult {
 }
 
 declare const receives: unique symbol;
+declare const settles: unique symbol;
 declare const sends: unique symbol;
 
 /** A receive: `recv(ch)`. `yield*` returns the value, or undefined once the channel is closed and drained. */
 export interface RecvCase<out T> extends Operation<T | undefined> {
   /** The received type. Exists only at compile time. */
   readonly [receives]: T;
+}
+
+/** A wait for a promise or an AbortSignal: `recv(promise)`, `recv(signal)`. It always has a value. */
+export interface OneShotCase<out T> extends Operation<T> {
+  /** The type of the value. Exists only at compile time. */
+  readonly [settles]: T;
 }
 
 /** A send: `send(ch, value)`. */

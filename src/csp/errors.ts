@@ -31,8 +31,12 @@ export class NotAChannelError extends TypeError {
 export class CaseError extends TypeError {
   override readonly name = "CaseError";
   constructor(key: string, value: unknown) {
+    const advice =
+      value instanceof Promise || value instanceof AbortSignal
+        ? "; write recv(promise) or recv(signal), and recv(channel) instead of channel.recv()"
+        : "";
     super(
-      `select: case ${JSON.stringify(key)} is ${describe(value)}: a case is recv(channel), send(channel, value), or null`,
+      `select: case ${JSON.stringify(key)} is ${describe(value)}: a case is recv(channel), send(channel, value), or null${advice}`,
     );
   }
 }
@@ -49,6 +53,11 @@ export class MixedSelectError extends TypeError {
     );
   }
 }
+
+/** @deprecated Use {@link MixedSelectError}. */
+export const AbroadError: typeof MixedSelectError = MixedSelectError;
+/** @deprecated Use {@link MixedSelectError}. */
+export type AbroadError = MixedSelectError;
 
 /** A select has no cases, so it could never continue. */
 export class NoCasesError extends Error {

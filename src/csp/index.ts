@@ -1,6 +1,6 @@
 /** Goroutines, channels and select, for async functions. */
 
-export type { RecvCase, SendCase } from "./case.ts";
+export type { OneShotCase, RecvCase, SendCase } from "./case.ts";
 export { chan } from "./chan.ts";
 export type { Chan, Received, RecvChan, SendChan } from "./directions.ts";
 export * from "./errors.ts";

@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - On a nil channel (null or undefined), a case is never ready and an operation blocks forever, as in Go.
- * - Anything else that is not a channel is rejected here, before anything waits.
+ * - `recv` also takes a promise or an AbortSignal. Anything else is rejected here, before anything waits.
  */
 
 import { type Cancel, cancellable } from "../runtime/cancel.ts";
@@ -12,11 +12,12 @@ import { type Operation, operation } from "../runtime/operation.ts";
 import { park } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import { GOROUTINE_OK, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
-import { Case, type CaseResult, type RecvCase, type SendCase } from "./case.ts";
+import { Case, type CaseResult, type OneShotCase, type RecvCase, type SendCase } from "./case.ts";
 import { isChannel, Send } from "./chan.ts";
 import { type Received, type RecvChan, type SendChan } from "./directions.ts";
 import { CloseOfNilError, NotAChannelError } from "./errors.ts";
 import { isForeign } from "./foreign.ts";
+import { oneShotCase } from "./one-shot.ts";
 
 type Nil = null | undefined;
 
@@ -28,12 +29,28 @@ type Nil = null | undefined;
  * in a select, which has a `cancel` of its own.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
  */
-export function recv<T>(ch: RecvChan<T> | Nil, cancel?: Cancel): RecvCase<T> {
+export function recv<T>(ch: RecvChan<T> | Nil, cancel?: Cancel): RecvCase<T>;
+/**
+ * A case that is ready once `signal` is aborted, and stays ready. Its value is the signal's reason.
+ */
+export function recv(signal: AbortSignal | Nil, cancel?: Cancel): OneShotCase<unknown>;
+/**
+ * A case that is ready once `promise` has settled, and stays ready. If it is chosen and the promise has rejected, the
+ * select throws the reason. Unlike `Promise.race`, a select leaves nothing behind on a promise that loses; as there,
+ * the rejection of such a promise counts as handled.
+ *
+ * The state of a promise cannot be read synchronously, so the case is ready one promise job after the first
+ * `recv(promise)` at the earliest.
+ */
+export function recv<T>(promise: PromiseLike<T> | Nil, cancel?: Cancel): OneShotCase<T>;
+/** A receive from a channel. Repeats the first signature, since inference from `recv` as a value uses the last. */
+export function recv<T>(ch: RecvChan<T> | Nil, cancel?: Cancel): RecvCase<T>;
+export function recv<T>(ch: unknown, cancel?: Cancel): RecvCase<T> | OneShotCase<T> {
   const receive: Case<T | undefined> = isChannel<T>(ch)
     ? ch.receive
     : isForeign<T>(ch)
       ? ch.receiveCase()
-      : nilCase<T | undefined>(ch, "recv", "chan receive (nil chan)");
+      : (oneShotCase<T>(ch) ?? nilCase<T>(ch, "recv", "chan receive (nil chan)"));
   return cancellableCase(receive, cancel) as unknown as RecvCase<T>;
 }
 

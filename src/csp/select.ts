@@ -19,11 +19,20 @@ import { randomBelow, replacesChoice } from "../runtime/random.ts";
 import { asyncWaiter, completedWith, fail, park } from "../runtime/scheduler.ts";
 import { SelectWait } from "../runtime/selecting.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
-import { type Case, type CaseResult, isCase, type RecvCase, type SendCase } from "./case.ts";
+import {
+  type Case,
+  type CaseResult,
+  isCase,
+  type OneShotCase,
+  type RecvCase,
+  type SendCase,
+} from "./case.ts";
 import { CaseError, MixedSelectError, NoCasesError } from "./errors.ts";
 
 /** The cases of a select by name. A nil case (null or undefined) never fires. */
-export type Cases = Readonly<Record<string, RecvCase<unknown> | SendCase | null | undefined>>;
+export type Cases = Readonly<
+  Record<string, RecvCase<unknown> | OneShotCase<unknown> | SendCase | null | undefined>
+>;
 
 /** The event of a single case. */
 export type CaseEvent<K extends string, C> =
@@ -33,7 +42,9 @@ export type CaseEvent<K extends string, C> =
         | { readonly case: K; readonly value: undefined; readonly ok: false }
     : C extends SendCase
       ? { readonly case: K }
-      : never;
+      : C extends OneShotCase<infer T>
+        ? { readonly case: K; readonly value: T; readonly ok: true }
+        : never;
 
 /** The event of a select: the name of the case that fired and the value it received. */
 export type SelectEvent<C extends Cases> = {
@@ -164,7 +175,7 @@ function cancelSelect(select: SelectWait, signal: CancelSignal): void {
 /**
  * Waits until one of the cases can proceed, and completes it: Go's select. The event has the name of the case
  * and the value received: `{ case: "job", value, ok }`. If several cases are ready, one of them is chosen at
- * random.
+ * random. `recv` also makes a case of a promise or an AbortSignal.
  *
  * @param cancel ends the wait: the promise rejects with its reason, and no case has fired.
  * @throws {NoCasesError} if there are no cases. If all of them are nil, select blocks forever, as in Go.

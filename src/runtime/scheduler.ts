@@ -64,6 +64,15 @@ export function heldPromise<T>(value: T): Promise<T> {
   return promise;
 }
 
+/**
+ * Calls `wake` now, or in the next turn if this one is over. For promise jobs that wake a generator goroutine, which
+ * the run queue does not count if it runs alone.
+ */
+export function inTurn(wake: () => void): void {
+  if (simulated || spend()) wake();
+  else hold(new Waiter(VALUE, wake));
+}
+
 /** Holds a waiter that is in no queue. */
 export function hold(w: Wakeable): void {
   if (isolatesRequests && !simulated) macrotask(() => resume(w));

@@ -169,6 +169,7 @@ describe("recv, recvOk and send", () => {
       ["recvOk", () => recvOk(ch as never)],
       ["send", () => send(ch as never, 1)],
     ] as const) {
+      if (word === "recv" && ch instanceof Promise) continue; // a case: see one-shot.test.ts
       expect(operation).toThrow(NotAChannelError);
       expect(operation).toThrow(`${word}: ${shown} is not a channel`);
     }
