@@ -17,10 +17,11 @@
 import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { CancelSignal, ownCancelSignal } from "../runtime/cancel.ts";
+import { allowManyListeners } from "../runtime/platform.ts";
 import { beforeAging } from "../runtime/waiter.ts";
 import type { Context } from "./context.ts";
 import { DerivedContext, innermost } from "./derived-context.ts";
-import { Canceled } from "./errors.ts";
+import { Canceled, removeStacksSoon } from "./errors.ts";
 
 /** Cancels a context. Only the first call has an effect. `using` calls it at the end of the block. */
 export type CancelFunc = (() => void) & Disposable;
@@ -108,11 +109,27 @@ export class CancelContext extends DerivedContext {
   #controller: AbortController | null = null;
   #cancelSignal: ContextSignal | null = null;
   #atEnd: (() => void)[] | null = null;
-  children: Children | null = null;
+  #children: Children | null = null;
+  #cancelParents: CancelContext[] = [];
+  #ref: ChildRef | null = null;
+
+  get children(): Children | null {
+    return this.#children;
+  }
+
+  set children(children: Children | null) {
+    this.#children = children;
+  }
+
   /** The contexts whose end ends this one: `parent` or the nearest one above it, and that of a signal, if any. */
-  cancelParents: CancelContext[] = [];
+  get cancelParents(): CancelContext[] {
+    return this.#cancelParents;
+  }
+
   /** The reference that they hold to this context. */
-  ref: ChildRef | null = null;
+  get ref(): ChildRef | null {
+    return this.#ref;
+  }
 
   override done(): RecvChan<never> {
     if (this.#done === null) {
@@ -135,9 +152,11 @@ export class CancelContext extends DerivedContext {
   override get signal(): AbortSignal {
     if (this.#controller === null) {
       this.#controller = new AbortController();
+      allowManyListeners(this.#controller.signal);
       if (this.#err === undefined) this.hold();
       else this.#controller.abort(this.#err);
     }
+    if (this.#err !== undefined) removeStacksSoon();
     return this.#controller.signal;
   }
 
@@ -170,10 +189,10 @@ export class CancelContext extends DerivedContext {
       this.cancel(err, parent.cause);
       return;
     }
-    this.ref ??= new ChildRef(this);
-    this.cancelParents.push(parent);
+    this.#ref ??= new ChildRef(this);
+    this.#cancelParents.push(parent);
     parent.children ??= new Children();
-    parent.children.add(this.ref);
+    parent.children.add(this.#ref);
   }
 
   /** Makes the references to this context and to all above it strong until it ends or `release` is called. */
@@ -225,15 +244,15 @@ export class CancelContext extends DerivedContext {
   end(err: Error, cause: unknown): void {
     this.#err = err;
     this.#cause = cause;
-    this.children = null;
+    this.#children = null;
     const { ref } = this;
-    for (const parent of this.cancelParents) {
+    for (const parent of this.#cancelParents) {
       if (ref === null) continue;
       parent.children?.remove(ref);
       if (ref.isStrong) parent.release();
     }
-    this.cancelParents = [];
-    this.ref = null;
+    this.#cancelParents = [];
+    this.#ref = null;
     this.#done?.close();
     const steps = this.#atEnd ?? [];
     this.#atEnd = null;
@@ -243,7 +262,9 @@ export class CancelContext extends DerivedContext {
   /** The second half of `cancel` for one context: calls the listeners of its signals. */
   announce(): void {
     this.#cancelSignal?.fire();
-    this.#controller?.abort(this.#err);
+    if (this.#controller === null) return;
+    this.#controller.abort(this.#err);
+    removeStacksSoon();
   }
 }
 

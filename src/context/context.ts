@@ -32,7 +32,10 @@ export interface Context {
    * The value that `withValue` has stored under `key`, in this context or one above it; undefined if there is none.
    */
   value(key: unknown): unknown;
-  /** An AbortSignal that is aborted when the context ends, with `err()` as the reason; the same each time. */
+  /**
+   * An AbortSignal that is aborted when the context ends, with `err()` as the reason; the same each time. So a context
+   * of this package serves as options, also when it is spread: `fetch(url, ctx)`, `fetch(url, { ...ctx, method })`.
+   */
   readonly signal: AbortSignal;
   /** Its name, from the outermost in: `context.Background.WithCancel`. */
   toString(): string;
@@ -63,11 +66,25 @@ export function neverAborted(): AbortSignal {
   return abortSignal;
 }
 
+const ownSignal: PropertyDescriptor = {
+  enumerable: true,
+  configurable: true,
+  get(this: Context): AbortSignal {
+    return Reflect.get(this.constructor.prototype, "signal", this);
+  },
+};
+
+/** Repeats the `signal` of the class as an own property, since `{ ...ctx, method }` copies no others. */
+export function makeSpreadable(ctx: Context): void {
+  Object.defineProperty(ctx, "signal", ownSignal);
+}
+
 class EmptyContext implements Context {
   readonly #name: string;
 
   constructor(name: string) {
     this.#name = name;
+    makeSpreadable(this);
   }
 
   deadline(): undefined {

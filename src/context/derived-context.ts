@@ -8,28 +8,38 @@
  * - Keys are compared by identity (`Object.is`). A symbol or an object of the module's own cannot collide with another
  *   module's key; a string can.
  * - `withoutCancel` keeps the values of its parent and nothing else: no deadline, no end, no cause.
+ * - `signal` is the only enumerable property, so that `{ ...ctx }` is `{ signal }`.
  */
 
 import type { RecvChan } from "../csp/directions.ts";
 import { type CancelSignal, ownCancelSignal, signalOf } from "../runtime/cancel.ts";
 import { nameForCopies } from "../runtime/copies.ts";
-import { type Context, NEVER, neverAborted, neverSignal } from "./context.ts";
+import { type Context, makeSpreadable, NEVER, neverAborted, neverSignal } from "./context.ts";
 import { NilKeyError, NilParentError } from "./errors.ts";
 
 /** The key under which a context returns the innermost CancelContext that it is or is derived from. */
 export const innermost: unique symbol = Symbol.for(nameForCopies("CancelContext"));
 
 export abstract class DerivedContext implements Context {
-  readonly parent: Context;
-  /** The nearest context above this one that does not simply end when its own parent does. */
-  readonly source: Context;
+  readonly #parent: Context;
+  readonly #source: Context;
 
   /** @param word the name of the function that makes the context, for error messages. */
   constructor(word: string, parent: Context) {
     if (parent === null || parent === undefined) throw new NilParentError(word);
-    this.parent = parent;
-    this.source =
+    this.#parent = parent;
+    this.#source =
       parent instanceof DerivedContext && parent.endsWithParent ? parent.source : parent;
+    makeSpreadable(this);
+  }
+
+  get parent(): Context {
+    return this.#parent;
+  }
+
+  /** The nearest context above this one that does not simply end when its own parent does. */
+  get source(): Context {
+    return this.#source;
   }
 
   deadline(): number | undefined {

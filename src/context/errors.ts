@@ -9,6 +9,7 @@
 
 import { sharedByCopies } from "../runtime/copies.ts";
 import { describe } from "../runtime/goroutine.ts";
+import { afterMicrotasks } from "../runtime/platform.ts";
 
 /** The class of `Canceled`. */
 export class CanceledError extends Error {
@@ -29,19 +30,45 @@ export class DeadlineExceededError extends Error {
 }
 
 /** The result of `err()` after a context was cancelled. */
-export const Canceled: CanceledError = sharedByCopies("Canceled", () =>
-  withoutStack(new CanceledError()),
-);
+export const Canceled: CanceledError = sharedByCopies("Canceled", () => new CanceledError());
 
 /** The result of `err()` after a context's deadline has passed. */
-export const DeadlineExceeded: DeadlineExceededError = sharedByCopies("DeadlineExceeded", () =>
-  withoutStack(new DeadlineExceededError()),
+export const DeadlineExceeded: DeadlineExceededError = sharedByCopies(
+  "DeadlineExceeded",
+  () => new DeadlineExceededError(),
 );
 
-// One instance serves all contexts, so the stack of its creation would mislead.
-function withoutStack<E extends Error>(error: E): E {
-  error.stack = `${error.name}: ${error.message}`;
+// One instance serves all contexts, so any stack would mislead. Node's `fetch` writes its own into the reason of its
+// signal, by assignment or by `Error.captureStackTrace`. Old engines skip a fixed property silently; new ones throw.
+const canFixStack: boolean = (() => {
+  try {
+    Error.captureStackTrace?.(withoutStack(new Error(), false));
+    return true;
+  } catch {
+    return false;
+  }
+})();
+
+function withoutStack(error: Error, configurable: boolean): Error {
+  Reflect.defineProperty(error, "stack", { get: () => String(error), set() {}, configurable });
   return error;
+}
+
+function removeStacks(): void {
+  for (const error of [Canceled, DeadlineExceeded]) withoutStack(error, !canFixStack);
+}
+removeStacks();
+
+let isRemovalDue = false;
+
+/** Removes, after the pending promise jobs, the stacks that users of an aborted signal write into the two errors. */
+export function removeStacksSoon(): void {
+  if (canFixStack || isRemovalDue) return;
+  isRemovalDue = true;
+  afterMicrotasks(() => {
+    isRemovalDue = false;
+    removeStacks();
+  });
 }
 
 /** The parent of a context is null or undefined. */

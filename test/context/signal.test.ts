@@ -21,6 +21,24 @@ const listenersOf = (signal: AbortSignal) => getEventListeners(signal, "abort").
 const state = (ctx: Context) => [ctx.err(), cause(ctx)];
 
 describe("the signal of a context", () => {
+  it("is all that spreading the context copies", () => {
+    const [timed, cancel] = withTimeout(background(), 1e6);
+    using _ = cancel;
+    const fromSignal = contextFromSignal(new AbortController().signal);
+    for (const ctx of [background(), timed, withValue(timed, "key", 1), fromSignal]) {
+      const { signal, ...rest } = { ...ctx };
+      expect(signal).toBe(ctx.signal);
+      expect(Object.keys(rest)).toEqual([]);
+    }
+  });
+
+  it("does not let fetch leave its stack in the error that all contexts share", async () => {
+    const [ctx] = withTimeout(background(), 0);
+    await expect(fetch("data:,page", ctx)).rejects.toBe(DeadlineExceeded);
+    await new Promise(setImmediate);
+    expect(DeadlineExceeded.stack).toBe("DeadlineExceededError: context deadline exceeded");
+  });
+
   it("is aborted with the context's error, not its cause", () => {
     const [ctx, cancel] = withCancelCause(background());
     const { signal } = withValue(ctx, "key", "value");
