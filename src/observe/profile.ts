@@ -128,7 +128,7 @@ export function profileText({ total, goroutines, waits, leaked }: GoroutineProfi
     lines.push(`${count} x ${name} [${waitText(reason ?? "awake or awaiting", longestSeconds)}]`);
     if (started !== null) lines.push("started by", started);
   }
-  if (waits.length > 0) lines.push("waits of the async goroutines above:");
+  if (waits.length > 0) lines.push("waits of the async goroutines above, or of callbacks:");
   for (const { count, reason, longestSeconds } of waits) {
     lines.push(`${count} x [${waitText(reason, longestSeconds)}]`);
   }

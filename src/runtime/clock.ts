@@ -77,7 +77,7 @@ class RealTimer implements ClockTimer {
   }
 
   #arm(): ReturnType<typeof setTimeout> {
-    const remainingMs = this.#dueMs - monotonicMs();
+    const remainingMs = Math.max(0, this.#dueMs - monotonicMs());
     const delayMs = Math.min(remainingMs, LONGEST_TIMEOUT_MS);
     const untilMs = monotonicMs() + delayMs;
     return setTimeout(() => this.#elapsed(untilMs), Math.ceil(delayMs));

@@ -5,7 +5,7 @@
  * - Every live goroutine appears once. Every parked wait appears once, with its goroutine if known, otherwise
  *   in a separate section.
  * - A wait is attributed to a goroutine only if that is certain: always for generators, for async functions
- *   up to their first await and while tracing, and for the last remaining one by elimination.
+ *   up to their first await and while tracing. Only in a program at rest does the last one go by elimination.
  */
 
 import { coarseSecond } from "./clock.ts";
@@ -48,8 +48,13 @@ export interface Snapshot {
   readonly unattributed: readonly ParkedWait[];
 }
 
-/** Collects the state of all goroutines of this thread. */
-export function snapshot(): Snapshot {
+/**
+ * Collects the state of all goroutines of this thread.
+ *
+ * @param isAtRest false for a running program. There a goroutine without a known wait may be awaiting I/O, and a wait
+ * without a known goroutine may be that of a callback.
+ */
+export function snapshot(isAtRest = true): Snapshot {
   const live = liveGoroutines();
   const waits = new Map<Owner, ParkedWait[]>(live.map((g) => [g, []]));
   const unattributed: ParkedWait[] = [];
@@ -60,7 +65,7 @@ export function snapshot(): Snapshot {
   }
   const silent = live.filter((g) => waits.get(g)?.length === 0 && !(g instanceof Goroutine));
   const [onlyWait, onlyGoroutine] = [unattributed[0], silent[0]];
-  if (unattributed.length === 1 && silent.length === 1 && onlyWait && onlyGoroutine) {
+  if (isAtRest && unattributed.length === 1 && silent.length === 1 && onlyWait && onlyGoroutine) {
     waits.set(onlyGoroutine, [onlyWait]);
     unattributed.length = 0;
   }
@@ -99,7 +104,7 @@ function describeWait(w: Waiter, reason: string, on: string): ParkedWait {
 
 /** Formats a goroutine dump in the style of Go. */
 export function dump(): string {
-  return withLeaks(dumpOf(snapshot()));
+  return withLeaks(dumpOf(snapshot(false)));
 }
 
 /** Appends the goroutines that were garbage-collected to `text`. */
@@ -126,7 +131,7 @@ function blocksOf({ goroutines, unattributed }: Snapshot): string[] {
   const blocks = goroutines.map(goroutineBlock);
   if (unattributed.length > 0) {
     const lines = unattributed.map((wait) => `\t[${waitText(wait)}]`);
-    blocks.push(`waits of the async goroutines above:\n${lines.join("\n")}`);
+    blocks.push(`waits of the async goroutines above, or of callbacks:\n${lines.join("\n")}`);
   }
   return blocks;
 }

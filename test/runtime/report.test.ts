@@ -28,6 +28,17 @@ function dumpAfter(start: () => void, waitMs = 0): Promise<string> {
 }
 
 describe("a dump", () => {
+  it("does not blame a goroutine for the wait of a callback", async () => {
+    const ch = chan<void>();
+    const callback = ch.recv();
+    go(async function bystander() {
+      await callback;
+    });
+    await sleep(1);
+    expect(dump()).toMatch(/\[awake or awaiting\]: bystander/);
+    ch.close();
+  });
+
   it("names the goroutine, the operation and the channel", async () => {
     const text = await dumpAfter(() => {
       const ch = chan<number>(2);
