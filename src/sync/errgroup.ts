@@ -6,6 +6,7 @@
  *   longest in `go`, and its goroutine starts at that moment.
  * - The group keeps its first error. That error cancels the group's context before the failed goroutine
  *   counts as ended.
+ * - After the block of an `await using`, no goroutine of the group runs or starts.
  */
 
 import { type CancelCauseFunc, type Context, withCancelCause } from "../context/index.ts";
@@ -16,13 +17,13 @@ import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { bindScope } from "../runtime/platform.ts";
-import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
+import { completed, fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
+import { type Failure, noteFailure, noteWait, type Report } from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
-import { LimitError, LimitInUseError } from "./errors.ts";
+import { GroupDisposedError, LimitError, LimitInUseError } from "./errors.ts";
 import { GOING, WAITING } from "./operations.ts";
 import { steps } from "./steps.ts";
-import { type Failure, noteFailure, noteWait } from "./unreported-errors.ts";
 import { WaitGroup } from "./wait-group.ts";
 
 /**
@@ -36,11 +37,21 @@ export type MemberFunction<R = void> = R extends readonly (infer T)[]
 
 type AnyMember = () => unknown;
 
+interface GroupFailure extends Failure {
+  /** True if the error only says that the group's context had ended. */
+  readonly isCancellation: boolean;
+}
+
+const UNAWAITED: Report = {
+  heading: "errgroup: a goroutine has failed, and nobody waited for its group",
+  isFatal: false,
+};
+
 /**
  * A group of goroutines that work on parts of one task. A Group made with `new` has no limit and no context.
  * `R` is what `wait` returns: nothing, or an array if the group was made by `withResults`.
  */
-export class Group<R = void> implements WaitedOn {
+export class Group<R = void> implements WaitedOn, AsyncDisposable {
   readonly #id = nextWaitedOnId();
   readonly #members = new WaitGroup();
   readonly #blocked: WaitQueue = new WaitQueue("errgroup.Go", this);
@@ -55,16 +66,24 @@ export class Group<R = void> implements WaitedOn {
     },
   };
   readonly #cancel: CancelCauseFunc | null;
+  readonly #ctx: Context | null;
   /** The results, in the order in which the goroutines started; null if they are ignored. */
   readonly #results: unknown[] | null;
   #limit = Number.POSITIVE_INFINITY;
   #active = 0;
-  #failure: Failure | null = null;
-  /** True once `wait` has been called, which throws the failure. */
+  #failure: GroupFailure | null = null;
+  /** True once `wait` has been called, even if that was cancelled. */
   #awaited = false;
+  #hasThrown = false;
+  #state: "open" | "disposing" | "disposed" = "open";
 
   /** @internal The parameters are for `withContext` and `withResults`. */
-  constructor(cancel: CancelCauseFunc | null = null, results: unknown[] | null = null) {
+  constructor(
+    cancel: CancelCauseFunc | null = null,
+    results: unknown[] | null = null,
+    ctx: Context | null = null,
+  ) {
+    this.#ctx = ctx;
     this.#cancel = cancel;
     this.#results = results;
   }
@@ -76,9 +95,11 @@ export class Group<R = void> implements WaitedOn {
    *
    * @param cancel ends the wait: the promise rejects with its reason, and `fn` is not called.
    * @throws {NotAFunctionError} (as a rejection) if `fn` is not a function.
+   * @throws {GroupDisposedError} (as a rejection) after the block of its `await using`.
    */
   go(fn: MemberFunction<R>, cancel?: Cancel): Promise<void> {
     if (typeof fn !== "function") return Promise.reject(notAFunction("go", fn));
+    if (this.#state === "disposed") return Promise.reject(new GroupDisposedError());
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
     if (this.tryGo(fn)) return completed();
@@ -91,9 +112,11 @@ export class Group<R = void> implements WaitedOn {
    * Starts a goroutine that calls `fn`, unless the limit has been reached. Returns whether it was started.
    *
    * @throws {NotAFunctionError} if `fn` is not a function.
+   * @throws {GroupDisposedError} after the block of its `await using`.
    */
   tryGo(fn: MemberFunction<R>): boolean {
     if (typeof fn !== "function") throw notAFunction("tryGo", fn);
+    if (this.#state === "disposed") throw new GroupDisposedError();
     if (this.#active >= this.#limit) return false;
     this.#start(fn);
     return true;
@@ -125,6 +148,22 @@ export class Group<R = void> implements WaitedOn {
   wait(cancel?: Cancel): Promise<R> {
     this.#await();
     return this.#members.wait(cancel).then(() => this.#finish());
+  }
+
+  /**
+   * Cancels the group's context, if it has one, and waits until its goroutines have ended. `await using _ = group` does
+   * so at the end of the block, however that is left. Call `wait` in the block to let them finish their work.
+   *
+   * @throws (as a rejection) the first error in the group, unless `wait` has thrown it or it is that of the context.
+   */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#await();
+    if (this.#state === "open") this.#state = "disposing";
+    this.#cancel?.();
+    while (this.#active > 0) await this.#members.wait();
+    this.#state = "disposed";
+    this.#blocked.drain((w) => fail(w, new GroupDisposedError()));
+    if (!this.#hasThrown && this.#failure?.isCancellation === false) this.#finish();
   }
 
   get [MAKER](): Maker {
@@ -200,18 +239,29 @@ export class Group<R = void> implements WaitedOn {
 
   #await(): void {
     this.#awaited = true;
-    if (this.#failure !== null) noteWait(this.#failure);
+    if (this.#failure?.isCancellation) noteWait(this.#failure);
   }
 
   #fail(error: unknown): void {
-    if (this.#failure !== null) return;
-    this.#failure = { error };
-    if (!this.#awaited) noteFailure(this, this.#failure);
+    // A disposal throws no cancellation, so one must not hide a real error.
+    const isReplaceable = this.#state === "disposing" && this.#failure?.isCancellation;
+    if (this.#failure !== null && !isReplaceable) return;
+    const ended = this.#ctx?.err();
+    // Node's functions throw an AbortError whose cause is the signal's reason.
+    const isCancellation =
+      ended !== undefined && (error === ended || Object(error).cause === ended);
+    this.#failure = { error, isCancellation };
+    this.#hasThrown = false;
+    if (!(this.#awaited && isCancellation)) noteFailure(this, this.#failure, UNAWAITED);
     this.#cancel?.(error);
   }
 
   #finish(): R {
-    if (this.#failure !== null) throw this.#failure.error;
+    if (this.#failure !== null) {
+      this.#hasThrown = true;
+      noteWait(this.#failure);
+      throw this.#failure.error;
+    }
     this.#cancel?.();
     return this.#results?.slice() as R;
   }
@@ -225,7 +275,7 @@ export class Group<R = void> implements WaitedOn {
  */
 export function withContext(parent: Context): [group: Group, ctx: Context] {
   const [ctx, cancel] = withCancelCause(parent);
-  return [new Group(cancel), ctx];
+  return [new Group(cancel, null, ctx), ctx];
 }
 
 /**
@@ -242,7 +292,7 @@ export function withContext(parent: Context): [group: Group, ctx: Context] {
  */
 export function withResults<T>(parent: Context): [group: Group<T[]>, ctx: Context] {
   const [ctx, cancel] = withCancelCause(parent);
-  return [new Group<T[]>(cancel, []), ctx];
+  return [new Group<T[]>(cancel, [], ctx), ctx];
 }
 
 function notAFunction(method: string, fn: unknown): NotAFunctionError {

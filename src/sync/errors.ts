@@ -167,3 +167,13 @@ export class GoexitCalledError extends Error {
     super("runtime.Goexit was called");
   }
 }
+
+/** A goroutine was added to an errgroup after the block of its `await using`. */
+export class GroupDisposedError extends Error {
+  override readonly name = "GroupDisposedError";
+  constructor() {
+    super(
+      "errgroup: cannot start a goroutine after the block of the group's await using has ended",
+    );
+  }
+}

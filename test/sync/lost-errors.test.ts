@@ -24,6 +24,11 @@ describe("an errgroup that has failed", () => {
     expect(await stderrOf("kit.main(async () => { await failed(); });")).toContain(REPORT);
   });
 
+  it("is reported if the only wait for it was cancelled", async () => {
+    const program = "await (await failed()).wait(AbortSignal.abort()).catch(() => {});";
+    expect(await stderrOf(program)).toContain(REPORT);
+  });
+
   it("is reported once when it is garbage-collected", async () => {
     const stderr = await stderrOf(`
       kit.main(async () => {
