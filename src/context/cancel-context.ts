@@ -102,6 +102,9 @@ closedDone.close();
 const contextOfDone = new WeakMap<object, CancelContext>();
 beforeAging(({ on }) => contextOfDone.get(on)?.hold());
 
+/** Keeps a loose context alive as long as its AbortSignal. */
+const contextOfSignal = new WeakMap<AbortSignal, CancelContext>();
+
 export class CancelContext extends DerivedContext {
   #err: Error | undefined = undefined;
   #cause: unknown = undefined;
@@ -121,7 +124,7 @@ export class CancelContext extends DerivedContext {
     this.#children = children;
   }
 
-  /** The contexts whose end ends this one: `parent` or the nearest one above it, and that of a signal, if any. */
+  /** The contexts whose end ends this one: `parent` or the nearest one above it, and at most one more. */
   get cancelParents(): CancelContext[] {
     return this.#cancelParents;
   }
@@ -153,8 +156,9 @@ export class CancelContext extends DerivedContext {
     if (this.#controller === null) {
       this.#controller = new AbortController();
       allowManyListeners(this.#controller.signal);
-      if (this.#err === undefined) this.hold();
-      else this.#controller.abort(this.#err);
+      if (this.#err !== undefined) this.#controller.abort(this.#err);
+      else if (this.isLoose) contextOfSignal.set(this.#controller.signal, this);
+      else this.hold();
     }
     if (this.#err !== undefined) removeStacksSoon();
     return this.#controller.signal;
@@ -195,11 +199,29 @@ export class CancelContext extends DerivedContext {
     parent.children.add(this.#ref);
   }
 
+  /** Undoes `endWith(parent)`. */
+  leave(parent: CancelContext): void {
+    if (this.#ref === null || !this.#cancelParents.includes(parent)) return;
+    this.#cancelParents = this.#cancelParents.filter((each) => each !== parent);
+    parent.children?.remove(this.#ref);
+    if (this.#ref.isStrong) parent.release();
+  }
+
+  /** Whether its AbortSignal has been asked for. */
+  get hasSignal(): boolean {
+    return this.#controller !== null;
+  }
+
+  /** True for a context that nobody may ever cancel. Its AbortSignal keeps it alive, instead of its parents. */
+  get isLoose(): boolean {
+    return false;
+  }
+
   /** Makes the references to this context and to all above it strong until it ends or `release` is called. */
   hold(): void {
     let ctx: CancelContext | undefined = this;
     while (ctx?.ref?.hold(ctx)) {
-      ctx.cancelParents[1]?.hold(); // the context of a signal, which has no parents
+      ctx.cancelParents[1]?.hold(); // there are at most two
       ctx = ctx.cancelParents[0];
     }
   }

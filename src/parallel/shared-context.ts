@@ -14,7 +14,7 @@
  *   (!signal.aborted)`.
  */
 
-import { CancelContext } from "../context/cancel-context.ts";
+import { CancelContext, innermostOf } from "../context/cancel-context.ts";
 import { NEVER } from "../context/context.ts";
 import {
   background,
@@ -86,6 +86,9 @@ function isContext(value: object): value is Context {
   return [deadline, done, err, valueOf].every((method) => typeof method === "function");
 }
 
+/** The followers of contexts that may never end, which their parents must not keep. */
+const followers = new WeakMap<object, CancelContext>();
+
 function share(agent: Agent, value: Context | AbortSignal): number {
   const { heap, handles } = agent;
   const { words } = heap;
@@ -101,7 +104,8 @@ function share(agent: Agent, value: Context | AbortSignal): number {
   const follower = new CancelContext("send", ctx);
   follower.atEnd(() => announce(agent, address, follower));
   propagate(follower);
-  follower.hold();
+  if (innermostOf(ctx)?.isLoose === true) followers.set(value, follower);
+  else follower.hold();
   return address;
 }
 

@@ -66,7 +66,7 @@ export function heldPromise<T>(value: T): Promise<T> {
 
 /**
  * Calls `wake` now, or in the next turn if this one is over. For promise jobs that wake a generator goroutine, which
- * the run queue does not count if it runs alone.
+ * the run queue counts only in batches.
  */
 export function inTurn(wake: () => void): void {
   if (simulated || spend()) wake();

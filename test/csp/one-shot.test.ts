@@ -87,3 +87,18 @@ describe("a generator that only waits for settled promises", () => {
     expect(await result.recv()).toBe(true);
   });
 });
+
+it("a generator that promise jobs keep waking lets the event loop run", async () => {
+  const values = chan<number>();
+  go(function* () {
+    while ((yield* gen.recvOk(values)).ok);
+  });
+  await sleep(1);
+  let hasRun = false;
+  setImmediate(() => {
+    hasRun = true;
+  });
+  for (let n = 0; n < 1e6 && !hasRun; n++) await values.send(await Promise.resolve(n));
+  values.close();
+  expect(hasRun).toBe(true);
+});
