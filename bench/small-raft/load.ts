@@ -1,30 +1,56 @@
 /**
- * The load driver for the TypeScript programs of examples/27-raft: `load.ts csp|threads [COMMANDS]`.
- * load.go and load.py do the same work; README.md has the method.
+ * The load driver for the TypeScript programs of examples/27-raft. load.go and load.py do the same work; README.md
+ * has the options and the method.
  */
 
-import process from "node:process";
+import { parseArgs } from "node:util";
+import { turn } from "../../src/cli/compare/processes/turn.ts";
 import { WaitGroup } from "../../src/index.ts";
 import { sleep, Thread } from "../../src/threading/index.ts";
 import { compileCluster, sourceOf } from "./program.ts";
 
-const NODES = 3;
-const CLIENTS = 16;
-const SINGLES = 500;
+const TURNS = 5;
+const SHARES = [0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1];
 
-const [idiom, count = "4000"] = process.argv.slice(2);
-if ((idiom !== "csp" && idiom !== "threads") || !/^[1-9]\d*$/.test(count)) {
-  throw new Error(`expected csp or threads and a number of commands from 1, not ${idiom} ${count}`);
+const { values } = parseArgs({
+  options: {
+    idiom: { type: "string", default: "csp" },
+    measure: { type: "string", default: "commits" },
+    nodes: { type: "string", default: "3" },
+    clients: { type: "string", default: "16" },
+    "warm-ms": { type: "string", default: "250" },
+    "run-ms": { type: "string", default: "500" },
+  },
+});
+const { idiom, measure } = values;
+if (idiom !== "csp" && idiom !== "threads") throw new Error(`no idiom ${idiom}: csp or threads`);
+if (measure !== "commits" && measure !== "failover") {
+  throw new Error(`no measure ${measure}: commits or failover`);
 }
-const commands = Number(count);
 
 const Cluster = compileCluster(sourceOf(idiom));
-const applied = Array.from({ length: NODES }, (): string[] => []);
-const cluster = new Cluster(NODES, (id, _index, command) => applied[id]?.push(command));
+const applied = Array.from({ length: Number(values.nodes) }, (): string[] => []);
+const cluster = new Cluster(applied.length, (id, _index, command) => applied[id]?.push(command));
+let messages = 0;
+cluster.network = (message) => {
+  messages++;
+  cluster.deliver(message);
+};
+/** The number of commands of each client so far. */
+const sent = Array.from({ length: Number(values.clients) }, () => 0);
 
-async function load(phase: string): Promise<void> {
-  const clients = Array.from({ length: CLIENTS }, (_, client) => async () => {
-    for (let i = client; i < commands; i += CLIENTS) await cluster.update(`${phase} ${i}`);
+/** Runs all clients for `durationMs`, and adds the latency of each command to `latencies`. */
+async function load(durationMs: number, latencies: number[]): Promise<void> {
+  const end = performance.now() + durationMs;
+  const clients = sent.map((count, client) => async () => {
+    let now = performance.now();
+    do {
+      const begun = now;
+      await cluster.update(`${client} ${count++}`);
+      now = performance.now();
+      latencies.push((now - begun) * 1000);
+    } while (now < end);
+    sent[client] = count;
   });
   if (idiom === "csp") {
     const running = new WaitGroup();
@@ -42,35 +68,49 @@ async function timeMs(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - begun;
 }
 
+async function measureCommits(): Promise<object> {
+  await load(Number(values["warm-ms"]), []);
+  const latencies: number[] = [];
+  let [ms, counted] = [0, 0];
+  for (let i = 0; i < TURNS; i++) {
+    await turn();
+    const before = messages;
+    ms += await timeMs(() => load(Number(values["run-ms"]) / TURNS, latencies));
+    counted += messages - before;
+  }
+  await cluster.update("last");
+  const commits = latencies.length;
+  latencies.sort((a, b) => a - b);
+  const latencyUs = SHARES.map((share) => latencies[Math.floor(share * (commits - 1))]);
+  return { commits, commitsASecond: (commits / ms) * 1000, latencyUs, messages: counted };
+}
+
+async function measureFailover(leader: number, electMs: number): Promise<object> {
+  await cluster.stop(leader);
+  const failoverMs = await timeMs(() => cluster.update("last"));
+  applied[leader] = [];
+  cluster.start(leader);
+  return { electMs, failoverMs };
+}
+
+/** Stops the cluster, and returns the commands between "first" and "last" if all nodes agree on them. */
+async function finish(): Promise<string[]> {
+  while (!applied.every((log) => log.includes("last"))) await sleep(10);
+  for (const id of applied.keys()) await cluster.stop(id);
+  const logs = applied.map((log) => log.slice(log.lastIndexOf("first") + 1, log.indexOf("last")));
+  if (new Set(logs.map(String)).size !== 1) throw new Error("the nodes applied different commands");
+  const distinct = new Set(logs[0]?.filter((command) => command !== "")).size;
+  const expected = sent.reduce((sum, count) => sum + count);
+  if (distinct !== expected) throw new Error(`${distinct} commands were applied, not ${expected}`);
+  return logs[0] ?? [];
+}
+
+const started = performance.now();
 for (const id of applied.keys()) cluster.start(id);
-await load("warm");
-const loadMs = await timeMs(() => load("load"));
-
-const latencies: number[] = [];
-for (let i = 0; i < SINGLES; i++) latencies.push(await timeMs(() => cluster.update(`single ${i}`)));
-latencies.sort((a, b) => a - b);
-
-const leader = await cluster.update("before");
-await cluster.stop(leader);
-const failoverMs = await timeMs(() => cluster.update("after"));
-
-applied[leader] = [];
-cluster.start(leader);
-while (!applied.every((log) => log.includes("after"))) await sleep(10);
-for (const id of applied.keys()) await cluster.stop(id);
-
-const logs = applied.map((log) => log.slice(0, log.indexOf("after")));
-if (new Set(logs.map(String)).size !== 1) throw new Error("the nodes applied different commands");
-const distinct = new Set(logs[0]?.filter((command) => command !== "")).size;
-const expected = 2 * commands + SINGLES + 1;
-if (distinct !== expected) throw new Error(`${distinct} commands were applied, not ${expected}`);
-
-console.log(
-  JSON.stringify({
-    commands,
-    commitsPerSecond: (commands / loadMs) * 1000,
-    latencyP50Ms: latencies[SINGLES / 2],
-    latencyP99Ms: latencies[(SINGLES * 99) / 100],
-    failoverMs,
-  }),
-);
+const first = await cluster.update("first");
+const result = await (measure === "commits"
+  ? measureCommits()
+  : measureFailover(first, performance.now() - started));
+// Each new leader appends an empty command.
+const interrupted = (await finish()).includes("") && measure === "commits";
+console.log(JSON.stringify(interrupted ? { interrupted: "the leader changed" } : result));
