@@ -56,7 +56,9 @@ export class VirtualClock implements Clock {
   }
 
   start(delayMs: number, fire: () => void): ClockTimer {
-    const dueMs = delayMs > 0 ? wholeNanoseconds(this.#nowMs + delayMs) : this.#nowMs;
+    // A delay that rounded to nothing would make a loop that waits for its deadline spin forever.
+    const atLeastMs = Math.max(delayMs, 1 / NANOSECONDS_PER_MS);
+    const dueMs = delayMs > 0 ? wholeNanoseconds(this.#nowMs + atLeastMs) : this.#nowMs;
     const timer = new VirtualTimer(this, dueMs, fire);
     if (dueMs <= this.#nowMs) this.#fallDue(timer);
     else this.#push(timer);
