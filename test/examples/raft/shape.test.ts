@@ -1,0 +1,26 @@
+// The programs of the small Raft stay small, and the two of an idiom have the same functions in the same order.
+
+import { expect, it } from "vitest";
+import { findExample, readExamples } from "../../../src/cli/examples/catalogue.ts";
+
+const sources = findExample(readExamples(), "raft")?.programs.map(({ source }) => source) ?? [];
+const [ts = "", go = "", threads = "", py = ""] = sources;
+
+function methods(source: string, pattern: RegExp): string[] {
+  return [...source.matchAll(pattern)]
+    .map(([, name = ""]) => name.replaceAll("_", "").toLowerCase())
+    .filter((name) => name !== "constructor" && name !== "init");
+}
+
+it("has at most 450 lines in each program", () => {
+  expect(sources).toHaveLength(4);
+  for (const source of sources)
+    expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(450);
+});
+
+it("matches method for method within an idiom", () => {
+  const typescript = /^ {2}(?:async )?#?(\w+)\(.*\{$/gm;
+  expect(methods(ts, typescript)).toContain("advancecommit");
+  expect(methods(ts, typescript)).toEqual(methods(go, /^func \(.*?\) (\w+)/gm));
+  expect(methods(threads, typescript)).toEqual(methods(py, /def (\w+)\(self/g));
+});
