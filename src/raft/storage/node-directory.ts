@@ -4,37 +4,53 @@
  * The directory is locked by a Unix socket in it, on which the holder listens. The kernel closes the socket
  * when the process or worker thread ends, for whatever reason. It is found through the file system, so the
  * lock also works between containers that share a volume but neither processes nor networks.
+ * Node has no such sockets on Windows, where a named pipe takes their place.
  *
  * Invariants:
  * - Once `lock` has resolved, the directory survives a crash, as do the parent directories that it created.
+ * - New files and directories are accessible only to their owner. On Windows they inherit the rights of their
+ *   parent.
  * - The lock is the lock file with the highest number. It is held while a process listens on it.
  * - Only the holder removes files with lower numbers, and nobody removes the one with the highest. So if two
  *   processes try to take over an abandoned lock, only one can create the next number. A process so slow that
  *   its number has been used and removed in the meantime finds a higher one, and gives up.
  */
 
-import { randomUUID } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import {
   type FileHandle,
   link,
   mkdir,
+  mkdtemp,
   open,
   readdir,
   readFile,
+  realpath,
   rename,
   rm,
+  rmdir,
   stat,
+  symlink,
   unlink,
   writeFile,
 } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
-import { dirname, join, relative, resolve } from "node:path";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
 import process from "node:process";
+import { setTimeout as pause } from "node:timers/promises";
 import type { Directory, DiskFile } from "./directory.ts";
 import { DirectoryLockedError } from "./errors.ts";
 
+const ownerOnly = { file: 0o600, directory: 0o700 };
+const isWindows = (): boolean => process.platform === "win32";
+const codeOf = (error: unknown): string => (error as { code?: string }).code ?? "";
+
+/** A file that tracks its own end, because Windows cannot truncate a file that is open for appending. */
 class NodeFile implements DiskFile {
   readonly #handle: FileHandle;
+  /** Null until the first write. */
+  #end: number | null = null;
 
   constructor(handle: FileHandle) {
     this.#handle = handle;
@@ -52,14 +68,18 @@ class NodeFile implements DiskFile {
     return bytes;
   }
 
-  // The file is open for appending, so each write goes to its end. A write may be partial.
   async append(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; )
-      at += (await this.#handle.write(bytes, at, bytes.length - at)).bytesWritten;
+    const start = this.#end ?? (await this.size());
+    // A write may be partial.
+    for (let at = 0; at < bytes.length; ) {
+      at += (await this.#handle.write(bytes, at, bytes.length - at, start + at)).bytesWritten;
+      this.#end = start + at;
+    }
   }
 
-  truncate(length: number): Promise<void> {
-    return this.#handle.truncate(length);
+  async truncate(length: number): Promise<void> {
+    await this.#handle.truncate(length);
+    this.#end = length;
   }
 
   async size(): Promise<number> {
@@ -83,36 +103,42 @@ export function nodeDirectory(path: string): Directory {
     path: base,
     lock: () => lock(base),
     list: () => readdir(base),
-    create: async (name) => {
-      const handle = await open(at(name), "a+");
-      await handle.truncate(0);
-      return new NodeFile(handle);
-    },
-    open: async (name) => {
-      // "a+" would create a missing file.
-      await (await open(at(name), "r")).close();
-      return new NodeFile(await open(at(name), "a+"));
-    },
-    rename: (from, to) => rename(at(from), at(to)),
-    remove: (name) => unlink(at(name)),
+    create: async (name) => new NodeFile(await open(at(name), "w+", ownerOnly.file)),
+    open: async (name) => new NodeFile(await open(at(name), "r+")),
+    rename: (from, to) => onceUnused(() => rename(at(from), at(to))),
+    remove: (name) => onceUnused(() => unlink(at(name))),
     sync: () => syncDirectory(base),
   };
 }
 
+/** Retries for 2.5 seconds on Windows, which refuses to rename or remove a file while a virus scanner reads it. */
+async function onceUnused(change: () => Promise<void>): Promise<void> {
+  for (let delayMs = 10; ; delayMs *= 2)
+    try {
+      return await change();
+    } catch (error) {
+      const isInUse = isWindows() && ["EBUSY", "EPERM", "EACCES"].includes(codeOf(error));
+      if (!isInUse || delayMs > 2_000) throw error;
+      await pause(delayMs);
+    }
+}
+
 async function lock(base: string): Promise<() => Promise<void>> {
   await makeDurably(base);
-  return lockDirectory(base);
+  return isWindows() ? lockByPipe(base) : lockDirectory(base);
 }
 
 /** Creates the directory and its missing parents, and syncs the parent of each. */
 async function makeDurably(base: string): Promise<void> {
-  const first = await mkdir(base, { recursive: true });
+  const first = await mkdir(base, { recursive: true, mode: ownerOnly.directory });
   if (first === undefined) return;
   for (let made = base; made.length >= first.length; made = dirname(made))
     await syncDirectory(dirname(made));
 }
 
 async function syncDirectory(path: string): Promise<void> {
+  // Windows refuses this. Names are left to the journal of its file system.
+  if (isWindows()) return;
   const handle = await open(path, "r");
   try {
     await handle.sync();
@@ -123,6 +149,19 @@ async function syncDirectory(path: string): Promise<void> {
 
 // ------------------------------------------------------------------------------------------ the lock
 
+/** Locks by a pipe that is named after the directory. Only one server on a machine can listen on a pipe. */
+async function lockByPipe(base: string): Promise<() => Promise<void>> {
+  const name = createHash("sha256")
+    .update(await realpath(base))
+    .digest("hex");
+  try {
+    const server = await listenAt(`\\\\.\\pipe\\goroutine-kit-${name}`);
+    return () => closed(server);
+  } catch (error) {
+    throw codeOf(error) === "EADDRINUSE" ? new DirectoryLockedError(base) : error;
+  }
+}
+
 const lockName = (number: number) => `lock-${number}`;
 
 /**
@@ -132,12 +171,12 @@ const lockName = (number: number) => `lock-${number}`;
  * @throws {DirectoryLockedError} if it is already locked.
  */
 async function lockDirectory(base: string): Promise<() => Promise<void>> {
-  const own = `lock-${randomUUID()}.tmp`;
+  const own = `lock-${randomBytes(8).toString("hex")}.tmp`;
   const former = await lockNumbers(base);
   const highest = Math.max(0, ...former);
   if (highest > 0 && (await isHeld(base, lockName(highest)))) throw new DirectoryLockedError(base);
   const name = lockName(highest + 1);
-  const server = await listenAt(base, own);
+  const server = await atShortPath(base, own, listenAt);
   try {
     await link(join(base, own), join(base, name));
     if (Math.max(...(await lockNumbers(base))) > highest + 1) {
@@ -147,7 +186,7 @@ async function lockDirectory(base: string): Promise<() => Promise<void>> {
     for (const each of former) await unlink(join(base, lockName(each)));
   } catch (error) {
     await closed(server);
-    const { code } = error as { code?: string };
+    const code = codeOf(error);
     throw code === "EEXIST" || code === "ENOENT" ? new DirectoryLockedError(base) : error;
   } finally {
     await rm(join(base, own), { force: true });
@@ -159,7 +198,7 @@ async function lockDirectory(base: string): Promise<() => Promise<void>> {
 async function unlock(base: string, name: string, server: Server): Promise<void> {
   const free = `${name}-free.tmp`;
   try {
-    await writeFile(join(base, free), "");
+    await writeFile(join(base, free), "", { mode: ownerOnly.file });
     await rename(join(base, free), join(base, name));
   } catch {
     // The disk may be full or gone. The closed socket is enough.
@@ -178,7 +217,7 @@ async function isHeld(base: string, name: string): Promise<boolean> {
   try {
     if (!(await stat(path)).isSocket()) return isHeldByOlderVersion(await readFile(path, "utf8"));
   } catch (error) {
-    if ((error as { code?: string }).code === "ENOENT") return false;
+    if (codeOf(error) === "ENOENT") return false;
     throw error;
   }
   return atShortPath(base, name, async (short) => {
@@ -205,36 +244,54 @@ function isHeldByOlderVersion(text: string): boolean {
     process.kill(id, 0);
     return true;
   } catch (error) {
-    return (error as { code?: string }).code === "EPERM";
+    return codeOf(error) === "EPERM";
   }
 }
 
-async function listenAt(base: string, name: string): Promise<Server> {
-  return atShortPath(base, name, async (path) => {
-    const server = createServer((socket) => socket.destroy());
-    await new Promise<void>((resolve, reject) => {
-      server.once("error", reject);
-      server.listen({ path, exclusive: true }, resolve);
-    });
-    return server.unref();
+async function listenAt(path: string): Promise<Server> {
+  const server = createServer((socket) => socket.destroy());
+  await new Promise<void>((resolve, reject) => {
+    server.once("error", reject);
+    server.listen({ path, exclusive: true }, resolve);
   });
+  return server.unref();
 }
 
+/** The path of a socket has at most 103 bytes on macOS, and 107 on Linux. Node cuts a longer one silently. */
+const fitsSocket = (path: string): boolean => Buffer.byteLength(path) <= 103;
+
 /**
- * The path of a socket is limited to about 100 bytes. On Linux, a file descriptor of the directory makes it
- * short.
+ * Calls `body` with a path to the file that is short enough for a socket. On Linux, it leads through a file
+ * descriptor of the directory, which needs no writable folder for temporary files.
  */
 async function atShortPath<T>(
   base: string,
   name: string,
   body: (path: string) => Promise<T>,
 ): Promise<T> {
-  if (process.platform !== "linux") return body(relative(process.cwd(), join(base, name)));
+  if (fitsSocket(join(base, name))) return body(join(base, name));
+  if (process.platform !== "linux") return throughLink(base, name, body);
   const directory = await open(base, "r");
   try {
     return await body(`/proc/self/fd/${directory.fd}/${name}`);
   } finally {
     await directory.close();
+  }
+}
+
+async function throughLink<T>(
+  base: string,
+  name: string,
+  body: (path: string) => Promise<T>,
+): Promise<T> {
+  const parent = fitsSocket(join(tmpdir(), "raft-XXXXXX", "d", name)) ? tmpdir() : "/tmp";
+  const folder = await mkdtemp(join(parent, "raft-"));
+  try {
+    await symlink(base, join(folder, "d"));
+    return await body(join(folder, "d", name));
+  } finally {
+    await rm(join(folder, "d"), { force: true });
+    await rmdir(folder);
   }
 }
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { freePorts } from "../../free-ports.ts";
-import { NodeProcess } from "./node-process.ts";
+import { hasSignals, NodeProcess, stoppedStatus } from "./node-process.ts";
 
 let base: string;
 const nodes: NodeProcess[] = [];
@@ -42,10 +42,10 @@ it("a server works while nothing can be written to its stdout and stderr", async
   one.closeOutput();
   // The server reports that it leads and that it stops.
   await putUntil(201, `http://${http}`);
-  expect(await one.stop()).toBe(0);
-  one.startWithFullOutput();
+  expect(await one.stop()).toBe(stoppedStatus);
+  one.startWithUnwritableOutput();
   await putUntil(200, `http://${http}`);
-  expect(await one.stop()).toBe(0);
+  expect(await one.stop()).toBe(stoppedStatus);
 });
 
 describe.each(["csp", "threads"])("a server of %s", (twin) => {
@@ -64,10 +64,10 @@ describe.each(["csp", "threads"])("a server of %s", (twin) => {
     await one.freeDisk();
     await one.start();
     await putUntil(200, http);
-    expect(await one.stop()).toBe(0);
+    expect(await one.stop()).toBe(stoppedStatus);
   });
 
-  it("stops with status 0 when its terminal is closed", async () => {
+  it.runIf(hasSignals)("stops with status 0 when its terminal is closed", async () => {
     const [port] = await freePorts(1);
     const one = node(1, ["--peers", `1=127.0.0.1:${port}`, "--twin", twin]);
     await one.start();
@@ -86,7 +86,7 @@ describe.each(["csp", "threads"])("a server of %s", (twin) => {
     await Promise.all([one.start(), two.start()]);
     await putUntil(201, `http://${http(webA)}`);
     // Either the new cluster already had an id when they met, or node 3 finds another leader in its term.
-    const ids = /cluster with id \w+, that of node \d of the one with id \w+/;
+    const ids = /belongs to the cluster with id \w+, (but|not) /;
     const leaders =
       /raft serve: node 3: nodes 3 and \d both lead term \d+; two clusters share node ids/;
     const output = () => [one, two, alone].map((each) => each.output).join("\n");
@@ -95,6 +95,6 @@ describe.each(["csp", "threads"])("a server of %s", (twin) => {
     if (leaders.test(alone.output)) expect(await alone.ended()).toBe(1);
     else expect((await fetch(`http://${http(webC)}/kv/a`)).status).toBe(200);
     await putUntil(200, `http://${http(webA)}`);
-    for (const each of [one, two]) expect(await each.stop()).toBe(0);
+    for (const each of [one, two]) expect(await each.stop()).toBe(stoppedStatus);
   });
 });

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ProcessCluster } from "./node-process.ts";
+import { ProcessCluster, stoppedStatus } from "./node-process.ts";
 import { allFaults, soak } from "./soak.ts";
 
 let base: string;
@@ -33,6 +33,8 @@ describe.each(["csp", "threads"])("a cluster of %s processes", (twin) => {
       answersBetween: 60,
     });
     expect(report.answered).toBeGreaterThan(60 * allFaults.length);
-    expect(await Promise.all(cluster.nodes.map((node) => node.stop()))).toEqual([0, 0, 0]);
+    expect(await Promise.all(cluster.nodes.map((node) => node.stop()))).toEqual(
+      Array(3).fill(stoppedStatus),
+    );
   });
 });

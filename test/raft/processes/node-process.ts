@@ -16,6 +16,11 @@ const command = [
 ];
 const fullDisk = new URL("full-disk.mjs", import.meta.url).href;
 
+/** Windows can only kill another process. It cannot suspend it or ask it to stop. */
+export const hasSignals: boolean = process.platform !== "win32";
+/** The status that `stop` returns for a node that was running. */
+export const stoppedStatus: number | null = hasSignals ? 0 : null;
+
 export class NodeProcess {
   readonly id: number;
   readonly #args: readonly string[];
@@ -47,11 +52,11 @@ export class NodeProcess {
     });
   }
 
-  /** Starts the process with stdout and stderr redirected to a full disk. */
-  startWithFullOutput(): void {
-    const full = openSync("/dev/full", "w");
-    this.#spawn(["ignore", full, full]);
-    closeSync(full);
+  /** Starts the process with stdout and stderr redirected to a file that refuses every write. */
+  startWithUnwritableOutput(): void {
+    const readOnly = openSync(new URL(fullDisk), "r");
+    this.#spawn(["ignore", readOnly, readOnly]);
+    closeSync(readOnly);
   }
 
   /** Stops reading stdout and stderr, as `| head` does. */

@@ -9,7 +9,7 @@ import { KvClient } from "../../../src/raft/kv/client/client.ts";
 import { KvTimeoutError, SessionExpiredError } from "../../../src/raft/kv/errors.ts";
 import { type Call, History } from "../../../src/raft/simulation/history.ts";
 import { checkLinearizability } from "../../../src/raft/simulation/linearizability.ts";
-import type { NodeProcess, ProcessCluster } from "./node-process.ts";
+import { hasSignals, type NodeProcess, type ProcessCluster } from "./node-process.ts";
 
 /** The faults. After each one, all nodes are running and connected again. */
 const faults = {
@@ -52,7 +52,9 @@ const faults = {
 };
 
 export type Fault = keyof typeof faults;
-export const allFaults = Object.keys(faults) as Fault[];
+export const allFaults = (Object.keys(faults) as Fault[]).filter(
+  (fault) => hasSignals || (fault !== "pause" && fault !== "restart all"),
+);
 
 interface Context {
   readonly cluster: ProcessCluster;

@@ -12,6 +12,8 @@ import { nodeDirectory } from "../../../src/raft/storage/node-directory.ts";
 
 const module = new URL("../../../src/raft/storage/node-directory.ts", import.meta.url).href;
 
+const hasLockFiles = process.platform !== "win32";
+
 let path = "";
 beforeEach(async () => {
   path = await mkdtemp(join(tmpdir(), "goroutine-kit-lock-"));
@@ -96,7 +98,7 @@ it("is granted to exactly one of several concurrent attempts", async () => {
     expect(got.length).toBe(1);
     const refused = settled.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
     expect(refused.every((error) => error instanceof DirectoryLockedError)).toBe(true);
-    expect((await readdir(path)).length).toBe(1);
+    expect((await readdir(path)).length).toBe(hasLockFiles ? 1 : 0);
     await (got[0] as PromiseFulfilledResult<() => Promise<void>>).value();
   }
 });
@@ -130,12 +132,15 @@ it("works in a directory whose path is too long for a socket", async () => {
   await unlock();
 });
 
-it("respects the lock file of an older version while the process in it runs", async () => {
-  const other = spawn(process.execPath, ["-e", "setInterval(() => {}, 1e3)"]);
-  await writeFile(join(path, "lock-1"), `${other.pid} 0`);
-  await expect(nodeDirectory(path).lock()).rejects.toBeInstanceOf(DirectoryLockedError);
-  other.kill("SIGKILL");
-  await once(other, "exit");
-  await (await nodeDirectory(path).lock())();
-  expect(await readdir(path)).toEqual(["lock-2"]);
-});
+it.runIf(hasLockFiles)(
+  "respects the lock file of an older version while the process in it runs",
+  async () => {
+    const other = spawn(process.execPath, ["-e", "setInterval(() => {}, 1e3)"]);
+    await writeFile(join(path, "lock-1"), `${other.pid} 0`);
+    await expect(nodeDirectory(path).lock()).rejects.toBeInstanceOf(DirectoryLockedError);
+    other.kill("SIGKILL");
+    await once(other, "exit");
+    await (await nodeDirectory(path).lock())();
+    expect(await readdir(path)).toEqual(["lock-2"]);
+  },
+);

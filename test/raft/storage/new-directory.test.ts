@@ -29,11 +29,14 @@ beforeEach(async () => {
 });
 afterEach(() => rm(base, { recursive: true }));
 
-it("syncs the parent of each directory that it creates", async () => {
-  const unlock = await nodeDirectory(join(base, "one/two/three")).lock();
-  expect(synced.sort()).toEqual([base, join(base, "one"), join(base, "one/two")]);
-  await unlock();
-});
+it.skipIf(process.platform === "win32")(
+  "syncs the parent of each directory that it creates",
+  async () => {
+    const unlock = await nodeDirectory(join(base, "one/two/three")).lock();
+    expect(synced.sort()).toEqual([base, join(base, "one"), join(base, "one/two")]);
+    await unlock();
+  },
+);
 
 it("syncs nothing if the directory exists", async () => {
   await (await nodeDirectory(join(base, "one")).lock())();

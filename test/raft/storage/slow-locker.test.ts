@@ -22,22 +22,26 @@ vi.mock("node:fs/promises", async (original) => {
   return { ...fs, link };
 });
 
-it("fails if another process has locked the directory meanwhile", async () => {
-  const path = await mkdtemp(join(tmpdir(), "goroutine-kit-slow-"));
-  let open = () => {};
-  gate.opened = new Promise((resolve) => {
-    open = resolve;
-  });
-  const reached = new Promise<void>((resolve) => {
-    gate.reached = resolve;
-  });
-  const slow = nodeDirectory(path).lock();
-  await reached;
-  await (await nodeDirectory(path).lock())();
-  const unlock = await nodeDirectory(path).lock();
-  open();
-  await expect(slow).rejects.toBeInstanceOf(DirectoryLockedError);
-  await expect(nodeDirectory(path).lock()).rejects.toBeInstanceOf(DirectoryLockedError);
-  await unlock();
-  await rm(path, { recursive: true });
-});
+// Windows locks in one step.
+it.skipIf(process.platform === "win32")(
+  "fails if another process has locked the directory meanwhile",
+  async () => {
+    const path = await mkdtemp(join(tmpdir(), "goroutine-kit-slow-"));
+    let open = () => {};
+    gate.opened = new Promise((resolve) => {
+      open = resolve;
+    });
+    const reached = new Promise<void>((resolve) => {
+      gate.reached = resolve;
+    });
+    const slow = nodeDirectory(path).lock();
+    await reached;
+    await (await nodeDirectory(path).lock())();
+    const unlock = await nodeDirectory(path).lock();
+    open();
+    await expect(slow).rejects.toBeInstanceOf(DirectoryLockedError);
+    await expect(nodeDirectory(path).lock()).rejects.toBeInstanceOf(DirectoryLockedError);
+    await unlock();
+    await rm(path, { recursive: true });
+  },
+);
