@@ -18,6 +18,7 @@ const usage = `usage: npm run soak:raft -- [--faults N] [--minutes N] [--only FA
   --only FAULT,..      inject only these kinds of faults: ${allFaults.join(", ")}
   --clients N          the number of clients that use the nodes (default 4)
   --twin csp|threads   the implementation of the nodes (default csp)
+  --kills N            deprecated: --faults N --only "kill,kill all"
   --help               show this help
 `;
 
@@ -25,16 +26,17 @@ function readOptions() {
   try {
     const { values } = parseArgs({
       options: {
-        faults: { type: "string", default: "100" },
+        faults: { type: "string" },
+        kills: { type: "string" },
         minutes: { type: "string", default: "60" },
-        only: { type: "string", default: allFaults.join() },
+        only: { type: "string" },
         clients: { type: "string", default: "4" },
         twin: { type: "string", default: "csp" },
         help: { type: "boolean", default: false },
       },
     });
     const numbers = {
-      faults: Number(values.faults),
+      faults: Number(values.faults ?? values.kills ?? 100),
       minutes: Number(values.minutes),
       clients: Number(values.clients),
     };
@@ -43,7 +45,12 @@ function readOptions() {
         throw new RangeError(`--${name} must be a whole number of at least 1`);
     if (values.twin !== "csp" && values.twin !== "threads")
       throw new RangeError(`--twin is ${values.twin}; it must be csp or threads`);
-    const kinds = values.only.split(",") as Fault[];
+    const only = values.only ?? (values.kills === undefined ? allFaults.join() : "kill,kill all");
+    const kinds = only
+      .split(",")
+      .map((kind) => kind.trim())
+      .filter(Boolean) as Fault[];
+    if (kinds.length === 0) throw new RangeError("--only names no fault");
     const unknown = kinds.find((kind) => !allFaults.includes(kind));
     if (unknown !== undefined)
       throw new RangeError(`--only: unknown fault ${unknown}; choose from ${allFaults.join(", ")}`);

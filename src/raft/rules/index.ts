@@ -1,7 +1,7 @@
 /**
  * The rules of Raft: figure 2 of the paper and its extensions, as one record of state and functions that
- * decide. They have no timers, promises or I/O. The same input gives the same output, so a run can be
- * replayed from a seed.
+ * change it in place. They have no timers, promises or I/O. The same inputs lead to the same state and effects,
+ * so a run can be replayed from a seed.
  *
  * One owner holds the state, such as a goroutine or the holder of a lock, and does this:
  *

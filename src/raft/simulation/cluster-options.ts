@@ -33,6 +33,8 @@ export interface ClusterOptions {
   readonly disk?: "wholeWrites" | "tornWrites" | undefined;
   /** Damages the disk of a node each time it restarts, to test the checker. Not called with `"tornWrites"`. */
   readonly corruptDisk?: ((disk: MemoryDisk) => void) | undefined;
+  /** @deprecated Use `corruptDisk`. */
+  readonly spoilDisk?: ((disk: MemoryDisk) => void) | undefined;
   /** The maximum ratio between the rates of two clocks. By default, all nodes share one clock. */
   readonly clockDrift?: number | undefined;
   /** The number of applied entries between snapshots. */

@@ -110,7 +110,8 @@ export class Cluster {
 
   constructor(options: ClusterOptions) {
     this.#options = options;
-    const { network = reliableNetwork, networkObserver = null, disk, corruptDisk = null } = options;
+    const { network = reliableNetwork, networkObserver = null, disk } = options;
+    const corruptDisk = options.corruptDisk ?? options.spoilDisk ?? null;
     this.network = new MemoryNetwork(network, networkObserver);
     const voters = Array.from({ length: options.voters }, (_, i) => i + 1);
     this.#bootstrap = configurationOf(voters);
@@ -417,5 +418,10 @@ export class Cluster {
   /** Adds a line to the transcript, if there is one, with the current time. */
   log(what: string): void {
     this.#options.transcript?.(`${now().toFixed(3)} ms  ${what}`);
+  }
+
+  /** @deprecated Use `log`. */
+  tell(what: string): void {
+    this.log(what);
   }
 }

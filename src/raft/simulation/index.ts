@@ -7,4 +7,4 @@ export { Cluster, type ClusterOptions, type ClusterTally, type Member } from "./
 export { type Answer, type Call, History, type Operation } from "./history.ts";
 export { checkLinearizability, LinearizabilityError } from "./linearizability.ts";
 export { encodeCommand, type RegisterAnswer, type RegisterCommand } from "./registers.ts";
-export { WaitTimeoutError } from "./waiting.ts";
+export { PatienceError, WaitTimeoutError } from "./waiting.ts";

@@ -65,3 +65,8 @@ export class WaitTimeoutError extends Error {
     super(`${what} within ${timeoutMs} ms`);
   }
 }
+
+/** @deprecated Use `WaitTimeoutError`. */
+export const PatienceError: typeof WaitTimeoutError = WaitTimeoutError;
+/** @deprecated Use `WaitTimeoutError`. */
+export type PatienceError = WaitTimeoutError;

@@ -48,8 +48,8 @@ export class DiskFailedError extends Error {
 export class DirectoryLockedError extends Error {
   override readonly name = "DirectoryLockedError";
 
-  constructor(path: string) {
-    super(`${path} is in use by another node; stop that one first, or give this one its own`);
+  constructor(path: string, holder = "another node") {
+    super(`${path} is in use by ${holder}; stop that one first, or give this one its own`);
   }
 }
 

@@ -7,6 +7,7 @@ export {
   type NetworkFaults,
   type NetworkObserver,
   reliableNetwork,
+  soundNetwork,
 } from "./memory.ts";
 export { weightOf } from "./message-frames.ts";
 export { type PeerStatus, TcpTransport } from "./tcp.ts";

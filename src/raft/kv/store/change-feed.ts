@@ -5,8 +5,8 @@
  * change that the feed has had already.
  */
 
+import { Fifo } from "../../../runtime/fifo.ts";
 import { WatchLaggedError } from "../errors.ts";
-import { Fifo } from "./fifo.ts";
 
 /** A change of one key. */
 export interface Change {

@@ -8,10 +8,10 @@
  *   snapshot, so they survive a restart and reach nodes that receive a snapshot.
  */
 
+import { Fifo } from "../../../runtime/fifo.ts";
 import { WorkTurn } from "../../storage/work-turn.ts";
 import { HistoryGoneError } from "../errors.ts";
 import { type Change, ChangeFeed, changeBytes, type Keys } from "./change-feed.ts";
-import { Fifo } from "./fifo.ts";
 
 export interface ChangesLimits {
   /** The maximum number of changes that are kept for new feeds. */

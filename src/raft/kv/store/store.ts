@@ -174,8 +174,8 @@ export class KvStore implements StateMachine<KvAnswer> {
    *
    * @throws {HistoryGoneError} if some of these changes are no longer kept.
    */
-  watch(keys: Keys, after: number = this.#version): ChangeFeed {
-    return this.#changes.follow(keys, after);
+  watch(keys: Keys, after: number | null = null): ChangeFeed {
+    return this.#changes.follow(keys, after ?? this.#version);
   }
 
   apply(bytes: Uint8Array, index: number): KvAnswer {
