@@ -100,11 +100,11 @@ export function decodeRecords(bytes: Uint8Array): readonly LogRecord[] {
   for (let at = 0; at < bytes.length; ) {
     const hard = view.getUint8(at);
     const flags = view.getUint8(at + 1);
-    const votedFor = hard & 2 ? view.getFloat64(at + 10, true) : null;
+    const votedFor = hard & 2 ? wholeAt(view, at + 10) : null;
     const count = view.getUint32(at + 26, true);
     const record = {
-      hardState: hard & 1 ? { term: view.getFloat64(at + 2, true), votedFor } : null,
-      snapshot: flags & 1 ? view.getFloat64(at + 18, true) : null,
+      hardState: hard & 1 ? { term: wholeAt(view, at + 2), votedFor } : null,
+      snapshot: flags & 1 ? wholeAt(view, at + 18) : null,
       log: flags & 2 ? ("dropped" as const) : ("kept" as const),
       entries: [] as Entry[],
     };
@@ -113,9 +113,11 @@ export function decodeRecords(bytes: Uint8Array): readonly LogRecord[] {
       const kind = kinds[view.getUint8(at + 16)];
       if (kind === undefined) throw new RangeError(`unknown kind of entry at byte ${at + 16}`);
       const end = at + entryHeadBytes + view.getUint32(at + 17, true);
+      if (end > bytes.length)
+        throw new RangeError(`the entry at byte ${at} extends beyond its record`);
       record.entries.push({
-        index: view.getFloat64(at, true),
-        term: view.getFloat64(at + 8, true),
+        index: wholeAt(view, at),
+        term: wholeAt(view, at + 8),
         kind,
         data: bytes.slice(at + entryHeadBytes, end),
       });
@@ -124,4 +126,12 @@ export function decodeRecords(bytes: Uint8Array): readonly LogRecord[] {
     records.push(record);
   }
   return records;
+}
+
+/** Reads a whole number that is stored as a little-endian double. Throws RangeError for any other number. */
+export function wholeAt(view: DataView, at: number): number {
+  const number = view.getFloat64(at, true);
+  if (!Number.isSafeInteger(number) || number < 0)
+    throw new RangeError(`the number at byte ${at} is ${number}, not a whole number from 0`);
+  return number;
 }

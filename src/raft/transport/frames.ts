@@ -6,17 +6,15 @@
  * Values are numbers, strings, bytes, booleans, null, and lists of these. Maps and extensions are not
  * allowed, so no input can name types or properties.
  *
- * Invariants:
- * - A reader buffers at most one incomplete frame, and never more than `maxFrameBytes`.
- * - Decoding takes memory in proportion to the size of the input, whatever lengths that claims.
+ * Invariant: a reader buffers at most one incomplete frame, and never more than `maxFrameBytes`.
  */
 
-import { Decoder, Encoder } from "@msgpack/msgpack";
-import { FrameError, FrameTooLargeError } from "./errors.ts";
+import { Encoder } from "@msgpack/msgpack";
+import { FrameTooLargeError } from "./errors.ts";
+import { valueOf } from "./unpack.ts";
 
 const lengthBytes = 4;
 const encoder = new Encoder();
-const decoder = new Decoder({ maxMapLength: 0, maxExtLength: 0 });
 
 /** Encodes a value as a frame. */
 export function frameOf(value: unknown): Uint8Array {
@@ -35,65 +33,6 @@ export function frameOf(value: unknown): Uint8Array {
 /** Encodes a value without the length, for transports that preserve message boundaries. */
 export function packed(value: unknown): Uint8Array {
   return encoder.encode(value);
-}
-
-/**
- * Decodes a value.
- *
- * @throws {FrameError} if the bytes are not a valid value.
- */
-export function valueOf(bytes: Uint8Array): unknown {
-  checkedEnd(bytes, 0, maxDepth);
-  try {
-    return decoder.decode(bytes);
-  } catch (cause) {
-    throw new FrameError(`${bytes.length} bytes are not a valid value`, { cause });
-  }
-}
-
-/** The maximum nesting of lists. The deepest in use are the members of a snapshot, at level 4. */
-const maxDepth = 8;
-
-/** The size of the number or length that follows each type byte from 0xc0 on. */
-const fieldBytes = [
-  0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 16, 1, 2, 4, 2, 4, 2, 4,
-];
-const isBytesOrString = (type: number) =>
-  (type >= 0xc4 && type < 0xc7) || (type >= 0xd9 && type < 0xdc);
-const isLongList = (type: number) => type === 0xdc || type === 0xdd;
-
-/**
- * Returns the end of the value at `at`. Throws FrameError if the value claims to be longer than the input.
- * This must be checked first, because the decoder allocates a list as soon as it has read the length: up to
- * 264 MB for an input of five bytes.
- */
-function checkedEnd(bytes: Uint8Array, at: number, depth: number): number {
-  expectBytes(bytes, at + 1);
-  if (depth === 0) throw new FrameError(`lists are nested more than ${maxDepth} deep`);
-  const type = bytes[at] as number;
-  let end = at + 1;
-  let elements = 0;
-  if (type >= 0x90 && type < 0xa0) elements = type & 0x0f;
-  else if (type >= 0xa0 && type < 0xc0) end += type & 0x1f;
-  else if (type >= 0xc0 && type < 0xe0) {
-    const field = end;
-    end += fieldBytes[type - 0xc0] as number;
-    expectBytes(bytes, end);
-    if (isBytesOrString(type)) end += bigEndian(bytes, field, end);
-    else if (isLongList(type)) elements = bigEndian(bytes, field, end);
-  }
-  for (let n = 0; n < elements; n++) end = checkedEnd(bytes, end, depth - 1);
-  return end;
-}
-
-function expectBytes(bytes: Uint8Array, end: number): void {
-  if (end > bytes.length) throw new FrameError(`a value is longer than its ${bytes.length} bytes`);
-}
-
-function bigEndian(bytes: Uint8Array, from: number, to: number): number {
-  let number = 0;
-  for (let at = from; at < to; at++) number = number * 256 + (bytes[at] as number);
-  return number;
 }
 
 export class FrameReader {

@@ -23,9 +23,10 @@ import {
   type NodeId,
 } from "../rules/index.ts";
 import { FrameError } from "./errors.ts";
-import { packed, valueOf } from "./frames.ts";
+import { packed } from "./frames.ts";
 import { messageOf, valueOfMessage } from "./message-frames.ts";
 import type { Receiver, Transport } from "./transport.ts";
+import { valueOf } from "./unpack.ts";
 
 /**
  * The inbox of a node, which any thread can send to. Make it with `sharedChan`, with a capacity of at least

@@ -4,8 +4,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { configurationOf, type Message, MessageError } from "../../../src/raft/rules/index.ts";
 import { FrameError, FrameTooLargeError } from "../../../src/raft/transport/errors.ts";
-import { FrameReader, frameOf, valueOf } from "../../../src/raft/transport/frames.ts";
+import { FrameReader, frameOf } from "../../../src/raft/transport/frames.ts";
 import { messageOf, valueOfMessage } from "../../../src/raft/transport/message-frames.ts";
+import { valueOf } from "../../../src/raft/transport/unpack.ts";
 
 const limits = { maxEntries: 100, maxBytes: 1_000 };
 const whole = fc.nat(Number.MAX_SAFE_INTEGER);
