@@ -69,7 +69,8 @@ export function restore(
       .update(`${nonce} ${nodes.join()}`)
       .digest("hex")
       .slice(0, 16);
-    store.refound(clusterId);
+    const index = version + skippedVersions;
+    store.refound(clusterId, index);
     const storage = new DiskStorage(nodeDirectory(data), { node: id });
     const { hardState, snapshot, entries, founders } = await storage.load();
     try {
@@ -79,7 +80,6 @@ export function restore(
         throw new Error(`${data} already contains a log; choose a new directory`);
       // First, so that no node starts here before the snapshot is complete.
       await storage.keepClusterId(clusterId);
-      const index = version + skippedVersions;
       const configuration = configurationOf(nodes);
       const term = 1;
       await storage.write([

@@ -26,15 +26,29 @@ export class SnapshotFormatError extends Error {
 }
 
 /**
- * Some of the changes that a watch asked for are no longer kept. List the keys, and watch from their latest
- * version.
+ * Some of the changes that a watch asked for are no longer kept, or a restore has undone changes that it has seen.
+ * List the keys, and watch from the version of the list.
  */
 export class HistoryGoneError extends Error {
   override readonly name = "HistoryGoneError";
 
-  constructor(after: number) {
+  constructor(after: number, why: "discarded" | "foreign" = "discarded") {
+    const what =
+      why === "discarded"
+        ? `some changes after version ${after} are no longer kept`
+        : `version ${after} is not in the history of this cluster, which may have been restored from a backup`;
+    super(`${what}; list the keys, and watch from the version of the list`);
+  }
+}
+
+/** A node cannot tell whether it has the latest changes, so it serves no watches. Use another node. */
+export class CutOffError extends Error {
+  override readonly name = "CutOffError";
+
+  constructor(node: number, options?: ErrorOptions) {
     super(
-      `some changes after version ${after} are no longer kept; read the keys, and watch from their latest version`,
+      `node ${node} is cut off from the majority of its cluster, or far behind; try another node`,
+      options,
     );
   }
 }

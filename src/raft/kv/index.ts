@@ -12,4 +12,4 @@ export type { KvService } from "./server/service.ts";
 export type { KvMember, KvStatus } from "./server/status.ts";
 export type { Change, Keys } from "./store/change-feed.ts";
 export type { Condition, KvAnswer, KvEntry, KvOutcome, Operation } from "./store/commands.ts";
-export { type KvPage, KvStore, type KvStoreOptions } from "./store/store.ts";
+export { type KvListed, type KvPage, KvStore, type KvStoreOptions } from "./store/store.ts";

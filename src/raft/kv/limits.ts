@@ -2,11 +2,11 @@
 
 import { KvInputError } from "./errors.ts";
 import { consistencies, type KvConsistency } from "./protocol.ts";
-import type { Operation } from "./store/commands.ts";
+import { byteLength, byteOrderMark, type Condition, type Operation } from "./store/commands.ts";
 
 /** The limits of a node, which should be the same on all nodes of a cluster. */
 export interface KvLimits {
-  /** The maximum size of a key in UTF-8, in bytes. Default: 1,024. */
+  /** The maximum size of a key in UTF-8, in bytes. Default: 1,024. No key can exceed 65,535. */
   readonly maxKeyBytes: number;
   /** The maximum size of a value, in bytes. Default: 480 KiB. */
   readonly maxValueBytes: number;
@@ -37,12 +37,9 @@ export const defaultLimits: KvLimits = {
 };
 
 /** Throws KvInputError if the key is invalid. */
-export function checkKey(key: string, { maxKeyBytes }: KvLimits): void {
-  checkText("the key", key);
-  const bytes = byteLength(key);
-  if (bytes === 0) throw new KvInputError("the key is empty");
-  if (bytes > maxKeyBytes)
-    throw new KvInputError(`the key of ${bytes} bytes exceeds the limit of ${maxKeyBytes}`);
+export function checkKey(key: string, limits: KvLimits): void {
+  checkPrefix("the key", key, limits);
+  if (key === "") throw new KvInputError("the key is empty");
 }
 
 /**
@@ -54,25 +51,48 @@ export function checkText(what: string, text: string): void {
     throw new KvInputError(
       `${what} is ${String(text)}, of type ${typeof text}; it must be a string`,
     );
-  if (/\p{Surrogate}/u.test(text))
-    throw new KvInputError(`${what}, ${JSON.stringify(text)}, contains a lone surrogate`);
+  const at = text.search(/\p{Surrogate}/u);
+  if (at < 0) return;
+  const excerpt = JSON.stringify(text.slice(Math.max(0, at - 40), at + 40));
+  throw new KvInputError(`${what}, ${excerpt}, contains a lone surrogate`);
 }
 
 /** Throws KvInputError unless it is one of `consistencies`. */
 export function checkConsistency(consistency: KvConsistency): void {
-  if (!consistencies.includes(consistency))
-    throw new KvInputError(
-      `consistency is ${String(consistency)}; it must be one of ${consistencies.join(", ")}`,
-    );
+  checkChoice("consistency", consistency, consistencies);
 }
 
 /** Throws KvInputError if the key, value or condition is invalid. */
 export function checkOperation(operation: Operation, limits: KvLimits): void {
   checkKey(operation.key, limits);
-  const { condition } = operation;
-  if (operation.kind === "set") checkValue("the value", operation.value, limits);
-  if (condition?.kind === "value") checkValue("the expected value", condition.value, limits);
-  if (condition?.kind === "version") checkVersion(condition.version);
+  checkChoice("the kind of operation", operation.kind, ["set", "delete"]);
+  if (operation.condition !== null) checkCondition(operation.condition, limits);
+  if (operation.kind === "delete") return;
+  checkValue("the value", operation.value, limits);
+  // Nodes of version 0.1 would lose the mark in a snapshot. Such keys that they have stored can still be deleted.
+  if (operation.key.startsWith(byteOrderMark))
+    throw new KvInputError(
+      `the key starts with a byte order mark (U+FEFF) before ${JSON.stringify(operation.key.slice(1, 80))}; remove the mark`,
+    );
+}
+
+function checkCondition(condition: Condition, limits: KvLimits): void {
+  checkChoice("the kind of condition", condition?.kind, ["version", "value", "absent"]);
+  if (condition.kind === "value") checkValue("the expected value", condition.value, limits);
+  if (condition.kind === "version") checkVersion(condition.version);
+}
+
+function checkChoice(what: string, choice: unknown, choices: readonly unknown[]): void {
+  if (!choices.includes(choice))
+    throw new KvInputError(`${what} is ${String(choice)}; it must be one of ${choices.join(", ")}`);
+}
+
+/** Throws KvInputError unless a key could start with this text. */
+export function checkPrefix(what: string, prefix: string, { maxKeyBytes }: KvLimits): void {
+  checkText(what, prefix);
+  const bytes = byteLength(prefix);
+  if (bytes > maxKeyBytes)
+    throw new KvInputError(`${what} of ${bytes} bytes exceeds the limit of ${maxKeyBytes}`);
 }
 
 /** Throws KvInputError unless it is a whole number from 0. */
@@ -90,13 +110,4 @@ function checkValue(what: string, value: Uint8Array, { maxValueBytes }: KvLimits
     throw new KvInputError(
       `${what} of ${value.length} bytes exceeds the limit of ${maxValueBytes}`,
     );
-}
-
-const encoder = new TextEncoder();
-
-/** Returns the size in UTF-8. Most keys are ASCII and need not be encoded to know it. */
-function byteLength(key: string): number {
-  for (let at = 0; at < key.length; at++)
-    if (key.charCodeAt(at) > 0x7f) return encoder.encode(key).length;
-  return key.length;
 }

@@ -13,9 +13,10 @@
 
 import type { ReadConsistency } from "../node/node.ts";
 import { FrameError } from "../transport/errors.ts";
+import { bytesOf, entriesOf, listOf, textOf, wholeOf } from "./fields.ts";
 import { type Refusal, refusalReasons } from "./refusals.ts";
 import type { Change, Keys } from "./store/change-feed.ts";
-import type { KvAnswer, KvEntry } from "./store/commands.ts";
+import type { KvAnswer } from "./store/commands.ts";
 import type { KvPage } from "./store/store.ts";
 
 /**
@@ -38,14 +39,20 @@ export type Request = { readonly id: number } & (
       /** True if the client requests the next page itself. Clients of version 0.1 do not. */
       readonly inPages: boolean;
     }
-  | { readonly kind: "watch"; readonly keys: Keys; readonly after: number | null }
+  | {
+      readonly kind: "watch";
+      readonly keys: Keys;
+      readonly after: number | null;
+      /** The cluster that `after` is a version of, if the client knows it. */
+      readonly clusterId?: string | undefined;
+    }
   | { readonly kind: "unwatch" }
 );
 
 export type Response = { readonly id: number } & (
   | { readonly kind: "answer"; readonly answer: KvAnswer }
-  | ({ readonly kind: "entries" } & KvPage)
-  | { readonly kind: "watching"; readonly version: number }
+  | ({ readonly kind: "entries"; readonly version?: number | undefined } & KvPage)
+  | { readonly kind: "watching"; readonly version: number; readonly clusterId?: string | undefined }
   | { readonly kind: "change"; readonly change: Change }
   | {
       readonly kind: "refused";
@@ -80,10 +87,10 @@ export function valueOfRequest(request: Request): unknown {
       return [...head, prefix, from, limit, consistencies.indexOf(consistency), inPages];
     }
     case "watch": {
-      const { keys, after } = request;
+      const { keys, after, clusterId = null } = request;
       return "key" in keys
-        ? [...head, keys.key, false, after]
-        : [...head, keys.prefix, true, after];
+        ? [...head, keys.key, false, after, clusterId]
+        : [...head, keys.prefix, true, after, clusterId];
     }
     case "unwatch":
       return head;
@@ -109,7 +116,8 @@ export function requestOf(value: unknown): Request {
     }
     case "watch": {
       const keys = second === true ? { prefix: textOf(first) } : { key: textOf(first) };
-      return { ...head, kind, keys, after: third === null ? null : wholeOf(third, "version") };
+      const after = third === null ? null : wholeOf(third, "version");
+      return { ...head, kind, keys, after, clusterId: clusterIdOf(fourth) };
     }
     case "unwatch":
       return { ...head, kind };
@@ -126,9 +134,10 @@ export function valueOfResponse(response: Response): unknown {
         ...head,
         response.entries.flatMap(({ key, value, version }) => [key, value, version]),
         response.next,
+        response.version ?? null,
       ];
     case "watching":
-      return [...head, response.version];
+      return [...head, response.version, response.clusterId ?? null];
     case "change": {
       const { key, version, value } = response.change;
       return [...head, key, version, value];
@@ -171,9 +180,10 @@ export function responseOf(value: unknown): Response {
         kind,
         entries: entriesOf(first),
         next: second == null ? null : textOf(second),
+        version: third == null ? undefined : wholeOf(third, "version"),
       };
     case "watching":
-      return { ...head, kind, version: wholeOf(first, "version") };
+      return { ...head, kind, version: wholeOf(first, "version"), clusterId: clusterIdOf(second) };
     case "change": {
       const change = {
         key: textOf(first),
@@ -213,43 +223,12 @@ function answerOf(number: unknown, first: unknown, second: unknown): KvAnswer {
   }
 }
 
-function entriesOf(value: unknown): readonly KvEntry[] {
-  const flat = listOf(value, "list of entries");
-  const entries: KvEntry[] = [];
-  for (let at = 0; at < flat.length; at += 3)
-    entries.push({
-      key: textOf(flat[at]),
-      value: bytesOf(flat[at + 1]),
-      version: wholeOf(flat[at + 2], "version"),
-    });
-  return entries;
-}
-
-function listOf(value: unknown, what: string): readonly unknown[] {
-  if (!Array.isArray(value)) throw new FrameError(`the ${what} is not a list`);
-  return value;
-}
-
-function wholeOf(value: unknown, what: string): number {
-  if (!Number.isSafeInteger(value) || (value as number) < 0)
-    throw new FrameError(`${what} is ${String(value)}, not a whole number from 0`);
-  return value as number;
-}
-
-function textOf(value: unknown): string {
-  if (typeof value !== "string")
-    throw new FrameError(`a field is of type ${typeof value}, not a string`);
-  return value;
-}
-
-function bytesOf(value: unknown): Uint8Array {
-  if (!(value instanceof Uint8Array))
-    throw new FrameError(`a field is of type ${typeof value}, not bytes`);
-  return value;
-}
-
 function consistencyOf(value: unknown): KvConsistency {
   const consistency = consistencies[wholeOf(value, "consistency")];
   if (consistency === undefined) throw new FrameError(`${String(value)} is not a consistency`);
   return consistency;
+}
+
+function clusterIdOf(value: unknown): string | undefined {
+  return value == null ? undefined : textOf(value);
 }

@@ -9,6 +9,7 @@ import {
 import { BadInputError, NotLeaderError, RefusedError } from "../rules/index.ts";
 import { AddressError } from "../transport/errors.ts";
 import {
+  CutOffError,
   HistoryGoneError,
   KvBusyError,
   KvInputError,
@@ -23,7 +24,7 @@ export const refusalReasons = [
   "busy",
   /** The change may or may not have been made. With a session, it is safe to send it again. */
   "unknown",
-  /** The node is not running. Nothing has changed; try another node. */
+  /** The node is not running, or is cut off. Nothing has changed; try another node. */
   "unavailable",
   /** The request is invalid. Nothing has changed. */
   "input",
@@ -59,7 +60,7 @@ function reasonOf(error: Error): Refusal["reason"] | null {
   if (temporary.some((kind) => error instanceof kind)) return "busy";
   if (error instanceof OutcomeUnknownError || error instanceof TransferFailedError)
     return "unknown";
-  if (error instanceof NotRunningError) return "unavailable";
+  if (error instanceof NotRunningError || error instanceof CutOffError) return "unavailable";
   if (error instanceof HistoryGoneError) return "gone";
   if (error instanceof WatchLaggedError) return "lagged";
   const invalidInput = [BadInputError, KvInputError, AddressError];

@@ -15,7 +15,8 @@ export interface Address {
  * @throws {AddressError} if `text` is not an address.
  */
 export function parseAddress(text: string): Address {
-  const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]]*)):(\d{1,5})$/.exec(text) ?? [];
+  const [, bracketed, plain, digits] =
+    /^(?:\[([^\]]+)\]|([^:[\]\s]*)):(\d{1,5})$/.exec(text.trim()) ?? [];
   const port = Number(digits);
   if (digits === undefined || port > 65_535) throw new AddressError(text);
   return { host: bracketed ?? (plain || "127.0.0.1"), port };

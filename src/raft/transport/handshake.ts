@@ -66,7 +66,8 @@ export function helloOf(value: unknown, cluster: string, ownId: string | null): 
     );
   if (role === "client") {
     const [token = null] = rest;
-    if (!isText(token)) throw new HandshakeError("the other end's token is not a string");
+    if (token !== null && typeof token !== "string")
+      throw new HandshakeError("the other end's token is not a string");
     return { role, cluster, token };
   }
   const [from, to, address, service, clusterId = null] = rest;
@@ -116,10 +117,13 @@ function isText(value: unknown): value is string | null {
 
 const encoder = new TextEncoder();
 
-/** Reports whether `text` is the token, or none is required. Takes constant time. */
+/**
+ * Reports whether `text` is the token, or none is required. Takes constant time. White space and byte order marks
+ * around either do not count, since files add them and HTTP headers cannot carry them.
+ */
 export function isToken(text: string | null, token: string | undefined): boolean {
   if (token === undefined) return true;
-  const [given, needed] = [encoder.encode(text ?? ""), encoder.encode(token)];
+  const [given, needed] = [encoder.encode(text?.trim() ?? ""), encoder.encode(token.trim())];
   let differences = given.length ^ needed.length;
   for (let at = 0; at < given.length; at++)
     differences |= (given[at] as number) ^ (needed[at % needed.length] as number);

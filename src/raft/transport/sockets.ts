@@ -7,10 +7,12 @@
  * - All data written within a turn of the event loop is sent by one system call.
  */
 
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createServer, connect as dial, isIP, type Server, type Socket } from "node:net";
 import { nextTick } from "node:process";
 import type { Writable } from "node:stream";
 import { createServer as createTlsServer, connect as dialTls, TLSSocket } from "node:tls";
+import { OptionError } from "../rules/index.ts";
 import { type Address, describeAddress } from "./address.ts";
 
 /** The certificates of a stream, in PEM; see `TlsCertificates`. Clients need none of their own. */
@@ -18,6 +20,41 @@ export interface StreamSecurity {
   readonly ca: string;
   readonly cert?: string;
   readonly key?: string;
+}
+
+/** Throws OptionError unless `ca` has a certificate. Given none, Node would trust its default authorities. */
+export function checkAuthority(ca: string, name = "tls.ca"): void {
+  certificateIn(ca, name);
+}
+
+/** Throws OptionError unless all three can be used together. Its message puts `prefix` before their names. */
+export function checkCertificates(
+  { ca, cert, key }: Required<StreamSecurity>,
+  prefix = "tls.",
+): void {
+  const hasKey = (pem: string) => /PRIVATE KEY-----/.test(pem);
+  if (hasKey(cert) && !hasKey(key) && /CERTIFICATE-----/.test(key))
+    throw new OptionError(
+      `${prefix}cert and ${prefix}key are swapped: the first has the private key, the second the certificate`,
+    );
+  checkAuthority(ca, `${prefix}ca`);
+  const certificate = certificateIn(cert, `${prefix}cert`);
+  const privateKey = parsed(`${prefix}key`, "unencrypted private key", () => createPrivateKey(key));
+  if (!certificate.checkPrivateKey(privateKey))
+    throw new OptionError(`${prefix}key is not the key of the certificate in ${prefix}cert`);
+}
+
+function certificateIn(pem: string, name: string): X509Certificate {
+  // Callers in JavaScript also pass the Buffers and arrays that Node takes.
+  return parsed(name, "certificate", () => new X509Certificate([pem].flat().join("\n")));
+}
+
+function parsed<T>(name: string, what: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch (cause) {
+    throw new OptionError(`${name} contains no ${what} in PEM format`, { cause });
+  }
 }
 
 /** Receives the data of a stream. Must not throw. */

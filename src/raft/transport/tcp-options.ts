@@ -3,6 +3,7 @@
 import { type NodeId, OptionError, withDefaults } from "../rules/index.ts";
 import type { Address } from "./address.ts";
 import type { FramedStream, ValueHandler } from "./framed-stream.ts";
+import { checkCertificates } from "./sockets.ts";
 
 /** Certificates in PEM, with which nodes authenticate each other. */
 export interface TlsCertificates {
@@ -113,5 +114,7 @@ export function checkTcpOptions(options: TcpOptions): CheckedTcpOptions {
     throw new OptionError(
       `silenceMs is ${checked.silenceMs}; it must be above pingMs, ${checked.pingMs}`,
     );
+  if (checked.token?.trim() === "") throw new OptionError("the token is empty");
+  if (checked.tls !== undefined) checkCertificates(checked.tls);
   return checked;
 }

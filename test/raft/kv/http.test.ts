@@ -126,7 +126,7 @@ describe("conditions", () => {
 
   it.each([
     ["If-Match without a version", "/kv/x", { "if-match": "soon" }],
-    ["If-None-Match with a version", "/kv/x", { "if-none-match": '"1"' }],
+    ["If-None-Match without a version", "/kv/x", { "if-none-match": '"1" "2"' }],
     ["two conditions", "/kv/x?expected=1", { "if-match": "1" }],
   ])("are rejected if they have %s", async (_, path, headers) => {
     expect(await put(path, "v", headers)).toMatchObject({ status: 400, json: { error: "input" } });
@@ -327,8 +327,7 @@ describe("a watch", () => {
         await once(socket, "close");
         // Once this is answered, the server has noticed that the other connection has ended.
         await request("/status", {}, follower);
-        resolve();
-        return service.watch(keys, after);
+        return service.watch(keys, after).finally(resolve);
       };
     });
     socket.write("GET /watch?after=0 HTTP/1.1\r\nHost: localhost\r\n\r\n");

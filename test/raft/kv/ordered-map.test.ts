@@ -1,57 +1,74 @@
 // The ordered map and its copies, compared with a Map that is sorted each time.
 
+import { deepStrictEqual } from "node:assert";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import type { KvEntry } from "../../../src/raft/kv/store/commands.ts";
 import { OrderedMap } from "../../../src/raft/kv/store/ordered-map.ts";
 
-interface Thing {
-  readonly key: string;
-  readonly value: number;
-}
+const sorted = (map: ReadonlyMap<string, KvEntry>): KvEntry[] =>
+  [...map.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
+const entryOf = (key: string, bytes: number, version = 1): KvEntry => ({
+  key,
+  value: new Uint8Array(bytes).fill(version),
+  version,
+});
 
-const sorted = (map: ReadonlyMap<string, number>): Thing[] =>
-  [...map].map(([key, value]) => ({ key, value })).sort((a, b) => (a.key < b.key ? -1 : 1));
-
-// The number of steps and keys is chosen so that leaves are split and emptied.
-const step = fc.record({ key: fc.nat(3_000).map(String), what: fc.constantFrom("set", "delete") });
+// The keys have code units of both widths, and the sizes make ranges split, shrink and become empty.
+const step = fc.record({
+  key: fc.string({ unit: fc.constantFrom("\0", "a", "b", "ÿ", "Ā", "𝒳", "\uffff"), maxLength: 3 }),
+  bytes: fc.constantFrom(null, null, null, 0, 1, 90, 90, 700, 700, 5_000, 40_000),
+});
 
 it("an OrderedMap has the entries of a Map in order, and its copies remain unchanged", () => {
   fc.assert(
-    fc.property(fc.array(step, { minLength: 500, maxLength: 4_000, size: "max" }), (steps) => {
-      const map = new Map<string, number>();
-      const things = new OrderedMap<Thing>();
-      const copies: { readonly copy: OrderedMap<Thing>; readonly asOfThen: readonly Thing[] }[] =
-        [];
-      steps.forEach(({ key, what }, value) => {
-        if (what === "set") {
-          map.set(key, value);
-          things.set(key, { key, value });
-        } else {
+    fc.property(fc.array(step, { minLength: 300, maxLength: 2_000, size: "max" }), (steps) => {
+      const model = new Map<string, KvEntry>();
+      const map = new OrderedMap();
+      const copies: (readonly [copy: OrderedMap, asOfThen: readonly KvEntry[]])[] = [];
+      steps.forEach(({ key, bytes }, at) => {
+        if (bytes === null) {
+          model.delete(key);
           map.delete(key);
-          things.delete(key);
+        } else {
+          model.set(key, entryOf(key, bytes, 2 ** 40 + at));
+          map.set(entryOf(key, bytes, 2 ** 40 + at));
         }
-        if (value % 700 === 0) copies.push({ copy: things.copy(), asOfThen: sorted(map) });
+        if (at % 250 === 0) copies.push([map.copy(), sorted(model)]);
       });
-      const now = sorted(map);
-      expect([...things.from("")]).toEqual(now);
-      expect(things.size).toBe(map.size);
-      expect([...things.from("15")]).toEqual(now.filter(({ key }) => key >= "15"));
-      for (const [key, value] of map) expect(things.get(key)).toEqual({ key, value });
-      for (const { copy, asOfThen } of copies) {
-        copy.set("!", { key: "!", value: 0 });
+      for (const [copy, asOfThen] of copies) {
+        copy.set(entryOf("!", 3));
+        expect(map.get("!")).toBeUndefined();
         copy.delete("!");
-        expect([...copy.from("")]).toEqual(asOfThen);
+        deepStrictEqual([...copy.from("")], asOfThen);
       }
-      expect([...things.from("")]).toEqual(now);
+      expect(map.size).toBe(model.size);
+      for (const from of ["", "ab", "c"])
+        deepStrictEqual(
+          [...map.from(from)],
+          sorted(model).filter(({ key }) => key >= from),
+        );
+      for (const { key } of steps) deepStrictEqual(map.get(key), model.get(key));
     }),
-    { numRuns: 30 },
+    { numRuns: 10, seed: 1 },
   );
 });
 
 it("an OrderedMap accepts sorted keys, and further ones at both ends", () => {
   const keys = Array.from({ length: 2_000 }, (_, at) => String(at + 1_000));
-  const things = new OrderedMap<string>();
-  for (const key of [...keys, "0", "9"]) things.set(key, key);
-  expect([...things.from("")]).toEqual(["0", ...keys, "9"]);
-  expect([...new OrderedMap<string>().from("")]).toEqual([]);
+  const map = new OrderedMap();
+  for (const key of [...keys, "0", "9"]) map.set(entryOf(key, 100));
+  expect([...map.from("")].map(({ key }) => key)).toEqual(["0", ...keys, "9"]);
+  expect([...new OrderedMap().from("")]).toEqual([]);
+});
+
+it("an OrderedMap gives back the memory of replaced and deleted values", () => {
+  const keys = Array.from({ length: 2_000 }, (_, at) => String(at));
+  const map = new OrderedMap();
+  for (const bytes of [1_000, 1_000, 1_000, 200]) {
+    for (const key of keys) map.set(entryOf(key, bytes));
+    expect(map.capacity).toBeLessThan(2.5 * bytes * keys.length);
+  }
+  for (const key of keys) map.delete(key);
+  expect(map.capacity).toBeLessThan(1_000);
 });

@@ -46,7 +46,7 @@ async function expectContentOf(name: string): Promise<void> {
   }
 }
 
-describe.each(["data"])("%s", (name) => {
+describe.each(["data", "marked-data"])("%s", (name) => {
   it.each(["6f71040", "ed46f53"])("in a directory of %s opens whole", async (release) => {
     await cp(fixture(`${release}/${name}`), folder, { recursive: true });
     await expectContentOf(`${release}/${name}`);

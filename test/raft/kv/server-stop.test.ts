@@ -65,7 +65,7 @@ describe.each(twins)("stopping a server with a node in %s", (_, makeNode) => {
     const server = cluster.servers.get(1) as KvServer;
     const watch = await fetch(`http://127.0.0.1:${portOf(server)}/watch?after=0`);
     await cluster.stop(1);
-    expect(await watch.text()).toBe(": watching\n\n");
+    expect(await watch.text()).toBe(": watching\nid: 0\n\n");
   });
 
   it("abandons a request that it forwarded to a leader that does not answer", async () => {

@@ -73,7 +73,7 @@ it("the client resumes the watch from the last version that it received", () => 
     end: () => {},
     notify: () => {},
   };
-  startWatch(fake as unknown as ClientCalls, { key: "quiet" }, null, () => {});
+  const feed = startWatch(fake as unknown as ClientCalls, { key: "quiet" }, null, 10_000, () => {});
   const [call] = calls;
   const after = () => {
     const request = call?.request(1);
@@ -87,4 +87,5 @@ it("the client resumes the watch from the last version that it received", () => 
   expect(after()).toBe(7);
   call?.answered({ id: 1, kind: "watching", version: 90 });
   expect(after()).toBe(90);
+  feed.end();
 });

@@ -16,6 +16,8 @@ export interface Call {
   request(id: number): Request;
   /** Handles a response, unless it is a temporary refusal. Returns true if the request has ended. */
   answered(response: Response): boolean;
+  /** Called after a temporary refusal. The request is sent again unless this ends it. */
+  deferred?(message: string): void;
 }
 
 /** The delay before a refused request is sent again. It doubles with each refusal. */
@@ -46,7 +48,7 @@ export class ClientCalls {
     });
   }
 
-  /** The reason why the last stream ended or could not be opened. */
+  /** The last refusal, or the reason why the last stream ended or could not be opened. */
   get lastError(): string {
     return this.#link.lastError;
   }
@@ -85,12 +87,15 @@ export class ClientCalls {
       if (reason !== "unknown") entry.openAttempts--;
       if (reason === "notLeader" || reason === "unavailable") {
         this.#link.moveTo(leader, message);
+        entry.call.deferred?.(message);
         return;
       }
       // The store may be full because an earlier attempt has succeeded.
       const isUnclear = reason === "quota" && entry.openAttempts > 0;
       if (reason === "busy" || reason === "unknown" || isUnclear) {
         this.#retry(response.id, entry);
+        this.#link.lastError = message;
+        entry.call.deferred?.(message);
         return;
       }
     } else this.#link.resetBackoff();

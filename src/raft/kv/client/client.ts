@@ -11,19 +11,28 @@
 import type { Cancel } from "../../../runtime/cancel.ts";
 import { OptionError } from "../../rules/index.ts";
 import { parseAddress } from "../../transport/address.ts";
+import { checkAuthority } from "../../transport/sockets.ts";
 import { ClientClosedError, KvInputError, KvTimeoutError } from "../errors.ts";
 import {
   checkConsistency,
   checkKey,
   checkOperation,
+  checkPrefix,
   checkText,
   checkVersion,
   defaultLimits,
 } from "../limits.ts";
-import type { KvConsistency, Request } from "../protocol.ts";
+import type { KvConsistency, Request, Response } from "../protocol.ts";
 import type { Change, ChangeFeed, Keys } from "../store/change-feed.ts";
-import type { Condition, KvEntry, KvOutcome, Operation } from "../store/commands.ts";
-import { type KvPage, maxListed, sessionLimits } from "../store/store.ts";
+import {
+  type Condition,
+  type KvEntry,
+  type KvOutcome,
+  maxWrittenKeyBytes,
+  type Operation,
+  writtenKey,
+} from "../store/commands.ts";
+import { type KvListed, maxListed, sessionLimits } from "../store/store.ts";
 import { ClientCalls } from "./calls.ts";
 import { Pending, PendingRequests } from "./pending.ts";
 import { ClientSession, type RequestedChange } from "./session.ts";
@@ -49,9 +58,11 @@ export interface KvClientOptions {
  * The largest keys and values that a client sends, so that every request fits into a frame. The nodes check their own
  * limits.
  */
-const largestSent = { ...defaultLimits, maxKeyBytes: 2 ** 20, maxValueBytes: 2 ** 20 };
+const largestSent = { ...defaultLimits, maxKeyBytes: maxWrittenKeyBytes, maxValueBytes: 2 ** 20 };
 
-/** A value: bytes, or a string, which is stored in UTF-8. */
+type Page = Extract<Response, { kind: "entries" }>;
+
+/** A value: bytes, or a string, which is stored in UTF-8. Bytes are copied, so the caller may reuse them. */
 export type KvValue = Uint8Array | string;
 
 /**
@@ -85,6 +96,7 @@ export class KvClient {
     if (nodes.length === 0)
       throw new OptionError("nodes is empty; at least one address is required");
     if (!(timeoutMs > 0)) throw new OptionError(`timeoutMs is ${timeoutMs}, not a number above 0`);
+    if (tls?.ca !== undefined) checkAuthority(tls.ca);
     const { maxResponses } = sessionLimits;
     if (
       !Number.isSafeInteger(maxOutstanding) ||
@@ -133,16 +145,16 @@ export class KvClient {
     return (await this.#read(`get ${key}`, request, cancel)).entries[0] ?? null;
   }
 
-  /** Like `get`, but returns only the value, decoded from UTF-8. */
+  /** Like `get`, but returns only the value, decoded from UTF-8. Bytes that are not UTF-8 become U+FFFD. */
   async getText(key: string, consistency?: KvConsistency, cancel?: Cancel): Promise<string | null> {
     const entry = await this.get(key, consistency, cancel);
-    return entry === null ? null : new TextDecoder().decode(entry.value);
+    return entry === null ? null : decoder.decode(entry.value);
   }
 
   /**
    * Returns the entries whose keys start with `prefix`, in key order. They are read in pages of up to 1,000
-   * entries or 1 MiB. Each page is consistent, but there can be changes between two pages. Throws the same
-   * errors as `get`.
+   * entries or 1 MiB. Each page is consistent, but there can be changes between two pages. A watch from the
+   * `version` of the result returns these too. Throws the same errors as `get`.
    *
    * @param options `from`: the first key. `limit`: the maximum number of entries; default: 1,000.
    * `consistency`: as for `get`.
@@ -155,14 +167,15 @@ export class KvClient {
       readonly consistency?: KvConsistency | undefined;
     } = {},
     cancel?: Cancel,
-  ): Promise<readonly KvEntry[]> {
+  ): Promise<readonly KvEntry[] & KvListed> {
     const { from = "", limit = 1_000, consistency = "quorum" } = options;
-    checkText("the prefix", prefix);
-    checkText("from", from);
+    checkPrefix("the prefix", prefix, largestSent);
+    checkPrefix("from", from, largestSent);
     checkConsistency(consistency);
     if (!Number.isSafeInteger(limit) || limit < 1)
       throw new KvInputError(`limit is ${limit}, not a whole number from 1`);
     const found: KvEntry[] = [];
+    let version: number | undefined;
     for (let next: string | null = from; next !== null && found.length < limit; ) {
       const page = { from: next, limit: Math.min(maxListed, limit - found.length) };
       const request = (id: number): Request => ({
@@ -173,11 +186,14 @@ export class KvClient {
         consistency,
         inPages: true,
       });
-      const answer: KvPage = await this.#read(`list ${prefix}`, request, cancel);
+      const answer: Page = await this.#read(`list ${prefix}`, request, cancel);
       found.push(...answer.entries);
+      // Nodes of version 0.1 send none. An earlier version misses nothing either.
+      version ??= answer.version ?? Math.max(0, ...answer.entries.map((entry) => entry.version));
       next = answer.next;
     }
-    return found;
+    // Not enumerable, so that the result still equals a plain array.
+    return Object.defineProperty(found, "version", { value: version }) as KvEntry[] & KvListed;
   }
 
   /**
@@ -221,12 +237,13 @@ export class KvClient {
   /** Sets or deletes a key, optionally with a condition. Throws the same errors as `set`. */
   async change(operation: Operation, cancel?: Cancel): Promise<KvOutcome> {
     checkOperation(operation, largestSent);
+    checkKey(writtenKey(operation.key), largestSent);
     const what = `${operation.kind} ${operation.key}`;
     this.#requireOpen(what);
     const pending: Pending<KvOutcome> = new Pending(this.#pending, what, cancel, () =>
       this.#session.withdraw(requested),
     );
-    const requested: RequestedChange = { operation, pending };
+    const requested: RequestedChange = { operation: copyOf(operation), pending };
     this.#session.submit(requested);
     return pending.promise;
   }
@@ -236,8 +253,9 @@ export class KvClient {
    * once and in order, even if nodes fail meanwhile. The watch ends when its `for await` loop is left or the
    * client is closed.
    *
-   * Iteration throws HistoryGoneError if some of the changes are no longer kept, and WatchLaggedError if the
-   * loop is too slow.
+   * Iteration throws HistoryGoneError if some of the changes are no longer kept or a restore has undone some that
+   * it returned, and WatchLaggedError if the loop is too slow. It throws KvTimeoutError if the watch has not
+   * started after `timeoutMs`, or if for that long the client reaches only nodes that are cut off from the majority.
    *
    * @param after returns the changes after this version. By default, only future changes.
    * @throws {KvInputError} if an argument is invalid.
@@ -245,10 +263,12 @@ export class KvClient {
    */
   watch(keys: Keys, after: number | null = null): AsyncIterableIterator<Change> {
     if ("key" in keys) checkKey(keys.key, largestSent);
-    else checkText("the prefix", keys.prefix);
+    else checkPrefix("the prefix", keys.prefix, largestSent);
     if (after !== null) checkVersion(after);
     if (this.#closed) throw new ClientClosedError("watch");
-    const feed = startWatch(this.#calls, keys, after, () => this.#feeds.delete(feed));
+    const feed = startWatch(this.#calls, { ...keys }, after, this.#pending.timeoutMs, () =>
+      this.#feeds.delete(feed),
+    );
     this.#feeds.add(feed);
     return feed;
   }
@@ -268,9 +288,9 @@ export class KvClient {
     what: string,
     request: (id: number) => Request,
     cancel: Cancel | undefined,
-  ): Promise<KvPage> {
+  ): Promise<Page> {
     this.#requireOpen(what);
-    const pending: Pending<KvPage> = new Pending(this.#pending, what, cancel, () =>
+    const pending: Pending<Page> = new Pending(this.#pending, what, cancel, () =>
       this.#calls.end(id),
     );
     const id = this.#calls.begin({
@@ -290,7 +310,17 @@ export class KvClient {
 }
 
 const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 function bytesOf(value: KvValue): Uint8Array {
-  return typeof value === "string" ? encoder.encode(value) : value;
+  if (typeof value !== "string") return value;
+  checkText("the value", value);
+  return encoder.encode(value);
+}
+
+/** Copies an operation, which may be sent long after its caller has reused the buffers. */
+function copyOf(operation: Operation): Operation {
+  const copy = <T extends Operation | Condition>(part: T): T =>
+    "value" in part ? { ...part, value: new Uint8Array(part.value) } : { ...part };
+  return { ...copy(operation), condition: operation.condition && copy(operation.condition) };
 }

@@ -70,13 +70,23 @@ function denial(
 
 function tokenIn(authorization: string): string | null {
   const [, scheme = "", rest = ""] = /^(\w+) +(.*)$/.exec(authorization) ?? [];
-  if (scheme.toLowerCase() === "bearer") return rest;
+  if (scheme.toLowerCase() === "bearer") return textOf(rest);
   if (scheme.toLowerCase() !== "basic") return null;
   try {
-    const bytes = Uint8Array.from(atob(rest), (letter) => letter.charCodeAt(0));
-    return new TextDecoder().decode(bytes).replace(/^[^:]*:/, "");
+    return textOf(atob(rest)).replace(/^[^:]*:/, "");
   } catch {
     return null;
+  }
+}
+
+/** Decodes bytes, given as one character each: from UTF-8 as curl sends it, or else from Latin-1 as fetch does. */
+function textOf(bytes: string): string {
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(
+      Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)),
+    );
+  } catch {
+    return bytes;
   }
 }
 
@@ -97,5 +107,5 @@ export function checkExposure(
 }
 
 function isLoopback({ host }: Address): boolean {
-  return host === "localhost" || host === "::1" || /^127(\.\d{1,3}){3}$/.test(host);
+  return host.toLowerCase() === "localhost" || host === "::1" || /^127(\.\d{1,3}){3}$/.test(host);
 }

@@ -106,18 +106,18 @@ export class ClientConnection implements ValueHandler {
     return { id, kind: "refused", reason, message, leader: this.#service.leaderAddress(leader) };
   }
 
-  async #watch({ id, keys, after }: Extract<Request, { kind: "watch" }>): Promise<void> {
+  async #watch({ id, keys, after, clusterId }: Extract<Request, { kind: "watch" }>): Promise<void> {
     // Older clients may send a request twice.
     if (this.#feeds.has(id)) return;
     this.#feeds.set(id, null);
     try {
-      const feed = await this.#service.watch(keys, after);
+      const feed = await this.#service.watch(keys, after, { clusterId });
       if (!this.#feeds.has(id)) {
         feed.end();
         return;
       }
       this.#feeds.set(id, feed);
-      this.#send({ id, kind: "watching", version: feed.since });
+      this.#sendProgress(id, feed.since);
       for await (const change of feed) {
         this.#send({ id, kind: "change", change });
         if (this.#stream.bufferedBytes > maxBufferedBytes) await this.#stream.drained();
@@ -129,12 +129,11 @@ export class ClientConnection implements ValueHandler {
 
   #reportProgress(): void {
     for (const [id, feed] of this.#feeds)
-      if (feed?.isCaughtUp)
-        this.#send({
-          id,
-          kind: "watching",
-          version: Math.max(feed.version, this.#service.version),
-        });
+      if (feed?.isCaughtUp) this.#sendProgress(id, Math.max(feed.version, this.#service.version));
+  }
+
+  #sendProgress(id: number, version: number): void {
+    this.#send({ id, kind: "watching", version, clusterId: this.#service.clusterId ?? undefined });
   }
 
   #unwatch(id: number): void {

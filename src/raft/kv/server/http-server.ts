@@ -29,6 +29,7 @@ import { refusalOf } from "../refusals.ts";
 import { ChangeFeed } from "../store/change-feed.ts";
 import { denialOf, type HttpAccess } from "./admission.ts";
 import { errorResponse, type HttpResponse, jsonOf, respondTo } from "./http.ts";
+import { Query } from "./http-query.ts";
 import type { KvService } from "./service.ts";
 
 export interface HttpOptions {
@@ -140,13 +141,12 @@ export class HttpServer {
     const result = await respondTo(this.#service, {
       method: request.method ?? "GET",
       path,
-      query: new URLSearchParams(search),
+      query: new Query(search),
       header,
       body,
     });
     if (result.leader !== undefined && header(forwardedHeader) === null) {
-      const leader = `${this.#access.scheme}://${result.leader}`;
-      await this.#forward(leader, request, body, response);
+      await this.#forward(result.leader, request, body, response);
       return;
     }
     const { status, headers, body: content } = result;
@@ -164,11 +164,12 @@ export class HttpServer {
 
   /** Forwards a request to the leader, and its response to the client. */
   async #forward(
-    leader: string,
+    address: string,
     request: IncomingMessage,
     body: Uint8Array,
     response: ServerResponse,
   ): Promise<void> {
+    const leader = `${this.#access.scheme}://${address}`;
     const { method = "GET", headers } = request;
     const { ca } = this.#tls ?? {};
     const send = ca === undefined ? requestPlain : requestEncrypted;
@@ -182,6 +183,10 @@ export class HttpServer {
     const result = await new Promise<IncomingMessage | Error>((resolve) => {
       const forwarded = send(leader, ca === undefined ? options : { ...options, ca }, resolve);
       response.once("close", () => forwarded.destroy(new Error("the client has disconnected")));
+      const stopChecking = this.#onceDeposed(address, () =>
+        forwarded.destroy(new Error("it is no longer the leader")),
+      );
+      forwarded.once("response", stopChecking).once("close", stopChecking);
       forwarded.on("error", resolve);
       forwarded.on("timeout", () =>
         forwarded.destroy(new Error(`no answer within ${forwardMs} ms`)),
@@ -207,8 +212,27 @@ export class HttpServer {
   }
 
   /**
+   * Calls `deposed` once the node at this HTTP address has not been the leader for an election timeout. One that is
+   * still running has answered its requests by then. Returns the function that ends the checks.
+   */
+  #onceDeposed(address: string, deposed: () => void): () => void {
+    const service = this.#service;
+    let misses = 0;
+    const timer = setInterval(() => {
+      service.node.status().then(
+        ({ leader }) => {
+          misses = service.leaderService(leader) === address ? 0 : misses + 1;
+          if (misses > 2) deposed();
+        },
+        () => clearInterval(timer),
+      );
+    }, service.electionTimeoutMs / 2);
+    return () => clearInterval(timer);
+  }
+
+  /**
    * Sends changes as server-sent events. The id of an event is the version, from which a client can continue.
-   * If there are no changes, the id is sent alone every `progressMs`.
+   * An id is sent alone at the start, and every `progressMs` if there are no changes.
    */
   async #sendChanges(
     response: ServerResponse,
@@ -237,7 +261,7 @@ export class HttpServer {
     });
     if (this.#closed !== null) feed.end();
     response.writeHead(status, headers);
-    response.write(": watching\n\n");
+    response.write(`: watching\nid: ${feed.since}\n\n`);
     try {
       for await (const change of feed) {
         const kind = change.value === null ? "delete" : "set";
@@ -289,6 +313,7 @@ const headersToForward = new Set([
   "content-type",
   "if-match",
   "if-none-match",
+  "last-event-id",
   "serial",
   "session",
 ]);

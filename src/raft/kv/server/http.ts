@@ -3,6 +3,7 @@
  *
  * Invariants:
  * - Errors are JSON with a code and a message that says what to do.
+ * - A parameter or field that is not understood is refused, except by the pages for monitoring.
  * - Requests with an effect are PUT or DELETE, which browsers do not send to other sites without permission.
  *   The only POST opens a session, which is harmless.
  */
@@ -13,15 +14,11 @@ import { KvInputError } from "../errors.ts";
 import { consistencies, type KvConsistency } from "../protocol.ts";
 import { type Refusal, refusalOf } from "../refusals.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
-import {
-  type Condition,
-  encodeCommand,
-  type KvAnswer,
-  type KvEntry,
-  type Operation,
-} from "../store/commands.ts";
+import { encodeCommand, type KvAnswer, type KvEntry, type Operation } from "../store/commands.ts";
 import { maxListed } from "../store/store.ts";
+import type { Query } from "./http-query.ts";
 import { metricsText } from "./metrics.ts";
+import { changeIf, failedHeader, preconditionsOf } from "./preconditions.ts";
 import type { KvService } from "./service.ts";
 import { statusPage } from "./status-page.ts";
 
@@ -29,7 +26,7 @@ export interface HttpRequest {
   readonly method: string;
   /** Percent-encoded, without the query. */
   readonly path: string;
-  readonly query: URLSearchParams;
+  readonly query: Query;
   /** Returns a header by its name in lower case. */
   readonly header: (name: string) => string | null;
   readonly body: Uint8Array;
@@ -83,7 +80,7 @@ export async function respondTo(service: KvService, request: HttpRequest): Promi
   if (route === undefined) {
     const allow = Object.keys(methods).join(", ");
     return errorResponse(405, "method", `${path} supports ${allow}, not ${request.method}`, {
-      allow,
+      allow: allow.replace("GET", "GET, HEAD"),
     });
   }
   if (!service.hasStarted) {
@@ -112,19 +109,32 @@ function decodeRest(text: string): string {
 
 // Keys
 
-async function get(service: KvService, { query }: HttpRequest, key: string): Promise<HttpResponse> {
+async function get(
+  service: KvService,
+  { query, header }: HttpRequest,
+  key: string,
+): Promise<HttpResponse> {
+  query.allowOnly(["consistency"]);
+  const preconditions = preconditionsOf(header);
   const entry = await service.get(key, consistencyIn(query));
   if (entry === null) return errorResponse(404, "absent", `there is no key ${JSON.stringify(key)}`);
-  const headers = { "content-type": "application/octet-stream", etag: etagOf(entry.version) };
-  return { status: 200, headers, body: entry.value };
+  const { value, version } = entry;
+  const failed = failedHeader(preconditions, version);
+  if (failed === "If-Match") return unmetResponse(key, version);
+  const etag = etagOf(version);
+  if (failed === "If-None-Match") return { status: 304, headers: { etag }, body: "" };
+  // Not stored, because another cluster at this address could have another value under the same tag.
+  const headers = { "content-type": "application/octet-stream", "cache-control": "no-store", etag };
+  return { status: 200, headers, body: value };
 }
 
 async function list(service: KvService, { query }: HttpRequest): Promise<HttpResponse> {
+  query.allowOnly(["prefix", "from", "limit", "consistency"]);
   const limit = wholeIn(query, "limit") ?? 100;
-  const prefix = query.get("prefix") ?? "";
-  const from = query.get("from") ?? "";
-  const { entries, next } = await service.list(prefix, from, limit, consistencyIn(query));
-  return json(200, { entries: entries.map(jsonOf), next, limit, maxLimit: maxListed });
+  const prefix = query.text("prefix") ?? "";
+  const from = query.text("from") ?? "";
+  const { entries, next, version } = await service.list(prefix, from, limit, consistencyIn(query));
+  return json(200, { entries: entries.map(jsonOf), next, version, limit, maxLimit: maxListed });
 }
 
 async function change(
@@ -132,28 +142,49 @@ async function change(
   request: HttpRequest,
   key: string,
 ): Promise<HttpResponse> {
-  const condition = conditionOf(request);
+  // Every change is linearizable, which satisfies any consistency.
+  request.query.allowOnly(["expected", "consistency"]);
+  if (request.header("content-range") !== null)
+    throw new KvInputError("Content-Range is not supported; send the whole value");
+  const expected = request.query.bytes("expected");
+  const condition = expected && ({ kind: "value", value: expected } as const);
   const operation: Operation =
     request.method === "PUT"
       ? { kind: "set", key, value: request.body, condition }
       : { kind: "delete", key, condition };
-  const session = sessionOf(request);
-  const answer = await service.command(encodeCommand({ kind: "change", session, operation }));
-  return answerResponse(answer, key);
+  const preconditions = preconditionsOf(request.header);
+  const answer = await changeIf(service, preconditions, sessionOf(request), operation);
+  if (
+    answer.kind === "unmet" &&
+    expected === null &&
+    failedHeader(preconditions, answer.version) === null
+  )
+    return errorResponse(
+      409,
+      "raced",
+      "another change came first, so nothing was changed; try again with the next serial number",
+    );
+  return answerResponse(answer, operation);
 }
 
-function answerResponse(answer: KvAnswer, key: string): HttpResponse {
+function unmetResponse(key: string, version: number): HttpResponse {
+  const state = version === 0 ? "absent" : `at version ${version}`;
+  const message = `${JSON.stringify(key)} is ${state}, so nothing was changed; read it and try again`;
+  return json(412, { error: "unmet", message, version });
+}
+
+function answerResponse(answer: KvAnswer, { kind, key }: Operation): HttpResponse {
   switch (answer.kind) {
     case "done": {
       const { version, former } = answer;
-      return json(former === 0 ? 201 : 200, { version, former }, { etag: etagOf(version) });
+      return json(
+        kind === "set" && former === 0 ? 201 : 200,
+        { version, former },
+        { etag: etagOf(version) },
+      );
     }
-    case "unmet": {
-      const { version } = answer;
-      const state = version === 0 ? "absent" : `at version ${version}`;
-      const message = `${JSON.stringify(key)} is ${state}, so nothing was changed; read it and try again`;
-      return json(412, { error: "unmet", message, version });
-    }
+    case "unmet":
+      return unmetResponse(key, answer.version);
     case "expired":
       return errorResponse(
         409,
@@ -172,25 +203,6 @@ function answerResponse(answer: KvAnswer, key: string): HttpResponse {
   }
 }
 
-/**
- * Returns the condition of a change: If-Match with a version, If-None-Match: *, or ?expected= with a value.
- */
-function conditionOf({ header, query }: HttpRequest): Condition | null {
-  const conditions: Condition[] = [];
-  const match = header("if-match");
-  if (match !== null) conditions.push({ kind: "version", version: versionIn(match) });
-  const noneMatch = header("if-none-match");
-  if (noneMatch !== null && noneMatch !== "*")
-    throw new KvInputError("If-None-Match supports only *, which requires that the key is absent");
-  if (noneMatch !== null) conditions.push({ kind: "absent" });
-  const expected = query.get("expected");
-  if (expected !== null)
-    conditions.push({ kind: "value", value: new TextEncoder().encode(expected) });
-  if (conditions.length > 1)
-    throw new KvInputError("use only one of If-Match, If-None-Match and ?expected=");
-  return conditions[0] ?? null;
-}
-
 function sessionOf({ header }: HttpRequest) {
   const [session, serial] = [header("session"), header("serial")];
   if (session === null && serial === null) return null;
@@ -202,7 +214,8 @@ function sessionOf({ header }: HttpRequest) {
   return { session: wholeOf(session, "Session"), serial: number, firstUnacknowledged: number };
 }
 
-async function openSession(service: KvService): Promise<HttpResponse> {
+async function openSession(service: KvService, { query }: HttpRequest): Promise<HttpResponse> {
+  query.allowOnly([]);
   const answer = await service.command(encodeCommand({ kind: "open" }));
   if (answer.kind !== "opened")
     return errorResponse(503, "busy", "the session was not opened; try again");
@@ -210,7 +223,8 @@ async function openSession(service: KvService): Promise<HttpResponse> {
 }
 
 async function watch(service: KvService, { query, header }: HttpRequest): Promise<HttpResponse> {
-  const [key, prefix] = [query.get("key"), query.get("prefix")];
+  query.allowOnly(["key", "prefix", "after"]);
+  const [key, prefix] = [query.text("key"), query.text("prefix")];
   if (key !== null && prefix !== null) throw new KvInputError("use ?key= or ?prefix=, not both");
   // A browser that reconnects sends the id of the last event that it received.
   const lastEvent = header("last-event-id");
@@ -241,7 +255,8 @@ async function metrics(service: KvService): Promise<HttpResponse> {
   return { status: 200, headers, body: metricsText(service.metrics, current) };
 }
 
-async function backup(service: KvService): Promise<HttpResponse> {
+async function backup(service: KvService, { query }: HttpRequest): Promise<HttpResponse> {
+  query.allowOnly([]);
   const headers = {
     "content-type": "application/octet-stream",
     "content-disposition": 'attachment; filename="raft-backup"',
@@ -260,10 +275,12 @@ async function page(): Promise<HttpResponse> {
 
 async function addMember(
   service: KvService,
-  { body }: HttpRequest,
+  { query, body }: HttpRequest,
   node: string,
 ): Promise<HttpResponse> {
-  const { address, role = "voter" } = objectIn(body);
+  query.allowOnly([]);
+  const { address, role: given = "voter" } = objectIn(body, ["address", "role"]);
+  const role = typeof given === "string" ? given.toLowerCase() : given;
   if (typeof address !== "string" || (role !== "voter" && role !== "learner"))
     throw new KvInputError(
       'the body must be {"address": "host:port", "role": "voter" or "learner"}, with the address of the node',
@@ -273,14 +290,16 @@ async function addMember(
 
 async function removeMember(
   service: KvService,
-  _request: HttpRequest,
+  { query }: HttpRequest,
   node: string,
 ): Promise<HttpResponse> {
+  query.allowOnly([]);
   return json(200, await service.removeMember(nodeOf(node)));
 }
 
-async function transfer(service: KvService, { body }: HttpRequest): Promise<HttpResponse> {
-  const { node } = objectIn(body);
+async function transfer(service: KvService, { query, body }: HttpRequest): Promise<HttpResponse> {
+  query.allowOnly([]);
+  const { node } = objectIn(body, ["node"]);
   if (!Number.isSafeInteger(node))
     throw new KvInputError('the body must be {"node": 2}, with the id of the new leader');
   await service.node.transferLeadership(node as NodeId);
@@ -329,7 +348,7 @@ function refusalResponse(service: KvService, refusal: Refusal): HttpResponse {
     : response;
 }
 
-const utf8 = new TextDecoder("utf-8", { fatal: true });
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Returns an entry or change for JSON. The value becomes text if it is valid UTF-8, otherwise base64. */
 export function jsonOf({
@@ -355,21 +374,17 @@ function etagOf(version: number): string {
 
 // Parsing of requests
 
-function consistencyIn(query: URLSearchParams): KvConsistency {
-  const text = query.get("consistency") ?? "quorum";
-  const found = consistencies.find((each) => each === text);
+function consistencyIn(query: Query): KvConsistency {
+  const text = query.text("consistency") ?? "quorum";
+  const found = consistencies.find((each) => each === text.toLowerCase());
   if (found === undefined)
     throw new KvInputError(`consistency is ${text}; it must be one of ${consistencies.join(", ")}`);
   return found;
 }
 
-function wholeIn(query: URLSearchParams, name: string): number | null {
-  const text = query.get(name);
+function wholeIn(query: Query, name: string): number | null {
+  const text = query.text(name);
   return text === null ? null : wholeOf(text, name);
-}
-
-function versionIn(etag: string): number {
-  return wholeOf(/^"(.*)"$/.exec(etag)?.[1] ?? etag, "If-Match");
 }
 
 function nodeOf(text: string): NodeId {
@@ -385,9 +400,19 @@ function wholeOf(text: string, what: string): number {
   return number;
 }
 
-function objectIn(body: Uint8Array): Readonly<Record<string, unknown>> {
+function objectIn(body: Uint8Array, fields: readonly string[]): Readonly<Record<string, unknown>> {
+  const object = parseObject(body);
+  const unknown = Object.keys(object).find((name) => !fields.includes(name));
+  if (unknown !== undefined)
+    throw new KvInputError(
+      `${JSON.stringify(unknown)} is not a field of this request, which takes ${fields.join(", ")}`,
+    );
+  return object;
+}
+
+function parseObject(body: Uint8Array): Readonly<Record<string, unknown>> {
   try {
-    const value: unknown = JSON.parse(utf8.decode(body));
+    const value: unknown = JSON.parse(utf8.decode(body).trim());
     if (typeof value === "object" && value !== null) return value as Record<string, unknown>;
   } catch {
     // Reported below.

@@ -7,7 +7,7 @@
  * - A node that fails closes its ports and its storage.
  */
 
-import { TransferFailedError } from "../../node/errors.ts";
+import { NotRunningError, TransferFailedError } from "../../node/errors.ts";
 import type { RaftNode } from "../../node/node.ts";
 import type { NodeOptions } from "../../node/options.ts";
 import {
@@ -31,6 +31,7 @@ import { ClientConnection } from "./client-connection.ts";
 import { HttpServer } from "./http-server.ts";
 import { KvService } from "./service.ts";
 import { reportOn, valueOfReport } from "./status.ts";
+import { Watches } from "./watches.ts";
 
 const maxHttpConnections = 4_096;
 
@@ -97,6 +98,7 @@ export class KvServer {
   /** The operations of the store, as clients use them. */
   readonly service: KvService;
   readonly #electionTimeoutMs: number;
+  readonly #watches: Watches;
   readonly #memory: ClusterMemory | null;
   readonly #http: HttpServer | null;
   readonly #httpAddress: Address | null;
@@ -112,7 +114,6 @@ export class KvServer {
    */
   constructor(options: KvServerOptions) {
     const { id, cluster = "goroutine-kit", peers, tls, token } = options;
-    if (token === "") throw new OptionError("the token is empty");
     const isGuarded = options.exposure === "insecure" || (tls !== undefined && token !== undefined);
     checkExposure([options.listen, options.http], isGuarded);
     // The peers found the cluster together. If each left itself out, there could never be a leader.
@@ -152,12 +153,15 @@ export class KvServer {
       snapshotEveryEntries: options.snapshotEveryEntries ?? 100_000,
       observer: { turned: (_raft, { roleChange }) => this.#noteLeader(roleChange) },
     });
+    this.#watches = new Watches(this.node, this.store, this.#electionTimeoutMs);
     this.service = new KvService(this.node, this.store, this.transport, {
       cluster,
       service,
       limits: withDefaults(defaultLimits, options.limits ?? {}),
       scheme,
       token: token === undefined ? "none" : "needed",
+      electionTimeoutMs: this.#electionTimeoutMs,
+      watches: this.#watches,
     });
     this.#observer = options.observer ?? {};
     const named = [options.listen, options.http, ...peers.values()].flatMap(
@@ -195,7 +199,10 @@ export class KvServer {
       await this.#http?.close();
       throw error;
     }
-    const close = () => this.#http?.close();
+    const close = () => {
+      this.#watches.failAll(new NotRunningError(this.node.id, "stopped"));
+      return this.#http?.close();
+    };
     this.node.ended().then(close, close);
   }
 

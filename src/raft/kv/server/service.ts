@@ -14,6 +14,7 @@ import { OutcomeUnknownError } from "../../node/errors.ts";
 import type { NodeStatus, RaftNode } from "../../node/node.ts";
 import {
   type Configuration,
+  LimitError,
   type MembershipChange,
   type NodeId,
   NotLeaderError,
@@ -27,6 +28,7 @@ import type { KvConsistency } from "../protocol.ts";
 import { encodeBackup } from "../store/backup.ts";
 import type { ChangeFeed, Keys } from "../store/change-feed.ts";
 import {
+  changeLength,
   decodeCommand,
   encodeCommand,
   entryBytes,
@@ -34,9 +36,10 @@ import {
   type KvCommand,
   type KvEntry,
 } from "../store/commands.ts";
-import { type KvPage, type KvStore, maxListed } from "../store/store.ts";
+import { type KvListed, type KvPage, type KvStore, maxListed } from "../store/store.ts";
 import { KvMetrics } from "./metrics.ts";
 import { type KvMember, type KvStatus, readReport, reportOn } from "./status.ts";
+import type { RoamingWatcher, Watches } from "./watches.ts";
 
 /**
  * The maximum size of a page with more than one entry, so that a request cannot keep the node busy for long.
@@ -64,6 +67,9 @@ export class KvService {
   readonly metrics: KvMetrics = new KvMetrics();
   /** True once the node has recovered its state. */
   hasStarted = false;
+  /** The election timeout of the node, in milliseconds. */
+  readonly electionTimeoutMs: number;
+  readonly #watches: Watches;
   readonly #token: "needed" | "none";
   readonly #cluster: string;
   readonly #store: KvStore;
@@ -83,9 +89,13 @@ export class KvService {
       readonly limits: KvLimits;
       readonly scheme: "http" | "https";
       readonly token: "needed" | "none";
+      readonly electionTimeoutMs: number;
+      readonly watches: Watches;
     },
   ) {
     this.node = node;
+    this.electionTimeoutMs = options.electionTimeoutMs;
+    this.#watches = options.watches;
     this.limits = options.limits;
     this.scheme = options.scheme;
     this.#token = options.token;
@@ -114,6 +124,9 @@ export class KvService {
       return answer;
     } catch (error) {
       this.metrics.refusedChanges++;
+      // The other limits of the node pass with time. A client would send this command again for ever.
+      if (error instanceof LimitError && error.value === bytes.length)
+        throw new KvInputError(error.message, { cause: error });
       throw error;
     }
   }
@@ -139,7 +152,14 @@ export class KvService {
   #check(bytes: Uint8Array): KvCommand {
     try {
       const command = decodeCommand(bytes);
-      if (command.kind === "change") checkOperation(command.operation, this.limits);
+      if (command.kind === "change") {
+        checkOperation(command.operation, this.limits);
+        // Clients of version 0.1 send such keys, and the command would change another one.
+        if (changeLength(command.session, command.operation) !== bytes.length)
+          throw new KvInputError(
+            "the key starts with a byte order mark (U+FEFF), or has more than 65535 bytes",
+          );
+      }
       if (command.kind === "member" || command.kind === "cluster")
         throw new KvInputError(
           "this command is reserved for nodes; use PUT /members/N to add a member",
@@ -197,15 +217,24 @@ export class KvService {
     from: string,
     limit: number,
     consistency: KvConsistency,
-  ): Promise<KvPage> {
+  ): Promise<KvPage & KvListed> {
     if (limit < 1 || limit > maxListed)
       throw new KvInputError(`limit is ${limit}; it must be from 1 to ${maxListed}`);
-    return this.#read(() => this.#store.list(prefix, limit, from, maxPageBytes), consistency);
+    const page = () => ({
+      ...this.#store.list(prefix, limit, from, maxPageBytes),
+      version: this.version,
+    });
+    return this.#read(page, consistency);
   }
 
   #read<T>(query: () => T, consistency: KvConsistency): Promise<T> {
     if (consistency === "local") return Promise.resolve(query());
     return this.node.read(query, consistency);
+  }
+
+  /** The id of the cluster; null if it has none yet. */
+  get clusterId(): string | null {
+    return this.#store.clusterId;
   }
 
   /** The log index of the last command that this node has applied. */
@@ -214,21 +243,18 @@ export class KvService {
   }
 
   /**
-   * Returns the changes of the given keys after a version. If `after` is null, only future changes. Also
-   * throws the errors of `RaftNode.read`.
+   * Returns the changes of the given keys after a version. If `after` is null, only future changes. The feed
+   * fails with CutOffError or NotRunningError once this node no longer receives them.
    *
    * @throws {KvInputError} if the key is invalid.
    * @throws {KvBusyError} if this node has too many watches.
-   * @throws {HistoryGoneError} if some of these changes are no longer kept.
+   * @throws {HistoryGoneError} if some of these changes are no longer kept, or the cluster never had this version.
+   * @throws {CutOffError} if this node cannot reach a majority.
+   * @throws {NotRunningError} if this node is not running.
    */
-  async watch(keys: Keys, after: number | null): Promise<ChangeFeed> {
+  async watch(keys: Keys, after: number | null, watcher?: RoamingWatcher): Promise<ChangeFeed> {
     if ("key" in keys) checkKey(keys.key, this.limits);
-    // The version of this node alone may be old, and changes that were answered long ago would appear as new.
-    const since = after ?? (await this.node.read(() => this.#store.version));
-    const { maxWatches } = this.limits;
-    if (this.#store.watchers >= maxWatches)
-      throw new KvBusyError(`this node already has ${maxWatches} watches, which is the limit`);
-    return this.#store.watch(keys, since);
+    return this.#watches.start(keys, after, this.limits.maxWatches, watcher);
   }
 
   /**

@@ -156,7 +156,6 @@ export const statusPage = `<!doctype html>
   });
 
   let seen = 0;
-  const changes = new EventSource("/watch");
   const note = (event) => {
     const { key, value, base64, version } = JSON.parse(event.data);
     const row = make("li", "");
@@ -166,8 +165,13 @@ export const statusPage = `<!doctype html>
     byId("changes").prepend(row);
     if (seen > 100) byId("changes").lastChild.remove();
   };
-  changes.addEventListener("set", note);
-  changes.addEventListener("delete", note);
+  (function watch() {
+    const changes = new EventSource("/watch");
+    changes.addEventListener("set", note);
+    changes.addEventListener("delete", note);
+    // A browser does not reconnect after a refusal.
+    changes.addEventListener("error", () => changes.readyState === EventSource.CLOSED && setTimeout(watch, 1000));
+  })();
 </script>
 </html>
 `;

@@ -7,7 +7,8 @@
  */
 
 import { crc32c } from "../../storage/checksum.ts";
-import { FrameReader, frameOf } from "../../transport/frames.ts";
+import { frameOf } from "../../transport/frames.ts";
+import { valueOf } from "../../transport/unpack.ts";
 import { SnapshotFormatError } from "../errors.ts";
 
 const format = "goroutine-kit backup 1";
@@ -46,13 +47,21 @@ export function decodeBackup(bytes: Uint8Array): Backup {
   const headEnd = bytes.length < 8 ? 0 : 4 + view.getUint32(0);
   const end = bytes.length - checksumBytes;
   if (headEnd === 0 || headEnd > maxHeadBytes || headEnd > end) throw unreadable("it has no head");
-  const [head] = new FrameReader(maxHeadBytes).read(bytes.subarray(0, headEnd));
+  const head = headOf(bytes.subarray(4, headEnd));
   const [found, nonce, version] = Array.isArray(head) ? (head as readonly unknown[]) : [];
   if (found !== format || typeof nonce !== "string" || typeof version !== "number")
     throw unreadable(`its format is ${String(found)}, not ${format}`);
   if (crc32c(bytes.subarray(0, end)) !== view.getUint32(end))
     throw unreadable("it is damaged or truncated");
   return { nonce, version, state: bytes.subarray(headEnd, end) };
+}
+
+function headOf(bytes: Uint8Array): unknown {
+  try {
+    return valueOf(bytes);
+  } catch {
+    throw unreadable("its head is damaged");
+  }
 }
 
 function unreadable(reason: string): SnapshotFormatError {

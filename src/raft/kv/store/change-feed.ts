@@ -63,6 +63,11 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     return this.#version;
   }
 
+  /** True once no more changes are added. */
+  get hasEnded(): boolean {
+    return this.#ended;
+  }
+
   /** True while the reader has received all changes and waits for the next one. */
   get isCaughtUp(): boolean {
     return this.#waiting.length > 0;

@@ -15,11 +15,15 @@
  * id of the cluster has the same kind as a member, so that version 0.1 can read it: as the address of node 0,
  * which does not exist.
  *
+ * One leading U+FEFF is not part of the key. Version 0.1 dropped it when it applied a command, and every version
+ * must derive the same state from the same log. So a key that starts with that mark is written with one more.
+ *
  * Invariant: `decodeCommand` returns a command or throws CommandError, whatever the bytes are.
  */
 
 import type { NodeId, SessionCommand } from "../../rules/index.ts";
-import { CommandError } from "../errors.ts";
+import { wholeAt } from "../../storage/record.ts";
+import { CommandError, KvInputError } from "../errors.ts";
 
 /** A condition for a change: the key has this version, has this value, or is absent. */
 export type Condition =
@@ -96,6 +100,30 @@ const conditionKinds = [null, "version", "value", "absent"] as const;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
+export const byteOrderMark = "\uFEFF";
+/** The largest length that the field before a key can hold. */
+export const maxWrittenKeyBytes = 0xffff;
+
+/** Returns a key as a command has it. */
+export function writtenKey(key: string): string {
+  return key.startsWith(byteOrderMark) ? byteOrderMark + key : key;
+}
+
+/** Returns the size in UTF-8. Most keys are ASCII and need not be encoded to know it. */
+export function byteLength(key: string): number {
+  for (let at = 0; at < key.length; at++)
+    if (key.charCodeAt(at) > 0x7f) return encoder.encode(key).length;
+  return key.length;
+}
+
+/** Returns the size of an encoded change. */
+export function changeLength(session: SessionCommand | null, operation: Operation): number {
+  const head = 1 + (session === null ? 0 : sessionBytes) + operationHeadBytes;
+  const value = operation.kind === "set" ? operation.value.length : 0;
+  return head + byteLength(writtenKey(operation.key)) + conditionBytes(operation.condition) + value;
+}
+
+/** Encodes a command. Throws KvInputError if its key is too long for the format. */
 export function encodeCommand(command: KvCommand): Uint8Array {
   switch (command.kind) {
     case "open":
@@ -120,7 +148,11 @@ function encodeMember(node: number, text: string): Uint8Array {
 
 function encodeChange(session: SessionCommand | null, operation: Operation): Uint8Array {
   const { condition } = operation;
-  const key = encoder.encode(operation.key);
+  const key = encoder.encode(writtenKey(operation.key));
+  if (key.length > maxWrittenKeyBytes)
+    throw new KvInputError(
+      `the key of ${key.length} bytes exceeds the limit of ${maxWrittenKeyBytes}`,
+    );
   const value = operation.kind === "set" ? operation.value : new Uint8Array(0);
   const start = 1 + (session === null ? 0 : sessionBytes);
   const head = start + operationHeadBytes + key.length;
@@ -212,13 +244,6 @@ function decodeCondition(
   const end = at + 4 + view.getUint32(at, true);
   if (end > bytes.length) throw new CommandError("the condition extends beyond the command");
   return { kind, value: bytes.subarray(at + 4, end) };
-}
-
-function wholeAt(view: DataView, at: number): number {
-  const number = view.getFloat64(at, true);
-  if (!Number.isSafeInteger(number) || number < 0)
-    throw new CommandError(`the number at byte ${at} is ${number}, not a whole number from 0`);
-  return number;
 }
 
 function viewOf(bytes: Uint8Array): DataView {

@@ -1,7 +1,7 @@
 /**
  * The encoding of a store's state for snapshots. It consists of frames whose first value is their kind:
  *
- *   head | entries ... | sessions ... | changes ... | end
+ *   head | entries ... | sessions ... | changes ... | undone | end
  *
  * Invariants:
  * - An image without its end, because it was truncated, is refused.
@@ -10,12 +10,17 @@
 
 import type { NodeId, SessionsImage } from "../../rules/index.ts";
 import { WorkTurn } from "../../storage/work-turn.ts";
+import { FrameError } from "../../transport/errors.ts";
 import { FrameReader, frameOf } from "../../transport/frames.ts";
 import { SnapshotFormatError } from "../errors.ts";
+import { bytesOf, entriesOf, listOf, textOf, wholeOf } from "../fields.ts";
 import type { Change } from "./change-feed.ts";
 import type { ChangesImage } from "./changes.ts";
-import { entryBytes, type KvEntry, type KvOutcome } from "./commands.ts";
+import { entryBytes, type KvEntry, type KvOutcome, maxWrittenKeyBytes } from "./commands.ts";
 import { OrderedMap } from "./ordered-map.ts";
+
+/** The versions that a restore has skipped: those after its backup, up to the start of the new cluster. */
+export type Undone = readonly [after: number, upTo: number];
 
 export interface KvImage {
   readonly version: number;
@@ -23,6 +28,7 @@ export interface KvImage {
   readonly members: readonly (readonly [node: NodeId, address: string])[];
   readonly sessions: SessionsImage<KvOutcome>;
   readonly history: ChangesImage;
+  readonly undone: readonly Undone[];
 }
 
 const format = "goroutine-kit kv 1";
@@ -47,6 +53,7 @@ export async function* encodeImage(image: KvImage): AsyncGenerator<Uint8Array, v
   yield frameOf(["changes", [], history.after]);
   for (const batch of batchesOf(history.changes, valueBytes))
     yield frameOf(["changes", batch.flatMap(({ key, value, version }) => [key, value, version])]);
+  if (image.undone.length > 0) yield frameOf(["undone", image.undone.flat()]);
   yield frameOf(["end", count, sessions.sessions.length]);
 }
 
@@ -54,13 +61,13 @@ const valueBytes = ({ value }: { readonly value: Uint8Array | null }) => value?.
 
 function* batchesOf<T>(
   items: Iterable<T>,
-  bytesOf: (item: T) => number,
+  sizeOf: (item: T) => number,
 ): Generator<readonly T[], void, void> {
   let batch: T[] = [];
   let bytes = 0;
   for (const item of items) {
     batch.push(item);
-    bytes += bytesOf(item);
+    bytes += sizeOf(item);
     if (batch.length < batchLength && bytes < batchBytes) continue;
     yield batch;
     batch = [];
@@ -79,76 +86,113 @@ function flatSession({ id, firstUnacknowledged, responses }: SessionImage): unkn
 }
 
 export interface DecodedImage extends Omit<KvImage, "entries"> {
-  readonly entries: OrderedMap<KvEntry>;
+  readonly entries: OrderedMap;
   /** The sum of `entryBytes`. */
   readonly bytes: number;
 }
 
 /**
- * Decodes an image. The values are views of its bytes. Yields to the event loop now and then.
+ * Decodes an image. The result does not refer to its bytes. Yields to the event loop now and then.
  *
  * @throws {SnapshotFormatError} if the image is invalid or truncated.
  */
 export async function decodeImage(image: Uint8Array): Promise<DecodedImage> {
+  let decoded: DecodedImage | null;
+  try {
+    decoded = await decodeFrames(new FrameReader(maxFrameBytes).read(image));
+  } catch (cause) {
+    if (!(cause instanceof FrameError)) throw cause;
+    throw new SnapshotFormatError(
+      `${image.length} bytes are not a valid snapshot: ${cause.message}`,
+      { cause },
+    );
+  }
+  if (decoded === null)
+    throw new SnapshotFormatError(`a snapshot of ${image.length} bytes is truncated`);
+  return decoded;
+}
+
+/** Returns null if frames are missing. */
+async function decodeFrames(frames: Iterable<unknown>): Promise<DecodedImage | null> {
   const turn = new WorkTurn();
-  const entries = new OrderedMap<KvEntry>();
+  const entries = new OrderedMap();
   let bytes = 0;
   const sessions: SessionImage[] = [];
   const changes: Change[] = [];
+  let undone: readonly Undone[] = [];
   let after: number | null = null;
-  let head: { readonly version: number; readonly members: [NodeId, string][] } | null = null;
-  for (const value of valuesOf(image)) {
+  let head: Pick<KvImage, "version" | "members"> | null = null;
+  for (const frame of frames) {
     if (turn.isOver) await turn.next();
-    const [kind, first, second, third] = value as readonly unknown[];
+    const [kind, first, second, third] = listOf(frame, "frame");
     if (kind === "head") head = headOf(first, second, third);
-    else if (kind === "entries")
-      for (const [key, text, version] of groups(first, 3)) {
-        const entry = { key, value: text, version } as KvEntry;
-        entries.set(entry.key, entry);
-        bytes += entryBytes(entry);
-      }
+    else if (kind === "entries") bytes += addEntries(entries, first);
     else if (kind === "sessions")
-      for (const each of first as unknown[]) sessions.push(session(each));
+      for (const each of listOf(first, "list of sessions")) sessions.push(sessionOf(each));
+    else if (kind === "undone")
+      undone = groups(first, 2).map(([from, to]) => [versionOf(from), versionOf(to)]);
     else if (kind === "changes") {
-      after ??= second as number;
-      for (const [key, text, version] of groups(first, 3))
-        changes.push({ key, value: text, version } as Change);
+      after ??= versionOf(second);
+      for (const each of groups(first, 3)) changes.push(changeOf(each));
     } else if (kind === "end" && head !== null) {
       if (first !== entries.size || second !== sessions.length) break;
       const history = { after: after ?? head.version, changes };
-      return { ...head, entries, bytes, sessions: { sessions }, history };
+      return { ...head, entries, bytes, sessions: { sessions }, history, undone };
     }
   }
-  throw new SnapshotFormatError(`a snapshot of ${image.length} bytes is truncated`);
+  return null;
 }
 
-function* valuesOf(bytes: Uint8Array): Generator<unknown> {
-  try {
-    yield* new FrameReader(maxFrameBytes).read(bytes);
-  } catch (cause) {
-    throw new SnapshotFormatError(`${bytes.length} bytes are not a valid snapshot`, { cause });
+const versionOf = (value: unknown): number => wholeOf(value, "version");
+
+/** Adds the entries of a frame, and returns the sum of their `entryBytes`. */
+function addEntries(entries: OrderedMap, flat: unknown): number {
+  let bytes = 0;
+  for (const entry of entriesOf(flat)) {
+    if (entry.key.length > maxWrittenKeyBytes)
+      throw new FrameError(`a key has ${entry.key.length} characters`);
+    entries.set(entry);
+    bytes += entryBytes(entry);
   }
+  return bytes;
 }
 
-function headOf(found: unknown, version: unknown, members: unknown) {
+function changeOf([key, value, version]: readonly unknown[]): Change {
+  return {
+    key: textOf(key),
+    value: value === null ? null : bytesOf(value).slice(),
+    version: versionOf(version),
+  };
+}
+
+function headOf(
+  found: unknown,
+  version: unknown,
+  flat: unknown,
+): Pick<KvImage, "version" | "members"> {
   if (found !== format)
     throw new SnapshotFormatError(`the format of the snapshot is ${String(found)}, not ${format}`);
-  return { version: version as number, members: groups(members, 2) as [NodeId, string][] };
+  const members = groups(flat, 2).map(
+    ([node, address]) => [wholeOf(node, "node"), textOf(address)] as const,
+  );
+  return { version: versionOf(version), members };
 }
 
-function session(value: unknown): SessionImage {
-  const [id, firstUnacknowledged, flat] = value as readonly [number, number, unknown[]];
-  const responses = groups(flat, 4).map(([serial, done, version, former]) => {
-    const outcome = done ? { kind: "done", version, former } : { kind: "unmet", version };
-    return [serial, outcome] as [number, KvOutcome];
-  });
-  return { id, firstUnacknowledged, responses };
+function sessionOf(value: unknown): SessionImage {
+  const [id, first, flat] = listOf(value, "session");
+  const responses = groups(flat, 4).map(([serial, done, version, former]): [number, KvOutcome] => [
+    wholeOf(serial, "serial"),
+    done
+      ? { kind: "done", version: versionOf(version), former: versionOf(former) }
+      : { kind: "unmet", version: versionOf(version) },
+  ]);
+  return { id: wholeOf(id, "session"), firstUnacknowledged: wholeOf(first, "serial"), responses };
 }
 
-/** Divides a flat list into groups of `length` values. */
+/** Divides a flat list into groups of `length` values. The last one may be incomplete. */
 function groups(flat: unknown, length: number): unknown[][] {
-  const list = flat as readonly unknown[];
-  return Array.from({ length: list.length / length }, (_, at) =>
+  const list = listOf(flat, "content of a frame");
+  return Array.from({ length: Math.ceil(list.length / length) }, (_, at) =>
     list.slice(at * length, (at + 1) * length),
   );
 }

@@ -1,76 +1,90 @@
 /**
- * A map with string keys that can be read in key order. A copy takes microseconds, however large the map is,
- * because it shares all ranges that neither map changes afterwards.
- *
- * The keys are divided into ranges, each with a hash table. So looking up or replacing a value needs no
- * search within a range, and a range is sorted only when it is read in order.
+ * The entries of a store in key order. They are divided into ranges, each packed into a slab outside the JavaScript
+ * heap. A copy of the map copies no entries: it shares all ranges that neither map changes afterwards.
  *
  * Invariants:
  * - Range n has the keys from `#starts[n]` up to, but not including, `#starts[n + 1]`. `#starts[0]` is "".
  * - A map modifies only the ranges that it has made since its last copy. It clones others first.
+ * - A slab is at most twice as large as the current records of its range, plus `2 * minRoom`.
+ * - Values are copied in, and returned as views that never change and must not be modified.
  */
 
-interface Range<V> {
+import type { KvEntry } from "./commands.ts";
+import { packedBytes, Slab } from "./slab.ts";
+
+interface Range {
   readonly owner: object;
-  readonly values: Map<string, V>;
-  /** The keys in order; null if they have changed since they were sorted. */
-  sorted: readonly string[] | null;
+  readonly slab: Slab;
+  /** The offsets of the current records, in key order. The slab also has replaced and deleted ones. */
+  readonly offsets: number[];
+  /** The size of the current records. */
+  bytes: number;
 }
 
-/** A range with more keys is split. */
-const maxRangeSize = 512;
+/** A larger range is split, unless it has only one entry. */
+const maxRangeBytes = 32 << 10;
+/** The room that a new slab has for further records: a quarter of its content, plus this. */
+const minRoom = 256;
 
-export class OrderedMap<V> {
+export class OrderedMap {
   #owner: object = {};
   #starts: string[] = [""];
-  #ranges: Range<V>[] = [{ owner: this.#owner, values: new Map(), sorted: null }];
+  #ranges: Range[] = [this.#packed(new Slab(0), [])];
   #size = 0;
 
   get size(): number {
     return this.#size;
   }
 
-  get(key: string): V | undefined {
-    return this.#ranges[this.#rangeOf(key)]?.values.get(key);
+  /** The size of all slabs, in bytes. */
+  get capacity(): number {
+    return this.#ranges.reduce((sum, { slab }) => sum + slab.capacity, 0);
   }
 
-  set(key: string, value: V): void {
-    const number = this.#rangeOf(key);
-    const range = this.#own(number);
-    const { size } = range.values;
-    range.values.set(key, value);
-    if (range.values.size === size) return;
+  get(key: string): KvEntry | undefined {
+    const range = this.#ranges[this.#rangeOf(key)] as Range;
+    const at = search(range, key);
+    return at < 0 ? undefined : range.slab.entryAt(range.offsets[at] as number, key);
+  }
+
+  set(entry: KvEntry): void {
+    const number = this.#rangeOf(entry.key);
+    let range = this.#own(number);
+    const found = search(range, entry.key);
+    const at = found < 0 ? ~found : found;
+    if (found >= 0) this.#remove(range, at);
+    const bytes = packedBytes(entry);
+    if (range.slab.room < bytes) {
+      range = this.#packed(range.slab, range.offsets, bytes);
+      this.#ranges[number] = range;
+    }
+    range.offsets.splice(at, 0, range.slab.append(entry));
+    range.bytes += bytes;
     this.#size++;
-    range.sorted = null;
-    if (size === maxRangeSize) this.#split(number, key);
+    this.#resize(number);
   }
 
   delete(key: string): void {
     const number = this.#rangeOf(key);
-    if (!this.#ranges[number]?.values.has(key)) return;
-    const range = this.#own(number);
-    range.values.delete(key);
-    range.sorted = null;
-    this.#size--;
-    if (range.values.size > 0 || this.#ranges.length === 1) return;
-    this.#ranges.splice(number, 1);
-    this.#starts.splice(number, 1);
-    this.#starts[0] = "";
+    const at = search(this.#ranges[number] as Range, key);
+    if (at < 0) return;
+    this.#remove(this.#own(number), at);
+    this.#resize(number);
   }
 
-  /**
-   * Yields the values in key order, starting at `key`. The map must not change meanwhile, but may be copied.
-   */
-  *from(key: string): Generator<V, void, void> {
+  /** Yields the entries in key order, starting at `key`. The map must not change meanwhile, but may be copied. */
+  *from(key: string): Generator<KvEntry, void, void> {
     for (let number = this.#rangeOf(key); number < this.#ranges.length; number++) {
-      const range = this.#ranges[number] as Range<V>;
-      for (const each of keysOf(range)) if (each >= key) yield range.values.get(each) as V;
+      const range = this.#ranges[number] as Range;
+      const found = search(range, key);
+      for (let at = found < 0 ? ~found : found; at < range.offsets.length; at++)
+        yield range.slab.entryAt(range.offsets[at] as number);
     }
   }
 
   /** Returns an independent copy. */
-  copy(): OrderedMap<V> {
-    const copy = new OrderedMap<V>();
+  copy(): OrderedMap {
+    const copy = new OrderedMap();
     copy.#starts = this.#starts.slice();
     copy.#ranges = this.#ranges.slice();
     copy.#size = this.#size;
@@ -78,22 +92,38 @@ export class OrderedMap<V> {
     return copy;
   }
 
-  /**
-   * Moves the second half of a range into a new range. If the new key is the last one, moves only that key,
-   * so that ranges are full when keys are inserted in order.
-   */
-  #split(number: number, newKey: string): void {
-    const range = this.#ranges[number] as Range<V>;
-    const keys = keysOf(range);
-    const moved = keys.slice(newKey === keys.at(-1) ? -1 : keys.length / 2);
-    const values = new Map<string, V>();
-    for (const key of moved) {
-      values.set(key, range.values.get(key) as V);
-      range.values.delete(key);
-    }
-    range.sorted = null;
-    this.#ranges.splice(number + 1, 0, { owner: this.#owner, values, sorted: moved });
-    this.#starts.splice(number + 1, 0, moved[0] as string);
+  #remove(range: Range, at: number): void {
+    range.bytes -= range.slab.sizeAt(range.offsets[at] as number);
+    range.offsets.splice(at, 1);
+    this.#size--;
+  }
+
+  /** Removes a range that is empty, splits one that is too large, and shrinks a slab that is half unused. */
+  #resize(number: number): void {
+    const { slab, offsets, bytes } = this.#ranges[number] as Range;
+    if (offsets.length === 0 && this.#ranges.length > 1) {
+      this.#ranges.splice(number, 1);
+      this.#starts.splice(number, 1);
+      this.#starts[0] = "";
+    } else if (bytes > maxRangeBytes && offsets.length > 1) {
+      const middle = offsets.length >>> 1;
+      const halves = [offsets.slice(0, middle), offsets.slice(middle)];
+      this.#ranges.splice(number, 1, ...halves.map((half) => this.#packed(slab, half)));
+      this.#starts.splice(number + 1, 0, slab.keyAt(offsets[middle] as number));
+    } else if (slab.capacity > 2 * (bytes + minRoom))
+      this.#ranges[number] = this.#packed(slab, offsets);
+  }
+
+  /** Returns a range of these records in a new slab, with room for `moreBytes`. */
+  #packed(former: Slab, offsets: readonly number[], moreBytes = 0): Range {
+    const bytes = offsets.reduce((sum, offset) => sum + former.sizeAt(offset), 0);
+    const slab = new Slab(bytes + moreBytes + (Math.min(bytes, maxRangeBytes) >>> 2) + minRoom);
+    return {
+      owner: this.#owner,
+      slab,
+      offsets: offsets.map((offset) => slab.appendFrom(former, offset)),
+      bytes,
+    };
   }
 
   /** Returns the number of the range that the key belongs to. */
@@ -109,16 +139,25 @@ export class OrderedMap<V> {
   }
 
   /** Returns a range that may be modified. Clones it if a copy of the map shares it. */
-  #own(number: number): Range<V> {
-    const range = this.#ranges[number] as Range<V>;
+  #own(number: number): Range {
+    const range = this.#ranges[number] as Range;
     if (range.owner === this.#owner) return range;
-    const own = { owner: this.#owner, values: new Map(range.values), sorted: range.sorted };
+    const own = { ...range, owner: this.#owner, offsets: range.offsets.slice() };
     this.#ranges[number] = own;
     return own;
   }
 }
 
-function keysOf(range: Range<unknown>): readonly string[] {
-  range.sorted ??= [...range.values.keys()].sort();
-  return range.sorted;
+/** Returns the position of a key in `offsets`. If it is absent, the complement (`~`) of where it belongs. */
+function search({ slab, offsets }: Range, key: string): number {
+  let low = 0;
+  let high = offsets.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const order = slab.compare(offsets[middle] as number, key);
+    if (order === 0) return middle;
+    if (order < 0) low = middle + 1;
+    else high = middle;
+  }
+  return ~low;
 }

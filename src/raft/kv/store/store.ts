@@ -20,7 +20,7 @@ import {
   type SessionCommand,
   type Sessions,
 } from "../../rules/index.ts";
-import { CommandError } from "../errors.ts";
+import { CommandError, HistoryGoneError } from "../errors.ts";
 import type { ChangeFeed, Keys } from "./change-feed.ts";
 import { Changes } from "./changes.ts";
 import {
@@ -33,7 +33,7 @@ import {
   type KvOutcome,
   type Operation,
 } from "./commands.ts";
-import { decodeImage, encodeImage, type KvImage } from "./image.ts";
+import { decodeImage, encodeImage, type KvImage, type Undone } from "./image.ts";
 import { OrderedMap } from "./ordered-map.ts";
 
 /** The effect of commands depends on these limits, so they must be the same on all nodes and never change. */
@@ -64,9 +64,15 @@ export interface KvPage {
   readonly next: string | null;
 }
 
+/** The moment at which entries were listed. */
+export interface KvListed {
+  /** The version of the whole store. A watch after it returns every change that the list may lack. */
+  readonly version: number;
+}
+
 /** The store of one node. */
 export class KvStore implements StateMachine<KvAnswer> {
-  #entries: OrderedMap<KvEntry> = new OrderedMap();
+  #entries: OrderedMap = new OrderedMap();
   #bytes = 0;
   /**
    * The size of all commands applied by this node, and of those that are in a finished snapshot, in bytes.
@@ -80,6 +86,7 @@ export class KvStore implements StateMachine<KvAnswer> {
   readonly #onClusterId: (id: string) => void;
   #clusterId: string | null = null;
   #version = 0;
+  #undone: readonly Undone[] = [];
 
   constructor({
     maxKeptChanges = 65_536,
@@ -143,7 +150,8 @@ export class KvStore implements StateMachine<KvAnswer> {
 
   /** Returns the entry of a key, or null if it is absent. */
   get(key: string): KvEntry | null {
-    return this.#entries.get(key) ?? null;
+    const entry = this.#entries.get(key);
+    return entry === undefined ? null : copyOf(entry);
   }
 
   /**
@@ -164,7 +172,7 @@ export class KvStore implements StateMachine<KvAnswer> {
       bytes += entryBytes(entry);
       if (entries.length >= limit || (entries.length > 0 && bytes > maxBytes))
         return { entries, next: entry.key };
-      entries.push(entry);
+      entries.push(copyOf(entry));
     }
     return { entries, next: null };
   }
@@ -172,10 +180,23 @@ export class KvStore implements StateMachine<KvAnswer> {
   /**
    * Returns the changes of the given keys after a version. By default, only future changes.
    *
-   * @throws {HistoryGoneError} if some of these changes are no longer kept.
+   * @param clusterId the cluster that `after` is a version of. By default, this one.
+   * @throws {HistoryGoneError} if some of these changes are no longer kept, or if a restore has undone `after`.
    */
-  watch(keys: Keys, after: number | null = null): ChangeFeed {
+  watch(
+    keys: Keys,
+    after: number | null = null,
+    clusterId: string | null = this.#clusterId,
+  ): ChangeFeed {
+    if (after !== null && !this.#isInHistory(after, clusterId))
+      throw new HistoryGoneError(after, "foreign");
     return this.#changes.follow(keys, after ?? this.#version);
+  }
+
+  /** Reports whether a version belongs to this cluster, or to the backup that it was restored from. */
+  #isInHistory(version: number, clusterId: string | null): boolean {
+    if (this.#undone.some(([after, upTo]) => version > after && version <= upTo)) return false;
+    return clusterId === this.#clusterId || version <= (this.#undone.at(-1)?.[0] ?? 0);
   }
 
   apply(bytes: Uint8Array, index: number): KvAnswer {
@@ -228,7 +249,7 @@ export class KvStore implements StateMachine<KvAnswer> {
     if (operation.kind === "set") {
       // A copy: the value may be a view on a much larger buffer.
       const entry = { key, value: new Uint8Array(operation.value), version };
-      this.#entries.set(key, entry);
+      this.#entries.set(entry);
       this.#bytes += entryBytes(entry) - (former === undefined ? 0 : entryBytes(former));
       this.#changes.add(entry);
     } else if (former !== undefined) {
@@ -255,8 +276,13 @@ export class KvStore implements StateMachine<KvAnswer> {
     return this.#sessions.byId.get(session)?.responses.has(serial) ?? false;
   }
 
-  /** Turns this into the store of a new cluster: sets the id, and forgets the addresses of the old nodes. */
-  refound(clusterId: string): void {
+  /**
+   * Turns this into the store of a new cluster: sets the id, and forgets the addresses of the old nodes.
+   *
+   * @param startIndex the log index after which the new cluster starts.
+   */
+  refound(clusterId: string, startIndex: number = this.#version): void {
+    this.#undone = [...this.#undone, [this.#version, startIndex]];
     this.#clusterId = clusterId;
     this.#members.clear();
   }
@@ -282,6 +308,7 @@ export class KvStore implements StateMachine<KvAnswer> {
       members,
       sessions: imageOfSessions(this.#sessions),
       history: this.#changes.image(),
+      undone: this.#undone,
     };
   }
 
@@ -297,7 +324,9 @@ export class KvStore implements StateMachine<KvAnswer> {
    * @throws {SnapshotFormatError} if the snapshot is invalid. The state is unchanged then.
    */
   async restore(state: Uint8Array): Promise<void> {
-    const { version, entries, bytes, members, sessions, history } = await decodeImage(state);
+    const { version, entries, bytes, members, sessions, history, undone } =
+      await decodeImage(state);
+    this.#undone = undone;
     this.#entries = entries;
     this.#bytes = bytes;
     this.#savedBytes = this.#appliedBytes;
@@ -311,6 +340,11 @@ export class KvStore implements StateMachine<KvAnswer> {
     // Last, because watches are told that they have received every change up to it.
     this.#version = version;
   }
+}
+
+/** Returns an entry that its receiver may keep and modify. */
+function copyOf({ key, value, version }: KvEntry): KvEntry {
+  return { key, value: value.slice(), version };
 }
 
 function holds(condition: Condition, entry: KvEntry | undefined): boolean {

@@ -1,0 +1,102 @@
+/**
+ * The watches that a node serves. To a watcher, a node that is cut off looks like a store without changes. So while
+ * there are watches, the node proves with linearizable reads that it is up to date.
+ *
+ * Invariants:
+ * - A watch starts after such a read, unless its watcher stays with this node and names a version that it has.
+ *   An EventSource that is refused during an election would never try again.
+ * - All watches fail once no read has succeeded for `patience` election timeouts, or the node has stopped.
+ */
+
+import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
+import { NotRunningError } from "../../node/errors.ts";
+import type { RaftNode } from "../../node/node.ts";
+import { CutOffError, HistoryGoneError, KvBusyError } from "../errors.ts";
+import type { ChangeFeed, Keys } from "../store/change-feed.ts";
+import type { KvAnswer } from "../store/commands.ts";
+import type { KvStore } from "../store/store.ts";
+
+/** Enough election timeouts for an election with one split vote. */
+const patience = 5;
+
+/** A watcher that continues from one node to the next. It does not wait for an election. */
+export interface RoamingWatcher {
+  /** The cluster that it has watched so far. */
+  readonly clusterId: string | undefined;
+}
+
+export class Watches {
+  readonly #node: RaftNode<KvAnswer>;
+  readonly #store: KvStore;
+  readonly #electionTimeoutMs: number;
+  /** Feeds that have ended stay here until the next check. */
+  #feeds: ChangeFeed[] = [];
+  /** The timer of the next check, or of the one in progress. */
+  #timer: ClockTimer | null = null;
+
+  constructor(node: RaftNode<KvAnswer>, store: KvStore, electionTimeoutMs: number) {
+    this.#node = node;
+    this.#store = store;
+    this.#electionTimeoutMs = electionTimeoutMs;
+  }
+
+  async start(
+    keys: Keys,
+    after: number | null,
+    maxWatches: number,
+    watcher?: RoamingWatcher,
+  ): Promise<ChangeFeed> {
+    const isKnown = watcher === undefined && after !== null && after <= this.#store.version;
+    const version = isKnown
+      ? this.#store.version
+      : await this.#currentVersion(watcher === undefined ? "retry" : "once");
+    // Entries that are not commands raise the commit index, but not the version.
+    if (after !== null && after > version && after > (await this.#node.status()).commitIndex)
+      throw new HistoryGoneError(after, "foreign");
+    if (this.#store.watchers >= maxWatches)
+      throw new KvBusyError(`this node already has ${maxWatches} watches, which is the limit`);
+    const feed = this.#store.watch(keys, after ?? version, watcher?.clusterId);
+    this.#feeds.push(feed);
+    if (this.#timer === null) this.#checkLater();
+    return feed;
+  }
+
+  failAll(error: Error): void {
+    this.#timer?.stop();
+    this.#timer = null;
+    for (const feed of this.#feeds.splice(0)) if (!feed.hasEnded) feed.fail(error);
+  }
+
+  #checkLater(): void {
+    this.#feeds = this.#feeds.filter((feed) => !feed.hasEnded);
+    this.#timer = null;
+    if (this.#feeds.length === 0) return;
+    this.#timer = startTimer(this.#electionTimeoutMs, () => {
+      this.#currentVersion("retry").then(
+        () => this.#checkLater(),
+        (error: Error) => this.failAll(error),
+      );
+    });
+  }
+
+  /** Reads the version linearizably. Throws CutOffError or NotRunningError. */
+  async #currentVersion(attempts: "once" | "retry"): Promise<number> {
+    const timeout = new AbortController();
+    const timer = startTimer(patience * this.#electionTimeoutMs, () => timeout.abort());
+    try {
+      for (;;)
+        try {
+          return await this.#node.read(() => this.#store.version, "quorum", timeout.signal);
+        } catch (cause) {
+          if (cause instanceof NotRunningError) throw cause;
+          if (attempts === "once" || timeout.signal.aborted)
+            throw new CutOffError(this.#node.id, { cause });
+          await new Promise<void>((resolve) => {
+            startTimer(this.#electionTimeoutMs / 10, resolve);
+          });
+        }
+    } finally {
+      timer.stop();
+    }
+  }
+}
