@@ -162,20 +162,23 @@ describe("raft backup and restore", () => {
     client.close();
   });
 
-  it("sync the file before it is renamed, and its folder afterwards", async () => {
-    const folder = await mkdtemp(join(base, "synced-"));
-    await using handle = await open(folder);
-    const { ino } = await handle.stat();
-    const synced: string[] = [];
-    const prototype = Object.getPrototypeOf(handle) as FileHandle;
-    using _ = vi.spyOn(prototype, "sync").mockImplementation(async function (this: FileHandle) {
-      const stats = await this.stat();
-      if (stats.isFile() || stats.ino === ino)
-        synced.push(`${stats.isFile() ? "file" : "folder"}: ${(await readdir(folder)).join()}`);
-    });
-    await run(backup, ["--data", join(base, "lost", "2"), "--output", join(folder, "backup")]);
-    expect(synced).toEqual(["file: backup.tmp", "folder: backup"]);
-  });
+  it.skipIf(process.platform === "win32")(
+    "sync the file before it is renamed, and its folder afterwards",
+    async () => {
+      const folder = await mkdtemp(join(base, "synced-"));
+      await using handle = await open(folder);
+      const { ino } = await handle.stat();
+      const synced: string[] = [];
+      const prototype = Object.getPrototypeOf(handle) as FileHandle;
+      using _ = vi.spyOn(prototype, "sync").mockImplementation(async function (this: FileHandle) {
+        const stats = await this.stat();
+        if (stats.isFile() || stats.ino === ino)
+          synced.push(`${stats.isFile() ? "file" : "folder"}: ${(await readdir(folder)).join()}`);
+      });
+      await run(backup, ["--data", join(base, "lost", "2"), "--output", join(folder, "backup")]);
+      expect(synced).toEqual(["file: backup.tmp", "folder: backup"]);
+    },
+  );
 
   it("leave no file if the node ends the connection", async () => {
     const node = createServer((_, response) => {

@@ -1,7 +1,7 @@
 /**
  * `raft backup`: writes the store to a file, from a running node or from the data directory of a stopped one.
- * Exit status: 0, the file is complete and durable; 1, failed, and no partial file is left; 2, invalid command
- * line.
+ * Exit status: 0, the file is durable and can be restored; 1, failed, and no partial file is left; 2, invalid
+ * command line.
  */
 
 import { randomUUID } from "node:crypto";
@@ -14,6 +14,7 @@ import { decodeBackup, encodeBackup } from "../../raft/kv/store/backup.ts";
 import { KvStore } from "../../raft/kv/store/store.ts";
 import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
+import { checkAuthority } from "../../raft/transport/sockets.ts";
 import {
   type Environment,
   fileOf,
@@ -74,7 +75,9 @@ export function backup(
 
 async function writeAtomically(file: string, pieces: AsyncIterable<Uint8Array>) {
   const temporary = `${file}.tmp`;
-  const handle = await open(temporary, "w");
+  // A file that is left from an earlier attempt would keep its permissions.
+  await rm(temporary, { force: true });
+  const handle = await open(temporary, "wx", 0o600);
   let bytes = 0;
   try {
     for await (const piece of pieces) {
@@ -82,10 +85,11 @@ async function writeAtomically(file: string, pieces: AsyncIterable<Uint8Array>) 
       bytes += piece.length;
     }
     await handle.sync();
-    const { version } = decodeBackup(await readFile(temporary));
+    const { version, state } = decodeBackup(await readFile(temporary));
+    await new KvStore().restore(state);
     await rename(temporary, file);
-    // Makes the new name durable. Windows cannot sync a directory.
-    if (process.platform !== "win32") await nodeDirectory(dirname(file)).sync();
+    // Makes the new name durable.
+    await nodeDirectory(dirname(file)).sync();
     return { bytes, version };
   } finally {
     await handle.close();
@@ -93,17 +97,29 @@ async function writeAtomically(file: string, pieces: AsyncIterable<Uint8Array>) 
   }
 }
 
+const silenceMs = 30_000;
+
 async function* backupOfNode(
   from: string,
   { token, ca }: { readonly token: string | undefined; readonly ca: string | undefined },
 ): AsyncGenerator<Uint8Array, void, void> {
-  if (!URL.canParse(from))
+  if (ca !== undefined) checkAuthority(ca, "--tls-ca");
+  if (!URL.canParse(from) || !/^https?:$/.test(new URL(from).protocol))
     throw new UsageError(`--from is ${from}; it must be a URL such as http://127.0.0.1:8001`);
   const url = new URL("/backup", from);
   const get = url.protocol === "https:" ? getEncrypted : getPlain;
-  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  const headers =
+    token === undefined ? {} : { authorization: `Bearer ${Buffer.from(token).toString("latin1")}` };
   const response = await new Promise<import("node:http").IncomingMessage>((resolve, reject) => {
-    get(url, { headers, ...(ca === undefined ? {} : { ca }) }, resolve).on("error", reject);
+    const request = get(
+      url,
+      { headers, timeout: silenceMs, ...(ca === undefined ? {} : { ca }) },
+      resolve,
+    );
+    request.on("error", reject);
+    request.on("timeout", () =>
+      request.destroy(new Error(`${url} was silent for ${silenceMs} ms`)),
+    );
   });
   if (response.statusCode === 200) {
     try {

@@ -11,16 +11,20 @@ import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
 import { newNode as newThreadsNode } from "../../raft/threads/node.ts";
 import { describeAddress } from "../../raft/transport/address.ts";
+import { checkCertificates } from "../../raft/transport/sockets.ts";
 import { loggerFor, observerWith } from "./log.ts";
 import {
   addressOf,
+  durationOf,
   type Environment,
   fileOf,
   integer,
+  listOf,
   type Output,
   peersOf,
   required,
   runCommand,
+  sizeOf,
   tokenOf,
   UsageError,
   type Values,
@@ -48,9 +52,9 @@ a token are required:
   --insecure              run without them on a trusted network
   --http-names NAME,..    host names that browsers use for this node, if there is no token
 
-  --quota-mb N            the maximum total size of keys and values (default 1024)
-  --election-timeout-ms N (default 1000)
-  --heartbeat-ms N        (default 100)
+  --quota-mb N            the maximum total size of keys and values, in MB or such as 2GB (default 1024)
+  --election-timeout-ms N in milliseconds or such as 1.5s (default 1000)
+  --heartbeat-ms N        likewise (default 100)
   --snapshot-every N      the number of log entries between two snapshots (default 100000)
   --twin csp|threads      the implementation to run (default csp)
   --help                  print this text
@@ -145,8 +149,9 @@ async function run(
 }
 
 function served(values: Values<typeof optionKinds>, environment: Environment) {
-  const { twin = "csp", http, cluster } = values;
-  const makeNode = twins[twin];
+  const { http, cluster } = values;
+  const twin = values.twin?.trim().toLowerCase() ?? "csp";
+  const makeNode = Object.hasOwn(twins, twin) ? twins[twin] : undefined;
   const id = integer("--id", required("id", values.id));
   const data = required("data", values.data);
   const peers = peersOf(required("peers", values.peers));
@@ -156,12 +161,10 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
   if (own === undefined) throw new UsageError(`--peers has no address for node ${id}`);
   const tls = certificatesOf(values);
   const token = tokenOf(values["token-file"], environment);
-  const quota = values["quota-mb"];
-  const numbers = {
-    electionTimeoutMs: values["election-timeout-ms"],
-    heartbeatMs: values["heartbeat-ms"],
-    snapshotEveryEntries: values["snapshot-every"],
-  };
+  const number = (
+    name: Exclude<keyof typeof values, "join" | "insecure">,
+    parse: typeof integer,
+  ) => (values[name] === undefined ? undefined : parse(`--${name}`, values[name]));
   const options: Omit<KvServerOptions, "id" | "storage"> = {
     makeNode,
     listen: values.listen === undefined ? own : addressOf(values.listen),
@@ -169,15 +172,15 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
     peers,
     membership: values.join ? "joiner" : "founder",
     exposure: values.insecure ? "insecure" : "guarded",
-    hosts: values["http-names"]?.split(","),
+    hosts: listOf(values["http-names"] ?? "").map(hostOf),
     http: http === undefined ? undefined : addressOf(http),
     cluster,
     tls,
     token,
-    limits: {
-      maxStoreBytes: quota === undefined ? undefined : integer("--quota-mb", quota) * 2 ** 20,
-    },
-    ...integers(numbers),
+    limits: { maxStoreBytes: number("quota-mb", sizeOf) },
+    electionTimeoutMs: number("election-timeout-ms", durationOf),
+    heartbeatMs: number("heartbeat-ms", durationOf),
+    snapshotEveryEntries: number("snapshot-every", integer),
   };
   return { id, data, twin, options };
 }
@@ -192,12 +195,12 @@ function certificatesOf(
   const [cert = "", key = "", ca = ""] = names.map((name) =>
     fileOf(name, required(name, values[name])),
   );
+  checkCertificates({ cert, key, ca }, "--tls-");
   return { cert, key, ca };
 }
 
-function integers(texts: Readonly<Record<string, string | undefined>>): Record<string, number> {
-  const numbers: Record<string, number> = {};
-  for (const [name, text] of Object.entries(texts))
-    if (text !== undefined) numbers[name] = integer(name, text);
-  return numbers;
+/** Returns the host as a browser sends it, from a name that may have a scheme or a port. */
+function hostOf(name: string): string {
+  const url = name.includes("://") ? name : `http://${name}`;
+  return URL.canParse(url) ? new URL(url).hostname : name;
 }
