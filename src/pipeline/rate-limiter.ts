@@ -3,22 +3,38 @@
  * Each event takes one.
  *
  * Invariants:
- * - In any period of `t` seconds at most `burst + perSecond * t` events are allowed.
- * - The number of tokens can be negative: a reservation takes tokens in advance, and later events wait longer.
- * - Times are whole nanoseconds and tokens are computed as in Go, so that both decide alike.
+ * - In any period of `t` seconds at most `burst + perSecond * t` events are allowed. After a late timer, waiters catch
+ *   up by at most CATCH_UP_MS.
+ * - The number of tokens can be negative: reservations and waits take tokens in advance, and later events wait longer.
+ * - A reservation has a fixed time. Unlike in Go, a wait has only a place in a queue, which one timer serves. So it
+ *   follows changes of the rate, and moves up when another wait is cancelled.
+ * - Times are whole nanoseconds and tokens are computed as in Go, so that `allow` and `reserve` decide alike.
  */
 
-import { type Cancel, rejected, signalOf } from "../runtime/cancel.ts";
-import { now } from "../runtime/clock.ts";
-import type { Operation, Parked } from "../runtime/operation.ts";
+import { type Cancel, cancelWith, signalOf } from "../runtime/cancel.ts";
+import { type ClockTimer, now, startTimer } from "../runtime/clock.ts";
+import { type Operation, operation } from "../runtime/operation.ts";
+import { asyncWaiter, completed, park, ready } from "../runtime/scheduler.ts";
+import { VALUE, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { WAITING } from "../sync/operations.ts";
-import { steps } from "../sync/steps.ts";
-import { sleep, sleepOperation } from "../time/sleep.ts";
 import { timeLeftOf } from "./cancelling.ts";
 import { BurstError, EventsError, RateDeadlineError, RateError } from "./errors.ts";
 
 const NANOSECONDS_PER_MS = 1_000_000;
 const NANOSECONDS_PER_SECOND = 1_000_000_000;
+/** More than a timer's resolution (16 ms on Windows), which must not lower the rate. */
+const CATCH_UP_MS = 20;
+/** A delay that is only an error of rounding. */
+const ROUNDING_NS = 100;
+
+/** The value of a waiter in the queue. */
+interface Ticket {
+  readonly n: number;
+  /** Its number in the order of all waits. */
+  readonly number: number;
+  /** The limiter's `#reserved`, less the tokens behind this wait that belong to no other wait. */
+  reservedBefore: number;
+}
 
 function nowNs(): number {
   return Math.round(now() * NANOSECONDS_PER_MS);
@@ -33,6 +49,15 @@ export class RateLimiter {
   #countedNs = nowNs();
   /** The latest time that was reserved. */
   #latestNs = 0;
+  readonly #waiters = new WaitQueue("RateLimiter.wait", {
+    describe: () => `a limiter of ${this.#perSecond} a second`,
+  });
+  /** The tokens that the waiters have taken. */
+  #awaited = 0;
+  /** The running total of the tokens that were reserved behind waiters. */
+  #reserved = 0;
+  #waits = 0;
+  #timer: ClockTimer | null = null;
 
   /**
    * @param perSecond how many events are allowed a second, on average; Infinity allows all. For one event every
@@ -48,7 +73,7 @@ export class RateLimiter {
     this.#tokens = burst;
   }
 
-  /** The number of events allowed a second. Changing it does not affect earlier reservations. */
+  /** The number of events allowed a second. A change applies to those who wait, but not to earlier reservations. */
   get perSecond(): number {
     return this.#perSecond;
   }
@@ -57,9 +82,10 @@ export class RateLimiter {
     checkRate(perSecond);
     this.#count(nowNs());
     this.#perSecond = perSecond;
+    this.#serve();
   }
 
-  /** The number of events allowed at once. Changing it does not affect earlier reservations. */
+  /** The number of events allowed at once. Earlier reservations and waits for more are still served. */
   get burst(): number {
     return this.#burst;
   }
@@ -97,64 +123,128 @@ export class RateLimiter {
 
   /**
    * Waits until `n` events, 1 by default, are allowed. Callers are served in the order in which they came. In a
-   * generator goroutine: `yield* wait(limiter, n, ctx)` of `goroutine-kit/gen`.
+   * generator goroutine: `yield* wait(limiter, n, ctx)` of `goroutine-kit/gen`. At a rate of 0 it waits for a higher one.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the events are returned to the
-   * limiter.
+   * limiter, unless a later `reserve` has fixed its time behind them.
    * @throws {BurstError} (like all, as a rejection) if `n` is more than `burst`.
    * @throws {RateDeadlineError} at once, if `cancel` is a context whose deadline comes before the events are allowed.
    * @throws {EventsError} if `n` is not a whole number from 0.
    */
-  async wait(n = 1, cancel?: Cancel): Promise<void> {
-    const refused = cancel !== undefined && rejected(cancel);
-    if (refused) return refused;
-    const reservation = this.#reserveWithin(n, cancel);
+  wait(n = 1, cancel?: Cancel): Promise<void> {
     try {
-      await sleep(reservation.delayMs, cancel);
+      if (this.#tryWait(n, cancel)) return completed();
     } catch (error) {
-      reservation.cancel();
-      throw error;
+      return Promise.reject(error);
     }
+    const { waiter, promise } = asyncWaiter<void>(VALUE);
+    this.#enqueue(waiter, n, cancel);
+    return promise;
   }
 
   /** @internal */
   [WAITING](n = 1, cancel?: Cancel): Operation<void> {
-    return steps(() => this.#waitSteps(n, cancel));
+    return operation((g) => {
+      if (this.#tryWait(n, cancel)) return true;
+      this.#enqueue(g, n, cancel);
+      return false;
+    });
   }
 
-  *#waitSteps(n: number, cancel: Cancel | undefined): Generator<Parked, void, unknown> {
+  /** Counts `n` events and returns true if they need not wait. Throws if they must not. */
+  #tryWait(n: number, cancel: Cancel | undefined): boolean {
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     if (signal?.aborted === true) throw signal.reason;
-    const reservation = this.#reserveWithin(n, cancel);
-    try {
-      yield* sleepOperation(reservation.delayMs, cancel);
-    } catch (error) {
-      reservation.cancel();
-      throw error;
+    if (this.#reserve("wait", n, 0) !== null) return true;
+    if (n > this.#burst) throw new BurstError(n, this.#burst);
+    const leftMs = timeLeftOf(cancel);
+    if (this.#nsToEarn(n - this.tokens) > leftMs * NANOSECONDS_PER_MS)
+      throw new RateDeadlineError(n, leftMs);
+    return false;
+  }
+
+  #enqueue(w: Waiter, n: number, cancel: Cancel | undefined): void {
+    this.#count(nowNs());
+    this.#tokens -= n;
+    this.#awaited += n;
+    const ticket: Ticket = { n, number: ++this.#waits, reservedBefore: this.#reserved };
+    w.value = ticket;
+    park(w, this.#waiters);
+    if (w === this.#waiters.first) this.#serveIn(this.#nsUntil(ticket));
+    if (cancel !== undefined) cancelWith(w, signalOf(cancel), () => this.#withdraw(ticket));
+  }
+
+  #withdraw({ n, number, reservedBefore }: Ticket): void {
+    this.#awaited -= n;
+    if (reservedBefore === this.#reserved) this.#tokens += n;
+    else {
+      // Its time stays unused: if the others moved, one could get the time of the reservation behind it.
+      for (let w = this.#waiters.first; w !== null; w = w.later) {
+        const other = w.value as Ticket;
+        if (other.number > number) break;
+        other.reservedBefore -= n;
+      }
+    }
+    this.#serve();
+  }
+
+  /** Wakes the waiters whose tokens are earned, and sets the timer for the next. */
+  #serve(): void {
+    this.#timer?.stop();
+    this.#count(nowNs());
+    for (let w = this.#waiters.first; w !== null; w = this.#waiters.first) {
+      const ticket = w.value as Ticket;
+      const delayNs = this.#nsUntil(ticket);
+      if (delayNs > ROUNDING_NS) {
+        this.#serveIn(delayNs);
+        return;
+      }
+      this.#waiters.shift();
+      this.#awaited -= ticket.n;
+      w.value = undefined;
+      ready(w);
     }
   }
 
-  #reserveWithin(n: number, cancel: Cancel | undefined): Reservation {
-    const leftMs = timeLeftOf(cancel);
-    const reservation = this.#reserve("wait", n, leftMs);
-    if (reservation !== null) return reservation;
-    if (n > this.#burst) throw new BurstError(n, this.#burst);
-    throw new RateDeadlineError(n, leftMs);
+  #serveIn(delayNs: number): void {
+    this.#timer = startTimer(delayNs / NANOSECONDS_PER_MS, () => this.#serve());
+  }
+
+  #nsUntil(first: Ticket): number {
+    return this.#nsToEarn(first.n - this.#takenFrom(first) - this.#tokens);
+  }
+
+  /** The tokens taken by the first waiter and all behind it. */
+  #takenFrom(first: Ticket): number {
+    return this.#awaited + this.#reserved - first.reservedBefore;
   }
 
   #reserve(word: string, n: number, withinMs: number): Reservation | null {
     if (!Number.isSafeInteger(n) || n < 0) throw new EventsError(word, n);
     const atNs = nowNs();
     if (this.#perSecond === Number.POSITIVE_INFINITY) return new Reservation(atNs, () => {});
+    if (!this.#waiters.empty && this.#tokensAt(atNs) >= 0) this.#serve(); // their timer is late
     const tokens = this.#tokensAt(atNs) - n;
-    const delayNs = tokens < 0 ? this.#nsToEarn(-tokens) : 0;
+    const delayNs = this.#nsToEarn(-tokens);
     const possible = n <= this.#burst && delayNs < Number.POSITIVE_INFINITY;
     if (!possible || delayNs > withinMs * NANOSECONDS_PER_MS) return null;
-    this.#countedNs = atNs;
+    this.#countedNs = Math.max(atNs, this.#countedNs);
     this.#tokens = tokens;
     this.#latestNs = atNs + delayNs;
-    const { perSecond } = this;
-    return new Reservation(atNs + delayNs, (actNs) => this.#giveBack(n, actNs, perSecond));
+    if (!this.#waiters.empty) this.#reserved += n;
+    const [perSecond, reserved, waits] = [this.#perSecond, this.#reserved, this.#waits];
+    return new Reservation(atNs + delayNs, (actNs) => {
+      if (this.#waiters.empty) this.#giveBack(n, actNs, perSecond);
+      else if (reserved === this.#reserved && actNs >= nowNs()) this.#giveBackLast(n, waits);
+    });
+  }
+
+  /** Returns the `n` events of the newest reservation, if it is behind all waiters. */
+  #giveBackLast(n: number, waitsBefore: number): void {
+    const last = this.#waiters.last?.value as Ticket;
+    if (last.number > waitsBefore) return;
+    this.#reserved -= n;
+    this.#tokens += n;
   }
 
   /** Returns `n` events that were reserved for `actNs`, except those that later reservations depend on. */
@@ -176,11 +266,21 @@ export class RateLimiter {
   }
 
   #tokensAt(atNs: number): number {
+    if (this.#perSecond === Number.POSITIVE_INFINITY) return this.#burst;
     const earned = tokensIn(Math.max(0, atNs - this.#countedNs), this.#perSecond);
-    return Math.min(this.#tokens + earned, this.#burst);
+    return Math.min(this.#tokens + earned, this.#mostTokens());
+  }
+
+  /** The tokens of a full bucket. Those that waiters have taken are still in it until they are served. */
+  #mostTokens(): number {
+    const first = this.#waiters.first?.value as Ticket | undefined;
+    if (first === undefined) return this.#burst;
+    const catchUp = (this.#perSecond * CATCH_UP_MS) / 1000;
+    return Math.min(this.#burst, Math.max(this.#burst, first.n + catchUp) - this.#takenFrom(first));
   }
 
   #nsToEarn(tokens: number): number {
+    if (tokens <= 0) return 0;
     return Math.trunc((tokens / this.#perSecond) * NANOSECONDS_PER_SECOND);
   }
 }

@@ -212,3 +212,69 @@ it("a RateLimiter rejects invalid rates, bursts and numbers of events", () => {
   );
   expect(limiter.tokens).toBe(1);
 });
+
+describe("the waiters of a RateLimiter", () => {
+  it("are served in order, and move up when others are cancelled", async () => {
+    const moveUp = fc.asyncProperty(fc.array(fc.boolean()), (cancelled) =>
+      simulate(1, async () => {
+        const limiter = new RateLimiter(10, 1);
+        limiter.allow();
+        const [ctx, cancel] = withCancel(background());
+        const times = cancelled.map((is) =>
+          limiter.wait(1, is ? ctx : undefined).then(monotonicMs, () => null),
+        );
+        const beganMs = monotonicMs();
+        limiter.reserve()?.cancel();
+        cancel();
+        const served = (await Promise.all(times)).filter((ms) => ms !== null);
+        expect(served.map((ms) => Math.round(ms - beganMs))).toEqual(
+          cancelled.filter((is) => !is).map((_, n) => 100 * (n + 1)),
+        );
+        expect(limiter.reserve()?.delayMs).toBeCloseTo(100);
+      }),
+    );
+    await fc.assert(moveUp, { seed: 1, numRuns: 30 });
+  });
+
+  it.each([
+    [10, 1, [550, 1550]],
+    [10, 100, [55, 65]],
+    [0, 10, [150, 250]],
+    [10, Number.POSITIVE_INFINITY, [50, 50]],
+    [Number.POSITIVE_INFINITY, 10, [0, 0]],
+  ])("follow a change of the rate from %d to %d", (from, to, expected) =>
+    simulate(1, async () => {
+      const limiter = new RateLimiter(from, 1);
+      limiter.allow();
+      const begun = now();
+      const times = [1, 2].map(() => limiter.wait().then(() => Math.round(now() - begun)));
+      await sleep(50);
+      limiter.perSecond = to;
+      expect(await Promise.all(times)).toEqual(expected);
+      limiter.perSecond = 1;
+      expect(limiter.allow() && limiter.allow()).toBe(false);
+    }),
+  );
+
+  it("keep the rate beside reservations and cancellations", async () => {
+    await explore(200, async () => {
+      const limiter = new RateLimiter(10, 1);
+      const times: number[] = [];
+      const act = async () => {
+        await sleep(randomBelow(500));
+        const [ctx, cancel] = withCancel(background());
+        void sleep(randomBelow(900)).then(cancel);
+        const reservation = randomBelow(3) === 0 ? limiter.reserve() : null;
+        const waiting =
+          reservation === null ? limiter.wait(1, ctx) : sleep(reservation.delayMs, ctx);
+        await waiting.then(
+          () => times.push(now()),
+          () => reservation?.cancel(),
+        );
+      };
+      await Promise.all(Array.from({ length: 12 }, act));
+      const gaps = times.slice(1).map((ms, n) => ms - (times[n] as number));
+      expect(Math.min(...gaps)).toBeGreaterThan(99.9);
+    });
+  });
+});
