@@ -11,7 +11,14 @@ import { now } from "../runtime/clock.ts";
 import { liveCount } from "../runtime/live.ts";
 import { type Observer, observe } from "../runtime/observer.ts";
 import { ambient, followOwners } from "../runtime/owner.ts";
-import { asyncLocal, asyncLocalIsCheap, onSignal, writeFile } from "../runtime/platform.ts";
+import { textOf } from "../runtime/panic.ts";
+import {
+  asyncLocal,
+  asyncLocalIsCheap,
+  onSignal,
+  writeFile,
+  writeReport,
+} from "../runtime/platform.ts";
 import type { Owner } from "../runtime/waiter.ts";
 import { type FlightEvent, traceOf } from "./trace-events.ts";
 
@@ -24,7 +31,7 @@ export interface FlightRecorderOptions {
   readonly events?: number | undefined;
   /**
    * The file that it writes when a goroutine panics, and at `signal`. If left out, it writes only when `write` is
-   * called.
+   * called. If the file cannot be written, a warning goes to standard error.
    */
   readonly file?: string | undefined;
   /** The signal at which it writes `file`, for instance `"SIGUSR2"`. The process goes on. */
@@ -66,12 +73,21 @@ export class FlightRecorder implements Disposable {
         this.#note({ kind: "passed", ms: now(), what: { channel, from, to } }),
       panicked: (what) => {
         this.#note({ kind: "panicked", ms: now(), what });
-        if (file !== undefined) this.write(file);
+        if (file !== undefined) this.#writeOrWarn(file);
       },
     };
     this.#stops = [observe(observer)];
     if (file !== undefined && signal !== undefined) {
-      this.#stops.push(onSignal(signal, () => this.write(file)));
+      this.#stops.push(onSignal(signal, () => this.#writeOrWarn(file)));
+    }
+  }
+
+  // An error of the recorder must neither hide a panic nor end a healthy process.
+  #writeOrWarn(file: string): void {
+    try {
+      this.write(file);
+    } catch (error) {
+      writeReport(`flightRecorder: could not write ${file}: ${textOf(error)}`);
     }
   }
 

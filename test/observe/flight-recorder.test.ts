@@ -10,6 +10,7 @@ import { chan, go, sleep, WaitGroup } from "../../src/index.ts";
 import { EventLimitError, flightRecorder } from "../../src/observe/index.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { compiledRoot } from "../compiled.ts";
+import { runProgram } from "../conformance/process.ts";
 
 interface TraceEvent {
   readonly name: string;
@@ -228,4 +229,12 @@ it("the recorder rejects an invalid number of events", () => {
   for (const events of [0, 1.5, Number.NaN, 2 ** 30]) {
     expect(() => flightRecorder({ events })).toThrow(EventLimitError);
   }
+});
+
+it("a file that cannot be written does not hide the panic", async () => {
+  const { stderr } = await runProgram(`
+    import { flightRecorder } from "goroutine-kit/observe";
+    flightRecorder({ file: "no such folder/flight.json" });
+    kit.go(() => { throw new Error("bad" + " order"); });`);
+  expect(stderr).toMatch(/could not write no such folder.*panic: Error: bad order/s);
 });
