@@ -21,6 +21,7 @@ export type { Source, SourceOptions } from "./source.ts";
  *
  * Stopping the source closes the channel at once and calls the iterator's `return`. `done` waits for that, which in
  * an async generator comes after the present `await`. A value that the iterator returned in the meantime is lost.
+ * A Node stream is destroyed, and a Web stream cancelled, at once.
  *
  * @throws {CapacityError} if the capacity is not valid for a channel.
  */
@@ -28,10 +29,7 @@ export function fromAsyncIterable<T>(
   iterable: AsyncIterable<T>,
   options: SourceOptions = {},
 ): Source<T> {
-  return pump<T>(options, () => {
-    const iterator = iterable[Symbol.asyncIterator]();
-    return { next: () => iterator.next(), stop: () => iterator.return?.() };
-  });
+  return pump<T>(options, iterable);
 }
 
 /**

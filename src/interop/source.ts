@@ -7,8 +7,8 @@
  * Invariants:
  * - A source ends once: by itself, with an error, or because it was stopped. Its channel is closed then; values in
  *   the buffer can still be received.
- * - An error is not swallowed: it rejects `done`, and if nobody handles that, it is an unhandled rejection, like a
- *   panic.
+ * - An error is not swallowed: it rejects `done`, which a receiver may await long afterwards. If nobody has by the
+ *   time that it is garbage-collected or the process exits, the error fails the process, like a panic.
  * - A source that has ended has no listeners left.
  */
 
@@ -16,6 +16,8 @@ import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { go } from "../csp/go.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
+import { streamOpener } from "../runtime/stream-iterator.ts";
+import { Outcome } from "./outcome.ts";
 
 /** A channel that is fed from outside, with its end. `using` stops it at the end of the block. */
 export interface Source<T> extends Disposable {
@@ -50,21 +52,16 @@ export interface Origin {
 /** A source, with the methods for its origin. */
 export class Feed<T, O extends Origin = Origin> implements Source<T> {
   readonly #channel: Chan<T>;
-  readonly done: Promise<void>;
+  readonly #outcome = new Outcome();
+  readonly done: Promise<void> = this.#outcome.promise;
   readonly origin: O;
   readonly #cancel: CancelSignal | undefined;
   readonly #onCancel = (): void => this.stop(this.#cancel?.reason);
   #ended = false;
-  #resolve: () => void = () => {};
-  #reject: (error: unknown) => void = () => {};
 
   /** @param begin returns the origin. It is called last, when nothing else can fail. */
   constructor({ capacity = 0, cancel }: SourceOptions, begin: (feed: Feed<T, O>) => O) {
     this.#channel = chan<T>(capacity);
-    this.done = new Promise<void>((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
     this.#cancel = cancel === undefined ? undefined : signalOf(cancel);
     this.origin = begin(this);
     // Some emitters emit while a listener is being added, which may have ended the source.
@@ -92,17 +89,17 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
 
   /** Called when there are no more values. */
   end(): void {
-    if (this.#leave()) this.#resolve();
+    if (this.#leave()) this.#outcome.resolve();
   }
 
   /** Called when the origin has failed. An error while the source is being stopped counts, too. */
   fail(error: unknown): void {
     this.#leave();
-    this.#reject(error);
+    this.#outcome.reject(error);
   }
 
   stop(reason?: unknown): void {
-    if (this.#leave()) this.#stopOrigin(reason).then(this.#resolve, this.#reject);
+    if (this.#leave()) this.#stopOrigin(reason).then(this.#outcome.resolve, this.#outcome.reject);
   }
 
   [Symbol.dispose](): void {
@@ -124,7 +121,7 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
 }
 
 /** An origin that is asked for one value after another. */
-export interface Pull<T> extends Origin {
+interface Pull<T> extends Origin {
   next(): PromiseLike<IteratorResult<T, unknown>>;
 }
 
@@ -133,8 +130,17 @@ export interface Pull<T> extends Origin {
  * one value is in transit beside those in the buffer; it is lost if the source is stopped, since it cannot be
  * returned.
  */
-export function pump<T>(options: SourceOptions, begin: () => Pull<T>): Source<T> {
-  const feed = new Feed<T, Pull<T>>(options, begin);
+export function pump<T>(
+  options: SourceOptions,
+  from: AsyncIterable<T> | ReadableStream<T>,
+): Source<T> {
+  const feed = new Feed<T, Pull<T>>(options, () => {
+    const stream = streamOpener<T>(from)?.();
+    if (stream !== undefined)
+      return { next: () => stream.next(), stop: (reason) => stream.return?.(reason) };
+    const iterator = (from as AsyncIterable<T>)[Symbol.asyncIterator]();
+    return { next: () => iterator.next(), stop: () => iterator.return?.() };
+  });
   go(async function pumping() {
     try {
       while (!feed.ended) {

@@ -15,14 +15,15 @@
  *
  * Invariants:
  * - Values keep their order.
- * - A value that a stream takes from a channel is in the stream's queue at once, so cancelling the stream loses none.
+ * - A value that a stream takes from a `chan` is in the stream's queue at once, so cancelling the stream loses none.
+ *   Other kinds of channels can lose the one value that is on its way to a pending read.
  * - A value is taken from a channel only when it is read, and written only when the channel takes it.
  */
 
 import { type Channel, isChannel } from "../csp/chan.ts";
 import { type RecvChan, type SendChan } from "../csp/directions.ts";
 import { NotAChannelError } from "../csp/errors.ts";
-import { park } from "../runtime/scheduler.ts";
+import { completed, park } from "../runtime/scheduler.ts";
 import { CALL, Waiter } from "../runtime/waiter.ts";
 import { pump, type Source, type SourceOptions } from "./source.ts";
 
@@ -41,10 +42,7 @@ export function fromReadableStream<T>(
   stream: ReadableStream<T>,
   options: SourceOptions = {},
 ): Source<T> {
-  return pump<T>(options, () => {
-    const reader = stream.getReader();
-    return { next: () => reader.read(), stop: (reason) => reader.cancel(reason) };
-  });
+  return pump<T>(options, stream);
 }
 
 /** The options of `toReadableStream`. */
@@ -64,7 +62,8 @@ export interface ReadableOptions {
 
 /**
  * Returns a stream of the values of `ch`. Each read receives one value, and none is received in advance. Cancelling
- * the stream does not change the channel; others may receive from it.
+ * the stream does not change the channel; others may receive from it. The stream of a pipeline is stopped, as by
+ * leaving a loop, and its error becomes that of the result.
  *
  * @throws {NotAChannelError} if `ch` is not a channel.
  */
@@ -72,68 +71,79 @@ export function toReadableStream<T>(
   ch: RecvChan<T>,
   options: ReadableOptions = {},
 ): ReadableStream<T> {
-  if (!isChannel<T>(ch)) throw new NotAChannelError("toReadableStream", ch);
+  if (typeof ch?.recvOk !== "function") throw new NotAChannelError("toReadableStream", ch);
   return new ReadableStream<T>(new Reading<T>(ch, options), { highWaterMark: 0 });
 }
 
 /** The source of such a stream: receives one value for each `pull`. */
 class Reading<T> implements UnderlyingDefaultSource<T> {
-  readonly #channel: Channel<T>;
+  readonly #channel: RecvChan<T>;
   readonly #options: ReadableOptions;
-  /** Parked in the channel while a read waits. */
-  #waiter: Waiter | null = null;
+  /** Ends the wait of a read, which then fails with `error` unless the stream was cancelled. */
+  #interrupt: ((error: unknown) => void) | null = null;
   #failure: { readonly error: unknown } | null = null;
 
-  constructor(channel: Channel<T>, options: ReadableOptions) {
+  constructor(channel: RecvChan<T>, options: ReadableOptions) {
     this.#channel = channel;
     this.#options = options;
   }
 
-  start(controller: ReadableStreamDefaultController<T>): void {
+  start(): void {
     this.#options.done?.then(undefined, (error: unknown) => {
       this.#failure = { error };
       // Otherwise the error is thrown after the values sent before it have been read.
-      if (this.#leave()) controller.error(error);
+      this.#interrupt?.(error);
     });
   }
 
-  pull(controller: ReadableStreamDefaultController<T>): Promise<void> | undefined {
+  pull(controller: ReadableStreamDefaultController<T>): Promise<void> {
     const received = this.#channel.tryRecvOk();
     if (received?.ok) {
       controller.enqueue(received.value);
-      return undefined;
+      return completed();
     }
     if (this.#failure !== null) throw this.#failure.error;
     if (received !== undefined) return this.#close(controller);
-    return new Promise((resolve) => {
+    return isChannel<T>(this.#channel)
+      ? this.#park(this.#channel, controller)
+      : this.#receive(controller);
+  }
+
+  async #receive(controller: ReadableStreamDefaultController<T>): Promise<void> {
+    const waiting = new AbortController();
+    this.#interrupt = (error) => waiting.abort(error);
+    const received = await this.#channel.recvOk(waiting.signal);
+    if (received.ok) controller.enqueue(received.value);
+    else await this.#close(controller);
+  }
+
+  #park(channel: Channel<T>, controller: ReadableStreamDefaultController<T>): Promise<void> {
+    return new Promise((resolve, reject) => {
       // Called at the moment when a value is handed over: a cancellation in the next turn could lose it.
       const handed = (w: unknown) => {
         const { value, ok } = w as Waiter;
-        this.#waiter = null;
+        this.#interrupt = null;
         if (ok) controller.enqueue(value as T);
-        resolve(ok ? undefined : this.#close(controller));
+        resolve(ok ? completed() : this.#close(controller));
       };
-      this.#waiter = new Waiter(CALL, handed);
-      park(this.#waiter, this.#channel.recvq);
+      const waiter = new Waiter(CALL, handed);
+      park(waiter, channel.recvq);
+      this.#interrupt = (error) => {
+        waiter.queue?.remove(waiter);
+        reject(error);
+      };
     });
   }
 
-  cancel(reason: unknown): void | PromiseLike<void> {
-    this.#leave();
-    return this.#options.cancel?.(reason);
+  async cancel(reason: unknown): Promise<void> {
+    this.#interrupt?.(reason);
+    const tell = async () => this.#options.cancel?.(reason);
+    await Promise.all([tell(), this.#channel[Symbol.asyncIterator]().return()]);
   }
 
   async #close(controller: ReadableStreamDefaultController<T>): Promise<void> {
     await this.#options.done;
     controller.close();
-  }
-
-  /** Stops receiving. Returns whether a read was waiting. */
-  #leave(): boolean {
-    const w = this.#waiter;
-    this.#waiter = null;
-    w?.queue?.remove(w);
-    return w !== null;
   }
 }
 

@@ -80,9 +80,10 @@ export interface TsChanView {
 /**
  * Makes `ch` usable by ts-chan, which then receives from it and sends to it.
  *
- * @throws {NotAChannelError} if `ch` is not a channel of this package.
+ * @throws {NotAChannelError} if `ch` was not made by `chan`. A channel shared between threads does not fit the
+ * protocol, in which a wait can always be withdrawn.
  */
-export function toTsChan<T>(ch: Chan<T>): TsChanView {
+export function toTsChan<T>(ch: Chan<T> & { readonly recvSync?: never }): TsChanView {
   if (!isChannel<T>(ch)) throw new NotAChannelError("toTsChan", ch);
   const channel: Channel<T> = ch;
   const receiver: Receiver<T> = {
@@ -188,7 +189,7 @@ function removeLast(queue: WaitQueue, callback: unknown): void {
  */
 export function recvFrom<T>(from: object): RecvCase<T> {
   const receiver = member<Receiver<T>>(from, getReceiver, "recvFrom");
-  return new ForeignReceive<T>(receiver) as unknown as RecvCase<T>;
+  return new ForeignReceive<T>(receiver, queuesOf(from)) as unknown as RecvCase<T>;
 }
 
 /**
@@ -199,7 +200,7 @@ export function recvFrom<T>(from: object): RecvCase<T> {
  */
 export function sendTo<T>(to: object, value: T): SendCase {
   const sender = member<Sender<T>>(to, getSender, "sendTo");
-  return new ForeignSend<T>(sender, value) as unknown as SendCase;
+  return new ForeignSend<T>(sender, value, queuesOf(to)) as unknown as SendCase;
 }
 
 function member<M>(of: object, symbol: symbol, word: string): M {
@@ -210,14 +211,46 @@ function member<M>(of: object, symbol: symbol, word: string): M {
 
 const foreignChannel: WaitedOn = { describe: () => "a channel of ts-chan" };
 
+/** The waiters of this package on one channel of ts-chan. */
+interface Queues {
+  readonly recvq: WaitQueue;
+  readonly sendq: WaitQueue;
+}
+
+const queues = new WeakMap<object, Queues>();
+
+function queuesOf(channel: object): Queues {
+  let found = queues.get(channel);
+  if (found === undefined) {
+    found = {
+      recvq: new WaitQueue("chan receive", foreignChannel),
+      sendq: new WaitQueue("chan send", foreignChannel),
+    };
+    queues.set(channel, found);
+  }
+  return found;
+}
+
+/** A select would have to wait both to send to and to receive from one channel of ts-chan. */
+export class SelfSelectError extends TypeError {
+  override readonly name = "SelfSelectError";
+  constructor() {
+    super(
+      "select: cannot wait to send to and to receive from the same channel of ts-chan, which would pair the two cases; use chan(), and toTsChan for its other users",
+    );
+  }
+}
+
 /** A case on a channel of ts-chan. */
 abstract class ForeignCase<T> extends Case<T> {
   // Its waiters are also in this queue, so that dumps show them.
   readonly #queue: WaitQueue;
+  readonly #opposite: WaitQueue;
 
-  constructor(reason: string) {
+  constructor(queue: WaitQueue, opposite: WaitQueue) {
     super();
-    this.#queue = new WaitQueue(reason, foreignChannel);
+    this.#queue = queue;
+    this.#opposite = opposite;
   }
 
   override get remote(): string {
@@ -245,6 +278,8 @@ abstract class ForeignCase<T> extends Case<T> {
   }
 
   enqueue(w: CaseWaiter): void {
+    if ((this.#opposite.last as CaseWaiter | null)?.select === w.select)
+      throw new SelfSelectError();
     park(w, this.#queue);
     w.leave = this.listen(w);
   }
@@ -259,8 +294,8 @@ class ForeignReceive<T> extends ForeignCase<T | undefined> {
   override readonly value = undefined;
   readonly #receiver: Receiver<T>;
 
-  constructor(receiver: Receiver<T>) {
-    super("chan receive");
+  constructor(receiver: Receiver<T>, { recvq, sendq }: Queues) {
+    super(recvq, sendq);
     this.#receiver = receiver;
   }
 
@@ -290,8 +325,8 @@ class ForeignSend<T> extends ForeignCase<void> {
   readonly value: T;
   readonly #sender: Sender<T>;
 
-  constructor(sender: Sender<T>, value: T) {
-    super("chan send");
+  constructor(sender: Sender<T>, value: T, { recvq, sendq }: Queues) {
+    super(sendq, recvq);
     this.value = value;
     this.#sender = sender;
   }

@@ -231,3 +231,15 @@ describe("recvFrom, sendTo and toTsChan", () => {
     expect(() => toTsChan({} as never)).toThrow(NotAChannelError);
   });
 });
+
+it("a select refuses to wait at both ends of one channel of ts-chan, and leaves it as it was", async () => {
+  const channel = new (tsChan as unknown as TsChan).Chan<number>();
+  const [from, to] = [recvFrom(channel), sendTo(channel, 1)];
+  for (const cases of [
+    { from, to },
+    { to, from },
+  ]) {
+    await expect(select(cases)).rejects.toMatchObject({ name: "SelfSelectError" });
+  }
+  expect([channel.tryRecv(), channel.trySend(2)]).toEqual([undefined, false]);
+});
