@@ -5,16 +5,16 @@ import { selectOperation as select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { checkDuration } from "../time/duration.ts";
 import { newTimer } from "../time/timer.ts";
+import { Cancellation } from "./cancelling.ts";
 import { BatchSizeError } from "./errors.ts";
-import { channelOf, finish, type Source } from "./source.ts";
+import { channelOf, readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 
 /**
  * Collects the values of `source` in arrays of `size`. A batch that is not full is emitted `maxWaitMs` milliseconds
- * after its first value came, if that is given, and when the source ends. No batch is empty.
+ * after its first value came, if that is given, and when the source ends or fails. No batch is empty.
  *
- * @param cancel ends the stream, which fails with the signal's reason. Then, and when the source fails, the values of
- * an unfinished batch are lost.
+ * @param cancel ends the stream, which fails with the signal's reason. The values of an unfinished batch are lost then.
  * @throws {BatchSizeError} if `size` is not a whole number from 1.
  * @throws {DurationError} if `maxWaitMs` is not a number.
  * @throws {SourceError} if `source` is neither a channel nor iterable.
@@ -28,7 +28,8 @@ export function batch<T>(
   if (!Number.isSafeInteger(size) || size < 1) throw new BatchSizeError(size);
   checkDuration("batch", maxWaitMs);
   const values = channelOf("batch", source);
-  return new Stream<T[]>(function* batching(out, ctx) {
+  const inputs = [readerOf("batch", values)];
+  return new Stream<T[]>(inputs, new Cancellation(cancel), function* batching(out, ctx) {
     const timer = newTimer(Number.POSITIVE_INFINITY);
     let open = true;
     let collected: T[] = [];
@@ -44,9 +45,11 @@ export function batch<T>(
         if (collected.length > 0) yield* out.emit(collected);
         collected = [];
       }
+    } catch (error) {
+      out.fail(error);
+      if (collected.length > 0) yield* out.emit(collected);
     } finally {
       timer.stop();
-      yield* finish(values);
     }
-  }, cancel);
+  });
 }

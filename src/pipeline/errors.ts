@@ -1,6 +1,7 @@
-/** The errors of pipelines. They are thrown before anything has started. */
+/** The errors of pipelines. All but MapError are thrown before anything has started. */
 
 import { describe } from "../runtime/goroutine.ts";
+import { textOf } from "../runtime/panic.ts";
 
 /** A source is neither a channel nor iterable. */
 export class SourceError extends TypeError {
@@ -15,6 +16,27 @@ export class ConcurrencyError extends RangeError {
   override readonly name = "ConcurrencyError";
   constructor(word: string, limit: unknown) {
     super(`${word}: limit ${describe(limit)} is neither a whole number from 1 nor Infinity`);
+  }
+}
+
+/**
+ * Calls of a `map` with `stopOnError: false` have failed; `errors` has their errors, in the order of failing. If the
+ * source has failed, its error is the `cause` and the last of `errors`.
+ */
+export class MapError extends AggregateError {
+  override readonly name = "MapError";
+  /** The values whose calls have failed, in the order of `errors`. */
+  readonly values: readonly unknown[];
+  /** The results of the other calls if the stream was awaited as a whole; empty if they were received one by one. */
+  declare readonly results: readonly unknown[];
+
+  /** @internal */
+  constructor(errors: unknown[], values: unknown[], results: unknown[], source?: ErrorOptions) {
+    const all = source === undefined ? errors : [...errors, source.cause];
+    super(all, `map: ${all.length} failed, the first with ${textOf(all[0])}`, source);
+    this.values = values;
+    // Not enumerable, or logging the error would print all results.
+    Object.defineProperty(this, "results", { value: results });
   }
 }
 

@@ -5,7 +5,7 @@
 
 export { batch } from "./batch.ts";
 export * from "./errors.ts";
-export { type Mapper, map, mapUnordered } from "./map.ts";
+export { type MapOptions, type Mapper, map, mapUnordered } from "./map.ts";
 export { merge } from "./merge.ts";
 export { debounce, throttle } from "./newest.ts";
 export { RateLimiter, type Reservation } from "./rate-limiter.ts";

@@ -3,6 +3,7 @@
 import type { Cancel } from "../runtime/cancel.ts";
 import { withContext } from "../sync/errgroup.ts";
 import { wait } from "../sync/operations.ts";
+import { Cancellation } from "./cancelling.ts";
 import { readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 
@@ -15,18 +16,19 @@ import { Stream } from "./stream.ts";
  */
 export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<T> {
   const readers = Array.from(sources, (source) => readerOf<T>("merge", source));
-  return new Stream<T>(function* merging(out, parent) {
+  return new Stream<T>(readers, new Cancellation(cancel), function* merging(out, parent) {
     const [group, ctx] = withContext(parent);
     for (const reader of readers) {
       group.tryGo(function* forward() {
         try {
           for (let v = yield* reader.next(ctx); v.ok; v = yield* reader.next(ctx))
             yield* out.emit(v.value);
-        } finally {
-          yield* reader.close();
+        } catch (error) {
+          out.fail(error);
+          throw error;
         }
       });
     }
     yield* wait(group);
-  }, cancel);
+  });
 }

@@ -1,7 +1,7 @@
 /**
  * `throttle` and `debounce`: keep the newest of the values that come too fast.
  *
- * Invariant: at most one value is kept. A newer one replaces it.
+ * Invariant: at most one value is kept. A newer one replaces it. If the source fails, it comes before the error.
  */
 
 import { recv, send } from "../csp/operations.ts";
@@ -9,7 +9,8 @@ import { selectOperation as select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { checkDuration } from "../time/duration.ts";
 import { newTimer } from "../time/timer.ts";
-import { channelOf, finish, type Source } from "./source.ts";
+import { Cancellation } from "./cancelling.ts";
+import { channelOf, readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 
 /**
@@ -47,7 +48,8 @@ function newest<T>(
 ): Stream<T> {
   checkDuration(word, pauseMs);
   const values = channelOf(word, source);
-  return new Stream<T>(function* (out, ctx) {
+  const inputs = [readerOf(word, values)];
+  return new Stream<T>(inputs, new Cancellation(cancel), function* (out, ctx) {
     const timer = newTimer(Number.POSITIVE_INFINITY);
     let open = true;
     let isPaused = false;
@@ -86,9 +88,13 @@ function newest<T>(
           if (pauseAfter === "received") isPaused = false;
         }
       }
+    } catch (error) {
+      out.fail(error);
+      if (kept.length === 0) return;
+      if (isPaused && pauseAfter === "sent") yield* recv(timer.c, ctx);
+      yield* out.emit(kept[0] as T);
     } finally {
       timer.stop();
-      yield* finish(values);
     }
-  }, cancel);
+  });
 }

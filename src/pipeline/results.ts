@@ -1,118 +1,129 @@
 /**
- * Emits the results of concurrent calls in the order of the calls.
+ * The results of `map` on their way to a receiver that takes them one by one.
  *
  * Invariants:
- * - The entries are a list in the order of the calls. Its first is the oldest whose result has not been emitted.
- * - There are at most `limit` entries.
+ * - Results are delivered in the order of their entries.
+ * - At most `limit` places are taken, by calls in progress and by results that were not received.
+ * - The first entry, once it has its result, waits in the channel as a sender. No goroutine runs to deliver it.
  */
 
-import type { Context } from "../context/index.ts";
-import { type Operation, operation, type Parked } from "../runtime/operation.ts";
+import type { Channel } from "../csp/chan.ts";
+import { Fifo } from "../runtime/fifo.ts";
+import { type Operation, operation } from "../runtime/operation.ts";
 import { park, ready } from "../runtime/scheduler.ts";
-import { WaitQueue } from "../runtime/waiter.ts";
-import { endWith, type Output } from "./stream.ts";
+import { CALL, Waiter, WaitQueue } from "../runtime/waiter.ts";
+import type { CallContext } from "./call-context.ts";
 
-/** The result of one call. */
+/** The result of a call that has none to deliver. */
+export const SKIPPED: unique symbol = Symbol("skipped");
+const PENDING: unique symbol = Symbol("pending");
+
+/** The place of one call in the order of the results. */
 export interface Entry<T> {
-  result: T | undefined;
-  done: boolean;
-  next: Entry<T> | null;
+  result: T | typeof SKIPPED | typeof PENDING;
+  /** The context that the result may depend on. */
+  ctx: CallContext | null;
 }
 
 const inside = { describe: () => "" };
 
-export class InOrder<T> {
-  readonly #out: Output<T>;
-  readonly #limit: number;
-  readonly #ctx: Context;
-  /** Workers that wait for room for another entry. */
+export class Results<T> {
+  readonly #channel: Channel<T>;
+  readonly #entries = new Fifo<Entry<T>>();
+  /** Workers that wait for a place. */
   readonly #workers = new WaitQueue("map (results not taken)", inside);
-  /** The goroutine of `send`, while the oldest result is not ready. */
-  readonly #sender = new WaitQueue("map (next result)", inside);
-  #count = 0;
-  #oldest: Entry<T> | null = null;
-  #newest: Entry<T> | null = null;
-  #complete = false;
+  /** The producer, after the last call. */
+  readonly #producer = new WaitQueue("map (results not taken)", inside);
+  readonly #sender = new Waiter(CALL, () => {
+    this.#shift();
+    this.#deliver();
+  });
+  #places: number;
+  #isSealed = false;
 
-  constructor(out: Output<T>, limit: number, ctx: Context) {
-    this.#out = out;
-    this.#limit = limit;
-    this.#ctx = ctx;
-    endWith(ctx, this.#workers);
-    endWith(ctx, this.#sender);
+  constructor(channel: Channel<T>, limit: number) {
+    this.#channel = channel;
+    this.#places = limit;
   }
 
-  /** Reserves room for an entry, if there are fewer than `limit`. Returns whether it did. */
+  /** Takes a place if one is free. Returns whether it did. */
   tryReserve(): boolean {
-    if (this.#count === this.#limit) return false;
-    this.#count++;
+    if (this.#places === 0) return false;
+    this.#places--;
     return true;
   }
 
-  /** Waits for room for an entry, and reserves it. */
+  /** Waits for a place, and takes it. */
   readonly reserve: Operation<void> = operation((g) => {
-    this.#check();
     park(g, this.#workers);
     return false;
   });
 
-  /** Adds an entry, for which room was reserved. */
+  /** Lets all workers go on, since no further call will begin. */
+  dismissWorkers(): void {
+    this.#places = Number.POSITIVE_INFINITY;
+    this.#workers.drain(ready);
+  }
+
+  /** Adds an entry, for which a place was taken. */
   add(): Entry<T> {
-    const entry: Entry<T> = { result: undefined, done: false, next: null };
-    if (this.#newest === null) this.#oldest = entry;
-    else this.#newest.next = entry;
-    this.#newest = entry;
+    const entry: Entry<T> = { result: PENDING, ctx: null };
+    if (!this.#isSealed) this.#entries.push(entry);
     return entry;
   }
 
-  settle(entry: Entry<T>, result: T): void {
+  settle(entry: Entry<T>, result: T | typeof SKIPPED, ctx: CallContext | null): void {
     entry.result = result;
-    entry.done = true;
-    if (entry !== this.#oldest || this.#sender.empty) return;
-    // A waiting receiver gets its value at once, without a switch to the goroutine of `send`.
-    while (this.#oldest?.done && this.#out.channel.trySend(this.#oldest.result as T)) this.#shift();
-    if (this.#oldest?.done) this.#wakeSender();
+    entry.ctx = ctx;
+    if (entry === this.#entries.at(0)) this.#deliver();
   }
 
-  /** Called when there will be no more entries. */
-  end(): void {
-    this.#complete = true;
-    this.#wakeSender();
-  }
-
-  /** Emits the results until there are no more. */
-  *send(): Generator<Parked, void, unknown> {
-    while (this.#oldest !== null || !this.#complete) {
-      if (this.#oldest?.done) {
-        yield* this.#out.emit(this.#oldest.result as T);
-        this.#shift();
-      } else yield* this.nextResult;
+  /** After a failure: keeps the results that wait only for the receiver, and accepts no others. */
+  seal(): void {
+    if (this.#isSealed) return;
+    this.#isSealed = true;
+    for (const entry of this.#entries.takeAll()) {
+      if (entry.result === PENDING) break;
+      entry.ctx?.handOver();
+      this.#entries.push(entry);
     }
+    this.dismissWorkers();
   }
 
-  /** Removes the oldest entry, whose result has been emitted. */
-  #shift(): void {
-    this.#oldest = this.#oldest?.next ?? null;
-    if (this.#oldest === null) this.#newest = null;
-    const worker = this.#workers.shift();
-    if (worker === null) this.#count--;
-    else ready(worker);
+  /** Drops all results, since nobody wants them. */
+  discard(): void {
+    this.#entries.clear();
+    this.#sender.queue?.remove(this.#sender);
+    this.#sender.value = undefined;
+    this.seal();
+    this.#producer.drain(ready);
   }
 
-  /** Waits until the oldest result is ready. */
-  readonly nextResult: Operation<void> = operation((g) => {
-    this.#check();
-    park(g, this.#sender);
+  /** Waits until all results were received or dropped. */
+  readonly delivered: Operation<void> = operation((g) => {
+    if (this.#entries.length === 0) return true;
+    park(g, this.#producer);
     return false;
   });
 
-  #wakeSender(): void {
-    const w = this.#sender.shift();
-    if (w !== null) ready(w);
+  #deliver(): void {
+    for (let first = this.#entries.at(0); first !== undefined; first = this.#entries.at(0)) {
+      const { result } = first;
+      if (result === PENDING) return;
+      if (result !== SKIPPED && !this.#channel.trySend(result)) {
+        this.#sender.value = result;
+        park(this.#sender, this.#channel.sendq);
+        return;
+      }
+      this.#shift();
+    }
+    this.#producer.drain(ready);
   }
 
-  #check(): void {
-    const ended = this.#ctx.err();
-    if (ended !== undefined) throw ended;
+  #shift(): void {
+    this.#entries.shift()?.ctx?.handOver();
+    const worker = this.#workers.shift();
+    if (worker === null) this.#places++;
+    else ready(worker);
   }
 }

@@ -2,13 +2,13 @@
  * `retry`: calls a function again if it fails, with growing delays.
  *
  * Invariants:
- * - Each delay is drawn from 0 to a bound that doubles ("full jitter": Marc Brooker, "Exponential Backoff And
+ * - By default a delay is drawn from 0 to a bound that doubles ("full jitter": Marc Brooker, "Exponential Backoff And
  *   Jitter", 2015), so that clients which failed together do not retry together.
  * - No call begins after `cancel` has ended, and no delay begins that would outlast its deadline.
  */
 
 import { NotAFunctionError } from "../csp/errors.ts";
-import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
+import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { randomUnit } from "../runtime/random.ts";
@@ -16,7 +16,7 @@ import { WaitQueue } from "../runtime/waiter.ts";
 import { callAsync, callSteps } from "../sync/call.ts";
 import { steps } from "../sync/steps.ts";
 import { sleep, sleepOperation } from "../time/sleep.ts";
-import { timeLeftOf } from "./cancelling.ts";
+import { Cancellation, timeLeftOf } from "./cancelling.ts";
 import { RetryOptionError } from "./errors.ts";
 
 /** The number of attempts, and the delays between them. */
@@ -27,10 +27,23 @@ export interface RetryOptions {
   readonly firstDelayMs?: number | undefined;
   /** The largest bound of a delay, in milliseconds; 10,000 by default. */
   readonly maxDelayMs?: number | undefined;
+  /** Decides after each failed call but the last whether to try again. If not, `retry` throws that error. */
+  readonly shouldRetry?:
+    | ((error: unknown, attempt: number) => boolean | PromiseLike<boolean>)
+    | undefined;
+  /**
+   * Chooses the delay after a failed call, for instance from a Retry-After header. `maxDelayMs` does not shorten it.
+   * For undefined or NaN, the usual delay applies.
+   */
+  readonly delayMs?: ((error: unknown, attempt: number) => number | undefined) | undefined;
+  /** Ends the attempts, like the argument `cancel`. If both are given, either does. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The function that `retry` calls: async, a generator function or a plain one. The first attempt is 1. */
 export type Attempt<T> = (attempt: number) => PromiseLike<T> | Generator<Parked, T, unknown> | T;
+
+const GIVEN_UP = "retry: given up";
 
 /** Throw it in a function that `retry` calls to give up at once. `retry` then throws its `cause`. */
 export class AbortError extends Error {
@@ -39,7 +52,7 @@ export class AbortError extends Error {
   /** @param cause an error, or the message of one. */
   constructor(cause: unknown) {
     const error = typeof cause === "string" ? new Error(cause) : cause;
-    super("retry: given up", { cause: error });
+    super(GIVEN_UP, { cause: error });
   }
 }
 
@@ -71,7 +84,8 @@ export async function retry<T>(
     try {
       return (await callAsync(() => fn(backoff.attempt), called)) as T;
     } catch (error) {
-      await sleep(backoff.delayAfter(error), cancel);
+      if (!(await backoff.mayRetry(error))) throw error;
+      await sleep(backoff.delayAfter(error), backoff.cancel).catch(() => backoff.checkCancelled());
     }
   }
 }
@@ -89,7 +103,13 @@ export function retryOperation<T>(
       try {
         return (yield* callSteps(() => fn(backoff.attempt), called)) as T;
       } catch (error) {
-        yield* sleepOperation(backoff.delayAfter(error), cancel);
+        if (!(yield* callSteps(() => backoff.mayRetry(error), called))) throw error;
+        const delay = sleepOperation(backoff.delayAfter(error), backoff.cancel);
+        try {
+          yield* delay;
+        } catch {
+          backoff.checkCancelled();
+        }
       }
     }
   });
@@ -104,8 +124,8 @@ class Backoff {
   attempt = 0;
   readonly #attempts: number;
   readonly #maxDelayMs: number;
-  readonly #cancel: Cancel | undefined;
-  readonly #signal: CancelSignal | undefined;
+  readonly #options: RetryOptions;
+  readonly #cancellation: Cancellation;
   #boundMs: number;
 
   constructor(fn: unknown, options: RetryOptions, cancel: Cancel | undefined) {
@@ -116,27 +136,59 @@ class Backoff {
     }
     if (!(firstDelayMs >= 0)) throw new RetryOptionError("firstDelayMs", firstDelayMs);
     if (!(maxDelayMs >= 0)) throw new RetryOptionError("maxDelayMs", maxDelayMs);
+    for (const name of ["shouldRetry", "delayMs"] as const) {
+      const hook = options[name];
+      if (hook !== undefined && typeof hook !== "function")
+        throw new RetryOptionError(name, hook, "a function");
+    }
     this.#attempts = attempts;
     this.#maxDelayMs = maxDelayMs;
     this.#boundMs = firstDelayMs;
-    this.#cancel = cancel;
-    this.#signal = cancel === undefined ? undefined : signalOf(cancel);
+    this.#options = options;
+    this.#cancellation = new Cancellation(cancel, options.signal);
+  }
+
+  get cancel(): Cancel | undefined {
+    return this.#cancellation.either;
+  }
+
+  checkCancelled(): void {
+    const { ended } = this.#cancellation;
+    if (ended !== undefined) throw ended.reason;
   }
 
   /** Begins the next attempt. */
   begin(): void {
-    if (this.#signal?.aborted === true) throw this.#signal.reason;
+    this.checkCancelled();
     this.attempt++;
   }
 
-  /** Returns the delay in milliseconds after a call that threw `error`. Throws if there is no next call. */
+  /** Returns whether a call that threw `error` may be repeated. Throws if `retry` ends with another error. */
+  mayRetry(error: unknown): boolean | PromiseLike<boolean> {
+    if (isAbort(error)) throw error.cause;
+    if (error === GOEXIT || this.attempt >= this.#attempts) return false;
+    this.checkCancelled();
+    const { shouldRetry } = this.#options;
+    return shouldRetry === undefined || shouldRetry(error, this.attempt);
+  }
+
+  /** Returns the delay in milliseconds after a call that threw `error`. Throws that if the deadline comes first. */
   delayAfter(error: unknown): number {
-    if (error instanceof AbortError) throw error.cause;
-    const last = error === GOEXIT || this.attempt >= this.#attempts;
-    if (!last && this.#signal?.aborted === true) throw this.#signal.reason;
-    const delayMs = randomUnit() * Math.min(this.#boundMs, this.#maxDelayMs);
-    if (last || delayMs >= timeLeftOf(this.#cancel)) throw error;
+    const chosen = this.#options.delayMs?.(error, this.attempt) ?? Number.NaN;
+    if (typeof chosen !== "number") {
+      throw Object.assign(new RetryOptionError("the result of delayMs", chosen), { cause: error });
+    }
+    const delayMs = Number.isNaN(chosen)
+      ? randomUnit() * Math.min(this.#boundMs, this.#maxDelayMs)
+      : chosen;
+    if (delayMs >= timeLeftOf(this.cancel)) throw error;
     this.#boundMs *= 2;
     return delayMs;
   }
+}
+
+// An error from another thread or another copy of the package is no instance of this class.
+function isAbort(error: unknown): error is AbortError {
+  if (error instanceof AbortError) return true;
+  return error instanceof Error && error.name === "AbortError" && error.message === GIVEN_UP;
 }

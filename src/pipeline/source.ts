@@ -5,18 +5,23 @@
  * - `return` is called on an iterator that was not read to its end, so that its `finally` blocks run.
  * - A pending `next()` of an iterator cannot be cancelled: it is abandoned, and its value is dropped.
  * - A stream is stopped when its reader is closed; any other channel stays as it is.
+ * - Closing releases a Node or Web stream at once, even if it is quiet or was never read.
+ * - A promise in an array or a set is no unhandled rejection while it waits for its turn.
  */
 
 import type { Context } from "../context/index.ts";
-import { awaiting } from "../csp/awaiting.ts";
 import { isChannel } from "../csp/chan.ts";
 import type { Received, RecvChan } from "../csp/directions.ts";
 import { isForeign } from "../csp/foreign.ts";
-import { recvOk } from "../csp/operations.ts";
+import { recv, recvOk } from "../csp/operations.ts";
+import { cancellable } from "../runtime/cancel.ts";
 import { isThenable } from "../runtime/goroutine.ts";
-import type { Parked } from "../runtime/operation.ts";
+import { type Operation, operation, type Parked } from "../runtime/operation.ts";
+import { streamOpener } from "../runtime/stream-iterator.ts";
+import { Cancellation } from "./cancelling.ts";
 import { SourceError } from "./errors.ts";
-import { Stream } from "./stream.ts";
+import { PromiseWait } from "./promise-wait.ts";
+import { type Input, Stream } from "./stream.ts";
 
 /** The input of a stream: a channel, another stream, an array, any iterable or async iterable. */
 export type Source<T> = Iterable<T | PromiseLike<T>> | AsyncIterable<T>;
@@ -25,13 +30,11 @@ export type Source<T> = Iterable<T | PromiseLike<T>> | AsyncIterable<T>;
  * Reads a source, for one goroutine at a time. `ok` is false when there are no more values. Both ways to read throw
  * the error of `ctx` once that has ended.
  */
-export interface Reader<T> {
+export interface Reader<T> extends Input {
   /** Returns the next value if that is possible without waiting; otherwise undefined, and `next` waits for it. */
   tryNext(ctx: Context): Received<T> | undefined;
   /** Waits for the next value. */
   next(ctx: Context): Generator<Parked, Received<T>, unknown>;
-  /** Stops reading. */
-  close(): Generator<Parked, void, unknown>;
 }
 
 /**
@@ -42,29 +45,25 @@ export interface Reader<T> {
  */
 export function readerOf<T>(word: string, source: Source<T>): Reader<T> {
   if (isReceived<T>(source)) return new ChannelReader<T>(source);
+  const open = streamOpener<T>(source);
+  if (open !== undefined) return new IteratorReader<T>(open, true);
   const object = Object(source) as Partial<AsyncIterable<T> & Iterable<T>>;
   const iterate = object[Symbol.asyncIterator] ?? object[Symbol.iterator];
   if (iterate === undefined) throw new SourceError(word, source);
-  return new IteratorReader<T>(iterate.bind(source) as () => AnyIterator<T>);
+  if (Array.isArray(source) || source instanceof Set) {
+    for (const value of source) if (value instanceof Promise) value.catch(() => {});
+  }
+  return new IteratorReader<T>(iterate.bind(source) as () => AnyIterator<T>, "next" in object);
 }
 
-/** As `readerOf`, but returns a channel, for use in a select. Call `finish` to stop reading. */
+/** As `readerOf`, but returns a channel, for use in a select. */
 export function channelOf<T>(word: string, source: Source<T>): RecvChan<T> {
   if (isReceived<T>(source)) return source;
   const reader = readerOf(word, source);
-  return new Stream<T>(function* read(out, ctx) {
-    try {
-      for (let v = yield* reader.next(ctx); v.ok; v = yield* reader.next(ctx))
-        yield* out.emit(v.value);
-    } finally {
-      yield* reader.close();
-    }
+  return new Stream<T>([reader], new Cancellation(), function* read(out, ctx) {
+    for (let v = yield* reader.next(ctx); v.ok; v = yield* reader.next(ctx))
+      yield* out.emit(v.value);
   });
-}
-
-/** Stops `channel` and waits until its goroutines have ended, if it is a stream. */
-export function* finish(channel: RecvChan<unknown>): Generator<Parked, void, unknown> {
-  if (channel instanceof Stream) yield* channel.finish();
 }
 
 function isReceived<T>(source: Source<T>): source is RecvChan<T> {
@@ -87,8 +86,12 @@ class ChannelReader<T> implements Reader<T> {
     return this.tryNext(ctx) ?? (yield* recvOk(this.#channel, ctx));
   }
 
-  close(): Generator<Parked, void, unknown> {
-    return finish(this.#channel);
+  close(): Iterable<Parked> {
+    // Not `instanceof`: it may be a stream of another copy of the package.
+    if (!("finish" in this.#channel && "then" in this.#channel)) return [];
+    const stream = this.#channel as Stream<T>;
+    stream.stop();
+    return stream.finish();
   }
 }
 
@@ -105,6 +108,8 @@ const END: Received<never> = { value: undefined, ok: false };
 
 class IteratorReader<T> implements Reader<T> {
   readonly #iterate: () => AnyIterator<T>;
+  readonly #holdsResources: boolean;
+  readonly #waiting = new PromiseWait("await");
   #iterator: AnyIterator<T> | null = null;
   /** The promise of a pending `next()`; when the reader is closed, one that was abandoned. */
   #answer: PromiseLike<Step<T>> | null = null;
@@ -112,7 +117,9 @@ class IteratorReader<T> implements Reader<T> {
   #promised: PromiseLike<T> | null = null;
   #open = true;
 
-  constructor(iterate: () => AnyIterator<T>) {
+  /** @param holdsResources whether the source must be released even if it was never read. */
+  constructor(iterate: () => AnyIterator<T>, holdsResources: boolean) {
+    this.#holdsResources = holdsResources;
     this.#iterate = iterate;
   }
 
@@ -136,7 +143,7 @@ class IteratorReader<T> implements Reader<T> {
     let received = this.#answer === null && this.#promised === null ? this.tryNext(ctx) : undefined;
     if (this.#answer !== null) {
       try {
-        const step = yield* awaiting(this.#answer, ctx);
+        const step = yield* this.#await(this.#answer, ctx);
         this.#answer = null;
         received = this.#take(step);
       } catch (error) {
@@ -147,7 +154,12 @@ class IteratorReader<T> implements Reader<T> {
     if (received !== undefined) return received;
     const promised = this.#promised as PromiseLike<T>;
     this.#promised = null;
-    return { value: (yield* awaiting(promised, ctx)) as T, ok: true };
+    return { value: yield* this.#await(promised, ctx), ok: true };
+  }
+
+  #await<V>(promise: PromiseLike<V>, ctx: Context): Operation<V> {
+    const settled = this.#waiting.for(promise);
+    return operation(cancellable((g) => settled.perform(g), ctx));
   }
 
   #take({ value, done }: Step<T>): Received<T> | undefined {
@@ -162,11 +174,12 @@ class IteratorReader<T> implements Reader<T> {
     return undefined;
   }
 
-  *close(): Generator<Parked, void, unknown> {
-    if (!this.#open || this.#iterator === null) return;
+  close(): Iterable<Parked> {
+    if (!this.#open || (this.#iterator === null && !this.#holdsResources)) return [];
     this.#open = false;
-    const returned = Promise.resolve(this.#iterator.return?.());
-    if (this.#answer !== null) returned.catch(() => {});
-    else yield* awaiting(returned);
+    const release = async () => (this.#iterator ?? this.#iterate()).return?.();
+    const released = recv(release());
+    // An async generator returns only after its pending `next()`, which may never end.
+    return this.#answer === null ? released : [];
   }
 }

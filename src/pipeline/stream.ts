@@ -6,37 +6,52 @@
  * - The inner channel is unbuffered, so the producer waits for the receiver.
  * - A stream ends once, when the producer and all goroutines that it started have ended. Then it is closed or, if the
  *   producer failed, every receive throws the error.
+ * - The first error wins, also over a later cancellation and over errors in releasing the sources.
+ * - However it ends, even before its start, it releases its sources.
+ * - Its goroutines run in the async context in which it was made.
  */
 
 import { type CancelFunc, type Context, withCancel } from "../context/index.ts";
 import { Case, type CaseResult } from "../csp/case.ts";
 import { Channel, Send } from "../csp/chan.ts";
-import type { Received, RecvChan, SendChan } from "../csp/directions.ts";
+import type { Received, RecvChan } from "../csp/directions.ts";
 import { FOREIGN, type ForeignChannel } from "../csp/foreign.ts";
+import { go } from "../csp/go.ts";
 import { recvOk } from "../csp/operations.ts";
-import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
+import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import { type ChannelIterator, iterateUntil } from "../runtime/channel-iterator.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
+import { bindScope } from "../runtime/platform.ts";
 import { fail } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
-import type { WaitQueue } from "../runtime/waiter.ts";
-import { goWithCompletion } from "../sync/completion.ts";
+import type { Failure } from "../runtime/unreported-errors.ts";
+import { CALL, type WaitQueue } from "../runtime/waiter.ts";
 import { wait } from "../sync/operations.ts";
 import { WaitGroup } from "../sync/wait-group.ts";
-import { contextOf } from "./cancelling.ts";
+import type { Cancellation } from "./cancelling.ts";
 
 /** The producer's end of a stream. */
 export interface Output<T> {
   /** Sends `value`: `yield* out.emit(value)` waits until a receiver has taken it. */
   emit(value: T): Operation<void>;
   /** The same as a channel, for use in a select. */
-  readonly channel: SendChan<T>;
+  readonly channel: Channel<T>;
   /**
    * The array for all values if the stream is awaited as a whole, in which case `emit` never waits; otherwise null.
    */
   readonly all: T[] | null;
+  /** The context of the stream's creator, which does not end with the stream. */
+  readonly parent: Context;
+  /** Records the error with which the stream will fail once the producer has returned, unless it has one. */
+  fail(error: unknown): void;
+}
+
+/** A source that a stream must release. */
+export interface Input {
+  /** Starts to release it, without throwing. `yield*` waits until that is done, and throws its error. */
+  close(): Iterable<Parked>;
 }
 
 /** Emits the values of a stream, and returns when there are no more. `ctx` ends when the stream is stopped. */
@@ -49,11 +64,11 @@ export const counted: Operation<void> = operation<void>(() => true);
  * Ends all waits in `queue` with the error of `ctx` when that ends. One listener does that at less cost than a
  * `cancel` for each wait.
  */
-export function endWith(ctx: Context, queue: WaitQueue): void {
+function endWith(ctx: Context, queue: WaitQueue): void {
   signalOf(ctx).addEventListener("abort", () => {
     for (let w = queue.first, next = w?.later; w !== null; w = next ?? null, next = w?.later) {
-      // A select that sends or receives is cancelled as a whole.
-      if (w.isCase) continue;
+      // A select that sends or receives is cancelled as a whole, and `map` withdraws its own sender.
+      if (w.mode >= CALL) continue;
       queue.remove(w);
       fail(w, ctx.err());
     }
@@ -67,24 +82,34 @@ export function endWith(ctx: Context, queue: WaitQueue): void {
  *
  * It starts with the first receive. It ends when there are no more values, when it fails, when its context ends, or
  * when the receiver stops it: by leaving a `for await` loop, by `stop()`, or by `using` at the end of the block. Its
- * goroutines are cancelled then. If it failed, every receive throws the error.
+ * goroutines are cancelled then, and its sources released. If it failed, every receive throws the error.
  */
-export class Stream<T> implements RecvChan<T>, PromiseLike<T[]>, Disposable, ForeignChannel<T> {
+export class Stream<T>
+  implements RecvChan<T>, PromiseLike<T[]>, Disposable, AsyncDisposable, ForeignChannel<T>
+{
   readonly #channel = new Channel<T>(0);
   readonly #running = new WaitGroup();
-  readonly #parent: Context;
-  readonly #signal: CancelSignal | undefined;
-  #producer: Producer<T> | null;
+  readonly #cancellation: Cancellation;
+  /** Starts the producer; null once it has. */
+  #start: (() => void) | null;
+  /** Collects the values if the stream is awaited as a whole from its start. */
+  #all: T[] | null = null;
   #cancel: CancelFunc | null = null;
   #stopped = false;
-  #failure: { readonly error: unknown } | null = null;
+  /** The first error. It becomes `#failure`, which receives throw, at the end. */
+  #firstError: Failure | null = null;
+  #failure: Failure | null = null;
+  /** An error in releasing the sources of a stopped stream, for the one who waits for its end. */
+  #releaseError: Failure | null = null;
   #whole: Promise<T[]> | null = null;
 
   /** @internal */
-  constructor(producer: Producer<T>, cancel?: Cancel) {
-    this.#producer = producer;
-    this.#signal = cancel === undefined ? undefined : signalOf(cancel);
-    this.#parent = contextOf(cancel);
+  constructor(inputs: readonly Input[], cancellation: Cancellation, producer: Producer<T>) {
+    this.#cancellation = cancellation;
+    this.#start = bindScope(() => {
+      this.#running.add(1);
+      go(Object.assign(() => this.#run(inputs, producer), { standsFor: producer }));
+    });
   }
 
   /** The number of values in the buffer: always 0. */
@@ -103,69 +128,96 @@ export class Stream<T> implements RecvChan<T>, PromiseLike<T[]>, Disposable, For
 
   // ----------------------------------------------------------------------------- its beginning and end
 
-  /** Starts the producer, unless it was started. `all` collects the values if the stream is awaited as a whole. */
-  #begin(all?: T[]): void {
-    const producer = this.#producer;
-    if (producer === null) return;
-    this.#producer = null;
-    const [ctx, cancel] = withCancel(this.#parent);
-    this.#cancel = cancel;
-    this.#running.add(1);
-    goWithCompletion(producer, [this.#output(ctx, all), ctx], {
-      returned: () => this.#end(),
-      threw: (error) => this.#end(error === GOEXIT ? undefined : { error }),
-    });
+  #begin(): void {
+    const start = this.#start;
+    this.#start = null;
+    start?.();
   }
 
-  #output(ctx: Context, all: T[] | undefined): Output<T> {
-    const channel = this.#channel;
-    if (all !== undefined) {
-      const emit = (value: T) => {
-        all.push(value);
-        return counted;
-      };
-      return { emit, channel, all };
+  *#run(inputs: readonly Input[], producer: Producer<T>): Generator<Parked, void, unknown> {
+    try {
+      if (!this.#stopped) {
+        const [ctx, cancel] = withCancel(this.#cancellation.context);
+        this.#cancel = cancel;
+        yield* producer(this.#output(ctx), ctx);
+      }
+    } catch (error) {
+      this.#fail(error);
     }
-    endWith(ctx, channel.sendq);
+    this.#cancel?.();
+    for (const closing of inputs.map((input) => input.close())) {
+      try {
+        yield* closing;
+      } catch (error) {
+        if (this.#stopped) this.#releaseError ??= { error };
+        else this.#fail(error);
+      }
+    }
+    this.#end();
+  }
+
+  #output(ctx: Context): Output<T> {
+    const [channel, all] = [this.#channel, this.#all];
+    if (all === null) endWith(ctx, channel.sendq);
     const emit = (value: T) => {
       const ended = ctx.err();
       if (ended !== undefined) throw ended;
-      return new Send<T>(channel, value);
+      if (all === null) return new Send<T>(channel, value);
+      all.push(value);
+      return counted;
     };
-    return { emit, channel, all: null };
+    return {
+      emit,
+      channel,
+      all,
+      parent: this.#cancellation.context,
+      fail: (error) => this.#fail(error),
+    };
   }
 
-  #end(failure?: { readonly error: unknown }): void {
-    this.#cancel?.();
-    if (failure !== undefined && !this.#stopped) {
-      const { error } = failure;
-      // A stream that was cancelled by a signal fails with the signal's own reason.
-      this.#failure = this.#signal?.aborted === true ? { error: this.#signal.reason } : { error };
-      const reason = this.#failure.error;
-      this.#channel.recvq.drain((w) => fail(w, reason));
-    }
-    this.#channel.close();
+  #fail(error: unknown): void {
+    if (error === GOEXIT) return;
+    // A stream that was cancelled by a signal fails with the signal's own reason.
+    const { ended } = this.#cancellation;
+    this.#firstError ??= { error: ended === undefined ? error : ended.reason };
+  }
+
+  #end(): void {
+    const failure = this.#stopped ? null : this.#firstError;
+    this.#failure = failure;
+    if (failure !== null) this.#channel.recvq.drain((w) => fail(w, failure.error));
+    if (!this.#channel.closed) this.#channel.close();
     this.#running.done();
   }
 
-  /** Stops the stream and cancels its goroutines. Receives return `undefined` from then on. */
+  /** Stops the stream, cancels its goroutines and releases its sources. Receives return `undefined` from then on. */
   stop(): void {
     this.#stopped = true;
-    if (this.#producer === null) this.#cancel?.();
-    else {
-      this.#producer = null;
-      this.#channel.close();
-    }
+    if (this.#start !== null) this.#channel.close();
+    this.#begin();
+    this.#cancel?.();
   }
 
   [Symbol.dispose](): void {
     this.stop();
   }
 
+  /** Like leaving a loop: stops the stream, waits for its end, and throws the error in releasing a source, if any. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#leave();
+  }
+
   /** Stops the stream and waits until its goroutines have ended. @internal */
   *finish(): Generator<Parked, void, unknown> {
     this.stop();
     yield* wait(this.#running);
+    this.#checkReleased();
+  }
+
+  #checkReleased(): void {
+    const failure = this.#releaseError;
+    this.#releaseError = null;
+    if (failure !== null) throw failure.error;
   }
 
   /** Throws the error if the stream has failed, and starts it if it was not started. @internal */
@@ -219,6 +271,7 @@ export class Stream<T> implements RecvChan<T>, PromiseLike<T[]>, Disposable, For
   async #leave(): Promise<IteratorResult<T, undefined>> {
     this.stop();
     await this.#running.wait();
+    this.#checkReleased();
     return { value: undefined, done: true };
   }
 
@@ -238,9 +291,21 @@ export class Stream<T> implements RecvChan<T>, PromiseLike<T[]>, Disposable, For
     return this.#whole.then(onFulfilled, onRejected);
   }
 
+  /** As `then`, for the error alone. */
+  catch<B = never>(
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<T[] | B> {
+    return this.then(undefined, onRejected);
+  }
+
+  /** As `then`, with a function to call however the stream ends. */
+  finally(onFinally?: (() => void) | null): Promise<T[]> {
+    return this.then().finally(onFinally);
+  }
+
   async #collect(): Promise<T[]> {
     const values: T[] = [];
-    if (this.#failure === null) this.#begin(values);
+    if (this.#start !== null) this.#all = values;
     for await (const value of this) values.push(value);
     return values;
   }

@@ -22,7 +22,7 @@ import { type Completion, goWithCompletion } from "./completion.ts";
  */
 export async function callAsync(fn: GoroutineFunction, queue: WaitQueue): Promise<unknown> {
   const result = fn();
-  if (!isObject(result) || !isGenerator(result)) return result;
+  if (!isObject(result) || !isSteps(result)) return result;
   const { waiter, promise } = asyncWaiter<unknown>(VALUE);
   park(waiter, queue);
   goWithCompletion(() => result, [], wakes(waiter));
@@ -57,7 +57,12 @@ export function stepsOf(
       return false;
     });
   }
-  return isGenerator(returned) ? (returned as Generator<Parked, unknown, unknown>) : null;
+  return isSteps(returned) ? returned : null;
+}
+
+/** True for a generator. Other iterators, such as that of `text.matchAll`, are results. */
+function isSteps(value: object): value is Generator<Parked, unknown, unknown> {
+  return isGenerator(value) && "throw" in value;
 }
 
 function isObject(value: unknown): value is object {

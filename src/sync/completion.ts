@@ -50,7 +50,7 @@ function run(fn: GoroutineFunction, args: unknown[], completion: Completion): un
     if (isThenable(result)) {
       return Promise.resolve(result).then(completion.returned, completion.threw);
     }
-    if (isGenerator(result)) return new CompletingSteps(result, completion);
+    if (isGenerator(result) && "throw" in result) return new CompletingSteps(result, completion);
     if (isAsyncGenerator(result)) {
       completion.threw(new AsyncGeneratorError(nameOf(fn)));
       return undefined;
