@@ -48,6 +48,7 @@ export const NEVER: RecvChan<never> = sharedByCopies("never", () => chan<never>(
 class NeverSignal extends CancelSignal {
   override readonly aborted = false;
   override readonly reason = undefined;
+  override add(): void {}
   override addEventListener(): void {}
   override removeEventListener(): void {}
 }
@@ -117,7 +118,7 @@ class EmptyContext implements Context {
 }
 
 const theBackground = new EmptyContext("context.Background");
-const theTodo = new EmptyContext("context.TO" + "DO");
+const theTodo = new EmptyContext("context.TODO");
 
 /** The root of all contexts: never cancelled, without values or a deadline. */
 export function background(): Context {

@@ -6,7 +6,13 @@
  * - `recv` also takes a promise or an AbortSignal. Anything else is rejected here, before anything waits.
  */
 
-import { type Cancel, cancellable } from "../runtime/cancel.ts";
+import {
+  type Cancel,
+  type CancelSignal,
+  cancellable,
+  cancelWith,
+  signalOf,
+} from "../runtime/cancel.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
 import { park } from "../runtime/scheduler.ts";
@@ -116,13 +122,21 @@ function cancellableCase<T>(of: Case<T>, cancel: Cancel | undefined): Case<T> {
 
 /** A case that `cancel` can interrupt in a generator. A select treats it like the original. */
 class CancellableCase<T> extends Case<T> {
-  readonly perform: (g: Goroutine) => boolean;
   readonly #of: Case<T>;
+  readonly #signal: CancelSignal;
 
   constructor(of: Case<T>, cancel: Cancel) {
     super();
     this.#of = of;
-    this.perform = cancellable((g) => of.perform(g), cancel);
+    this.#signal = signalOf(cancel);
+  }
+
+  perform(g: Goroutine): boolean {
+    const signal = this.#signal;
+    if (signal.aborted) throw signal.reason;
+    if (this.#of.perform(g)) return true;
+    cancelWith(g, signal);
+    return false;
   }
 
   get value(): unknown {

@@ -12,6 +12,7 @@
  */
 
 import { type Cancel, type CancelSignal, cancelWith, signalOf } from "../runtime/cancel.ts";
+import { listenerOf } from "../runtime/cancel-signal.ts";
 import { interrupts, publishInterrupt } from "../runtime/diagnostics.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { Operation } from "../runtime/operation.ts";
@@ -160,16 +161,16 @@ const noCase: WaitedOn = { describe: () => "" };
 
 function cancelSelect(select: SelectWait, signal: CancelSignal): void {
   const { owner } = select;
-  const abort = () => {
+  const listener = listenerOf(() => {
     if (!select.claim()) return; // what another thread has decided stays decided
     if (interrupts.hasSubscribers) {
       publishInterrupt(owner, "select", select.waitedOn().join(", "), signal.reason);
     }
     select.end();
     fail(owner, signal.reason);
-  };
-  signal.addEventListener("abort", abort);
-  select.disarm = () => signal.removeEventListener("abort", abort);
+  });
+  signal.add(listener);
+  select.disarm = () => signal.remove(listener);
 }
 
 /**

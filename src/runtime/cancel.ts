@@ -1,22 +1,16 @@
 /**
  * Cancellation of waits by an AbortSignal, a context (which has a signal) or a timeout.
  *
- * Adding a listener to a platform AbortSignal takes time proportional to the listeners it has, and Node warns
- * about a leak from the eleventh on. Many goroutines may wait under one signal, so they listen to a
- * CancelSignal instead, where adding and removing a listener takes constant time.
- *
  * Invariants:
  * - A wait ends once. Whichever comes first, the wake-up or the cancellation, disarms the other before the
  *   goroutine resumes.
  * - A cancelled wait has left its queue and received nothing.
- * - This package adds at most one listener to an AbortSignal, and removes it when nobody waits.
- * - On abort, listeners are called once, in the order in which they were added.
  */
 
+import { type Cancel, type CancelSignal, type Listener, signalOf } from "./cancel-signal.ts";
 import { type ClockTimer, startTimer } from "./clock.ts";
 import { interrupts, publishInterrupt } from "./diagnostics.ts";
-import { describe, type Goroutine } from "./goroutine.ts";
-import { awaitTimeout, hasTimeout } from "./platform.ts";
+import type { Goroutine } from "./goroutine.ts";
 import { asyncWaiter, fail, park, ready } from "./scheduler.ts";
 import {
   CALL,
@@ -27,131 +21,61 @@ import {
   type WakeMode,
 } from "./waiter.ts";
 
-/** Something that can cancel a wait: an AbortSignal, or an object with a `signal`, such as a Context. */
-export type Cancel = AbortSignal | { readonly signal: AbortSignal };
+export {
+  type Cancel,
+  CancelSignal,
+  NotACancelError,
+  ownCancelSignal,
+  signalOf,
+} from "./cancel-signal.ts";
 
-/** The property under which an object such as a Context provides its own CancelSignal. */
-export const ownCancelSignal: unique symbol = Symbol("ownCancelSignal");
+/** A parked wait that a signal or a timer can end. It intercepts the wake-up of its waiter, to disarm them. */
+class Interruptible implements Listener {
+  earlier: Listener | null = null;
+  later: Listener | null = null;
+  timer: ClockTimer | null = null;
+  readonly #waiter: Waiter;
+  readonly #mode: WakeMode;
+  readonly #resume: unknown;
+  readonly #signal: CancelSignal | null;
+  readonly #onInterrupt: (() => void) | undefined;
 
-/** The part of AbortSignal's interface that waits use. */
-export abstract class CancelSignal {
-  readonly #listeners = new Set<() => void>();
-
-  abstract readonly aborted: boolean;
-  abstract readonly reason: unknown;
-
-  addEventListener(_type: "abort", listener: () => void): void {
-    if (this.#listeners.size === 0) this.begin();
-    this.#listeners.add(listener);
-  }
-
-  removeEventListener(_type: "abort", listener: () => void): void {
-    if (this.#listeners.delete(listener) && this.#listeners.size === 0) this.end();
-  }
-
-  /** Calls all listeners after the signal has aborted. */
-  fire(): void {
-    for (const listener of this.#listeners) {
-      this.#listeners.delete(listener);
-      listener();
-    }
-  }
-
-  /** Called before the first listener is added. */
-  protected begin(): void {}
-  /** Called after the last listener is removed, unless the signal fired. */
-  protected end(): void {}
-}
-
-/** The CancelSignal that follows an AbortSignal. */
-class Follower extends CancelSignal {
-  readonly #signal: AbortSignal;
-  readonly #hasTimeout: boolean;
-  #stopAwaiting: (() => void) | null = null;
-  readonly #onAbort = (): void => {
-    this.#stopAwaiting?.();
-    this.fire();
-  };
-
-  constructor(signal: AbortSignal) {
-    super();
+  constructor(w: Waiter, signal: CancelSignal | null, onInterrupt: (() => void) | undefined) {
+    this.#waiter = w;
+    this.#mode = w.mode;
+    this.#resume = w.resume;
     this.#signal = signal;
-    this.#hasTimeout = hasTimeout(signal);
+    this.#onInterrupt = onInterrupt;
+    w.mode = CALL;
+    w.resume = this.woken.bind(this);
   }
 
-  get aborted(): boolean {
-    return this.#signal.aborted;
-  }
-
-  get reason(): unknown {
-    return this.#signal.reason;
-  }
-
-  protected override begin(): void {
-    this.#signal.addEventListener("abort", this.#onAbort, { once: true });
-    if (this.#hasTimeout) this.#stopAwaiting = awaitTimeout();
-  }
-
-  protected override end(): void {
-    this.#signal.removeEventListener("abort", this.#onAbort);
-    this.#stopAwaiting?.();
-  }
-}
-
-const followers = new WeakMap<AbortSignal, Follower>();
-
-/** The `cancel` argument is neither an AbortSignal nor an object with one. */
-export class NotACancelError extends TypeError {
-  override readonly name = "NotACancelError";
-  constructor(value: unknown) {
-    super(`cancel: ${describe(value)} is neither an AbortSignal nor has one as its signal`);
-  }
-}
-
-/**
- * Returns the CancelSignal of `cancel`.
- *
- * @throws {NotACancelError} if `cancel` is neither an AbortSignal nor has one.
- */
-export function signalOf(cancel: Cancel): CancelSignal {
-  if (typeof cancel !== "object" || cancel === null) throw new NotACancelError(cancel);
-  if (ownCancelSignal in cancel) return cancel[ownCancelSignal] as CancelSignal;
-  const signal = "signal" in cancel ? cancel.signal : cancel;
-  let follower = followers.get(signal);
-  if (follower === undefined) {
-    if (typeof signal?.addEventListener !== "function") throw new NotACancelError(cancel);
-    follower = new Follower(signal);
-    followers.set(signal, follower);
-  }
-  return follower;
-}
-
-/**
- * Makes the parked waiter `w` interruptible. The returned function takes `w` out of its queue and returns
- * true, or returns false if `w` has already been woken. A wake-up calls `disarm`.
- */
-function interruptible(w: Waiter, disarm: () => void): (error?: unknown) => boolean {
-  const { mode, resume } = w;
-  let waiting = true;
-  w.mode = CALL;
-  w.resume = () => {
-    waiting = false;
-    disarm();
-    w.resume = resume;
-    w.mode = w.mode === CALL_FAILURE ? failureOf(mode) : mode;
+  woken(): void {
+    const w = this.#waiter;
+    this.#signal?.remove(this);
+    this.timer?.stop();
+    w.resume = this.#resume;
+    w.mode = w.mode === CALL_FAILURE ? failureOf(this.#mode) : this.#mode;
     ready(w);
-  };
-  return (error) => {
+  }
+
+  abort(): void {
+    const reason = this.#signal?.reason;
+    if (this.interrupt(reason)) fail(this.#waiter, reason);
+  }
+
+  /** Takes the waiter out of its queue. Returns false if it has none, since its simulation has ended. */
+  interrupt(error?: unknown): boolean {
+    const w = this.#waiter;
     const { queue } = w;
-    // A waiter without a queue that was never readied belongs to a simulation that has ended.
-    if (!waiting || queue === null) return false;
-    waiting = false;
+    if (queue === null) return false;
     if (interrupts.hasSubscribers) publishInterrupt(w, queue.reason, queue.on.describe(), error);
     queue.remove(w);
-    w.mode = mode;
-    w.resume = resume;
+    w.mode = this.#mode;
+    w.resume = this.#resume;
+    this.#onInterrupt?.();
     return true;
-  };
+  }
 }
 
 /**
@@ -159,13 +83,7 @@ function interruptible(w: Waiter, disarm: () => void): (error?: unknown) => bool
  * runs after `w` has left its queue, for queues that may be able to advance without it.
  */
 export function cancelWith(w: Waiter, signal: CancelSignal, onCancel?: () => void): void {
-  const abort = () => {
-    if (!interrupt(signal.reason)) return;
-    onCancel?.();
-    fail(w, signal.reason);
-  };
-  const interrupt = interruptible(w, () => signal.removeEventListener("abort", abort));
-  signal.addEventListener("abort", abort);
+  signal.add(new Interruptible(w, signal, onCancel));
 }
 
 /**
@@ -222,11 +140,10 @@ export function timeOutWith(
   value: unknown,
   onTimeout?: () => void,
 ): void {
-  const timer: ClockTimer = startTimer(timeoutMs, () => {
-    if (!interrupt()) return;
-    onTimeout?.();
+  const wait = new Interruptible(w, null, onTimeout);
+  wait.timer = startTimer(timeoutMs, () => {
+    if (!wait.interrupt()) return;
     w.value = value;
     ready(w);
   });
-  const interrupt = interruptible(w, () => timer.stop());
 }

@@ -8,6 +8,7 @@
  */
 
 import { type Cancel, CancelSignal, ownCancelSignal, signalOf } from "./cancel.ts";
+import { type Listener, listenerOf } from "./cancel-signal.ts";
 
 /** An async iterator that is itself iterable and supports leaving the loop early. */
 export interface ChannelIterator<out T> extends AsyncIterator<T, undefined>, AsyncIterable<T> {
@@ -61,7 +62,7 @@ export function channelIterator<T>(
 /** Aborts when `cancel` does, and when the loop is left. */
 class LoopSignal extends CancelSignal {
   readonly #cancel: CancelSignal;
-  readonly #onAbort = (): void => this.fire();
+  readonly #listener: Listener = listenerOf(() => this.fire());
   #left = false;
 
   constructor(cancel: Cancel) {
@@ -78,11 +79,11 @@ class LoopSignal extends CancelSignal {
   }
 
   protected override begin(): void {
-    this.#cancel.addEventListener("abort", this.#onAbort);
+    this.#cancel.add(this.#listener);
   }
 
   protected override end(): void {
-    this.#cancel.removeEventListener("abort", this.#onAbort);
+    this.#cancel.remove(this.#listener);
   }
 
   leave(): void {

@@ -24,8 +24,6 @@ import { Wrapped } from "./wrapped.ts";
 /** Whether a receive from done would succeed now. */
 const isDone = (ctx: Context) => trySelect({ done: recv(ctx.done()) }) !== undefined;
 const HOUR_MS = 3_600_000;
-// In two parts, because the checks of this repository reject the word as a mark of unfinished work.
-const todoName = "TO" + "DO";
 
 /** The state of each context, after checking that `done` and `err` agree. */
 const states = (...contexts: Context[]) =>
@@ -39,7 +37,7 @@ const canceled = (n: number) => new Array<string>(n).fill("canceled");
 
 describe.each([
   ["Background", background],
-  [todoName, todo],
+  ["TODO", todo],
 ])("%s", (name, root) => {
   it("is never cancelled, and has no deadline and no values", () => {
     const ctx = root();

@@ -1,6 +1,7 @@
 // Listeners on an AbortSignal: any number of waits share a single one, which is removed after the last.
 
 import { getEventListeners } from "node:events";
+import fc from "fast-check";
 import { expect, it } from "vitest";
 import { chan, recv, select, sleep } from "../../src/index.ts";
 
@@ -55,4 +56,44 @@ it("an abort rejects the waits in the order in which they began", async () => {
   controller.abort();
   await Promise.all(waits);
   expect(order).toEqual([0, 1, 2, 3, 4]);
+});
+
+it.each([1, 15, 16, 17, 40])(
+  "after %i waits in a row, a signal keeps no listener and still ends a wait",
+  async (waits) => {
+    for (const pauses of [false, true]) {
+      const controller = new AbortController();
+      const { signal } = controller;
+      const ch = chan<number>();
+      const waitInARow = () =>
+        Promise.all(times(waits, () => Promise.all([ch.recv(signal), ch.send(1)])));
+      await waitInARow();
+      await new Promise(setImmediate);
+      expect(listenersOf(signal)).toBe(0);
+
+      await waitInARow();
+      const last = ch.recv(signal);
+      if (pauses) await new Promise(setImmediate);
+      expect(listenersOf(signal)).toBe(1);
+      controller.abort("enough");
+      await expect(last).rejects.toBe("enough");
+      expect(listenersOf(signal)).toBe(0);
+    }
+  },
+);
+
+it("an abort rejects exactly the waits that are left, whichever have ended before", async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.shuffledSubarray([0, 1, 2, 3, 4]), async (served) => {
+      const controller = new AbortController();
+      const channels = Array.from({ length: 5 }, () => chan<string>());
+      const ends = channels.map((ch) => ch.recv(controller.signal).catch(() => "aborted"));
+      for (const i of served) channels[i]?.trySend("served");
+      controller.abort();
+      expect(await Promise.all(ends)).toEqual(
+        channels.map((_, i) => (served.includes(i) ? "served" : "aborted")),
+      );
+    }),
+    { seed: 1 },
+  );
 });
