@@ -7,7 +7,8 @@
  * - If the buffer has room, sendq is empty.
  * - A closed channel has no waiters.
  *
- * Every operation takes the same three steps: hand the value to a waiter, else use the buffer, else park.
+ * Every operation takes the same three steps: hand the value to a waiter, else use the buffer, else park. Each step
+ * is a method of its own, since V8 inlines by the size of a function, whether or not its branches run.
  */
 
 import { type Cancel, parkCancellable, rejected } from "../runtime/cancel.ts";
@@ -17,7 +18,6 @@ import type { Goroutine } from "../runtime/goroutine.ts";
 import { Pace } from "../runtime/late.ts";
 import { watch } from "../runtime/observer.ts";
 import { type Parked, performed, performer, resultOf } from "../runtime/operation.ts";
-import { currentOwner } from "../runtime/owner.ts";
 import {
   completed,
   completedWith,
@@ -57,6 +57,9 @@ const EMPTY: unique symbol = Symbol.for(nameForCopies("empty"));
 /** Returned by `poll` if the channel is closed and drained. */
 const DRAINED: unique symbol = Symbol.for(nameForCopies("drained"));
 
+/** The ring of a channel that has not buffered anything. Unlike `[]`, it is the same kind of array as a used ring to V8. */
+const NO_RING: undefined[] = [undefined].slice(1);
+
 const CHANNEL: unique symbol = Symbol.for(nameForCopies("channel"));
 
 /** The implementation of `Chan`. Internal to this folder and to adapters for other kinds of channels. */
@@ -71,7 +74,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   #closed = false;
   // A ring buffer whose length is a power of two. It grows on demand, so a large capacity costs nothing until
   // it is used.
-  #ring: (T | undefined)[] = [];
+  #ring: (T | undefined)[] = NO_RING;
   #head = 0;
   #count = 0;
   // Null for channels whose waiters cannot fall behind; see `Pace`.
@@ -109,7 +112,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
    * running forever.
    */
   get handsOver(): boolean {
-    return this.cap === 0 && !this.#closed && !simulated;
+    return this.cap === 0 && this.#closed === false && simulated === false;
   }
 
   describe(): string {
@@ -124,107 +127,87 @@ export class Channel<T> implements Chan<T>, WaitedOn {
    * must be open.
    */
   offer(value: T): boolean {
-    const receiver = this.recvq.shift();
-    if (receiver !== null) {
-      if (watch !== null) watch.passed(this, currentOwner(), receiver.owner, value);
-      receiver.value = value;
-      receiver.ok = true;
-      if (this.#receiverPace === null) ready(receiver);
-      else this.#receiverPace.ready(receiver);
-      return true;
-    }
+    if (this.recvq.first !== null && this.#sendDirect(value)) return true;
     if (this.#count >= this.cap) return false;
-    if (watch !== null) watch.passed(this, currentOwner(), "buffer", value);
-    this.#put(value);
-    this.#receiverPace?.runAhead(this.#count === this.cap >>> 1);
+    this.#sendToBuffer(value);
     return true;
   }
 
   /** Takes a value from the buffer or from a waiting sender. */
   poll(): T | typeof EMPTY | typeof DRAINED {
-    if (this.#count > 0) return this.#pollBuffer();
+    if (this.#count > 0) return this.#recvFromBuffer();
+    if (this.sendq.first !== null) return this.#recvDirect();
+    return this.#closed === true ? DRAINED : EMPTY;
+  }
+
+  #sendDirect(value: T): boolean {
+    const receiver = this.recvq.shift();
+    if (receiver === null) return false;
+    watch?.passed(this, "caller", receiver, value);
+    receiver.value = value;
+    receiver.ok = true;
+    if (this.#receiverPace === null) ready(receiver);
+    else this.#receiverPace.ready(receiver);
+    return true;
+  }
+
+  #recvDirect(): T | typeof EMPTY {
     const sender = this.sendq.shift();
-    if (sender === null) return this.#closed ? DRAINED : EMPTY;
+    if (sender === null) return EMPTY;
     const value = sender.value as T;
-    if (watch !== null) watch.passed(this, sender.owner, currentOwner(), value);
+    watch?.passed(this, sender, "caller", value);
     sender.value = undefined;
     ready(sender);
     return value;
   }
 
-  // ------------------------------------------------------------------- for generator goroutines
-
-  /** Receives for `g`. Returns true with the value in `g.value`, or false if `g` has parked. */
-  receiveFor(g: Goroutine): boolean {
-    if (this.#count > 0) {
-      g.value = this.#pollBuffer();
-      return true;
-    }
-    const sender = this.sendq.shift();
-    if (sender === null) return this.#receiveNothing(g);
-    if (watch !== null) watch.passed(this, sender.owner, g, sender.value);
-    g.value = sender.value;
-    sender.value = undefined;
-    ready(sender);
-    return true;
+  #sendToBuffer(value: T): void {
+    watch?.passed(this, "caller", "buffer", value);
+    this.#put(value);
+    this.#receiverPace?.runAhead(this.#count === this.cap >>> 1);
   }
 
-  #receiveNothing(g: Goroutine): boolean {
-    if (!this.#closed) {
-      park(g, this.recvq);
-      return false;
-    }
-    g.value = undefined;
-    return true;
-  }
-
-  /** Sends `value` for `g`. Returns false if `g` has parked. */
-  sendFor(g: Goroutine, value: T): boolean {
-    if (this.#closed) throw new SendOnClosedError();
-    if (!this.offer(value)) {
-      g.value = value;
-      park(g, this.sendq);
-      return false;
-    }
-    g.value = undefined;
-    return true;
-  }
-
-  #pollBuffer(): T {
+  #recvFromBuffer(): T {
     const value = this.#take();
-    if (watch !== null) watch.passed(this, "buffer", currentOwner(), value);
-    const sender = this.sendq.shift();
-    if (sender !== null) {
-      if (watch !== null) watch.passed(this, sender.owner, "buffer", sender.value);
-      this.#put(sender.value as T);
-      sender.value = undefined;
-      if (this.#senderPace === null) ready(sender);
-      else this.#senderPace.ready(sender);
-    } else this.#senderPace?.runAhead(this.#count === this.cap >>> 1);
+    watch?.passed(this, "buffer", "caller", value);
+    if (this.sendq.first !== null) this.#refill();
+    else this.#senderPace?.runAhead(this.#count === this.cap >>> 1);
     return value;
+  }
+
+  /** Moves the value of a waiting sender into the place that has become free. */
+  #refill(): void {
+    const sender = this.sendq.shift();
+    if (sender === null) return;
+    watch?.passed(this, sender, "buffer", sender.value);
+    this.#put(sender.value as T);
+    sender.value = undefined;
+    if (this.#senderPace === null) ready(sender);
+    else this.#senderPace.ready(sender);
   }
 
   #put(value: T): void {
-    if (this.#count === this.#ring.length) this.#grow();
-    this.#ring[(this.#head + this.#count) & (this.#ring.length - 1)] = value;
-    this.#count++;
+    const count = this.#count++;
+    if (count === this.#ring.length) this.#grow();
+    const ring = this.#ring;
+    ring[(this.#head + count) & (ring.length - 1)] = value;
   }
 
   #take(): T {
-    const value = this.#ring[this.#head] as T;
-    this.#ring[this.#head] = undefined;
-    this.#head = (this.#head + 1) & (this.#ring.length - 1);
+    const ring = this.#ring;
+    const head = this.#head;
+    const value = ring[head] as T;
+    ring[head] = undefined;
+    this.#head = (head + 1) & (ring.length - 1);
     this.#count--;
     return value;
   }
 
   #grow(): void {
-    const ring: (T | undefined)[] = [];
-    for (let i = 0; i < this.#count; i++) {
-      ring.push(this.#ring[(this.#head + i) & (this.#ring.length - 1)]);
-    }
-    for (let i = Math.max(4, this.#count * 2) - this.#count; i > 0; i--) ring.push(undefined);
-    this.#ring = ring;
+    this.#ring =
+      this.#ring.length === 0
+        ? [undefined, undefined, undefined, undefined]
+        : doubled(this.#ring, this.#head);
     this.#head = 0;
   }
 
@@ -253,6 +236,28 @@ export class Channel<T> implements Chan<T>, WaitedOn {
       ready(w);
     });
     this.sendq.drain((w) => fail(w, new SendOnClosedError()));
+  }
+
+  // ------------------------------------------------------------------- for generator goroutines
+
+  /** Receives for `g`. Returns true with the value in `g.value`, or false if `g` has parked. */
+  receiveFor(g: Goroutine): boolean {
+    const value = this.poll();
+    if (value === EMPTY) {
+      park(g, this.recvq);
+      return false;
+    }
+    g.value = value === DRAINED ? undefined : value;
+    return true;
+  }
+
+  /** Sends `value` for `g`. Returns false if `g` has parked. */
+  sendFor(g: Goroutine, value: T): boolean {
+    if (this.#closed === true) throw new SendOnClosedError();
+    if (this.offer(value)) return true;
+    g.value = value;
+    park(g, this.sendq);
+    return false;
   }
 
   // ---------------------------------------------------------------------- for async functions
@@ -291,6 +296,14 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   [Symbol.asyncIterator](): ChannelIterator<T> {
     return new ChanIterator<T>(this);
   }
+}
+
+/** Returns a ring of twice the length that starts with the values of a full one. */
+function doubled<T>(full: readonly T[], head: number): (T | undefined)[] {
+  const ring: (T | undefined)[] = [];
+  for (let i = 0; i < full.length; i++) ring.push(full[(head + i) & (full.length - 1)]);
+  for (let i = 0; i < full.length; i++) ring.push(undefined);
+  return ring;
 }
 
 /** Reports whether `ch` is a channel of this thread, made by this copy of the package or another. */

@@ -7,6 +7,7 @@
  * - Observers are called synchronously, while the event takes place.
  */
 
+import { currentOwner } from "./owner.ts";
 import { throwUncaught } from "./platform.ts";
 import type { Owner, WaitedOn, Waiter } from "./waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "./waiter.ts";
@@ -124,6 +125,14 @@ function emit<E extends keyof Observer>(
   }
 }
 
+/** One end of a value's passage through a channel. */
+type Party = Waiter | "caller" | "buffer";
+
+function ownerOf(party: Party): Owner | "buffer" | null {
+  if (party === "caller") return currentOwner();
+  return party === "buffer" ? party : party.owner;
+}
+
 /** Forwards the runtime's events to all observers. */
 class Watch {
   readonly #waits = new WeakMap<Waiter, Wait>();
@@ -159,13 +168,8 @@ class Watch {
     emit("woken", wait, w.value, failed);
   }
 
-  passed(
-    channel: WaitedOn,
-    from: Owner | "buffer" | null,
-    to: Owner | "buffer" | null,
-    value: unknown,
-  ): void {
-    emit("passed", { channel, from, to, value });
+  passed(channel: WaitedOn, from: Party, to: Party, value: unknown): void {
+    emit("passed", { channel, from: ownerOf(from), to: ownerOf(to), value });
   }
 
   stepped(g: Owner | null): void {

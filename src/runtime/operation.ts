@@ -100,12 +100,14 @@ function performerOfOtherCopy(): Goroutine {
 
 /** Returns the iterator for `yield*` after `g` has performed an operation that `completed` or parked it. */
 export function performed<T>(g: Goroutine, completed: boolean): Iterator<Parked, T, unknown> {
-  if (!completed) g.parking = true;
-  else if (!spend()) {
-    g.parking = true;
-    hold(g);
-  }
-  return resultOf<T>(g);
+  if (completed === false) g.parking = true;
+  else if (!spend()) holdParked(g);
+  return g as unknown as Iterator<Parked, T, unknown>;
+}
+
+function holdParked(g: Goroutine): void {
+  g.parking = true;
+  hold(g);
 }
 
 /** Like `performed`, for a completed operation that need not count towards the turn. */

@@ -91,7 +91,11 @@ onTurn(() => {
 export function park(w: Waiter, queue: WaitQueue): void {
   w.since = second >= 0 ? second : coarseSecond();
   queue.push(w);
-  if (watch !== null && !w.isCase) watch.parked(w, queue.reason, [queue.on]);
+  if (watch !== null) reportParked(w, queue);
+}
+
+function reportParked(w: Waiter, queue: WaitQueue): void {
+  if (!w.isCase) watch?.parked(w, queue.reason, [queue.on]);
 }
 
 /** Parks an async function at the end of `queue`, with `value` to hand over, if any. */
@@ -118,7 +122,11 @@ export function ready(w: Waiter): void {
   const { mode } = w;
   if (mode <= START) makeRunnable(w as unknown as Runnable);
   else if (mode >= CALL) (w.resume as Resume)(w);
-  else if (spend() || (isolatesRequests && !simulated)) settle(w);
+  else readyPromise(w);
+}
+
+function readyPromise(w: Waiter): void {
+  if (spend() || (isolatesRequests && !simulated)) settle(w);
   else held.push(w);
 }
 
@@ -131,7 +139,7 @@ export function fail(w: Waiter, error: unknown): void {
 
 /** Makes a goroutine runnable. The run queue counts it towards the turn when it runs. */
 export function makeRunnable(g: Runnable): void {
-  if (simulated) held.push(g);
+  if (simulated === true) held.push(g);
   else enqueue(g);
 }
 
@@ -143,10 +151,12 @@ function resume(wakeable: Wakeable): void {
 function settle(w: Waiter): void {
   const resolve = w.resume as Resume;
   promiseResolved();
-  if (w.mode === VALUE) resolve(w.value);
-  else if (w.mode === VALUE_OK) resolve({ value: w.value, ok: w.ok });
-  else if (w.mode === ITERATION) resolve({ value: w.value, done: !w.ok });
-  else resolve(Promise.reject(w.value));
+  resolve(w.mode === VALUE ? w.value : outcomeOf(w));
+}
+
+function outcomeOf({ mode, value, ok }: Waiter): unknown {
+  if (mode === VALUE_OK) return { value, ok };
+  return mode === ITERATION ? { value, done: !ok } : Promise.reject(value);
 }
 
 // -------------------------------------------------------------------------------------- simulation

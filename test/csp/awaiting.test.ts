@@ -1,5 +1,6 @@
 /** `yield* awaiting(promise)`, which waits for a promise in a generator goroutine. */
 
+import { runInNewContext } from "node:vm";
 import { background, chan, dump, go, type Parked, sleep, withCancel } from "goroutine-kit";
 import { awaiting, send } from "goroutine-kit/gen";
 import { simulate } from "goroutine-kit/testing";
@@ -123,3 +124,8 @@ function resolvers<T>(): { promise: Promise<T>; resolve: (value: T) => void } {
   });
   return { promise, resolve };
 }
+
+it("a generator of another realm runs as a goroutine", async () => {
+  const foreign = runInNewContext("(function* (wait, done) { done(yield* wait); })");
+  expect(await new Promise((done) => go(foreign, awaiting(Promise.resolve(7)), done))).toBe(7);
+});
