@@ -37,15 +37,21 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
 <nav class="programs" aria-label="Programs">${links.join("")}<button type="button" id="share" class="quiet">Copy link</button></nav>
 <noscript><p class="notice">Programs run in your browser and need JavaScript.</p></noscript>
 <div class="bench">
-<section class="editor" aria-label="Program"><pre id="paint" aria-hidden="true">${first}</pre><textarea id="code" spellcheck="false" autocapitalize="off" autocomplete="off" aria-label="The program, in TypeScript">${first}</textarea></section>
+<section aria-label="Program">
+<div class="tools"><button type="button" id="start">Run</button><span id="keys"><kbd>Ctrl</kbd> or <kbd>⌘</kbd> + <kbd>Enter</kbd> runs. <kbd>Esc</kbd>, then <kbd>Tab</kbd> leaves the editor.</span></div>
+<div id="editor" class="editor"><pre id="paint">${first}</pre></div>
+</section>
 <div class="seen">
 <p id="refused" role="alert" hidden></p>
+<p id="shared" class="notice" role="status" hidden>This program came with the link. Read it, then press Run. Programs can reach neither the network nor this site's storage.</p>
+<div id="results">
 <section aria-labelledby="sum"><h2 id="sum">A hundred seeds</h2><ol id="outcomes"></ol></section>
 <section aria-labelledby="run"><div class="head"><h2 id="run">Seed 0</h2><button type="button" id="next">Next seed</button></div>
 <pre id="output" role="log" tabindex="0" aria-label="Output"></pre>
 <div id="timeline" class="timeline" tabindex="0" role="region" aria-label="What each goroutine did"></div>
 <p id="cut" hidden></p>
 ${TIMELINE_LEGEND}</section>
+</div>
 </div>
 </div>`,
   };

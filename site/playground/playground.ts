@@ -1,66 +1,82 @@
 /**
  * The script of the playground: runs the program under one seed and shows its timeline, then tries many seeds.
  *
- * Invariant: the URL contains the program and the seed, so a copied link shows the same run.
+ * Invariants:
+ * - The URL contains the program and the seed, so a copied link shows the same run.
+ * - Code from a link does not run, even when edited, until the reader asks for it.
  */
 
 import { byId, copy, html } from "../browser/dom.ts";
-import { paint } from "./paint.ts";
+import { Editor } from "./editor.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
+import { runInSandbox } from "./sandbox.ts";
 import { fromHash, toHash } from "./share.ts";
 import { drawTimeline, MAX_DRAWN } from "./timeline.ts";
-import type { Answer, Counted, Order } from "./worker.ts";
+import type { Answer, Counted } from "./worker.ts";
 
-/** Defined by the build: the worker's code, and the programs that a URL can name. */
-declare const PLAYGROUND_WORKER: string;
+/** Defined by the build: the programs that a URL can name. */
 declare const PROGRAMS: readonly ReadyProgram[];
 
 const SEEDS = 100;
 const MAX_OUTCOMES = 12;
-/** A worker that is silent for longer is stuck in a loop without an await, and is terminated. */
-const SILENCE_MS = 5000;
 const TYPING_MS = 350;
 
 class Playground {
-  readonly #editor: HTMLTextAreaElement = byId("code");
-  readonly #workerAddress: string;
-  #worker: Worker | null = null;
-  #order = 0;
+  readonly #editor = new Editor(byId("editor"), {
+    typed: () => this.#typed(),
+    run: () => this.#show(this.#seed),
+  });
   #seed = 0;
   #recorded: Recorded | null = null;
-  #guard = 0;
+  #stopRun = (): void => {};
   #typing = 0;
 
   constructor() {
-    // From a blob, since browsers refuse to load workers from files.
-    const program = new Blob([PLAYGROUND_WORKER], { type: "text/javascript" });
-    this.#workerAddress = URL.createObjectURL(program);
-    this.#editor.addEventListener("input", () => this.#typed());
+    byId("start").addEventListener("click", () => this.#show(this.#seed));
     byId("next").addEventListener("click", () => this.#show(this.#seed + 1));
     byId("share").addEventListener("click", () => {
       this.#share().catch(reportError);
     });
     addEventListener("hashchange", () => {
-      this.#readAddress().catch(reportError);
+      // The skip link changes the hash too.
+      if (location.hash !== "#main") this.#open();
     });
     new ResizeObserver(() => this.#draw()).observe(byId("timeline"));
-    this.#readAddress().catch(reportError);
+    this.#open();
+  }
+
+  #open(): void {
+    this.#stop();
+    this.#readAddress().catch((error: Error) => {
+      this.#load("", 0);
+      this.#refuse(error.message);
+    });
   }
 
   async #readAddress(): Promise<void> {
     const shared = await fromHash(location.hash);
-    const known = PROGRAMS.find(({ id }) => id === shared?.example);
-    const first = PROGRAMS[0];
-    if (known !== undefined) this.#load(known.source, shared?.seed ?? 0);
-    else if (shared?.code) this.#load(shared.code, shared.seed);
-    else if (first !== undefined) this.#load(first.source, first.seed ?? 0);
+    if (shared?.example === "") {
+      this.#load(shared.code, shared.seed);
+      byId("shared").hidden = false;
+      return;
+    }
+    const known = shared ? PROGRAMS.find(({ id }) => id === shared.example) : PROGRAMS[0];
+    if (known === undefined) {
+      throw new Error(`There is no example "${shared?.example}". The link may be truncated.`);
+    }
+    this.#load(known.source, shared?.seed ?? known.seed ?? 0);
+    this.#show(this.#seed);
   }
 
   async #writeAddress(): Promise<void> {
-    const code = this.#editor.value;
+    const code = this.#editor.text;
     const example = PROGRAMS.find(({ source }) => source === code)?.id ?? "";
     history.replaceState(null, "", await toHash({ example, code, seed: this.#seed }));
+    this.#markCurrent(example);
+  }
+
+  #markCurrent(example: string): void {
     for (const link of document.querySelectorAll<HTMLAnchorElement>(".programs a")) {
       const isShown = link.hash.split("&")[0] === `#example=${example}`;
       if (isShown) link.setAttribute("aria-current", "true");
@@ -73,67 +89,49 @@ class Playground {
     await copy(location.href, byId("share"), "Copy it from the address bar");
   }
 
+  /** Shows a program without running it. */
   #load(code: string, seed: number): void {
-    this.#editor.value = code;
-    paint(this.#editor, byId("paint"));
-    this.#show(seed);
+    this.#stop();
+    this.#editor.load(code);
+    [this.#seed, this.#recorded] = [seed, null];
+    this.#markCurrent("");
+    this.#refuse("");
+    for (const id of ["outcomes", "output", "timeline", "cut"]) byId(id).replaceChildren();
+    byId("sum").textContent = "A hundred seeds";
+    byId("run").textContent = `Seed ${seed}`;
+    for (const id of ["shared", "results"]) byId(id).hidden = true;
   }
 
   #typed(): void {
-    paint(this.#editor, byId("paint"));
+    this.#stop();
+    if (byId("shared").hidden) this.#typing = window.setTimeout(() => this.#show(0), TYPING_MS);
+  }
+
+  #stop(): void {
     clearTimeout(this.#typing);
-    this.#typing = window.setTimeout(() => this.#show(0), TYPING_MS);
+    this.#stopRun();
   }
 
   #show(seed: number): void {
+    this.#stop();
     this.#seed = seed;
+    byId("shared").hidden = true;
+    byId("results").hidden = false;
     this.#writeAddress().catch(reportError);
-    this.#run();
-  }
-
-  // --------------------------------------------------------------------------------- asking the worker
-
-  #run(): void {
-    this.#order++;
-    if (this.#worker === null) {
-      this.#worker = new Worker(this.#workerAddress);
-      this.#worker.onmessage = ({ data }: MessageEvent<Answer>) => this.#take(data);
-    }
-    const order = {
-      order: this.#order,
-      source: this.#editor.value,
-      seed: this.#seed,
-      seeds: SEEDS,
-    };
-    this.#worker.postMessage(order satisfies Order);
-    this.#watch();
-  }
-
-  #watch(): void {
-    clearTimeout(this.#guard);
-    this.#guard = window.setTimeout(() => {
-      this.#worker?.terminate();
-      this.#worker = null;
-      this.#refuse(
-        "The program was stopped after 5 seconds: it has a loop without an await, which never lets other goroutines run.",
-      );
-    }, SILENCE_MS);
+    const order = { source: this.#editor.text, seed, seeds: SEEDS };
+    this.#stopRun = runInSandbox(order, (answer) => this.#take(answer));
   }
 
   #take(answer: Answer): void {
-    if (answer.order !== this.#order) return;
-    if (answer.kind === "recorded") this.#watch();
-    else clearTimeout(this.#guard);
-    if (answer.kind === "refused") return this.#refuse(answer.reason);
-    this.#refuse("");
-    if (answer.kind === "outcomes") return this.#showOutcomes(answer.outcomes, answer.seeds);
-    this.#recorded = answer.recorded;
-    this.#showRun(answer.recorded);
+    if (answer.kind === "refused") this.#refuse(answer.reason, answer.line);
+    if (answer.kind === "outcomes") this.#showOutcomes(answer.outcomes, answer.seeds);
+    if (answer.kind === "recorded") this.#showRun(answer.recorded);
   }
 
   // ------------------------------------------------------------------------------- showing the answers
 
-  #refuse(reason: string): void {
+  #refuse(reason: string, line?: number): void {
+    this.#editor.mark(reason, line);
     const place = byId("refused");
     place.textContent = reason;
     place.hidden = reason === "";
@@ -161,7 +159,11 @@ class Playground {
     return html("li", {}, button);
   }
 
-  #showRun({ seed, lines, failure }: Recorded): void {
+  #showRun(recorded: Recorded): void {
+    const { seed, lines, failure, line } = recorded;
+    this.#recorded = recorded;
+    this.#refuse("");
+    this.#editor.mark(failure, line);
     byId("run").textContent = `Seed ${seed}`;
     const output = byId("output");
     output.replaceChildren(lines.map((line) => `${line}\n`).join(""));

@@ -6,8 +6,10 @@ import * as gen from "../../src/gen.ts";
 import * as kit from "../../src/index.ts";
 import * as pipeline from "../../src/pipeline/index.ts";
 import * as sync from "../../src/sync/index.ts";
+import { randomUnit } from "../../src/testing/index.ts";
 import * as threading from "../../src/threading/index.ts";
 import * as time from "../../src/time/index.ts";
+import { textOf } from "./print.ts";
 
 /** Runs the program once and calls `print` for each line of output. */
 export type Program = (print: (line: string) => void) => unknown;
@@ -36,6 +38,20 @@ const REAL_TIME: Readonly<Record<string, string>> = {
   process: "a web page has no process",
 };
 
+/** `Math` with random numbers from the seed, so that a seed repeats its run. */
+const SEEDED_MATH: unknown = Object.create(Math, { random: { value: randomUnit } });
+
+/** The number of lines that `new Function` puts before the program. */
+export const HEADER_LINES = 2;
+
+/** The line of the program at which `error` arose, if the parser or the stack names it. */
+export function lineOf(error: unknown): number | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if (error instanceof SyntaxError && "loc" in error) return (error.loc as { line: number }).line;
+  const line = /playground-program:(\d+)/.exec(error.stack ?? "")?.[1];
+  return line === undefined ? undefined : Number(line) - HEADER_LINES;
+}
+
 /**
  * Compiles `source`.
  *
@@ -48,28 +64,42 @@ export function compile(source: string): Program {
     preserveDynamicImport: true,
   });
   const names = Object.keys(REAL_TIME);
-  const program = functionOf(["require", "exports", "console", ...names], code);
+  const program = functionOf(["require", "exports", "console", "Math", ...names], code);
   return (print) => {
     let start: (() => unknown) | null = null;
     const main = (fn: () => unknown): void => {
       start = fn;
     };
-    program(requirer(main), {}, consoleOf(print), ...names.map(explained));
+    program(requirer(main), {}, consoleOf(print), SEEDED_MATH, ...names.map(explained));
     if (start === null) throw new ProgramError("the program never calls main(async () => { ... })");
     return (start as () => unknown)();
   };
 }
 
 function functionOf(parameters: readonly string[], body: string): (...args: unknown[]) => void {
-  try {
-    // The reader's own program, in a worker of its own.
+  // The block lets a program declare a `fetch` or `process` of its own.
+  const build = (code: string) =>
     // oxlint-disable-next-line typescript/no-implied-eval
-    return new Function(...parameters, body) as (...args: unknown[]) => void;
+    new Function(...parameters, `"use strict";{${code}\n}\n//# sourceURL=playground-program`);
+  try {
+    return build(body) as (...args: unknown[]) => void;
   } catch (error) {
-    if (!/\busing\b/.test(body)) throw error;
+    if (supportsUsing()) throw error;
+    // Throws the program's own mistake, if it has one.
+    build(body.replace(/\b(?:await +)?using(?= +[\p{ID_Continue}$]+\s*(?:=|of\b))/gu, "const"));
     throw new ProgramError(
       "this browser does not support `using` yet (Chrome 134 and Firefox 141 do): call release(), unlock() or cancel() in a finally block instead",
     );
+  }
+}
+
+function supportsUsing(): boolean {
+  try {
+    // oxlint-disable-next-line typescript/no-implied-eval
+    new Function("using resource = null;");
+    return true;
+  } catch {
+    return false;
   }
 }
 
@@ -86,16 +116,6 @@ function requirer(main: (fn: () => unknown) => void): (name: string) => object {
 function consoleOf(print: (line: string) => void): object {
   const write = (...values: readonly unknown[]) => print(values.map(textOf).join(" "));
   return { log: write, info: write, warn: write, error: write, debug: write };
-}
-
-function textOf(value: unknown): string {
-  if (typeof value !== "object" || value === null) return String(value);
-  if (value instanceof Error) return String(value);
-  try {
-    return JSON.stringify(value);
-  } catch {
-    return "an object with a circular reference";
-  }
 }
 
 /** Stands in for a real-time function, and throws an explanation when it is used. */

@@ -23,7 +23,7 @@ const STARTERS: readonly Omit<ReadyProgram, "source">[] = [
 export function starters(source: (path: string) => string): ReadyProgram[] {
   return STARTERS.map((starter) => ({
     ...starter,
-    source: source(`site/playground/programs/${starter.id}.ts`),
+    source: source(`site/playground/programs/${starter.id}.ts`).replaceAll("\r\n", "\n"),
   }));
 }
 

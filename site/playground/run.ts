@@ -8,7 +8,7 @@ import type { GoroutineInfo, Observer, Passage, WaitInfo } from "../../src/obser
 import { observe } from "../../src/observe/index.ts";
 import { now } from "../../src/runtime/clock.ts";
 import { simulate } from "../../src/testing/index.ts";
-import type { Program } from "./program.ts";
+import { lineOf, type Program } from "./program.ts";
 
 /** The limit for programs that never end. */
 const MAX_STEPS = 20_000;
@@ -39,6 +39,8 @@ export interface Outcome {
   readonly lines: readonly string[];
   /** The error; empty if there was none. */
   readonly failure: string;
+  /** The line of the program that threw it, if known. */
+  readonly line?: number | undefined;
 }
 
 /** The recording of a run. */
@@ -64,7 +66,11 @@ export async function run(program: Program, seed: number): Promise<Outcome> {
     await simulate(seed, start, { maxSteps: MAX_STEPS });
     return { lines, failure: "" };
   } catch (error) {
-    return { lines, failure: describeFailure(error as Error) };
+    return {
+      lines,
+      failure: describeFailure(error as Error),
+      line: lineOf((error as Error).cause),
+    };
   }
 }
 
@@ -199,9 +205,10 @@ function doingOf(reason: string): Doing {
 
 const LONGEST_TEXT = 12;
 
-/** A value shortened to fit beside an arrow; for an object, its property values. */
+/** A value shortened to fit beside an arrow; for an object, its primitive property values. */
 function shortened(value: unknown): string {
   const parts = typeof value === "object" && value !== null ? Object.values(value) : [value];
-  const text = parts.map((part) => String(part)).join(", ");
+  const plain = parts.filter((part) => typeof part !== "object" || part === null);
+  const text = plain.map(String).join(", ");
   return text.length > LONGEST_TEXT ? `${text.slice(0, LONGEST_TEXT - 1)}…` : text;
 }

@@ -15,17 +15,31 @@ export async function toHash({ example, code, seed }: Shared): Promise<string> {
   return `#${what}${seed === 0 ? "" : `&seed=${seed}`}`;
 }
 
-/** Decodes a URL; undefined if it contains no program or a truncated one. */
+const LARGEST_SEED = 0xffff_ffff;
+
+/**
+ * Decodes a URL; undefined if it names no program.
+ *
+ * @throws {Error} (as a rejection) with a sentence for the reader, if the link is damaged.
+ */
 export async function fromHash(hash: string): Promise<Shared | undefined> {
   const fields = new URLSearchParams(hash.slice(1));
-  const seed = Number(fields.get("seed") ?? 0);
-  const [example, packed] = [fields.get("example") ?? "", fields.get("code") ?? ""];
-  if (!Number.isInteger(seed) || seed < 0 || (example === "" && packed === "")) return undefined;
+  if (!fields.has("example") && !fields.has("code")) return undefined;
+  const [example, digits] = [fields.get("example") ?? "", fields.get("seed") ?? "0"];
+  const seed = Number(digits);
+  if (!/^\d+$/.test(digits) || seed > LARGEST_SEED) {
+    throw new Error(
+      `The seed in this link is "${digits}", not a whole number from 0 to ${LARGEST_SEED}.`,
+    );
+  }
   if (example !== "") return { example, code: "", seed };
-  return unpack(packed).then(
-    (code) => ({ example, code, seed }),
-    () => undefined,
-  );
+  const code = await unpack(fields.get("code") ?? "").catch((cause: unknown) => {
+    throw new Error(
+      "This link is truncated or damaged. Ask for the whole link, or choose a program above.",
+      { cause },
+    );
+  });
+  return { example, code, seed };
 }
 
 async function pack(text: string): Promise<string> {

@@ -1,10 +1,9 @@
-/** The worker of the playground: runs one program at a time, first under the given seed, then under many. */
+/** The worker of the playground: runs one program, first under the given seed, then under many. */
 
-import { compile } from "./program.ts";
+import { compile, HEADER_LINES, lineOf } from "./program.ts";
 import { type Recorded, record, run } from "./run.ts";
 
 export interface Order {
-  readonly order: number;
   readonly source: string;
   readonly seed: number;
   /** The most seeds to try. */
@@ -20,29 +19,28 @@ export interface Counted {
 }
 
 export type Answer =
-  | { readonly order: number; readonly kind: "recorded"; readonly recorded: Recorded }
+  | { readonly kind: "started" }
+  | { readonly kind: "recorded"; readonly recorded: Recorded }
   | {
-      readonly order: number;
       readonly kind: "outcomes";
       readonly seeds: number;
       readonly outcomes: readonly Counted[];
     }
-  | { readonly order: number; readonly kind: "refused"; readonly reason: string };
+  | { readonly kind: "refused"; readonly reason: string; readonly line?: number | undefined };
 
 /** No further seeds are tried after this time. */
 const PATIENCE_MS = 2000;
 
-let latest = 0;
-
-async function carryOut({ order, source, seed, seeds }: Order): Promise<void> {
+async function carryOut({ source, seed, seeds }: Order): Promise<void> {
   const tell = (answer: Answer) => self.postMessage(answer);
+  tell({ kind: "started" });
   try {
     const program = compile(source);
-    tell({ order, kind: "recorded", recorded: await record(program, seed) });
+    tell({ kind: "recorded", recorded: await record(program, seed) });
     const outcomes = new Map<string, Counted>();
     const begun = performance.now();
     let tried = 0;
-    while (tried < seeds && latest === order && performance.now() - begun < PATIENCE_MS) {
+    while (tried < seeds && performance.now() - begun < PATIENCE_MS) {
       const { lines, failure } = await run(program, tried);
       const text = [...lines, failure.split("\n")[0] ?? ""]
         .filter((line) => line !== "")
@@ -52,19 +50,25 @@ async function carryOut({ order, source, seed, seeds }: Order): Promise<void> {
         outcomes.set(text, { text, failed: failure !== "", seed: tried, count: 1 });
       else known.count++;
       tried++;
-      // Lets newer orders arrive.
-      if (tried % 10 === 0) await new Promise((turn) => setTimeout(turn));
     }
     const sorted = [...outcomes.values()].sort((one, other) => other.count - one.count);
-    tell({ order, kind: "outcomes", seeds: tried, outcomes: sorted });
+    tell({ kind: "outcomes", seeds: tried, outcomes: sorted });
   } catch (error) {
-    tell({ order, kind: "refused", reason: String(error) });
+    tell({ kind: "refused", reason: String(error), line: lineOf(error) ?? syntaxLineOf(error) });
   }
 }
 
-let before: Promise<void> = Promise.resolve();
+/** The engine gives the line of its own syntax errors, such as a name declared twice, only in an error event. */
+function syntaxLineOf(error: unknown): number | undefined {
+  if (!(error instanceof SyntaxError)) return undefined;
+  let line: number | undefined;
+  const note = (event: ErrorEvent): void => {
+    event.preventDefault();
+    line = event.lineno - HEADER_LINES;
+  };
+  self.addEventListener("error", note, { once: true });
+  reportError(error);
+  return line;
+}
 
-self.onmessage = ({ data }: MessageEvent<Order>) => {
-  latest = data.order;
-  before = before.then(() => (latest === data.order ? carryOut(data) : undefined));
-};
+self.onmessage = ({ data }: MessageEvent<Order>) => carryOut(data);

@@ -1,7 +1,12 @@
 // The playground in a real browser.
 
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { toHash } from "../../../site/playground/share.ts";
 import { hasBrowser, openSite, type Site } from "../open-site.ts";
 
 if (!hasBrowser) console.log("not run: the playground, since there is no Chromium");
@@ -13,6 +18,16 @@ async function outcomes(page: Page, sum: RegExp): Promise<string[]> {
     sum.source,
   );
   return page.$$eval("#outcomes code", (codes) => codes.map((code) => code.textContent ?? ""));
+}
+
+/** A program whose `main` has this body, from line 3 on. */
+function program(body: string): string {
+  return `import { main } from "goroutine-kit";\nmain(async () => {\n${body}\n});`;
+}
+
+async function type(page: Page, text: string): Promise<void> {
+  await page.press("#code", "ControlOrMeta+a");
+  await page.keyboard.insertText(text);
 }
 
 describe.runIf(hasBrowser)("the playground", () => {
@@ -39,17 +54,128 @@ describe.runIf(hasBrowser)("the playground", () => {
   it("runs edited code, and restores it from the URL", async () => {
     const { page } = await site.open("playground.html#example=philosophers&seed=1");
     await page.waitForSelector('#output:has-text("all goroutines are asleep - deadlock!")');
-    await page.fill(
-      "#code",
-      `import { main } from "goroutine-kit";\nmain(() => console.log("✓ mine"));`,
-    );
+    await type(page, `import { main } from "goroutine-kit";\nmain(() => console.log("✓ mine"));`);
     expect(await outcomes(page, /one outcome$/)).toEqual(["✓ mine"]);
     const address = page.url();
     expect(address).toContain("#code=");
     const other = await site.open(address);
+    await other.page.waitForSelector("#shared");
+    await other.page.click("#start");
     expect(await outcomes(other.page, /one outcome$/)).toEqual(["✓ mine"]);
-    expect(await other.page.inputValue("#code")).toContain("✓ mine");
+    expect(await other.page.textContent("#code")).toContain("✓ mine");
   });
+
+  it("runs shared code only after Run, even if it is edited", async () => {
+    const hash = await toHash({ example: "", code: program("console.log(6 * 7);"), seed: 5 });
+    const { page } = await site.open(`playground.html${hash}`);
+    await page.waitForSelector("#shared");
+    await page.clock.install();
+    await page.press("#code", "Enter");
+    await page.clock.runFor(2000);
+    expect([page.frames().length, await page.textContent("#output")]).toEqual([1, ""]);
+    await page.press("#code", "ControlOrMeta+Enter");
+    expect(await outcomes(page, /one outcome$/)).toEqual(["42"]);
+    expect(await page.textContent("#run")).toBe("Seed 5");
+    await page.close();
+  });
+
+  it("gives a program neither the network nor the site's storage", async () => {
+    const requests: unknown[] = [];
+    const server = createServer(({ url }, response) => {
+      requests.push(url);
+      response
+        .writeHead(200, { "access-control-allow-origin": "*", "content-type": "text/javascript" })
+        .end();
+    }).listen(0, "127.0.0.1");
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const { page } = await site.open("playground.html");
+    await type(
+      page,
+      program(`
+      self.fetch("${url}/fetch").catch(() => {});
+      import("${url}/import").catch(() => {});
+      try { new WebSocket("${url}/socket"); } catch {}
+      for (const attempt of [
+        () => { const request = new XMLHttpRequest(); request.open("GET", "${url}/xhr", false); request.send(); },
+        () => importScripts("${url}/script"),
+        () => indexedDB.open("site"),
+        () => caches.keys(),
+      ]) try { attempt(); console.log("allowed"); } catch { console.log("refused"); }
+      console.log(origin);`),
+    );
+    expect(await outcomes(page, /one outcome$/)).toEqual([`${"refused ⏎ ".repeat(4)}null`]);
+    await page.evaluate((address) => fetch(address).then(() => {}), `${url}/page`);
+    expect(requests).toEqual(["/page"]);
+    await page.close();
+  });
+
+  it("marks the line of an error until it is corrected", async () => {
+    const { page } = await site.open("playground.html");
+    for (const wrong of ["const = 1;", "let a = 2;", "a.b.c();"]) {
+      await type(page, program(`let a = 1; // using a channel\n${wrong}`));
+      const marked = async () =>
+        (await page.locator(".cm-lintRange-error").allTextContents()).join("");
+      await expect.poll(marked, { timeout: 20_000 }).toBe(wrong);
+      expect(await page.textContent("#refused")).not.toContain("browser");
+    }
+    await page.keyboard.press("ArrowUp");
+    await page.keyboard.press("Home");
+    await page.keyboard.insertText("console.log(new Set([a])); // ");
+    await page.waitForSelector('#output:has-text("Set(1) {1}")');
+    expect(await page.locator(".cm-lintRange-error").count()).toBe(0);
+    await page.close();
+  });
+
+  it("numbers and indents lines", async () => {
+    const { page } = await site.open("playground.html");
+    await type(page, "if (true) {");
+    await page.keyboard.type("\nx;\n}");
+    expect(await page.locator(".cm-line").allTextContents()).toEqual(["if (true) {", "  x;", "}"]);
+    expect(await page.textContent(".cm-lineNumbers")).toMatch(/123$/);
+    await page.close();
+  });
+
+  it("says what is wrong with a link, and keeps it in the address bar", async () => {
+    const whole = await toHash({ example: "", code: program(""), seed: 0 });
+    const { page } = await site.open("playground.html");
+    for (const [hash, reason] of [
+      [whole.slice(0, -8), "truncated or damaged"],
+      ["#example=philo", "no example"],
+      ["#code=", "truncated or damaged"],
+      [`${whole}&seed=-1`, "not a whole number"],
+    ]) {
+      await page.goto(`${site.address}playground.html${hash}`);
+      await page.waitForSelector(`#refused:has-text("${reason}")`);
+      expect([new URL(page.url()).hash, await page.textContent("#code")]).toEqual([hash, ""]);
+    }
+    await page.close();
+  });
+
+  it("runs a corrected program while the endless loop before it still spins", async () => {
+    const { page } = await site.open("playground.html");
+    const spinning = page.waitForEvent("console", (message) => message.text() === "spinning");
+    await type(page, program(`self.console.log("spinning"); for (;;);`));
+    await spinning;
+    await type(page, program(`console.log("corrected");`));
+    expect(await outcomes(page, /one outcome$/)).toEqual(["corrected"]);
+    expect(await page.isVisible("#refused")).toBe(false);
+    await page.close();
+  });
+
+  it.for(["ts", "threads"])(
+    "opens the small Raft (%s) from its page, also as a file",
+    async (name) => {
+      const { page } = await site.open(pathToFileURL(`${site.folder}/examples/27-raft.html`).href);
+      await page.click("[for=view-typescript]");
+      await page.click(`.heads .${name} a`);
+      expect(await outcomes(page, /^\d+ seeds/)).toEqual([
+        expect.stringMatching(/all nodes have stopped$/),
+      ]);
+      await page.close();
+    },
+  );
 
   it("says where the link is if it may not use the clipboard", async () => {
     const { page, faults } = await site.open("playground.html");
@@ -69,7 +195,7 @@ describe.runIf(hasBrowser)("the playground", () => {
 
   it("stops a program that blocks the event loop, and then runs another", async () => {
     const { page } = await site.open("playground.html");
-    await page.fill("#code", `import { main } from "goroutine-kit";\nmain(() => { for (;;); });`);
+    await type(page, `import { main } from "goroutine-kit";\nmain(() => { for (;;); });`);
     await page.waitForSelector('#refused:has-text("loop without an await")');
     await page.click('.programs a:has-text("Philosophers")');
     await page.waitForSelector("#refused", { state: "hidden" });

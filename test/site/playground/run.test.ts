@@ -39,6 +39,34 @@ describe("a program of the playground", () => {
   });
 
   it.for([
+    [`new Map([["a", new Set([1, 2])]])`, `Map(1) {"a" => Set(2) {1, 2}}`],
+    ["{ big: 1n, none: undefined, nan: NaN }", `{"big":1n,"none":undefined,"nan":NaN}`],
+    ["[new Error('e'), /x/, new Uint8Array(2)]", "[Error: e,/x/,Uint8Array [0,0]]"],
+    ["((list) => (list.push(list), list))([1])", "[1,[Circular]]"],
+    ["Promise.resolve(), Object.create(null)", "Promise {} {}"],
+  ])("prints %s", async ([value, text]) => {
+    expect((await run(main(`console.log(${value});`), 0)).lines).toEqual([text]);
+  });
+
+  it.for(["// using a channel", "using held = null;"])(
+    "has its own mistake named after %s",
+    (line) => {
+      expect(() => main(`${line}\nlet a = 1; let a = 2;`)).toThrow(/already been declared/);
+    },
+  );
+
+  it("may declare a fetch of its own", async () => {
+    const source = `import { main } from "goroutine-kit"; const fetch = 1; main(() => console.log(fetch));`;
+    expect((await run(compile(source), 0)).lines).toEqual(["1"]);
+  });
+
+  it("draws Math.random from the seed", async () => {
+    const program = main("console.log(Math.floor(Math.random() * 1e9));");
+    expect(await run(program, 1)).toEqual(await run(program, 1));
+    expect(await run(program, 1)).not.toEqual(await run(program, 2));
+  });
+
+  it.for([
     ["await chan().recv();", /^fatal error: all goroutines are asleep - deadlock!\n\ngoroutine 1 /],
     [`throw new RangeError("too far");`, /^RangeError: too far$/],
     ["setTimeout(() => {}, 5);", /^ProgramError: setTimeout: .* use sleep\(ms\)/],

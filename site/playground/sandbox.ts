@@ -1,0 +1,54 @@
+/**
+ * The sandbox of a program: a worker inside a hidden frame.
+ *
+ * Invariants:
+ * - The frame has no origin, so the site's storage is closed to it, and its policy forbids all requests. The worker
+ *   inherits both.
+ * - The program runs only in the worker. The frame could still send a request by navigating itself.
+ * - Each run has its own sandbox, so neither an endless loop nor a changed global affects the next.
+ */
+
+import { html } from "../browser/dom.ts";
+import type { Answer, Order } from "./worker.ts";
+
+/** Defined by the build: the worker's code. */
+declare const PLAYGROUND_WORKER: string;
+
+const FRAME = `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline' 'unsafe-eval'; worker-src blob:">
+<script>
+onmessage = ({ source, data: { code, order }, ports: [port] }) => {
+  if (source !== parent) return;
+  const worker = new Worker(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
+  worker.onmessage = ({ data }) => port.postMessage(data);
+  worker.onerror = ({ message }) => port.postMessage({ kind: "refused", reason: message || "This browser could not start the program." });
+  worker.postMessage(order);
+};
+</script>`;
+
+/** The time after which a silent worker counts as stuck. */
+const SILENCE_MS = 5000;
+const STUCK = `The program was stopped after ${SILENCE_MS / 1000} seconds: it probably has a loop without an await, which never lets other goroutines run.`;
+
+/** Runs `order` and passes on its answers. The returned function ends the run; no answer follows it. */
+export function runInSandbox(order: Order, take: (answer: Answer) => void): () => void {
+  const frame = html("iframe", { sandbox: "allow-scripts", srcdoc: FRAME, hidden: "" });
+  const { port1, port2 } = new MessageChannel();
+  let guard = 0;
+  const stop = (): void => {
+    clearTimeout(guard);
+    port1.onmessage = null;
+    port1.close();
+    frame.remove();
+  };
+  const hear = (answer: Answer): void => {
+    clearTimeout(guard);
+    if (answer.kind === "outcomes" || answer.kind === "refused") stop();
+    else guard = window.setTimeout(() => hear({ kind: "refused", reason: STUCK }), SILENCE_MS);
+    take(answer);
+  };
+  port1.onmessage = ({ data }: MessageEvent<Answer>) => hear(data);
+  frame.onload = () =>
+    frame.contentWindow?.postMessage({ code: PLAYGROUND_WORKER, order }, "*", [port2]);
+  document.body.append(frame);
+  return stop;
+}
