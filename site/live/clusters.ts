@@ -17,6 +17,8 @@ import {
   toHash,
 } from "./actions.ts";
 import { History, sameUntilMs, sentUntil } from "./history.ts";
+import { Logs } from "./logs.ts";
+import { missingMajority } from "./majority.ts";
 import type { NodeCode } from "./node-code.ts";
 import { Panel } from "./panel.ts";
 import { Playback } from "./playback.ts";
@@ -66,6 +68,7 @@ class Clusters {
   #failure = "";
   readonly #histories: readonly History[];
   readonly #rings: readonly Ring[];
+  readonly #logs: readonly Logs[];
   readonly #panels: readonly Panel[];
   readonly #playback: Playback;
   readonly #timeLine: TimeLine;
@@ -98,9 +101,11 @@ class Clusters {
           toggleLink: (one, other, slow) => this.#toggleLink(one, other, slow),
         }),
     );
+    this.#logs = this.#histories.map((history) => new Logs(history, NAMES[history.twin]));
     this.#panels = this.#histories.map((history) => new Panel(history, NODE_CODE));
     for (const [i, twin] of TWINS.entries()) {
       byId(`${twin}-ring`).append(this.#rings[i]?.element ?? "");
+      byId(`${twin}-logs`).append(this.#logs[i]?.element ?? "");
       byId(`${twin}-panel`).append(this.#panels[i]?.element ?? "");
     }
     this.#timeLine = new TimeLine(
@@ -207,6 +212,7 @@ class Clusters {
     const [links, members] = [this.#links(), this.#members()];
     for (const [side, ring] of this.#rings.entries()) {
       ring.draw(ms, node, links, members);
+      this.#logs[side]?.draw(ms);
       this.#panels[side]?.draw({
         ms,
         node,
@@ -232,6 +238,7 @@ class Clusters {
       "text",
       this.#failure || (this.#story.findLast(({ t }) => t <= ms)?.text ?? ""),
     );
+    set(byId("majority"), "text", missingMajority(this.#moments(), members, links));
     set(byId("who"), "text", `Node ${node}`);
     set(byId("power"), "text", isDown ? "Power on" : "Power off");
     set(byId("net"), "text", isCutOff ? "Reconnect" : "Cut off");

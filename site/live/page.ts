@@ -31,6 +31,11 @@ export function clusters(): string {
 <figure class="threads" id="threads-ring"><figcaption>Threads</figcaption></figure>
 </div>
 <p id="story" aria-live="polite">The clusters are starting.</p>
+<p id="majority" role="status"></p>
+<div class="pair logs">
+<div class="go" id="go-logs"></div>
+<div class="threads" id="threads-logs"></div>
+</div>
 <div class="pair panels">
 <div class="go" id="go-panel"></div>
 <div class="threads" id="threads-panel"></div>
@@ -62,6 +67,6 @@ const LEGEND = `<div class="about">
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><rect x="-5" y="-5" width="10" height="10" class="l-disc"/></svg></dt><dd>message with log entries</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="3" class="l-disc"/></svg></dt><dd>heartbeat</dd></div>
 </dl>
-<p>In a log, · is the empty entry with which a leader begins its term, and ± is a change of members. The numbers above the time line are new leaders; the marks below it are actions and commits.</p>
+<p>In a log, t2 marks an entry of term 2, · is the empty entry with which a leader begins its term, and ± is a change of members. The numbers above the time line are new leaders; the marks below it are actions and commits.</p>
 <p>Click a node to look inside it, or a link to cut it; shift-click a link to slow it down. Keys: <kbd>space</kbd> plays, <kbd>←</kbd> <kbd>→</kbd> step, <kbd>1</kbd> to <kbd>5</kbd> choose a node, <kbd>w</kbd> writes, <kbd>k</kbd> turns the node off or on, <kbd>c</kbd> cuts it off or reconnects it, <kbd>m</kbd> removes or adds it.</p>
 </div>`;

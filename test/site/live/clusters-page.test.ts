@@ -85,6 +85,37 @@ describe.runIf(hasBrowser)("the clusters page", () => {
     await page.close();
   });
 
+  it("says when no majority is left, until one is back", async () => {
+    const { page } = await site.open("clusters.html");
+    for (const [actions, notice] of [
+      ["700k1/700k2/700k3", /^No majority is left: it takes 3 of 5, and 2 have power/],
+      ["700k1/700k2/700k3/800s1", /^$/],
+      ["700k1/700c2/700c3", /too many links are cut/],
+      ["700k1/700k2/700c34", /^$/],
+      ["700x2/1200k1/1200k4", /3 of 4, and 2 have power/],
+    ] as const) {
+      await page.goto(`${site.address}clusters.html#7/${actions}/@1300`);
+      await expect.poll(() => page.textContent("#majority"), { timeout: 20_000 }).toMatch(notice);
+    }
+    await page.close();
+  });
+
+  it("shows conflicting entries in one column, each with its term", async () => {
+    const split = "1000c13/1000c14/1000c15/1000c23/1000c24/1000c25";
+    const { page } = await site.open(`clusters.html#41/700w/${split}/1080w1/@1950`);
+    for (const side of ["go", "threads"]) {
+      const third = page.locator(`#${side}-logs tr > :nth-child(4)`);
+      await expect
+        .poll(() => third.allTextContents(), { timeout: 20_000 })
+        .toEqual(["3", "b t1", "b t1", "· t2", "· t2", "· t2"]);
+      expect(await page.locator(`#${side}-logs .uncommitted`).allTextContents()).toEqual([
+        "b t1",
+        "b t1",
+      ]);
+    }
+    await page.close();
+  });
+
   it("shows one side at a time on a phone", async () => {
     const { page } = await site.open("clusters.html", { viewport: { width: 390, height: 844 } });
     expect(await page.isVisible("#threads-ring")).toBe(false);
