@@ -15,7 +15,7 @@ const (
 	minTimeout    = 150 * time.Millisecond
 	heartbeat     = 50 * time.Millisecond
 	clientTimeout = 300 * time.Millisecond
-	retry         = 5 * time.Millisecond
+	retry         = 10 * time.Millisecond
 	maxEntries    = 16 // in one message
 	inboxSize     = 1024
 	noOp          = ""

@@ -15,7 +15,7 @@ from typing import Literal, Union
 ELECTION_TIMEOUT = 0.150
 HEARTBEAT = 0.050
 CLIENT_TIMEOUT = 0.300
-RETRY = 0.005
+RETRY = 0.010
 MAX_ENTRIES = 16  # in one message
 INBOX_SIZE = 1024
 NO_OP = ""

@@ -7,7 +7,7 @@ import { type Chan, chan, go, main, newTimer, recv, select, send, sleep } from "
 const ELECTION_TIMEOUT_MS = 150;
 const HEARTBEAT_MS = 50;
 const CLIENT_TIMEOUT_MS = 300;
-const RETRY_MS = 5;
+const RETRY_MS = 10;
 const MAX_ENTRIES = 16; // in one message
 const INBOX_SIZE = 1024;
 const NO_OP = "";
