@@ -5,6 +5,7 @@ import type { Language } from "../document/document.ts";
 import { highlighted } from "../document/highlight.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 import { TIMELINE_LEGEND } from "../playground/page.ts";
+import { playable } from "../playground/programs.ts";
 import type { Still } from "../playground/still.ts";
 import { MAX_DRAWN } from "../playground/timeline.ts";
 import { introductionOf, type Step } from "./steps.ts";
@@ -16,11 +17,12 @@ const LANGUAGES: Readonly<Record<Program["language"]["name"], Language>> = {
   py: "python",
 };
 
-/** The programs to show at once when there is no room for all four. */
+/** The choices of programs to show at once. */
 const VIEWS = [
   { id: "goroutines", title: "Goroutines: TypeScript and Go" },
   { id: "threads", title: "Threads: TypeScript and Python" },
   { id: "typescript", title: "TypeScript: both ways" },
+  { id: "originals", title: "Go and Python" },
   { id: "all", title: "All four" },
 ] as const;
 
@@ -54,7 +56,7 @@ export function examplePage({ example, steps, run, previous, next }: ExamplePage
 </div>
 <div class="programs">
 ${VIEWS.map(({ id, title: name }, i) => `<input type="radio" name="view" id="view-${id}"${i === 0 ? " checked" : ""}><label for="view-${id}">${name}</label>`).join("")}
-<div class="row heads"><div></div>${programs.map(headOf).join("")}</div>
+<div class="row heads"><div></div>${programs.map((program) => headOf(example, program)).join("")}</div>
 ${rows.map((step) => rowOf(step, programs)).join("\n")}
 <div class="row prints"><p>Output</p>${programs.map(outputOf).join("")}</div>
 </div>
@@ -78,10 +80,15 @@ function runOf(run: ExampleRun | undefined): string {
 ${TIMELINE_LEGEND}</section>`;
 }
 
-function headOf(program: Program): string {
+function headOf(example: Example, program: Program): string {
+  const id = playable(example, program)?.id;
+  const link =
+    id === undefined
+      ? ""
+      : ` <a href="../playground.html#example=${id}">Open in the playground</a>`;
   const { name, title } = program.language;
   const [language = "", idiom = ""] = title.split(", ");
-  return `<div class="${name}"><h2>${language}${idiom === "" ? "" : ` <small>${idiom}</small>`}</h2><p>${inline(introductionOf(program))}</p></div>`;
+  return `<div class="${name}"><h2>${language}${idiom === "" ? "" : ` <small>${idiom}</small>`}</h2><p>${inline(introductionOf(program))}${link}</p></div>`;
 }
 
 function rowOf({ text, code }: Step, programs: readonly Program[]): string {

@@ -1,11 +1,13 @@
 // The steps of every example contain its whole programs, and examples/README.md is up to date (update it with `npx
 // vitest run test/site/examples.test.ts -u`).
 
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { contentsReadme } from "../../site/examples/contents.ts";
 import { introductionOf, StepError, stepsOf } from "../../site/examples/steps.ts";
-import { type Example, ROOT, readExamples } from "../../src/cli/examples/catalogue.ts";
+import { type Example, ROOT, readExamples, readText } from "../../src/cli/examples/catalogue.ts";
+import { folderWith } from "../temporary-folder.ts";
 
 const examples = readExamples();
 
@@ -30,6 +32,20 @@ describe("the steps of an example", () => {
     const programs = first?.programs.map((program) => ({ ...program, source: "// One.\n" })) ?? [];
     expect(() => stepsOf(ROOT, { ...(first as Example), programs })).toThrow(StepError);
   });
+});
+
+it("reads the same example and steps from a CRLF checkout", () => {
+  const example = examples.find(({ name }) => name === "raft") as Example;
+  const folder = join("examples", example.folder);
+  const files = readdirSync(join(ROOT, folder), { withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(
+      ({ name }) =>
+        [join(folder, name), readText(join(ROOT, folder, name)).replaceAll("\n", "\r\n")] as const,
+    );
+  const root = folderWith(Object.fromEntries(files));
+  expect(readExamples(root)).toEqual([{ ...example, chapter: "" }]);
+  expect(stepsOf(root, example)).toEqual(stepsOf(ROOT, example));
 });
 
 describe("examples/README.md", () => {

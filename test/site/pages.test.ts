@@ -51,6 +51,21 @@ async function shiftOf(page: Page): Promise<number> {
   });
 }
 
+/** The lines of code that overflow their column or wrap inside a word. Runs in the page. */
+function unreadable(lines: Element[]): (string | null)[] {
+  const range = document.createRange();
+  const isSplit = (node: Node): boolean =>
+    [...node.childNodes].some(isSplit) ||
+    [...(node.nodeValue ?? "").matchAll(/\w+/g)].some(({ 0: word, index }) => {
+      range.setStart(node, index);
+      range.setEnd(node, index + word.length);
+      return range.getClientRects().length > 1;
+    });
+  return lines
+    .filter((line) => line.scrollWidth > line.clientWidth || isSplit(line))
+    .map(({ textContent }) => textContent);
+}
+
 describe.runIf(hasBrowser)("the site", () => {
   let site: Site;
   beforeAll(async () => {
@@ -73,6 +88,23 @@ describe.runIf(hasBrowser)("the site", () => {
       await page.close();
     }
     expect(faults).toEqual([]);
+  }, 120_000);
+
+  it("shows Go beside Python, and all four programs with whole words on a laptop and a monitor", async () => {
+    const { page } = await site.open("examples/27-raft.html", {
+      viewport: { width: 1366, height: 768 },
+    });
+    await page.click("text=Go and Python");
+    expect(await page.locator(".heads h2:visible").allTextContents()).toEqual(["Go", "Python"]);
+    for (const file of site.pages.filter((name) => /^examples\/\d/.test(name))) {
+      await page.goto(site.address + file);
+      await page.click("[for=view-all]");
+      for (const width of [1366, 1920]) {
+        await page.setViewportSize({ width, height: 768 });
+        expect.soft(await page.$$eval(".row .line", unreadable), `${file}, ${width}`).toEqual([]);
+      }
+    }
+    await page.close();
   }, 120_000);
 
   it("has no broken links", async () => {

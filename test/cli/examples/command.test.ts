@@ -1,12 +1,14 @@
 // The command `examples`.
 
 import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { ROOT, readExamples } from "../../../src/cli/examples/catalogue.ts";
 import { PLAIN } from "../../../src/cli/examples/columns.ts";
 import { examples } from "../../../src/cli/examples.ts";
 import { runCaptured } from "../../run-captured.ts";
+import { folderWith } from "../../temporary-folder.ts";
 
 function run(...args: string[]) {
   return runCaptured((output) => examples(args, { ...output, width: 80, paint: PLAIN }));
@@ -162,6 +164,18 @@ describe("examples, in its own process", () => {
       "─ operation-done.py Python is not installed; recorded output:",
     ]);
     expect(stdout.split("\n").filter((line) => line === outputOf02.trim())).toHaveLength(4);
+  });
+
+  it("takes a placeholder that fails for a language that is not installed", () => {
+    const path = folderWith({});
+    for (const name of ["python3", "go"]) {
+      writeFileSync(join(path, name), "#!/bin/sh\necho Install me >&2\nexit 9\n", { mode: 0o755 });
+    }
+    const { status, stdout } = runProgram(path, "02", "--lang", "go,py", "--json");
+    expect(status).toBe(0);
+    expect(JSON.parse(stdout)).toMatchObject({
+      programs: [{ notInstalled: "Go" }, { notInstalled: "Python" }],
+    });
   });
 
   it("prints no colours unless it writes to a terminal", () => {
