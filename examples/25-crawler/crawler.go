@@ -33,7 +33,8 @@ func crawl(ctx context.Context, tokens <-chan time.Time, url string) (string, er
 		if err == nil || attempt == attempts {
 			return page, err
 		}
-		time.Sleep(time.Duration(rand.Int63n(int64(10*time.Millisecond) << attempt)))
+		longest := int64(10*time.Millisecond) << attempt
+		time.Sleep(time.Duration(rand.Int63n(longest)))
 	}
 }
 

@@ -96,7 +96,8 @@ describe.runIf(hasBrowser)("the site", () => {
     });
     await page.click("text=Go and Python");
     expect(await page.locator(".heads h2:visible").allTextContents()).toEqual(["Go", "Python"]);
-    for (const file of site.pages.filter((name) => /^examples\/\d/.test(name))) {
+    // These have the longest lines.
+    for (const file of ["examples/25-crawler.html", "examples/27-raft.html"]) {
       await page.goto(site.address + file);
       await page.click("[for=view-all]");
       for (const width of [1366, 1920]) {
