@@ -2,7 +2,7 @@
 // use (test/chan/select2.go), and the other ways in which a process ends.
 
 import { describe, expect, it } from "vitest";
-import { runProgram } from "./process.ts";
+import { hasSignals, runProgram } from "./process.ts";
 
 const TIMEOUT_MS = 60_000;
 
@@ -142,7 +142,7 @@ describe("a process", () => {
     TIMEOUT_MS,
   );
 
-  it(
+  it.runIf(hasSignals)(
     "prints every goroutine on SIGQUIT, and exits with status 2",
     async () => {
       const { status, stderr } = await runProgram(`

@@ -3,6 +3,9 @@
 import { spawn } from "node:child_process";
 import { compiledRoot } from "../compiled.ts";
 
+/** On Windows, sending a signal kills a process instead of calling its listener. */
+export const hasSignals: boolean = process.platform !== "win32";
+
 export interface ProcessResult {
   readonly status: number | null;
   readonly stdout: string;

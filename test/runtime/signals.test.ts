@@ -2,7 +2,7 @@
 // goroutine.
 
 import { describe, expect, it } from "vitest";
-import { type ProcessResult, runModule } from "../conformance/process.ts";
+import { hasSignals, type ProcessResult, runModule } from "../conformance/process.ts";
 
 /** Runs a program, and sends it SIGTERM when its event loop is empty. */
 function terminateWhenIdle(program: string): Promise<ProcessResult> {
@@ -34,15 +34,17 @@ const mains = [
 ];
 
 describe.each(mains)("$name", ({ program }) => {
-  it("reports no deadlock while the program listens for a signal", async () => {
+  it.runIf(hasSignals)("reports no deadlock while the program listens for a signal", async () => {
     const result = await terminateWhenIdle(program);
     expect(result).toEqual({ status: 0, stdout: "idle\nSIGTERM\n", stderr: "" });
   });
 });
 
 describe("main", () => {
-  it("reports a deadlock once the program has stopped listening for signals", async () => {
-    const result = await terminateWhenIdle(`
+  it.runIf(hasSignals)(
+    "reports a deadlock once the program has stopped listening for signals",
+    async () => {
+      const result = await terminateWhenIdle(`
       import { chan, main } from "goroutine-kit";
       main(async () => {
         const signals = chan(1);
@@ -50,10 +52,11 @@ describe("main", () => {
         console.log(await signals.recv());
         await signals.recv();
       });`);
-    expect(result.stdout).toBe("idle\nSIGTERM\n");
-    expect(result.stderr).toContain("all goroutines are asleep - deadlock!");
-    expect(result.status).toBe(2);
-  });
+      expect(result.stdout).toBe("idle\nSIGTERM\n");
+      expect(result.stderr).toContain("all goroutines are asleep - deadlock!");
+      expect(result.status).toBe(2);
+    },
+  );
 
   it("reports a deadlock in a terminal, where Node itself listens for SIGWINCH", async () => {
     const result = await runModule(`
