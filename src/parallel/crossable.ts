@@ -24,8 +24,8 @@ export type Checked<A extends unknown[], R> = CheckedWith<
 >;
 
 // The same on every thread, since programs compare them by identity.
-registerSentinel("context.Canceled", Canceled);
-registerSentinel("context.DeadlineExceeded", DeadlineExceeded);
+registerSentinel("Canceled", Canceled);
+registerSentinel("DeadlineExceeded", DeadlineExceeded);
 
 // A copy of these would not work.
 registerThreadLocal(Channel, Cond, Mutex, Once, RWMutex, Semaphore, WaitGroup, Ticker, Timer);

@@ -6,6 +6,7 @@ export {
   CannotCrossError,
   MustNotBlockError,
   NoSharedMemoryError,
+  ParcelLostError,
   SharedMemoryError,
   TransferLostError,
   WorkerDiedError,

@@ -22,7 +22,7 @@ export function GOMAXPROCS(n: number): number {
   return before;
 }
 
-/** Returns the number of cores that the process can use. */
+/** Returns the number of cores that the process can use. A container's CPU quota counts, rounded up. */
 export function NumCPU(): number {
   return cores();
 }

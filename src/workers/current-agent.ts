@@ -8,7 +8,7 @@
 import { Agent } from "./agent.ts";
 import { NoSharedMemoryError } from "./errors.ts";
 import { makeHeap } from "./memory/heap.ts";
-import { startData } from "./platform.ts";
+import { startData } from "./platform/start-data.ts";
 import { detectDeadlocks } from "./waiting/deadlock.ts";
 import { Transfers } from "./wire/transfers.ts";
 

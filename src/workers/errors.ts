@@ -28,9 +28,9 @@ export function diedError(): WorkerDiedError {
 export class SharedMemoryError extends RangeError {
   override readonly name = "SharedMemoryError";
   /** @param use the memory in use, and the objects that occupy it. */
-  constructor(bytes: number, limitBytes: number, use: string) {
+  constructor(bytes: number, limitBytes: number, use?: string) {
     super(
-      `shared memory is full: no room for ${bytes} more bytes; the limit is ${limitBytes} bytes (${use})`,
+      `shared memory is full: no room for ${bytes} more bytes; the limit is ${limitBytes} bytes${use === undefined ? "" : ` (${use})`}`,
     );
   }
 }
@@ -169,3 +169,8 @@ export class TransferLostError extends Error {
     );
   }
 }
+
+/** @deprecated Use {@link TransferLostError}. */
+export const ParcelLostError: typeof TransferLostError = TransferLostError;
+/** @deprecated Use {@link TransferLostError}. */
+export type ParcelLostError = TransferLostError;

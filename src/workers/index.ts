@@ -37,17 +37,11 @@ export {
   describeThrown,
   type PackedError,
   packError,
-  registerSentinel,
   unpackError,
 } from "./packed-error.ts";
-export {
-  cores,
-  endThread,
-  type HostEnd,
-  KeepAlive,
-  laterIfAlive,
-  onLoopEmpty,
-} from "./platform.ts";
+export { cores } from "./platform/cores.ts";
+export { endThread, type HostEnd } from "./platform/host.ts";
+export { KeepAlive, laterIfAlive, onLoopEmpty } from "./platform/keep-alive.ts";
 export {
   addressOf,
   declare,
@@ -73,6 +67,7 @@ export * as rwMutex from "./sync/rw-mutex.ts";
 export * as semaphore from "./sync/semaphore.ts";
 export { type Plan, registerShared, SharedObject, Site, siteOf } from "./sync/shared-object.ts";
 export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
+export { registerSentinel } from "./wire/error-parts.ts";
 export { registerThreadLocal } from "./wire/refusal.ts";
 export { copySlot, newSlot } from "./wire/slot.ts";
 export { transfer } from "./wire/transfer.ts";

@@ -21,7 +21,8 @@ import {
 } from "./errors.ts";
 import type { SharedHeap } from "./memory/heap.ts";
 import { publish, published } from "./memory/published.ts";
-import { makeLoadable, startData, urlOf, workerScriptValue } from "./platform.ts";
+import { importModule, urlOf } from "./platform/modules.ts";
+import { startData, workerScriptValue } from "./platform/start-data.ts";
 
 /** The location of a portable function, which can be sent to another thread. */
 export interface Place {
@@ -112,11 +113,6 @@ export async function find(place: Place): Promise<PortableFunction> {
   const fn = foundAlready(place);
   if (fn?.name === name) return fn;
   throw new NotDeclaredError(place, modules.get(module)?.length ?? 0, fn?.name);
-}
-
-async function importModule(module: string): Promise<unknown> {
-  await makeLoadable(module);
-  return import(/* @vite-ignore */ /* webpackIgnore: true */ /* turbopackIgnore: true */ module);
 }
 
 async function findById(place: Place): Promise<PortableFunction> {

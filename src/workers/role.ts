@@ -13,15 +13,10 @@ import { currentAgent, currentTransfers } from "./current-agent.ts";
 import { addChild, recoverChild } from "./memory/children.ts";
 import { enrol } from "./memory/heap.ts";
 import { markEnding, setParent } from "./memory/thread-records.ts";
-import {
-  type Host,
-  type HostEnd,
-  loaderOf,
-  startData,
-  startHost,
-  urlOf,
-  watchOtherEnd,
-} from "./platform.ts";
+import { type Host, type HostEnd, startHost } from "./platform/host.ts";
+import { loaderOf, urlOf } from "./platform/modules.ts";
+import { watchOtherEnd } from "./platform/ports.ts";
+import { startData } from "./platform/start-data.ts";
 import { recoverFromDeath } from "./waiting/recovery.ts";
 
 /** A worker thread, as seen by the thread that started it. */

@@ -110,3 +110,7 @@ export const sendAll = parallel(import.meta.url, (to: SharedChan<number>, values
 
 // Anonymous: reports and errors name it by its module and number.
 export const exitAnonymously = parallel(import.meta.url, () => process.exit(4));
+
+export const failWithFunctionAsCause = parallel(import.meta.url, () => {
+  throw new Error("odd", { cause: Number.parseInt });
+});

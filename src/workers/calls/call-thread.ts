@@ -10,7 +10,7 @@ import type { Agent } from "../agent.ts";
 import { close } from "../channel/channel.ts";
 import { freeBuffer, makeChannel } from "../channel/shared-channel.ts";
 import { recordOf } from "../memory/thread-records.ts";
-import type { HostEnd } from "../platform.ts";
+import type { HostEnd } from "../platform/host.ts";
 import type { StartedThread } from "../role.ts";
 import { attempt } from "../sync/monitor.ts";
 import { isBlocked } from "../waiting/idle.ts";

@@ -24,7 +24,7 @@ import type { Agent } from "../agent.ts";
 import { SharedMemoryError } from "../errors.ts";
 import { publish, published } from "../memory/published.ts";
 import { isAnyDying, livingThreads, recordOf } from "../memory/thread-records.ts";
-import { hasEmptyLoopEvent, KeepAlive, laterIfAlive, onLoopEmpty } from "../platform.ts";
+import { hasEmptyLoopEvent, KeepAlive, laterIfAlive, onLoopEmpty } from "../platform/keep-alive.ts";
 import type { LoopSleeper } from "./event-loop.ts";
 import {
   answer,

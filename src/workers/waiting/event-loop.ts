@@ -16,7 +16,7 @@
  */
 
 import { afterMicrotasks, macrotask } from "../../runtime/platform.ts";
-import { KeepAlive } from "../platform.ts";
+import { KeepAlive } from "../platform/keep-alive.ts";
 import { LONG_SPIN_MS } from "./adaptive-spin.ts";
 import { endIfLost } from "./death.ts";
 import { fallAsleep, futexOf, sleep, stayAwake } from "./parker.ts";

@@ -11,9 +11,10 @@
 
 import { CannotCrossError } from "../errors.ts";
 import type { Attachments } from "./attachments.ts";
+import { kindOf, partsOf, Thrown } from "./error-parts.ts";
 import { isNodeBuffer } from "./node-buffer.ts";
 import { categoryOf, isThreadLocal, refuse } from "./refusal.ts";
-import { ERRORS, TAG, VIEWS } from "./tags.ts";
+import { TAG, VIEWS } from "./tags.ts";
 import { Writer } from "./writer.ts";
 
 const refused = new Error("cannot cross");
@@ -21,6 +22,8 @@ const refused = new Error("cannot cross");
 export class GraphPacker extends Writer {
   readonly #visited: Map<object, number> = new Map();
   readonly #attachments: Attachments;
+  /** True within a thrown value or the properties of an error, which a cause must not keep from crossing. */
+  #describesCauses = false;
 
   constructor(attachments: Attachments) {
     super();
@@ -34,6 +37,7 @@ export class GraphPacker extends Writer {
    */
   pack(value: unknown, given: readonly object[]): number {
     this.clear();
+    this.#describesCauses = false;
     this.#attachments.given = given;
     try {
       this.byte(TAG.graph);
@@ -81,6 +85,7 @@ export class GraphPacker extends Writer {
   }
 
   #instance(value: object): void {
+    if (value instanceof Thrown) this.#describesCauses = true;
     if (isThreadLocal(value)) throw refused;
     const category = categoryOf(value);
     if (category === "refused") throw refused;
@@ -150,12 +155,19 @@ export class GraphPacker extends Writer {
   }
 
   #error(value: Error): void {
-    this.#tagged(TAG.error, Math.max(0, ERRORS.indexOf(String(value.name))));
-    for (const key of ["message", "stack", "cause"]) {
-      const has = Object.hasOwn(value, key);
-      this.byte(has ? TAG.true : TAG.false);
-      if (has) this.#value((value as unknown as Record<string, unknown>)[key]);
+    const describesCauses = this.#describesCauses;
+    const parts = partsOf(value, describesCauses);
+    this.#tagged(TAG.error, kindOf(value));
+    this.string(String(value.name));
+    this.string(String(value.message));
+    this.varint(parts.length);
+    for (const [key, part, enumerable] of parts) {
+      this.#describesCauses = describesCauses || key !== "cause";
+      this.string(key);
+      this.#value(part);
+      this.#value(enumerable);
     }
+    this.#describesCauses = describesCauses;
   }
 
   #boxed(value: object): boolean {

@@ -49,8 +49,8 @@ export const TAG = {
   /** The source and the flags, as values. */
   regexp: 20,
   /**
-   * The index of the class in ERRORS. Then, for message, stack and cause: whether there is one, and its
-   * value.
+   * The index of the kind in ERRORS, the name and the message, as values, and the number of other parts. Then, for
+   * each: its key, its value, and whether it is enumerable.
    */
   error: 21,
   /** The primitive value of a Number, String, Boolean or BigInt object. */
@@ -67,7 +67,7 @@ export const TAG = {
   nodeBuffer: 27,
 } as const;
 
-/** The error classes that structured clone distinguishes. */
+/** The kinds of errors: standard classes, then errors that exist once. */
 export const ERRORS: readonly string[] = [
   "Error",
   "EvalError",
@@ -76,6 +76,10 @@ export const ERRORS: readonly string[] = [
   "SyntaxError",
   "TypeError",
   "URIError",
+  "AggregateError",
+  "DOMException",
+  "Canceled",
+  "DeadlineExceeded",
 ];
 
 /** The classes of views of an ArrayBuffer. */

@@ -17,7 +17,8 @@ import { CannotCrossError, MustNotBlockError, TransferLostError } from "../error
 import { childHasEnded, recoverChildren } from "../memory/children.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { recordOf } from "../memory/thread-records.ts";
-import { Hold, type Port, takeMessage } from "../platform.ts";
+import { Hold } from "../platform/keep-alive.ts";
+import { type Port, takeMessage } from "../platform/ports.ts";
 import { notify } from "../waiting/recovery.ts";
 import type { Transport } from "./attachments.ts";
 

@@ -6,7 +6,8 @@
  * - In a graph, an object gets its number before its contents are read, so that they can refer to it.
  */
 
-import { stringOf } from "../platform.ts";
+import { stringOf } from "../platform/latin1.ts";
+import { makeError, sentinelOf, setPart } from "./error-parts.ts";
 import { asNodeBuffer } from "./node-buffer.ts";
 import { ERRORS, TAG, VIEWS } from "./tags.ts";
 import { ALIGNED } from "./writer.ts";
@@ -254,14 +255,12 @@ class Graph {
     return set;
   }
 
-  #error(): object {
-    const error = this.#is(new (classNamed(ERRORS[varint()]))());
-    for (const key of ["message", "stack", "cause"]) {
-      const value = read() === true ? { value: this.read() } : null;
-      if (value !== null) {
-        Object.defineProperty(error, key, { ...value, writable: true, configurable: true });
-      } else if (key === "stack") Reflect.deleteProperty(error, key);
-    }
+  #error(): unknown {
+    const kind = ERRORS[varint()] as string;
+    const copy = makeError(kind, read() as string, read() as string);
+    const error = this.#is(sentinelOf(kind) ?? copy);
+    for (let left = varint(); left > 0; left--)
+      setPart(copy, [read() as string, this.read(), read() === true]);
     return error;
   }
 

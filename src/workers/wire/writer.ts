@@ -8,7 +8,7 @@
  *   if both ends are aligned, and otherwise by single bytes, which takes longer than hashing them.
  */
 
-import { writeString } from "../platform.ts";
+import { writeString } from "../platform/latin1.ts";
 import { TAG } from "./tags.ts";
 
 /** The length up to which checking characters one by one is faster. */

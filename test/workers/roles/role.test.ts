@@ -12,7 +12,7 @@ import {
   placeOf,
   SharedChannel,
 } from "../../../src/workers/index.ts";
-import { watchOtherEnd } from "../../../src/workers/platform.ts";
+import { watchOtherEnd } from "../../../src/workers/platform/ports.ts";
 import { runProgram } from "../../run-program.ts";
 import { double, doublePlace, startEcho } from "./echo.ts";
 

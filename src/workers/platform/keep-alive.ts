@@ -1,0 +1,69 @@
+/** The lifetime of this thread's event loop. */
+
+import { isMainThread } from "../../runtime/start-data.ts";
+import { node } from "./node.ts";
+
+/** Keeps the process alive while it is held, until the platform has delivered something. */
+export class Hold {
+  #handle: { ref?: () => void; unref?: () => void } | null = null;
+  #held = false;
+
+  /** Holds or releases. The timer is made once, since making one costs more than `ref` and `unref`. */
+  set(held: boolean): void {
+    if (held === this.#held) return;
+    this.#held = held;
+    if (this.#handle === null) {
+      const timer: unknown = setInterval(() => {}, LONGEST_INTERVAL_MS);
+      // In a browser a timer is a number and keeps nothing alive.
+      this.#handle = typeof timer === "object" ? (timer as { ref?: () => void }) : {};
+    }
+    if (held) this.#handle.ref?.();
+    else this.#handle.unref?.();
+  }
+}
+
+/**
+ * Like Hold, for deliveries from other threads. When all threads may be waiting for each other, a thread
+ * releases all of these for a moment to see whether anything else keeps it alive; see deadlock.ts.
+ */
+export class KeepAlive {
+  static readonly #allHeld: Set<KeepAlive> = new Set();
+  static #areIdle = false;
+  // One for all, since the timer of a Hold is never cleared.
+  static readonly #hold: Hold = new Hold();
+
+  /** True if any KeepAlive of this thread is held. */
+  static get isAnyHeld(): boolean {
+    return KeepAlive.#allHeld.size > 0;
+  }
+
+  /** If true, no KeepAlive of this thread has an effect until it is set to false again. */
+  static set areIdle(idle: boolean) {
+    if (idle === KeepAlive.#areIdle) return;
+    KeepAlive.#areIdle = idle;
+    KeepAlive.#hold.set(KeepAlive.isAnyHeld && !idle);
+  }
+
+  /** Holds or releases. */
+  set(held: boolean): void {
+    if (held) KeepAlive.#allHeld.add(this);
+    else KeepAlive.#allHeld.delete(this);
+    KeepAlive.#hold.set(KeepAlive.isAnyHeld && !KeepAlive.#areIdle);
+  }
+}
+
+const LONGEST_INTERVAL_MS = 0x7fff_ffff;
+
+/** True if this thread gets an event when its event loop runs empty, before it ends. Deno's workers do not. */
+export const hasEmptyLoopEvent: boolean = isMainThread || !("Deno" in globalThis);
+
+/** Calls `listener` each time the event loop of this thread runs empty, before the thread would end. */
+export function onLoopEmpty(listener: () => void): void {
+  node?.on?.("beforeExit", listener);
+}
+
+/** Calls `alarm` after `ms` milliseconds if the event loop is still alive then. */
+export function laterIfAlive(ms: number, alarm: () => void): void {
+  const timer: unknown = setTimeout(alarm, ms);
+  if (typeof timer === "object") (timer as { unref?: () => void }).unref?.();
+}

@@ -1,0 +1,36 @@
+/** The values that a worker thread finds in place when it starts. */
+
+import { rawStartData } from "../../runtime/start-data.ts";
+import type { Port } from "./ports.ts";
+
+/**
+ * The initial data of a worker thread, in place before any module is evaluated there; see runtime/start-data.ts.
+ */
+export interface StartData {
+  /** The shared memory of the process. */
+  readonly memory: SharedArrayBuffer;
+  /** The thread's number in the shared memory. */
+  readonly number: number;
+  /** The role of the thread, and the module that declares it; see role.ts. */
+  readonly role: string;
+  readonly entry: string;
+  /**
+   * A module whose `register` function enables the import of TypeScript. Undefined if `entry` is JavaScript.
+   */
+  readonly loader: string | undefined;
+  /** The port to the main thread; undefined if another thread has started this one. */
+  readonly port: Port | undefined;
+  /** A port that closes when this thread ends. */
+  readonly lifeline: Port;
+  readonly argument: unknown;
+}
+
+/** Returns the initial data of this thread; undefined on the main thread. */
+export function startData(): StartData | undefined {
+  return rawStartData() as StartData | undefined;
+}
+
+/** Returns the value that worker.ts has stored under `name`. */
+export function workerScriptValue(name: "start-worker" | "loaded"): unknown {
+  return (globalThis as Record<symbol, unknown>)[Symbol.for(`goroutine-kit/${name}`)];
+}
