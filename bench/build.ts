@@ -3,7 +3,7 @@
  * and the Go programs.
  *
  * Invariants: measured processes run the package as it is published, without a loader; an up-to-date package
- * is not rebuilt; a missing language is undefined, not an error.
+ * is not rebuilt; a missing language or a Go program that does not build is an outcome, not an error.
  */
 
 import { execFile } from "node:child_process";
@@ -12,6 +12,9 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { failureOf } from "../src/cli/compare/rounds/rounds.ts";
+import type { Unavailable } from "../src/cli/compare/rounds/suite.ts";
+import { findPython as pythonCommand } from "../src/cli/examples/runner.ts";
 
 const run = promisify(execFile);
 
@@ -56,34 +59,62 @@ interface GoBuild {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Builds the Go program in `folder`; undefined if Go is not installed. */
-export async function buildGo(
+export const NO_GO: Unavailable = {
+  kind: "not installed",
+  what: "Go 1.19 or later",
+  debian: "golang",
+};
+export const NO_PYTHON: Unavailable = {
+  kind: "not installed",
+  what: "Python 3.9 or later",
+  debian: "python3",
+};
+
+/** Builds the Go program in `folder`. */
+export function buildGo(
   folder: string,
   name: string,
+  signal: AbortSignal,
   { flags, env }: GoBuild = { flags: [], env: {} },
-): Promise<Toolchain | undefined> {
-  const version = await versionOf("go", ["version"]);
-  if (version === undefined) return undefined;
-  const binary = join(BENCH_DIST, "go", process.platform === "win32" ? `${name}.exe` : name);
-  await runOrExplain("go", ["build", ...flags, "-o", binary, "."], folder, env);
-  return { command: [binary], version };
+): Promise<Toolchain | Unavailable> {
+  return builtWithGo(async () => {
+    const binary = join(BENCH_DIST, "go", process.platform === "win32" ? `${name}.exe` : name);
+    // Stamping the commit would fail in a clone that git does not trust.
+    await runOrExplain(
+      "go",
+      ["build", "-buildvcs=false", ...flags, "-o", binary, "."],
+      folder,
+      env,
+      signal,
+    );
+    return binary;
+  });
 }
 
-/** The Python program in `file`; undefined if Python 3 is not installed. */
-export async function findPython(file: string): Promise<Toolchain | undefined> {
-  const version = await versionOf("python3", ["--version"]);
-  if (version === undefined) return undefined;
+/** Runs `build`, which returns the path of a program, if Go is installed. */
+export async function builtWithGo(build: () => Promise<string>): Promise<Toolchain | Unavailable> {
+  const [, version = "", minor] =
+    /\bgo(1\.(\d+)\S*)/.exec((await outputOf("go", ["version"])) ?? "") ?? [];
+  if (!(Number(minor) >= 19)) return NO_GO;
+  return build().then((binary) => ({ command: [binary], version }), failureOf);
+}
+
+/** Returns the command for the Python program in `file`. */
+export async function findPython(file: string): Promise<Toolchain | Unavailable> {
+  const name = await pythonCommand();
+  if (name === undefined) return NO_PYTHON;
+  const [, version = "", minor] =
+    /(3\.(\d+)\S*)/.exec((await outputOf(name, ["--version"])) ?? "") ?? [];
   // -B: writes no compiled files next to the sources.
-  return { command: ["python3", "-B", file], version };
+  return Number(minor) >= 9 ? { command: [name, "-B", file], version } : NO_PYTHON;
 }
 
-async function versionOf(command: string, args: readonly string[]): Promise<string | undefined> {
-  try {
-    return (await run(command, args)).stdout.trim();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
+/** Returns the output of a short command; undefined if it is missing, fails or hangs. */
+export function outputOf(command: string, args: readonly string[]): Promise<string | undefined> {
+  return run(command, args, { timeout: 10_000 }).then(
+    ({ stdout }) => stdout.trim(),
+    () => undefined,
+  );
 }
 
 async function runOrExplain(
@@ -91,9 +122,10 @@ async function runOrExplain(
   args: readonly string[],
   folder: string = ROOT,
   env: Readonly<Record<string, string>> = {},
+  signal?: AbortSignal,
 ): Promise<void> {
   try {
-    await run(command, args, { cwd: folder, env: { ...process.env, ...env } });
+    await run(command, args, { cwd: folder, env: { ...process.env, ...env }, signal });
   } catch (error) {
     const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };
     const line = [command, ...args].join(" ");

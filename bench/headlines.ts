@@ -1,57 +1,42 @@
-/**
- * The most important answers as sentences: goroutine-kit or Go, goroutines or threads, goroutine-kit or other
- * libraries.
- */
+/** The questions that `npm start` answers in its summary, which the paper and docs/benchmarks.md repeat. */
 
-import type { Answer, AnsweredSuite } from "../src/cli/compare/rounds/result-set.ts";
-import { figure } from "../src/cli/compare/text/words.ts";
+import { TWINS } from "../src/cli/compare/raft/twins.ts";
+import type { AnsweredSuite } from "../src/cli/compare/rounds/result-set.ts";
+import { type Contest, standingsOf } from "../src/cli/compare/text/standings.ts";
 
-/** Returns one sentence for each question that the run has answered. */
+const BEST = "best library";
+
+function contest(suite: string, title: string, ours: string, theirs: string): Contest {
+  return { title, suite, ours: [ours], theirs: theirs === BEST ? BEST : [theirs] };
+}
+
+const CONTESTS: readonly Contest[] = [
+  TWINS,
+  contest("raft", "Raft with goroutines against etcd's raft", "csp-event-loop", "etcd-raft"),
+  contest("raft", "Raft with threads against etcd's raft", "threads-event-loop", "etcd-raft"),
+  contest("raft", "The key-value store against etcd", "csp-processes", "etcd-server"),
+  contest("small-raft", "Small Raft in TypeScript, goroutines against threads", "csp", "threads"),
+  contest("small-raft", "Small Raft with goroutines, TypeScript against Go", "csp", "go"),
+  contest("small-raft", "Small Raft with threads, TypeScript against Python", "threads", "python"),
+  contest("channels", "Generators against Go on one core", "ours-generator", "go-1"),
+  contest("channels", "Async functions against Go on one core", "ours-async", "go-1"),
+  contest("channels", "Async functions against the best other library", "ours-async", BEST),
+  contest("channels", "Async functions against Python's threads", "ours-async", "python"),
+  contest("channels", "Trying before waiting, against Go on one core", "ours-async-try", "go-1"),
+  contest(
+    "channels",
+    "Trying before waiting, against the best library that does",
+    "ours-async-try",
+    BEST,
+  ),
+  contest("parallel", "Worker threads against MessagePort", "ours-async", "message-port"),
+  contest("parallel", "Worker threads against piscina", "ours-async", "piscina"),
+  contest("parallel", "Worker threads against Go on two cores", "ours-async", "go-free"),
+  contest("threading", "Lock and Queue against Mutex and channel", "ours-thread", "ours-async"),
+  contest("threading", "Cooperative threads against Python's", "ours-thread", "python"),
+];
+
+/** Returns the wins, ties and losses for each question that the run has answers to. */
 export function headlinesOf(suites: readonly AnsweredSuite[]): readonly string[] {
-  return [oursOrGo(suites), goroutinesOrThreads(suites), oursOrLibraries(suites)].flatMap(
-    (sentence) => sentence ?? [],
-  );
-}
-
-/** Compares both kinds of goroutines with Go over all channel workloads. */
-function oursOrGo(suites: readonly AnsweredSuite[]): string | undefined {
-  const rows = suites.find(({ name }) => name === "channels")?.rows ?? [];
-  const answers = rows.flatMap((row) => row.answers).filter(({ other }) => other === "go-1");
-  const counts = [
-    { title: "generators", name: "ours-generator" },
-    { title: "async functions", name: "ours-async" },
-  ].flatMap(({ title, name }) => {
-    const of = answers.filter(({ one }) => one === name);
-    return of.length === 0 ? [] : [`in ${winsOf(of, `workloads with ${title}`)}`];
-  });
-  if (counts.length === 0) return undefined;
-  return `Channels on one core: goroutine-kit is faster than Go ${counts.join(", and ")}.`;
-}
-
-/** Compares the two Raft implementations. */
-function goroutinesOrThreads(suites: readonly AnsweredSuite[]): string | undefined {
-  const rows = suites.find(({ name }) => name === "raft")?.rows ?? [];
-  const answer = rows
-    .find(({ name }) => name === "commit-throughput")
-    ?.answers.find(({ one, other }) => one === "csp-event-loop" && other === "threads-event-loop");
-  return answer && `Raft written with goroutines: ${answer.words}.`;
-}
-
-function oursOrLibraries(suites: readonly AnsweredSuite[]): string | undefined {
-  const row = suites
-    .find(({ name }) => name === "channels")
-    ?.rows.find(({ name }) => name === "ping-pong");
-  const libraries = row?.subjects.filter(({ side }) => side === "library") ?? [];
-  const answers = row?.answers.filter(({ other }) => libraries.some(({ name }) => name === other));
-  if (answers === undefined || answers.length === 0) return undefined;
-  return `Ping-pong with async functions: goroutine-kit is faster than ${winsOf(answers, "other libraries")}.`;
-}
-
-/** For example "5 of 7 other libraries (up to 3.1 x as fast)". */
-function winsOf(answers: readonly Answer[], what: string): string {
-  const won = answers.flatMap(({ verdict, ratio }) =>
-    verdict === "better" && ratio ? ratio.mean : [],
-  );
-  const most = won.length === 0 ? "" : ` (up to ${figure(Math.max(...won))} x as fast)`;
-  return `${won.length} of ${answers.length} ${what}${most}`;
+  return standingsOf(CONTESTS, suites);
 }

@@ -1,9 +1,21 @@
-/** The suites of the comparison, in running order. */
+/** The suites of the comparison, in running order: the main question first. */
 
 import type { Suite } from "../src/cli/compare/rounds/suite.ts";
 import { channelsSuite } from "./suites/channels/suite.ts";
 import { parallelSuite } from "./suites/parallel/suite.ts";
 import { raftSuite } from "./suites/raft/suite.ts";
+import { smallRaftSuite } from "./suites/small-raft/suite.ts";
 import { threadingSuite } from "./suites/threading/suite.ts";
 
-export const SUITES: readonly Suite[] = [channelsSuite, threadingSuite, parallelSuite, raftSuite];
+export const SUITES: readonly Suite[] = [
+  raftSuite,
+  smallRaftSuite,
+  channelsSuite,
+  parallelSuite,
+  threadingSuite,
+];
+
+/** The time that the default run plans for, builds included. */
+export const BUDGET_MS = 270_000;
+/** The time at which it is stopped on a slow machine, so that the report is written within five minutes. */
+export const LIMIT_MS = 288_000;

@@ -1,9 +1,8 @@
 /** The material of a report: benchmark results, code metrics, traces and sources. */
 
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ResultSet } from "../src/cli/compare/rounds/result-set.ts";
-import { ROOT } from "../src/cli/examples/catalogue.ts";
+import { ROOT, readText } from "../src/cli/examples/catalogue.ts";
 import { allExamples, type Comparison, compare } from "../src/cli/metrics/comparison.ts";
 import { openMeasurer } from "../src/cli/metrics/measure.ts";
 import { groupsUnder, twinGroups } from "../src/cli/metrics/sources.ts";
@@ -14,6 +13,8 @@ export interface Material {
   readonly results: ResultSet;
   /** Metrics of the examples and of the two Raft nodes. */
   readonly comparisons: readonly Comparison[];
+  /** The lines of code that both Raft nodes use: the rules, and the parts of a node that do not wait. */
+  readonly sharedLines: number;
   readonly election: Trace;
   readonly failover: Trace;
   /** Reads a source file, by its path from the root of the repository. */
@@ -26,12 +27,20 @@ export async function gatherMaterial(results: ResultSet): Promise<Material> {
     ...groupsUnder([join(ROOT, "examples")]),
     ...twinGroups(join(ROOT, "src/raft/csp"), join(ROOT, "src/raft/threads")),
   ];
-  const comparisons = await compare(groups, await openMeasurer());
+  const measurer = await openMeasurer();
+  const comparisons = await compare(groups, measurer);
+  const shared = await compare(
+    groupsUnder([join(ROOT, "src/raft/rules"), join(ROOT, "src/raft/node")]),
+    measurer,
+  );
   const together = allExamples(comparisons);
   return {
     results,
     comparisons: together === undefined ? comparisons : [...comparisons, together],
+    sharedLines: shared
+      .flatMap(({ rows }) => rows)
+      .reduce((sum, { totals }) => sum + totals.lines.source, 0),
     ...(await recordTraces()),
-    source: (path) => readFileSync(join(ROOT, path), "utf8"),
+    source: (path) => readText(join(ROOT, path)),
   };
 }

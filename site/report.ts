@@ -1,12 +1,13 @@
 /**
- * Writes the report of a run into a folder: the results as JSON, the charts, and the paper as HTML and Markdown. All
+ * Writes the report of a run into a folder: the charts, and the paper as HTML and Markdown. All
  * of it works offline.
  *
  * Invariant: charts of an earlier run are removed.
  */
 
 import { mkdir, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { isAbsolute, join, relative, sep } from "node:path";
+import { pathToFileURL } from "node:url";
 import { ROOT } from "../src/cli/examples/catalogue.ts";
 import { clustersScript, wholeStyle } from "./build/assets.ts";
 import { standalone } from "./charts/draw.ts";
@@ -22,7 +23,6 @@ export async function writeReport(folder: string, material: Material): Promise<v
   const chartFolder = join(folder, "charts");
   await rm(chartFolder, { recursive: true, force: true });
   await mkdir(chartFolder, { recursive: true });
-  await writeFile(join(folder, "results.json"), `${JSON.stringify(material.results, null, 2)}\n`);
   for (const chart of charts) {
     await writeFile(join(chartFolder, `${chart.name}.svg`), standalone(chart));
   }
@@ -33,6 +33,21 @@ export async function writeReport(folder: string, material: Material): Promise<v
   );
   await writeFile(
     join(folder, "paper.md"),
-    toMarkdown(paper, (name) => `charts/${name}.svg`),
+    linkedToSources(
+      toMarkdown(paper, (name) => `charts/${name}.svg`),
+      folder,
+    ),
   );
+}
+
+/** A report has no pages of examples, so its links to them lead to their folders in the clone. */
+function linkedToSources(markdown: string, folder: string): string {
+  return markdown.replace(/\]\(examples\/([\w-]+)\.html\)/g, (_link, example: string) => {
+    const path = relative(folder, join(ROOT, "examples", example));
+    // There is no relative path between two drives of Windows.
+    const target = isAbsolute(path)
+      ? pathToFileURL(path).href
+      : path.split(sep).map(encodeURIComponent).join("/");
+    return `](${target})`;
+  });
 }

@@ -3,13 +3,9 @@
  */
 
 import { type ParseArgsConfig, parseArgs } from "node:util";
+import { readCount, UsageError } from "../../src/cli/compare/options.ts";
 
 type OptionsConfig = NonNullable<ParseArgsConfig["options"]>;
-
-/** An invalid command line. */
-class UsageError extends Error {
-  override readonly name = "UsageError";
-}
 
 /** Parses the options of this process. With `--help`, prints the usage and exits. */
 export function readValues<const O extends OptionsConfig>(
@@ -29,11 +25,7 @@ export function readValues<const O extends OptionsConfig>(
 
 /** Parses the value of `--rounds`. */
 export function readRounds(value: string): number {
-  const rounds = Number(value);
-  if (!Number.isInteger(rounds) || rounds < 1) {
-    throw new UsageError(`--rounds is ${value}; it must be a whole number of at least 1`);
-  }
-  return rounds;
+  return readCount("--rounds", value);
 }
 
 /**

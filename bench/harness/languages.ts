@@ -2,18 +2,15 @@
 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Missing } from "../../src/cli/compare/rounds/suite.ts";
-import { buildGo, buildPrograms, findPython, type Toolchain } from "../build.ts";
+import type { Unavailable } from "../../src/cli/compare/rounds/suite.ts";
+import { buildGo, buildPrograms, findPython, NO_GO, NO_PYTHON, type Toolchain } from "../build.ts";
 
 export interface Languages {
-  readonly go: Toolchain | undefined;
-  readonly python: Toolchain | undefined;
+  readonly go: Toolchain | Unavailable;
+  readonly python: Toolchain | Unavailable;
 }
 
-export const NO_GO: Missing = { what: "Go", debian: "golang" };
-export const NO_PYTHON: Missing = { what: "Python", debian: "python3" };
-
-export const NO_LANGUAGES: Languages = { go: undefined, python: undefined };
+export const NO_LANGUAGES: Languages = { go: NO_GO, python: NO_PYTHON };
 
 /**
  * Runs Node for single-threaded measurements. A hundred thousand parked goroutines of a memory-hungry library
@@ -22,11 +19,11 @@ export const NO_LANGUAGES: Languages = { go: undefined, python: undefined };
 export const NODE: readonly string[] = [process.execPath, "--max-old-space-size=8192"];
 
 /** Builds the package, the benchmark and the suite's Go program, and locates Python. */
-export async function prepareLanguages(suite: string): Promise<Languages> {
+export async function prepareLanguages(suite: string, signal: AbortSignal): Promise<Languages> {
   await buildPrograms();
   const folder = fileURLToPath(new URL(`../suites/${suite}`, import.meta.url));
   return {
-    go: await buildGo(join(folder, "go"), suite),
+    go: await buildGo(join(folder, "go"), suite, signal),
     python: await findPython(join(folder, "python", "main.py")),
   };
 }
@@ -34,7 +31,7 @@ export async function prepareLanguages(suite: string): Promise<Languages> {
 /** The versions of the installed languages. */
 export function languageVersions({ go, python }: Languages): Readonly<Record<string, string>> {
   return {
-    ...(go === undefined ? {} : { Go: go.version.replace(/^go version go(\S+).*$/, "$1") }),
-    ...(python === undefined ? {} : { Python: python.version.replace(/^Python /, "") }),
+    ...("kind" in go ? {} : { Go: go.version }),
+    ...("kind" in python ? {} : { Python: python.version }),
   };
 }

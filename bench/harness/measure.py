@@ -2,8 +2,8 @@
 
 import gc
 import math
+import mmap
 import os
-import resource
 import subprocess
 import sys
 import time
@@ -129,10 +129,12 @@ def wake(park, count: int, scale: Scale) -> dict:
     return {"answer": only(answers), "value": median(settled), "batches": settled}
 
 
-def memory(park, count: int, _scale: Scale) -> dict:
+def memory(park, count: int, _scale: object = None) -> dict:
     """Measures the resident bytes that each parked thread adds."""
     park(min(count, 100))()
     before = resident_after_collection()
+    if before == 0:
+        return {"cannot": "reading the resident memory needs /proc or ps"}
     release = park(count)
     value = (resident_after_collection() - before) / count
     return {"answer": release(), "value": value, "batches": [value]}
@@ -159,11 +161,14 @@ def quantile(sample: list[float], share: float) -> float:
 
 
 def resident_after_collection() -> int:
+    """Returns 0 on a system that has neither /proc nor ps, such as Windows."""
     gc.collect()
     try:
         with open("/proc/self/statm") as pages:
-            return int(pages.read().split()[1]) * resource.getpagesize()
-    except FileNotFoundError:
-        # There is no /proc on macOS.
-        kibibytes = subprocess.check_output(["ps", "-o", "rss=", "-p", str(os.getpid())])
-        return int(kibibytes) * 1024
+            return int(pages.read().split()[1]) * mmap.PAGESIZE
+    except OSError:
+        pass  # There is no /proc on macOS.
+    try:
+        return int(subprocess.check_output(["ps", "-o", "rss=", "-p", str(os.getpid())])) * 1024
+    except (OSError, subprocess.CalledProcessError, ValueError):
+        return 0

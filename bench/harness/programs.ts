@@ -11,9 +11,9 @@ import type { Start } from "../../src/cli/compare/processes/one-core.ts";
 import type {
   Effort,
   MeasureRound,
-  Missing,
   Outcome,
   SubjectPlan,
+  Unavailable,
 } from "../../src/cli/compare/rounds/suite.ts";
 import { argumentOf, sizeFault } from "./asked.ts";
 import type { Measurement } from "./measure.ts";
@@ -38,7 +38,9 @@ export interface Programs<Name extends string> {
   /** Workloads measured as a distribution of latencies. */
   readonly latencies: readonly Name[];
   /** The command that starts a subject's program, or the missing language. */
-  startOf(subject: SubjectPlan): Start | Missing;
+  startOf(subject: SubjectPlan): Start | Unavailable;
+  /** False if the subject has no program for a workload, and so is not in its row. */
+  takesPart(subject: SubjectPlan, name: Name): boolean;
   /** The largest size that a subject can run in reasonable time and memory, if limited. */
   limitOf(subject: SubjectPlan, name: Name): number | undefined;
 }
@@ -46,7 +48,7 @@ export interface Programs<Name extends string> {
 /** Longer than any measurement that is not stuck. */
 const TIMEOUT_MS: Readonly<Record<Effort, number>> = {
   quick: 30_000,
-  brief: 120_000,
+  brief: 30_000,
   full: 180_000,
 };
 
@@ -79,7 +81,10 @@ function measureAllAtOnce<Name extends string>(programs: Programs<Name>): Measur
   const outcomeOf = async (subject: SubjectPlan, name: Name, signal: AbortSignal) => {
     const refusal = refusalOf(programs, subject, name, "quick");
     if (refusal !== null) return refusal;
-    const asked = names.filter((each) => refusalOf(programs, subject, each, "quick") === null);
+    const asked = names.filter(
+      (each) =>
+        programs.takesPart(subject, each) && refusalOf(programs, subject, each, "quick") === null,
+    );
     const process =
       processes.get(subject.name) ??
       runInTurn([startFor(programs, subject, asked, "quick")], TIMEOUT_MS.quick, signal);
@@ -106,7 +111,7 @@ function refusalOf<Name extends string>(
   effort: Effort,
 ): Outcome | null {
   const start = programs.startOf(subject);
-  if ("what" in start) return { kind: "not installed", ...start };
+  if ("kind" in start) return start;
   const { size } = programs.workloads[name];
   const limit = programs.limitOf(subject, name) ?? Number.POSITIVE_INFINITY;
   if (size.kind === "calibrated" || size[effort] <= limit) return null;

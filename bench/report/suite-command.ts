@@ -5,11 +5,12 @@
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type ComparisonRequest, comparisonOf } from "../../src/cli/compare/rounds/comparison.ts";
-import type { Effort, Outcome, Row, Suite } from "../../src/cli/compare/rounds/suite.ts";
+import { type ComparisonRequest, runComparison } from "../../src/cli/compare/comparison.ts";
+import { Display } from "../../src/cli/compare/display.ts";
+import type { Effort, Row, Suite } from "../../src/cli/compare/rounds/suite.ts";
+import { terminalOf } from "../../src/cli/terminal.ts";
 import { ROOT } from "../build.ts";
 import { readChoice, readRounds, readValues, runCommand } from "../harness/command-line.ts";
-import { runShown } from "./progress.ts";
 import { rowTable } from "./table.ts";
 
 export interface SuiteCommand {
@@ -18,6 +19,8 @@ export interface SuiteCommand {
   readonly reference: string | null;
   /** Returns the text to print after all rows, or "". */
   readonly conclusion: (rows: readonly Row[]) => string;
+  /** The subjects that other names in `--peers` stand for. */
+  readonly aliases?: Readonly<Record<string, string>>;
 }
 
 interface Options {
@@ -44,6 +47,7 @@ ${listed(peersOf(suite))}
   --brief   measure fewer rows in less time, as \`npm start\` does
   --json    the file for the results; by default in bench/results
   --smoke   run everything once on a small input to check the answers; compares nothing
+  --quick   the same as --smoke
   --help    show this help`;
 }
 
@@ -56,7 +60,11 @@ function peersOf(suite: Suite): readonly string[] {
   return [...new Set(subjects.map(({ name }) => name))];
 }
 
-function readOptions({ suite }: SuiteCommand, usage: string): Options {
+function readOptions(
+  { suite, aliases = {} }: SuiteCommand,
+  usage: string,
+  signal: AbortSignal,
+): Options {
   const values = readValues(
     {
       rounds: { type: "string", default: "5" },
@@ -64,22 +72,28 @@ function readOptions({ suite }: SuiteCommand, usage: string): Options {
       peers: { type: "string" },
       json: { type: "string" },
       brief: { type: "boolean", default: false },
+      quick: { type: "boolean", default: false },
       smoke: { type: "boolean", default: false },
     },
     usage,
   );
   const rounds = readRounds(values.rounds);
-  const effort: Effort = values.smoke ? "quick" : values.brief ? "brief" : "full";
+  const isQuick = values.smoke || values.quick;
+  const effort: Effort = isQuick ? "quick" : values.brief ? "brief" : "full";
   const rows = suite.plan(effort, "all").map(({ name }) => name);
   const only = readChoice("--only", values.only, rows);
   return {
     request: {
       effort,
       styles: "all",
-      rounds: values.smoke ? 1 : rounds,
+      rounds: isQuick ? 1 : rounds,
       only: values.only === undefined ? null : only.map((row) => `${suite.name}/${row}`),
-      peers: readChoice("--peers", values.peers, peersOf(suite)),
-      signal: new AbortController().signal,
+      peers: readChoice(
+        "--peers",
+        values.peers?.replace(/[^,]+/g, (name) => aliases[name] ?? name),
+        peersOf(suite),
+      ),
+      signal,
     },
     jsonFile: values.json ?? join(ROOT, "bench", "results", `${suite.name}-${effort}.json`),
   };
@@ -87,35 +101,19 @@ function readOptions({ suite }: SuiteCommand, usage: string): Options {
 
 async function benchmark(command: SuiteCommand, usage: string): Promise<void> {
   const { suite, reference, conclusion } = command;
-  const { request, jsonFile } = readOptions(command, usage);
-  const comparison = comparisonOf(request, [suite]);
-  const plain = process.stdout.isTTY ? null : (line: string) => console.log(line);
-  await runShown(comparison, request.signal, plain);
-  const results = comparison.results();
+  const terminal = terminalOf(process);
+  const { request, jsonFile } = readOptions(command, usage, terminal.interrupted);
+  const { effort } = request;
+  const display = new Display(terminal, {
+    effort,
+    json: false,
+    render: (row) => rowTable(row, reference),
+  });
+  const results = await runComparison(request, [suite], display);
   const rows = results.suites.flatMap((found) => found.rows);
-  if (request.effort !== "quick") {
-    const tables = rows.map((row) => rowTable(row, reference));
-    console.log(`\n${[...tables, conclusion(rows)].join("\n\n")}`);
-  }
+  if (effort !== "quick") display.block(conclusion(rows));
+  process.exitCode = display.conclude(results);
   await mkdir(dirname(jsonFile), { recursive: true });
   await writeFile(jsonFile, `${JSON.stringify(results, null, 2)}\n`);
-  conclude(rows);
   console.log(`Results: ${jsonFile}`);
-}
-
-/** Prints the number of outcomes and all failures, and sets the exit status. */
-function conclude(rows: readonly Row[]): void {
-  const outcomes = rows.flatMap((row) =>
-    row.subjects.map(({ title, outcome }) => ({ where: `${row.name}, ${title}`, outcome })),
-  );
-  const count = (kind: Outcome["kind"]) =>
-    outcomes.filter(({ outcome }) => outcome.kind === kind).length;
-  console.log(
-    `${count("measured")} right answers, ${count("failed")} failed, ` +
-      `${count("cannot")} not supported, ${count("not installed")} not installed`,
-  );
-  for (const { where, outcome } of outcomes) {
-    if (outcome.kind === "failed") console.error(`FAILED ${where}: ${outcome.reason}`);
-  }
-  process.exitCode = count("failed") === 0 ? 0 : 1;
 }

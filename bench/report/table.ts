@@ -1,15 +1,17 @@
 /**
- * Formats a row as a table for the `bench:...` commands: the best subject first, and below it the reasons for
- * missing figures.
+ * Formats a row as a table for the `bench:...` commands: the best subject first, and below it the answers and
+ * the reasons for missing figures.
  */
 
+import type { AnsweredRow } from "../../src/cli/compare/rounds/result-set.ts";
 import { median, medianRatio, spread } from "../../src/cli/compare/rounds/statistics.ts";
 import type { Row } from "../../src/cli/compare/rounds/suite.ts";
 import { amount, columns } from "./columns.ts";
 
 /** `reference` is the subject that the ratio column refers to; null for no such column. */
-export function rowTable(row: Row, reference: string | null): string {
+export function rowTable(row: AnsweredRow, reference: string | null): string {
   const { title, operation, unit, better, subjects } = row;
+  if (subjects.every(({ outcome }) => outcome.kind === "not reached")) return "";
   const measured = subjects
     .flatMap(({ title: name, outcome }) =>
       outcome.kind === "measured" ? [{ name, ...outcome }] : [],
@@ -39,6 +41,7 @@ export function rowTable(row: Row, reference: string | null): string {
     }),
   ]);
   const text = [`${title}: ${operation}`, ...columns(head, lines)];
+  for (const { one, words } of row.answers) text.push(`  ${subjects.find(({ name }) => name === one)?.title}: ${words}`);
   const outside = new Set<string>();
   for (const { title: name, outcome } of subjects) {
     if (outcome.kind === "cannot") outside.add(`${name}: ${outcome.reason}`);

@@ -1,14 +1,18 @@
 /**
  * The benchmark claims of the paper, each with a chart and the answer as its title.
  *
- * Invariant: only questions that the run has decided become claims.
+ * Invariant: a question with a ratio gets its chart whether it was won, lost or left undecided.
  */
 
+import type { Ratio } from "../../src/cli/compare/rounds/answer.ts";
 import type { Answer } from "../../src/cli/compare/rounds/result-set.ts";
+import { capitalized } from "../../src/cli/compare/text/blocks.ts";
+import { figure } from "../../src/cli/compare/text/words.ts";
 import { rangesChart } from "../charts/ranges.ts";
-import { type Block, charts, escaped, heading, paragraph } from "../document/document.ts";
+import { type Block, charts, heading, paragraph } from "../document/document.ts";
 import type { Facts, RowId } from "./facts.ts";
 
+/** A question about a time or a rate. */
 export interface Question {
   readonly row: RowId;
   readonly one: string;
@@ -21,7 +25,7 @@ export interface Question {
   readonly because?: string;
 }
 
-/** The decided questions as claims, in the given order. */
+/** The answered questions as claims, in the given order. */
 export function claims(questions: readonly Question[], facts: Facts): readonly Block[] {
   return questions.flatMap((question) => claim(question, facts));
 }
@@ -30,22 +34,17 @@ function claim(question: Question, facts: Facts): readonly Block[] {
   const { row, one, other, topic, oneTitle, otherTitle, because } = question;
   const answer = facts.answer(row, one, other);
   const of = facts.row(row);
-  if (answer === undefined || of === undefined || !isDecided(answer)) return [];
-  const titles = { [one]: oneTitle, [other]: otherTitle };
-  const figures = [answer.one, answer.other].map(
-    (name) => `${titles[name]} ${facts.amount(row, name)}`,
-  );
-  const explained = because !== undefined && facts.beats(row, one, other) ? ` ${because}` : "";
-  const uncompared = of.answers
-    .filter(({ verdict }) => verdict === "different work")
-    .map(({ one: name, words }) => {
-      const title = of.subjects.find((subject) => subject.name === name)?.title ?? name;
-      return ` ${escaped(capitalized(`${title.replace(/,.*/, "")} did different work and is ${words}.`))}`;
-    });
+  if (answer?.ratio === undefined || of === undefined) return [];
+  const medians = `${oneTitle} ${facts.amount(row, one)}, ${otherTitle} ${facts.amount(row, other)}`;
+  const { low, high } = answer.ratio;
+  const interval = (answer.verdict === "worse" ? [1 / high, 1 / low] : [low, high])
+    .map(figure)
+    .join(" to ");
+  const explained = because !== undefined && answer.verdict === "better" ? ` ${because}` : "";
   return [
-    heading(3, `${topic}: ${finding(answer, titles)}`),
+    heading(3, `${topic}: ${finding(question, answer.verdict, answer.ratio)}`),
     paragraph(
-      `Medians: ${figures.join(", ")}. ${escaped(intervalOf(answer))} (Measured.)${explained}${uncompared.join("")}`,
+      `Medians: ${medians}. 95 % interval of the ratio: ${interval}. (Measured.)${explained}`,
     ),
     ...charts(
       `${capitalized(of.operation)}. A line goes from the best to the worst round, with a dot at the median.`,
@@ -56,26 +55,11 @@ function claim(question: Question, facts: Facts): readonly Block[] {
 
 /** Names the faster one first: "Go 1.4 times as fast as generators". */
 function finding(
-  { one, other, verdict, words }: Answer,
-  titles: Readonly<Record<string, string>>,
+  { oneTitle, otherTitle }: Question,
+  verdict: Answer["verdict"],
+  { mean }: Ratio,
 ): string {
-  const [first, second] = [titles[one] ?? one, titles[other] ?? other];
-  if (verdict === "same") return `no difference between ${first} and ${second}`;
-  const [, times, relation] = /^([\d.,]+) x (as \w+ as|the \w+ of)/.exec(words) ?? [];
-  return relation === "as slow as"
-    ? `${second} ${times} times as fast as ${first}`
-    : `${first} ${times} times ${relation} ${second}`;
-}
-
-function isDecided({ verdict }: Answer): boolean {
-  return verdict === "better" || verdict === "worse" || verdict === "same";
-}
-
-function intervalOf({ words }: Answer): string {
-  const [, low = "", high = ""] = /\(([\d.,]+) to ([\d.,]+)\)$/.exec(words) ?? [];
-  return `95 % interval of the ratio: ${low} to ${high}.`;
-}
-
-function capitalized(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+  if (verdict === "better") return `${oneTitle} ${figure(mean)} times as fast as ${otherTitle}`;
+  if (verdict === "worse") return `${otherTitle} ${figure(1 / mean)} times as fast as ${oneTitle}`;
+  return `${verdict === "same" ? "no difference" : "undecided"} between ${oneTitle} and ${otherTitle}`;
 }

@@ -6,11 +6,15 @@
  */
 
 import { basename } from "node:path";
+import { USUAL } from "../../src/cli/compare/raft/rows.ts";
+import { settingOf } from "../../src/cli/compare/raft/twins.ts";
 import type { Answer, AnsweredRow as Row } from "../../src/cli/compare/rounds/result-set.ts";
 import type { SubjectPlan } from "../../src/cli/compare/rounds/suite.ts";
 import { amount } from "../../src/cli/compare/text/amount.ts";
+import { answerBetween } from "../../src/cli/compare/text/answers.ts";
 import type { Comparison } from "../../src/cli/metrics/comparison.ts";
 import { type Totals, totalsOf } from "../../src/cli/metrics/measure.ts";
+import { IDIOM_LABELS } from "../../src/cli/metrics/sources.ts";
 import type { Pair } from "../charts/complexity.ts";
 import type { Material } from "../material.ts";
 
@@ -61,19 +65,24 @@ export class Facts {
     return subject?.summary?.median;
   }
 
-  /** The answer about two subjects, in either order. */
+  /** The answer about two subjects, as seen from the first. */
   answer(id: RowId, one: string, other: string): Answer | undefined {
-    return this.row(id)?.answers.find(
-      (answer) =>
-        (answer.one === one && answer.other === other) ||
-        (answer.one === other && answer.other === one),
-    );
+    const row = this.row(id);
+    return row && answerBetween(row, one, other);
   }
 
-  /** True if the run found the first better than the other. */
-  beats(id: RowId, one: string, other: string): boolean {
-    const answer = this.answer(id, one, other);
-    return answer?.verdict === (answer?.one === one ? "better" : "worse");
+  /** The conditions under which the two Rafts are compared, with the share of their common code. */
+  setting(): string {
+    const { sharedLines } = this.#material;
+    const own = ((this.code("lines", "go") ?? 0) + (this.code("lines", "threads") ?? 0)) / 2;
+    return settingOf(USUAL, `${Math.round((100 * sharedLines) / (sharedLines + own))} %`);
+  }
+
+  /** A code metric of all TypeScript examples in one idiom. */
+  examples(figure: CodeFigure, idiom: Idiom): number | undefined {
+    const wanted = IDIOM_LABELS[idiom === "go" ? 0 : 1];
+    const totals = this.allExamples()?.rows.find(({ label }) => label === wanted)?.totals;
+    return totals === undefined ? undefined : CODE[figure](totals);
   }
 
   /** For example `173 ns`. */
@@ -116,14 +125,23 @@ export class Facts {
   }
 }
 
-/** A sentence that compares a metric of goroutines with that of threads; none if a figure is missing. */
+/** Sentences that compare a metric of goroutines with that of threads, in a Raft node and over the examples. */
 export function comparedCode(facts: Facts, figure: CodeFigure, what: string): string[] {
-  const [goroutines, threads] = [facts.code(figure, "go"), facts.code(figure, "threads")];
-  if (goroutines === undefined || threads === undefined) return [];
-  if (goroutines === threads) return [`In both idioms a node has ${goroutines} ${what}.`];
-  const percent = Math.round(Math.abs(goroutines / threads - 1) * 100);
-  const share = threads > 0 ? ` (${percent} % ${goroutines > threads ? "more" : "less"})` : "";
-  return [
-    `With threads, a node has ${threads.toLocaleString("en")} ${what}; with goroutines, ${goroutines.toLocaleString("en")}${share}.`,
-  ];
+  const scopes = [
+    ["a node has", facts.code(figure, "go"), facts.code(figure, "threads")],
+    ["the examples have", facts.examples(figure, "go"), facts.examples(figure, "threads")],
+  ] as const;
+  return scopes.flatMap(([scope, goroutines, threads]) => {
+    if (goroutines === undefined || threads === undefined) return [];
+    const [own, others] = [goroutines, threads].map((count) => count.toLocaleString("en"));
+    if (goroutines === threads) return `In both idioms ${scope} ${own} ${what}.`;
+    const share = threads > 0 ? ` (${difference(goroutines, threads)})` : "";
+    return `With threads, ${scope} ${others} ${what}; with goroutines, ${own}${share}.`;
+  });
+}
+
+/** For example "14 % less", "28 % more" or "as much". */
+export function difference(one: number, other: number): string {
+  const percent = Math.round((one / other - 1) * 100);
+  return percent === 0 ? "as much" : `${Math.abs(percent)} % ${percent > 0 ? "more" : "less"}`;
 }

@@ -7,7 +7,7 @@
 import type { Language, Listing } from "../document/document.ts";
 import type { Material } from "../material.ts";
 
-export class ExcerptError extends Error {
+class ExcerptError extends Error {
   override readonly name = "ExcerptError";
 
   constructor(path: string, member: string) {
@@ -38,33 +38,4 @@ export function linesListing(
 
 function lineStart(text: string, at: number): number {
   return text.lastIndexOf("\n", at) + 1;
-}
-
-/** The given members of a class with their comments, in this order. */
-export function excerptListing(
-  material: Material,
-  path: string,
-  members: readonly string[],
-): Listing {
-  const source = material.source(path);
-  const texts = members.map((member) => memberOf(source, path, member));
-  const names = members.map((member) => `\`${member}\``).join(", ");
-  return { title: `\`${path}\`: ${names}`, language: "typescript", source: texts.join("\n\n") };
-}
-
-/** Class members are indented by two spaces, so a member ends at the next `}` with this indentation. */
-function memberOf(source: string, path: string, member: string): string {
-  const lines = source.split("\n");
-  const name = member.replace(/[#$]/g, "\\$&");
-  const start = lines.findIndex((line) => new RegExp(`^  (async )?${name}[(<]`).test(line));
-  if (start === -1) throw new ExcerptError(path, member);
-  const isLast = (line: string, i: number) =>
-    i === start ? line.endsWith("}") : i > start && line.startsWith("  }");
-  const end = lines.findIndex(isLast);
-  let first = start;
-  while (/^  (\/\*\*| \*|\/\/)/.test(lines[first - 1] ?? "")) first--;
-  return lines
-    .slice(first, end + 1)
-    .map((line) => line.replace(/^  /, ""))
-    .join("\n");
 }

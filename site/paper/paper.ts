@@ -1,8 +1,9 @@
 /** Builds the paper as a document from the material of one run. */
 
+import { headlinesOf } from "../../bench/headlines.ts";
 import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
 import { marked } from "../charts/draw.ts";
-import { type Block, type Document, escaped, notice } from "../document/document.ts";
+import { type Block, type Document, escaped, notice, paragraph } from "../document/document.ts";
 import type { Material } from "../material.ts";
 import { conclusion } from "./chapters/conclusion.ts";
 import { implementation } from "./chapters/implementation.ts";
@@ -30,11 +31,12 @@ export function paperOf(material: Material): Document {
     blocks: markedIn(results, [
       ...(results.effort === "quick" ? [QUICK_NOTICE] : []),
       verdict(material, facts),
+      paragraph(escaped(facts.setting())),
       ...motivation(),
       ...raft(material),
       ...parallel(material),
       ...implementation(material),
-      ...conclusion(facts, notices(results)),
+      ...conclusion(facts, headlinesOf(results.suites), notices(results)),
       ...method(results),
     ]),
   };

@@ -20,6 +20,11 @@ interface Command {
 
 const COMMANDS: readonly Command[] = [
   {
+    name: "compare",
+    summary: "measure the Raft written with goroutines against the one written with threads",
+    run: async (args, terminal) => (await import("./compare.ts")).compare(args, terminal),
+  },
+  {
     name: "examples",
     summary: "list the paired examples, or run one and show its four programs side by side",
     run: async (args, terminal) => (await import("./examples.ts")).examples(args, terminal),

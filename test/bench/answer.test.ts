@@ -9,7 +9,7 @@ import {
   type Verdict,
   verdictOf,
 } from "../../src/cli/compare/rounds/answer.ts";
-import { runInterleaved } from "../../src/cli/compare/rounds/interleaved.ts";
+import { measureRow } from "../../src/cli/compare/rounds/rounds.ts";
 import type { RowPlan, SubjectPlan } from "../../src/cli/compare/rounds/suite.ts";
 import { ONE_OPERATION } from "../../src/cli/compare/rounds/work.ts";
 import { oneByOne } from "./suites.ts";
@@ -62,22 +62,22 @@ async function answerUnder(
   { ratio, spread, noise }: Conditions,
   random: () => number,
 ): Promise<Ratio> {
-  const found = await runInterleaved(
-    [row],
+  const found = await measureRow(
+    row,
     {
-      rounds: { shown: 1, first: FEW_ROUNDS, most: MAX_ROUNDS },
-      deadlineMs: Number.POSITIVE_INFINITY,
+      rounds: { first: FEW_ROUNDS, most: MAX_ROUNDS },
+      clock: () => 0,
+      spareMs: () => Number.POSITIVE_INFINITY,
       signal: new AbortController().signal,
-      onProgress: () => {},
+      onRound: () => {},
     },
     oneByOne(async (_, { name }) => {
       const trueCost = name === "one" ? 100 : 100 * ratio;
       const sample = trueCost * Math.exp(spread * noise(random));
       return { kind: "measured", samples: [sample], work: ONE_OPERATION };
     }),
-    () => 0,
   );
-  const [first = [], second = []] = (found[0]?.subjects ?? []).map(({ outcome }) =>
+  const [first = [], second = []] = [...found.values()].map((outcome) =>
     outcome.kind === "measured" ? outcome.samples : [],
   );
   return ratioOf(first, second, "lower") as Ratio;

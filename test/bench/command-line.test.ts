@@ -34,7 +34,7 @@ describe("bench:channels", () => {
   it.each([
     [["--rounds", "0"], "--rounds is 0; it must be a whole number of at least 1"],
     [["--only", "pingpong"], "--only: unknown name pingpong; choose from ping-pong, "],
-    [["--brief", "--only", "sieve"], "--only: unknown name sieve; choose from ping-pong, "],
+    [["--quick", "--only", "seive"], "--only: unknown name seive; choose from ping-pong, "],
     [["--peers", "rust"], "--peers: unknown name rust; choose from "],
   ])("refuses %j", async (args, message) => {
     const { status, text } = await bench("channels", ...args);

@@ -1,14 +1,17 @@
 /** Comparisons: the results of several suites, with an answer for each question. */
 
+import { once } from "node:events";
 import { describe, expect, it } from "vitest";
 import { headlinesOf } from "../../bench/headlines.ts";
 import {
   type ComparisonRequest,
-  comparisonOf,
   namesOf,
-} from "../../src/cli/compare/rounds/comparison.ts";
+  runComparison,
+} from "../../src/cli/compare/comparison.ts";
+import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
 import type { Outcome, RowPlan, Suite } from "../../src/cli/compare/rounds/suite.ts";
 import { workOf } from "../../src/cli/compare/rounds/work.ts";
+import { renderSummary } from "../../src/cli/compare/text/summary.ts";
 import { type Outcomes, suitesOf } from "./suites.ts";
 
 const request: ComparisonRequest = {
@@ -21,9 +24,7 @@ const request: ComparisonRequest = {
 };
 
 async function resultsOf(found: Outcomes, changes: Partial<ComparisonRequest> = {}) {
-  const comparison = comparisonOf({ ...request, ...changes }, suitesOf(found), headlinesOf);
-  await comparison.measure(() => {});
-  return comparison.results();
+  return runComparison({ ...request, headlinesOf, ...changes }, suitesOf(found));
 }
 
 describe("a comparison", () => {
@@ -112,9 +113,8 @@ describe("a comparison", () => {
       return [main, { ...same, sameAs: main }];
     };
     const medianOf = async (only: ComparisonRequest["only"]) => {
-      const comparison = comparisonOf({ ...request, only }, [{ ...(suite as Suite), plan }]);
-      await comparison.measure(() => {});
-      return comparison.results().suites[0]?.rows.at(-1)?.subjects[0]?.summary?.median;
+      const { suites } = await runComparison({ ...request, only }, [{ ...(suite as Suite), plan }]);
+      return suites[0]?.rows.at(-1)?.subjects[0]?.summary?.median;
     };
     expect(await medianOf(null)).toBe(1);
     expect(await medianOf(["raft/same"])).toBe(5);
@@ -152,21 +152,74 @@ describe("a notice", () => {
   });
 });
 
-describe("the headlines", () => {
-  it("compare goroutine-kit with Go, and goroutines with threads", async () => {
-    const { headlines } = await resultsOf({
-      "channels/ping-pong": {
-        "ours-generator": [10, 10],
-        "ours-async": [30, 30],
-        "go-1": [20, 20],
-      },
-      "channels/spawn": { "ours-generator": [10, 10], "ours-async": [10, 10], "go-1": [50, 50] },
-      "raft/commit-throughput": { "csp-event-loop": [10, 10], "threads-event-loop": [15, 15] },
-    });
-    expect(headlines).toEqual([
-      "Channels on one core: goroutine-kit is faster than Go in 2 of 2 workloads with generators (up to 5 x as fast), " +
-        "and in 1 of 2 workloads with async functions (up to 5 x as fast).",
-      "Raft written with goroutines: 1.5 x as fast as threads-event-loop (1.5 to 1.5).",
+describe("the results of a run", () => {
+  const two = () =>
+    suitesOf({ "raft/a": { ours: [1], etcd: [2] }, "channels/b": { ours: [1] } }) as [Suite, Suite];
+  const outcomesOf = ({ suites }: ResultSet) =>
+    suites.map(({ rows }) => rows[0]?.subjects[0]?.outcome);
+
+  it("are shown row by row, before the next suite is built", async () => {
+    const events: string[] = [];
+    const suites = two().map((suite) => ({
+      ...suite,
+      prepare: async () => void events.push(`build ${suite.name}`),
+    }));
+    await runComparison(request, suites, { row: ({ name }) => events.push(name) });
+    expect(events).toEqual(["build raft", "a", "build channels", "b"]);
+  });
+
+  it("survive a build that fails", async () => {
+    const [first, second] = two();
+    const broken = { ...first, prepare: () => Promise.reject(new Error("no compiler")) };
+    expect(outcomesOf(await runComparison(request, [broken, second]))).toMatchObject([
+      { kind: "failed", reason: "no compiler" },
+      { kind: "measured" },
     ]);
+  });
+
+  it("name what the time limit cut off", async () => {
+    const [first, second] = two();
+    const stuck: Suite = {
+      ...second,
+      measure: () => (_row, _subjects, signal) => once(signal, "abort").then(() => []),
+    };
+    const results = await runComparison({ ...request, limitMs: 1 }, [first, stuck]);
+    expect(outcomesOf(results)).toMatchObject([{ kind: "measured" }, { kind: "not reached" }]);
+    expect(renderSummary(results).join(" ")).toMatch(
+      /Not measured: channels\/b\. The machine was too slow/,
+    );
+  });
+
+  it("have a row that the default run omits only if it is named", async () => {
+    const suites = [{ ...two()[0], brief: {} }];
+    expect((await runComparison(request, suites)).suites).toEqual([]);
+    expect(outcomesOf(await runComparison({ ...request, only: ["raft/a"] }, suites))).toMatchObject(
+      [{ kind: "measured" }],
+    );
+  });
+
+  it("warn of fewer than three rounds", async () => {
+    expect((await runComparison({ ...request, rounds: 2 }, two())).notices).toEqual([
+      expect.stringContaining("fewer than 3 rounds"),
+    ]);
+  });
+
+  it("have a ratio and both message counts for two implementations of one job", async () => {
+    const [suite] = two();
+    const pairs = [{ one: "ours", other: "etcd", isSameJob: true }] as const;
+    const counted: Suite = {
+      ...suite,
+      plan: (...args) => suite.plan(...args).map((row) => ({ ...row, pairs })),
+      measure: () => async (_row, subjects) =>
+        subjects.map(({ name }) => ({
+          kind: "measured",
+          samples: [name === "ours" ? 3 : 1],
+          work: [workOf("messages a commit", name === "ours" ? 4 : 8)],
+        })),
+    };
+    const { suites } = await runComparison(request, [counted]);
+    expect(suites[0]?.rows[0]?.answers[0]?.words).toBe(
+      "3 x as slow as etcd (3 to 3), with 4 messages a commit against 8",
+    );
   });
 });

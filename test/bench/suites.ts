@@ -50,6 +50,7 @@ export function suitesOf(outcomes: Outcomes, options: SuiteOptions = {}): readon
       name,
       title: name,
       rows: rows.map((row) => row.name),
+      brief: Object.fromEntries(rows.map((row) => [row.name, { roundMs: 1_000, weight: 1 }])),
       prepare: async () => {},
       plan: () => rows,
       measure() {
@@ -87,7 +88,12 @@ function rowOf(
     subjects: subjects.map((subject) => ({
       name: subject,
       title: subject,
-      side: subject.startsWith("go") || subject === "python" ? "language" : "ours",
+      side:
+        subject.startsWith("go") || subject === "python"
+          ? "language"
+          : subject.startsWith("lib")
+            ? "library"
+            : "ours",
     })),
     pairs: subjects.flatMap((one, i) => subjects.slice(i + 1).map((other) => ({ one, other }))),
   };

@@ -21,6 +21,7 @@ describe("answerInWords", () => {
     { says: "1.5 x as fast as Go (1.3 to 1.8)", ratio: [1.5, 1.3, 1.8] },
     { says: "2 x as slow as Go (1.6 to 2.5)", ratio: [0.5, 0.4, 0.625] },
     { says: "no difference from Go (0.95 to 1.08)", ratio: [1.01, 0.95, 1.08] },
+    { says: "no clear difference from Go (0.85 to 1.2)", ratio: [1, 0.85, 1.2] },
     { says: "too noisy to compare with Go (0.7 to 1.9)", ratio: [1.2, 0.7, 1.9] },
     { says: "too noisy to compare with Go", ratio: [1.2, 0.001, 1_900] },
   ] as const)("says: $says", ({ says, ratio: [mean, low, high] }) => {
@@ -29,6 +30,7 @@ describe("answerInWords", () => {
 
   it("compares memory by its size", () => {
     const memory = { unit: "B", better: "lower" } as const;
+    expect(wordsOf(2, 0.8, 5, memory)).toBe("too noisy to compare with Go (0.2 to 1.3)");
     expect(wordsOf(4, 3.2, 5, memory)).toBe("0.25 x the memory of Go (0.2 to 0.31)");
     expect(wordsOf(0.5, 0.4, 0.625, memory)).toBe("2 x the memory of Go (1.6 to 2.5)");
   });

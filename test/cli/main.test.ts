@@ -13,7 +13,7 @@ function run(...args: string[]) {
   );
 }
 
-const commands = ["examples", "raft serve", "simulate"];
+const commands = ["compare", "examples", "raft serve", "simulate", "metrics"];
 
 describe("goroutine-kit", () => {
   it.each(["--help", "-h", "help"])("%s lists the commands", async (word) => {

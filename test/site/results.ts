@@ -3,7 +3,7 @@
 import { headlinesOf } from "../../bench/headlines.ts";
 import type { Material } from "../../site/material.ts";
 import { gatherMaterial } from "../../site/material.ts";
-import { comparisonOf } from "../../src/cli/compare/rounds/comparison.ts";
+import { runComparison } from "../../src/cli/compare/comparison.ts";
 import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
 import { type Outcomes, type SuiteOptions, suitesOf } from "../bench/suites.ts";
 
@@ -18,9 +18,8 @@ export interface RunOptions extends SuiteOptions {
 export async function resultsOf(found: Outcomes, options: RunOptions = {}): Promise<ResultSet> {
   const { effort = "brief", signal = new AbortController().signal } = options;
   const request = { effort, signal, styles: "usual", rounds: 3, only: null, peers: null } as const;
-  const comparison = comparisonOf(request, suitesOf(found, options), headlinesOf);
-  await comparison.measure(() => {});
-  return JSON.parse(JSON.stringify(comparison.results())) as ResultSet;
+  const results = await runComparison({ ...request, headlinesOf }, suitesOf(found, options));
+  return JSON.parse(JSON.stringify(results)) as ResultSet;
 }
 
 export async function materialOf(found: Outcomes, options: RunOptions = {}): Promise<Material> {

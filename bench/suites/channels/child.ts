@@ -44,8 +44,9 @@ async function measure(
 ): Promise<Measurement | Cannot> {
   const workload = WORKLOADS[name];
   const how = workload.measure;
-  if (how.kind === "speed") {
-    const program = peer.programs[how.name];
+  if (how.kind === "speed" || how.kind === "use") {
+    const program = { ...peer.programs, ...peer.uses }[how.name];
+    if (program === undefined) throw new Error(`the peer has no program for ${name}`);
     if ("cannot" in program) return program;
     if (effort === "quick") return measureOnce(program, workload, size, clockNs);
     return measureSpeed(program, workload, size, PACES[effort], { clock: clockNs, turn });

@@ -7,7 +7,7 @@
 
 import csp, { type AltResult, type Channel, type Instruction } from "js-csp";
 import { cannot, type ParkProgram, type Program } from "../../harness/program.ts";
-import { allStarted } from "./started.ts";
+import { allStarted } from "../../harness/started.ts";
 
 export type Goroutine<Result> = Generator<Instruction, Result, never>;
 

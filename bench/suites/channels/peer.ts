@@ -1,12 +1,12 @@
 /**
  * A peer: the programs of a library, one for each workload, or the reason why there is none.
  *
- * Invariants: a peer has an entry for every workload, so none is omitted silently; each run of a program
+ * Invariants: a peer has an entry for every workload that it takes part in, so none is omitted silently; each run of a program
  * creates new channels and returns the answer that workload.ts expects.
  */
 
 import { type Cannot, cannot, type ParkProgram, type Program } from "../../harness/program.ts";
-import type { SpeedName } from "./workload.ts";
+import type { SpeedName, UseName } from "./workload.ts";
 
 /**
  * Shared by the goroutines of a prime sieve, which end with the search. If they went on sending numbers, they would
@@ -24,6 +24,7 @@ export type EndlessProgram = (stop: () => boolean) => Promise<number>;
 
 export interface Peer {
   readonly programs: Readonly<Record<SpeedName, Program | Cannot>>;
+  readonly uses?: Readonly<Record<UseName, Program | Cannot>>;
   readonly park: ParkProgram | Cannot;
   readonly pingPongUntil: EndlessProgram | Cannot;
 }

@@ -6,8 +6,8 @@
  */
 
 import { type Cannot, cannot, type Program } from "../../harness/program.ts";
+import { allStarted } from "../../harness/started.ts";
 import { type Peer, type Search } from "./peer.ts";
-import { allStarted } from "./started.ts";
 
 export interface PromiseChannels<Channel, Received> {
   /** Makes a channel. For capacity 0, it is unbuffered, or as close to it as the library allows. */
@@ -18,8 +18,14 @@ export interface PromiseChannels<Channel, Received> {
   value(received: Received): number;
 }
 
-/** Returns a function that receives from any of the channels, if the library has a select. */
-export type MakeSelect<Channel> = (channels: readonly Channel[]) => () => Promise<number>;
+/** A select over some channels. It is in two steps, since an async wrapper would cost the library a promise. */
+interface Select {
+  wait(): Promise<unknown>;
+  /** Extracts the number from the result of `wait`. */
+  value(selected: unknown): number;
+}
+
+export type MakeSelect<Channel> = (channels: readonly Channel[]) => Select;
 
 /** The maximum number of waiters per channel. More are spread over several channels. */
 export interface Limits {
@@ -47,7 +53,7 @@ export function promiseChannelsPeer<Channel, Received>(
       "select-16": selecting(16, oneSenderEach),
       "select-2-one-sender": selecting(2, oneSenderInTurn),
       "select-16-one-sender": selecting(16, oneSenderInTurn),
-      spawn: cannot(`${libraryName} has no goroutines: its users call async functions`),
+      spawn: cannot(`${libraryName} has no goroutines`),
       sieve: sieve(channels),
       mutex: noMutex,
       "mutex-contended": noMutex,
@@ -131,7 +137,7 @@ function selectProgram<C, R>(
     const sending = senders(library, channels, size);
     const select = makeSelect(channels);
     let sum = 0;
-    for (let i = 0; i < size; i++) sum += await select();
+    for (let i = 0; i < size; i++) sum += select.value(await select.wait());
     await sending;
     return sum;
   };

@@ -81,9 +81,9 @@ const python: RosterEntry = {
 
 export const ROSTER: readonly RosterEntry[] = [
   ours("ours-async", "await", "usual"),
-  ours("ours-async-try", "await, try first", "all"),
+  ours("ours-async-try", "try first", "all"),
   ours("ours-generator", "generators", "usual"),
-  ours("ours-generator-try", "generators, try first", "all"),
+  ours("ours-generator-try", "generators that try first", "all"),
   go(1, "one core", "usual"),
   go(2, "two cores", "all"),
   python,
@@ -94,6 +94,7 @@ export const ROSTER: readonly RosterEntry[] = [
   library("js-csp", "js-csp", "js-csp"),
   library("js-csp-try", "js-csp, offer and poll first", "js-csp", "all"),
   library("thi-ng-csp", "@thi.ng/csp", "@thi.ng/csp"),
+  library("thi-ng-csp-try", "@thi.ng/csp, try first", "@thi.ng/csp", "all"),
   library("medium", "medium", "medium"),
   library("csp-ts", "csp-ts", "csp-ts"),
   library("effect", "Effect", "effect"),

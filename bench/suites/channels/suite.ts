@@ -1,6 +1,5 @@
 /**
- * The channel suite of the comparison. A brief run has every peer in the most informative workloads, a full
- * run in all of them.
+ * The channel suite of the comparison. A brief run has the most informative workloads, a full run all of them.
  */
 
 import { join } from "node:path";
@@ -12,42 +11,35 @@ import {
 import { packageVersion } from "../../../src/cli/compare/rounds/machine.ts";
 import type {
   Effort,
-  Missing,
   Pair,
   RowPlan,
   Styles,
   SubjectPlan,
   Suite,
+  Unavailable,
 } from "../../../src/cli/compare/rounds/suite.ts";
 import { BUILT_SUITES } from "../../build.ts";
 import {
   type Languages,
   languageVersions,
-  NO_GO,
   NO_LANGUAGES,
-  NO_PYTHON,
   NODE,
   prepareLanguages,
 } from "../../harness/languages.ts";
 import { measureBy, type Programs } from "../../harness/programs.ts";
 import { operationOf } from "../../harness/size.ts";
 import { REFERENCE, ROSTER, type RosterEntry } from "./roster.ts";
-import { WORKLOAD_NAMES, type WorkloadName } from "./workload.ts";
+import { USE_NAMES, WORKLOAD_NAMES, type WorkloadName } from "./workload.ts";
 import { WORKLOADS } from "./workloads/all.ts";
 
-/** Workloads that a brief run omits because they are similar to others or take seconds. */
-const LEFT_OUT_IN_BRIEF: readonly WorkloadName[] = [
-  "stream-0",
-  "sieve",
-  "mutex",
-  "mutex-contended",
-  "select-2-one-sender",
-  "select-16",
-  "select-16-one-sender",
-  "wake-1000",
-  "wake-100000",
-  "timer-latency",
-  "stat-latency",
+/** The programs of the workloads in USE_NAMES. */
+const WITH_USES: readonly string[] = [
+  "ours-async",
+  "ours-generator",
+  "go-1",
+  "go-2",
+  "ts-chan-unsafe",
+  "ts-chan",
 ];
 
 let languages: Languages = NO_LANGUAGES;
@@ -56,15 +48,23 @@ const programs: Programs<WorkloadName> = {
   workloads: WORKLOADS,
   latencies: ["timer-latency", "stat-latency"],
   startOf: (subject) => startOf(entryOf(subject), languages),
+  takesPart,
   limitOf: (subject, name) => entryOf(subject).limits[name],
 };
 
 export const channelsSuite: Suite = {
   name: "channels",
   title: "channels, select, goroutines and locks",
+  brief: {
+    "ping-pong": { roundMs: 4_000, weight: 4 },
+    "stream-128": { roundMs: 3_800, weight: 2 },
+    "select-2": { roundMs: 2_800, weight: 2 },
+    spawn: { roundMs: 1_800, weight: 1 },
+    memory: { roundMs: 1_200, weight: 1 },
+  },
   rows: WORKLOAD_NAMES,
-  async prepare() {
-    languages = await prepareLanguages("channels");
+  async prepare(_rows, signal) {
+    languages = await prepareLanguages("channels", signal);
   },
   plan: planOf,
   measure: (effort) => measureBy(programs, effort),
@@ -73,13 +73,10 @@ export const channelsSuite: Suite = {
 
 /** The rows for this effort. */
 function planOf(effort: Effort, styles: Styles): readonly RowPlan[] {
-  const names = WORKLOAD_NAMES.filter(
-    (name) => effort !== "brief" || !LEFT_OUT_IN_BRIEF.includes(name),
-  );
-  const subjects = ROSTER.filter(({ style }) => styles === "all" || style === "usual").map(
-    ({ subject }) => subject,
-  );
-  return names.map((name) => {
+  return WORKLOAD_NAMES.map((name) => {
+    const subjects = ROSTER.filter((entry) => takesPart(entry.subject, name))
+      .filter((entry) => styles === "all" || isUsual(entry, name, effort))
+      .map(({ subject }) => subject);
     const workload = WORKLOADS[name];
     return {
       name,
@@ -88,29 +85,37 @@ function planOf(effort: Effort, styles: Styles): readonly RowPlan[] {
       unit: workload.measure.unit,
       better: "lower",
       subjects,
-      pairs: pairsOf(name, subjects, effort),
+      pairs: pairsOf(subjects),
     };
   });
 }
 
-/**
- * Compares goroutine-kit with Go; in ping-pong, the simplest workload, also Python with Go and goroutine-kit
- * with each library.
- */
-function pairsOf(
+function takesPart({ name: peer }: SubjectPlan, name: WorkloadName): boolean {
+  if (peer === "thi-ng-csp-try") return name === "stream-128";
+  return WITH_USES.includes(peer) || !USE_NAMES.some((use) => use === name);
+}
+
+/** A brief run has the slowest peers in ping-pong only, and each library of locks only where it has a program. */
+function isUsual(
+  { subject: { name: peer }, style }: RosterEntry,
   name: WorkloadName,
-  subjects: readonly SubjectPlan[],
   effort: Effort,
-): readonly Pair[] {
-  const of = (side: SubjectPlan["side"]) => subjects.filter((subject) => subject.side === side);
-  const besideGo = of("ours").map((ours) => ({ one: ours.name, other: REFERENCE }));
-  if (name !== "ping-pong") return besideGo;
-  return [
-    ...besideGo,
-    ...(effort === "brief" ? [] : [{ one: "python", other: REFERENCE }]),
-    { one: "ours-generator", other: "ours-async" },
-    ...of("library").map((library) => ({ one: "ours-async", other: library.name })),
-  ];
+): boolean {
+  if (name === "stream-128" && ["ours-async-try", "thi-ng-csp-try"].includes(peer)) return true;
+  if (style !== "usual" || effort !== "brief") return style === "usual";
+  if (peer === "async-mutex") return name.startsWith("mutex");
+  if (peer === "p-limit") return name.startsWith("mutex") || name === "spawn";
+  if (peer === "effect") return name === "ping-pong" || name === "spawn";
+  return name === "ping-pong" || (peer !== "js-csp" && peer !== "python");
+}
+
+/** Compares goroutine-kit with Go, and the others with the program of ours that waits, or tries first, as they do. */
+function pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[] {
+  return subjects.flatMap(({ name, side, substrate }) => {
+    if (side === "ours") return { one: name, other: REFERENCE };
+    if (substrate === "goroutines") return [];
+    return { one: name, other: name.endsWith("-try") ? "ours-async-try" : "ours-async" };
+  });
 }
 
 function entryOf({ name }: SubjectPlan): RosterEntry {
@@ -120,18 +125,18 @@ function entryOf({ name }: SubjectPlan): RosterEntry {
 }
 
 /** The command that starts a peer's process. */
-function startOf({ runtime }: RosterEntry, { go, python }: Languages): Start | Missing {
+function startOf({ runtime }: RosterEntry, { go, python }: Languages): Start | Unavailable {
   if (runtime.kind === "node") {
     const child = join(BUILT_SUITES, "channels", "child.js");
     const command = [...NODE, child, "--module", runtime.module];
     return onOneCoreOnceWarm({ command, env: {} });
   }
   if (runtime.kind === "go") {
-    if (go === undefined) return NO_GO;
+    if ("kind" in go) return go;
     const start = { command: go.command, env: { GOMAXPROCS: `${runtime.maxProcs}` } };
     return runtime.maxProcs === 1 ? onOneCore(start) : start;
   }
-  return python === undefined ? NO_PYTHON : onOneCore({ command: python.command, env: {} });
+  return "kind" in python ? python : onOneCore({ command: python.command, env: {} });
 }
 
 /** The versions of all packages that take part, including this one. */

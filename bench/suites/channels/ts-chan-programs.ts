@@ -7,19 +7,20 @@
  */
 
 import * as tsChan from "ts-chan";
+import { cannot } from "../../harness/program.ts";
 import type { Peer } from "./peer.ts";
 import { promiseChannelsPeer } from "./promise-channels.ts";
 
-export interface Received {
-  readonly value: number;
+export interface Received<T = number> {
+  readonly value: T;
 }
 
-export interface Chan {
-  send(value: number): Promise<void>;
-  recv(): Promise<Received>;
-  trySend(value: number): boolean;
-  tryRecv(): Received | undefined;
-  setUnsafe(unsafe: boolean): Chan;
+export interface Chan<T = number> {
+  send(value: T, signal?: AbortSignal): Promise<void>;
+  recv(signal?: AbortSignal): Promise<Received<T>>;
+  trySend(value: T): boolean;
+  tryRecv(): Received<T> | undefined;
+  setUnsafe(unsafe: boolean): Chan<T>;
 }
 
 interface RecvCase {
@@ -35,7 +36,7 @@ export interface Select {
 }
 
 interface TsChan {
-  readonly Chan: new (capacity: number) => Chan;
+  readonly Chan: new <T>(capacity: number) => Chan<T>;
   readonly Select: new (cases: readonly RecvCase[]) => Select;
   recv(channel: Chan): RecvCase;
 }
@@ -44,8 +45,8 @@ const library = tsChan as unknown as TsChan;
 
 export type Safety = "as it comes" | "unsafe";
 
-export function makeChan(capacity: number, safety: Safety): Chan {
-  return new library.Chan(capacity).setUnsafe(safety === "unsafe");
+export function makeChan<T = number>(capacity: number, safety: Safety): Chan<T> {
+  return new library.Chan<T>(capacity).setUnsafe(safety === "unsafe");
 }
 
 export function makeSelect(channels: readonly Chan[], safety: Safety): Select {
@@ -61,7 +62,7 @@ export function selected(select: Select, index: number): number {
 }
 
 export function tsChanPeer(safety: Safety): Peer {
-  return promiseChannelsPeer(
+  const peer = promiseChannelsPeer(
     "ts-chan",
     {
       make: (capacity) => makeChan(capacity, safety),
@@ -71,7 +72,47 @@ export function tsChanPeer(safety: Safety): Peer {
     },
     (channels) => {
       const select = makeSelect(channels, safety);
-      return async () => selected(select, await select.wait());
+      return { wait: () => select.wait(), value: (index: number) => selected(select, index) };
     },
   );
+  const uses = {
+    "ping-pong-context": cannot("ts-chan has no contexts"),
+    "ping-pong-signal": (size: number) => pingPongUnder(new AbortController().signal, size, safety),
+    request: (size: number) => request(size, safety),
+  };
+  return { ...peer, uses };
+}
+
+async function pingPongUnder(signal: AbortSignal, size: number, safety: Safety): Promise<number> {
+  const [ping, pong] = [makeChan(0, safety), makeChan(0, safety)];
+  const echo = async (): Promise<void> => {
+    for (let i = 0; i < size; i++) await pong.send((await ping.recv(signal)).value + 1, signal);
+  };
+  const echoing = echo();
+  let sum = 0;
+  for (let i = 0; i < size; i++) {
+    await ping.send(i, signal);
+    sum += (await pong.recv(signal)).value;
+  }
+  await echoing;
+  return sum;
+}
+
+async function request(size: number, safety: Safety): Promise<number> {
+  const requests = makeChan<{ n: number; reply: Chan }>(0, safety);
+  const serve = async (): Promise<void> => {
+    for (let i = 0; i < size; i++) {
+      const { n, reply } = (await requests.recv()).value;
+      await reply.send(n + 1);
+    }
+  };
+  const serving = serve();
+  let sum = 0;
+  for (let n = 0; n < size; n++) {
+    const reply = makeChan(1, safety);
+    await requests.send({ n, reply });
+    sum += (await reply.recv()).value;
+  }
+  await serving;
+  return sum;
 }

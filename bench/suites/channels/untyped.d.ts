@@ -36,7 +36,6 @@ declare module "medium" {
     put<T>(channel: Chan<T>, value: T): Promise<boolean>;
     take<T>(channel: Chan<T>): Promise<T>;
     any<T>(...channels: Chan<T>[]): Promise<[T, Chan<T>]>;
-    go<T>(start: () => Promise<T>): Promise<T>;
   }
   const medium: Medium;
   export default medium;

@@ -21,16 +21,22 @@ export type SpeedName =
   | "mutex"
   | "mutex-contended";
 
+/** Workloads measured by time that only goroutine-kit, Go and ts-chan run. */
+export const USE_NAMES = ["ping-pong-context", "ping-pong-signal", "request"] as const;
+
+export type UseName = (typeof USE_NAMES)[number];
+
 /** Workloads that park goroutines before they measure. */
 export type ParkedName = "memory" | "wake-1000" | "wake-100000";
 
 /** Workloads that measure the event loop while two goroutines ping-pong. */
 export type LatencyName = "timer-latency" | "stat-latency";
 
-export type WorkloadName = SpeedName | ParkedName | LatencyName;
+export type WorkloadName = SpeedName | UseName | ParkedName | LatencyName;
 
 export const WORKLOAD_NAMES = [
   "ping-pong",
+  ...USE_NAMES,
   "stream-0",
   "stream-128",
   "select-2",
@@ -51,6 +57,7 @@ export const WORKLOAD_NAMES = [
 /** The kind of measurement, and the unit of its value. */
 export type Measure =
   | { readonly kind: "speed"; readonly name: SpeedName; readonly unit: "ns" }
+  | { readonly kind: "use"; readonly name: UseName; readonly unit: "ns" }
   | { readonly kind: "parked"; readonly name: "memory"; readonly unit: "B" }
   | { readonly kind: "parked"; readonly name: "wake-1000" | "wake-100000"; readonly unit: "ns" }
   | { readonly kind: "latency"; readonly name: LatencyName; readonly unit: "ms" };

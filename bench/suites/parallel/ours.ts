@@ -1,17 +1,29 @@
 /** Shared by both goroutine-kit peers: calls, the CPU-bound job and warm workers. */
 
 import { GOMAXPROCS } from "goroutine-kit/parallel";
+import type { Program } from "../../harness/program.ts";
 import { identity, primes } from "./bodies/ours.ts";
 import type { Abilities } from "./peer.ts";
-import { oneByOne, primesBy, sixtyFourAtOnce } from "./peer.ts";
+import { oneByOne, primesBy, sixtyFourAtOnce, unevenBy } from "./peer.ts";
 
-/** Starts at least this many workers, as a program that blocks them needs. */
+/** Gives the pool as many workers as the other programs of a row have, whatever the number of cores. */
 export function workers(count: number): void {
-  if (GOMAXPROCS(0) < count) GOMAXPROCS(count);
+  if (GOMAXPROCS(0) !== count) GOMAXPROCS(count);
 }
 
+function on(count: number, program: Program): Program {
+  return (size) => {
+    workers(count);
+    return program(size);
+  };
+}
+
+// Ping-pong, streams and select have one other thread.
+workers(1);
+
 export const common: Abilities = {
-  cpu: (count) => primesBy(primes, count),
-  call: oneByOne(identity),
-  calls: sixtyFourAtOnce(identity),
+  cpu: (count) => on(count, primesBy(primes, count)),
+  uneven: on(2, unevenBy(primes)),
+  call: on(1, oneByOne(identity)),
+  calls: on(1, sixtyFourAtOnce(identity)),
 };

@@ -4,7 +4,7 @@
  * do the same (go/payload.go, python/payload.py), but always create new values, since they pass references.
  */
 
-export const PAYLOADS = ["int", "bytes-64", "bytes-1024", "object"] as const;
+export const PAYLOADS = ["int", "bytes-64", "bytes-1024", "object", "mixed"] as const;
 
 export type Payload = (typeof PAYLOADS)[number];
 
@@ -43,11 +43,33 @@ const object: Kind<SmallObject> = {
     active ? id + name.length + (scores[0] as number) + (scores[1] as number) : Number.NaN,
 };
 
+/** The messages of a protocol: objects of four shapes, which alternate. */
+type Mixed =
+  | { readonly kind: "ping"; readonly id: number }
+  | { readonly kind: "get"; readonly key: string; readonly request: number }
+  | { readonly kind: "move"; readonly to: { readonly x: number; readonly y: number } }
+  | { readonly kind: "tag"; readonly at: number; readonly tags: readonly string[] };
+
+const mixed: Kind<Mixed> = {
+  make(i) {
+    if (i % 4 === 0) return { kind: "ping", id: i };
+    if (i % 4 === 1) return { kind: "get", key: "k", request: i };
+    if (i % 4 === 2) return { kind: "move", to: { x: i, y: 2 } };
+    return { kind: "tag", at: i, tags: ["red", "green", "blue"] };
+  },
+  weigh(value) {
+    if (value.kind === "ping") return value.id;
+    if (value.kind === "get") return value.request + value.key.length;
+    return value.kind === "move" ? value.to.x + value.to.y : value.at + value.tags.length;
+  },
+};
+
 export const KINDS: Readonly<Record<Payload, Kind<unknown>>> = {
   int,
   "bytes-64": bytes(64),
   "bytes-1024": bytes(1024),
   object,
+  mixed,
 };
 
 /** The sum of the weights of the first `count` payloads. */
@@ -60,6 +82,7 @@ export function weightOf(payload: Payload, count: number): number {
 // Independent of the programs' own functions, to check them.
 function weightOfOne(payload: Payload, i: number): number {
   if (payload === "int") return i;
+  if (payload === "mixed") return i + (i % 4);
   if (payload === "object") return 2 * i + "goroutine".length + 1;
   return (i % 65_536) + Number(payload.slice("bytes-".length));
 }

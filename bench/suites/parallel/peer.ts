@@ -7,7 +7,7 @@
 
 import { type Cannot, cannot, type Program } from "../../harness/program.ts";
 import type { Payload } from "./payload.ts";
-import { BATCH, CPU_PARTS, WORKLOAD_NAMES, type WorkloadName } from "./workload.ts";
+import { BATCH, CPU_PARTS, SHORT_CALLS, WORKLOAD_NAMES, type WorkloadName } from "./workload.ts";
 
 export interface Peer {
   readonly programs: Readonly<Record<WorkloadName, Program | Cannot>>;
@@ -24,6 +24,7 @@ export interface Abilities {
   /** `capacity` is the capacity of each channel. */
   readonly select?: (capacity: 0 | 32) => Program;
   readonly cpu?: (workers: number) => Program;
+  readonly uneven?: Program;
   readonly call?: Program;
   readonly calls?: Program;
 }
@@ -51,6 +52,8 @@ function programOf(abilities: Abilities, name: WorkloadName): Program | Cannot |
       return abilities.select?.(payload === "0" ? 0 : 32);
     case "cpu":
       return abilities.cpu?.(Number(parameter));
+    case "uneven":
+      return abilities.uneven;
     case "call":
       return parameter === undefined ? abilities.call : abilities.calls;
     default:
@@ -105,6 +108,18 @@ export function primesBy(
       return primes;
     };
     return sumOf(await Promise.all(Array.from({ length: workers }, caller)));
+  };
+}
+
+/** Submits long and short calls at once. A pool that deals them out in turn gives all long ones to one worker. */
+export function unevenBy(count: (limit: number, part: number) => Promise<number>): Program {
+  return async (limit) => {
+    const calls: Promise<number>[] = [];
+    for (let part = 0; part < CPU_PARTS; part++) {
+      calls.push(count(limit, part));
+      for (let i = 0; i < SHORT_CALLS; i++) calls.push(count(limit / 10, part));
+    }
+    return sumOf(await Promise.all(calls));
   };
 }
 

@@ -1,7 +1,7 @@
 /** The programs of worker pools. */
 
 import { fileURLToPath } from "node:url";
-import { type Identity, oneByOne, peerOf, primesBy, sixtyFourAtOnce } from "./peer.ts";
+import { type Identity, oneByOne, peerOf, primesBy, sixtyFourAtOnce, unevenBy } from "./peer.ts";
 import { BATCH } from "./workload.ts";
 
 /** The options common to all pools. */
@@ -19,7 +19,10 @@ interface Pool {
 /** Returns the peer of a library with such pools. */
 export function poolPeer(makePool: (options: PoolOptions) => Pool) {
   const pools = new Map<number, Pool>();
-  /** Returns the pool with this many workers. Each worker takes several calls at once to avoid idle time. */
+  /**
+   * Returns the pool with this many workers. A single worker takes several calls at once to avoid idle time. Several
+   * take one each, the default, so that no call waits behind a long one.
+   */
   const pool = (threads: number): Pool => {
     const made =
       pools.get(threads) ??
@@ -27,7 +30,7 @@ export function poolPeer(makePool: (options: PoolOptions) => Pool) {
         filename: fileURLToPath(new URL("./bodies/calls.js", import.meta.url)),
         minThreads: threads,
         maxThreads: threads,
-        concurrentTasksPerWorker: BATCH,
+        concurrentTasksPerWorker: threads === 1 ? BATCH : 1,
       });
     pools.set(threads, made);
     return made;
@@ -36,6 +39,7 @@ export function poolPeer(makePool: (options: PoolOptions) => Pool) {
   return peerOf(
     {
       cpu: (workers) => primesBy((limit, part) => pool(workers).run([limit, part]), workers),
+      uneven: unevenBy((limit, part) => pool(2).run([limit, part])),
       call: oneByOne(identity),
       calls: sixtyFourAtOnce(identity),
     },

@@ -4,44 +4,29 @@
  */
 
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { Start } from "../../../src/cli/compare/processes/one-core.ts";
 import { packageVersion } from "../../../src/cli/compare/rounds/machine.ts";
 import type {
   Effort,
-  Missing,
   Pair,
   RowPlan,
+  Styles,
   SubjectPlan,
   Suite,
+  Unavailable,
 } from "../../../src/cli/compare/rounds/suite.ts";
 import { BUILT_SUITES } from "../../build.ts";
 import {
   type Languages,
   languageVersions,
-  NO_GO,
   NO_LANGUAGES,
-  NO_PYTHON,
   prepareLanguages,
 } from "../../harness/languages.ts";
 import { measureBy, type Programs } from "../../harness/programs.ts";
 import { operationOf } from "../../harness/size.ts";
 import { REFERENCE, ROSTER, type RosterEntry } from "./roster.ts";
 import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "./workload.ts";
-
-/** The rows of a brief run: one of each kind. */
-const BRIEF_ROWS: readonly WorkloadName[] = [
-  "ping-pong",
-  "stream-128-int",
-  "stream-128-object",
-  "cpu-2",
-  "call-64",
-];
-const BRIEF_LEAVES_OUT: readonly string[] = [
-  "comlink",
-  "multithreading",
-  "go-locked",
-  "python-processes",
-];
 
 /** The titles of series over the number of workers. */
 const SERIES: Readonly<Record<string, string>> = {
@@ -55,15 +40,21 @@ const programs: Programs<WorkloadName> = {
   workloads: WORKLOADS,
   latencies: [],
   startOf: (subject) => startOf(entryOf(subject), languages),
+  takesPart,
   limitOf: () => undefined,
 };
 
 export const parallelSuite: Suite = {
   name: "parallel",
   title: "channels and calls between threads",
+  brief: {
+    "ping-pong": { roundMs: 3_000, weight: 1 },
+    "stream-128-object": { roundMs: 3_200, weight: 2 },
+    "call-64": { roundMs: 4_500, weight: 2 },
+  },
   rows: WORKLOAD_NAMES,
-  async prepare() {
-    languages = await prepareLanguages("parallel");
+  async prepare(_rows, signal) {
+    languages = await prepareLanguages("parallel", signal);
   },
   plan: planOf,
   measure: (effort) => measureBy(programs, effort),
@@ -71,12 +62,12 @@ export const parallelSuite: Suite = {
 };
 
 /** The rows for this effort. */
-function planOf(effort: Effort): readonly RowPlan[] {
-  const names = effort === "brief" ? BRIEF_ROWS : WORKLOAD_NAMES;
-  const subjects = ROSTER.map(({ subject }) => subject).filter(
-    ({ name }) => effort !== "brief" || !BRIEF_LEAVES_OUT.includes(name),
-  );
-  return names.map((name) => {
+function planOf(effort: Effort, styles: Styles): readonly RowPlan[] {
+  const isShort = effort === "brief" && styles === "usual";
+  return WORKLOAD_NAMES.map((name) => {
+    const subjects = ROSTER.map(({ subject }) => subject).filter(
+      (subject) => takesPart(subject, name) && (!isShort || isUsual(subject, name)),
+    );
     const { title, unit } = WORKLOADS[name];
     const [, series = "", workers] = /^(fan-out|cpu)-(\d+)$/.exec(name) ?? [];
     const scale =
@@ -92,24 +83,28 @@ function planOf(effort: Effort): readonly RowPlan[] {
       better: "lower",
       ...scale,
       subjects,
-      pairs: pairsOf(name, effort),
+      pairs: pairsOf(subjects),
     };
   });
 }
 
-/**
- * Compares goroutine-kit with Node's own means or the best pool, and with Go. A brief run omits questions
- * that take long or have the same answer in every row.
- */
-function pairsOf(name: WorkloadName, effort: Effort): readonly Pair[] {
-  const besideGo = { one: "go-free", other: "ours-async" };
-  const isBrief = effort === "brief";
-  if (name.startsWith("cpu")) {
-    return isBrief ? [] : [besideGo, { one: "python-threads", other: "ours-async" }];
-  }
-  const isCall = name.startsWith("call") || name === "start";
-  const besideNode = { one: "ours-async", other: isCall ? "piscina" : REFERENCE };
-  return isBrief && name !== "ping-pong" ? [besideNode] : [besideNode, besideGo];
+/** Uneven calls test the scheduling of pools, and mixed shapes the encoding of JavaScript's objects. */
+function takesPart({ name: peer, side }: SubjectPlan, name: WorkloadName): boolean {
+  if (name === "uneven") return ["ours-async", "piscina", "tinypool"].includes(peer);
+  return side !== "language" || !name.endsWith("-mixed");
+}
+
+/** The default run has Node's own means, Go, and for calls the best-known pool. */
+function isUsual({ name: peer }: SubjectPlan, name: WorkloadName): boolean {
+  if (peer === "piscina") return /^(call|cpu|uneven|start)/.test(name);
+  return ["ours-async", REFERENCE, "go-free"].includes(peer);
+}
+
+/** Compares every other program with goroutine-kit's async functions. */
+function pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[] {
+  return subjects
+    .filter(({ side }) => side !== "ours")
+    .map(({ name }) => ({ one: name, other: "ours-async" }));
 }
 
 function entryOf({ name }: SubjectPlan): RosterEntry {
@@ -119,18 +114,19 @@ function entryOf({ name }: SubjectPlan): RosterEntry {
 }
 
 /** The command that starts a peer's process. */
-function startOf({ runtime }: RosterEntry, { go, python }: Languages): Start | Missing {
+function startOf({ runtime }: RosterEntry, { go, python }: Languages): Start | Unavailable {
   if (runtime.kind === "node") {
     const at = (file: string) => join(BUILT_SUITES, "parallel", file);
-    const preload = runtime.preload === null ? [] : ["--import", at(runtime.preload)];
+    const preload =
+      runtime.preload === null ? [] : ["--import", pathToFileURL(at(runtime.preload)).href];
     const child = [process.execPath, ...preload, at("child.js"), "--module", runtime.module];
     return { command: child, env: {} };
   }
   if (runtime.kind === "go") {
-    if (go === undefined) return NO_GO;
+    if ("kind" in go) return go;
     return { command: [...go.command, ...runtime.flags], env: { GOMAXPROCS: "2" } };
   }
-  if (python === undefined) return NO_PYTHON;
+  if ("kind" in python) return python;
   return { command: [...python.command, "--on", runtime.on], env: {} };
 }
 

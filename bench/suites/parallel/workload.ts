@@ -22,6 +22,7 @@ export type WorkloadName =
   | "select-4-128"
   | "cpu-1"
   | "cpu-2"
+  | "uneven"
   | "call"
   | "call-64"
   | "start";
@@ -53,6 +54,8 @@ export function numbersFrom(first: number, size: number): number[] {
 export const SELECT_CHANNELS = 4;
 /** The number of parts of the CPU-bound job, whatever the number of workers. */
 export const CPU_PARTS = 16;
+/** In the uneven job, each long call is followed by this many short ones, whose limit is a tenth of its own. */
+export const SHORT_CALLS = 3;
 
 function speed(
   name: WorkloadName,
@@ -71,6 +74,7 @@ const PAYLOAD_TITLES: Readonly<Record<Payload, string>> = {
   "bytes-64": "64 bytes",
   "bytes-1024": "1 KiB",
   object: "a small object",
+  mixed: "an object of one of four shapes",
 };
 
 function stream(capacity: 0 | 128, payload: Payload): Workload {
@@ -128,6 +132,14 @@ const all: readonly Workload[] = [
       expected: primesBelow,
     }),
   ),
+  {
+    name: "uneven",
+    title: "uneven calls, 2 workers",
+    operation: `count primes in ${CPU_PARTS} long and ${CPU_PARTS * SHORT_CALLS} short calls, all submitted at once`,
+    unit: "ms",
+    size: { kind: "fixed", full: 2_000_000, brief: 1_000_000, quick: 10_000, of: "numbers" },
+    expected: (limit) => primesBelow(limit) + SHORT_CALLS * primesBelow(limit / 10),
+  },
   speed(
     "call",
     "call to a warm worker",

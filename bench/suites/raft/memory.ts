@@ -8,11 +8,11 @@ export interface MemoryLine {
   readonly bytesANode: number;
 }
 
-/** Starts `clusters` clusters of `nodes` nodes each, after a first one that warms up the process. */
+const CLUSTERS = 100;
+
+/** Starts many clusters, after a first one that warms up the process. */
 export async function measureMemory(
   newCluster: () => Cluster,
-  nodes: number,
-  clusters: number,
 ): Promise<MemoryLine> {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
@@ -21,11 +21,11 @@ export async function measureMemory(
   await awaitLeader(first);
   collect();
   const before = process.memoryUsage.rss();
-  const all = Array.from({ length: clusters }, newCluster);
+  const all = Array.from({ length: CLUSTERS }, newCluster);
   for (const cluster of all) await cluster.start();
   for (const cluster of all) await awaitLeader(cluster);
   collect();
-  const bytesANode = (process.memoryUsage.rss() - before) / (clusters * nodes);
+  const bytesANode = (process.memoryUsage.rss() - before) / (CLUSTERS * first.settings.nodes);
   for (const cluster of [first, ...all]) await cluster.stop();
   return { bytesANode };
 }

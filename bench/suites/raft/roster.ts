@@ -6,57 +6,32 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import {
-  onOneCore,
-  onOneCoreOnceWarm,
-  type Start,
-} from "../../../src/cli/compare/processes/one-core.ts";
-import type {
-  Batching,
-  Idiom,
-  StorageKind,
-  Substrate,
-} from "../../../src/cli/compare/raft/cluster.ts";
-import type { Missing, SubjectPlan } from "../../../src/cli/compare/rounds/suite.ts";
-import { BUILT_SUITES, buildGo, type Toolchain } from "../../build.ts";
-import { NO_GO, NODE } from "../../harness/languages.ts";
-
-/** The measurement of a row, for all its subjects. */
-export interface Question {
-  readonly measure: "commits" | "failover" | "memory" | "stable";
-  readonly storage: StorageKind;
-  readonly nodes: number;
-  readonly clients: number;
-  readonly batching: Batching;
-  /** One process for the whole cluster, or one for each node. */
-  readonly where: "one process" | "processes";
-}
+import { onOneCore, onOneCoreOnceWarm, type Start } from "../../../src/cli/compare/processes/one-core.ts";
+import { type Flags, withFlags } from "../../../src/cli/compare/raft/ask.ts";
+import type { Idiom, Substrate } from "../../../src/cli/compare/raft/cluster.ts";
+import type { Question } from "../../../src/cli/compare/raft/rows.ts";
+import { twin } from "../../../src/cli/compare/raft/twins.ts";
+import type { Outcome, SubjectPlan, Unavailable } from "../../../src/cli/compare/rounds/suite.ts";
+import { BUILT_SUITES, buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
+import { NODE } from "../../harness/languages.ts";
 
 export interface RosterEntry extends Required<SubjectPlan> {
   /** Returns why the subject does not support a measurement, or null if it does. */
   cannot(question: Question): string | null;
+  /** The library that must be built for it, if any. */
+  readonly needs?: GoLibrary;
   /** The command that starts it, or the missing program. */
-  start(): Start | Missing;
+  start(): Start | Unavailable;
 }
 
 const CHILD = join(BUILT_SUITES, "raft", "child.js");
 
-const SUBSTRATES = {
-  "event-loop": "event loop",
-  "worker-threads": "worker threads",
-  processes: "processes",
-} as const satisfies Readonly<Record<Substrate, SubjectPlan["substrate"]>>;
-
 const OTHER_PLACE = "measured in other rows";
 
-function ours(idiom: Idiom, substrate: Substrate, title: string): RosterEntry {
+function ours(idiom: Idiom, substrate: Substrate): RosterEntry {
   const args = ["--idiom", idiom, "--substrate", substrate];
   return {
-    name: `${idiom}-${substrate}`,
-    title,
-    side: "ours",
-    idiom: idiom === "threads" ? "threads" : "go",
-    substrate: SUBSTRATES[substrate],
+    ...twin(idiom, substrate),
     cannot({ measure, where }) {
       if ((where === "processes") !== (substrate === "processes")) return OTHER_PLACE;
       // A worker thread takes megabytes, so these measurements would need more memory than any machine has.
@@ -95,7 +70,10 @@ const HASHICORP: GoLibrary = {
   packageName: "golang-github-hashicorp-raft-dev",
 };
 
-const programs = new Map<GoLibrary, Toolchain | Missing>();
+const DEBIAN_GOPATH = "/usr/share/gocode";
+
+const found: Record<string, string> = {};
+const programs = new Map<GoLibrary, Toolchain | Unavailable>();
 
 function library(go: GoLibrary, threads: number): RosterEntry {
   return {
@@ -104,6 +82,7 @@ function library(go: GoLibrary, threads: number): RosterEntry {
     side: "library",
     idiom: "go",
     substrate: "goroutines",
+    needs: go,
     cannot({ measure, storage, batching, where }) {
       if (where === "processes") return OTHER_PLACE;
       if (storage === "disk") return "has no storage on disk of its own";
@@ -114,7 +93,7 @@ function library(go: GoLibrary, threads: number): RosterEntry {
     },
     start() {
       const program = programs.get(go) ?? NO_GO;
-      if ("what" in program) return program;
+      if ("kind" in program) return program;
       const start = { command: program.command, env: { GOMAXPROCS: `${threads}` } };
       return threads === 1 ? onOneCore(start) : start;
     },
@@ -135,11 +114,12 @@ const etcdServer: RosterEntry = {
   side: "library",
   idiom: "go",
   substrate: "processes",
+  needs: ETCD_SERVER,
   cannot: ({ where }) => (where === "processes" ? null : OTHER_PLACE),
   start() {
-    if (!onPath("etcd")) return { what: "etcd", debian: "etcd-server" };
+    if (!onPath("etcd")) return { kind: "not installed", what: "etcd", debian: "etcd-server" };
     const program = programs.get(ETCD_SERVER) ?? NO_GO;
-    return "what" in program ? program : { command: program.command, env: {} };
+    return "kind" in program ? program : { command: program.command, env: {} };
   },
 };
 
@@ -149,13 +129,12 @@ function onPath(program: string): boolean {
 }
 
 export const ROSTER: readonly RosterEntry[] = [
-  ours("csp", "event-loop", "goroutines, event loop"),
-  ours("threads", "event-loop", "threads, event loop"),
-  ours("generators", "event-loop", "generators, event loop"),
-  ours("csp", "worker-threads", "goroutines, worker threads"),
-  ours("threads", "worker-threads", "threads, worker threads"),
-  ours("csp", "processes", "goroutines, processes"),
-  ours("threads", "processes", "threads, processes"),
+  ours("csp", "event-loop"),
+  ours("threads", "event-loop"),
+  ours("csp", "worker-threads"),
+  ours("threads", "worker-threads"),
+  ours("csp", "processes"),
+  ours("threads", "processes"),
   library(ETCD, 1),
   library(ETCD, 2),
   library(HASHICORP, 1),
@@ -163,32 +142,52 @@ export const ROSTER: readonly RosterEntry[] = [
   etcdServer,
 ];
 
-/** Builds the programs for all installed libraries. */
-export async function buildLibraries(): Promise<void> {
-  for (const go of [ETCD, HASHICORP, ETCD_SERVER]) programs.set(go, await build(go));
+/** Returns the command of a subject, or the reason why it has none. */
+export function startOf({ name }: SubjectPlan, flags: Flags, question: Question): Start | Outcome {
+  const entry = ROSTER.find((each) => each.name === name) as RosterEntry;
+  const reason = entry.cannot(question);
+  if (reason !== null) return { kind: "cannot", reason };
+  const start = entry.start();
+  if ("kind" in start) return start;
+  // The others have one kind of storage, and draw their own timeouts.
+  const { storage: _storage, folder: _folder, seed: _seed, ...common } = flags;
+  return withFlags(start, entry.side === "ours" ? flags : common);
 }
 
-async function build(go: GoLibrary): Promise<Toolchain | Missing> {
+/** Builds the programs of those subjects whose libraries are installed. */
+export async function buildLibraries(subjects: readonly SubjectPlan[], signal: AbortSignal): Promise<void> {
+  const entries = ROSTER.filter((entry) => subjects.some(({ name }) => name === entry.name));
+  for (const go of new Set(entries.flatMap(({ needs }) => needs ?? []))) programs.set(go, await build(go, signal));
+}
+
+async function build(go: GoLibrary, signal: AbortSignal): Promise<Toolchain | Unavailable> {
   const path = goPaths().find((base) => existsSync(join(base, "src", go.folder)));
-  if (path === undefined) return { what: go.title, debian: go.packageName };
+  if (path === undefined) return { kind: "not installed", what: go.title, debian: go.packageName };
   const folder = fileURLToPath(new URL("go", import.meta.url));
-  const program = await buildGo(folder, `raft-${go.tag}`, {
+  const program = await buildGo(folder, `raft-${go.tag}`, signal, {
     flags: ["-tags", go.tag],
     env: { GO111MODULE: "off", GOPATH: path },
   });
-  return program ?? NO_GO;
+  if ("kind" in program) return program;
+  found["Go"] = program.version;
+  found[go.title] = (await versionOf(go, path)) ?? "unknown";
+  return program;
+}
+
+/** A GOPATH records no versions, so they come from the package manager or from git. */
+async function versionOf(go: GoLibrary, path: string): Promise<string | undefined> {
+  if (go === ETCD_SERVER) return /\d\S*/.exec((await outputOf("etcd", ["--version"])) ?? "")?.[0];
+  if (path === DEBIAN_GOPATH) return (await outputOf("dpkg-query", ["--show", go.packageName]))?.split("\t")[1];
+  return outputOf("git", ["-C", join(path, "src", go.folder), "describe", "--tags", "--always"]);
 }
 
 /** The folders with Go packages: the user's and Debian's. */
 function goPaths(): readonly string[] {
-  const own = (process.env.GOPATH ?? "").split(":").filter((path) => path !== "");
-  return [...own, "/usr/share/gocode"];
+  const own = (process.env.GOPATH ?? "").split(delimiter).filter((path) => path !== "");
+  return [...own, DEBIAN_GOPATH];
 }
 
 /** The versions of the tools that take part. */
 export function versions(): Record<string, string> {
-  for (const program of programs.values())
-    if (!("what" in program))
-      return { Go: program.version.replace(/^go version go(\S+).*$/, "$1") };
-  return {};
+  return found;
 }

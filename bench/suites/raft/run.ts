@@ -6,4 +6,4 @@
 import { runSuiteCommand } from "../../report/suite-command.ts";
 import { raftSuite } from "./suite.ts";
 
-await runSuiteCommand({ suite: raftSuite, reference: null, conclusion: () => "" });
+await runSuiteCommand({ suite: raftSuite, reference: null, conclusion: () => "", aliases: { "generators-event-loop": "csp-event-loop" } });

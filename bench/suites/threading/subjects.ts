@@ -8,7 +8,7 @@ import { chan, Mutex } from "goroutine-kit";
 import { Condition, Lock, Queue, Thread } from "goroutine-kit/threading";
 import type { ParkProgram, Program } from "../../harness/program.ts";
 import { sumBelow } from "../../harness/size.ts";
-import { allStarted } from "../channels/started.ts";
+import { allStarted } from "../../harness/started.ts";
 
 /** An operation that is repeated `size` times. */
 export interface Operation {

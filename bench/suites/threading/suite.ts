@@ -5,6 +5,7 @@
  * Invariant: each measurement has its own process.
  */
 
+import type { Cannot } from "../../harness/program.ts";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Ended, runInTurn } from "../../../src/cli/compare/processes/measured-process.ts";
@@ -20,11 +21,12 @@ import type {
   RowPlan,
   SubjectPlan,
   Suite,
+  Unavailable,
 } from "../../../src/cli/compare/rounds/suite.ts";
 import { ONE_OPERATION, workOf } from "../../../src/cli/compare/rounds/work.ts";
-import { BUILT_SUITES, buildPrograms, findPython, type Toolchain } from "../../build.ts";
+import { BUILT_SUITES, buildPrograms, findPython, NO_PYTHON, type Toolchain } from "../../build.ts";
 import { sizeFault } from "../../harness/asked.ts";
-import { NO_PYTHON, NODE } from "../../harness/languages.ts";
+import { NODE } from "../../harness/languages.ts";
 import type { Line } from "./child.ts";
 import type { OperationName } from "./subjects.ts";
 
@@ -57,11 +59,18 @@ const pythonThread: SubjectPlan = {
   substrate: "OS threads",
 };
 
-let python: Toolchain | undefined;
+let python: Toolchain | Unavailable = NO_PYTHON;
 
 export const threadingSuite: Suite = {
   name: "threading",
   title: "threads, locks and queues",
+  setting: "Our threads are cooperative and share an event loop. Python's are threads of the operating system.",
+  brief: {
+    lock: { roundMs: 800, weight: 1 },
+    queue: { roundMs: 800, weight: 1 },
+    start: { roundMs: 500, weight: 1 },
+    memory: { roundMs: 700, weight: 1 },
+  },
   rows: ["lock", "queue", "condition", "start", "memory"],
   async prepare() {
     await buildPrograms();
@@ -69,7 +78,7 @@ export const threadingSuite: Suite = {
   },
   plan: planOf,
   measure: (effort) => (row, subjects, signal) => measure(row, subjects, effort, signal),
-  versions: () => (python === undefined ? {} : { Python: python.version.replace(/^Python /, "") }),
+  versions: () => ("kind" in python ? {} : { Python: python.version }),
 };
 
 const besideGoroutine: readonly Pair[] = [{ one: thread.name, other: goroutine.name }];
@@ -107,7 +116,7 @@ function planOf(effort: Effort): readonly RowPlan[] {
       subjects: [thread, goroutine],
       pairs: besideGoroutine,
     },
-    ...(effort === "brief" ? [] : [condition]),
+    condition,
     {
       name: "start",
       title: "start and join a thread",
@@ -139,7 +148,7 @@ const OPERATION_OF: Readonly<Record<string, Readonly<Record<string, OperationNam
 function startOf(row: RowPlan, subject: SubjectPlan, effort: Effort): Start | undefined {
   const size = `${THREADS[effort]}`;
   if (subject === pythonThread) {
-    if (python === undefined) return undefined;
+    if ("kind" in python) return undefined;
     return onOneCore({ command: [...python.command, row.name, size], env: {} });
   }
   const operation = OPERATION_OF[row.name]?.[subject.name];
@@ -157,16 +166,17 @@ async function measure(
 ): Promise<readonly Outcome[]> {
   const plans = subjects.map((subject) => startOf(row, subject, effort));
   const starts = plans.filter((start) => start !== undefined);
-  const ended = await runInTurn<Line>(starts, TIMEOUT_MS, signal);
+  const ended = await runInTurn<Line | Cannot>(starts, TIMEOUT_MS, signal);
   return plans.map((start) =>
     start === undefined
-      ? { kind: "not installed", ...NO_PYTHON }
-      : judge(row, ended[starts.indexOf(start)] as Ended<Line>, effort),
+      ? NO_PYTHON
+      : judge(row, ended[starts.indexOf(start)] as Ended<Line | Cannot>, effort),
   );
 }
 
-function judge(row: RowPlan, { lines: [line], trouble }: Ended<Line>, effort: Effort): Outcome {
+function judge(row: RowPlan, { lines: [line], trouble }: Ended<Line | Cannot>, effort: Effort): Outcome {
   if (line === undefined) return { kind: "failed", reason: trouble || "printed no result" };
+  if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
   const { answer, expected, size, value } = line;
   const isOperation = OPERATION_OF[row.name] !== undefined;
   const asked = { name: row.name, size: isOperation ? 1 : THREADS[effort], mayGrow: isOperation };

@@ -8,7 +8,7 @@ from pathlib import Path
 from queue import Queue
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "harness"))
-from measure import resident_after_collection
+from measure import memory
 
 
 def start_and_join(count: int) -> dict:
@@ -56,14 +56,6 @@ def park(count: int):
     return release
 
 
-def memory(count: int) -> dict:
-    park(min(count, 100))()
-    before = resident_after_collection()
-    release = park(count)
-    value = (resident_after_collection() - before) / count
-    return {"answer": release(), "value": value}
-
-
 subject, count = sys.argv[1], int(sys.argv[2])
-measured = {"start": start_and_join, "memory": memory}[subject](count)
+measured = start_and_join(count) if subject == "start" else memory(park, count)
 print(json.dumps({"size": count, "expected": count * (count - 1) // 2, **measured}))

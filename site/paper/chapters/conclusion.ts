@@ -1,6 +1,6 @@
 /**
- * The conclusion: code length, code complexity and speed of the two idioms, with a chart for each claim. Undecided
- * questions and all other answers are in one folded table.
+ * The conclusion: code length, code complexity and speed of the two idioms, with a chart for each claim. The summary
+ * is that of the terminal, and all answers are in one folded table.
  */
 
 import type { AnsweredRow as Row } from "../../../src/cli/compare/rounds/result-set.ts";
@@ -14,6 +14,7 @@ import {
   escaped,
   folded,
   heading,
+  list,
   paragraph,
   table,
 } from "../../document/document.ts";
@@ -21,43 +22,46 @@ import { claims, type Question } from "../claims.ts";
 import { comparedCode, type Facts } from "../facts.ts";
 
 /** `notices` are warnings about the run, shown before its figures. */
-export function conclusion(facts: Facts, notices: readonly Block[]): readonly Block[] {
+export function conclusion(
+  facts: Facts,
+  headlines: readonly string[],
+  notices: readonly Block[],
+): readonly Block[] {
   return [
     heading(2, "Conclusion"),
     ...notices,
     ...codeLength(facts),
     ...codeComplexity(facts),
+    ...summary(headlines),
     ...claims(QUESTIONS, facts),
     ...timers(facts),
     ...everything(facts),
   ];
 }
 
+function summary(headlines: readonly string[]): readonly Block[] {
+  if (headlines.length === 0) return [];
+  return [
+    heading(3, "Speed and memory: wins, ties and losses"),
+    paragraph(
+      "A win or a loss has its factor in brackets, any other answer the 95 % interval of its ratio. (Measured.)",
+    ),
+    list(...headlines.map((line) => escaped(line).replace(/^.*?\.(?= )/, "**$&**"))),
+  ];
+}
+
+function twins(row: string, topic: string, substrate = "event-loop"): Question {
+  const [one, other] = [`csp-${substrate}`, `threads-${substrate}`];
+  return { row: `raft/${row}`, one, other, topic, oneTitle: "goroutines", otherTitle: "threads" };
+}
+
 const QUESTIONS: readonly Question[] = [
-  {
-    row: "raft/commit-throughput",
-    one: "csp-event-loop",
-    other: "threads-event-loop",
-    topic: "Commits of a cluster",
-    oneTitle: "goroutines",
-    otherTitle: "threads",
-  },
-  {
-    row: "raft/commit-throughput-few",
-    one: "csp-event-loop",
-    other: "threads-event-loop",
-    topic: "Commits with few clients",
-    oneTitle: "goroutines",
-    otherTitle: "threads",
-  },
-  {
-    row: "raft/commit-latency",
-    one: "csp-event-loop",
-    other: "threads-event-loop",
-    topic: "A single client",
-    oneTitle: "goroutines",
-    otherTitle: "threads",
-  },
+  twins("commit-throughput", "Commits in memory"),
+  twins("commit-throughput-few", "Commits with few clients"),
+  twins("commit-throughput-disk", "Commits on disk"),
+  twins("commit-throughput-workers", "Commits on worker threads", "worker-threads"),
+  twins("commit-latency", "A single client"),
+  twins("failover", "Failover"),
   {
     row: "channels/ping-pong",
     one: "ours-generator",
@@ -67,6 +71,14 @@ const QUESTIONS: readonly Question[] = [
     otherTitle: "Go on one core",
     because:
       "The scheduler resumes a generator directly, without a promise. An async function resumes through the engine’s promise jobs, which costs more.",
+  },
+  {
+    row: "channels/stream-128",
+    one: "ours-generator",
+    other: "go-1",
+    topic: "A stream through a buffer",
+    oneTitle: "goroutine-kit’s generators",
+    otherTitle: "Go on one core",
   },
   {
     row: "channels/select-2",
@@ -120,11 +132,19 @@ function codeComplexity(facts: Facts): readonly Block[] {
   return [
     heading(3, "Code complexity"),
     ...comparedCode(facts, "cognitive", "points of cognitive complexity").map((sentence) =>
-      paragraph(`${sentence} Each branch counts, and nested branches count more. (Counted.)`),
+      paragraph(`${sentence} (Counted.)`),
     ),
-    ...charts("Cognitive complexity of each file, by SonarSource’s rules.", [
-      complexityChart("complexity-cognitive", "Cognitive complexity", files, (of) => of.cognitive),
-    ]),
+    ...charts(
+      "Cognitive complexity of each file, by SonarSource’s rules: each branch counts, and nested branches count more.",
+      [
+        complexityChart(
+          "complexity-cognitive",
+          "Cognitive complexity",
+          files,
+          (of) => of.cognitive,
+        ),
+      ],
+    ),
     paragraph(
       "The metrics do not show where the complexity is. With goroutines it is in one place: the `select` in " +
         "`csp/state.ts` has a case for everything that can happen to a node. With threads each file is short, and the " +
@@ -211,7 +231,7 @@ function everything(facts: Facts): readonly Block[] {
     folded(
       "All answers of the run",
       table(
-        "Each ratio has its 95 % interval in brackets. Some questions remain undecided.",
+        "Each ratio has its 95 % interval in brackets.",
         "words",
         ["Benchmark", "Program", "Answer"],
         answers,

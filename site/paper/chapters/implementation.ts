@@ -1,70 +1,132 @@
-/** The chapter on the implementation: an election in four programs, and the three differences that matter. */
+/** The chapter on the implementation: the small Raft in Go and in Python, each beside TypeScript, and the differences. */
 
-import { type Block, heading, pair, paragraph } from "../../document/document.ts";
+import { TWO_BY_TWO, twoByTwo } from "../../../bench/report/two-by-two.ts";
+import {
+  type Block,
+  escaped,
+  heading,
+  type Listing,
+  pair,
+  paragraph,
+  table,
+} from "../../document/document.ts";
 import type { Material } from "../../material.ts";
-import { excerptListing, linesListing } from "../listings.ts";
+import { linesListing } from "../listings.ts";
 
-const ELECTION = "examples/07-election/election";
+const PROGRAMS = {
+  go: "Go",
+  ts: "TypeScript, Go idiom",
+  py: "Python",
+  "threads.ts": "TypeScript, thread idiom",
+} as const;
+
+/** Quotes a program of the small Raft, from the line with `from` to the one before `until`. */
+type Quote = (ending: keyof typeof PROGRAMS, from: string, until: string) => Listing;
 
 export function implementation(material: Material): readonly Block[] {
+  const quote: Quote = (ending, from, until) =>
+    linesListing(material, `examples/27-raft/raft.${ending}`, PROGRAMS[ending], from, until);
+  const { head, lines } = twoByTwo(material.results, material.comparisons);
   return [
     heading(2, "The Raft cluster implemented"),
     paragraph(
       "The simplest cluster [copies a status to every node](examples/26-replicated-status.html), but fails when two " +
-        "nodes are updated at once. So Raft elects a leader, which alone accepts updates. The election fits on a " +
-        "page, in each of four programs: [read them side by side](examples/07-election.html). Here is the centre of " +
-        "each, where a node waits for its next event.",
+        "nodes are updated at once. So Raft [elects a leader](examples/07-election.html), which alone accepts " +
+        "updates. The whole cluster, with elections, replication and restarts, fits in one file, and is written four " +
+        "times: [read the programs side by side](examples/27-raft.html). They send the same messages and differ in " +
+        "how they wait.",
     ),
-    ...election(material),
+    ...inGo(quote),
+    ...inPython(quote),
     heading(3, "Differences"),
     paragraph(
-      "The full cluster, with logs, disks and snapshots, shows three differences that matter. The rest of the two " +
-        "folders, `src/raft/csp` and `src/raft/threads`, is alike.",
+      "Go against Python mixes two questions, which the table takes apart. Speeds are medians, on one core, of the " +
+        "very files quoted here. Failover is mostly a random timeout of 150 to 300 ms, so it has no winner.",
     ),
-    ...differences(material),
+    table(
+      TWO_BY_TWO,
+      "figures",
+      head,
+      lines.map((cells) => cells.map(escaped)),
+    ),
+    ...differences(quote),
+    ...atFullSize(material),
   ];
 }
 
-function election(material: Material): readonly Block[] {
+function inGo(quote: Quote): readonly Block[] {
   return [
     heading(3, "In Go"),
     paragraph(
-      "A node is one goroutine. A single `select` waits for the stop signal, the next heartbeat, the election timer " +
-        "and messages. A case whose channel is `nil` never fires, which is why a follower sends no heartbeats.",
+      "A node is one goroutine that owns its state, so it needs no lock. A single `select` waits for messages, " +
+        "clients, the timer and the stop signal.",
     ),
     pair(
-      linesListing(material, `${ELECTION}.go`, "Go", "\tfor {\n\t\tselect {", "if m.term < term"),
-      linesListing(
-        material,
-        `${ELECTION}.ts`,
-        "TypeScript, Go idiom",
-        "for (;;) {",
-        'if (event.case === "timeout")',
-      ),
+      quote("go", "func (n *node) run()", "func (n *node) resetTimer"),
+      quote("ts", "async run()", "#resetTimer(durationMs"),
     ),
-    heading(3, "In Python"),
     paragraph(
-      "A node is a thread, and other nodes call its methods. Each call notifies a condition, which wakes the thread; " +
-        "all of them read and write the state under its lock.",
+      "A client cannot touch the log. It sends its command with a channel for the answer, and waits on that.",
     ),
     pair(
-      linesListing(material, `${ELECTION}.py`, "Python", "def run(self)", "def campaign(self)"),
-      linesListing(
-        material,
-        `${ELECTION}.threads.ts`,
-        "TypeScript, thread idiom",
-        "override async run()",
-        "async #campaign()",
-      ),
+      quote("go", "func (n *node) propose", "func (n *node) onProposal"),
+      quote("ts", "async propose(", "#onProposal({"),
     ),
   ];
 }
 
-function differences(material: Material): readonly Block[] {
+function inPython(quote: Quote): readonly Block[] {
+  return [
+    heading(3, "In Python"),
+    paragraph(
+      "A node is state under one lock. It has a thread for messages and one for the timer, and each holds the lock " +
+        "while it handles an event.",
+    ),
+    pair(
+      quote("py", "def receive(", "def reset_timer("),
+      quote("threads.ts", "async #receive()", "#resetTimer(durationMs"),
+    ),
+    paragraph(
+      "A client takes the lock and appends its command itself. It waits on a condition, and must then check what " +
+        "became of its entry.",
+    ),
+    pair(
+      quote("py", "def propose(", "# All methods from here"),
+      quote("threads.ts", "async propose(", "// All methods from here"),
+    ),
+  ];
+}
+
+function differences(quote: Quote): readonly Block[] {
   return [
     paragraph(
-      "**Waiting for many things.** With goroutines, this is a list of cases in one place. With threads, it takes a " +
-        "thread for each, started by the node's own, and they share the state under a lock.",
+      "**The election timer** starts again whenever the leader is heard. The goroutine resets a timer, whose channel " +
+        "is one more case. With threads, a deadline moves under the lock, and the timer's thread finds it when it " +
+        "wakes. Neither full Raft resets anything then: both note the time, and wait for the remainder when their " +
+        "timer expires.",
+    ),
+    pair(
+      quote("go", "func (n *node) resetTimer", "// Waits for the command"),
+      quote("py", "def reset_timer(", "def propose("),
+    ),
+    paragraph(
+      "**Shutdown.** Closing a channel wakes whoever waits on it. Threads have to be woken, each in the place where " +
+        "it waits, to check a flag. If one is forgotten, `join` never returns.",
+    ),
+    pair(
+      quote("go", "func (n *node) stop()", "func (n *node) deliver"),
+      quote("py", "def stop(self) ->", "def deliver("),
+    ),
+  ];
+}
+
+function atFullSize(material: Material): readonly Block[] {
+  return [
+    paragraph(
+      "**Waiting for many things.** The two full Rafts, `src/raft/csp` and `src/raft/threads`, add disks, snapshots " +
+        "and changes of members. With goroutines, each new event is a case of the same `select`, and four more " +
+        "goroutines do the slow work. With threads, each source of events has a thread, and all of them change the " +
+        "state. [The small Raft's page](examples/27-raft.html) has a reading order for both.",
     ),
     pair(
       linesListing(
@@ -81,39 +143,6 @@ function differences(material: Material): readonly Block[] {
         "const threads = [",
         "await monitor.untilStopped()",
       ),
-    ),
-    paragraph(
-      "**Resetting a timer** at each heartbeat. A channel's timer is one more case, and can be reset. A thread's timer " +
-        "starts only once, so it is cancelled and replaced: under a lock, since it may fire in the meantime.",
-    ),
-    pair(
-      linesListing(
-        material,
-        "examples/06-restartable-timer/restartable-timer.ts",
-        "Goroutines: `restartable-timer.ts`",
-        "const timer = newTimer",
-        'case "timeout"',
-      ),
-      {
-        ...excerptListing(material, "examples/06-restartable-timer/restartable-timer.threads.ts", [
-          "restart",
-        ]),
-        title: "Threads: `restartable-timer.threads.ts`",
-      },
-    ),
-    paragraph(
-      "**Shutdown.** Closing a channel ends the loop of every receiver. Threads have to be woken, each by its own " +
-        "condition, to check a flag. If one condition is forgotten, its thread sleeps on, and the deadlock report names it.",
-    ),
-    pair(
-      {
-        ...excerptListing(material, "src/raft/csp/state.ts", ["#end"]),
-        title: "Goroutines: `csp/state.ts`",
-      },
-      {
-        ...excerptListing(material, "src/raft/threads/state.ts", ["#stop"]),
-        title: "Threads: `threads/state.ts`",
-      },
     ),
   ];
 }

@@ -27,9 +27,9 @@ export function method(results: ResultSet): readonly Block[] {
     heading(2, "How it was measured"),
     paragraph(
       "Every program runs in a process of its own, so that none is affected by compiled code or garbage that another " +
-        "left behind. A round runs each program once, starting with a different one each time. The samples of one " +
-        "program are therefore spread over the whole run: a busy moment of the machine widens its range instead of " +
-        "looking like a difference. Each program's answer is checked; a wrong answer gets no figure.",
+        "left behind. In a round, the programs of a row take short turns, so a busy moment of the machine slows all " +
+        "of them. Each round has new processes and starts with a different one. Each program's answer is checked; a " +
+        "wrong answer gets no figure.",
     ),
     paragraph(escaped(rule)),
     paragraph(

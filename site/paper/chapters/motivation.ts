@@ -14,7 +14,8 @@ export function motivation(): readonly Block[] {
       "Two languages differ in much more than their concurrency: compilers, libraries, programmers. So one Raft " +
         "cluster is written twice here in one language, TypeScript: once with goroutines, channels and `select` as in " +
         "Go, once with threads, locks and conditions as in Python. Both versions share the Raft rules, the storage and " +
-        "the network; only the concurrency differs. Programs in Go and Python run beside them for comparison. Each " +
+        "the network; only the concurrency differs. A small Raft in Go, in Python and in both idioms of TypeScript " +
+        "then separates the idiom from the language. Each " +
         "figure says where it comes from: *counted* in the code, *measured* in the run described below, or *read in " +
         "the code* that is quoted.",
     ),

@@ -1,9 +1,10 @@
 /** The verdict of the paper: two sentences with their key figures. */
 
-import type { Block, KeyFigure } from "../../document/document.ts";
+import { figure } from "../../../src/cli/compare/text/words.ts";
+import { type Block, escaped, type KeyFigure } from "../../document/document.ts";
 import { nodeCode } from "../../live/node-code.ts";
 import type { Material } from "../../material.ts";
-import type { CodeFigure, Facts } from "../facts.ts";
+import { type CodeFigure, difference, type Facts } from "../facts.ts";
 
 const ANSWERS = [
   "Use channels when one component waits for many things.",
@@ -12,8 +13,8 @@ const ANSWERS = [
 
 export function verdict(material: Material, facts: Facts): Block {
   const figures = [
-    code(facts, "tokens", "code", "tokens"),
-    code(facts, "cognitive", "complexity", "points of cognitive complexity"),
+    code(facts, "tokens", "code", "Tokens"),
+    code(facts, "cognitive", "complexity", "Cognitive complexity"),
     speed(facts),
     places(material),
   ];
@@ -24,52 +25,52 @@ export function verdict(material: Material, facts: Facts): Block {
   };
 }
 
-/** The number of threads that a node needs to wait, compared with one select. */
+/** The number of goroutines and of threads in a node. */
 function places({ source }: Material): KeyFigure {
-  const { threads } = nodeCode(source);
+  const { goroutines, threads } = nodeCode(source);
   return {
-    value: `${threads.length} threads, or one \`select\``,
-    text: "With threads, a Raft node has one for each thing it waits for, and they share a lock. With goroutines, one owns the state and waits for everything.",
+    // The list of goroutines lacks the owner of the state.
+    value: `${goroutines.length + 1} goroutines, or ${threads.length} threads`,
+    text: "in a Raft node. One goroutine owns the state and selects over messages, proposals and both timers. With threads each of these has its own, and they share a lock.",
     basis: "read in the code",
   };
 }
 
-/** The difference in a code metric between a Raft node with goroutines and one with threads. */
-function code(facts: Facts, figure: CodeFigure, what: string, unit: string): KeyFigure | undefined {
-  const [goroutines, threads] = [facts.code(figure, "go"), facts.code(figure, "threads")];
-  if (goroutines === undefined || threads === undefined || threads === 0) return undefined;
-  const percent = Math.round((goroutines / threads - 1) * 100);
-  const value =
-    percent === 0
-      ? `as much ${what}`
-      : `${Math.abs(percent)} % ${percent > 0 ? "more" : "less"} ${what}`;
+/** The difference in a code metric between goroutines and threads, in a Raft node and over the examples. */
+function code(facts: Facts, metric: CodeFigure, what: string, unit: string): KeyFigure | undefined {
+  const [node, examples] = [
+    [facts.code(metric, "go"), facts.code(metric, "threads")],
+    [facts.examples(metric, "go"), facts.examples(metric, "threads")],
+  ].map(([goroutines, threads]) =>
+    goroutines === undefined || !threads
+      ? undefined
+      : {
+          words: difference(goroutines, threads),
+          counts: `${goroutines.toLocaleString("en")} against ${threads.toLocaleString("en")}`,
+        },
+  );
+  if (node === undefined || examples === undefined) return undefined;
   return {
-    value,
-    text: `with goroutines: a Raft node has ${goroutines.toLocaleString("en")} ${unit}, with threads ${threads.toLocaleString("en")}.`,
+    value: `${node.words} ${what} in Raft, ${examples.words} in the examples`,
+    text: `with goroutines than with threads. ${unit}: ${node.counts} in the part of a node that differs, ${examples.counts} over the examples.`,
     basis: "counted",
   };
 }
 
 function speed(facts: Facts): KeyFigure | undefined {
-  const answer = facts.answer("raft/commit-throughput", "csp-event-loop", "threads-event-loop");
-  if (answer?.ratio === undefined) return undefined;
-  const { ratio, verdict: found } = answer;
-  const isFirst = answer.one === "csp-event-loop";
-  const mean = isFirst ? ratio.mean : 1 / ratio.mean;
-  const [low, high] = isFirst ? [ratio.low, ratio.high] : [1 / ratio.high, 1 / ratio.low];
-  if (found !== "better" && found !== "worse") {
-    const isSame = found === "same";
-    return {
-      value: isSame ? "the same speed" : "speed: no answer",
-      text: isSame
-        ? "Goroutines and threads commit equally many commands per second."
-        : "The run was too noisy to say whether goroutines or threads commit more commands per second.",
-      basis: "measured",
-    };
-  }
+  const row = "raft/commit-throughput";
+  const answer = facts.answer(row, "csp-event-loop", "threads-event-loop");
+  if (answer?.ratio === undefined || answer.verdict === "different work") return undefined;
+  const { mean, low, high } = answer.ratio;
+  const values = {
+    better: `goroutines ${figure(mean)} times as fast`,
+    worse: `threads ${figure(1 / mean)} times as fast`,
+    same: "the same speed",
+    noisy: "speed: undecided",
+  };
   return {
-    value: `${mean.toFixed(2)} times the speed`,
-    text: `of threads, in commits per second (95 % interval: ${low.toFixed(2)} to ${high.toFixed(2)}).`,
+    value: values[answer.verdict],
+    text: `in Raft (${escaped(facts.row(row)?.title ?? "")}). Goroutines reach ${low.toFixed(2)} to ${high.toFixed(2)} times the rate of threads (95 % interval). The conclusion has the other loads.`,
     basis: "measured",
   };
 }

@@ -1,7 +1,7 @@
 // A TypeScript cluster under faults, in virtual time. Faults strike when they hurt most: a node restarts just after
 // it has voted, and a leader is cut off just after it has won. Afterwards every node must catch up.
 
-import type { ClusterClass } from "../../../bench/small-raft/program.ts";
+import type { ClusterClass } from "../../../bench/suites/small-raft/program.ts";
 import type { Cluster, Disk, Message } from "../../../examples/27-raft/raft.ts";
 import { afterFunc, sleep, WaitGroup } from "../../../src/index.ts";
 import { randomBelow, randomUnit, simulate } from "../../../src/testing/index.ts";

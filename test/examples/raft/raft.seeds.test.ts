@@ -1,7 +1,7 @@
 // The TypeScript programs of the small Raft are safe under faults, and the checks catch bugs planted in them.
 
 import { describe, expect, it } from "vitest";
-import { compileCluster, sourceOf } from "../../../bench/small-raft/program.ts";
+import { compileCluster, sourceOf } from "../../../bench/suites/small-raft/program.ts";
 import { edited, runFaults } from "./faults.ts";
 
 const SEEDS = 1000;

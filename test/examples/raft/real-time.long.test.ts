@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { buildGoDriver } from "../../../bench/small-raft/go.ts";
+import { buildGoDriver } from "../../../bench/suites/small-raft/go.ts";
 import { findPython } from "../../../src/cli/examples/runner.ts";
 import { folderWith } from "../../temporary-folder.ts";
 import { edited } from "./faults.ts";

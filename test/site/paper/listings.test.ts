@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { Material } from "../../../site/material.ts";
-import { ExcerptError, excerptListing, linesListing } from "../../../site/paper/listings.ts";
+import { linesListing } from "../../../site/paper/listings.ts";
 import { materialOf } from "../results.ts";
 
 const real = await materialOf({});
@@ -24,53 +24,5 @@ describe("linesListing", () => {
   it("throws if the file does not contain one of the texts", () => {
     expect(() => lines("def c", "return b")).toThrow("src/a.py has no def c");
     expect(() => lines("def b", "return c")).toThrow("src/a.py has no return c");
-  });
-});
-
-describe("excerptListing", () => {
-  const text = `class Node {
-  readonly #state = 1;
-
-  /** Ends
-   * with the context. */
-  async run<T>(ctx: T): Promise<void> {
-    if (ctx) {
-      return;
-    }
-  }
-
-  // Why.
-  #arm(): void {}
-
-  stop(): void {
-    this.run();
-  }
-}
-`;
-
-  it("quotes members with their comments, in the given order and without indentation", () => {
-    const { source } = excerptListing(materialWith(text), "src/node.ts", ["stop", "run"]);
-    expect(source).toBe(`stop(): void {
-  this.run();
-}
-
-/** Ends
- * with the context. */
-async run<T>(ctx: T): Promise<void> {
-  if (ctx) {
-    return;
-  }
-}`);
-  });
-
-  it("quotes a member of a single line", () => {
-    const { source } = excerptListing(materialWith(text), "src/node.ts", ["#arm"]);
-    expect(source).toBe("// Why.\n#arm(): void {}");
-  });
-
-  it("throws if the class has no such member", () => {
-    const excerpt = () => excerptListing(materialWith(text), "src/node.ts", ["gone"]);
-    expect(excerpt).toThrow(ExcerptError);
-    expect(excerpt).toThrow("src/node.ts has no gone");
   });
 });

@@ -65,13 +65,13 @@ describe("the paper", () => {
     expect(lost).toContain("Go on one core 1.5 times as fast as goroutine-kit’s generators");
   });
 
-  it("makes no claim if the results are too noisy, but lists the comparison", async () => {
+  it("names no winner if the results are too noisy, but lists the comparison", async () => {
     const text = textOf(
       await paper({
         "channels/ping-pong": { "ours-generator": [90, 100, 210], "go-1": [100, 100, 100] },
       }),
     );
-    expect(text).not.toContain("### Ping-pong over two channels");
+    expect(text).toContain("### Ping-pong over two channels: undecided between");
     expect(text).toMatch(/\| ping-pong \| ours-generator \| too noisy to compare with go-1/);
   });
 
@@ -95,19 +95,46 @@ describe("the paper", () => {
     }
   });
 
-  it("begins with the verdict and the figures that support it", async () => {
-    const [first] = (await paper({})).blocks;
-    expect(first).toMatchObject({ kind: "verdict" });
-    const text = textOf(
-      await paper({
-        "raft/commit-throughput": {
-          "csp-event-loop": [100, 100, 100],
-          "threads-event-loop": [200, 200, 200],
-        },
-      }),
+  it.each([
+    [[50], "goroutines 2 times as fast"],
+    [[100], "the same speed"],
+    [[300], "threads 3 times as fast"],
+    [[50, 100, 200], "speed: undecided"],
+  ])("begins with the verdict and its conditions: %j against 100 is %s", async (samples, says) => {
+    const document = await paper({
+      "raft/commit-throughput": { "csp-event-loop": samples, "threads-event-loop": [100] },
+    });
+    const text = textOf({ ...document, blocks: document.blocks.slice(0, 2) });
+    expect(text).toContain(`- **${says}**`);
+    expect(text).toMatch(
+      /(more|less|as much) complexity in Raft, .*(more|less|as much) in the examples/,
     );
-    expect(text).toMatch(/- \*\*2\.00 times the speed\*\*: of threads.*\(measured\)/);
-    expect(text).toMatch(/- \*\*\d+ % (more|less) code\*\*.*\(counted\)/);
+    expect(text).toContain("6 goroutines, or 9 threads");
+    expect(text).toMatch(
+      /3 nodes .* one process, with no disk or network.*cooperative.* \d\d % of a node.*bypasses the writer/,
+    );
+  });
+
+  it("shows a loss that has no chart outside of the folded parts", async () => {
+    const document = await paper({
+      "parallel/call-64": { "message-port": [1], "ours-async": [3] },
+    });
+    const blocks = document.blocks.filter(({ kind }) => kind !== "folded");
+    expect(textOf({ ...document, blocks })).toContain(
+      "**Worker threads against MessagePort.** Slower: call-64 (3 x).",
+    );
+  });
+
+  it("has the small Raft by idiom and language, even without Go", async () => {
+    const go = { kind: "not installed", what: "Go", debian: "golang" } as const;
+    const text = textOf(
+      await paper({ "small-raft/latency": { csp: [1], threads: [2], go, python: [4] } }),
+    );
+    expect(text).toContain("| language | Go | TypeScript | TypeScript | Python |");
+    expect(text).toContain(
+      "| idiom | goroutines | goroutines | threads | threads |\n| latency | not installed | 1 ns | 2 ns | 4 ns |",
+    );
+    expect(text).toMatch(/\| lines of code( \| \d{3}){4} \|/);
   });
 
   it("lists missing results and the reasons", async () => {

@@ -32,6 +32,9 @@ func oneEach(size int) int { return size }
 
 var workloads = []workload{
 	{name: "ping-pong", operations: oneEach, program: pingPong},
+	{name: "ping-pong-context", operations: oneEach, program: pingPongWithContext},
+	{name: "ping-pong-signal", operations: oneEach, program: pingPongWithContext},
+	{name: "request", operations: oneEach, program: request},
 	{name: "stream-0", operations: oneEach, program: stream(0)},
 	{name: "stream-128", operations: oneEach, program: stream(128)},
 	{name: "select-2", operations: oneEach, program: selectTwo(oneSenderEach)},

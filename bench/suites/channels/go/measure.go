@@ -65,11 +65,15 @@ func wokenEnough(batches int, elapsed, enough time.Duration) bool {
 func measureMemory(w workload, count int) measure.Line {
 	w.memory(100)()
 	before := residentAfterCollection()
+	if before == 0 {
+		return measure.Line{Workload: w.name, Cannot: "reading the resident memory needs /proc or ps"}
+	}
 	release := w.memory(count)
 	value := float64(residentAfterCollection()-before) / float64(count)
 	return measure.Line{Workload: w.name, Size: count, Answer: release(), Value: value, Batches: []float64{value}}
 }
 
+// residentAfterCollection returns 0 on a system that has neither /proc nor ps, such as Windows.
 func residentAfterCollection() int {
 	runtime.GC()
 	debug.FreeOSMemory()
@@ -87,8 +91,6 @@ func residentAfterCollection() int {
 			return resident * 1024
 		}
 	}
-	fmt.Fprintln(os.Stderr, "cannot read the resident memory from /proc/self/statm or ps")
-	os.Exit(1)
 	return 0
 }
 

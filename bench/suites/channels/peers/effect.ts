@@ -5,8 +5,8 @@
 
 import { Effect, Fiber, Queue, Semaphore } from "effect";
 import type { ParkProgram, Program } from "../../../harness/program.ts";
+import { allStarted } from "../../../harness/started.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
-import { allStarted } from "../started.ts";
 import { CONTENDERS } from "../workloads/mutex.ts";
 
 const pingPong: Program = (size) =>

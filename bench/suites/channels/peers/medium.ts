@@ -1,12 +1,12 @@
-/** medium 1.2: put and take on promises, `any` for select. */
+/** medium 1.2: put and take on promises, `any` for select. Its `go` only calls a function, so it has no spawn. */
 
 import medium from "medium";
 import type { Peer } from "../peer.ts";
 import { promiseChannelsPeer } from "../promise-channels.ts";
 
-const { any, chan, go, put, take } = medium;
+const { any, chan, put, take } = medium;
 
-const channels = promiseChannelsPeer(
+export const peer: Peer = promiseChannelsPeer(
   "medium",
   {
     make: (capacity) => (capacity === 0 ? chan<number>() : chan<number>(capacity)),
@@ -14,24 +14,5 @@ const channels = promiseChannelsPeer(
     recv: take,
     value: (value: number) => value,
   },
-  (all) => async () => {
-    const [value] = await any(...all);
-    return value;
-  },
+  (all) => ({ wait: () => any(...all), value: (selected: [number]) => selected[0] }),
 );
-
-async function spawn(size: number): Promise<number> {
-  let sum = 0;
-  const ends: Promise<void>[] = [];
-  for (let i = 0; i < size; i++) {
-    ends.push(
-      go(async () => {
-        sum += i;
-      }),
-    );
-  }
-  await Promise.all(ends);
-  return sum;
-}
-
-export const peer: Peer = { ...channels, programs: { ...channels.programs, spawn } };

@@ -1,11 +1,12 @@
 /** goroutine-kit's async goroutines, with plain `await ch.send(v)` and `await ch.recv()`. */
 
-import { type Chan, chan, Gosched, go, Mutex, select, WaitGroup } from "goroutine-kit";
+import { type Cancel, type Chan, chan, Gosched, go, Mutex, select, WaitGroup } from "goroutine-kit";
 import type { ParkProgram, Program } from "../../../harness/program.ts";
+import { allStarted } from "../../../harness/started.ts";
+import { withContext } from "../context.ts";
 import { open } from "../open.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
 import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
-import { allStarted } from "../started.ts";
 import { CONTENDERS } from "../workloads/mutex.ts";
 
 /** Runs the main goroutine of a program to its end. */
@@ -29,6 +30,38 @@ const pingPong: Program = (size) =>
       await ping.send(i);
       sum += open(await pong.recv());
     }
+    return sum;
+  });
+
+function pingPongUnder(cancel: Cancel, size: number): Promise<number> {
+  return run(async () => {
+    const ping = chan<number>();
+    const pong = chan<number>();
+    go(async () => {
+      for (let i = 0; i < size; i++) await pong.send(open(await ping.recv(cancel)) + 1, cancel);
+    });
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      await ping.send(i, cancel);
+      sum += open(await pong.recv(cancel));
+    }
+    return sum;
+  });
+}
+
+const request: Program = (size) =>
+  run(async () => {
+    const requests = chan<{ n: number; reply: Chan<number> }>();
+    go(async () => {
+      for await (const { n, reply } of requests) await reply.send(n + 1);
+    });
+    let sum = 0;
+    for (let n = 0; n < size; n++) {
+      const reply = chan<number>(1);
+      await requests.send({ n, reply });
+      sum += open(await reply.recv());
+    }
+    requests.close();
     return sum;
   });
 
@@ -230,6 +263,11 @@ export const peer: Peer = {
     sieve,
     mutex: mutexUncontended,
     "mutex-contended": mutexContended,
+  },
+  uses: {
+    "ping-pong-context": (size) => withContext((ctx) => pingPongUnder(ctx, size)),
+    "ping-pong-signal": (size) => pingPongUnder(new AbortController().signal, size),
+    request,
   },
   park,
   pingPongUntil,

@@ -13,7 +13,7 @@ import { CONTENDERS } from "../workloads/mutex.ts";
 import { type Goroutine, run } from "./ours-generator.ts";
 
 const pingPong: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const ping = chan<number>();
     const pong = chan<number>();
     go(function* () {
@@ -27,12 +27,12 @@ const pingPong: Program = (size) =>
       if (!ping.trySend(i)) yield* send(ping, i);
       sum += open(pong.tryRecv() ?? (yield* recv(pong)));
     }
-    return sum;
+    done(sum);
   });
 
 function stream(capacity: number): Program {
   return (size) =>
-    run(function* () {
+    run(function* (done) {
       const numbers = chan<number>(capacity);
       go(function* () {
         for (let i = 0; i < size; i++) {
@@ -41,7 +41,7 @@ function stream(capacity: number): Program {
       });
       let sum = 0;
       for (let i = 0; i < size; i++) sum += open(numbers.tryRecv() ?? (yield* recv(numbers)));
-      return sum;
+      done(sum);
     });
 }
 
@@ -75,7 +75,7 @@ const oneSenderInTurn: Senders = (channels, size) => {
 
 function selectTwo(senders: Senders): Program {
   return (size) =>
-    run(function* () {
+    run(function* (done) {
       const channels = makeChannels(2);
       senders(channels, size);
       const cases = twoCases(channels);
@@ -84,13 +84,13 @@ function selectTwo(senders: Senders): Program {
         const { value } = trySelect(cases) ?? (yield* select(cases));
         sum += open(value);
       }
-      return sum;
+      done(sum);
     });
 }
 
 function selectSixteen(senders: Senders): Program {
   return (size) =>
-    run(function* () {
+    run(function* (done) {
       const channels = makeChannels(16);
       senders(channels, size);
       const cases = sixteenCases(channels);
@@ -99,7 +99,7 @@ function selectSixteen(senders: Senders): Program {
         const { value } = trySelect(cases) ?? (yield* select(cases));
         sum += open(value);
       }
-      return sum;
+      done(sum);
     });
 }
 
@@ -122,7 +122,7 @@ function* filter(
 }
 
 const sieve: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const search: Search = { ended: false };
     let numbers = chan<number>();
     go(count, numbers, search);
@@ -135,11 +135,11 @@ const sieve: Program = (size) =>
       numbers = passed;
     }
     search.ended = true;
-    return sum;
+    done(sum);
   });
 
 const mutexUncontended: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const mutex = new Mutex();
     let counter = 0;
     for (let i = 0; i < size; i++) {
@@ -147,11 +147,11 @@ const mutexUncontended: Program = (size) =>
       counter++;
       mutex.unlock();
     }
-    return counter;
+    done(counter);
   });
 
 const mutexContended: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const all = new WaitGroup();
     const mutex = new Mutex();
     let counter = 0;
@@ -169,11 +169,11 @@ const mutexContended: Program = (size) =>
       });
     }
     yield* wait(all);
-    return counter;
+    done(counter);
   });
 
 const pingPongUntil: EndlessProgram = (stop) =>
-  run(function* () {
+  run(function* (done) {
     const ping = chan<number>();
     const pong = chan<number>();
     go(function* () {
@@ -189,7 +189,7 @@ const pingPongUntil: EndlessProgram = (stop) =>
       if (open(pong.tryRecv() ?? (yield* recv(pong))) !== i + 1) wrong++;
     }
     ping.close();
-    return wrong;
+    done(wrong);
   });
 
 export const peer: Peer = {

@@ -1,27 +1,26 @@
 /** goroutine-kit's generator goroutines: `yield* send(ch, v)`, `yield* recv(ch)`. */
 
-import { type Chan, chan, go, Mutex, type Parked, WaitGroup } from "goroutine-kit";
+import { type Cancel, type Chan, chan, go, Mutex, type Parked, WaitGroup } from "goroutine-kit";
 import { Gosched, lock, recv, select, send, wait } from "goroutine-kit/gen";
 import type { ParkProgram, Program } from "../../../harness/program.ts";
+import { allStarted } from "../../../harness/started.ts";
+import { withContext } from "../context.ts";
 import { open } from "../open.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
 import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
-import { allStarted } from "../started.ts";
 import { CONTENDERS } from "../workloads/mutex.ts";
 
 export type Goroutine<Result> = Generator<Parked, Result, unknown>;
 
-/** Runs the main goroutine of a program to its end. */
-export function run(program: () => Goroutine<number>): Promise<number> {
+/** Runs the main goroutine of a program until it calls `done`. A wrapper's `yield*` would be part of every wait. */
+export function run(program: (done: (answer: number) => void) => Goroutine<void>): Promise<number> {
   return new Promise((resolve) => {
-    go(function* () {
-      resolve(yield* program());
-    });
+    go(program, resolve);
   });
 }
 
 const pingPong: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const ping = chan<number>();
     const pong = chan<number>();
     go(function* () {
@@ -32,19 +31,52 @@ const pingPong: Program = (size) =>
       yield* send(ping, i);
       sum += open(yield* recv(pong));
     }
-    return sum;
+    done(sum);
+  });
+
+function pingPongUnder(cancel: Cancel, size: number): Promise<number> {
+  return run(function* (done) {
+    const ping = chan<number>();
+    const pong = chan<number>();
+    go(function* () {
+      for (let i = 0; i < size; i++) yield* send(pong, open(yield* recv(ping, cancel)) + 1, cancel);
+    });
+    let sum = 0;
+    for (let i = 0; i < size; i++) {
+      yield* send(ping, i, cancel);
+      sum += open(yield* recv(pong, cancel));
+    }
+    done(sum);
+  });
+}
+
+const request: Program = (size) =>
+  run(function* (done) {
+    const requests = chan<{ n: number; reply: Chan<number> }>();
+    go(function* () {
+      for (let next = yield* recv(requests); next !== undefined; next = yield* recv(requests))
+        yield* send(next.reply, next.n + 1);
+    });
+    let sum = 0;
+    for (let n = 0; n < size; n++) {
+      const reply = chan<number>(1);
+      yield* send(requests, { n, reply });
+      sum += open(yield* recv(reply));
+    }
+    requests.close();
+    done(sum);
   });
 
 function stream(capacity: number): Program {
   return (size) =>
-    run(function* () {
+    run(function* (done) {
       const numbers = chan<number>(capacity);
       go(function* () {
         for (let i = 0; i < size; i++) yield* send(numbers, i);
       });
       let sum = 0;
       for (let i = 0; i < size; i++) sum += open(yield* recv(numbers));
-      return sum;
+      done(sum);
     });
 }
 
@@ -73,7 +105,7 @@ const oneSenderInTurn: Senders = (channels, size) => {
 
 function selectTwo(senders: Senders): Program {
   return (size) =>
-    run(function* () {
+    run(function* (done) {
       const channels = makeChannels(2);
       senders(channels, size);
       const cases = twoCases(channels);
@@ -82,13 +114,13 @@ function selectTwo(senders: Senders): Program {
         const { value } = yield* select(cases);
         sum += open(value);
       }
-      return sum;
+      done(sum);
     });
 }
 
 function selectSixteen(senders: Senders): Program {
   return (size) =>
-    run(function* () {
+    run(function* (done) {
       const channels = makeChannels(16);
       senders(channels, size);
       const cases = sixteenCases(channels);
@@ -97,12 +129,12 @@ function selectSixteen(senders: Senders): Program {
         const { value } = yield* select(cases);
         sum += open(value);
       }
-      return sum;
+      done(sum);
     });
 }
 
 const spawn: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const all = new WaitGroup();
     let sum = 0;
     // oxlint-disable-next-line require-yield -- a generator goroutine is what is measured.
@@ -115,7 +147,7 @@ const spawn: Program = (size) =>
       go(add, i);
     }
     yield* wait(all);
-    return sum;
+    done(sum);
   });
 
 function* count(out: Chan<number>, search: Search): Goroutine<void> {
@@ -135,7 +167,7 @@ function* filter(
 }
 
 const sieve: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const search: Search = { ended: false };
     let numbers = chan<number>();
     go(count, numbers, search);
@@ -148,11 +180,11 @@ const sieve: Program = (size) =>
       numbers = passed;
     }
     search.ended = true;
-    return sum;
+    done(sum);
   });
 
 const mutexUncontended: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const mutex = new Mutex();
     let counter = 0;
     for (let i = 0; i < size; i++) {
@@ -160,11 +192,11 @@ const mutexUncontended: Program = (size) =>
       counter++;
       mutex.unlock();
     }
-    return counter;
+    done(counter);
   });
 
 const mutexContended: Program = (size) =>
-  run(function* () {
+  run(function* (done) {
     const all = new WaitGroup();
     const mutex = new Mutex();
     let counter = 0;
@@ -182,7 +214,7 @@ const mutexContended: Program = (size) =>
       });
     }
     yield* wait(all);
-    return counter;
+    done(counter);
   });
 
 const park: ParkProgram = async (size) => {
@@ -208,7 +240,7 @@ const park: ParkProgram = async (size) => {
 };
 
 const pingPongUntil: EndlessProgram = (stop) =>
-  run(function* () {
+  run(function* (done) {
     const ping = chan<number>();
     const pong = chan<number>();
     go(function* () {
@@ -222,7 +254,7 @@ const pingPongUntil: EndlessProgram = (stop) =>
       if (open(yield* recv(pong)) !== i + 1) wrong++;
     }
     ping.close();
-    return wrong;
+    done(wrong);
   });
 
 export const peer: Peer = {
@@ -238,6 +270,11 @@ export const peer: Peer = {
     sieve,
     mutex: mutexUncontended,
     "mutex-contended": mutexContended,
+  },
+  uses: {
+    "ping-pong-context": (size) => withContext((ctx) => pingPongUnder(ctx, size)),
+    "ping-pong-signal": (size) => pingPongUnder(new AbortController().signal, size),
+    request,
   },
   park,
   pingPongUntil,

@@ -1,14 +1,15 @@
 """The workloads with Python's threading and queue.
 
 Python has no unbuffered queue. A queue of 1 replaces it, which requires less waiting than a
-rendezvous. Threads that still wait after a workload are daemons.
+rendezvous. Ping-pong needs no bound, so it uses the faster SimpleQueue.
+Threads that still wait after a workload are daemons.
 """
 
 import sys
 import threading
 import time
 from os import stat
-from queue import Queue
+from queue import Queue, SimpleQueue
 
 CONTENDERS = 10
 ROUNDS_A_LOOK = 256
@@ -21,7 +22,7 @@ def start(target, *args) -> threading.Thread:
 
 
 def ping_pong(size: int) -> int:
-    ping, pong = Queue(1), Queue(1)
+    ping, pong = SimpleQueue(), SimpleQueue()
 
     def echo() -> None:
         for _ in range(size):
@@ -169,7 +170,7 @@ def park(count: int):
 
 def ping_pong_for(watch) -> int:
     """Runs two threads that ping-pong while watch runs, and counts the wrong replies."""
-    ping, pong = Queue(1), Queue(1)
+    ping, pong = SimpleQueue(), SimpleQueue()
     ended = False
     wrong = 0
 

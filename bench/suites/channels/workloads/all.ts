@@ -4,7 +4,7 @@ import type { Workload, WorkloadName } from "../workload.ts";
 import { statLatency, timerLatency } from "./latency.ts";
 import { mutexContended, mutexUncontended } from "./mutex.ts";
 import { memory, wakeHundredThousand, wakeThousand } from "./parked.ts";
-import { pingPong } from "./ping-pong.ts";
+import { pingPong, pingPongWithContext, pingPongWithSignal, request } from "./ping-pong.ts";
 import { selectSixteen, selectSixteenOneSender, selectTwo, selectTwoOneSender } from "./select.ts";
 import { sieve } from "./sieve.ts";
 import { spawn } from "./spawn.ts";
@@ -12,6 +12,9 @@ import { streamBuffered, streamUnbuffered } from "./stream.ts";
 
 export const WORKLOADS: Readonly<Record<WorkloadName, Workload>> = {
   "ping-pong": pingPong,
+  "ping-pong-context": pingPongWithContext,
+  "ping-pong-signal": pingPongWithSignal,
+  request,
   "stream-0": streamUnbuffered,
   "stream-128": streamBuffered,
   "select-2": selectTwo,

@@ -50,7 +50,7 @@ const pingPong = async (size: number): Promise<number> => {
 };
 
 const stream: Abilities["stream"] = (capacity, payload) => {
-  if (payload !== "int") return payload === "object" ? DAMAGED : NO_BYTES;
+  if (payload !== "int") return payload.startsWith("bytes") ? NO_BYTES : DAMAGED;
   return async (size) => {
     const [values, received] = channel<number>(Math.max(1, capacity));
     const producer = spawn(move(values, size), async (to, count) => {

@@ -3,7 +3,7 @@
 import { type RecvCase, recv, select } from "goroutine-kit";
 import { sharedChan } from "goroutine-kit/parallel";
 import { consume, echo, produce, produceBatches, produceInTurn } from "../bodies/ours.ts";
-import { common } from "../ours.ts";
+import { common, workers } from "../ours.ts";
 import { KINDS } from "../payload.ts";
 import { type Abilities, peerOf, sumOf } from "../peer.ts";
 import { BATCH, BATCHES, SELECT_CHANNELS } from "../workload.ts";
@@ -45,6 +45,7 @@ const batches = async (size: number): Promise<number> => {
 };
 
 const fanOut: Abilities["fanOut"] = (count) => async (size) => {
+  workers(count);
   const values = sharedChan<number>(128);
   const sums = Array.from({ length: count }, () => consume(values));
   for (let i = 0; i < size; i++) if (!values.trySend(i)) await values.send(i);

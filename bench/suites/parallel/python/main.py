@@ -8,6 +8,7 @@ JSON for each, like bench/suites/parallel/child.ts.
 import argparse
 import json
 import sys
+from functools import partial
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).parents[3] / "harness"))
@@ -21,19 +22,19 @@ NS_IN_MS = 1_000_000
 
 
 def workloads(on: programs.Substrate, pools: programs.Pools) -> dict:
-    """The programs by name."""
-    found = {"ping-pong": programs.ping_pong(on)}
+    """The makers of the programs by name. Making a program starts its threads or processes."""
+    found = {"ping-pong": partial(programs.ping_pong, on)}
     for capacity in (0, 128):
         for payload in KINDS:
-            found[f"stream-{capacity}-{payload}"] = programs.stream(on, capacity, payload)
-    found["stream-128-batches"] = programs.batches(on)
-    found["fan-out-2"] = programs.fan_out(on, 2)
-    found["fan-out-4"] = programs.fan_out(on, 4)
-    found["call"] = programs.call(pools)
-    found["call-64"] = programs.calls(pools)
-    found["cpu-1"] = programs.cpu(pools, 1)
-    found["cpu-2"] = programs.cpu(pools, 2)
-    found["start"] = programs.call(pools)
+            found[f"stream-{capacity}-{payload}"] = partial(programs.stream, on, capacity, payload)
+    found["stream-128-batches"] = partial(programs.batches, on)
+    found["fan-out-2"] = partial(programs.fan_out, on, 2)
+    found["fan-out-4"] = partial(programs.fan_out, on, 4)
+    found["call"] = partial(programs.call, pools)
+    found["call-64"] = partial(programs.calls, pools)
+    found["cpu-1"] = partial(programs.cpu, pools, 1)
+    found["cpu-2"] = partial(programs.cpu, pools, 2)
+    found["start"] = partial(programs.call, pools)
     return found
 
 
@@ -66,7 +67,7 @@ def main() -> None:
         if name.startswith("select"):
             line = {"cannot": NO_SELECT}
         else:
-            line = run(options.effort, name, size, may_grow, known[name])
+            line = run(options.effort, name, size, may_grow, known[name]())
         print(json.dumps({"workload": name, **line}), flush=True)
     pools.shutdown()
 

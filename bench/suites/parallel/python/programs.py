@@ -1,6 +1,7 @@
 """The programs for threads and processes, which differ only in how to start them and in their queue."""
 
 import multiprocessing
+import os
 import queue
 import threading
 from collections.abc import Callable
@@ -19,16 +20,27 @@ CPU_PARTS = 16
 class Substrate:
     start: Callable[..., Any]  # a Thread or a Process
     queue: Callable[[int], Any]
+    simple_queue: Callable[[], Any]  # faster, but without a bound
     pool: Callable[[int], Executor]
 
 
 SUBSTRATES = {
-    "threads": Substrate(threading.Thread, queue.Queue, ThreadPoolExecutor),
-    "processes": Substrate(multiprocessing.Process, multiprocessing.Queue, ProcessPoolExecutor),
+    "threads": Substrate(threading.Thread, queue.Queue, queue.SimpleQueue, ThreadPoolExecutor),
+    "processes": Substrate(
+        multiprocessing.Process, multiprocessing.Queue, multiprocessing.SimpleQueue, ProcessPoolExecutor
+    ),
 }
 
 
 # The functions to start. They are at the top level because a new process may look them up by name.
+
+
+def serve(sizes: Any, body: Callable[..., None], *args: object) -> None:
+    if (parent := multiprocessing.parent_process()) is not None:
+        # A parent that is killed cannot end its daemons.
+        threading.Thread(target=lambda: (parent.join(), os._exit(0)), daemon=True).start()
+    while True:
+        body(*args, sizes.get())
 
 
 def echo(pings, pongs, size: int) -> None:
@@ -47,7 +59,7 @@ def produce_batches(values, size: int) -> None:
         values.put(list(range(first, min(first + BATCH, size))))
 
 
-def consume(values, sums) -> None:
+def consume(values, sums, _size: int) -> None:
     total = 0
     while (value := values.get()) is not None:
         total += value
@@ -74,17 +86,24 @@ def count_primes(limit: int, part: int) -> int:
 # The programs.
 
 
+def partner(on: Substrate, body: Callable[..., None], *args: object) -> Callable[[int], None]:
+    """Starts a thread or process that serves all runs of a program, so that no run times its start.
+    The returned function lets it call `body` with the arguments and the size of a run."""
+    sizes = on.simple_queue()
+    on.start(target=serve, args=(sizes, body, *args), daemon=True).start()
+    return sizes.put
+
+
 def ping_pong(on: Substrate):
+    pings, pongs = on.simple_queue(), on.simple_queue()
+    begin = partner(on, echo, pings, pongs)
+
     def run(size: int) -> int:
-        # Python has no unbuffered queue, so a queue of 1 replaces it.
-        pings, pongs = on.queue(1), on.queue(1)
-        peer = on.start(target=echo, args=(pings, pongs, size))
-        peer.start()
+        begin(size)
         total = 0
         for i in range(size):
             pings.put(i)
             total += pongs.get()
-        peer.join()
         return total
 
     return run
@@ -92,44 +111,40 @@ def ping_pong(on: Substrate):
 
 def stream(on: Substrate, capacity: int, payload: str):
     weigh = KINDS[payload].weigh
+    # Python has no unbuffered queue, so a queue of 1 replaces it.
+    values = on.queue(max(1, capacity))
+    begin = partner(on, produce, values, payload)
 
     def run(size: int) -> int:
-        values = on.queue(max(1, capacity))
-        producer = on.start(target=produce, args=(values, payload, size))
-        producer.start()
-        total = sum(weigh(values.get()) for _ in range(size))
-        producer.join()
-        return total
+        begin(size)
+        return sum(weigh(values.get()) for _ in range(size))
 
     return run
 
 
 def batches(on: Substrate):
+    values = on.queue(BATCHES)
+    begin = partner(on, produce_batches, values)
+
     def run(size: int) -> int:
-        values = on.queue(BATCHES)
-        producer = on.start(target=produce_batches, args=(values, size))
-        producer.start()
-        total = sum(sum(values.get()) for _ in range(0, size, BATCH))
-        producer.join()
-        return total
+        begin(size)
+        return sum(sum(values.get()) for _ in range(0, size, BATCH))
 
     return run
 
 
 def fan_out(on: Substrate, workers: int):
+    values, sums = on.queue(128), on.simple_queue()
+    consumers = [partner(on, consume, values, sums) for _ in range(workers)]
+
     def run(size: int) -> int:
-        values, sums = on.queue(128), on.queue(workers)
-        consumers = [on.start(target=consume, args=(values, sums)) for _ in range(workers)]
-        for consumer in consumers:
-            consumer.start()
+        for begin in consumers:
+            begin(size)
         for i in range(size):
             values.put(i)
         for _ in consumers:
             values.put(None)
-        total = sum(sums.get() for _ in consumers)
-        for consumer in consumers:
-            consumer.join()
-        return total
+        return sum(sums.get() for _ in consumers)
 
     return run
 

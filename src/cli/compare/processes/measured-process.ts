@@ -22,7 +22,7 @@ export interface Ended<Line> {
 /**
  * Runs processes until they exit. Each starts once the previous one is warm; then they take turns, in a
  * different order each time. A process that exceeds `timeoutMs` for a turn is killed. Aborting the signal
- * kills all of them.
+ * kills all of them, and rejects if some had not started.
  */
 export async function runInTurn<Line>(
   starts: readonly Start[],
@@ -34,6 +34,7 @@ export async function runInTurn<Line>(
   const processes: MeasuredProcess<Line>[] = [];
   let waiting: MeasuredProcess<Line>[] = [];
   for (const start of starts) {
+    signal.throwIfAborted();
     const process = new MeasuredProcess<Line>(start, timeoutMs, signal);
     processes.push(process);
     if (await process.asksForTurn()) waiting.push(process);
@@ -100,10 +101,18 @@ class MeasuredProcess<Line> {
         const { done, value: line } = await this.#output.next();
         if (done === true) return false;
         if (line === TURN) return true;
-        if (line.endsWith("}")) this.#lines.push(JSON.parse(line));
+        if (line.endsWith("}")) this.#read(line);
       }
     } finally {
       clearTimeout(timer);
+    }
+  }
+
+  #read(line: string): void {
+    try {
+      this.#lines.push(JSON.parse(line));
+    } catch {
+      this.#fault ??= `printed a line that is not JSON: ${line}`;
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * The interface of a measured cluster, wherever its nodes run: on one thread (event-loop.ts), on a worker
- * thread each (worker-threads.ts) or in processes (processes.ts).
+ * The interface of a measured cluster, wherever its nodes run: on one thread (event-loop.ts), or, in
+ * bench/suites/raft, on a worker thread each or in processes.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,8 +9,7 @@ import type { Tally } from "./ledger.ts";
 import type { Loaded } from "./load.ts";
 import type { Traffic } from "./traffic.ts";
 
-/** "generators" is "csp" with a generator as the goroutine that owns a node's state. */
-export type Idiom = "csp" | "generators" | "threads";
+export type Idiom = "csp" | "threads";
 export type Substrate = "event-loop" | "worker-threads" | "processes";
 export type StorageKind = "memory" | "disk";
 /** If off, a node processes one message and one command at a time, and an append carries one entry. */
@@ -23,11 +22,13 @@ export interface ClusterSettings {
   readonly clients: number;
   readonly batching: Batching;
   readonly electionTimeoutMs: number;
+  /** The seed of the election timeouts. Clusters with the same seed draw the same ones. */
+  readonly seed: number;
   /** The directory for the nodes' files. */
   readonly folder: string;
 }
 
-/** The heartbeat interval in milliseconds, the same as in go/main.go. */
+/** The heartbeat interval in milliseconds, the same as in bench/suites/raft/go/main.go. */
 export function heartbeatMsOf({ electionTimeoutMs }: ClusterSettings): number {
   return electionTimeoutMs / 3;
 }

@@ -1,7 +1,7 @@
 /**
  * The state machine of all measured clusters. It counts the commands, detects any that arrive out of their
  * client's order, and combines all of them into a checksum. Two ledgers with the same checksum have applied
- * the same commands in the same order. `ledger` in go/load.go does the same.
+ * the same commands in the same order. `ledger` in bench/suites/raft/go/load.go does the same.
  */
 
 import type { StateMachine } from "../../../raft/node/index.ts";

@@ -1,6 +1,6 @@
 /**
  * The load on a cluster: each client proposes a command, waits for its result and proposes the next.
- * go/load.go puts the same load on the others.
+ * bench/suites/raft/go/load.go puts the same load on the others.
  *
  * Invariant: the returned count includes every confirmed command, so the ledgers can be checked against it.
  */

@@ -1,22 +1,22 @@
 /**
- * Measures throughput, failover and stability of a cluster. A measurement is valid only if all state machines
+ * Measures throughput and failover of a cluster. A measurement is valid only if all state machines
  * have applied all commands in the same order.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { turn } from "../processes/turn.ts";
 import { STEADY_PARTS, warmUp } from "../processes/warm-up.ts";
-import { awaitLeader, type Cluster, heartbeatMsOf } from "./cluster.ts";
+import { awaitLeader, type Cluster } from "./cluster.ts";
 import { leaderLost } from "./leader-lost.ts";
 import { commandOf } from "./ledger.ts";
 import { type Loaded, quantilesOf, settled } from "./load.ts";
 
-/** The line that a process prints; go/main.go and go/load.go print the same. */
+/** The line that a process prints; bench/suites/raft/go/main.go and go/load.go print the same. */
 export interface CommitsLine {
   readonly commits: number;
   readonly commitsASecond: number;
   readonly messages: number;
-  readonly bytes: number;
+  /** Missing if the messages have no encoding. */
+  readonly bytes?: number;
   /** At each of LATENCY_SHARES. */
   readonly latencyUs: readonly number[];
 }
@@ -95,23 +95,4 @@ export async function measureFailover(cluster: Cluster): Promise<FailoverLine> {
   await settled(() => cluster.tallies(), 2);
   await cluster.stop();
   return { electMs, failoverMs };
-}
-
-/** A leader counts as stable after this many heartbeats. */
-const STABLE_HEARTBEATS = 40;
-
-/** True if the cluster elects a leader that stays in office and commits commands that all nodes apply. */
-export async function keepsLeader(cluster: Cluster): Promise<boolean> {
-  try {
-    await cluster.start();
-    const first = await awaitLeader(cluster);
-    await cluster.propose(commandOf(0, 1));
-    await sleep(STABLE_HEARTBEATS * heartbeatMsOf(cluster.settings));
-    if ((await cluster.leader()) !== first) return false;
-    await cluster.propose(commandOf(0, 2));
-    await settled(() => cluster.tallies(), 2);
-    return (await cluster.leader()) === first;
-  } catch {
-    return false;
-  }
 }

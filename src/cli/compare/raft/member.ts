@@ -1,5 +1,6 @@
 /** A node of a measured cluster with its ledger, on any thread. */
 
+import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { configurationOf, type NodeOptions, type RaftNode } from "../../../raft/node/index.ts";
 import {
@@ -35,6 +36,7 @@ export async function newMember(
     bootstrap: configurationOf(Array.from({ length: nodes }, (_, i) => i + 1)),
     electionTimeoutMs,
     heartbeatMs: heartbeatMsOf(settings),
+    random: drawsOf(settings.seed, id),
     storage: storageOf(settings, id),
     transport: counted,
     stateMachine: ledger,
@@ -43,13 +45,18 @@ export async function newMember(
   return { node, ledger, transport: counted };
 }
 
+/** Returns the random numbers of a node, from 0 to 1, which depend only on the seed and the node. */
+function drawsOf(seed: number, id: number): () => number {
+  let drawn = 0;
+  return () => createHash("sha256").update(`${seed} ${id} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
+}
+
 type NewNode = (options: NodeOptions<number>) => RaftNode<number>;
 
 /** Returns `newNode` of the idiom, and loads nothing of the other. */
 async function newNodeOf(idiom: Idiom): Promise<NewNode> {
   if (idiom === "threads") return (await import("../../../raft/threads/index.ts")).newNode;
-  const { newNode, newGeneratorNode } = await import("../../../raft/csp/index.ts");
-  return idiom === "csp" ? newNode : newGeneratorNode;
+  return (await import("../../../raft/csp/index.ts")).newNode;
 }
 
 function storageOf({ storage, folder }: ClusterSettings, id: number): Storage {

@@ -31,6 +31,7 @@ export type AnsweredRow = Omit<Row, "subjects" | "pairs"> & {
 export interface AnsweredSuite {
   readonly name: string;
   readonly title: string;
+  readonly setting?: string;
   readonly rows: readonly AnsweredRow[];
 }
 

@@ -1,6 +1,6 @@
 /**
  * The types of the side-by-side comparison. A suite has rows, one for each measured quantity, and a row has
- * subjects, the measured programs. Each module `bench/<name>/suite.ts` is a suite. bench/README.md explains
+ * subjects, the measured programs. Each module `bench/suites/<name>/suite.ts` is a suite. bench/README.md explains
  * how to add a row.
  *
  * Invariants of the results:
@@ -39,6 +39,8 @@ export interface RowPlan {
 export interface Pair {
   readonly one: string;
   readonly other: string;
+  /** Set for two implementations of one job. They get a ratio even if they send different messages. */
+  readonly isSameJob?: true;
 }
 
 export interface Scale {
@@ -69,18 +71,16 @@ export type Outcome =
   | Measured
   /** The subject has no such feature; the reason is one line. */
   | { readonly kind: "cannot"; readonly reason: string }
-  /** The language or program is not installed. */
-  | ({ readonly kind: "not installed" } & Missing)
-  /** A wrong answer, a crash or a timeout. */
-  | { readonly kind: "failed"; readonly reason: string }
-  /** The run ended before its first measurement. */
+  | Unavailable
+  /** The run ended before the subject had its first rounds. */
   | { readonly kind: "not reached" };
 
-/** A missing program, and its package on Debian and Ubuntu. */
-export interface Missing {
-  readonly what: string;
-  readonly debian: string;
-}
+/** The outcome of a program that should have had a figure. */
+export type Unavailable =
+  /** The missing language or program, and its package on Debian and Ubuntu. */
+  | { readonly kind: "not installed"; readonly what: string; readonly debian: string }
+  /** A failed build, a wrong answer, a crash or a timeout. */
+  | { readonly kind: "failed"; readonly reason: string };
 
 export interface Measured {
   readonly kind: "measured";
@@ -123,15 +123,27 @@ export type MeasureRound = (
 /** The variants of each program to include. */
 export type Styles = "usual" | "all";
 
+/** The place of a row in the time of a brief run (budget.ts). */
+export interface Cost {
+  /** The planned duration of a round of all its subjects, on two idle cores. */
+  readonly roundMs: number;
+  /** Its claim on spare time, relative to the other rows, if its questions need more rounds. */
+  readonly weight: number;
+}
+
 export interface Suite {
   /** The name of its folder. */
   readonly name: string;
   readonly title: string;
+  /** The conditions that a reader must know to understand the figures. */
+  readonly setting?: string;
+  /** The rows of a brief run, unless others are asked for, by name. */
+  readonly brief: Readonly<Record<string, Cost>>;
   /** The names of its rows at any effort. */
   readonly rows: readonly string[];
-  /** Builds the programs of the suite, and checks what is installed. */
-  prepare(): Promise<void>;
-  /** The rows for this effort. */
+  /** Builds the programs for these rows, and checks what is installed. */
+  prepare(rows: readonly RowPlan[], signal: AbortSignal): Promise<void>;
+  /** The rows that can be measured with this effort. */
   plan(effort: Effort, styles: Styles): readonly RowPlan[];
   /** Measures each subject in its own process. */
   measure(effort: Effort): MeasureRound;

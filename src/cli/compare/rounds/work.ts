@@ -14,6 +14,9 @@ const NEGLIGIBLE = 0.05;
 /** The work behind a sample that is the cost of one operation, whatever the number of operations. */
 export const ONE_OPERATION: readonly Figure[] = [workOf("operation", 1)];
 
+/** The name of the work that is shown beside the ratio of two implementations of Raft. */
+export const MESSAGES = "messages a commit";
+
 /** The amount of work behind a sample. */
 export function workOf(what: string, amount: number, unit: Figure["unit"] = ""): Figure {
   return { what, unit, samples: [amount] };
@@ -41,7 +44,8 @@ export function differenceInWork(
   return null;
 }
 
-function sizeOf(work: readonly Figure[], what: string): number | undefined {
+/** The median amount of one kind of work; undefined if it was not counted. */
+export function sizeOf(work: readonly Figure[], what: string): number | undefined {
   const found = work.find((figure) => figure.what === what);
   return found === undefined ? undefined : median(found.samples);
 }

@@ -19,7 +19,7 @@ interface GoBuild {
 export async function buildGoDriver(folder: string, build: GoBuild = {}): Promise<string> {
   const {
     driver = new URL("load.go", import.meta.url),
-    program = new URL("../../examples/27-raft/raft.go", import.meta.url),
+    program = new URL("../../../examples/27-raft/raft.go", import.meta.url),
     flags = [],
   } = build;
   await mkdir(folder, { recursive: true });

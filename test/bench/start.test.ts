@@ -1,10 +1,11 @@
-// The `compare` command: its arguments, and a quick run of one row.
+// `npm start`: its arguments, and a quick run of one row.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { compare } from "../../bench/start.ts";
+import { start } from "../../bench/start.ts";
 import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
 import { runCaptured } from "../run-captured.ts";
 
@@ -13,19 +14,23 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 function run(args: readonly string[], interrupted = new AbortController().signal) {
   return runCaptured((output) =>
-    compare(args, { ...output, isTerminal: false, width: 80, interrupted }),
+    start(args, { ...output, isTerminal: false, width: 80, interrupted }),
   );
 }
 
-describe("the compare command", () => {
+describe("npm start", () => {
   it.each([
     { args: ["--quick", "--full"], says: "--quick and --full cannot be combined" },
-    { args: ["--only", "chanels"], says: "--only: unknown name chanels; choose from channels" },
+    {
+      args: ["--only", "chanels"],
+      says: "--only: unknown name chanels; choose from raft, small-raft, channels",
+    },
     { args: ["--only", "channels/ping"], says: "--only: unknown name channels/ping" },
     {
-      args: ["--only", "raft/failover"],
-      says: "--only: a brief run does not measure raft/failover; use --full",
+      args: ["--quick", "--only", "raft/memory-a-node"],
+      says: "--only: a quick run does not measure raft/memory-a-node; use --full",
     },
+    { args: ["--rounds", "0"], says: "--rounds is 0" },
     { args: ["extra"], says: "extra" },
   ])("refuses $args and says why", async ({ args, says }) => {
     const { status, out, err } = await run(args);
@@ -49,6 +54,14 @@ describe("a quick run", () => {
         "A quick run: every program ran once",
       );
     }
+    const links = [
+      ...readFileSync(join(out, "paper.md"), "utf8").matchAll(/\]\((?!https:|#)(\S+?)\)/g),
+    ];
+    const base = pathToFileURL(join(out, "paper.md"));
+    expect(links.length).toBeGreaterThan(5);
+    expect(
+      links.map(([, target = ""]) => target).filter((target) => !existsSync(new URL(target, base))),
+    ).toEqual([]);
     expect(existsSync(join(out, "charts", "timeline-election.svg"))).toBe(true);
   }, 60_000);
 
@@ -69,7 +82,7 @@ describe("an interrupted run", () => {
     const out = join(folder, "early");
     const ended = await run(["--only", "threading", "--out", out], controller.signal);
     expect(ended.status).toBe(130);
-    expect(ended.out).toContain("Ended early");
+    expect(ended.out).toContain("Ended early. Not measured: threading/lock,");
     expect(readFileSync(join(out, "paper.md"), "utf8")).toContain("The run was ended early.");
   }, 60_000);
 });

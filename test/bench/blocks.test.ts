@@ -1,20 +1,24 @@
 // The terminal output of the comparison.
 
 import { describe, expect, it } from "vitest";
-import { roundText } from "../../bench/report/progress.ts";
+import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
+import { renderRow } from "../../src/cli/compare/text/blocks.ts";
 import {
   renderAnswered,
-  renderBlocks,
   renderFailures,
   renderMissing,
   renderRight,
-} from "../../src/cli/compare/text/blocks.ts";
-import { resultsOf } from "./results.ts";
+} from "../../src/cli/compare/text/summary.ts";
+import { resultsOf } from "../site/results.ts";
 
-const wide = { width: 120, eachLibrary: false };
+const wide = 120;
 
-describe("renderBlocks", () => {
-  it("prints a line for each subject: its result, a bar and how it compares to the next", async () => {
+function renderBlocks({ suites }: ResultSet, width: number): string {
+  return suites.flatMap(({ rows }) => rows.map((row) => renderRow(row, width))).join("\n");
+}
+
+describe("the block of a row", () => {
+  it("prints a line for each subject: its result, a bar and all its answers", async () => {
     const results = await resultsOf({
       "channels/ping-pong": {
         "ours-generator": [146, 146, 146],
@@ -24,7 +28,8 @@ describe("renderBlocks", () => {
     });
     expect(renderBlocks(results, wide).split("\n")).toEqual([
       "Ping-pong (lower is better)",
-      "  ours-generator   146 ns  #             1.9 x as fast as go-1 (1.9 to 1.9)",
+      "  ours-generator   146 ns  #             1.9 x as fast as go-1 (1.9 to 1.9); 320 x as fast as python",
+      "                                         (320 to 320)",
       "  go-1             280 ns  ##            170 x as fast as python (170 to 170)",
       "  python          46.3 µs  ############",
     ]);
@@ -44,8 +49,8 @@ describe("renderBlocks", () => {
     const results = await resultsOf({
       "raft/commits": { [`${title}-1`]: [1, 1, 1], [`${title}-2`]: [2, 2, 2] },
     });
-    for (const width of [80, 100, 200]) {
-      const lines = renderBlocks(results, { ...wide, width }).split("\n");
+    for (const width of [40, 80, 100, 200]) {
+      const lines = renderBlocks(results, width).split("\n");
       expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(
         Math.min(width, 100),
       );
@@ -53,7 +58,7 @@ describe("renderBlocks", () => {
     }
   });
 
-  it("omits subjects that cannot do this, and marks failed ones", async () => {
+  it("says why a subject cannot do this, and marks failed ones", async () => {
     const results = await resultsOf({
       "threading/lock": {
         ours: [10, 10, 10],
@@ -64,23 +69,8 @@ describe("renderBlocks", () => {
     const block = renderBlocks(results, wide);
     expect(block).toMatch(/ours +10 ns/);
     expect(block).toMatch(/slow +FAILED/);
-    expect(block).not.toContain("none");
+    expect(block).toMatch(/none +it has no lock/);
     expect(renderFailures(results)).toEqual(["FAILED lock, slow: wrong answer"]);
-  });
-
-  it("merges rows that differ only in a number into one table", async () => {
-    const results = await resultsOf(
-      {
-        "raft/commits-3-nodes": { csp: [9_000, 9_000, 9_000] },
-        "raft/commits-5-nodes": { csp: [7_000, 7_000, 7_000] },
-      },
-      { unit: "1/s", better: "higher" },
-    );
-    expect(renderBlocks(results, wide).split("\n")).toEqual([
-      "Commits (higher is better)",
-      "       3 nodes  5 nodes",
-      "  csp  9,000/s  7,000/s",
-    ]);
   });
 });
 
@@ -91,7 +81,7 @@ describe("the summary", () => {
       "threading/queue": { ours: [10, 10, 30], other: [20, 10, 20] },
     });
     expect(renderAnswered(results)).toBe(
-      "1 of 2 questions answered; 1 too noisy to say (try --full or a quieter machine).",
+      "1 of 2 questions answered; 1 undecided (try --full or a quieter machine).",
     );
   });
 
@@ -114,19 +104,5 @@ describe("the summary", () => {
     const failed = { kind: "failed", reason: "wrong answer" } as const;
     const wrong = await resultsOf({ "threading/lock": { ours: [10], other: failed } }, quick);
     expect(renderRight(wrong)).toBe("1 program gave the right answer, 1 did not.");
-  });
-});
-
-describe("roundText", () => {
-  const at = { row: "ping-pong", subject: "Go", round: 5 };
-
-  it("shows the round, and the time left and the open questions if known", () => {
-    expect(roundText({ ...at, leftMs: 161_000, open: 7 })).toBe(
-      "round 5, 2:41 left, 7 questions open",
-    );
-    expect(roundText({ ...at, leftMs: 5_000, open: 1 })).toBe(
-      "round 5, 0:05 left, 1 question open",
-    );
-    expect(roundText({ ...at, leftMs: null, open: null })).toBe("round 5");
   });
 });

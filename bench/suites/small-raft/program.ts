@@ -4,11 +4,13 @@
  */
 
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { compileFunction } from "node:vm";
 import { transformSync } from "esbuild";
-import type { Cluster as Example } from "../../examples/27-raft/raft.ts";
-import * as kit from "../../src/index.ts";
-import * as threading from "../../src/threading/index.ts";
+import type { Cluster as Example } from "../../../examples/27-raft/raft.ts";
+import { ROOT } from "../../../src/cli/examples/catalogue.ts";
+import * as kit from "../../../src/index.ts";
+import * as threading from "../../../src/threading/index.ts";
 
 const FILES = { csp: "raft.ts", threads: "raft.threads.ts" };
 const MODULES: Record<string, object> = {
@@ -20,8 +22,9 @@ export type Idiom = keyof typeof FILES;
 /** The class `Cluster`, which has the same members in both programs. */
 export type ClusterClass = typeof Example;
 
-export function sourceOf(idiom: Idiom): string {
-  return readFileSync(new URL(`../../examples/27-raft/${FILES[idiom]}`, import.meta.url), "utf8");
+/** Reads a program. A compiled copy of this file must be told the `root` of the clone. */
+export function sourceOf(idiom: Idiom, root: string = ROOT): string {
+  return readFileSync(join(root, "examples", "27-raft", FILES[idiom]), "utf8");
 }
 
 export function compileCluster(source: string): ClusterClass {

@@ -4,17 +4,19 @@
  */
 
 import { parseArgs } from "node:util";
-import { turn } from "../../src/cli/compare/processes/turn.ts";
-import { WaitGroup } from "../../src/index.ts";
-import { sleep, Thread } from "../../src/threading/index.ts";
+import { turn } from "../../../src/cli/compare/processes/turn.ts";
+import { STEADY_PARTS, warmUp } from "../../../src/cli/compare/processes/warm-up.ts";
+import { quantilesOf } from "../../../src/cli/compare/raft/load.ts";
+import { WaitGroup } from "../../../src/index.ts";
+import { sleep, Thread } from "../../../src/threading/index.ts";
 import { compileCluster, sourceOf } from "./program.ts";
 
 const TURNS = 5;
-const SHARES = [0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1];
 
 const { values } = parseArgs({
   options: {
     idiom: { type: "string", default: "csp" },
+    root: { type: "string" },
     measure: { type: "string", default: "commits" },
     nodes: { type: "string", default: "3" },
     clients: { type: "string", default: "16" },
@@ -28,7 +30,7 @@ if (measure !== "commits" && measure !== "failover") {
   throw new Error(`no measure ${measure}: commits or failover`);
 }
 
-const Cluster = compileCluster(sourceOf(idiom));
+const Cluster = compileCluster(sourceOf(idiom, values.root));
 const applied = Array.from({ length: Number(values.nodes) }, (): string[] => []);
 const cluster = new Cluster(applied.length, (id, _index, command) => applied[id]?.push(command));
 let messages = 0;
@@ -69,7 +71,13 @@ async function timeMs(work: () => Promise<unknown>): Promise<number> {
 }
 
 async function measureCommits(): Promise<object> {
-  await load(Number(values["warm-ms"]), []);
+  await warmUp(async () => {
+    const taken: number[] = [];
+    return (
+      (await timeMs(() => load(Number(values["warm-ms"]) / (STEADY_PARTS + 1), taken))) /
+      taken.length
+    );
+  });
   const latencies: number[] = [];
   let [ms, counted] = [0, 0];
   for (let i = 0; i < TURNS; i++) {
@@ -80,8 +88,7 @@ async function measureCommits(): Promise<object> {
   }
   await cluster.update("last");
   const commits = latencies.length;
-  latencies.sort((a, b) => a - b);
-  const latencyUs = SHARES.map((share) => latencies[Math.floor(share * (commits - 1))]);
+  const latencyUs = quantilesOf(latencies);
   return { commits, commitsASecond: (commits / ms) * 1000, latencyUs, messages: counted };
 }
 
@@ -113,4 +120,6 @@ const result = await (measure === "commits"
   : measureFailover(first, performance.now() - started));
 // Each new leader appends an empty command.
 const interrupted = (await finish()).includes("") && measure === "commits";
-console.log(JSON.stringify(interrupted ? { interrupted: "the leader changed" } : result));
+const line = JSON.stringify(interrupted ? { interrupted: "the leader changed" } : result);
+// The input, on which turns arrive, would keep the process alive.
+process.stdout.write(`${line}\n`, () => process.exit(0));

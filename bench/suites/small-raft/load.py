@@ -8,7 +8,7 @@ from pathlib import Path
 from threading import Thread
 from time import perf_counter, sleep
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples" / "27-raft"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples" / "27-raft"))
 from raft import NO_OP, Cluster, Message
 
 TURNS = 5

@@ -1,0 +1,6 @@
+/** The measured process of `goroutine-kit compare`. */
+
+import { EventLoopCluster } from "./event-loop.ts";
+import { measureAndExit } from "./process.ts";
+
+await measureAndExit(async () => (settings) => new EventLoopCluster(settings));
