@@ -1,8 +1,9 @@
 /** The guides: the documents of the folder `docs` as pages of the site. */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Marked } from "marked";
+import { readText } from "../../src/cli/examples/catalogue.ts";
 import { anchorOf, type Language } from "../document/document.ts";
 import { highlighted } from "../document/highlight.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
@@ -52,7 +53,7 @@ export function guidePages(root: string): Page[] {
   const home = join(root, "docs");
   const guides = readdirSync(home)
     .filter((name) => name.endsWith(".md"))
-    .map((name) => guideOf(name.replace(/\.md$/, ""), readFileSync(join(home, name), "utf8")))
+    .map((name) => guideOf(name.replace(/\.md$/, ""), readText(join(home, name))))
     .sort((a, b) => placeOf(a) - placeOf(b));
   return [contentsOf(guides), ...guides.map(pageOf)];
 }
