@@ -27,7 +27,7 @@ const notPlain = new Error("not plain data");
 
 /** Reports whether `value` is a Uint8Array or a Buffer whose memory is not shared. */
 export function isBytes(value: unknown): value is Uint8Array {
-  if (typeof value !== "object" || value === null) return false;
+  if (!ArrayBuffer.isView(value)) return false;
   if (Object.getPrototypeOf(value) !== Uint8Array.prototype && !isNodeBuffer(value)) return false;
   return !((value as Uint8Array).buffer instanceof SharedArrayBuffer);
 }
@@ -52,7 +52,7 @@ export class Packer extends Writer {
       if (error === notPlain) return NOT_PLAIN;
       throw error;
     } finally {
-      this.#visited.length = 0;
+      while (this.#visited.length > 0) this.#visited.pop(); // setting the length would free its memory
     }
   }
 

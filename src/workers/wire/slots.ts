@@ -156,7 +156,7 @@ export class Slots {
     const length = slots[at + 2] as number;
     switch (type) {
       case PACKED: {
-        const value = unpack(this.#heap.bytes, block * 4);
+        const value = unpack(this.#heap.bytes, block * 4, length);
         this.#heap.free(block, blockWords(length));
         return value;
       }
@@ -181,7 +181,7 @@ export class Slots {
   /** Like `take`, but leaves the value in the slot, which must hold a scalar or plain data. */
   peek(slots: Int32Array, at: number): unknown {
     if (slots[at] !== PACKED) return this.take(slots, at);
-    return unpack(this.#heap.bytes, (slots[at + 1] as number) * 4);
+    return unpack(this.#heap.bytes, (slots[at + 1] as number) * 4, slots[at + 2] as number);
   }
 
   /**
@@ -332,7 +332,7 @@ export class Slots {
     const addresses = this.#addressesIn(block);
     const objects = addresses.map((address) => this.#objects.arrive(address));
     const begin = (block + ADDRESSES + wordsOfAddresses(addresses.length)) * 4;
-    const value = unpack(this.#heap.bytes, begin, objects, platform);
+    const value = unpack(this.#heap.bytes, begin, length, objects, platform);
     this.#freeWithAttachments(block, length, addresses);
     return value;
   }

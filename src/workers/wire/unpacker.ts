@@ -4,30 +4,52 @@
  * Invariants:
  * - The result does not refer to the bytes it was read from.
  * - In a graph, an object gets its number before its contents are read, so that they can refer to it.
+ * - Any bytes give a value or a DamagedValueError, in time and memory proportional to their number.
  */
 
 import { stringOf } from "../platform/latin1.ts";
 import { makeError, sentinelOf, setPart } from "./error-parts.ts";
 import { asNodeBuffer } from "./node-buffer.ts";
-import { ERRORS, TAG, VIEWS } from "./tags.ts";
+import { ERRORS, TAG as IMPORTED_TAG, VIEWS } from "./tags.ts";
 import { ALIGNED } from "./writer.ts";
+
+// V8 folds a module's own constants into the code, but loads an import at each use.
+const TAG = IMPORTED_TAG;
+
+/** Bytes in shared memory are not a packed value. */
+export class DamagedValueError extends Error {
+  override readonly name = "DamagedValueError";
+  constructor(length: number, cause: unknown) {
+    super(`a value of ${length} bytes from another thread cannot be read: ${String(cause)}`, {
+      cause,
+    });
+  }
+}
 
 const doubleBytes = new Uint8Array(8);
 const double = new DataView(doubleBytes.buffer);
 
-/** The length up to which adding characters one by one is faster. */
+/** The length up to which reading characters one by one is faster. */
 const SHORT = 16;
+/** For each short length, room for the character codes of a string. */
+const codesByLength: number[][] = Array.from({ length: SHORT + 1 }, (_, length) =>
+  Array.from({ length }, () => 0),
+);
+/** Recent property keys, by a hash. Using a new string as a key costs more than reading the rest of the property. */
+const recentKeys: string[] = Array.from({ length: 1024 }, () => "");
+const LONGEST_RECENT_KEY = 32;
 
 const none: readonly object[] = [];
 
 let bytes: Uint8Array = doubleBytes;
 let next = 0;
+let end = 0;
 // The attachments of the value.
 let shared: readonly object[] = none;
 let platform: readonly object[] = none;
 
 /**
- * Returns the value that was packed into `from` at `at`.
+ * Returns the value that was packed into the `length` bytes of `from` at `at`.
  *
  * @param objects the shared objects among its attachments.
  * @param others the attachments carried by the platform.
@@ -35,21 +57,30 @@ let platform: readonly object[] = none;
 export function unpack(
   from: Uint8Array,
   at: number,
+  length: number,
   objects: readonly object[] = none,
   others: readonly object[] = none,
 ): unknown {
   bytes = from;
   next = at;
+  end = at + length;
   shared = objects;
   platform = others;
-  const value = read();
-  bytes = doubleBytes;
-  shared = none;
-  platform = none;
-  return value;
+  try {
+    const value = read();
+    if (next !== end) throw new RangeError(`it ends after ${next - at} bytes`);
+    return value;
+  } catch (error) {
+    throw new DamagedValueError(length, error);
+  } finally {
+    bytes = doubleBytes;
+    shared = none;
+    platform = none;
+  }
 }
 
 function read(): unknown {
+  if (next >= end) throw new RangeError("it is cut short");
   const tag = bytes[next++] as number;
   switch (tag) {
     case TAG.undefined:
@@ -80,7 +111,7 @@ function read(): unknown {
     case TAG.object:
       return object();
     case TAG.shared:
-      return shared[varint()];
+      return oneOf(shared);
     case TAG.graph:
       return new Graph().read();
     default:
@@ -90,21 +121,39 @@ function read(): unknown {
 
 function array(): unknown[] {
   const values: unknown[] = [];
-  for (let left = varint(); left > 0; left--) values.push(read());
+  for (let left = count(); left > 0; left--) values.push(read());
   return values;
 }
 
 function object(): Record<string, unknown> {
   const value: Record<string, unknown> = {};
-  for (let left = varint(); left > 0; left--) {
-    const key = text(bytes[next++] as number);
+  for (let left = count(); left > 0; left--) {
+    const key = propertyKey();
     value[key] = read();
   }
   return value;
 }
 
+function propertyKey(): string {
+  const from = bytes;
+  const length = from[next + 1] as number;
+  if (from[next] !== TAG.latin1 || length > LONGEST_RECENT_KEY) return text(from[next++] as number);
+  const begin = next + 2;
+  let hash = length;
+  for (let i = 0; i < length; i++) hash = (hash * 31 + (from[begin + i] as number)) & 1023;
+  const recent = recentKeys[hash] as string;
+  let same = 0;
+  if (recent.length === length)
+    while (same < length && recent.charCodeAt(same) === from[begin + same]) same++;
+  if (same === length && recent.length === length) {
+    next = begin + length;
+    return recent;
+  }
+  return (recentKeys[hash] = text(from[next++] as number));
+}
+
 function raw(): Uint8Array<ArrayBuffer> {
-  const length = varint();
+  const length = count();
   if (length >= ALIGNED) next = (next + 7) & ~7;
   next += length;
   return new Uint8Array(bytes.subarray(next - length, next));
@@ -112,8 +161,9 @@ function raw(): Uint8Array<ArrayBuffer> {
 
 function text(tag: number): string {
   if (tag === TAG.latin1) return latin1();
+  if (tag !== TAG.utf16) throw new RangeError(`the tag ${tag} is unknown or out of place`);
   let value = "";
-  for (let left = varint(); left > 0; left--) {
+  for (let left = count(); left > 0; left--) {
     value += String.fromCharCode(((bytes[next] as number) << 8) | (bytes[next + 1] as number));
     next += 2;
   }
@@ -121,31 +171,60 @@ function text(tag: number): string {
 }
 
 function latin1(): string {
-  const length = varint();
-  const end = next + length;
-  if (length > SHORT) {
-    next = end;
-    return stringOf(bytes, end - length, end);
-  }
-  let value = "";
-  while (next < end) value += String.fromCharCode(bytes[next++] as number);
-  return value;
+  const length = count();
+  const from = bytes;
+  const begin = next;
+  next += length;
+  if (length > SHORT) return stringOf(from, begin, next);
+  const codes = codesByLength[length] as number[];
+  for (let i = 0; i < length; i++) codes[i] = from[begin + i] as number;
+  return String.fromCharCode.apply(null, codes);
 }
 
 function varint(): number {
   let value = 0;
-  for (let shift = 0; ; shift += 7) {
+  for (let shift = 0; shift < 32; shift += 7) {
     const byte = bytes[next++] as number;
     value |= (byte & 127) << shift;
     if (byte < 128) return value >>> 0;
   }
+  throw new RangeError("a number has more than 32 bits");
+}
+
+function time(): number {
+  const value = read();
+  if (typeof value !== "number") throw new TypeError("a date has no time");
+  return value;
+}
+
+/** Reads the number of parts that follow, each of at least one byte. */
+function count(): number {
+  const parts = varint();
+  if (parts > end - next) throw new RangeError("a size exceeds the bytes that are left");
+  return parts;
+}
+
+/** Reads an index into `list`, and returns that element. */
+function oneOf<T>(list: readonly T[]): T {
+  const index = varint();
+  if (index >= list.length) throw new RangeError(`it refers to entry ${index} of ${list.length}`);
+  return list[index] as T;
+}
+
+/** Like `new Array(length)`, which would reserve memory for millions of gaps. */
+function gaps(length: number): unknown[] {
+  if (length < 1024) return new Array(length);
+  const array: unknown[] = [];
+  array[length - 1] = undefined;
+  Reflect.deleteProperty(array, length - 1);
+  return array;
 }
 
 type Construct = new (...args: unknown[]) => object;
 
 /** Returns a built-in class. */
-function classNamed(name: string | undefined): Construct {
-  return (globalThis as unknown as Record<string, Construct>)[name ?? ""] as Construct;
+function classNamed(name: string): Construct {
+  return (globalThis as unknown as Record<string, Construct>)[name] as Construct;
 }
 
 /** A graph that is being read. */
@@ -156,16 +235,16 @@ class Graph {
     switch (bytes[next]) {
       case TAG.visited:
         next++;
-        return this.#visited[varint()];
+        return oneOf(this.#visited);
       case TAG.shared:
       case TAG.platform:
-        return this.#is(bytes[next++] === TAG.shared ? shared[varint()] : platform[varint()]);
+        return this.#is(bytes[next++] === TAG.shared ? oneOf(shared) : oneOf(platform));
       case TAG.array:
         next++;
         return this.#array();
       case TAG.sparse:
         next++;
-        return this.#properties(this.#is(new Array(varint())));
+        return this.#properties(this.#is(gaps(varint())));
       case TAG.object:
         next++;
         return this.#properties(this.#is({}));
@@ -185,11 +264,11 @@ class Graph {
     switch (bytes[next]) {
       case TAG.date:
         next++;
-        return this.#is(new Date(read() as number));
+        return this.#is(new Date(time()));
       case TAG.regexp: {
         next++;
-        const source = read() as string;
-        return this.#is(new RegExp(source, read() as string));
+        const source = text(bytes[next++] as number);
+        return this.#is(new RegExp(source, text(bytes[next++] as number)));
       }
       case TAG.error:
         next++;
@@ -221,13 +300,13 @@ class Graph {
 
   #array(): unknown[] {
     const values = this.#is<unknown[]>([]);
-    for (let left = varint(); left > 0; left--) values.push(this.read());
+    for (let left = count(); left > 0; left--) values.push(this.read());
     return values;
   }
 
   #properties<O extends object>(of: O): O {
-    for (let left = varint(); left > 0; left--) {
-      const key = text(bytes[next++] as number);
+    for (let left = count(); left > 0; left--) {
+      const key = propertyKey();
       const value = this.read();
       // Defines the property instead of assigning it, because the key may be `__proto__`.
       Object.defineProperty(of, key, {
@@ -242,7 +321,7 @@ class Graph {
 
   #map(): Map<unknown, unknown> {
     const map = this.#is(new Map<unknown, unknown>());
-    for (let left = varint(); left > 0; left--) {
+    for (let left = count(); left > 0; left--) {
       const key = this.read();
       map.set(key, this.read());
     }
@@ -251,16 +330,16 @@ class Graph {
 
   #set(): Set<unknown> {
     const set = this.#is(new Set<unknown>());
-    for (let left = varint(); left > 0; left--) set.add(this.read());
+    for (let left = count(); left > 0; left--) set.add(this.read());
     return set;
   }
 
   #error(): unknown {
-    const kind = ERRORS[varint()] as string;
-    const copy = makeError(kind, read() as string, read() as string);
+    const kind = oneOf(ERRORS);
+    const copy = makeError(kind, text(bytes[next++] as number), text(bytes[next++] as number));
     const error = this.#is(sentinelOf(kind) ?? copy);
-    for (let left = varint(); left > 0; left--)
-      setPart(copy, [read() as string, this.read(), read() === true]);
+    for (let left = count(); left > 0; left--)
+      setPart(copy, [text(bytes[next++] as number), this.read(), read() === true]);
     return error;
   }
 
@@ -274,10 +353,13 @@ class Graph {
 
   #view(): object {
     const number = this.#visited.push(null) - 1;
-    const View = classNamed(VIEWS[varint()]);
+    const View = classNamed(oneOf(VIEWS));
     const begins = varint();
     const length = varint();
-    const view = new View(this.read(), begins, length);
+    const buffer = this.read();
+    if (!Object.prototype.toString.call(buffer).endsWith("ArrayBuffer]"))
+      throw new TypeError("a view has no buffer");
+    const view = new View(buffer, begins, length);
     this.#visited[number] = view;
     return view;
   }

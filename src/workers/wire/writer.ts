@@ -165,8 +165,10 @@ export class Writer {
   }
 
   #room(more: number): void {
-    const needed = this.#length + more;
-    if (needed <= this.#buffer.length) return;
+    if (this.#length + more > this.#buffer.length) this.#grow(this.#length + more);
+  }
+
+  #grow(needed: number): void {
     const longer = new Uint8Array(Math.max(needed, this.#buffer.length * 2));
     longer.set(this.#buffer.subarray(0, this.#length));
     this.#buffer = longer;
