@@ -407,3 +407,34 @@ describe("a pool", () => {
     expect(() => new ThreadPoolExecutor({ initializer: 1 as never })).toThrow(NotCallableError);
   });
 });
+
+describe("map with a buffersize", () => {
+  it("reads an endless iterable only as results are taken, and closes it", async () => {
+    await using pool = new ThreadPoolExecutor({ maxWorkers: 2 });
+    let read = 0;
+    const numbers = (function* () {
+      for (;;) yield ++read;
+    })();
+    const results = pool.map((n: number) => n, numbers, { buffersize: 3 });
+    expect(read).toBe(3);
+    for await (const n of results) {
+      expect(read).toBe(n + 3);
+      if (n === 5) break;
+    }
+    expect(numbers.next().done).toBe(true);
+  });
+
+  it("delivers the submitted calls before the error of submitting another", async () => {
+    const pool = new ThreadPoolExecutor();
+    const results = pool.map((n: number) => n, [1, 2], { buffersize: 1 });
+    await pool.shutdown();
+    expect((await results.next()).value).toBe(1);
+    await expect(results.next()).rejects.toThrow(RuntimeError);
+  });
+
+  it.each([0, -1, 1.5])("refuses %d", (buffersize) => {
+    expect(() => new ThreadPoolExecutor().map((n: number) => n, [1], { buffersize })).toThrow(
+      ValueError,
+    );
+  });
+});

@@ -1,11 +1,16 @@
 /**
  * Python's `concurrent.futures.Executor`: the common base of all executors, with `map`.
  *
- * Invariant: `map` submits all its calls at once. When its loop is left, it cancels those that have not
- * begun.
+ * Invariant: `map` submits all its calls at once, or `buffersize` ahead of its loop. When the loop is left, it
+ * cancels those that have not begun.
  */
 
 import { now } from "../../runtime/clock.ts";
+import { Fifo } from "../../runtime/fifo.ts";
+import { describe } from "../../runtime/goroutine.ts";
+import { bindScope } from "../../runtime/platform.ts";
+import type { Failure } from "../../runtime/unreported-errors.ts";
+import { ValueError } from "../errors.ts";
 import { endless } from "../timeout.ts";
 import type { Future } from "./future.ts";
 
@@ -16,6 +21,11 @@ export type Iterables<A extends readonly unknown[]> = { readonly [K in keyof A]:
 export interface MapOptions {
   /** The time limit for all results, in milliseconds from the call of `map`; none by default. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * The number of calls that are submitted ahead of the result that the loop waits for, as in Python 3.14. The
+   * iterables are then read as results are taken, and may be endless. By default all calls are submitted at once.
+   */
+  readonly buffersize?: number | undefined;
 }
 
 /** The options of `shutdown`. */
@@ -45,9 +55,11 @@ export abstract class Executor implements AsyncDisposable {
 
   /**
    * Calls `fn` with the first value of each iterable, then with the second of each, and so on until one of
-   * them ends. All calls are submitted at once. The results come in the order of the calls: `for await (const
+   * them ends. Without a `buffersize`, all calls are submitted at once.
+   * The results come in the order of the calls: `for await (const
    * result of pool.map(fn, values))`. The last argument may be options.
    *
+   * @throws {ValueError} if `buffersize` is not a whole number from 1.
    * @throws from the loop: the error of a call, in place of its result; {TimeoutError} if a result does not
    *   come in time. Either way, and also when the loop is left early, calls that have not begun are
    *   cancelled.
@@ -65,10 +77,14 @@ export abstract class Executor implements AsyncDisposable {
     ...rest: (Iterable<unknown> | MapOptions)[]
   ): AsyncIterableIterator<Awaited<R>> {
     const iterables = rest.filter(isIterable);
-    const { timeoutMs }: MapOptions = rest.find(isOptions) ?? {};
+    const { timeoutMs, buffersize }: MapOptions = rest.find(isOptions) ?? {};
+    if (buffersize !== undefined && !(Number.isInteger(buffersize) && buffersize > 0)) {
+      throw new ValueError(`buffersize must be a whole number from 1, not ${describe(buffersize)}`);
+    }
     const endMs = endless(timeoutMs) ? undefined : now() + timeoutMs;
-    const futures = [...zip(iterables)].map((args) => this.submit(fn, ...(args as unknown as A)));
-    return new Results(futures, endMs);
+    const submit = (args: unknown[]) => this.submit(fn, ...(args as unknown as A));
+    const rows = buffersize === undefined ? [...zip(iterables)] : zip(iterables);
+    return new Results(submitEach(rows, submit), buffersize ?? Number.POSITIVE_INFINITY, endMs);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -94,42 +110,69 @@ function* zip(iterables: readonly Iterable<unknown>[]): Generator<unknown[], voi
       if (step.done === true) return;
       row.push(step.value);
     }
-    yield row;
+    let isLeft = true;
+    try {
+      yield row;
+      isLeft = false;
+    } finally {
+      if (isLeft) for (const iterator of iterators) iterator.return?.();
+    }
   }
+}
+
+function* submitEach<F>(
+  rows: Iterable<unknown[]>,
+  submit: (args: unknown[]) => F,
+): Generator<F, void> {
+  for (const row of rows) yield submit(row);
 }
 
 /** The results of futures, in order. */
 class Results<R> implements AsyncIterableIterator<R> {
-  readonly #futures: Future<R>[];
+  readonly #futures = new Fifo<Future<R>>();
+  readonly #rest: Generator<Future<R>, void>;
   readonly #endMs: number | undefined;
+  /** The error in submitting a later call, which comes after the results before it. */
+  #failure: Failure | null = null;
 
-  constructor(futures: readonly Future<R>[], endMs: number | undefined) {
-    this.#futures = futures.toReversed();
+  /** Submits the next call, in the async context of `map`. Returns false if there is none. */
+  readonly #submitNext = bindScope(() => {
+    const step = this.#rest.next();
+    if (step.done !== true) this.#futures.push(step.value);
+    return step.done !== true;
+  });
+
+  constructor(futures: Generator<Future<R>, void>, ahead: number, endMs: number | undefined) {
+    this.#rest = futures;
     this.#endMs = endMs;
+    while (this.#futures.length < ahead && this.#submitNext());
   }
 
   async next(): Promise<IteratorResult<R, undefined>> {
-    const future = this.#futures.pop();
-    if (future === undefined) return { value: undefined, done: true };
+    try {
+      this.#submitNext();
+    } catch (error) {
+      this.#failure = { error };
+    }
+    const future = this.#futures.shift();
     const leftMs = this.#endMs === undefined ? undefined : this.#endMs - now();
     try {
-      return { value: await future.result(leftMs), done: false };
+      if (future !== undefined) return { value: await future.result(leftMs), done: false };
+      if (this.#failure !== null) throw this.#failure.error;
+      return { value: undefined, done: true };
     } catch (error) {
-      future.cancel();
-      this.#cancel();
+      future?.cancel();
+      this.return().catch(() => {}); // the first error wins
       throw error;
     }
   }
 
-  /** Called when the loop is left: cancels the calls that have not begun. */
-  return(): Promise<IteratorResult<R, undefined>> {
-    this.#cancel();
-    return Promise.resolve({ value: undefined, done: true });
-  }
-
-  #cancel(): void {
-    for (const future of this.#futures) future.cancel();
-    this.#futures.length = 0;
+  /** Called when the loop is left: cancels the calls that have not begun, and closes the iterables. */
+  async return(): Promise<IteratorResult<R, undefined>> {
+    for (const future of this.#futures.takeAll()) future.cancel();
+    this.#failure = null;
+    this.#rest.return();
+    return { value: undefined, done: true };
   }
 
   [Symbol.asyncIterator](): this {

@@ -37,9 +37,14 @@ export class PoolThread extends Thread {
 
   override async run(): Promise<void> {
     if (this.#initialize !== undefined) await this.#perform(this.#initialize);
-    for (let work = await this.#work.get(); work !== null; work = await this.#work.get()) {
-      await work();
-    }
+    while (await this.#runNext());
+  }
+
+  // A function of its own, so that an idle thread does not keep its last call alive.
+  async #runNext(): Promise<boolean> {
+    const work = await this.#work.get();
+    await work?.();
+    return work !== null;
   }
 
   #perform(work: Work): Promise<void> {

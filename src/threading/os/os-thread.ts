@@ -100,6 +100,15 @@ export class OsThread<A extends readonly unknown[] = readonly unknown[]> extends
     await (this.#worker as Worker).end();
   }
 
+  /** As for any Thread. While it waits, even a daemon keeps the process alive. */
+  override join(timeoutMs?: number): Promise<void> {
+    const joined = super.join(timeoutMs);
+    if (!this.daemon) return joined;
+    const keepAlive = new KeepAlive();
+    keepAlive.set(true);
+    return joined.finally(() => keepAlive.set(false));
+  }
+
   /**
    * Like `join`, but blocks the calling thread.
    *

@@ -10,6 +10,7 @@
  *   that through the manager, which is a Thread, as in Python.
  */
 
+import { Fifo } from "../../runtime/fifo.ts";
 import { nextNumber } from "../../runtime/live.ts";
 import {
   cores,
@@ -64,7 +65,10 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
   readonly #keepAlive: KeepAlive = new KeepAlive();
   readonly #workers: Set<PoolProcess> = new Set();
   readonly #idle: PoolProcess[] = [];
-  readonly #waiting: Set<Call> = new Set();
+  /** The calls that have not begun, by their futures. */
+  readonly #waiting: Map<Future<unknown>, Call> = new Map();
+  /** Their order. It may also have futures that were cancelled. */
+  readonly #line: Fifo<Future<unknown>> = new Fifo();
   readonly #gone: Event = new Event();
   #manager: Thread | null = null;
   #started = 0;
@@ -110,13 +114,15 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     const place = placeOf(fn);
     const future = new Future<Awaited<R>>();
     const call = { future, fn: place, args: packed(args) };
-    this.#waiting.add(call);
+    this.#waiting.set(future, call);
+    this.#line.push(future);
+    future.addDoneCallback(this.#dropIfCancelled);
     this.#manage();
     try {
       this.#assignCalls();
     } catch (error) {
       this.#drop(call);
-      this.#keepAlive.set(this.#isBusy);
+      this.#keepAlive.set(this.#isAwaited);
       throw error;
     }
     return future;
@@ -125,27 +131,36 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
   // ----------------------------------------------------------------------------------- scheduling
 
   #assignCalls(): void {
-    let worker: PoolProcess | null = null;
-    for (const call of this.#waiting) {
-      if (call.future.cancelled()) {
-        this.#drop(call);
-        call.future.setRunningOrNotifyCancel();
-        continue;
+    for (let future = this.#line.at(0); future !== undefined; future = this.#line.at(0)) {
+      const call = this.#waiting.get(future);
+      if (call !== undefined) {
+        const worker = this.#idle.pop() ?? this.#newWorker();
+        if (worker === null) break;
+        this.#waiting.delete(future);
+        future.setRunningOrNotifyCancel();
+        worker.give(call);
       }
-      worker ??= this.#idle.pop() ?? this.#newWorker();
-      if (worker === null) continue;
-      this.#waiting.delete(call);
-      call.future.setRunningOrNotifyCancel();
-      worker.give(call);
-      worker = null;
+      this.#line.shift();
     }
-    this.#keepAlive.set(this.#isBusy);
+    this.#keepAlive.set(this.#isAwaited);
     this.#dismissIfDone();
   }
+
+  readonly #dropIfCancelled = (future: Future<unknown>): void => {
+    const call = this.#waiting.get(future);
+    if (call === undefined) return;
+    this.#drop(call);
+    if (future.cancelled()) future.setRunningOrNotifyCancel();
+  };
 
   get #isBusy(): boolean {
     if (this.#waiting.size > 0) return true;
     return [...this.#workers].some((worker) => worker.call !== null);
+  }
+
+  /** Whether an answer or the end of a worker is due. */
+  get #isAwaited(): boolean {
+    return this.#isBusy || (this.#state !== "open" && this.#workers.size > 0);
   }
 
   #newWorker(): PoolProcess | null {
@@ -168,7 +183,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
 
   // Removes a call that no worker will run, and frees its arguments.
   #drop(call: Call): void {
-    this.#waiting.delete(call);
+    this.#waiting.delete(call.future);
     currentAgent().slots.discard(call.args, 0);
   }
 
@@ -179,17 +194,18 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     this.#workers.delete(worker);
     if (this.#state === "broken") worker.call?.future.setException(broken(end));
     else if (!this.#isDone || worker.call !== null) this.#break(worker, end);
-    this.#keepAlive.set(this.#isBusy);
+    this.#keepAlive.set(this.#isAwaited);
     if (this.#workers.size === 0 && this.#isDone) this.#gone.set();
   }
 
   #break(worker: PoolProcess, end: HostEnd): void {
     this.#state = "broken";
     worker.call?.future.setException(broken(end));
-    for (const call of this.#waiting) {
+    for (const call of this.#waiting.values()) {
       this.#drop(call);
       if (call.future.setRunningOrNotifyCancel()) call.future.setException(broken(end));
     }
+    this.#line.clear();
     for (const other of this.#workers) other.terminate();
     notAtExit(this.#close);
   }
@@ -207,7 +223,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    */
   async shutdown({ wait = true, cancelFutures = false }: ShutdownOptions = {}): Promise<void> {
     if (this.#state === "open") this.#state = "shut down"; // before `cancel`, which runs callbacks
-    if (cancelFutures) for (const call of this.#waiting) call.future.cancel();
+    if (cancelFutures) for (const call of this.#waiting.values()) call.future.cancel();
     this.#assignCalls();
     if (wait && this.#manager !== null) await this.#manager.join();
   }

@@ -23,6 +23,10 @@ describe("a process", () => {
     expect(await run("pool")).toEqual({ status: 0, stdout: "one\ntwo\nthree\n", stderr: "" });
   });
 
+  it("stays alive without main while it awaits a shutdown or joins a daemon", async () => {
+    expect(await run("no-main")).toEqual({ status: 0, stdout: "went on\n", stderr: "" });
+  });
+
   it("ends if a thread dies while the main thread is blocked until its end", async () => {
     const { status, stdout, stderr } = await run("dies");
     expect([status, stdout]).toEqual([0, "alive: false\n"]);
