@@ -74,13 +74,8 @@ export class Calls<C extends object> {
     this.#free.push(number);
   }
 
-  /** Returns the calls that satisfy `is`, with their numbers. */
-  filter(is: (call: C) => boolean): [number: number, call: C][] {
-    const found: [number, C][] = [];
-    this.#calls.forEach((call, number) => {
-      if (call !== null && is(call)) found.push([number, call]);
-    });
-    return found;
+  all(): C[] {
+    return this.#calls.filter((call) => call !== null);
   }
 }
 

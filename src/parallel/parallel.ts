@@ -14,7 +14,7 @@ import type { StandIn } from "../runtime/live.ts";
 import type { Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { simulated } from "../runtime/turn.ts";
-import { type Agent, addressOf, declare, newSlot, placeOf } from "../workers/index.ts";
+import { type Agent, addressOf, bodyOf, declare, newSlot, placeOf } from "../workers/index.ts";
 import { type Dispatcher, WaitingCaller } from "./call.ts";
 import type { Checked } from "./crossable.ts";
 import { SimulatedWorldError } from "./errors.ts";
@@ -37,7 +37,8 @@ export interface ParallelFunction<A extends unknown[], R> {
   /**
    * Calls the function on a worker of its own, which is terminated when `cancel` ends. This stops even a
    * function that never pauses, and affects no other goroutine. At most GOMAXPROCS such calls run at a time;
-   * others wait their turn.
+   * others wait their turn. If earlier such calls have left goroutines on that worker, it is terminated only once
+   * these have ended or cannot run.
    *
    * @throws (as a rejection) the reason of `cancel` once that ends.
    */
@@ -65,6 +66,8 @@ export function parallel<A extends unknown[], R>(
   fn: ((...args: A) => R) & Checked<A, ParallelResult<R>>,
 ): ParallelFunction<A, ParallelResult<R>> {
   declare(module, fn);
+  const { name } = fn; // slow to read for each call
+  let address = 0;
 
   function submit(
     args: unknown[],
@@ -73,10 +76,10 @@ export function parallel<A extends unknown[], R>(
     dispatch: Dispatcher["dispatch"],
   ): Promise<ParallelResult<R>> {
     const { slots, heap } = agent;
-    const address = addressOf(heap, placeOf(fn));
+    address ||= addressOf(heap, placeOf(fn));
     const slot = newSlot();
-    slots.putOrKeep(args, slot, 0);
-    const caller = new WaitingCaller<ParallelResult<R>>(agent, fn.name, wantsResult);
+    slots.putOrKeep(bodyOf(args), slot, 0);
+    const caller = new WaitingCaller<ParallelResult<R>>(agent, name, wantsResult);
     try {
       dispatch(address, slot, caller);
     } catch (error) {
@@ -89,7 +92,7 @@ export function parallel<A extends unknown[], R>(
   }
 
   function start(args: unknown[], wantsResult: boolean): Promise<ParallelResult<R>> {
-    const to = dispatcherOf(fn.name);
+    const to = dispatcherOf(name);
     return submit(args, wantsResult, to.agent, (...request) => to.dispatch(...request));
   }
 
@@ -103,7 +106,7 @@ export function parallel<A extends unknown[], R>(
   call.until = async (cancel, ...args) => {
     const signal = signalOf(cancel);
     if (signal.aborted) throw signal.reason;
-    const to = dispatcherOf(fn.name);
+    const to = dispatcherOf(name);
     let end: (reason: unknown) => void = () => {};
     const promise = submit(args, true, to.agent, (...request) => {
       end = to.dispatchDedicated(...request);
@@ -122,7 +125,7 @@ export function parallel<A extends unknown[], R>(
     waits.standsFor = call;
     return waits;
   };
-  Object.defineProperty(call, "name", { value: fn.name, configurable: true });
+  Object.defineProperty(call, "name", { value: name, configurable: true });
   return call;
 }
 

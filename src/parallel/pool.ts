@@ -1,31 +1,25 @@
 /**
- * The pool of worker threads that run parallel goroutines. It lives on the main thread.
+ * The pool of worker threads that run parallel goroutines. It lives on the main thread and follows each call to its
+ * end. Two schedulers decide where calls run: plain-scheduler.ts and until-scheduler.ts.
  *
  * Invariants:
- * - A call goes to the least loaded worker. If no worker is idle, another is started, up to GOMAXPROCS. If
- *   all are full, calls wait here in FIFO order.
- * - Every dispatched call ends: with its worker's answer, or with an error if the worker dies or the pool is
- *   shut down.
- * - When a worker dies, the calls that it had not received go to other workers; those that it had received
- *   fail.
- * - When a goroutine blocks its worker for long, the calls that have not begun there go to other workers.
- *   Blocked workers do not count towards GOMAXPROCS, just as Go starts another thread when a system call
- *   blocks one.
- * - A call that can be cancelled has a worker to itself, so that nothing else ends with it.
- * - The process stays alive exactly as long as calls are in progress.
+ * - Every call ends once: with its worker's answer, or with an error if it is cancelled, its worker dies or the pool is
+ *   shut down. Nothing refers to its result afterwards.
+ * - A call begins at most once. When a worker dies, the calls that it had begun fail, and the others run elsewhere.
+ * - Cancelling a call that has not begun frees its arguments, and neither starts nor ends a thread.
+ * - The process stays alive exactly as long as calls or a shutdown are in progress.
  */
 
 import { describe } from "../runtime/goroutine.ts";
 import { PanicError } from "../runtime/panic.ts";
-import { throwUncaught } from "../runtime/platform.ts";
+import { throwUncaught, writeReport } from "../runtime/platform.ts";
 import {
   type Agent,
-  Backlog,
   CANCEL,
   cores,
   currentAgent,
-  GIVEN_BACK,
   type HostEnd,
+  INHABITED,
   isCall,
   KeepAlive,
   laterIfAlive,
@@ -36,57 +30,42 @@ import {
   type PackedError,
   packError,
   READY,
-  RUN,
   RUN_DEDICATED,
   RUN_NO_RESULT,
   THREW,
   takeBody,
   unpackError,
+  VACANT,
   WorkerDiedError,
 } from "../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
 import "./crossable.ts";
 import { ShutdownError } from "./errors.ts";
+import { PlainScheduler } from "./plain-scheduler.ts";
+import type { Scheduler, SchedulerHost } from "./scheduler.ts";
 import type { Panic } from "./server.ts";
-import { PoolWorker, type WorkerListener } from "./worker.ts";
+import { UntilScheduler } from "./until-scheduler.ts";
+import { type Call, PoolWorker, type WorkerListener } from "./worker.ts";
 
-/** A call in progress. */
-interface Call {
-  readonly caller: Caller;
-  readonly fn: number;
-  /** True if the call needs a worker to itself. */
-  readonly needsOwnWorker: boolean;
-  /** Null while the call waits for a worker. */
-  worker: PoolWorker | null;
-}
+/** The interval between checks of the workers while any call has not begun. */
+const CHECK_MS = 10;
+/** The number of workers that may die in importing the module of a call before the call is held to be the reason. */
+const MAX_FALSE_STARTS = 3;
 
-/** The interval between checks for blocked workers while calls are in progress. */
-const BLOCKED_CHECK_MS = 100;
-
-/** A call that waits for a worker. */
-interface Waiting {
-  readonly number: number;
-  readonly call: Call;
-  readonly args: Int32Array;
-}
-
-class Pool implements Dispatcher, WorkerListener {
+class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   readonly agent: Agent = currentAgent();
   readonly #calls: Calls<Call> = new Calls();
   readonly #keepAlive: KeepAlive = new KeepAlive();
-  #workers: PoolWorker[] = [];
-  readonly #waiting: Backlog<Waiting> = new Backlog();
-  /** Calls that need a worker to themselves. */
-  readonly #waitingDedicated: Backlog<Waiting> = new Backlog();
-  #checksBlocked = false;
+  readonly #plain: PlainScheduler = new PlainScheduler(this);
+  readonly #until: UntilScheduler = new UntilScheduler(this);
+  /** All workers that have not ended. */
+  readonly #workers: Set<PoolWorker> = new Set();
+  #isCheckDue = false;
   #started = 0;
   #processors = cores();
-  readonly #ending: Map<PoolWorker, () => void> = new Map();
-  // Resolves once all workers that were shut down have ended.
-  #hasShutDown: Promise<unknown> = Promise.resolve();
 
   constructor() {
-    this.agent.reassignBlocked = () => this.#reassign();
+    this.agent.reassignBlocked = () => this.#check();
   }
 
   get processors(): number {
@@ -95,193 +74,97 @@ class Pool implements Dispatcher, WorkerListener {
 
   set processors(n: number) {
     this.#processors = n;
-    this.#retire();
     this.hasRoom();
   }
 
   dispatch(fn: number, args: Int32Array, caller: Caller): void {
-    this.#add({ caller, fn, needsOwnWorker: false, worker: null }, args);
+    this.#add(this.#plain, fn, args, caller);
   }
 
   dispatchDedicated(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void {
-    const call: Call = { caller, fn, needsOwnWorker: true, worker: null };
-    const number = this.#add(call, args);
+    const call = this.#add(this.#until, fn, args, caller);
     return (reason) => {
-      if (this.#calls.get(number) !== call) return;
-      call.worker?.terminate().catch(throwUncaught); // before `#fail`, which could give it another call
-      this.#fail(number, call, reason);
+      if (!this.isWanted(call)) return;
+      const { worker } = call;
+      const hasBegun = this.#withdraw(call, reason);
+      if (worker === null) this.#until.dropCancelled();
+      else if (hasBegun) this.#until.interrupt(worker);
+      // Not at once: the same signal may be about to cancel the calls behind this one.
+      if (worker !== null)
+        Promise.resolve()
+          .then(() => this.#until.schedule())
+          .catch(throwUncaught);
     };
   }
 
-  #add(call: Call, args: Int32Array): number {
-    const number = this.#calls.add(call);
-    this.#keepAlive.set(true);
+  #add(scheduler: Scheduler, fn: number, args: Int32Array, caller: Caller): Call {
+    const call: Call = { number: 0, caller, fn, args, worker: null, ticket: 0, falseStarts: 0 };
+    call.number = this.#calls.add(call);
+    if (this.#calls.size === 1) this.#keepAlive.set(true);
     try {
-      this.#place({ number, call, args });
+      scheduler.add(call);
     } catch (error) {
-      this.#remove(number, call);
+      this.#remove(call);
       throw error;
     }
-    if (!this.#checksBlocked) this.#checkBlockedLater();
-    return number;
+    this.#checkLater();
+    return call;
   }
 
   /** Ends all workers. Calls in progress fail. Resolves when the workers have ended. */
   async shutdown(): Promise<void> {
-    const waiting = [...this.#waiting.takeAll(), ...this.#waitingDedicated.takeAll()];
-    for (const each of waiting) this.#refuse(each, new ShutdownError(each.call.caller.name));
-    const workers = this.#workers;
-    this.#workers = [];
-    this.#keepAlive.set(true);
-    this.#hasShutDown = Promise.all([this.#hasShutDown, ...workers.map((each) => this.#end(each))]);
-    await this.#hasShutDown;
-    this.#keepAlive.set(this.#calls.size > 0 || this.#ending.size > 0);
-  }
-
-  async #end(worker: PoolWorker): Promise<void> {
-    const ended = new Promise<void>((resolve) => {
-      this.#ending.set(worker, resolve);
-    });
-    const isIdle = worker.load === 0;
-    for (const [number, call] of this.#callsOf(worker)) {
-      this.#fail(number, call, new ShutdownError(call.caller.name));
+    const workers = [...this.#workers];
+    for (const worker of workers) {
+      if (worker.load === 0 && !worker.isInhabited && worker.isUpToDate) worker.leave();
+      else worker.terminate();
     }
-    if (isIdle) worker.leave();
-    else await worker.terminate();
-    await ended;
+    this.#plain.clear();
+    this.#until.clear();
+    for (const call of this.#calls.all()) this.#withdraw(call, new ShutdownError(call.caller.name));
+    const keepAlive = new KeepAlive();
+    keepAlive.set(true);
+    await Promise.all(workers.map(({ ended }) => ended));
+    keepAlive.set(false);
   }
 
-  // ------------------------------------------------------------------------- giving calls to workers
+  // -------------------------------------------------------------------------------------- scheduling
 
-  #place(waiting: Waiting): void {
-    const { needsOwnWorker } = waiting.call;
-    const backlog = needsOwnWorker ? this.#waitingDedicated : this.#waiting;
-    const worker = backlog.isEmpty ? this.#choose(needsOwnWorker) : undefined;
-    if (worker === undefined) backlog.add(waiting);
-    else this.#assign(worker, waiting);
+  startWorker(isDedicated: boolean): PoolWorker {
+    const worker = new PoolWorker(this.agent, this.#started + 1, isDedicated, this);
+    this.#started++;
+    this.#workers.add(worker);
+    return worker;
   }
 
-  #assign(worker: PoolWorker, { call, number, args }: Waiting): void {
-    if (this.#calls.get(number) !== call) {
-      this.agent.slots.discard(args, 0); // cancelled while it waited
-      return;
-    }
-    call.worker = worker;
-    worker.load++;
-    worker.isDedicated = call.needsOwnWorker;
-    worker.post(message(call.caller.wantsResult ? RUN : RUN_NO_RESULT, number, args, call.fn));
-  }
-
-  // Returns the worker for the next call, which may have to be started; undefined if the call must wait. Throws if
-  // there is none and none can be started.
-  #choose(needsOwnWorker: boolean): PoolWorker | undefined {
-    let least: PoolWorker | undefined;
-    let count = 0;
-    for (const worker of this.#workers) {
-      if (worker.isDedicated === needsOwnWorker) count++;
-      if (worker.isDedicated || worker.isLeaving || worker.isBlocked) continue;
-      if (worker.isFull || (needsOwnWorker && worker.load > 0)) continue;
-      if (least === undefined || worker.load < least.load) least = worker;
-    }
-    if (least?.load === 0 || count - this.#blocked(needsOwnWorker) >= this.#processors)
-      return least;
-    try {
-      const worker = new PoolWorker(this.agent, this.#started + 1, this);
-      this.#started++;
-      this.#workers.push(worker);
-      return worker;
-    } catch (error) {
-      if (count === 0) throw error;
-      return least; // the platform grants no more threads, so the others run all calls
-    }
-  }
-
-  #blocked(needsOwnWorker: boolean): number {
-    return needsOwnWorker
-      ? 0
-      : this.#workers.filter((each) => !each.isDedicated && each.isBlocked).length;
+  isWanted(call: Call): boolean {
+    return this.#calls.get(call.number) === call;
   }
 
   hasRoom(): void {
-    for (const [backlog, needsOwnWorker] of [
-      [this.#waitingDedicated, true],
-      [this.#waiting, false],
-    ] as const) {
-      while (!backlog.isEmpty) {
-        let worker: PoolWorker | undefined;
-        try {
-          worker = this.#choose(needsOwnWorker);
-        } catch (error) {
-          this.#refuse(backlog.take(), error);
-          continue;
-        }
-        if (worker === undefined) break;
-        this.#assign(worker, backlog.take());
-      }
-    }
+    this.#plain.schedule();
+    this.#until.schedule();
   }
 
-  #refuse({ call, number, args }: Waiting, error: unknown): void {
-    this.agent.slots.discard(args, 0);
-    if (this.#calls.get(number) === call) this.#fail(number, call, error);
+  #schedulerOf(worker: PoolWorker): PlainScheduler | UntilScheduler {
+    return worker.isDedicated ? this.#until : this.#plain;
   }
 
-  // Ends idle workers while there are more than GOMAXPROCS.
-  #retire(): void {
-    let surplus = this.#workers.length - this.#blocked(false) - this.#processors;
-    for (const worker of this.#workers) {
-      if (surplus <= 0 || worker.load > 0) continue;
-      surplus--;
-      worker.leave();
-    }
-    this.#workers = this.#workers.filter((worker) => !worker.isLeaving);
-  }
-
-  // ------------------------------------------------------------------------------- blocked workers
-
-  #checkBlockedLater(): void {
-    this.#checksBlocked = true;
-    laterIfAlive(BLOCKED_CHECK_MS, () => {
-      this.#checksBlocked = false;
-      if (this.#calls.size === 0) return;
-      this.#reassign();
-      this.#checkBlockedLater();
+  #checkLater(): void {
+    if (this.#isCheckDue) return;
+    this.#isCheckDue = true;
+    laterIfAlive(CHECK_MS, () => {
+      this.#isCheckDue = false;
+      this.#check();
+      if (this.#plain.hasUnbegun || this.#until.hasUnbegun) this.#checkLater();
     });
   }
 
-  // Moves the calls that blocked workers have not received to other workers. Returns whether there were any.
-  #reassign(): boolean {
-    const held: Waiting[] = [];
-    for (const worker of this.#workers) {
-      if (!worker.isBlocked) continue;
-      for (const unread of worker.takeBack()) {
-        const call = this.#withdraw(worker, unread);
-        if (call === null) worker.post(unread);
-        else held.push(call);
-      }
-    }
-    this.#waiting.addFirst(held);
+  // Returns whether a call has got another worker.
+  #check(): boolean {
+    const offers = this.#plain.offers + this.#until.offers;
+    this.#plain.check();
     this.hasRoom();
-    return held.length > 0;
-  }
-
-  // Withdraws the call in `unread`, which `worker` has not begun. Returns null if there is none or if it has
-  // ended.
-  #withdraw(worker: PoolWorker, unread: Message): Waiting | null {
-    const { call: number, body } = unread;
-    const call = this.#callOf(worker, number);
-    if (!isCall(unread) || body === null || call === undefined) return null;
-    call.worker = null;
-    worker.load--;
-    return { number, call, args: body };
-  }
-
-  // `worker` is blocked and returns a call that it has not begun.
-  #takeBack(worker: PoolWorker, { call: number, body }: Message): void {
-    const call = this.#withdraw(worker, message(RUN, number, body));
-    if (call === null) this.agent.slots.discard(body as Int32Array, 0);
-    else this.#waiting.addFirst([call]);
-    this.hasRoom();
+    return this.#plain.offers + this.#until.offers > offers;
   }
 
   // -------------------------------------------------------------------------- messages from workers
@@ -291,14 +174,19 @@ class Pool implements Dispatcher, WorkerListener {
     if (isCall(received)) this.#relay(worker, received);
     else if (kind === CANCEL) worker.cancels.get(number)?.(undefined);
     else if (kind === PANICKED) this.#panic(worker, body as Int32Array);
-    else if (kind === GIVEN_BACK) this.#takeBack(worker, received);
-    else if (kind !== READY) {
-      const call = this.#callOf(worker, number);
-      if (call !== undefined) {
-        this.#remove(number, call);
-        call.caller.answered(received, whereOf(worker));
-      } else if (body !== null) this.agent.slots.discard(body, 0);
-    }
+    else if (kind === INHABITED || kind === VACANT) worker.isInhabited = kind === INHABITED;
+    else if (kind !== READY) this.#answer(worker, received);
+    if (kind !== CANCEL) this.#schedulerOf(worker).schedule();
+  }
+
+  #answer(worker: PoolWorker, answer: Message): void {
+    this.#schedulerOf(worker).answered(worker);
+    const call = this.#calls.get(answer.call);
+    // If the call was cancelled, another may have its number now.
+    if (call?.worker === worker) {
+      this.#remove(call);
+      call.caller.answered(answer, worker.where);
+    } else if (answer.body !== null) this.agent.slots.discard(answer.body, 0);
   }
 
   // A goroutine on `worker` calls a parallel function.
@@ -315,62 +203,62 @@ class Pool implements Dispatcher, WorkerListener {
     }
   }
 
-  // Returns the call that `worker` knows by `number`; undefined if it was cancelled. Another may have that number now.
-  #callOf(worker: PoolWorker, number: number): Call | undefined {
-    const call = this.#calls.get(number);
-    return call?.worker === worker ? call : undefined;
-  }
-
-  ended(worker: PoolWorker, end: HostEnd, unread: readonly Message[]): void {
-    this.#workers = this.#workers.filter((each) => each !== worker);
-    const unstarted: Waiting[] = [];
-    for (const received of unread) {
-      // If the worker never started, a new one would fail too, so its calls are not retried.
-      const call = worker.isReady ? this.#withdraw(worker, received) : null;
-      if (call !== null) unstarted.push(call);
-      else if (received.body !== null) this.agent.slots.discard(received.body, 0);
-    }
-    const lost = this.#callsOf(worker);
-    for (const [number, call] of lost) this.#fail(number, call, died(worker, call, end));
-    // Nobody else can cancel the calls that it has made by `until`.
-    for (const cancel of [...worker.cancels.values()]) cancel(undefined);
-    this.#waiting.addFirst(unstarted);
-    this.#ending.get(worker)?.();
-    this.#ending.delete(worker);
-    this.hasRoom();
-    if (end.error !== undefined && lost.length === 0) {
-      throwUncaught(new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end), end.error));
-    }
-  }
-
   #panic(worker: PoolWorker, body: Int32Array): void {
     const report = (panic: unknown) => {
       const { id, name, started, error } = panic as Panic;
       const note = `${started === null ? "" : `\nstarted by\n${started}`}\non worker ${worker.number}`;
       throwUncaught(
-        new PanicError({ id, name }, unpackError(error as PackedError, whereOf(worker)), note),
+        new PanicError({ id, name }, unpackError(error as PackedError, worker.where), note),
       );
     };
     takeBody(this.agent, body, report, throwUncaught);
   }
 
-  #callsOf(worker: PoolWorker): [number: number, call: Call][] {
-    return this.#calls.filter((call) => call.worker === worker);
+  ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
+    const { loading, seen } = worker.tickets;
+    const unbegun = worker.unbegun();
+    const suspects = unbegun.filter(({ fn }) => (loading === 0 ? seen === 0 : fn === loading));
+    for (const call of suspects) call.falseStarts++;
+    // If the worker never started, a new one would fail too.
+    const retried = unbegun.filter(
+      (call) => worker.isReady && call.falseStarts < MAX_FALSE_STARTS && worker.takeBack(call),
+    );
+    const lost =
+      worker.load === 0 ? [] : this.#calls.all().filter((call) => call.worker === worker);
+    this.#workers.delete(worker);
+    this.#schedulerOf(worker).remove(worker, retried);
+    for (const call of lost) this.#withdraw(call, died(worker, call, end));
+    // Nobody else can cancel the calls that it has made by `until`.
+    for (const cancel of [...worker.cancels.values()]) cancel(undefined);
+    this.hasRoom();
+    if (lost.length > 0) return;
+    const error = new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end), end.error);
+    // An error in starting or importing comes again, to the calls that need it.
+    const wasPreparing = loading !== 0 || seen === 0;
+    if (end.error !== undefined && !wasPreparing) throwUncaught(error);
+    else if (!wasExpected && (worker.isInhabited || (end.error !== undefined && seen !== 0)))
+      writeReport(String(error));
   }
 
-  #fail(number: number, call: Call, error: unknown): void {
-    this.#remove(number, call);
+  // ---------------------------------------------------------------------------------- ends of calls
+
+  /** Fails a call, wherever it is. Returns whether it had begun. */
+  #withdraw(call: Call, error: unknown): boolean {
+    const hasBegun = call.worker?.takeBack(call) === false;
+    if (!hasBegun) this.agent.slots.discard(call.args, 0);
+    this.#remove(call);
     call.caller.failed(error);
+    return hasBegun;
   }
 
-  #remove(number: number, call: Call): void {
-    this.#calls.remove(number);
-    if (this.#calls.size === 0 && this.#ending.size === 0) this.#keepAlive.set(false);
-    if (call.worker !== null && --call.worker.load === 0) {
-      call.worker.isDedicated = false;
-      this.#retire();
-      if (!this.#waitingDedicated.isEmpty) this.hasRoom();
-    }
+  refuse(call: Call, error: unknown): void {
+    this.#withdraw(call, error);
+  }
+
+  #remove(call: Call): void {
+    call.worker?.release(call);
+    this.#calls.remove(call.number);
+    if (this.#calls.size === 0) this.#keepAlive.set(false);
   }
 }
 
@@ -401,10 +289,6 @@ class RelayedCaller implements Caller {
     this.#agent.slots.putOrKeep(packError(error), body, 0);
     this.answered(message(THREW, this.#call, body));
   }
-}
-
-function whereOf(worker: PoolWorker): string {
-  return `    at worker ${worker.number}`;
 }
 
 function died(worker: PoolWorker, { caller }: Call, end: HostEnd): WorkerDiedError {

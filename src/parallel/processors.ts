@@ -8,7 +8,7 @@ import { thePool } from "./pool.ts";
 /**
  * Sets the maximum number of workers that run parallel goroutines and returns the previous setting, which is
  * NumCPU() at first. If `n` is less than 1, the setting does not change. Workers are started on demand;
- * surplus workers end when they become idle.
+ * surplus workers end once nothing runs on them. Calls by `until` have as many workers again.
  *
  * @throws {ProcessorsError} if `n` is not an integer.
  * @throws {OnMainThreadOnlyError} on a worker.

@@ -19,19 +19,23 @@ import {
   currentAgent,
   endThread,
   find,
+  INHABITED,
   KeepAlive,
   type Message,
   message,
   PANICKED,
+  type Place,
   type PortableFunction,
   RUN,
   RUN_DEDICATED,
   RUN_NO_RESULT,
   type Runner,
   role,
+  VACANT,
 } from "../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
 import { StartedWhileImportedError } from "./errors.ts";
+import { Tenants } from "./tenants.ts";
 
 /** An error that has escaped a goroutine. */
 export interface Panic {
@@ -43,11 +47,13 @@ export interface Panic {
 
 class Server implements Dispatcher, Runner {
   readonly agent = currentAgent();
-  readonly find = find;
   readonly closed = endThread;
   readonly #server: CallServer;
   /** The parallel calls made by goroutines on this worker. */
   readonly #calls: Calls<Caller> = new Calls();
+  readonly #tenants: Tenants = new Tenants((isInhabited) =>
+    this.#server.post(message(isInhabited ? INHABITED : VACANT, 0, null)),
+  );
 
   constructor(channels: CallChannels) {
     this.#server = new CallServer(this.agent, channels, this);
@@ -94,10 +100,22 @@ class Server implements Dispatcher, Runner {
     return call;
   }
 
+  find(place: Place): Promise<PortableFunction> {
+    return find(place).finally(() => this.#tenants.imported());
+  }
+
   run(fn: PortableFunction, args: unknown[], { returned, threw }: CallEnd): void {
+    this.#tenants.callBegins();
     goWithCompletion(fn, args, {
-      returned,
-      threw: (error) => (error === GOEXIT ? returned(undefined) : threw(error)),
+      returned: (value) => {
+        this.#tenants.callEnds();
+        returned(value);
+      },
+      threw: (error) => {
+        this.#tenants.callEnds();
+        if (error === GOEXIT) returned(undefined);
+        else threw(error);
+      },
     });
   }
 

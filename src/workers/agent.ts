@@ -23,8 +23,6 @@ export class Agent {
   readonly slots: Slots;
   /** This thread's handles of shared objects. */
   readonly handles: Handles;
-  /** Returns the calls that this thread has not begun. Called once the thread has been blocked for long. */
-  giveBack: () => void = () => {};
   /** Moves the calls that wait for blocked threads to other threads. Returns whether there were any. */
   reassignBlocked: () => boolean = () => false;
 

@@ -1,10 +1,10 @@
 /** Exports for the layers above: the parts that shared goroutines, channels and locks are built from. */
 
 export { Agent } from "./agent.ts";
-export { Backlog } from "./calls/backlog.ts";
 export { type CallChannels, CallServer, type Runner } from "./calls/call-server.ts";
 export { CallThread, type CallThreadListener } from "./calls/call-thread.ts";
 export * from "./calls/message.ts";
+export { PLACES, placeOfTicket, Tickets } from "./calls/tickets.ts";
 export { recvBatch, recvBatchSync, sendBatch, sendBatchSync } from "./channel/batching.ts";
 export { CLOSED, receive, send } from "./channel/channel.ts";
 export {

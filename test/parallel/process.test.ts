@@ -4,6 +4,7 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { describe, expect, it } from "vitest";
 import { compiledProgram } from "../compiled.ts";
+import { hasSignals } from "../conformance/process.ts";
 import { type ProgramResult, runProgram } from "../run-program.ts";
 
 const run = (program: string, ...args: string[]): Promise<ProgramResult> =>
@@ -48,7 +49,7 @@ describe("a program", () => {
     expect(await run("no-threads")).toEqual({ status: 0, stdout, stderr: "" });
   });
 
-  it("prints the goroutines of all threads on SIGQUIT", async () => {
+  it.runIf(hasSignals)("prints the goroutines of all threads on SIGQUIT", async () => {
     const program = compiledProgram(new URL("./programs/waits.ts", import.meta.url));
     const child = execFile(process.execPath, program);
     let stderr = "";

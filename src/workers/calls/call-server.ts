@@ -4,13 +4,15 @@
  * side is call-thread.ts.
  *
  * Invariants:
- * - Every received call is answered once, as long as the thread lives.
- * - A call runs until it waits or ends before the next one is received.
+ * - Every received call is answered once, as long as the thread lives, unless its ticket was revoked.
+ * - A call runs until it waits or ends before the next one begins.
  * - If a result or an error cannot cross, the answer says so. No caller waits in vain.
  */
 
+import { Fifo } from "../../runtime/fifo.ts";
 import { liveCount } from "../../runtime/live.ts";
-import { afterMicrotasks } from "../../runtime/platform.ts";
+import { afterMicrotasks, macrotask } from "../../runtime/platform.ts";
+import { isIdle, READY as SETTLED } from "../../runtime/scheduler.ts";
 import type { Agent } from "../agent.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { describeThrown, type PackedError, packError } from "../packed-error.ts";
@@ -18,23 +20,28 @@ import { type Place, type PortableFunction, placeAt } from "../portable.ts";
 import { newSlot } from "../wire/slot.ts";
 import { listen, Outbox } from "./mailbox.ts";
 import {
+  bodyOf,
   type CallEnd,
   ENDED,
-  GIVEN_BACK,
   isCall,
   type Message,
   message,
+  PING,
   READY,
   RETURNED,
   RUN,
   THREW,
   takeBody,
+  valuesOf,
 } from "./message.ts";
+import { Tickets } from "./tickets.ts";
 
 /** The addresses of the two channels between a thread and its caller. */
 export interface CallChannels {
   readonly calls: number;
   readonly answers: number;
+  /** The memory of the tickets, if the caller can take calls back. */
+  readonly tickets: SharedArrayBuffer | undefined;
 }
 
 /** Runs the calls. This is the part of a server that differs between pools. */
@@ -55,29 +62,30 @@ export class CallServer {
   readonly #agent: Agent;
   readonly #runner: Runner;
   readonly #outbox: Outbox;
+  readonly #tickets: Tickets | undefined;
   readonly #functions: Map<number, PortableFunction> = new Map();
   /** The calls that wait for their functions to be found, by address of the function. */
   readonly #searching: Map<number, Message[]> = new Map();
   /** The calls that can start. */
-  readonly #ready: { readonly call: Message; readonly fn: PortableFunction }[] = [];
+  readonly #ready = new Fifo<{ readonly call: Message; readonly fn: PortableFunction }>();
   // True while `#beginReady` is scheduled.
   #isBeginning = false;
   #inProgress = 0;
 
-  constructor(agent: Agent, { answers }: CallChannels, runner: Runner) {
+  constructor(agent: Agent, { answers, tickets }: CallChannels, runner: Runner) {
     this.#agent = agent;
     this.#runner = runner;
     this.#outbox = new Outbox(agent, answers);
+    this.#tickets = tickets && new Tickets(tickets);
   }
 
   /** Starts to receive calls. */
   serve({ calls }: CallChannels): void {
     const { loop } = this.#agent;
-    this.#agent.giveBack = () => this.#giveBack();
     if (mayBlock) loop.isIdle = () => this.#inProgress === 0 && liveCount() === 0;
     this.post(message(READY, 0, null));
     const take = (taken: Message) => this.#take(taken);
-    listen(this.#agent, calls, take, () => this.#runner.closed());
+    listen(this.#agent, calls, take, () => this.#runner.closed(), this.#afterCall);
   }
 
   /** True while a module is being imported to find a function. */
@@ -106,13 +114,15 @@ export class CallServer {
 
   #take(taken: Message): void {
     if (!isCall(taken)) {
-      this.#runner.onMessage?.(taken);
+      if (taken.kind === PING) this.#tickets?.claim(taken.ticket);
+      else this.#runner.onMessage?.(taken);
       return;
     }
     this.#inProgress++;
     const fn = this.#functions.get(taken.fn);
     const searching = this.#searching.get(taken.fn);
-    if (fn !== undefined && this.#agent.thread.blockedIn === null) this.#begin(taken, fn);
+    if (fn !== undefined && !this.#isBeginning && this.#agent.thread.blockedIn === null)
+      this.#begin(taken, fn);
     else if (fn !== undefined) this.#makeReady([taken], fn);
     else if (searching !== undefined) searching.push(taken);
     else this.#search(taken.fn, [taken]);
@@ -120,15 +130,18 @@ export class CallServer {
 
   #search(address: number, calls: Message[]): void {
     this.#searching.set(address, calls);
+    this.#noteLoading();
     this.#runner.find(placeAt(this.#agent.heap, address)).then(
       (fn) => {
         this.#searching.delete(address);
+        this.#noteLoading();
         this.#functions.set(address, fn);
         this.#makeReady(calls, fn);
       },
       (error: unknown) => {
         this.#searching.delete(address);
-        for (const { call, body } of calls) {
+        this.#noteLoading();
+        for (const { call, body } of calls.filter((each) => this.#claim(each))) {
           this.#agent.slots.discard(body as Int32Array, 0);
           this.#threw(call, error);
         }
@@ -147,7 +160,7 @@ export class CallServer {
 
   #beginLater(): void {
     this.#isBeginning = true;
-    afterMicrotasks(this.#beginReady);
+    this.#afterCall(this.#beginReady);
   }
 
   readonly #beginReady = (): void => {
@@ -158,20 +171,32 @@ export class CallServer {
     this.#beginLater();
   };
 
-  // Returns the calls that have not started to the caller: a goroutine blocks this thread, and others can run
-  // them.
-  #giveBack(): void {
-    const calls = [...this.#searching.values()].flatMap((waiting) => waiting.splice(0));
-    for (const { call } of this.#ready.splice(0)) calls.push(call);
-    for (const { call, body } of calls) {
-      this.#inProgress--;
-      this.post(message(GIVEN_BACK, call, body));
-    }
+  // Calls `next` once the call that has just begun waits or has ended. If it has, one promise job is enough.
+  readonly #afterCall = (next: () => void): void => {
+    const check = (): void => {
+      if (this.#inProgress === 0 && liveCount() === 0) next();
+      else afterMicrotasks(() => (isIdle() ? next() : macrotask(next)));
+    };
+    SETTLED.then(check, check);
+  };
+
+  // Returns false if the caller has taken the call back.
+  #claim({ ticket }: Message): boolean {
+    if (this.#tickets === undefined || this.#tickets.claim(ticket)) return true;
+    this.#inProgress--;
+    return false;
+  }
+
+  #noteLoading(): void {
+    if (this.#tickets !== undefined)
+      this.#tickets.loading = [...this.#searching.keys()].at(-1) ?? 0;
   }
 
   // Unpacks the arguments only now: the classes of shared objects among them may be known only once the
   // function's module has been imported.
-  #begin({ kind, call, body }: Message, fn: PortableFunction): void {
+  #begin(taken: Message, fn: PortableFunction): void {
+    if (!this.#claim(taken)) return;
+    const { kind, call, body } = taken;
     if (this.#agent.slots.isDropped(body as Int32Array, 0)) {
       this.post(message(THREW, call, body)); // the caller gets a SharedMemoryError from it
       this.#hasAnswered(call);
@@ -181,13 +206,13 @@ export class CallServer {
       returned: (value) => this.#returned(kind, call, value),
       threw: (error) => this.#threw(call, error),
     };
-    const run = (args: unknown): void => this.#runner.run(fn, args as unknown[], end);
+    const run = (args: unknown): void => this.#runner.run(fn, valuesOf(args), end);
     takeBody(this.#agent, body as Int32Array, run, end.threw);
   }
 
   #returned(kind: number, call: number, value: unknown): void {
     try {
-      if (kind === RUN) this.#postValue(RETURNED, call, [value]);
+      if (kind === RUN) this.#postValue(RETURNED, call, bodyOf([value]));
       else this.post(message(ENDED, call, null));
     } catch (error) {
       this.#postThrown(call, error);

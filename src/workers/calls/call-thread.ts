@@ -3,9 +3,10 @@
  *
  * Invariants:
  * - All answers of the thread are delivered before its end is reported.
- * - The end is reported once, with the messages that the thread had not received.
+ * - The end is reported once. The messages that the thread had not received are discarded.
  */
 
+import { READY } from "../../runtime/scheduler.ts";
 import type { Agent } from "../agent.ts";
 import { close } from "../channel/channel.ts";
 import { freeBuffer, makeChannel } from "../channel/shared-channel.ts";
@@ -17,10 +18,9 @@ import { isBlocked } from "../waiting/idle.ts";
 import type { CallChannels } from "./call-server.ts";
 import { listen, Outbox, takeUnread } from "./mailbox.ts";
 import { MESSAGE_SLOTS, type Message } from "./message.ts";
+import type { Tickets } from "./tickets.ts";
 
-/**
- * The capacity of each channel. It limits how many calls wait at one thread, although others could run them.
- */
+/** The capacity of each channel: the number of calls that are sent ahead. */
 const CAPACITY = 64;
 
 /** Receives the events of a started thread. */
@@ -29,8 +29,8 @@ export interface CallThreadListener {
   hasRoom?(): void;
   /** The thread has sent a message. */
   onMessage(message: Message): void;
-  /** The thread has ended. It had not received the messages in `unread`. */
-  ended(end: HostEnd, unread: readonly Message[]): void;
+  /** The thread has ended. */
+  ended(end: HostEnd): void;
 }
 
 export class CallThread {
@@ -49,17 +49,26 @@ export class CallThread {
     agent: Agent,
     listener: CallThreadListener,
     start: (channels: CallChannels, onEnd: (end: HostEnd) => void) => StartedThread,
+    tickets?: Tickets,
   ) {
     this.#agent = agent;
     this.#listener = listener;
     const calls = makeChannel(agent, CAPACITY, MESSAGE_SLOTS);
     const answers = makeChannel(agent, CAPACITY, MESSAGE_SLOTS);
-    this.#channels = { calls, answers };
+    this.#channels = { calls, answers, tickets: tickets?.memory };
     this.handles = [calls, answers].map((address) => agent.handles.hold({}, address));
-    this.#outbox = new Outbox(agent, calls, () => listener.hasRoom?.());
+    this.#outbox = new Outbox(agent, calls, () => listener.hasRoom?.(), tickets);
     this.#thread = start(this.#channels, (end) => this.#hasEnded(end));
     const onMessage = (message: Message) => listener.onMessage(message);
-    listen(agent, answers, onMessage, () => this.#hasDrained());
+    listen(
+      agent,
+      answers,
+      onMessage,
+      () => this.#hasDrained(),
+      (next) => {
+        READY.then(next, next);
+      },
+    );
   }
 
   /** True if a new message would have to wait before it could be sent. */
@@ -75,12 +84,6 @@ export class CallThread {
   get isBlocked(): boolean {
     const { words } = this.#agent.heap;
     return isBlocked(words, recordOf(words, this.#thread.number));
-  }
-
-  /** Withdraws and returns the messages that the thread has not received. */
-  takeBack(): readonly Message[] {
-    const unread = takeUnread(this.#agent, this.#channels.calls);
-    return [...unread, ...this.#outbox.takeWaiting()];
   }
 
   /** Lets the thread end once it has received everything that was sent to it. */
@@ -110,8 +113,13 @@ export class CallThread {
   }
 
   #reportEnd(end: HostEnd): void {
-    const unread = this.takeBack();
+    const unread = [
+      ...takeUnread(this.#agent, this.#channels.calls),
+      ...this.#outbox.takeWaiting(),
+    ];
+    for (const { body, ticket } of unread)
+      if (body !== null && ticket === 0) this.#agent.slots.discard(body, 0);
     this.close();
-    this.#listener.ended(end, unread);
+    this.#listener.ended(end);
   }
 }

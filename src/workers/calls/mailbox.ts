@@ -3,32 +3,36 @@
  * thread. If the channel or shared memory is full, the outbox keeps messages, in order, until there is room.
  *
  * Invariants:
- * - Messages arrive in the order in which they were posted. They are handled one at a time: goroutines that
- *   one makes ready run before the next is received.
+ * - Messages arrive in the order in which they were posted. They are handled one at a time.
+ * - The body of a message with a ticket is never discarded here: it belongs to the winner of the ticket.
  * - If shared memory stays full, a message is sent without its body, and the receiver gets a SharedMemoryError in
  *   its place. So the failure is reported even if there is no room for an error.
  * - Neither end keeps the process alive while it waits for the other.
  */
 
-import { afterMicrotasks, macrotask } from "../../runtime/platform.ts";
+import { Fifo } from "../../runtime/fifo.ts";
+import { macrotask } from "../../runtime/platform.ts";
 import { spend } from "../../runtime/turn.ts";
 import type { Agent } from "../agent.ts";
 import { CLOSED, receive, send } from "../channel/channel.ts";
 import { freeBuffer } from "../channel/shared-channel.ts";
 import { attempt, begin, DONE, outcomeOf, WAITS } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE, winnerOf } from "../waiting/shared-waiter.ts";
-import { Backlog } from "./backlog.ts";
 import { type Message, messageAt, putMessage } from "./message.ts";
+import type { Tickets } from "./tickets.ts";
 
 /**
  * Passes every message in `channel` to `onMessage`, which must not throw. Calls `onClosed` once the channel
  * is closed and drained, or broken by the death of a thread.
+ *
+ * @param later schedules the receive of the next message.
  */
 export function listen(
   agent: Agent,
   channel: number,
   onMessage: (message: Message) => void,
   onClosed: () => void,
+  later: (next: () => void) => void,
 ): void {
   const { loop, thread } = agent;
   const { words } = thread;
@@ -46,13 +50,13 @@ export function listen(
     }
     freeBuffer(agent, outcome);
     onMessage(messageAt(words, entryOf(waiter) + VALUE));
-    if (spend()) afterMicrotasks(next);
+    if (spend()) later(next);
     else macrotask(next);
   };
   next();
 }
 
-/** Removes and returns the messages in `channel`, whose receiver is dead or blocked. */
+/** Removes and returns the messages in `channel`, whose receiver is dead. */
 export function takeUnread(agent: Agent, channel: number): Message[] {
   const { thread } = agent;
   const waiter = thread.waiter();
@@ -75,13 +79,15 @@ export class Outbox {
   readonly #agent: Agent;
   readonly #channel: number;
   readonly #onRoom: () => void;
-  readonly #waiting: Backlog<Message> = new Backlog();
+  readonly #waiting: Fifo<Message> = new Fifo();
+  readonly #tickets: Tickets | undefined;
   #waits = false;
   // When the first message began to wait for shared memory; 0 if none waits for that.
   #waitsForMemorySinceMs = 0;
 
   /** @param onRoom called when all waiting messages have been sent. */
-  constructor(agent: Agent, channel: number, onRoom: () => void = () => {}) {
+  constructor(agent: Agent, channel: number, onRoom: () => void = () => {}, tickets?: Tickets) {
+    this.#tickets = tickets;
     this.#agent = agent;
     this.#channel = channel;
     this.#onRoom = onRoom;
@@ -94,7 +100,7 @@ export class Outbox {
 
   /** Sends a message, now or once there is room. Discards it if the channel is closed. */
   post(message: Message): void {
-    if (this.#waits) this.#waiting.add(message);
+    if (this.#waits) this.#waiting.push(message);
     else this.#send(message);
   }
 
@@ -113,30 +119,37 @@ export class Outbox {
     putMessage(thread.words, entryOf(waiter) + VALUE, message);
     const outcome = begin(thread, this.#channel, send, waiter);
     if (outcome !== WAITS) {
-      this.#sent(waiter, outcome, body);
+      this.#sent(waiter, outcome, message);
       return;
     }
     this.#waits = true;
     loop.awaitUnref(waiter, () => {
-      this.#sent(waiter, outcomeOf(thread.words, waiter), body);
+      this.#sent(waiter, outcomeOf(thread.words, waiter), message);
       this.#sendWaiting();
     });
   }
 
-  #sent(waiter: number, outcome: number, body: Int32Array | null): void {
+  #sent(waiter: number, outcome: number, { body, ticket }: Message): void {
     const { slots, thread } = this.#agent;
     // If the channel broke during the wait, the thread that died may have received the body.
     const isOurs = outcome !== DONE && !(outcome === DIED && winnerOf(thread.words, waiter) >= 0);
-    if (isOurs && body !== null) slots.discard(body, 0);
+    if (isOurs && ticket === 0 && body !== null) slots.discard(body, 0);
     thread.putBack(waiter);
   }
 
   #sendWaiting(): void {
     this.#waits = false;
-    while (!this.#waits && !this.#waiting.isEmpty) this.#send(this.#waiting.take());
+    while (!this.#waits && this.#waiting.length > 0)
+      this.#send(this.#stripped(this.#waiting.shift() as Message));
     if (!this.#waits) this.#onRoom();
     // Messages that had queued up share one time limit. Later ones get a new one.
     if (!this.#waits) this.#waitsForMemorySinceMs = 0;
+  }
+
+  // Removes the body of a call that was taken back while it waited here.
+  #stripped(message: Message): Message {
+    const isRevoked = message.ticket !== 0 && this.#tickets?.isOpen(message.ticket) === false;
+    return isRevoked ? { ...message, body: null } : message;
   }
 
   // Returns false if shared memory has been full for too long.
@@ -145,7 +158,7 @@ export class Outbox {
     this.#waitsForMemorySinceMs ||= nowMs;
     if (nowMs - this.#waitsForMemorySinceMs >= GIVE_UP_MS) return false;
     this.#waits = true;
-    this.#waiting.putBack(message);
+    this.#waiting.unshift(message);
     setTimeout(() => this.#sendWaiting(), RETRY_MS);
     return true;
   }

@@ -13,13 +13,13 @@ import type { Agent } from "../agent.ts";
 import { type PackedError, unpackError } from "../packed-error.ts";
 import { copySlot, newSlot, SLOT_WORDS } from "../wire/slot.ts";
 
-/** Runs a function and returns its result. The body is the array of arguments. */
+/** Runs a function and returns its result. The body has the arguments; see `bodyOf`. */
 export const RUN = 1;
 /** Like RUN, but the caller does not want the result. */
 export const RUN_NO_RESULT = 2;
 /** Answers RUN_NO_RESULT: the function has returned. No body. */
 export const ENDED = 3;
-/** Answers RUN: the function has returned. The body is an array with the result. */
+/** Answers RUN: the function has returned. The body has the result; see `bodyOf`. */
 export const RETURNED = 4;
 /** The function has thrown. The body is the thrown value, packed by packed-error.ts. */
 export const THREW = 5;
@@ -27,15 +27,16 @@ export const THREW = 5;
 export const PANICKED = 6;
 /** From a worker: it has started. No body. */
 export const READY = 7;
-/**
- * From a worker: it is blocked and returns a call that it has not begun. The body is the array of arguments.
- */
-export const GIVEN_BACK = 8;
-
+/** To a worker: nothing but a ticket, which shows when the worker has seen it. No body. */
+export const PING = 8;
 /** From a worker: like RUN, on a worker that the call has to itself. */
 export const RUN_DEDICATED = 9;
 /** From a worker: ends a call made by RUN_DEDICATED, even if it never pauses. No body. */
 export const CANCEL = 10;
+/** From a worker: goroutines live there whose calls have returned. No body. */
+export const INHABITED = 11;
+/** From a worker: those goroutines have ended. No body. */
+export const VACANT = 12;
 
 /** The largest call number. */
 export const MAX_CALLS = 0x7fff_ffff;
@@ -46,15 +47,23 @@ export interface Message {
   readonly call: number;
   /** The address of the function to run; see portable.ts. */
   readonly fn: number;
-  /** The slot of the body, owned by the holder of the message; null if there is none. */
+  /** The ticket of a call that can be taken back (tickets.ts); otherwise 0. */
+  readonly ticket: number;
+  /** The slot of the body, owned by the holder of the message or the winner of its ticket; null if there is none. */
   readonly body: Int32Array | null;
 }
 
 /** The number of slots of a message. */
 export const MESSAGE_SLOTS = 2;
 
-export function message(kind: number, call: number, body: Int32Array | null, fn = 0): Message {
-  return { kind, call, fn, body };
+export function message(
+  kind: number,
+  call: number,
+  body: Int32Array | null,
+  fn = 0,
+  ticket = 0,
+): Message {
+  return { kind, call, fn, ticket, body };
 }
 
 /** Reports whether a message is a request to run a function. */
@@ -63,10 +72,15 @@ export function isCall({ kind }: Message): boolean {
 }
 
 /** Writes a message to the two slots from `at`. */
-export function putMessage(words: Int32Array, at: number, { kind, call, fn, body }: Message): void {
+export function putMessage(
+  words: Int32Array,
+  at: number,
+  { kind, call, fn, ticket, body }: Message,
+): void {
   words[at] = kind;
   words[at + 1] = call;
   words[at + 2] = fn;
+  words[at + 3] = ticket;
   if (body === null)
     words[at + SLOT_WORDS] = 0; // the type of no value
   else copySlot(body, 0, words, at + SLOT_WORDS);
@@ -83,11 +97,24 @@ export function messageAt(words: Int32Array, at: number): Message {
     kind: words[at] as number,
     call: words[at + 1] as number,
     fn: words[at + 2] as number,
+    ticket: words[at + 3] as number,
     body,
   };
 }
 
 // ------------------------------------------------------------------------------------------ bodies
+
+/** The value of a body for arguments or a result. A single number or string is packed faster without its array. */
+export function bodyOf(values: unknown[]): unknown {
+  const isBare =
+    values.length === 1 && (typeof values[0] === "number" || typeof values[0] === "string");
+  return isBare ? values[0] : values;
+}
+
+/** Undoes `bodyOf`. */
+export function valuesOf(body: unknown): unknown[] {
+  return Array.isArray(body) ? body : [body];
+}
 
 /** Receives the outcome of a call, once. */
 export interface CallEnd {
@@ -134,7 +161,7 @@ export function takeAnswer(
   }
   const take = (value: unknown): void => {
     if (kind === THREW) end.threw(unpackError(value as PackedError, where));
-    else end.returned((value as unknown[])[0]);
+    else end.returned(valuesOf(value)[0]);
   };
   takeBody(agent, body, take, end.threw);
 }

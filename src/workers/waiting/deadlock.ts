@@ -96,7 +96,6 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   }
 
   hasBlockedLong(): void {
-    this.#agent.giveBack();
     this.#answer(`blocked in ${this.#blockedIn()}`);
     this.#becomeIdle();
     setBlocked(this.#words, this.#own, 1);

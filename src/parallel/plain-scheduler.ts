@@ -1,0 +1,123 @@
+/**
+ * The scheduler of plain calls, of which any number share a worker.
+ *
+ * The main thread cannot see whether the calls on a worker compute or wait. It offers each call to the least loaded
+ * worker, and corrects that choice as long as the call has not begun.
+ *
+ * Terms:
+ * - A worker is stalled if it has not looked at its offers between two checks, because something computes there.
+ * - It is stuck if it is blocked, or has been stalled while the others have answered many calls.
+ *
+ * Invariants:
+ * - An idle worker takes half of the calls that wait at another. One whose own calls have all begun takes them only
+ *   from a stalled worker, so that long-lived goroutines stay spread over workers that are still starting.
+ * - A stuck worker loses its waiting calls to any worker that is not stalled.
+ * - Blocked workers do not count towards GOMAXPROCS, just as Go starts another thread when a system call blocks one.
+ * - Calls move from worker to worker, never back to the queue, where they would depend on the main thread.
+ */
+
+import { MAX_SPARE_WORKERS, Scheduler } from "./scheduler.ts";
+import type { PoolWorker } from "./worker.ts";
+
+/** The number of answers per worker after which a stalled worker is stuck. */
+const OVERTAKEN = 8;
+/** More than the cost of any load. */
+const STALLED_COST = 2 ** 28;
+
+/** A worker that had unseen offers at a check. */
+interface Lag {
+  /** The tickets that it had seen, and the answers of all workers, at that time. */
+  readonly seen: number;
+  readonly answers: number;
+  isStall: boolean;
+}
+
+const isUsable = (worker: PoolWorker): boolean => !worker.isBlocked;
+
+export class PlainScheduler extends Scheduler {
+  readonly #lags = new WeakMap<PoolWorker, Lag>();
+  /** False if the last check found no worker stalled or blocked. */
+  #hasStalls = false;
+  #answers = 0;
+
+  answered(): void {
+    this.#answers++;
+  }
+
+  /** Finds the stalled workers. Called at intervals while any call has not begun. */
+  check(): void {
+    for (const worker of this.workers) {
+      const { seen, unseen, open, loading } = worker.tickets;
+      const lag = this.#lags.get(worker);
+      const isStarting = worker.load === open && (seen === 0 || loading !== 0);
+      if (unseen === 0 || isStarting) this.#lags.delete(worker);
+      else if (lag?.seen === seen) lag.isStall = true;
+      else this.#lags.set(worker, { seen, answers: this.#answers, isStall: false });
+    }
+    this.#hasStalls = this.workers.some(
+      (worker) => worker.isBlocked || this.#lags.get(worker)?.isStall,
+    );
+  }
+
+  #stallOf(worker: PoolWorker): Lag | undefined {
+    const lag = this.#hasStalls ? this.#lags.get(worker) : undefined;
+    return lag?.isStall && lag.seen === worker.tickets.seen ? lag : undefined;
+  }
+
+  protected choose(): PoolWorker | undefined {
+    let best: PoolWorker | undefined;
+    let least = Number.POSITIVE_INFINITY;
+    let usable = 0;
+    for (const worker of this.workers) {
+      if (worker.isLeaving || worker.isBlocked) continue;
+      usable++;
+      const cost = this.#costOf(worker);
+      if (cost >= least || !worker.hasRoom) continue;
+      if (cost === 0) return worker;
+      best = worker;
+      least = cost;
+    }
+    const { processors } = this.host;
+    const mayStart = usable < processors && this.workers.length < processors + MAX_SPARE_WORKERS;
+    return mayStart ? (this.start(false) ?? best) : best;
+  }
+
+  #costOf(worker: PoolWorker): number {
+    if (this.#stallOf(worker) !== undefined) return STALLED_COST + worker.load;
+    if (worker.load > 0) return 1 + worker.load;
+    return worker.isInhabited || worker.tickets.unseen > 0 ? 1 : 0;
+  }
+
+  schedule(): void {
+    if (this.#hasStalls) for (const worker of this.workers) this.#relieve(worker);
+    this.offerQueued();
+    if (this.workers.length > 1) for (const worker of this.workers) this.#stealFor(worker);
+    this.retire(isUsable);
+  }
+
+  /** Moves the waiting calls of a stuck worker, or of a stalled one if another may be started. */
+  #relieve(worker: PoolWorker): void {
+    const stall = this.#stallOf(worker);
+    const { length } = this.workers;
+    const isOvertaken = stall !== undefined && this.#answers - stall.answers >= OVERTAKEN * length;
+    const mayStart =
+      stall !== undefined && this.workers.filter(isUsable).length < this.host.processors;
+    if (worker.tickets.open === 0 || !(isOvertaken || mayStart || worker.isBlocked)) return;
+    for (const call of worker.unbegun()) {
+      const to = this.choose();
+      if (to === undefined || to === worker || this.#stallOf(to) !== undefined) return;
+      this.move(call, to);
+    }
+  }
+
+  #stealFor(thief: PoolWorker): void {
+    if ((thief.load > 0 && !this.#hasStalls) || !thief.isUpToDate || thief.isBlocked) return;
+    let victim: PoolWorker | undefined;
+    for (const worker of this.workers) {
+      if (thief.load > 0 && this.#stallOf(worker) === undefined) continue;
+      if (worker.tickets.open > (victim?.tickets.open ?? 0)) victim = worker;
+    }
+    const calls = victim?.unbegun() ?? [];
+    for (const call of calls.slice(0, Math.ceil(calls.length / 2))) this.move(call, thief);
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * Tickets let a caller take back a call that it has sent, until the moment when the thread begins it. So calls can be
+ * sent ahead, which is fast, without being tied to a thread that turns out to be busy, blocked or dead.
+ *
+ * Invariants:
+ * - A ticket is open from `issue` until one `claim` or `revoke` wins it, by compare-and-swap.
+ * - The winner owns the body of the message. The loser does not touch it.
+ * - The thread tries to claim every ticket that was issued, once, also those that were revoked.
+ * - There is no lock, so the thread may die at any point.
+ */
+
+/** The number of tickets that a thread can be behind: a power of two, above the capacity of its channel. */
+export const PLACES = 128;
+
+// The words after the places. Only the thread writes them.
+const SEEN = PLACES;
+const CLAIMED = PLACES + 1;
+const LOADING = PLACES + 2;
+const WORDS = PLACES + 3;
+
+/** The tickets of one thread. Both sides have an instance on the same memory. */
+export class Tickets {
+  readonly memory: SharedArrayBuffer;
+  readonly #words: Int32Array;
+  // Known only to the caller. Like the shared counters, they wrap at 32 bits.
+  #last = 0;
+  #issued = 0;
+  #revoked = 0;
+
+  constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(4 * WORDS)) {
+    this.memory = memory;
+    this.#words = new Int32Array(memory);
+  }
+
+  /** Returns a new open ticket, which is never 0. `unseen` must be less than PLACES. */
+  issue(): number {
+    do this.#last = (this.#last + 1) | 0;
+    while (
+      this.#last === 0 ||
+      Atomics.compareExchange(this.#words, placeOfTicket(this.#last), 0, this.#last) !== 0
+    );
+    this.#issued = (this.#issued + 1) | 0;
+    return this.#last;
+  }
+
+  isOpen(ticket: number): boolean {
+    return Atomics.load(this.#words, placeOfTicket(ticket)) === ticket;
+  }
+
+  /** For the caller: returns whether it has won the call back. */
+  revoke(ticket: number): boolean {
+    if (!this.#win(ticket)) return false;
+    this.#revoked = (this.#revoked + 1) | 0;
+    return true;
+  }
+
+  /** For the thread: returns whether it may begin the call. */
+  claim(ticket: number): boolean {
+    const hasWon = this.#win(ticket);
+    if (hasWon) Atomics.add(this.#words, CLAIMED, 1);
+    Atomics.add(this.#words, SEEN, 1);
+    return hasWon;
+  }
+
+  #win(ticket: number): boolean {
+    return Atomics.compareExchange(this.#words, placeOfTicket(ticket), ticket, 0) === ticket;
+  }
+
+  /** The number of tickets that the thread has tried to claim. */
+  get seen(): number {
+    return Atomics.load(this.#words, SEEN);
+  }
+
+  get unseen(): number {
+    return (this.#issued - this.seen) | 0;
+  }
+
+  /** The number of open tickets. One that is being claimed may still count. */
+  get open(): number {
+    return (this.#issued - this.#revoked - Atomics.load(this.#words, CLAIMED)) | 0;
+  }
+
+  /** The address of a function whose module the thread is importing; 0 if there is none. */
+  get loading(): number {
+    return Atomics.load(this.#words, LOADING);
+  }
+
+  set loading(fn: number) {
+    Atomics.store(this.#words, LOADING, fn);
+  }
+}
+
+/** A number below PLACES that no two open tickets share. */
+export function placeOfTicket(ticket: number): number {
+  return ticket & (PLACES - 1);
+}
