@@ -12,6 +12,8 @@ const UNAWAITED: Report = {
   isFatal: true,
 };
 
+/* oxlint-disable unicorn/no-thenable -- it is a promise. */
+
 /** A promise that tells when it gets a handler. `await` calls `then` only on a subclass. */
 class WatchedPromise extends Promise<void> {
   readonly #onHandler: () => void;

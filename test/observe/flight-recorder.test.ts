@@ -10,7 +10,7 @@ import { chan, go, sleep, WaitGroup } from "../../src/index.ts";
 import { EventLimitError, flightRecorder } from "../../src/observe/index.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { compiledRoot } from "../compiled.ts";
-import { runProgram } from "../conformance/process.ts";
+import { hasSignals, runProgram } from "../conformance/process.ts";
 
 interface TraceEvent {
   readonly name: string;
@@ -201,7 +201,8 @@ it("the recorder writes its file at a panic and at a signal, with cancelled wait
         .catch(() => {});
     });
     await wg.wait();
-    process.kill(process.pid, "SIGUSR2");
+    if (hasSignals) process.kill(process.pid, "SIGUSR2");
+    else process.emit("SIGUSR2");
     let text = "";
     while (text === "") {
       await sleep(1);

@@ -164,7 +164,7 @@ describe.each(Object.entries(readers))("%s", (_name, reader) => {
   it("lets the event loop run", async () => {
     let turns = 0;
     async function* source() {
-      void turn().then(() => turns++);
+      setImmediate(() => turns++);
       for (let n = 0; turns === 0; n++) yield n < 1e5 ? n : Promise.reject(failure);
     }
     expect(await all(reader(source()))).not.toEqual([]);

@@ -7,6 +7,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as gen from "../../src/gen.ts";
 import {
+  afterFunc,
   background,
   Canceled,
   now,
@@ -263,7 +264,7 @@ describe("the waiters of a RateLimiter", () => {
       const act = async () => {
         await sleep(randomBelow(500));
         const [ctx, cancel] = withCancel(background());
-        void sleep(randomBelow(900)).then(cancel);
+        afterFunc(randomBelow(900), cancel);
         const reservation = randomBelow(3) === 0 ? limiter.reserve() : null;
         const waiting =
           reservation === null ? limiter.wait(1, ctx) : sleep(reservation.delayMs, ctx);

@@ -34,9 +34,10 @@ describe("the block of an errgroup", () => {
         const scope = async () => {
           await using _ = group;
           await group.go(() =>
-            sleep(Number.POSITIVE_INFINITY, ctx).finally(async () => {
+            sleep(Number.POSITIVE_INFINITY, ctx).catch(async (error) => {
               await sleep(5);
               hasEnded = true;
+              throw error;
             }),
           );
           await block(group, ctx);
