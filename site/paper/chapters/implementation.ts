@@ -134,7 +134,7 @@ function atFullSize(material: Material): readonly Block[] {
         "src/raft/csp/state.ts",
         "Goroutines: `csp/state.ts`",
         "const cases = {",
-        "const nowMs",
+        "for (;;)",
       ),
       linesListing(
         material,

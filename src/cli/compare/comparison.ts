@@ -60,7 +60,10 @@ export interface Progress {
 
 /** The names that `only` accepts in a run of this effort. A full run accepts all. */
 export function namesOf(effort: Effort, suites: readonly Suite[]): readonly string[] {
-  return suites.flatMap((suite) => [suite.name, ...suite.plan(effort, "all").map((row) => `${suite.name}/${row.name}`)]);
+  return suites.flatMap((suite) => [
+    suite.name,
+    ...suite.plan(effort, "all").map((row) => `${suite.name}/${row.name}`),
+  ]);
 }
 
 const [FEW_ROUNDS, FULL_ROUNDS] = EVALUATED_AFTER;
@@ -87,13 +90,19 @@ export async function runComparison(
 ): Promise<ResultSet> {
   const startedAt = new Date();
   const { effort, rounds, limitMs } = request;
-  const plan = all.map((suite) => ({ suite, rows: wantedRows(suite, request) })).filter(({ rows }) => rows.length > 0);
+  const plan = all
+    .map((suite) => ({ suite, rows: wantedRows(suite, request) }))
+    .filter(({ rows }) => rows.length > 0);
   const limit = limitMs === undefined ? new AbortController().signal : AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
   const suites = await measureAll(plan, { ...request, signal }, listener, clock);
   const notices = [
-    ...(limit.aborted ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."] : []),
-    ...(rounds !== null && rounds < FEW_ROUNDS ? [`The figures have fewer than ${FEW_ROUNDS} rounds. Do not quote them.`] : []),
+    ...(limit.aborted
+      ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
+      : []),
+    ...(rounds !== null && rounds < FEW_ROUNDS
+      ? [`The figures have fewer than ${FEW_ROUNDS} rounds. Do not quote them.`]
+      : []),
     ...noticesOf(suites.flatMap(({ rows }) => rows)),
   ];
   const { node, v8 } = process.versions;
@@ -116,17 +125,27 @@ export async function runComparison(
   };
 }
 
-async function measureAll(plan: Plan, request: ComparisonRequest, listener: Listener, clock: () => number): Promise<readonly AnsweredSuite[]> {
+async function measureAll(
+  plan: Plan,
+  request: ComparisonRequest,
+  listener: Listener,
+  clock: () => number,
+): Promise<readonly AnsweredSuite[]> {
   const { effort, signal, budgetMs } = request;
   const startedMs = clock();
-  const rounds = request.rounds === null ? ROUNDS[effort] : { first: request.rounds, most: request.rounds };
+  const rounds =
+    request.rounds === null ? ROUNDS[effort] : { first: request.rounds, most: request.rounds };
   const order = plan.flatMap(({ rows }) => rows);
-  const costs = plan.flatMap(({ suite, rows }) => rows.map(({ name }) => suite.brief[name] ?? UNPLANNED));
+  const costs = plan.flatMap(({ suite, rows }) =>
+    rows.map(({ name }) => suite.brief[name] ?? UNPLANNED),
+  );
   const budget = effort === "brief" && budgetMs !== undefined ? new Budget(budgetMs, costs) : null;
   const outcomesOf = (row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
     const index = order.indexOf(row);
-    const spareMs = (tookMs: number): number => budget?.spareMs(index, tookMs, clock() - startedMs) ?? Number.POSITIVE_INFINITY;
-    const onRound = (round: number): void => listener.round?.({ title: row.title, round, row: index + 1, rows: order.length });
+    const spareMs = (tookMs: number): number =>
+      budget?.spareMs(index, tookMs, clock() - startedMs) ?? Number.POSITIVE_INFINITY;
+    const onRound = (round: number): void =>
+      listener.round?.({ title: row.title, round, row: index + 1, rows: order.length });
     return measureRow(row, { rounds, spareMs, signal, onRound, clock }, measure);
   };
   const suites: AnsweredSuite[] = [];
@@ -150,7 +169,11 @@ async function measureAll(plan: Plan, request: ComparisonRequest, listener: List
 }
 
 /** Builds a suite and returns its measurement, which fails with the error of the build if there is one. */
-async function prepared(suite: Suite, rows: readonly RowPlan[], { effort, signal }: ComparisonRequest): Promise<MeasureRound> {
+async function prepared(
+  suite: Suite,
+  rows: readonly RowPlan[],
+  { effort, signal }: ComparisonRequest,
+): Promise<MeasureRound> {
   try {
     signal.throwIfAborted();
     await suite.prepare(rows, signal);
@@ -160,17 +183,25 @@ async function prepared(suite: Suite, rows: readonly RowPlan[], { effort, signal
   }
 }
 
-function wantedRows(suite: Suite, { effort, styles, only, peers }: ComparisonRequest): readonly RowPlan[] {
+function wantedRows(
+  suite: Suite,
+  { effort, styles, only, peers }: ComparisonRequest,
+): readonly RowPlan[] {
   const isWhole = only?.includes(suite.name) ?? true;
   const isWanted = ({ name }: RowPlan): boolean =>
-    (isWhole && (effort !== "brief" || name in suite.brief)) || only?.includes(`${suite.name}/${name}`) === true;
+    (isWhole && (effort !== "brief" || name in suite.brief)) ||
+    only?.includes(`${suite.name}/${name}`) === true;
   return suite
     .plan(effort, styles)
     .filter(isWanted)
-    .map((row) => ({ ...row, subjects: row.subjects.filter(({ name }) => peers?.includes(name) ?? true) }));
+    .map((row) => ({
+      ...row,
+      subjects: row.subjects.filter(({ name }) => peers?.includes(name) ?? true),
+    }));
 }
 
-function rowWith({ pairs, sameAs: _, ...row }: RowPlan, outcomes: Outcomes, effort: Effort): AnsweredRow {
+function rowWith(plan: RowPlan, outcomes: Outcomes, effort: Effort): AnsweredRow {
+  const { pairs, sameAs: _, ...row } = plan;
   const subjects = row.subjects.map((subject) => ({
     ...subject,
     outcome: outcomes.get(subject.name) ?? ({ kind: "not reached" } as const),

@@ -11,7 +11,16 @@
  *   goroutine.
  */
 
-import { type Context, newTimer, recv, select, send, type Timer, trySelect } from "../../index.ts";
+import {
+  type Context,
+  newTimer,
+  recv,
+  type SendCase,
+  select,
+  send,
+  type Timer,
+  trySelect,
+} from "../../index.ts";
 import type { Agenda } from "../node/agenda.ts";
 import type { NodeClock } from "../node/clock.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
@@ -23,6 +32,9 @@ import { type Raft, unreachable } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { AppliedWaits, Transfers } from "./waiting.ts";
+
+/** A send case while there is nothing to send. */
+const nil = null as SendCase | null;
 
 export class Owner<Answer> {
   readonly #raft: Raft;
@@ -73,24 +85,28 @@ export class Owner<Answer> {
 
   async #loop(ctx: Context): Promise<void> {
     const [raft, agenda, ch] = [this.#raft, this.#agenda, this.#channels];
+    const cases = {
+      stopped: recv(ctx.done()),
+      message: recv(ch.inbox),
+      unreachable: recv(ch.unreachable),
+      gathered: recv(ch.gathered),
+      request: recv(ch.requests),
+      election: recv(this.#election.c),
+      heartbeat: recv(this.#heartbeat.c),
+      persisted: recv(ch.persisted),
+      applied: recv(ch.applied),
+      report: recv(ch.reports),
+      write: nil,
+      apply: nil,
+      save: nil,
+      read: nil,
+    };
     for (;;) {
       const { batch, work, snapshot, requested } = agenda;
-      const cases = {
-        stopped: recv(ctx.done()),
-        message: recv(ch.inbox),
-        unreachable: recv(ch.unreachable),
-        gathered: recv(ch.gathered),
-        request: recv(ch.requests),
-        election: recv(this.#election.c),
-        heartbeat: recv(this.#heartbeat.c),
-        persisted: recv(ch.persisted),
-        applied: recv(ch.applied),
-        report: recv(ch.reports),
-        write: batch && send(ch.batches, batch),
-        apply: work && send(ch.works, work),
-        save: snapshot && send(ch.snapshots, snapshot),
-        read: requested && send(ch.requested, requested),
-      };
+      cases.write = batch && send(ch.batches, batch);
+      cases.apply = work && send(ch.works, work);
+      cases.save = snapshot && send(ch.snapshots, snapshot);
+      cases.read = requested && send(ch.requested, requested);
       const event = trySelect(cases) ?? (await select(cases));
       const nowMs = this.#clock.now();
       switch (event.case) {

@@ -51,7 +51,7 @@ import { Reads } from "./reads.ts";
 
 /** The next batch for the disk: the writes, and the index up to which to purge the log (0 for no purge). */
 export interface DiskBatch {
-  readonly writes: Write[];
+  writes: Write[];
   purgeTo: number;
 }
 
@@ -166,7 +166,8 @@ export class Agenda<Answer> {
     const last = writes.at(-1);
     if (last === undefined || this.#isWriting) return false;
     if (this.#options.storage.writeNow?.(writes) !== true) return false;
-    writes.length = 0;
+    // A new array costs less than setting the length, which calls into the engine.
+    this.#batch.writes = [];
     persisted(this.raft, last.number, this.raft.nowMs);
     return true;
   }
@@ -177,8 +178,8 @@ export class Agenda<Answer> {
     const count = work.entries.length;
     if (this.#isApplying || work.restore || count > most || isEmptyWork(work)) return 0;
     this.noteApplied(this.application.carryOutNow(work));
-    work.entries.length = 0;
-    work.reads.length = 0;
+    work.entries = [];
+    work.reads = [];
     return count;
   }
 

@@ -21,10 +21,10 @@ import type { StateMachine } from "./state-machine.ts";
 /** A batch of work for the applier. The restore comes before the entries. */
 export interface Work<Answer> {
   restore: boolean;
-  readonly entries: Entry[];
+  entries: Entry[];
   /** The callers waiting for the answers to these entries. */
   readonly replies: ReplyQueue<Answer>;
-  readonly reads: ConfirmedRead[];
+  reads: ConfirmedRead[];
 }
 
 /** The applier's report: the last index applied, and the state captured there, if any. */

@@ -8,6 +8,8 @@
  *   garbage-collected.
  */
 
+import { Fifo } from "../../runtime/fifo.ts";
+
 export interface Reply<T> {
   /** True if the caller no longer waits. Work that has not begun can then be skipped. */
   readonly isOver: boolean;
@@ -17,10 +19,9 @@ export interface Reply<T> {
 
 /** The replies to commands, in log order. */
 export class ReplyQueue<Answer> {
-  // Two arrays instead of one array of pairs, which would allocate an object per command.
-  #indexes: number[] = [];
-  #replies: (Reply<Answer> | null)[] = [];
-  #head = 0;
+  // Two queues instead of one of pairs, which would allocate an object per command.
+  readonly #indexes: Fifo<number> = new Fifo();
+  readonly #replies: Fifo<Reply<Answer>> = new Fifo();
 
   push(index: number, reply: Reply<Answer>): void {
     this.#indexes.push(index);
@@ -32,41 +33,25 @@ export class ReplyQueue<Answer> {
    * earlier entries must have been removed.
    */
   take(index: number): Reply<Answer> | null {
-    return this.#indexes[this.#head] === index ? this.#takeFirst() : null;
+    return this.#firstIndex === index ? this.#takeFirst() : null;
   }
 
   /** Moves the replies for all entries up to `index` to `into`, which must have only earlier ones. */
   moveUpTo(index: number, into: ReplyQueue<Answer>): void {
-    while ((this.#indexes[this.#head] ?? Number.POSITIVE_INFINITY) <= index)
-      into.push(this.#indexes[this.#head] as number, this.#takeFirst());
+    while (this.#firstIndex <= index) into.push(this.#firstIndex, this.#takeFirst());
   }
 
   /** Refuses all replies. */
   refuse(error: unknown): void {
-    for (const reply of this.#replies) reply?.refuse(error);
-    this.#clear();
+    while (this.#replies.length > 0) this.#takeFirst().refuse(error);
+  }
+
+  get #firstIndex(): number {
+    return this.#indexes.length === 0 ? Number.POSITIVE_INFINITY : (this.#indexes.at(0) as number);
   }
 
   #takeFirst(): Reply<Answer> {
-    const reply = this.#replies[this.#head] as Reply<Answer>;
-    this.#replies[this.#head++] = null;
-    if (this.#head === this.#replies.length) this.#clear();
-    else if (this.#head >= MAX_VACANT && this.#head * 2 >= this.#replies.length) this.#sweep();
-    return reply;
-  }
-
-  #clear(): void {
-    this.#indexes.length = 0;
-    this.#replies.length = 0;
-    this.#head = 0;
-  }
-
-  #sweep(): void {
-    this.#indexes.splice(0, this.#head);
-    this.#replies.splice(0, this.#head);
-    this.#head = 0;
+    this.#indexes.shift();
+    return this.#replies.shift() as Reply<Answer>;
   }
 }
-
-/** The number of removed elements at the front that is always tolerated. */
-const MAX_VACANT = 256;

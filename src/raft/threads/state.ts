@@ -65,11 +65,16 @@ export class Monitor<Answer> {
    * the node is stopping. Throws what `change` throws.
    */
   async turn(change: () => void): Promise<boolean> {
-    using _ = await this.#lock.acquire();
-    if (this.stopping) return false;
-    change();
-    this.conclude();
-    return true;
+    // Without `using`, which is compiled to code that allocates in every turn.
+    await this.#lock.acquire();
+    try {
+      if (this.stopping) return false;
+      change();
+      this.conclude();
+      return true;
+    } finally {
+      this.#lock.release();
+    }
   }
 
   /** Ends a turn by carrying out its effects. The caller must hold the lock. An error stops the node. */

@@ -13,7 +13,7 @@ const [FIRST_ROUNDS] = EVALUATED_AFTER;
 const FIRST_ANSWER_MS = 45_000;
 
 /** Returns the planned duration of the first rounds of these rows. */
-export function plannedMs(costs: readonly Cost[]): number {
+function plannedMs(costs: readonly Cost[]): number {
   return costs.reduce((sum, { roundMs }) => sum + FIRST_ROUNDS * roundMs, 0);
 }
 
@@ -37,7 +37,8 @@ export class Budget {
     // A machine that was slower than planned will stay so. One that was faster may only have lacked a peer.
     const slowness = Math.max(1, this.#tookMs / this.#plannedMs);
     const spareMs = this.#totalMs - elapsedMs - slowness * plannedMs(later);
-    const shareMs = (spareMs * own.weight) / later.reduce((sum, { weight }) => sum + weight, own.weight);
+    const shareMs =
+      (spareMs * own.weight) / later.reduce((sum, { weight }) => sum + weight, own.weight);
     return index === 0 ? Math.min(shareMs, FIRST_ANSWER_MS - elapsedMs) : shareMs;
   }
 }
