@@ -4,11 +4,12 @@
  *
  * Invariant: the count is at least the number of values stored when this sender last heard from the server, plus its
  * own that are in transit. Values of other senders show in the sequence numbers that the server returns, so the
- * capacity is exceeded by no more than they have in transit.
+ * capacity is exceeded by no more than they have in transit. A sender that has not heard from the server for
+ * `longestPauseMs`, or never, asks before it sends.
  */
 
 import type { Cancel } from "../runtime/cancel.ts";
-import { sleep } from "../time/index.ts";
+import { now, sleep } from "../time/index.ts";
 import { awaitUntil } from "./waiting.ts";
 
 /** The part of a stream's state that is needed here. */
@@ -17,6 +18,8 @@ export interface StreamState {
   readonly messages: number;
   /** The sequence number of the last one ever stored. */
   readonly last_seq: number;
+  /** The time when the stream was created. Its numbers start again if it is created anew. */
+  readonly created: string;
 }
 
 const shortestPauseMs = 2;
@@ -31,6 +34,8 @@ export class Backlog {
   #underWay = 0;
   #reading: Promise<void> | null = null;
   #pauseMs = 0;
+  #created = "";
+  #heardMs = Number.NEGATIVE_INFINITY;
 
   /** @param readState asks the server; its errors end the waits for room. */
   constructor(capacity: number, readState: () => Promise<StreamState>) {
@@ -44,11 +49,13 @@ export class Backlog {
 
   /** Waits for room and reserves it. Each successful call must be followed by one of `settle`. */
   async reserve(cancel: Cancel | undefined): Promise<void> {
-    while (this.#isFull) {
+    let isStale = now() - this.#heardMs > longestPauseMs;
+    while (isStale || this.#isFull) {
       this.#reading ??= this.#read().finally(() => {
         this.#reading = null;
       });
       await awaitUntil(this.#reading, cancel);
+      isStale = false;
     }
     this.#pauseMs = 0;
     this.#underWay++;
@@ -59,6 +66,7 @@ export class Backlog {
    */
   settle(sequence: number): void {
     this.#underWay--;
+    if (sequence > this.#lastSequence) this.#heardMs = now();
     this.#lastSequence = Math.max(this.#lastSequence, sequence);
   }
 
@@ -66,7 +74,10 @@ export class Backlog {
   async #read(): Promise<void> {
     if (this.#pauseMs > 0) await sleep(this.#pauseMs);
     this.#pauseMs = Math.min(Math.max(shortestPauseMs, this.#pauseMs * 2), longestPauseMs);
-    const { messages, last_seq } = await this.#readState();
+    const { messages, last_seq, created } = await this.#readState();
+    if (created !== this.#created) this.#lastSequence = 0;
+    this.#created = created;
+    this.#heardMs = now();
     this.#lastSequence = Math.max(this.#lastSequence, last_seq);
     this.#removed = last_seq - messages;
   }

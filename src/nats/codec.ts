@@ -28,9 +28,10 @@ export const bytes: Codec = {
   encode(value) {
     if (!(value instanceof Uint8Array)) throw new TypeError(`${describe(value)} is no Uint8Array`);
     // The client may keep the payload until it has reconnected, while the caller may reuse its buffer at once.
-    return value.slice();
+    // `slice` of a Buffer would not copy.
+    return new Uint8Array(value);
   },
-  decode: (data) => data.slice(),
+  decode: (data) => new Uint8Array(data),
 };
 
 /**
@@ -81,6 +82,14 @@ export interface FailedValue {
   readonly data: Uint8Array;
 }
 
+/** Returns the beginning of a reason: at most 1,000 characters, and at most `maxBytes` in a failed value. */
+export function shortened(reason: string, maxBytes: number): string {
+  let text = reason.slice(0, 1000);
+  while (text !== "" && new TextEncoder().encode(JSON.stringify(text)).length > maxBytes)
+    text = text.slice(0, Math.floor(text.length * 0.9));
+  return text;
+}
+
 const newline = 10;
 
 /** Encodes failed values: a line of JSON with the reason, then the bytes of the value. */
@@ -96,6 +105,6 @@ export const failedValues: Codec = {
   decode(bytes): FailedValue {
     const end = bytes.indexOf(newline);
     const head = JSON.parse(new TextDecoder().decode(bytes.subarray(0, end)));
-    return { ...head, data: bytes.slice(end + 1) };
+    return { ...head, data: new Uint8Array(bytes.subarray(end + 1)) };
   },
 };

@@ -7,6 +7,8 @@ import type { Cancel } from "../runtime/cancel.ts";
 export interface Owner {
   /** Called when a delivery was settled: it no longer counts against the window. */
   release(delivery: Delivery<unknown>): void;
+  /** Sends an answer. Throws ConnectionClosedError if that is no longer possible. */
+  respond(message: Msg, answer: Uint8Array | string): void;
   /** Sends an answer and waits until the server has taken it. */
   request(subject: string, answer: Uint8Array, cancel: Cancel | undefined): Promise<void>;
   /** Stores the value among the failed ones. */
@@ -28,6 +30,8 @@ export class Delivery<T> implements Disposable {
   readonly attempt: number;
   /** The sequence number of the value in its queue. */
   readonly sequence: number;
+  /** @internal Identifies the value, also among those of an earlier queue of the same name. */
+  readonly storedAs: string;
   readonly #message: Msg;
   readonly #owner: Owner;
   #value: T | undefined;
@@ -37,7 +41,7 @@ export class Delivery<T> implements Disposable {
   constructor(message: Msg, owner: Owner) {
     this.#message = message;
     this.#owner = owner;
-    [this.attempt, this.sequence] = readReply(message.reply ?? "");
+    [this.attempt, this.sequence, this.storedAs] = readReply(message.reply ?? "");
   }
 
   /** The value, as returned by the queue's codec and schema. */
@@ -48,9 +52,11 @@ export class Delivery<T> implements Disposable {
   /**
    * Removes the value from the queue. The acknowledgement may be lost with the connection; then the value is
    * delivered again.
+   *
+   * @throws {ConnectionClosedError} if the connection is closed.
    */
   ack(): void {
-    if (this.#settle()) this.#message.respond(ACK);
+    if (this.#settle()) this.#owner.respond(this.#message, ACK);
   }
 
   /**
@@ -66,7 +72,7 @@ export class Delivery<T> implements Disposable {
   nack(delayMs = 0): void {
     if (!this.#settle()) return;
     const delay = delayMs > 0 ? ` ${JSON.stringify({ delay: Math.round(delayMs * 1e6) })}` : "";
-    this.#message.respond(NAK + delay);
+    this.#owner.respond(this.#message, NAK + delay);
   }
 
   /**
@@ -103,7 +109,7 @@ export class Delivery<T> implements Disposable {
 
   /** @internal Tells the server that the value is still being handled. */
   keepAlive(): void {
-    this.#message.respond(IN_PROGRESS);
+    this.#owner.respond(this.#message, IN_PROGRESS);
   }
 
   #settle(): boolean {
@@ -116,11 +122,11 @@ export class Delivery<T> implements Disposable {
 
 /**
  * Reads the attempt and the sequence number from the subject for answers:
- * `$JS.ACK.<stream>.<consumer>.<attempt>.<sequence>...`, where newer servers put a domain and an account
- * before the stream.
+ * `$JS.ACK.<stream>.<consumer>.<attempt>.<sequence>.<delivery>.<time of storing>...`, where newer servers put a domain
+ * and an account before the stream.
  */
-function readReply(subject: string): [attempt: number, sequence: number] {
+function readReply(subject: string): [attempt: number, sequence: number, storedAs: string] {
   const tokens = subject.split(".");
   const at = tokens.length > 9 ? 6 : 4;
-  return [Number(tokens[at]), Number(tokens[at + 1])];
+  return [Number(tokens[at]), Number(tokens[at + 1]), `${tokens[at + 1]}-${tokens[at + 3]}`];
 }

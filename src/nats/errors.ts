@@ -45,6 +45,14 @@ export class ConnectionClosedError extends Error {
   }
 }
 
+/** The server refuses the requests of a receiver, for example because its window exceeds a limit. */
+export class PullRefusedError extends Error {
+  override readonly name = "PullRefusedError";
+  constructor(queue: string, status: string) {
+    super(`queue ${queue}: the server refuses to deliver values: ${status}`);
+  }
+}
+
 /** The value is larger than the server accepts. Nothing was sent. */
 export class ValueTooLargeError extends RangeError {
   override readonly name = "ValueTooLargeError";

@@ -22,9 +22,9 @@ import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { afterFunc, newTimer, now, sleep } from "../time/index.ts";
-import { LeaseLostError } from "./errors.ts";
+import { ConnectionClosedError, LeaseLostError } from "./errors.ts";
 import { checkCount, checkName } from "./options.ts";
-import { awaitUntil, persevere, throwUnlessTransient } from "./waiting.ts";
+import { Requests } from "./waiting.ts";
 
 /** The options of a bucket. */
 export interface LeaseBucketOptions {
@@ -53,6 +53,9 @@ interface Entry extends Record {
 
 const nobody: Entry = { holder: null, ttlMs: 0, revision: 0 };
 
+/** The longest wait between two reads. A watch does not report a closed connection or a deleted bucket. */
+const rereadMs = 1000;
+
 /** A bucket of named leases. */
 export class NatsLeases {
   readonly #connection: NatsConnection;
@@ -77,7 +80,9 @@ export class NatsLeases {
     checkName("bucket", name);
     checkCount("replicas", replicas, 1, 5);
     // Without direct access the leader answers reads; the answer of another server may be outdated.
-    const bucket = await new Kvm(connection).create(name, { replicas, allow_direct: false });
+    const bucket = await new Requests(connection, `bucket ${name}`).once(() =>
+      new Kvm(connection).create(name, { replicas, allow_direct: false }),
+    );
     return new NatsLeases(connection, bucket);
   }
 
@@ -95,11 +100,11 @@ export class NatsLeases {
     let seen = nobody;
     let seenMs = 0;
     for (;;) {
-      const entry = await awaitUntil(key.read(), cancel);
+      const entry = await key.read(cancel);
       if (entry.revision !== seen.revision) [seen, seenMs] = [entry, now()];
       const leftMs = entry.holder === null ? 0 : seenMs + entry.ttlMs - now();
       if (leftMs > 0) {
-        using timer = newTimer(leftMs);
+        using timer = newTimer(Math.min(leftMs, rereadMs));
         await select({ change: recv(changes.channel), expiry: recv(timer.c) }, cancel);
         continue;
       }
@@ -144,6 +149,8 @@ export class Lease implements AsyncDisposable {
   /**
    * Releases the lease, so that another machine can take it at once. Returns when the server has stored that, or when
    * the lease has expired because the server could not be reached. Later calls have no effect.
+   *
+   * @throws {Error} ConnectionClosedError, or the refusal of the server. The lease then expires by itself.
    */
   async release(): Promise<void> {
     if (this.context.err() !== undefined) return;
@@ -151,8 +158,11 @@ export class Lease implements AsyncDisposable {
     await this.#key.free(this.#revision);
   }
 
+  /** As `release`, but the block may have closed the connection. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.release();
+    return this.release().catch((error: unknown) => {
+      if (!(error instanceof ConnectionClosedError)) throw error;
+    });
   }
 
   /** Renews the lease until it ends. */
@@ -184,7 +194,7 @@ const clockTolerance = 0.9;
 class LeaseKey {
   readonly name: string;
   readonly ttlMs: number;
-  readonly #connection: NatsConnection;
+  readonly #requests: Requests;
   readonly #bucket: KV;
   readonly #id = crypto.randomUUID();
 
@@ -198,7 +208,7 @@ class LeaseKey {
     checkCount("ttlMs", ttlMs, 1000, 3_600_000);
     this.name = name;
     this.ttlMs = ttlMs;
-    this.#connection = connection;
+    this.#requests = new Requests(connection, `lease ${name}`);
     this.#bucket = bucket;
   }
 
@@ -245,7 +255,7 @@ class LeaseKey {
       }
     } catch (error) {
       // The server may have stored the write. Without this, others would wait until that lease expires.
-      go(() => this.free(previous));
+      go(() => this.free(previous).catch(() => {}));
       throw error;
     }
   }
@@ -256,7 +266,9 @@ class LeaseKey {
   async free(revision: number): Promise<void> {
     const [timeout, cancel] = withTimeout(background(), this.ttlMs);
     using _ = cancel;
-    await this.write(revision, false, timeout).catch(() => {});
+    await this.write(revision, false, timeout).catch((error: unknown) => {
+      if (timeout.err() === undefined) throw error;
+    });
   }
 
   /** Returns a channel that receives a value after changes of the lease. */
@@ -279,9 +291,7 @@ class LeaseKey {
   }
 
   #withRetries<T>(attempt: () => Promise<T>, cancel: Cancel | undefined): Promise<T> {
-    const check = (error: unknown) =>
-      throwUnlessTransient(this.#connection, `lease ${this.name}`, error);
-    return persevere(attempt, check, cancel);
+    return this.#requests.persevere(attempt, cancel, () => this.#bucket.status());
   }
 }
 

@@ -15,6 +15,18 @@ export function checkCount(option: string, value: unknown, least: number, most: 
   throw new OptionError(option, value, `a whole number from ${least} to ${most}`);
 }
 
+/**
+ * Returns the id of a value as it is sent in a header. The client trims headers and replaces lone surrogates, so
+ * such ids are quoted. Otherwise the server would drop a value as the duplicate of another.
+ *
+ * @throws {OptionError} if `id` is not one line of text.
+ */
+export function headerOfId(id: string): string {
+  if (typeof id !== "string" || /[\r\n]/.test(id))
+    throw new OptionError("id", id, "a string of one line");
+  return /^\s|\s$|\p{Surrogate}/u.test(id) ? JSON.stringify(id) : id;
+}
+
 /** Converts milliseconds to nanoseconds, which JetStream uses. */
 export function nanos(ms: number): number {
   return ms * 1e6;

@@ -11,36 +11,32 @@
  * and a cancelled send may have happened.
  */
 
-import {
-  AckPolicy,
-  type JetStreamClient,
-  type JetStreamManager,
-  jetstream,
-  RetentionPolicy,
-  StorageType,
-} from "@nats-io/jetstream";
+import { type JetStreamClient, type JetStreamManager, jetstream } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import { textOf } from "../runtime/panic.ts";
 import { Backlog } from "./backlog.ts";
 import {
+  bytes,
   type Codec,
   type FailedValue,
   failedValues,
   json,
   type Schema,
+  shortened,
   validate,
 } from "./codec.ts";
 import {
   ConnectionClosedError,
   QueueDeletedError,
-  QueueMismatchError,
   SendOutcomeUnknownError,
   ValueTooLargeError,
 } from "./errors.ts";
-import { checkCount, checkName, nanos } from "./options.ts";
+import { checkCount, checkName, headerOfId } from "./options.ts";
 import { Receiver, type ReceiverOptions } from "./receiver.ts";
-import { isNotFound, persevere, throwUnlessTransient } from "./waiting.ts";
+import { isClosed, isNotFound, isUnserved } from "./refusals.ts";
+import { checkStream, consumerName, establish, type Fixed, subjectOf } from "./stream.ts";
+import { Requests } from "./waiting.ts";
 
 /** The options of a queue. Those marked "fixed" are stored on the server by the first `open`. */
 export interface QueueOptions<In, Out = In> {
@@ -88,7 +84,8 @@ export interface QueueStatus {
  * with an error text of limited length.
  */
 const envelopeBytes = 2048;
-const longestError = 1000;
+/** The size of the headers of a failed value, and of its first line without the reason. */
+const failureBytes = 160;
 
 /**
  * A queue on a NATS server, for senders and receivers on any machine. `In` is the type of values that are sent, `Out`
@@ -101,9 +98,12 @@ export class NatsQueue<In, Out = In> {
   readonly #manager: JetStreamManager;
   readonly #options: QueueOptions<In, Out>;
   readonly #codec: Codec;
-  readonly #ackWaitMs: number;
+  readonly #fixed: Fixed;
+  readonly #requests: Requests;
   readonly #backlog: Backlog | null;
-  #failed: Promise<NatsQueue<FailedValue>> | null = null;
+  #failed: NatsQueue<FailedValue> | null = null;
+  #openingFailed: Promise<NatsQueue<FailedValue>> | null = null;
+  #lastMaxPayload: number;
 
   private constructor(
     name: string,
@@ -111,7 +111,7 @@ export class NatsQueue<In, Out = In> {
     client: JetStreamClient,
     manager: JetStreamManager,
     options: QueueOptions<In, Out>,
-    ackWaitMs: number,
+    fixed: Fixed,
   ) {
     this.name = name;
     this.#connection = connection;
@@ -119,13 +119,16 @@ export class NatsQueue<In, Out = In> {
     this.#manager = manager;
     this.#options = options;
     this.#codec = options.codec ?? json;
-    this.#ackWaitMs = ackWaitMs;
+    this.#fixed = fixed;
+    this.#requests = new Requests(connection, `queue ${name}`);
+    this.#lastMaxPayload = connection.info?.max_payload ?? 1 << 20;
     const { capacity } = options;
-    const readState = async () => (await manager.streams.info(name)).state;
+    const readState = async () => {
+      const { state, created } = await manager.streams.info(name);
+      return { ...state, created };
+    };
     this.#backlog =
-      capacity === undefined
-        ? null
-        : new Backlog(capacity, () => persevere(readState, (error) => this.#check(error)));
+      capacity === undefined ? null : new Backlog(capacity, () => this.#ask(readState));
   }
 
   /**
@@ -150,20 +153,24 @@ export class NatsQueue<In, Out = In> {
 
     const client = jetstream(connection);
     const manager = await client.jetstreamManager(false);
-    const actualMs = await persevere(
-      () => establish(manager, name, ackWaitMs, replicas),
-      (error) => {
-        if ((error as Error).name === "JetStreamNotEnabled") throw error;
-        throwUnlessTransient(connection, `queue ${name}`, error);
-      },
+    // A server without JetStream is reported at once: it is a mistake far more often than a server that stops.
+    const attempt = () =>
+      establish(manager, name, options).catch((error: Error) => {
+        if (isUnserved(error)) return error;
+        throw error;
+      });
+    const fixed = await new Requests(connection, `queue ${name}`).persevere(
+      attempt,
       options.cancel,
     );
-    return new NatsQueue<In, Out>(name, connection, client, manager, options, actualMs);
+    if ("message" in fixed) throw fixed;
+    return new NatsQueue<In, Out>(name, connection, client, manager, options, fixed);
   }
 
   /**
    * Stores `value` on the server. Waits while the queue is full or the server cannot be reached. Retries use the same
-   * id, so the value is not stored twice.
+   * id, so the value is not stored twice. The value is encoded at once, so the caller may reuse it. A refusal of the
+   * server, such as a missing permission or a full disk, is thrown as the client reports it.
    *
    * @param cancel ends the wait: with its reason if the value was not sent yet, otherwise with a
    * SendOutcomeUnknownError.
@@ -176,13 +183,19 @@ export class NatsQueue<In, Out = In> {
   async send(value: In, cancel?: Cancel, options: SendOptions = {}): Promise<void> {
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     if (signal?.aborted) throw signal.reason;
-    if (this.#options.schema !== undefined) await validate(this.#options.schema, value);
-    const data = this.#codec.encode(value);
-    const limit = (this.#connection.info?.max_payload ?? Number.POSITIVE_INFINITY) - envelopeBytes;
-    if (data.length > limit) throw new ValueTooLargeError(this.name, data.length, limit);
-    const id = options.id ?? crypto.randomUUID();
+    const { schema } = this.#options;
+    const validated = schema === undefined ? null : validate(schema, value);
+    let data: Uint8Array;
+    try {
+      data = this.#encode(value);
+    } finally {
+      // The schema explains a bad value better than the codec does.
+      if (validated !== null) await validated;
+    }
+    this.#checkSize(data, envelopeBytes);
+    const id = options.id || crypto.randomUUID();
 
-    if (this.#connection.isClosed()) throw new ConnectionClosedError(`queue ${this.name}`);
+    this.#requireOpen();
     await this.#backlog?.reserve(cancel);
     let stored = 0;
     try {
@@ -192,11 +205,31 @@ export class NatsQueue<In, Out = In> {
     }
   }
 
+  #encode(value: In): Uint8Array {
+    const data = this.#codec.encode(value);
+    // Other codecs may reuse their buffer.
+    return this.#codec === json || this.#codec === bytes ? data : new Uint8Array(data);
+  }
+
+  /** Returns the room that is left in a message with `data` and `reservedBytes`. Throws if there is none. */
+  #checkSize(data: Uint8Array, reservedBytes: number): number {
+    // The client forgets the limit while it reconnects.
+    this.#lastMaxPayload = this.#connection.info?.max_payload ?? this.#lastMaxPayload;
+    const limit = this.#lastMaxPayload - reservedBytes;
+    if (data.length > limit) throw new ValueTooLargeError(this.name, data.length, limit);
+    return limit - data.length;
+  }
+
+  #requireOpen(): void {
+    if (isClosed(this.#connection)) throw new ConnectionClosedError(`queue ${this.name}`);
+  }
+
   /** Publishes until the server acknowledges it. Returns the sequence number of the value. */
   async #publish(data: Uint8Array, id: string, cancel: Cancel | undefined): Promise<number> {
-    const publish = () => this.#client.publish(subjectOf(this.name), data, { msgID: id });
+    const msgID = headerOfId(id);
+    const publish = () => this.#client.publish(subjectOf(this.name), data, { msgID });
     try {
-      return (await persevere(publish, (error) => this.#check(error), cancel)).seq;
+      return (await this.#ask(publish, cancel)).seq;
     } catch (error) {
       const cancelled = cancel !== undefined && signalOf(cancel).aborted;
       if (!cancelled && !(error instanceof ConnectionClosedError)) throw error;
@@ -204,135 +237,98 @@ export class NatsQueue<In, Out = In> {
     }
   }
 
-  /** Throws the error of a permanent failure. */
-  async #check(error: unknown): Promise<void> {
-    if (isNotFound(error)) throw new QueueDeletedError(this.name);
-    throwUnlessTransient(this.#connection, `queue ${this.name}`, error);
-    // The client reports a missing stream as "jetstream is not enabled".
-    if ((error as Error).name === "JetStreamNotEnabled" && (await this.#isDeleted())) {
-      throw new QueueDeletedError(this.name);
-    }
+  /** Repeats a request until it is answered or refused. */
+  #ask<T>(attempt: () => Promise<T>, cancel?: Cancel): Promise<T> {
+    const probe = async () => checkStream((await this.#manager.streams.info(this.name)).config);
+    return this.#requests.persevere(attempt, cancel, probe).catch(this.#rethrow);
   }
 
-  /** Whether the server says that the queue does not exist; false if it does not answer. */
-  async #isDeleted(): Promise<boolean> {
-    try {
-      await this.#manager.consumers.info(this.name, consumerName);
-      return false;
-    } catch (error) {
-      return isNotFound(error);
-    }
-  }
+  readonly #rethrow = (error: unknown): never => {
+    throw isNotFound(error) ? new QueueDeletedError(this.name) : error;
+  };
 
   /**
    * Starts to receive. Any number of receivers, on any machines, share the queue.
    *
    * @throws {OptionError} if the window is out of range.
+   * @throws {ConnectionClosedError} if the connection is closed.
    */
   async receiver(options: ReceiverOptions = {}): Promise<Receiver<Out>> {
+    this.#requireOpen();
     const { schema, maxAttempts } = this.#options;
     return new Receiver<Out>(
       {
         name: this.name,
         consumer: consumerName,
         connection: this.#connection,
-        ackWaitMs: this.#ackWaitMs,
+        inboxPrefix: this.#client.getOptions().watcherPrefix || "_INBOX",
+        ackWaitMs: this.#fixed.ackWaitMs,
         maxAttempts: maxAttempts ?? Number.POSITIVE_INFINITY,
-        isDeleted: () => this.#isDeleted(),
+        untilServed: (cancel) =>
+          this.#ask(() => this.#manager.consumers.info(this.name, consumerName), cancel),
         decode: async (data) => {
           const value = this.#codec.decode(data);
           return schema === undefined ? (value as Out) : validate(schema, value);
         },
-        moveToFailed: async ({ attempt, sequence }, data, reason) => {
-          const error = textOf(reason).slice(0, longestError);
-          const failed = await this.failed();
+        moveToFailed: ({ attempt, storedAs }, data, reason) => {
           const attempts = Math.min(attempt, maxAttempts ?? attempt);
-          await failed.send({ error, attempts, data }, undefined, { id: `${sequence}` });
+          return this.#moveToFailed({ error: textOf(reason), attempts, data }, storedAs);
         },
       },
       options,
     );
   }
 
+  async #moveToFailed(value: FailedValue, id: string): Promise<void> {
+    // A part of the room is left, since a failed value can fail again.
+    const error = shortened(value.error, 0.6 * this.#checkSize(value.data, failureBytes));
+    const data = failedValues.encode({ ...value, error });
+    try {
+      await (this.#failed ?? (await this.failed())).#publish(data, id, undefined);
+    } catch (failure) {
+      if (!(failure instanceof QueueDeletedError)) throw failure;
+      await (await this.failed()).#publish(data, id, undefined);
+    }
+  }
+
   /**
    * The queue of values that could not be processed: those that the codec or the schema rejected, that were delivered
-   * `maxAttempts` times, or on which a receiver called `fail`. It is an ordinary queue with the name `<name>-failed`.
+   * `maxAttempts` times, or on which a receiver called `fail`. It is an ordinary queue with the name `<name>-failed`,
+   * and at least as many replicas as this one. It is created if it does not exist.
    */
   failed(): Promise<NatsQueue<FailedValue>> {
-    const { replicas } = this.#options;
-    this.#failed ??= NatsQueue.open<FailedValue>(this.#connection, `${this.name}-failed`, {
-      codec: failedValues,
-      ...(replicas !== undefined && { replicas }),
-    }).catch((error: unknown) => {
-      this.#failed = null;
-      throw error;
-    });
+    this.#openingFailed ??= this.#requests
+      .persevere(() => this.#openFailed())
+      .finally(() => {
+        this.#openingFailed = null;
+      });
+    return this.#openingFailed;
+  }
+
+  async #openFailed(): Promise<NatsQueue<FailedValue>> {
+    const name = `${this.name}-failed`;
+    const fixed = await establish(this.#manager, name, {}, this.#fixed.replicas);
+    this.#failed ??= new NatsQueue<FailedValue>(
+      name,
+      this.#connection,
+      this.#client,
+      this.#manager,
+      { codec: failedValues },
+      fixed,
+    );
     return this.#failed;
   }
 
   /** Asks the server for the number of values. It may have changed when the answer comes. */
   async status(): Promise<QueueStatus> {
-    const info = await this.#manager.consumers.info(this.name, consumerName);
+    const info = await this.#requests
+      .once(() => this.#manager.consumers.info(this.name, consumerName))
+      .catch(this.#rethrow);
     return { waiting: info.num_pending, delivered: info.num_ack_pending };
   }
 
   /** Deletes the queue and its values from the server, for everybody. */
   async delete(): Promise<void> {
-    await this.#manager.streams.delete(this.name);
-  }
-}
-
-/** The one consumer that all receivers of a queue share. */
-const consumerName = "workers";
-
-function subjectOf(queue: string): string {
-  return `queue.${queue}`;
-}
-
-/** Creates the stream and its consumer if they do not exist, and checks them otherwise. Returns `ackWaitMs`. */
-async function establish(
-  manager: JetStreamManager,
-  name: string,
-  ackWaitMs: number | undefined,
-  replicas: number | undefined,
-): Promise<number> {
-  const { config } = await orElse(manager.streams.info(name), () =>
-    manager.streams.add({
-      name,
-      subjects: [subjectOf(name)],
-      retention: RetentionPolicy.Workqueue,
-      storage: StorageType.File,
-      num_replicas: replicas ?? 1,
-    }),
-  );
-  if (config.retention !== RetentionPolicy.Workqueue || config.subjects[0] !== subjectOf(name)) {
-    throw new QueueMismatchError(name, "the server has a stream of this name that is no queue");
-  }
-  if (replicas !== undefined && config.num_replicas !== replicas) {
-    throw new QueueMismatchError(name, `replicas is ${config.num_replicas}, not ${replicas}`);
-  }
-
-  const consumer = await orElse(manager.consumers.info(name, consumerName), () =>
-    manager.consumers.add(name, {
-      durable_name: consumerName,
-      ack_policy: AckPolicy.Explicit,
-      ack_wait: nanos(ackWaitMs ?? 30_000),
-      max_ack_pending: -1,
-    }),
-  );
-  const actualMs = (consumer.config.ack_wait ?? nanos(30_000)) / nanos(1);
-  if (ackWaitMs !== undefined && actualMs !== ackWaitMs) {
-    throw new QueueMismatchError(name, `ackWaitMs is ${actualMs}, not ${ackWaitMs}`);
-  }
-  return actualMs;
-}
-
-/** Returns the result of `found`, or of `create` if the server answers that there is none. */
-async function orElse<T>(found: Promise<T>, create: () => Promise<T>): Promise<T> {
-  try {
-    return await found;
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-    return create();
+    await this.#requests.once(() => this.#manager.streams.delete(this.name));
   }
 }

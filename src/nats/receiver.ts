@@ -9,6 +9,7 @@
  * - One request is open at a time. A request that ended in any other way than by delivering its values is not reused:
  *   its subscription is drained, so that the server sends nothing more for it.
  * - Every delivery that is not settled is kept alive, even after the receiver was closed.
+ * - No error escapes from work in the background. It ends the receiver, which reports it by `err` and `close`.
  */
 
 import type { Msg, NatsConnection, Subscription } from "@nats-io/transport-node";
@@ -19,10 +20,12 @@ import type { Chan, RecvChan } from "../csp/directions.ts";
 import { go } from "../csp/go.ts";
 import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
+import type { Cancel } from "../runtime/cancel.ts";
 import { newTicker, now, sleep } from "../time/index.ts";
 import { Delivery, type Owner } from "./delivery.ts";
-import { AttemptsError, ConnectionClosedError, QueueDeletedError } from "./errors.ts";
+import { AttemptsError, ConnectionClosedError, PullRefusedError } from "./errors.ts";
 import { checkCount, nanos } from "./options.ts";
+import { isClosed, onDenial, pullPasses, reasonOf } from "./refusals.ts";
 import { awaitUntil } from "./waiting.ts";
 
 /** The options of a receiver. */
@@ -40,11 +43,13 @@ export interface Origin<T> {
   readonly name: string;
   readonly consumer: string;
   readonly connection: NatsConnection;
+  readonly inboxPrefix: string;
   readonly ackWaitMs: number;
   readonly maxAttempts: number;
   decode(data: Uint8Array): Promise<T>;
   moveToFailed(delivery: Delivery<unknown>, data: Uint8Array, error: unknown): Promise<void>;
-  isDeleted(): Promise<boolean>;
+  /** Waits until the server confirms that the queue exists. Rejects with the reason if it never will. */
+  untilServed(cancel: Cancel): Promise<unknown>;
 }
 
 /** A pull request and the subscription that receives its values. */
@@ -74,6 +79,7 @@ export class Receiver<T> implements AsyncDisposable {
   /** The time of the last message from the server. */
   #lastMessageMs = now();
   #closed = false;
+  #isRenewing = false;
   #error: Error | undefined;
 
   /** @internal Created by `queue.receiver`. */
@@ -84,14 +90,28 @@ export class Receiver<T> implements AsyncDisposable {
     this.#channel = chan<Delivery<T>>(window);
     this.#owner = {
       release: (delivery) => this.#release(delivery),
+      respond: (message, answer) => {
+        try {
+          message.respond(answer);
+        } catch (error) {
+          throw this.#reasonOf(error);
+        }
+      },
       request: async (subject, answer, cancel) => {
-        await awaitUntil(origin.connection.request(subject, answer, { timeout: closeMs }), cancel);
+        const answered = origin.connection.request(subject, answer, { timeout: closeMs });
+        await awaitUntil(
+          answered.catch((error: unknown) => Promise.reject(this.#reasonOf(error))),
+          cancel,
+        );
       },
       moveToFailed: (delivery, data, error) => origin.moveToFailed(delivery, data, error),
     };
     this.#request = this.#subscribe();
+    const stopListening = onDenial(origin.connection, (subject, error) => {
+      if (this.#publishesTo(subject)) this.#fail(error);
+    });
     this.#pull();
-    go(() => this.#watch());
+    this.#inBackground(() => this.#watch().finally(stopListening));
   }
 
   /**
@@ -103,8 +123,9 @@ export class Receiver<T> implements AsyncDisposable {
   }
 
   /**
-   * The error with which the receiver has failed: QueueDeletedError, ConnectionClosedError, or the server's error if
-   * access is denied; undefined if it has not failed.
+   * The error with which the receiver has failed: QueueDeletedError, ConnectionClosedError, PullRefusedError, the
+   * server's error if access is denied, or the reason why a value cannot be moved to the failed ones; undefined
+   * if it has not failed.
    */
   err(): Error | undefined {
     return this.#error;
@@ -139,18 +160,38 @@ export class Receiver<T> implements AsyncDisposable {
     this.#stopWatch();
   }
 
-  #fail(error: Error): void {
+  #fail(error: unknown): void {
     if (this.#closed) return;
-    this.#error = error;
+    this.#error = this.#reasonOf(error);
     this.#end();
     this.#request.subscription.unsubscribe();
+  }
+
+  #reasonOf(error: unknown): Error {
+    return reasonOf(this.#origin.connection, `queue ${this.#origin.name}`, error) as Error;
+  }
+
+  #inBackground(work: () => Promise<void>): void {
+    go(() => work().catch((error: unknown) => this.#fail(error)));
+  }
+
+  get #pullSubject(): string {
+    return `$JS.API.CONSUMER.MSG.NEXT.${this.#origin.name}.${this.#origin.consumer}`;
+  }
+
+  #publishesTo(subject: string): boolean {
+    const { name, consumer } = this.#origin;
+    return (
+      subject === this.#pullSubject ||
+      (subject.startsWith("$JS.ACK.") && subject.includes(`.${name}.${consumer}.`))
+    );
   }
 
   // ------------------------------------------------------------------------------ asking for values
 
   #subscribe(): Request {
-    const { connection } = this.#origin;
-    const inbox = `_INBOX.${crypto.randomUUID()}`;
+    const { connection, inboxPrefix } = this.#origin;
+    const inbox = `${inboxPrefix}.${crypto.randomUUID()}`;
     const callback = (error: Error | null, message: Msg): void => {
       if (error !== null) this.#fail(error);
       else this.#onMessage(request, message);
@@ -164,7 +205,8 @@ export class Receiver<T> implements AsyncDisposable {
   #pull(): void {
     const free = this.#window - this.#held.size;
     if (this.#closed || this.#request.left > 0 || free < Math.max(1, this.#window >> 2)) return;
-    const { name, consumer, connection } = this.#origin;
+    const { connection } = this.#origin;
+    if (isClosed(connection)) return; // `#watch` reports it
     this.#request.left = free;
     const terms = {
       batch: free,
@@ -172,7 +214,7 @@ export class Receiver<T> implements AsyncDisposable {
       idle_heartbeat: nanos(heartbeatMs),
     };
     this.#lastMessageMs = now();
-    connection.publish(`$JS.API.CONSUMER.MSG.NEXT.${name}.${consumer}`, JSON.stringify(terms), {
+    connection.publish(this.#pullSubject, JSON.stringify(terms), {
       reply: this.#request.inbox,
     });
   }
@@ -187,12 +229,13 @@ export class Receiver<T> implements AsyncDisposable {
       this.#pull();
       return;
     }
-    const code = message.headers?.code;
+    const { code, description = "" } = message.headers ?? {};
     if (request !== this.#request || code === 100) return;
     if (code === 408) {
       request.left = 0;
       this.#pull();
-    } else go(() => this.#renewRequest());
+    } else if (pullPasses(code, description)) this.#inBackground(() => this.#renewRequest());
+    else this.#fail(new PullRefusedError(this.#origin.name, `${code} ${description}`));
   }
 
   /**
@@ -200,15 +243,17 @@ export class Receiver<T> implements AsyncDisposable {
    * request.
    */
   async #renewRequest(): Promise<void> {
-    if (this.#closed) return;
+    if (this.#closed || this.#isRenewing) return;
+    this.#isRenewing = true;
     const failed = this.#request;
     const request = this.#subscribe();
     this.#request = request;
     request.left = 1; // prevents other requests until this is done
     failed.subscription.drain().catch(() => {});
-    if (await this.#origin.isDeleted()) this.#fail(new QueueDeletedError(this.#origin.name));
-    await sleep(100);
-    if (request !== this.#request) return; // the server was silent for so long that there is a newer one
+    const [stopped] = this.#stopped;
+    await this.#origin.untilServed(stopped);
+    await sleep(100, stopped);
+    this.#isRenewing = false;
     request.left = 0;
     this.#pull();
   }
@@ -222,8 +267,8 @@ export class Receiver<T> implements AsyncDisposable {
       if (delivery.attempt > maxAttempts) throw new AttemptsError(maxAttempts);
       await delivery.open((data) => this.#origin.decode(data));
     } catch (error) {
-      // If it cannot be moved now, it will be delivered again.
-      return delivery.fail(error).catch(() => {});
+      // If the move is refused, the receiver ends. It would only get the same value again and again.
+      return delivery.fail(error);
     }
     if (this.#closed || !this.#channel.trySend(delivery)) delivery[Symbol.dispose]();
   }
@@ -254,7 +299,7 @@ export class Receiver<T> implements AsyncDisposable {
       }
       if (!this.#closed && this.#request.left > 0 && now() - this.#lastMessageMs > silenceMs) {
         this.#lastMessageMs = now();
-        await this.#renewRequest();
+        this.#inBackground(() => this.#renewRequest());
       }
     }
   }

@@ -1,11 +1,10 @@
 /** Waits for a NATS server that may be unreachable for a while. */
 
-import { JetStreamApiCodes } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { chan } from "../csp/chan.ts";
-import type { Cancel } from "../runtime/cancel.ts";
+import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import { sleep } from "../time/index.ts";
-import { ConnectionClosedError } from "./errors.ts";
+import { isClosed, isUnserved, passes, reasonOf } from "./refusals.ts";
 
 /**
  * Awaits a promise of the client, which has no cancellation: `cancel` ends the wait with its reason. A later
@@ -22,50 +21,62 @@ export async function awaitUntil<T>(promise: Promise<T>, cancel: Cancel | undefi
   return promise;
 }
 
-/**
- * Calls `attempt` until it succeeds, with pauses that grow from 50 ms to 1 s.
- *
- * @param check throws if the failure is permanent.
- */
-export async function persevere<T>(
-  attempt: () => Promise<T>,
-  check: (error: unknown) => void | Promise<void>,
-  cancel?: Cancel,
-): Promise<T> {
-  for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs * 2, 1000)) {
+/** A server that stops turns JetStream off first. One that still has none after about ten seconds is not stopping. */
+const maxUnserved = 14;
+
+/** The requests of one queue or lease. They fail with ConnectionClosedError, or with the refusal of server or client. */
+export class Requests {
+  readonly #connection: NatsConnection;
+  readonly #subject: string;
+
+  /** @param subject the queue or lease, for error messages. */
+  constructor(connection: NatsConnection, subject: string) {
+    this.#connection = connection;
+    this.#subject = subject;
+  }
+
+  async once<T>(attempt: () => Promise<T>): Promise<T> {
     try {
-      return await awaitUntil(attempt(), cancel);
+      return await attempt();
     } catch (error) {
-      await check(error);
+      throw reasonOf(this.#connection, this.#subject, error);
     }
-    await sleep(pauseMs, cancel);
   }
-}
 
-// Errors are recognized by their properties, since the application may have its own copy of the client.
-
-/** True if the server answered that the stream or consumer does not exist. */
-export function isNotFound(error: unknown): boolean {
-  return (error as { status?: unknown }).status === 404;
-}
-
-/**
- * Throws if the failure is permanent: the connection is closed, or the server refuses the request by a permission or
- * by an error that is not temporary (503).
- *
- * @param subject the subject of the request, for the message.
- */
-export function throwUnlessTransient(
-  connection: NatsConnection,
-  subject: string,
-  error: unknown,
-): void {
-  if (connection.isClosed() || connection.isDraining()) {
-    throw new ConnectionClosedError(subject, error);
+  /**
+   * Calls `attempt` again after each failure that passes, with pauses that grow from 50 ms to 1 s.
+   *
+   * @param probe asks for the stream if nothing listens on the subject, to tell an election from a deletion.
+   */
+  async persevere<T>(
+    attempt: () => Promise<T>,
+    cancel?: Cancel,
+    probe?: () => Promise<unknown>,
+  ): Promise<T> {
+    let unserved = 0;
+    for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs * 2, 1000)) {
+      let failure: unknown;
+      try {
+        return await awaitUntil(attempt(), cancel);
+      } catch (error) {
+        failure = this.#passing(error, cancel);
+      }
+      if (probe !== undefined && isUnserved(failure))
+        failure = await awaitUntil(probe(), cancel).then(
+          () => null,
+          (error: unknown) => this.#passing(error, cancel),
+        );
+      unserved = isUnserved(failure) ? unserved + 1 : 0;
+      if (unserved > maxUnserved) throw failure;
+      await sleep(pauseMs, cancel);
+    }
   }
-  const { name, status, code } = error as { name?: unknown; status?: unknown; code?: unknown };
-  if (name === "PermissionViolationError" || name === "QueueMismatchError") throw error;
-  // 503 means a cluster without a leader, but also an account without JetStream.
-  const passes = status === 503 && code !== JetStreamApiCodes.JetStreamNotEnabledForAccount;
-  if (typeof status === "number" && !passes) throw error;
+
+  /** Returns an error that passes, and throws for any other. */
+  #passing(error: unknown, cancel: Cancel | undefined): unknown {
+    if (cancel !== undefined && signalOf(cancel).aborted && !passes(error)) throw error;
+    if (isClosed(this.#connection) || !passes(error))
+      throw reasonOf(this.#connection, this.#subject, error);
+    return error;
+  }
 }

@@ -5,7 +5,8 @@ import { seeded } from "../workers/soak/soak.ts";
 import { natsServer } from "./server.ts";
 import { soak } from "./soak.ts";
 
-it.skipIf(natsServer === null)(
+// Windows cannot suspend a process.
+it.skipIf(natsServer === null || process.platform === "win32")(
   "a queue on NATS loses no acknowledged value when servers and receivers are killed",
   async () => {
     const account = await soak({ values: 3000, replicas: 1, faults: 6, random: seeded(2) });

@@ -17,13 +17,18 @@ class SlowServer {
   receiver(): Receiver<number> {
     const connection = {
       isClosed: () => false,
+      isDraining: () => false,
+      status: () => [],
       publish: (_subject: string, _terms: string, { reply }: { reply: string }) => {
         this.requests.push(reply);
       },
       subscribe: (inbox: string, options: { callback: (error: null, message: Msg) => void }) => {
         this.open.add(inbox);
         this.answer = (code) => {
-          options.callback(null, { subject: inbox, headers: { code } } as unknown as Msg);
+          options.callback(null, {
+            subject: inbox,
+            headers: { code, description: "Leadership Change" },
+          } as unknown as Msg);
         };
         const end = () => Promise.resolve(void this.open.delete(inbox));
         return { drain: end, unsubscribe: end };
@@ -38,7 +43,8 @@ class SlowServer {
         maxAttempts: 1,
         decode: () => Promise.resolve(1),
         moveToFailed: () => Promise.resolve(),
-        isDeleted: () => sleep(5000).then(() => false),
+        inboxPrefix: "_INBOX",
+        untilServed: (cancel) => sleep(5000, cancel),
       },
       { window: 4 },
     );

@@ -1,5 +1,5 @@
 // A nats-server for tests: a child process with its own port and folder. `natsServer` is null if the program is not
-// installed; the suites are then skipped.
+// installed; the suites are then skipped. NATS_SERVER names another program than the one on the PATH.
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -10,9 +10,11 @@ import { join } from "node:path";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { freePorts } from "../free-ports.ts";
 
+const program = process.env["NATS_SERVER"] ?? "nats-server";
+
 /** The version of the installed server, or null. */
 export const natsServer: string | null = (() => {
-  const { stdout, error } = spawnSync("nats-server", ["--version"], { encoding: "utf8" });
+  const { stdout, error } = spawnSync(program, ["--version"], { encoding: "utf8" });
   return error === undefined ? stdout.trim() : null;
 })();
 
@@ -41,9 +43,9 @@ export class Server implements AsyncDisposable {
   }
 
   /** Starts the server on its port and folder. Resolves once it accepts connections. */
-  async restart(): Promise<void> {
+  async restart(...more: readonly string[]): Promise<void> {
     const args = ["-a", "127.0.0.1", "-p", `${this.port}`, "-js", "-sd", this.#folder];
-    const child = spawn("nats-server", [...args, ...this.#flags], { stdio: "ignore" });
+    const child = spawn(program, [...args, ...this.#flags, ...more], { stdio: "ignore" });
     children.add(child);
     child.once("exit", () => children.delete(child));
     this.#child = child;
@@ -81,7 +83,6 @@ export class Server implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const connection of this.#connections) await connection.close();
-    this.resume();
     await this.kill();
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -1,0 +1,237 @@
+// Refusals, outages, limits and contention on real servers: every operation succeeds or ends with the reason.
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { jetstreamManager } from "@nats-io/jetstream";
+import { type ConnectionOptions, connect, type NatsConnection } from "@nats-io/transport-node";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import {
+  bytes,
+  ConnectionClosedError,
+  NatsLeases,
+  NatsQueue,
+  OptionError,
+  type Receiver,
+  ValueTooLargeError,
+} from "../../src/nats/index.ts";
+import { natsServer, Server, startServers } from "./server.ts";
+
+/** Starts a server with this configuration, and connects to it. */
+async function start(
+  settings = "debug: false",
+  options: ConnectionOptions = {},
+): Promise<[NatsConnection, Server]> {
+  const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-settings-"));
+  writeFileSync(join(folder, "conf"), `${settings}\n`);
+  const server = await Server.start("-c", join(folder, "conf"));
+  const connection = await connect({ servers: `127.0.0.1:${server.port}`, ...options });
+  onTestFinished(async () => {
+    await connection.close();
+    await server[Symbol.asyncDispose]();
+    rmSync(folder, { recursive: true });
+  });
+  return [connection, server];
+}
+
+function startWith(permissions: object, options: ConnectionOptions = {}): ReturnType<typeof start> {
+  const users = JSON.stringify([{ user: "a", password: "a", permissions }]);
+  return start(`authorization { users: ${users} }`, { user: "a", pass: "a", ...options });
+}
+
+/** Acknowledges all values, and rejects with the error that ends the receiver. */
+async function drain<T>(receiver: Receiver<T>): Promise<void> {
+  for await (const job of receiver.channel) job.ack();
+  await receiver.close();
+}
+
+/** Receives one value, and fails it if there is a reason. */
+async function next<T>(queue: NatsQueue<T>, reason?: string): Promise<T | undefined> {
+  await using receiver = await queue.receiver();
+  const job = await receiver.channel.recv();
+  await (reason === undefined ? job?.doubleAck() : job?.fail(reason));
+  return job?.value;
+}
+
+describe.skipIf(natsServer === null)("on NATS", () => {
+  it.each([
+    "$JS.API.STREAM.INFO.>",
+    "$JS.API.CONSUMER.CREATE.>",
+    "$JS.API.STREAM.MSG.GET.>",
+    "$JS.API.STREAM.CREATE.jobs-failed",
+    "$JS.API.CONSUMER.MSG.NEXT.>",
+    "$JS.ACK.>",
+    "$KV.>",
+    "queue.jobs",
+    "queue.jobs-failed",
+  ])("a user who may not publish to %s is told so", async (subject) => {
+    const [connection] = await startWith({ publish: { deny: [subject] } });
+    const useEverything = async () => {
+      await using _ = await (await NatsLeases.open(connection)).acquire("a");
+      const queue = await NatsQueue.open(connection, "jobs");
+      await queue.send(1);
+      connection.publish("queue.jobs", "{no JSON");
+      await drain(await queue.receiver());
+    };
+    await expect(useEverything()).rejects.toMatchObject({ name: "PermissionViolationError" });
+  });
+
+  it("queues and leases use only the inboxPrefix of their connection", async () => {
+    const [connection] = await startWith({ subscribe: ["own.>"] }, { inboxPrefix: "own" });
+    using subscribe = vi.spyOn(connection, "subscribe");
+    await using _ = await (await NatsLeases.open(connection)).acquire("a");
+    const queue = await NatsQueue.open(connection, "jobs");
+    await queue.send(1);
+    expect(await next(queue)).toBe(1);
+    expect(subscribe.mock.calls.map(([subject]) => subject.split(".")[0])).toEqual(["own", "own"]);
+  });
+
+  it("limits of the server and the client reach the caller", async () => {
+    const [connection] = await start(
+      "jetstream { max_file_store: 10000, limits { max_request_batch: 2 } }",
+    );
+    const queue = await NatsQueue.open(connection, "jobs");
+    await expect(drain(await queue.receiver({ window: 3 }))).rejects.toThrow(
+      "MaxRequestBatch of 2",
+    );
+    await expect(queue.send(1, undefined, { id: "a\nb" })).rejects.toBeInstanceOf(OptionError);
+    await expect(queue.send(1, undefined, { id: "a".repeat(2e6) })).rejects.toThrow("max_payload");
+    const fill = async () => {
+      for (;;) await queue.send("x".repeat(4_000));
+    };
+    await expect(fill()).rejects.toThrow(/resource/);
+  });
+
+  it.each(["closed", "drained", "given up"])(
+    "every operation ends once the connection is %s",
+    async (how) => {
+      const [connection, server] = await start(undefined, { reconnectTimeWait: 400 });
+      const queue = await NatsQueue.open(connection, "jobs", { capacity: 3 });
+      for (const n of [1, 2, 3]) await queue.send(n);
+      const receiver = await queue.receiver({ window: 4 });
+      const [one, two, three] = await Promise.all([1, 2, 3].map(() => receiver.channel.recv()));
+      const leases = await NatsLeases.open(connection);
+      const lease = await leases.acquire("a", undefined, { ttlMs: 3_600_000 });
+      const waiting = Promise.allSettled([queue.send(4), leases.acquire("a"), drain(receiver)]);
+      for (let trip = 0; trip < 5; trip++) await queue.status();
+      if (how === "given up") await server.kill();
+      else await (how === "closed" ? connection.close() : connection.drain());
+      const before = await waiting;
+      const after = await Promise.allSettled([
+        ...[queue.send(5), queue.status(), queue.failed(), queue.receiver(), queue.delete()],
+        ...[(async () => one?.ack())(), two?.doubleAck(), three?.fail("no")],
+        ...[
+          lease.release(),
+          leases.tryAcquire("b"),
+          NatsLeases.open(connection),
+          NatsQueue.open(connection, "b"),
+        ],
+      ]);
+      for (const outcome of [...before, ...after])
+        expect(outcome).toMatchObject({ reason: expect.any(ConnectionClosedError) });
+    },
+  );
+
+  it("waits end if the server comes back without JetStream", async () => {
+    await using server = await Server.start();
+    const queue = await NatsQueue.open(await server.connect(), "jobs");
+    const receiver = await queue.receiver();
+    await server.kill();
+    await server.restart("--jetstream=false");
+    await Promise.all(
+      [queue.send(1), drain(receiver)].map((wait) => expect(wait).rejects.toThrow("not enabled")),
+    );
+  });
+
+  it("a deleted bucket ends the wait for a lease, and its release", async () => {
+    const [connection] = await start();
+    const leases = await NatsLeases.open(connection);
+    const lease = await leases.acquire("a", undefined, { ttlMs: 3_600_000 });
+    const waiting = leases.acquire("a").catch(String);
+    for (let trip = 0; trip < 5; trip++) await leases.tryAcquire("a");
+    await (await jetstreamManager(connection)).streams.delete("KV_leases");
+    expect(await waiting).toContain("stream not found");
+    await expect(lease.release()).rejects.toThrow("stream not found");
+  });
+
+  it("reused buffers and similar ids lose no value", async () => {
+    const [connection] = await start();
+    const schema = {
+      "~standard": { validate: async (value: unknown) => ({ value: value as Uint8Array }) },
+    };
+    const buffer = Buffer.alloc(1);
+    for (const codec of [bytes, { ...bytes, encode: () => buffer }]) {
+      const queue = await NatsQueue.open<Uint8Array>(connection, "jobs", { codec, schema });
+      const ids = ["a", " a", "\uFEFFa", "\ud800", "\ud801"];
+      await Promise.all(ids.map((id, n) => queue.send(buffer.fill(n), undefined, { id })));
+      expect((await queue.status()).waiting).toBe(ids.length);
+      await using receiver = await queue.receiver({ window: ids.length });
+      for (const n of ids.keys())
+        expect((await receiver.channel.recv())?.value).toEqual(Uint8Array.of(n));
+      await queue.delete();
+    }
+  });
+
+  it("the largest value of the longest name fails with the longest reason, twice", async () => {
+    const [connection] = await start("max_payload: 8192");
+    const queue = await NatsQueue.open<Uint8Array>(connection, "q".repeat(200), { codec: bytes });
+    const data = new Uint8Array(8_192 - 2_048).fill(10);
+    await expect(queue.send(new Uint8Array(data.length + 1))).rejects.toBeInstanceOf(
+      ValueTooLargeError,
+    );
+    await queue.send(data);
+    const reason = "\0語".repeat(2_000);
+    await next(queue, reason);
+    const failed = await queue.failed();
+    expect(await next(failed, reason)).toMatchObject({
+      data,
+      error: expect.stringContaining("語"),
+    });
+    expect((await (await failed.failed()).status()).waiting).toBe(1);
+  });
+
+  it("failed values and the capacity hold after either queue was deleted", async () => {
+    const [connection] = await start();
+    const open = () => NatsQueue.open<number>(connection, "jobs", { capacity: 1 });
+    const queue = await open();
+    const failOne = async () => {
+      await queue.send(1);
+      await next(queue, "no");
+      return (await (await queue.failed()).status()).waiting;
+    };
+    expect(await failOne()).toBe(1);
+    await queue.delete();
+    await open();
+    expect(await failOne()).toBe(2);
+    await (await queue.failed()).delete();
+    expect(await failOne()).toBe(1);
+    await queue.send(1);
+    await expect((await open()).send(2, AbortSignal.timeout(200))).rejects.toMatchObject({
+      name: "TimeoutError",
+    });
+  });
+
+  it("a cluster settles contention, and gives failed values the replicas of their queue", async () => {
+    const servers = await startServers(3);
+    onTestFinished(async () => {
+      for (const server of servers) await server[Symbol.asyncDispose]();
+    });
+    const connection = await (servers[0] as Server).connect();
+    const onceElected = <T>(open: () => Promise<T>) =>
+      vi.waitFor(open, { timeout: 40_000, interval: 200 });
+    const queue = await onceElected(() => NatsQueue.open(connection, "jobs", { replicas: 3 }));
+    await Promise.all([1, 2, 3].map(() => queue.send(1, undefined, { id: "same" })));
+    const manager = await jetstreamManager(connection);
+    expect((await manager.streams.info("jobs")).state.messages).toBe(1);
+    // Version 0.1 could create it with one replica.
+    await NatsQueue.open(connection, "jobs-failed");
+    await (await NatsQueue.open(connection, "jobs")).failed();
+    expect((await onceElected(() => manager.streams.info("jobs-failed"))).config.num_replicas).toBe(
+      3,
+    );
+    const leases = await onceElected(() => NatsLeases.open(connection, "leases", { replicas: 3 }));
+    const taken = await Promise.all([1, 2, 3].map(() => leases.tryAcquire("a")));
+    expect(taken.filter(Boolean).length).toBe(1);
+    for (const lease of taken) await lease?.release();
+  });
+});
