@@ -32,7 +32,7 @@ export interface RaftOptions {
   readonly maxAppendBytes?: number | undefined;
   /** The maximum number of unacknowledged appends to a follower. */
   readonly maxInflightAppends?: number | undefined;
-  /** The maximum size of the unacknowledged entries sent to a follower, in bytes. */
+  /** The maximum size of the unacknowledged entries or snapshot chunks sent to a follower, in bytes. */
   readonly maxInflightBytes?: number | undefined;
   /** The maximum size of a command, in bytes. */
   readonly maxCommandBytes?: number | undefined;
@@ -47,6 +47,11 @@ export interface RaftOptions {
   readonly maxInflightWrites?: number | undefined;
   /** The maximum size of a snapshot chunk, in bytes. */
   readonly maxChunkBytes?: number | undefined;
+  /**
+   * The maximum size of the log that a leader keeps for a follower that receives a snapshot and then catches up, in
+   * bytes, plus 256 for each entry. Beyond it, the follower starts again with a newer snapshot. Default: 256 MiB.
+   */
+  readonly maxCatchUpBytes?: number | undefined;
   /** The maximum number of reads that wait for a quorum. */
   readonly maxWaitingReads?: number | undefined;
   /** The number of entries to keep after a snapshot, so that slow followers do not need the snapshot. */
@@ -75,6 +80,7 @@ const defaults = {
   maxApplyingEntries: 4096,
   maxInflightWrites: 64,
   maxChunkBytes: 256 * 1024,
+  maxCatchUpBytes: 256 * 1024 * 1024,
   maxWaitingReads: 65_536,
   keptEntries: 1024,
   keptBytes: 32 * 1024 * 1024,
@@ -94,6 +100,7 @@ const wholeNumbers = {
   maxApplyingEntries: 1,
   maxInflightWrites: 1,
   maxChunkBytes: 1,
+  maxCatchUpBytes: 0,
   maxWaitingReads: 1,
   keptEntries: 0,
   keptBytes: 0,

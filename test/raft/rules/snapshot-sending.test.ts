@@ -56,7 +56,7 @@ describe("figure 13: a leader that sends a snapshot", () => {
     return { chunks: ofKind(messages, "snapshotChunk"), wanted: [...chunkRequests] };
   }
 
-  const accepted = (raft: Raft, offset: number): void => {
+  const accepted = (raft: Raft, offset: number, nowMs = startMs): void => {
     const { term } = raft;
     const message = {
       kind: "chunkAccepted",
@@ -66,10 +66,10 @@ describe("figure 13: a leader that sends a snapshot", () => {
       snapshotIndex: 4,
       offset,
     } as const;
-    receive(raft, message, startMs);
+    receive(raft, message, nowMs);
   };
 
-  it("sends it in chunks to a follower that needs purged entries, each after the previous one is accepted", () => {
+  it("sends it in chunks to a follower that needs purged entries, the second after the first is accepted", () => {
     const raft = leader();
     expect(take(raft)).toEqual({ chunks: [], wanted: [{ node: 2, offset: 0, maxBytes: 3 }] });
     chunkRead(raft, 2, piece(0, "sta"), startMs);
@@ -81,6 +81,37 @@ describe("figure 13: a leader that sends a snapshot", () => {
     expect(take(raft).wanted).toEqual([{ node: 2, offset: 3, maxBytes: 3 }]);
     chunkRead(raft, 2, piece(3, "te", true), startMs);
     expect(take(raft).chunks).toHaveLength(1);
+  });
+
+  /** Reads all chunks that the leader asks for, and returns their offsets. */
+  function feed(raft: Raft): number[] {
+    const [request] = take(raft).wanted as { offset: number }[];
+    if (request === undefined) return [];
+    chunkRead(raft, 2, piece(request.offset, "abc"), raft.nowMs);
+    return [request.offset, ...feed(raft)];
+  }
+
+  it("sends more chunks at a time while they are accepted quickly, and fewer once they queue up", () => {
+    const raft = leader();
+    expect(feed(raft)).toEqual([0]);
+    accepted(raft, 3);
+    expect(feed(raft)).toEqual([3, 6]);
+    accepted(raft, 9);
+    expect(feed(raft)).toEqual([9, 12, 15, 18]);
+    accepted(raft, 9);
+    expect(feed(raft)).toEqual([]);
+    accepted(raft, 21, startMs + electionTimeoutMs / 2);
+    expect(feed(raft)).toEqual([21]);
+  });
+
+  it("goes back to the start for a follower that has restarted", () => {
+    const raft = leader();
+    feed(raft);
+    accepted(raft, 3);
+    feed(raft);
+    accepted(raft, 0);
+    answerHeartbeat(raft, 2, 0, startMs + electionTimeoutMs);
+    expect(feed(raft)).toEqual([0]);
   });
 
   it("continues with the log after the snapshot", () => {

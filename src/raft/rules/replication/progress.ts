@@ -16,13 +16,23 @@
 import type { NodeId } from "../membership/configuration.ts";
 import { clearInflight, freeInflight, type Inflight, isFull, newInflight } from "./inflight.ts";
 
-/** The progress of a snapshot transfer, and which side has to provide or acknowledge the current chunk. */
+/** The progress of a snapshot transfer. */
 export interface Sending {
   /** The snapshot's index; 0 until the first chunk has been read. */
   index: number;
-  offset: number;
-  waitsFor: "storage" | "follower";
+  /** The offset that the follower has last asked for, and that of the next chunk to send. */
+  acceptedOffset: number;
+  nextOffset: number;
+  /** The offset of the chunk that storage is reading, if any. */
+  readingOffset: number | null;
+  /** The chunks that are not acknowledged yet, in order, and the number that there may be. */
+  readonly inflight: { readonly end: number; readonly done: boolean; readonly sentMs: number }[];
+  window: number;
+  /** The time since which the leader has waited for an acknowledgement. */
   sinceMs: number;
+  /** The size of the log after the snapshot, as far as it has been counted. */
+  countedIndex: number;
+  logBytes: number;
 }
 
 export interface Progress {
@@ -36,6 +46,8 @@ export interface Progress {
   /** The highest commit index sent to the follower. */
   sentCommit: number;
   sending: Sending | null;
+  /** True from the start of a snapshot transfer until the follower needs no more entries than others do. */
+  catchingUp: boolean;
   /** The time of its last response, on this node's clock. */
   heardMs: number;
   /** The last heartbeat round that it answered, and the time at which that was sent (thesis 6.4). */
@@ -66,6 +78,7 @@ export function newProgress(
     probeSent: false,
     sentCommit: 0,
     sending: null,
+    catchingUp: false,
     heardMs: nowMs,
     answeredRound: 0,
     answeredSentMs: Number.NEGATIVE_INFINITY,
@@ -97,7 +110,18 @@ export function becomeSnapshot(progress: Progress, nowMs: number): void {
   progress.state = "snapshot";
   progress.probeSent = false;
   progress.inDoubt = false;
-  progress.sending = { index: 0, offset: 0, waitsFor: "storage", sinceMs: nowMs };
+  progress.catchingUp = true;
+  progress.sending = {
+    index: 0,
+    acceptedOffset: 0,
+    nextOffset: 0,
+    readingOffset: null,
+    inflight: [],
+    window: 1,
+    sinceMs: nowMs,
+    countedIndex: 0,
+    logBytes: 0,
+  };
   clearInflight(progress.inflight);
 }
 

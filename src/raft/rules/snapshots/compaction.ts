@@ -7,6 +7,9 @@
  *   reaches as far.
  * - Only entries that are both in a snapshot and on disk are purged.
  * - The latest snapshot and the latest configuration of the purged part are kept in memory.
+ * - A leader keeps the snapshot that it is sending, and the log after it until the follower has caught up.
+ *   Otherwise a transfer that takes longer than the time between two snapshots would never end. It keeps neither
+ *   for a follower that has fallen silent, nor more than `maxCatchUpBytes`.
  */
 
 import { RangeOfStateError } from "../errors.ts";
@@ -15,7 +18,13 @@ import type { SnapshotDescription } from "../messages.ts";
 import type { CheckedOptions } from "../options.ts";
 import type { Raft } from "../raft.ts";
 import { entryBytes } from "../replication/entry.ts";
-import { entryAt, type Log, purgeTo, termAt } from "../replication/log.ts";
+import { entryAt, type Log, lastIndex, purgeTo, termAt } from "../replication/log.ts";
+import type { Progress, Sending } from "../replication/progress.ts";
+
+/** The number of election timeouts without a response after which nothing is kept for a follower. */
+const maxSilentTimeouts = 10;
+/** The approximate memory of an entry without its data. */
+const entryMemoryBytes = 256;
 
 /**
  * Describes a snapshot of the state machine as of `index`. Returns null if it is not needed, because a later
@@ -35,12 +44,47 @@ export function describeSnapshot(raft: Raft, index: number): SnapshotDescription
 }
 
 /**
- * Reports whether the log on disk reaches the end of the snapshot, which must not be stored before. An
- * applied entry may be durable on a majority of other nodes but not here yet. A crash would then leave a
- * snapshot followed by entries that conflict with it.
+ * Reports whether the snapshot may be stored now. It waits while the previous one is being sent, and until the log on
+ * disk reaches its end. An applied entry may be durable on a majority of other nodes but not here yet. A crash would
+ * then leave a snapshot followed by entries that conflict with it.
  */
-export function maySaveSnapshot({ durability }: Raft, { index }: SnapshotDescription): boolean {
-  return index <= durability.stableIndex;
+export function maySaveSnapshot(raft: Raft, { index }: SnapshotDescription): boolean {
+  for (const follower of raft.progress.values())
+    if (follower.sending !== null && isWorthKeeping(raft, follower, follower.sending.logBytes))
+      return false;
+  return index <= raft.durability.stableIndex;
+}
+
+/** Adds new entries to the size of the log that a transfer keeps from being purged. */
+export function countKeptLog({ log }: Raft, sending: Sending): void {
+  sending.logBytes += memoryAfter(log, Math.max(sending.index, sending.countedIndex));
+  sending.countedIndex = lastIndex(log);
+}
+
+function memoryAfter(log: Log, index: number): number {
+  let bytes = 0;
+  for (let at = index + 1; at <= lastIndex(log); at++)
+    bytes += entryMemoryBytes + (entryAt(log, at)?.data.length ?? 0);
+  return bytes;
+}
+
+function isWorthKeeping({ options, nowMs }: Raft, { heardMs }: Progress, bytes: number): boolean {
+  return (
+    bytes < options.maxCatchUpBytes &&
+    nowMs - heardMs < maxSilentTimeouts * options.electionTimeoutMs
+  );
+}
+
+/** Lowers the index up to which the log is purged, so that it keeps what followers need after their snapshot. */
+function spareForCatchUp(raft: Raft, index: number): number {
+  let spared = index;
+  for (const follower of raft.progress.values()) {
+    if (follower.matchIndex >= index) follower.catchingUp = false;
+    const has = follower.sending?.index ?? follower.matchIndex;
+    if (!follower.catchingUp || has < raft.log.purgedIndex) continue;
+    if (isWorthKeeping(raft, follower, memoryAfter(raft.log, has))) spared = Math.min(spared, has);
+  }
+  return spared;
 }
 
 /**
@@ -58,7 +102,8 @@ export function snapshotTaken(raft: Raft, snapshot: SnapshotDescription): number
     );
   if (raft.snapshot !== null && snapshot.index <= raft.snapshot.index) return log.purgedIndex;
   raft.snapshot = snapshot;
-  const to = Math.min(lastNotKept(log, snapshot.index, options), raft.durability.stableIndex);
+  const unneeded = spareForCatchUp(raft, lastNotKept(log, snapshot.index, options));
+  const to = Math.min(unneeded, raft.durability.stableIndex);
   if (to > log.purgedIndex) {
     purgeTo(log, to);
     forgetBefore(raft.history, to);

@@ -3,8 +3,9 @@
  * that needs purged entries. The data is in storage; the rules request it chunk by chunk.
  *
  * Invariants of the leader:
- * - At most one chunk per follower is in progress: being read, or sent and not yet acknowledged.
- * - All chunks are of the same snapshot. If storage has a newer one by then, the transfer starts over.
+ * - For each follower, one chunk is read at a time, and a window of chunks is in flight.
+ * - All chunks are of the same snapshot. The leader puts off newer ones (see compaction.ts); if storage has one
+ *   anyway, the transfer starts over.
  *
  * Invariants of the follower:
  * - It takes chunks in order, and only from one leader in one term, since another leader's snapshot may
@@ -30,6 +31,7 @@ import {
   type Sending,
 } from "../replication/progress.ts";
 import { hearLeader } from "../roles.ts";
+import { countKeptLog } from "./compaction.ts";
 
 // ---------------------------------------------------------------------------------------- the leader
 
@@ -44,7 +46,7 @@ export interface Chunk {
 /** Starts sending the snapshot to a follower that needs purged entries. */
 export function beginSnapshot(raft: Raft, follower: Progress): void {
   becomeSnapshot(follower, raft.nowMs);
-  ask(raft, follower, follower.sending as Sending, 0);
+  readNext(raft, follower, follower.sending as Sending);
 }
 
 /**
@@ -61,17 +63,22 @@ export function chunkRead(raft: Raft, node: NodeId, chunk: Chunk, nowMs: number)
   observeTime(raft, nowMs);
   const follower = followerOf(raft, node);
   const sending = follower?.sending;
-  if (follower == null || sending == null || sending.waitsFor !== "storage") return;
-  const isAnother = sending.index !== 0 && sending.index !== chunk.snapshot.index;
-  if (isAnother && chunk.offset > 0) {
-    sending.index = 0;
-    ask(raft, follower, sending, 0);
+  if (follower == null || sending == null || sending.readingOffset !== chunk.offset) return;
+  sending.readingOffset = null;
+  if (sending.index !== 0 && sending.index !== chunk.snapshot.index) {
+    beginSnapshot(raft, follower);
     return;
   }
-  if (chunk.offset !== sending.offset) return;
+  // An acknowledgement or a timeout may have moved the offset during the read.
+  if (chunk.offset === sending.nextOffset) sendChunk(raft, node, sending, chunk);
+  readNext(raft, follower, sending);
+}
+
+function sendChunk(raft: Raft, node: NodeId, sending: Sending, chunk: Chunk): void {
   sending.index = chunk.snapshot.index;
-  sending.waitsFor = "follower";
-  sending.sinceMs = raft.nowMs;
+  sending.nextOffset += chunk.data.length;
+  if (sending.inflight.length === 0) sending.sinceMs = raft.nowMs;
+  sending.inflight.push({ end: sending.nextOffset, done: chunk.done, sentMs: raft.nowMs });
   send(raft, {
     kind: "snapshotChunk",
     from: raft.options.id,
@@ -91,30 +98,62 @@ export function chunkUnreadable(raft: Raft, node: NodeId): void {
   follower.probeSent = true;
 }
 
-/** Handles the acknowledgement of a chunk: requests the next one. */
+/** Handles the acknowledgement of all chunks before an offset, which makes room for further ones. */
 export function receiveChunkAccepted(raft: Raft, message: ChunkAccepted): void {
   const follower = followerOf(raft, message.from);
   if (follower === undefined) return;
   follower.heardMs = raft.nowMs;
   const { sending } = follower;
-  if (sending?.waitsFor !== "follower" || sending.index !== message.snapshotIndex) return;
-  ask(raft, follower, sending, message.offset);
+  if (sending === null || sending.index !== message.snapshotIndex) return;
+  sending.acceptedOffset = message.offset;
+  sending.nextOffset = Math.max(sending.nextOffset, message.offset);
+  const { inflight } = sending;
+  // The last chunk is acknowledged like an append.
+  while (inflight[0] !== undefined && !inflight[0].done && inflight[0].end <= message.offset) {
+    adjustWindow(raft, sending, raft.nowMs - inflight[0].sentMs);
+    inflight.shift();
+    sending.sinceMs = raft.nowMs;
+  }
+  readNext(raft, follower, sending);
 }
 
-/** Sends a chunk again if it has not been acknowledged for an election timeout. */
+/**
+ * Grows the window while chunks are acknowledged quickly, which doubles it with each round trip. Shrinks it once they
+ * queue up, because heartbeats wait behind them.
+ */
+function adjustWindow({ options }: Raft, sending: Sending, tookMs: number): void {
+  const most = Math.min(
+    options.maxInflightAppends,
+    Math.floor(options.maxInflightBytes / options.maxChunkBytes),
+  );
+  const step = tookMs < options.electionTimeoutMs / 2 ? 1 : -1;
+  sending.window = Math.max(1, Math.min(most, sending.window + step));
+}
+
+/**
+ * Continues a transfer after a heartbeat reply. If no chunk has been acknowledged for an election timeout, it goes back
+ * to the offset that the follower has last asked for.
+ */
 export function resumeSnapshot(raft: Raft, follower: Progress): void {
   const { sending } = follower;
-  if (sending?.waitsFor !== "follower") return;
-  if (raft.nowMs - sending.sinceMs < raft.options.electionTimeoutMs) return;
-  ask(raft, follower, sending, sending.offset);
+  if (sending === null || sending.index === 0) return;
+  countKeptLog(raft, sending);
+  if (
+    sending.inflight.length === 0 ||
+    raft.nowMs - sending.sinceMs < raft.options.electionTimeoutMs
+  )
+    return;
+  sending.inflight.length = 0;
+  sending.window = 1;
+  sending.nextOffset = sending.acceptedOffset;
+  readNext(raft, follower, sending);
 }
 
-function ask(raft: Raft, follower: Progress, sending: Sending, offset: number): void {
-  sending.offset = offset;
-  sending.waitsFor = "storage";
-  sending.sinceMs = raft.nowMs;
-  const { maxChunkBytes: maxBytes } = raft.options;
-  raft.chunkRequests.push({ node: follower.node, offset, maxBytes });
+function readNext(raft: Raft, { node }: Progress, sending: Sending): void {
+  const { inflight, window, readingOffset, nextOffset: offset } = sending;
+  if (readingOffset !== null || inflight.length >= window || inflight.at(-1)?.done) return;
+  sending.readingOffset = offset;
+  raft.chunkRequests.push({ node, offset, maxBytes: raft.options.maxChunkBytes });
 }
 
 // -------------------------------------------------------------------------------------- the follower
