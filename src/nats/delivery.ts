@@ -7,8 +7,6 @@ import type { Cancel } from "../runtime/cancel.ts";
 export interface Owner {
   /** Called when a delivery was settled: it no longer counts against the window. */
   release(delivery: Delivery<unknown>): void;
-  /** Sends an answer. Throws ConnectionClosedError if that is no longer possible. */
-  respond(message: Msg, answer: Uint8Array | string): void;
   /** Sends an answer and waits until the server has taken it. */
   request(subject: string, answer: Uint8Array, cancel: Cancel | undefined): Promise<void>;
   /** Stores the value among the failed ones. */
@@ -51,12 +49,10 @@ export class Delivery<T> implements Disposable {
 
   /**
    * Removes the value from the queue. The acknowledgement may be lost with the connection; then the value is
-   * delivered again.
-   *
-   * @throws {ConnectionClosedError} if the connection is closed.
+   * delivered again. The receiver reports a closed connection or a refusal, and so does `doubleAck`.
    */
   ack(): void {
-    if (this.#settle()) this.#owner.respond(this.#message, ACK);
+    if (this.#settle()) this.#message.respond(ACK);
   }
 
   /**
@@ -72,7 +68,7 @@ export class Delivery<T> implements Disposable {
   nack(delayMs = 0): void {
     if (!this.#settle()) return;
     const delay = delayMs > 0 ? ` ${JSON.stringify({ delay: Math.round(delayMs * 1e6) })}` : "";
-    this.#owner.respond(this.#message, NAK + delay);
+    this.#message.respond(NAK + delay);
   }
 
   /**
@@ -109,7 +105,7 @@ export class Delivery<T> implements Disposable {
 
   /** @internal Tells the server that the value is still being handled. */
   keepAlive(): void {
-    this.#owner.respond(this.#message, IN_PROGRESS);
+    this.#message.respond(IN_PROGRESS);
   }
 
   #settle(): boolean {

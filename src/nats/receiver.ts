@@ -90,13 +90,6 @@ export class Receiver<T> implements AsyncDisposable {
     this.#channel = chan<Delivery<T>>(window);
     this.#owner = {
       release: (delivery) => this.#release(delivery),
-      respond: (message, answer) => {
-        try {
-          message.respond(answer);
-        } catch (error) {
-          throw this.#reasonOf(error);
-        }
-      },
       request: async (subject, answer, cancel) => {
         const answered = origin.connection.request(subject, answer, { timeout: closeMs });
         await awaitUntil(

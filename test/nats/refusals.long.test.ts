@@ -117,9 +117,11 @@ describe.skipIf(natsServer === null)("on NATS", () => {
       if (how === "given up") await server.kill();
       else await (how === "closed" ? connection.close() : connection.drain());
       const before = await waiting;
+      // It waits for no answer, and must not crash a handler that outlasts the connection.
+      expect(() => one?.ack()).not.toThrow();
       const after = await Promise.allSettled([
         ...[queue.send(5), queue.status(), queue.failed(), queue.receiver(), queue.delete()],
-        ...[(async () => one?.ack())(), two?.doubleAck(), three?.fail("no")],
+        ...[two?.doubleAck(), three?.fail("no")],
         ...[
           lease.release(),
           leases.tryAcquire("b"),
