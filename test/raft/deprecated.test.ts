@@ -4,10 +4,11 @@ import { expect, it } from "vitest";
 import { newNode } from "../../src/raft/csp/index.ts";
 import { KvStore, WatchLaggedError } from "../../src/raft/kv/index.ts";
 import { Cluster, encodeCommand, PatienceError } from "../../src/raft/simulation/index.ts";
-import { DirectoryLockedError } from "../../src/raft/storage/index.ts";
+import { DirectoryLockedError, MemoryDisk, MemoryStorage } from "../../src/raft/storage/index.ts";
 import { soundNetwork } from "../../src/raft/transport/index.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { sleep } from "../../src/time/index.ts";
+import { ServerCluster } from "./kv/servers.ts";
 
 it("a simulated cluster takes soundNetwork, spoilDisk and tell, and throws PatienceError", async () => {
   const lines: string[] = [];
@@ -60,4 +61,14 @@ it("a store's watch takes null for future changes", () => {
   const store = new KvStore();
   store.apply(new Uint8Array([0]), 5);
   expect(store.watch({ prefix: "" }, null).since).toBe(5);
+});
+
+it("a server gives a storage of one's own its snapshot as one array", async () => {
+  const storage = new MemoryStorage(new MemoryDisk());
+  const saved = new Promise((resolve) => {
+    storage.saveSnapshot = async (_, state) => resolve(state);
+  });
+  const cluster = await ServerCluster.start(newNode, 1, { storage, snapshotEveryEntries: 1 });
+  expect(await saved).toBeInstanceOf(Uint8Array);
+  await cluster.stopAll();
 });

@@ -136,7 +136,7 @@ export class MemoryStorage implements Storage {
 
   async saveSnapshot(description: SnapshotDescription, state: StateBytes): Promise<void> {
     this.#requireOpen("saveSnapshot");
-    const whole = state instanceof Uint8Array ? state : joined(await arrayOf(state));
+    const whole = state instanceof Uint8Array ? state : await wholeState(state);
     if (this.#sync !== null) await this.#sync();
     this.#requireOpen("saveSnapshot");
     this.#disk.save(description, whole);
@@ -181,10 +181,11 @@ export class MemoryStorage implements Storage {
   }
 }
 
-async function arrayOf<T>(pieces: AsyncIterable<T>): Promise<readonly T[]> {
-  const all: T[] = [];
+/** Joins the pieces of a state. */
+export async function wholeState(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const all: Uint8Array[] = [];
   for await (const piece of pieces) all.push(piece);
-  return all;
+  return joined(all);
 }
 
 function joined(parts: readonly Uint8Array[]): Uint8Array {

@@ -10,6 +10,7 @@
 import { NotRunningError, TransferFailedError } from "../../node/errors.ts";
 import type { RaftNode } from "../../node/node.ts";
 import type { NodeOptions } from "../../node/options.ts";
+import type { StateMachine } from "../../node/state-machine.ts";
 import {
   configurationOf,
   type NodeId,
@@ -18,6 +19,8 @@ import {
   type RoleChange,
   withDefaults,
 } from "../../rules/index.ts";
+import { DiskStorage } from "../../storage/disk.ts";
+import { wholeState } from "../../storage/memory.ts";
 import type { ClusterMemory, Storage } from "../../storage/storage.ts";
 import { type Address, describeAddress, parseAddress } from "../../transport/address.ts";
 import { AddressError } from "../../transport/errors.ts";
@@ -149,7 +152,7 @@ export class KvServer {
       heartbeatMs: options.heartbeatMs ?? 100,
       storage: options.storage,
       transport: this.transport,
-      stateMachine: this.store,
+      stateMachine: options.storage instanceof DiskStorage ? this.store : capturedWhole(this.store),
       snapshotEveryEntries: options.snapshotEveryEntries ?? 100_000,
       observer: { turned: (_raft, { roleChange }) => this.#noteLeader(roleChange) },
     });
@@ -279,4 +282,16 @@ export class KvServer {
       if (!(error instanceof AddressError)) throw error;
     }
   }
+}
+
+/** Returns the store for a storage that may take a state only as one array, as those written for version 0.1 do. */
+function capturedWhole(store: KvStore): StateMachine<KvAnswer> {
+  return {
+    apply: (command, index) => store.apply(command, index),
+    restore: (state) => store.restore(state),
+    capture() {
+      const encode = store.capture();
+      return () => wholeState(encode());
+    },
+  };
 }
