@@ -44,9 +44,22 @@ export let isCompleted: (future: Future<unknown>) => boolean;
 /** Whether the call has thrown an error. */
 export let hasFailed: (future: Future<unknown>) => boolean;
 
+/**
+ * The name of a future in reports of waits. The runtime lists a wait queue for a while after its last use, and would
+ * keep the result alive if the queue referred to the future itself.
+ */
+class Label implements WaitedOn {
+  state: "pending" | "running" = "pending";
+
+  describe(): string {
+    return `<Future state=${this.state}>`;
+  }
+}
+
 /** The result of a call that may not have ended, or not even begun. */
 export class Future<T> implements WaitedOn {
-  readonly #waiting: WaitQueue = new WaitQueue("Future.result", this);
+  readonly #label: Label = new Label();
+  readonly #waiting: WaitQueue = new WaitQueue("Future.result", this.#label);
   #state: State = "pending";
   #result: T | undefined = undefined;
   /** The error of the call, wrapped in an object because it may be undefined. */
@@ -148,6 +161,7 @@ export class Future<T> implements WaitedOn {
   setRunningOrNotifyCancel(): boolean {
     if (this.#state === "pending") {
       this.#state = "running";
+      this.#label.state = "running";
       return true;
     }
     if (this.#state === "cancelled") {
