@@ -23,7 +23,7 @@ const COUNTS: Readonly<Record<string, (totals: Totals) => number>> = {
 
 export const TWO_BY_TWO =
   "The small Raft by idiom and language. The middle columns differ only in their idiom; each outer column differs " +
-  "from its neighbour only in its language.";
+  "from its neighbour in its language and runtime.";
 
 export interface Cells {
   readonly head: readonly string[];

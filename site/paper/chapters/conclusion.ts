@@ -134,6 +134,10 @@ function codeComplexity(facts: Facts): readonly Block[] {
     ...comparedCode(facts, "cognitive", "points of cognitive complexity").map((sentence) =>
       paragraph(`${sentence} (Counted.)`),
     ),
+    paragraph(
+      "Cognitive complexity counts a whole `switch` once, which favours one large `select`. Cyclomatic complexity " +
+        `counts every case and every function. ${comparedCode(facts, "cyclomatic", "points of it").join(" ")} (Counted.)`,
+    ),
     ...charts(
       "Cognitive complexity of each file, by SonarSource’s rules: each branch counts, and nested branches count more.",
       [

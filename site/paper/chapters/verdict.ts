@@ -14,7 +14,12 @@ const ANSWERS = [
 export function verdict(material: Material, facts: Facts): Block {
   const figures = [
     code(facts, "tokens", "code", "Tokens"),
-    code(facts, "cognitive", "complexity", "Cognitive complexity"),
+    code(
+      facts,
+      "cognitive",
+      "complexity",
+      "Cognitive complexity, in which a whole `switch` counts once",
+    ),
     speed(facts),
     places(material),
   ];

@@ -1,0 +1,41 @@
+/** Languages that are missing, old, only a placeholder, or cannot build a program. */
+
+import { chmodSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { builtWithGo, findPython, NO_GO, NO_PYTHON } from "../../bench/build.ts";
+import { folderWith } from "../temporary-folder.ts";
+
+afterEach(() => void vi.unstubAllEnvs());
+
+/** Leaves only these shell scripts on the PATH. */
+function install(scripts: Readonly<Record<string, string>>): void {
+  const files = Object.entries(scripts).map(([name, line]) => [name, `#!/bin/sh\n${line}\n`]);
+  const folder = folderWith(Object.fromEntries(files));
+  for (const name of Object.keys(scripts)) chmodSync(join(folder, name), 0o755);
+  vi.stubEnv("PATH", folder);
+}
+
+describe.skipIf(process.platform === "win32")("a toolchain", () => {
+  it.each([
+    [{}, NO_PYTHON],
+    [{ python3: "exit 49" }, NO_PYTHON],
+    [{ python3: "echo Python 3.8.10" }, NO_PYTHON],
+    [
+      { python3: "exit 49", python: "echo Python 3.12.1" },
+      { command: ["python", "-B", "a.py"], version: "3.12.1" },
+    ],
+  ])("of Python with %j is %j", async (scripts, expected) => {
+    install(scripts);
+    expect(await findPython("a.py")).toEqual(expected);
+  });
+
+  it.each([
+    [{}, NO_GO],
+    [{ go: "echo go version go1.18.1 linux/amd64" }, NO_GO],
+    [{ go: "echo go version go1.26.0 linux/amd64" }, { kind: "failed", reason: "syntax error" }],
+  ])("of Go with %j and a build that fails is %j", async (scripts, expected) => {
+    install(scripts);
+    expect(await builtWithGo(() => Promise.reject(new Error("syntax error")))).toEqual(expected);
+  });
+});
