@@ -141,13 +141,12 @@ export function pump<T>(
     const iterator = (from as AsyncIterable<T>)[Symbol.asyncIterator]();
     return { next: () => iterator.next(), stop: () => iterator.return?.() };
   });
+  const pass = (step: IteratorResult<T, unknown>) =>
+    step.done === true ? feed.end() : feed.send(step.value);
   go(async function pumping() {
     try {
-      while (!feed.ended) {
-        const step = await feed.origin.next();
-        if (step.done === true) feed.end();
-        else await feed.send(step.value);
-      }
+      // No variable holds the value, which would stay alive while the origin is quiet.
+      while (!feed.ended) await Promise.resolve(feed.origin.next()).then(pass);
     } catch (error) {
       feed.fail(error);
     }

@@ -3,6 +3,7 @@
 import { recv } from "../csp/operations.ts";
 import { selectOperation as select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
+import type { Parked } from "../runtime/operation.ts";
 import { checkDuration } from "../time/duration.ts";
 import { newTimer } from "../time/timer.ts";
 import { Cancellation } from "./cancelling.ts";
@@ -31,20 +32,23 @@ export function batch<T>(
   const inputs = [readerOf("batch", values)];
   return new Stream<T[]>(inputs, new Cancellation(cancel), function* batching(out, ctx) {
     const timer = newTimer(Number.POSITIVE_INFINITY);
-    let open = true;
     let collected: T[] = [];
-    try {
-      while (open) {
+    // One batch in a generator of its own, so that nothing keeps its values alive while the next is waited for.
+    function* emitNext(): Generator<Parked, boolean, unknown> {
+      let open = true;
+      while (open && collected.length < size) {
         const event = yield* select({ value: recv(values), due: recv(timer.c) }, ctx);
-        if (event.case === "value") {
-          open = event.ok;
-          if (event.ok && collected.push(event.value) === 1) timer.reset(maxWaitMs);
-          if (event.ok && collected.length < size) continue;
-        }
-        timer.stop();
-        if (collected.length > 0) yield* out.emit(collected);
-        collected = [];
+        if (event.case === "due") break;
+        open = event.ok;
+        if (event.ok && collected.push(event.value) === 1) timer.reset(maxWaitMs);
       }
+      timer.stop();
+      if (collected.length > 0) yield* out.emit(collected);
+      collected = [];
+      return open;
+    }
+    try {
+      while (yield* emitNext());
     } catch (error) {
       out.fail(error);
       if (collected.length > 0) yield* out.emit(collected);

@@ -2,28 +2,28 @@
  * One run of `map` or `mapUnordered`.
  *
  * Invariants:
- * - At most `limit` calls are in progress. Each worker is a goroutine that makes one call at a time; another worker
- *   is started when all are busy.
- * - One worker reads the source at a time, so calls are numbered in the order of the source.
+ * - One goroutine reads the source and starts the calls, in order, at most `limit` at a time. The call of a generator
+ *   function runs as a goroutine of its own.
  * - In order, at most `2 * limit` values are between the source and the receiver, or any number if all results are
  *   awaited at once.
  * - The first error cancels the calls. The run ends once they have ended and the finished results are delivered.
  */
 
 import type { Context } from "../context/index.ts";
+import type { Received } from "../csp/directions.ts";
 import { signalOf } from "../runtime/cancel.ts";
-import type { Parked } from "../runtime/operation.ts";
+import { isThenable } from "../runtime/goroutine.ts";
+import { operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
+import { afterMicrotasks } from "../runtime/platform.ts";
+import { park, ready } from "../runtime/scheduler.ts";
+import { simulated } from "../runtime/turn.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
-import { stepsOf } from "../sync/call.ts";
-import { goWithCompletion } from "../sync/completion.ts";
-import { Mutex } from "../sync/mutex.ts";
-import { lock, wait } from "../sync/operations.ts";
-import { WaitGroup } from "../sync/wait-group.ts";
+import { isSteps } from "../sync/call.ts";
+import { type Completion, goWithCompletion } from "../sync/completion.ts";
 import { type CallContext, CallContexts } from "./call-context.ts";
 import { MapError } from "./errors.ts";
-import { PromiseWait } from "./promise-wait.ts";
-import { Results, SKIPPED } from "./results.ts";
+import { type Entry, Results, SKIPPED } from "./results.ts";
 import type { Reader } from "./source.ts";
 import { counted, type Output } from "./stream.ts";
 
@@ -36,31 +36,47 @@ export interface Plan<T> {
   readonly stopOnError: boolean;
 }
 
-// Goroutines wait here for thenables that are no promises.
-const called = new WaitQueue("map", { describe: () => "" });
+/** The state of a call in progress. It serves one call after another. */
+interface Lane<T, R> extends Completion {
+  value: T | undefined;
+  ctx: CallContext | null;
+  /** The place of an ordered result: in `#results`, or in `#collected`. */
+  entry: Entry<R> | null;
+  index: number;
+}
 
 export class Mapping<T, R> {
   readonly #plan: Plan<T>;
   readonly #out: Output<R>;
   readonly #contexts: CallContexts;
+  /** A context costs more than a call, so a function that declares only the value gets the common one. */
+  readonly #takesContext: boolean;
   /** Null if all results are awaited at once; `#collected` has them then. */
   readonly #results: Results<R> | null;
   readonly #collected: (R | typeof SKIPPED)[] = [];
-  readonly #reading = new Mutex();
-  readonly #running = new WaitGroup();
-  /** For each worker, the context of its call, which nothing else may be keeping alive. */
-  readonly #workers: (CallContext | null)[] = [];
+  /** All lanes. Nothing else may be keeping the contexts of their calls alive. */
+  readonly #lanes: Lane<T, R>[] = [];
+  readonly #free: Lane<T, R>[] = [];
   readonly #errors: unknown[] = [];
   readonly #failedValues: T[] = [];
-  #sourceFailure: { readonly cause: unknown } | undefined;
-  #idle = 0;
+  readonly #waiting = new WaitQueue("map", { describe: () => `${this.#calls} calls` });
+  #isWakeDue = false;
+  #calls = 0;
+  /** False once no further call will begin. */
+  #isReading = true;
+
+  /** Waits until a call ends or a result is taken. */
+  readonly #change = operation<void>((g) => {
+    park(g, this.#waiting);
+    return false;
+  });
 
   constructor(plan: Plan<T>, out: Output<R>) {
     this.#plan = plan;
     this.#out = out;
     this.#contexts = new CallContexts(out.parent);
-    const places = plan.isOrdered ? 2 * plan.limit : plan.limit;
-    this.#results = out.all === null ? new Results(out.channel, places) : null;
+    this.#takesContext = plan.fn.length !== 1;
+    this.#results = out.all === null ? new Results(out.channel, () => this.#wake()) : null;
   }
 
   /** Runs until the results are delivered, or `ctx` ends. */
@@ -68,92 +84,144 @@ export class Mapping<T, R> {
     const signal = signalOf(ctx);
     if (signal.aborted) throw signal.reason;
     const stop = () => {
-      this.#out.fail(signal.reason);
       this.#results?.discard();
-      this.#contexts.cancel();
+      this.#fail(signal.reason);
     };
     signal.addEventListener("abort", stop);
-    this.#startWorker();
-    yield* wait(this.#running);
-    if (this.#results !== null) yield* this.#results.delivered;
+    let ofSource: ErrorOptions | undefined;
+    try {
+      while (this.#isReading) {
+        if (!this.#hasRoom) yield* this.#change;
+        else if (this.#tryNext()) yield* counted;
+        else yield* this.#next();
+      }
+    } catch (error) {
+      this.#isReading = false;
+      if (this.#plan.stopOnError) this.#fail(error);
+      else ofSource = { cause: error };
+    }
+    while (this.#calls > 0 || this.#results?.length) yield* this.#change;
     signal.removeEventListener("abort", stop);
     const all = this.#out.all ?? [];
     for (const result of this.#collected) if (result !== SKIPPED) all.push(result);
-    if (this.#errors.length === 0 && this.#sourceFailure === undefined) return;
-    throw new MapError(this.#errors, this.#failedValues, all, this.#sourceFailure);
+    if (this.#errors.length > 0 || ofSource !== undefined)
+      throw new MapError(this.#errors, this.#failedValues, all, ofSource);
   }
 
-  #startWorker(): void {
-    const worker = this.#workers.push(null) - 1;
-    this.#idle++;
-    this.#running.add(1);
-    const work = () => this.#work(worker);
-    goWithCompletion(work, [], {
-      returned: () => this.#running.done(),
+  get #hasRoom(): boolean {
+    const { limit, isOrdered } = this.#plan;
+    const entries = this.#results?.length ?? 0;
+    return isOrdered ? this.#calls < limit && entries < 2 * limit : this.#calls + entries < limit;
+  }
+
+  // For a receiver that takes results as fast as they come, one wake-up per result would cost more than the calls. So
+  // while it has enough left, the next calls begin only once the promise jobs have run.
+  #wake(): void {
+    if (this.#waiting.empty || (this.#isReading && !this.#hasRoom)) return;
+    const hasEnough =
+      this.#isReading && !simulated && (this.#results?.length ?? 0) > this.#plan.limit / 2;
+    if (!hasEnough) this.#waiting.drain(ready);
+    else if (!this.#isWakeDue) {
+      this.#isWakeDue = true;
+      afterMicrotasks(this.#wakeLate);
+    }
+  }
+
+  readonly #wakeLate = (): void => {
+    this.#isWakeDue = false;
+    this.#waiting.drain(ready);
+  };
+
+  // These two keep the values out of `run`, where the last one would stay alive while the source is quiet.
+  #tryNext(): boolean {
+    const next = this.#plan.reader.tryNext(this.#contexts.all);
+    if (next !== undefined) this.#call(next);
+    return next !== undefined;
+  }
+
+  *#next(): Generator<Parked, void, unknown> {
+    this.#call(yield* this.#plan.reader.next(this.#contexts.all));
+  }
+
+  #call({ value, ok }: Received<T>): void {
+    if (!ok) {
+      this.#isReading = false;
+      return;
+    }
+    const { fn, isOrdered } = this.#plan;
+    const lane = this.#free.pop() ?? this.#newLane();
+    this.#calls++;
+    lane.value = value;
+    if (this.#takesContext) lane.ctx ??= this.#contexts.create();
+    if (isOrdered && this.#results !== null) lane.entry = this.#results.add();
+    else if (isOrdered) lane.index = this.#collected.push(SKIPPED) - 1;
+    try {
+      follow(fn(value, lane.ctx ?? this.#contexts.all), lane);
+    } catch (error) {
+      lane.threw(error);
+    }
+  }
+
+  #newLane(): Lane<T, R> {
+    const lane: Lane<T, R> = {
+      value: undefined,
+      ctx: null,
+      entry: null,
+      index: -1,
+      returned: (result) => this.#end(lane, result as R),
       threw: (error) => {
-        this.#fail(error);
-        this.#running.done();
+        if (error !== GOEXIT) this.#callFailed(lane.value as T, error);
+        this.#end(lane, SKIPPED);
       },
-    });
+    };
+    this.#lanes.push(lane);
+    return lane;
+  }
+
+  #end(lane: Lane<T, R>, result: R | typeof SKIPPED): void {
+    // The next call reuses the context, unless this result may depend on it.
+    const needed = lane.ctx?.isNeededBy(result) ? lane.ctx : null;
+    if (needed !== null) lane.ctx = null;
+    if (this.#results !== null)
+      this.#results.settle(lane.entry ?? this.#results.add(), result, needed);
+    else if (lane.index >= 0) this.#collected[lane.index] = result;
+    else this.#collected.push(result);
+    lane.value = undefined;
+    lane.entry = null;
+    this.#free.push(lane);
+    this.#calls--;
+    this.#wake();
+  }
+
+  #callFailed(value: T, error: unknown): void {
+    if (this.#plan.stopOnError) {
+      this.#fail(error);
+      return;
+    }
+    this.#errors.push(error);
+    this.#failedValues.push(value);
   }
 
   #fail(error: unknown): void {
-    if (!this.#plan.stopOnError && this.#contexts.all.err() === undefined) {
-      // Only the source can have failed, while this worker was reading it.
-      this.#sourceFailure = { cause: error };
-      this.#reading.unlock();
-      this.#results?.dismissWorkers();
-      return;
-    }
+    this.#isReading = false;
     this.#out.fail(error);
     this.#results?.seal();
     this.#contexts.cancel(error);
+    this.#wake();
   }
+}
 
-  *#work(worker: number): Generator<Parked, void, unknown> {
-    const { reader, fn, limit, isOrdered } = this.#plan;
-    const [results, reading, ctx] = [this.#results, this.#reading, this.#contexts.all];
-    const takesContext = fn.length !== 1;
-    const promised = new PromiseWait("map");
-    for (;;) {
-      if (results?.tryReserve() === false) yield* results.reserve;
-      if (!reading.tryLock()) yield* lock(reading, ctx);
-      if (this.#sourceFailure !== undefined) return reading.unlock();
-      const next = reader.tryNext(ctx) ?? (yield* reader.next(ctx));
-      reading.unlock();
-      if (!next.ok) return results?.dismissWorkers();
-      const entry = isOrdered ? results?.add() : undefined;
-      const index = isOrdered && results === null ? this.#collected.push(SKIPPED) - 1 : undefined;
-      if (--this.#idle === 0 && this.#workers.length < limit) this.#startWorker();
-      // A context costs more than a call, so a function that declares only the value gets the common one.
-      const own = takesContext ? (this.#workers[worker] ??= this.#contexts.create()) : null;
-      let result: R | typeof SKIPPED;
-      let hasWaited = false;
-      try {
-        const returned = fn(next.value, own ?? ctx);
-        const steps =
-          returned instanceof Promise ? promised.for(returned) : stepsOf(returned, called);
-        result = (steps === null ? returned : yield* steps) as R;
-        hasWaited = returned instanceof Promise;
-      } catch (error) {
-        result = this.#skip(next.value, error);
-      }
-      // The next call reuses the context, unless this result may depend on it.
-      const isNeeded = own?.isNeededBy(result) === true;
-      if (isNeeded) this.#workers[worker] = null;
-      if (results === null) this.#collected[index ?? this.#collected.length] = result;
-      else results.settle(entry ?? results.add(), result, isNeeded ? own : null);
-      this.#idle++;
-      if (!hasWaited) yield* counted;
-    }
-  }
-
-  /** Records the error of a call, or throws it if it ends the run. */
-  #skip(value: T, error: unknown): typeof SKIPPED {
-    if (error === GOEXIT) return SKIPPED;
-    if (this.#plan.stopOnError) throw error;
-    this.#errors.push(error);
-    this.#failedValues.push(value);
-    return SKIPPED;
-  }
+/** Reports the outcome of a call that has returned a promise, a generator or its result. */
+function follow(returned: unknown, to: Completion): void {
+  if (typeof returned !== "object" || returned === null) to.returned(returned);
+  else if (isThenable(returned)) Promise.resolve(returned).then(to.returned, to.threw);
+  else if (isSteps(returned))
+    goWithCompletion(
+      function mapper() {
+        return returned;
+      },
+      [],
+      to,
+    );
+  else to.returned(returned);
 }

@@ -4,7 +4,7 @@ import type { Cancel } from "../runtime/cancel.ts";
 import { withContext } from "../sync/errgroup.ts";
 import { wait } from "../sync/operations.ts";
 import { Cancellation } from "./cancelling.ts";
-import { readerOf, type Source } from "./source.ts";
+import { passOn, readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 
 /**
@@ -21,8 +21,7 @@ export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<
     for (const reader of readers) {
       group.tryGo(function* forward() {
         try {
-          for (let v = yield* reader.next(ctx); v.ok; v = yield* reader.next(ctx))
-            yield* out.emit(v.value);
+          while (yield* passOn(reader, out, ctx));
         } catch (error) {
           out.fail(error);
           throw error;

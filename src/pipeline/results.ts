@@ -3,15 +3,13 @@
  *
  * Invariants:
  * - Results are delivered in the order of their entries.
- * - At most `limit` places are taken, by calls in progress and by results that were not received.
  * - The first entry, once it has its result, waits in the channel as a sender. No goroutine runs to deliver it.
  */
 
 import type { Channel } from "../csp/chan.ts";
 import { Fifo } from "../runtime/fifo.ts";
-import { type Operation, operation } from "../runtime/operation.ts";
-import { park, ready } from "../runtime/scheduler.ts";
-import { CALL, Waiter, WaitQueue } from "../runtime/waiter.ts";
+import { park } from "../runtime/scheduler.ts";
+import { CALL, Waiter } from "../runtime/waiter.ts";
 import type { CallContext } from "./call-context.ts";
 
 /** The result of a call that has none to deliver. */
@@ -25,47 +23,27 @@ export interface Entry<T> {
   ctx: CallContext | null;
 }
 
-const inside = { describe: () => "" };
-
 export class Results<T> {
   readonly #channel: Channel<T>;
   readonly #entries = new Fifo<Entry<T>>();
-  /** Workers that wait for a place. */
-  readonly #workers = new WaitQueue("map (results not taken)", inside);
-  /** The producer, after the last call. */
-  readonly #producer = new WaitQueue("map (results not taken)", inside);
+  readonly #onRoom: () => void;
   readonly #sender = new Waiter(CALL, () => {
     this.#shift();
     this.#deliver();
   });
-  #places: number;
   #isSealed = false;
 
-  constructor(channel: Channel<T>, limit: number) {
+  /** @param onRoom called when an entry has left. */
+  constructor(channel: Channel<T>, onRoom: () => void) {
     this.#channel = channel;
-    this.#places = limit;
+    this.#onRoom = onRoom;
   }
 
-  /** Takes a place if one is free. Returns whether it did. */
-  tryReserve(): boolean {
-    if (this.#places === 0) return false;
-    this.#places--;
-    return true;
+  /** The number of entries. */
+  get length(): number {
+    return this.#entries.length;
   }
 
-  /** Waits for a place, and takes it. */
-  readonly reserve: Operation<void> = operation((g) => {
-    park(g, this.#workers);
-    return false;
-  });
-
-  /** Lets all workers go on, since no further call will begin. */
-  dismissWorkers(): void {
-    this.#places = Number.POSITIVE_INFINITY;
-    this.#workers.drain(ready);
-  }
-
-  /** Adds an entry, for which a place was taken. */
   add(): Entry<T> {
     const entry: Entry<T> = { result: PENDING, ctx: null };
     if (!this.#isSealed) this.#entries.push(entry);
@@ -87,7 +65,6 @@ export class Results<T> {
       entry.ctx?.handOver();
       this.#entries.push(entry);
     }
-    this.dismissWorkers();
   }
 
   /** Drops all results, since nobody wants them. */
@@ -96,15 +73,7 @@ export class Results<T> {
     this.#sender.queue?.remove(this.#sender);
     this.#sender.value = undefined;
     this.seal();
-    this.#producer.drain(ready);
   }
-
-  /** Waits until all results were received or dropped. */
-  readonly delivered: Operation<void> = operation((g) => {
-    if (this.#entries.length === 0) return true;
-    park(g, this.#producer);
-    return false;
-  });
 
   #deliver(): void {
     for (let first = this.#entries.at(0); first !== undefined; first = this.#entries.at(0)) {
@@ -117,13 +86,10 @@ export class Results<T> {
       }
       this.#shift();
     }
-    this.#producer.drain(ready);
   }
 
   #shift(): void {
     this.#entries.shift()?.ctx?.handOver();
-    const worker = this.#workers.shift();
-    if (worker === null) this.#places++;
-    else ready(worker);
+    this.#onRoom();
   }
 }

@@ -10,6 +10,7 @@
  */
 
 import type { Context } from "../context/index.ts";
+import { parkUntilSettled } from "../csp/awaiting.ts";
 import { isChannel } from "../csp/chan.ts";
 import type { Received, RecvChan } from "../csp/directions.ts";
 import { isForeign } from "../csp/foreign.ts";
@@ -18,10 +19,10 @@ import { cancellable } from "../runtime/cancel.ts";
 import { isThenable } from "../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { streamOpener } from "../runtime/stream-iterator.ts";
+import { WaitQueue } from "../runtime/waiter.ts";
 import { Cancellation } from "./cancelling.ts";
 import { SourceError } from "./errors.ts";
-import { PromiseWait } from "./promise-wait.ts";
-import { type Input, Stream } from "./stream.ts";
+import { type Input, type Output, Stream } from "./stream.ts";
 
 /** The input of a stream: a channel, another stream, an array, any iterable or async iterable. */
 export type Source<T> = Iterable<T | PromiseLike<T>> | AsyncIterable<T>;
@@ -61,9 +62,19 @@ export function channelOf<T>(word: string, source: Source<T>): RecvChan<T> {
   if (isReceived<T>(source)) return source;
   const reader = readerOf(word, source);
   return new Stream<T>([reader], new Cancellation(), function* read(out, ctx) {
-    for (let v = yield* reader.next(ctx); v.ok; v = yield* reader.next(ctx))
-      yield* out.emit(v.value);
+    while (yield* passOn(reader, out, ctx));
   });
+}
+
+/** Emits the next value; false if there is none. A loop with the value in a variable would keep it while it waits. */
+export function* passOn<T>(
+  reader: Reader<T>,
+  out: Output<T>,
+  ctx: Context,
+): Generator<Parked, boolean, unknown> {
+  const next = reader.tryNext(ctx) ?? (yield* reader.next(ctx));
+  if (next.ok) yield* out.emit(next.value);
+  return next.ok;
 }
 
 function isReceived<T>(source: Source<T>): source is RecvChan<T> {
@@ -109,7 +120,7 @@ const END: Received<never> = { value: undefined, ok: false };
 class IteratorReader<T> implements Reader<T> {
   readonly #iterate: () => AnyIterator<T>;
   readonly #holdsResources: boolean;
-  readonly #waiting = new PromiseWait("await");
+  readonly #waiting = new WaitQueue("await", { describe: () => "" });
   #iterator: AnyIterator<T> | null = null;
   /** The promise of a pending `next()`; when the reader is closed, one that was abandoned. */
   #answer: PromiseLike<Step<T>> | null = null;
@@ -157,9 +168,14 @@ class IteratorReader<T> implements Reader<T> {
     return { value: yield* this.#await(promised, ctx), ok: true };
   }
 
+  // One queue serves all waits, since nothing is read after one was cancelled.
   #await<V>(promise: PromiseLike<V>, ctx: Context): Operation<V> {
-    const settled = this.#waiting.for(promise);
-    return operation(cancellable((g) => settled.perform(g), ctx));
+    if (ctx.err() !== undefined) promise.then(undefined, () => {});
+    const perform = cancellable((g) => {
+      parkUntilSettled(g, this.#waiting, promise);
+      return false;
+    }, ctx);
+    return operation(perform);
   }
 
   #take({ value, done }: Step<T>): Received<T> | undefined {

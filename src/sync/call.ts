@@ -46,7 +46,7 @@ export function* callSteps(
  * Returns the steps by which a generator goroutine waits for the result of a call that returned `returned`.
  * Returns null if `returned` is the result itself.
  */
-export function stepsOf(
+function stepsOf(
   returned: unknown,
   queue: WaitQueue,
 ): Operation<unknown> | Generator<Parked, unknown, unknown> | null {
@@ -61,7 +61,7 @@ export function stepsOf(
 }
 
 /** True for a generator. Other iterators, such as that of `text.matchAll`, are results. */
-function isSteps(value: object): value is Generator<Parked, unknown, unknown> {
+export function isSteps(value: object): value is Generator<Parked, unknown, unknown> {
   return isGenerator(value) && "throw" in value;
 }
 
