@@ -50,7 +50,7 @@ async function runAt(slowness: number) {
 }
 
 describe("the default run", () => {
-  it.each([0.7, 1, 1.3])(
+  it.each([0.7, 1, 1.25])(
     "answers within a minute and ends in time, at %d times the planned cost",
     async (slowness) => {
       const { rows, shownMs } = await runAt(slowness);

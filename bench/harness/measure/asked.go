@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// Asked is a workload and its size, an argument in the format of bench/harness/asked.ts: spawn=20000, or ping-pong>=80 if
-// the program may increase the size until a run is long enough. Programs have no default sizes.
+// Asked is a workload and its size, an argument in the format of bench/harness/asked.ts: spawn=20000, or
+// ping-pong>=80 if the program may increase the size until a run is long enough.
+// Programs have no default sizes.
 type Asked struct {
 	Name    string
 	Size    int

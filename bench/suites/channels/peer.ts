@@ -1,8 +1,8 @@
 /**
  * A peer: the programs of a library, one for each workload, or the reason why there is none.
  *
- * Invariants: a peer has an entry for every workload that it takes part in, so none is omitted silently; each run of a program
- * creates new channels and returns the answer that workload.ts expects.
+ * Invariants: a peer has an entry for every workload of its rows, so none is omitted silently; each run of a
+ * program creates new channels and returns the answer that workload.ts expects.
  */
 
 import { type Cannot, cannot, type ParkProgram, type Program } from "../../harness/program.ts";

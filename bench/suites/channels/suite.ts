@@ -59,8 +59,8 @@ export const channelsSuite: Suite = {
     "ping-pong": { roundMs: 4_000, weight: 4 },
     "stream-128": { roundMs: 3_800, weight: 2 },
     "select-2": { roundMs: 2_800, weight: 2 },
-    spawn: { roundMs: 1_800, weight: 1 },
-    memory: { roundMs: 1_200, weight: 1 },
+    spawn: { roundMs: 2_600, weight: 1 },
+    memory: { roundMs: 1_800, weight: 1 },
   },
   rows: WORKLOAD_NAMES,
   async prepare(_rows, signal) {
@@ -95,7 +95,7 @@ function takesPart({ name: peer }: SubjectPlan, name: WorkloadName): boolean {
   return WITH_USES.includes(peer) || !USE_NAMES.some((use) => use === name);
 }
 
-/** A brief run has the slowest peers in ping-pong only, and each library of locks only where it has a program. */
+/** A brief run has the slowest peers in few rows, and skips most that would only say that they have no program. */
 function isUsual(
   { subject: { name: peer }, style }: RosterEntry,
   name: WorkloadName,
@@ -105,6 +105,7 @@ function isUsual(
   if (style !== "usual" || effort !== "brief") return style === "usual";
   if (peer === "async-mutex") return name.startsWith("mutex");
   if (peer === "p-limit") return name.startsWith("mutex") || name === "spawn";
+  if (["thi-ng-csp", "medium", "csp-ts"].includes(peer)) return name !== "spawn";
   if (peer === "effect") return name === "ping-pong" || name === "spawn";
   return name === "ping-pong" || (peer !== "js-csp" && peer !== "python");
 }

@@ -19,6 +19,7 @@ const MANIFEST = fileURLToPath(import.meta.resolve("goroutine-kit/package.json")
 
 export class ProcessesCluster implements Cluster {
   readonly settings: ClusterSettings;
+  readonly engines: number = 0;
   readonly #clients: Clients;
   #processes: ChildProcess[] = [];
   /** Has one client once the cluster has started. */

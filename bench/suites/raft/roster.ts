@@ -6,8 +6,12 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { onOneCore, onOneCoreOnceWarm, type Start } from "../../../src/cli/compare/processes/one-core.ts";
-import { type Flags, withFlags } from "../../../src/cli/compare/raft/ask.ts";
+import {
+  onOneCore,
+  onOneCoreOnceWarm,
+  type Start,
+} from "../../../src/cli/compare/processes/one-core.ts";
+import { type Flags, warmSooner, withFlags } from "../../../src/cli/compare/raft/ask.ts";
 import type { Idiom, Substrate } from "../../../src/cli/compare/raft/cluster.ts";
 import type { Question } from "../../../src/cli/compare/raft/rows.ts";
 import { twin } from "../../../src/cli/compare/raft/twins.ts";
@@ -151,13 +155,17 @@ export function startOf({ name }: SubjectPlan, flags: Flags, question: Question)
   if ("kind" in start) return start;
   // The others have one kind of storage, and draw their own timeouts.
   const { storage: _storage, folder: _folder, seed: _seed, ...common } = flags;
-  return withFlags(start, entry.side === "ours" ? flags : common);
+  return withFlags(start, entry.side === "ours" ? flags : warmSooner(common));
 }
 
 /** Builds the programs of those subjects whose libraries are installed. */
-export async function buildLibraries(subjects: readonly SubjectPlan[], signal: AbortSignal): Promise<void> {
+export async function buildLibraries(
+  subjects: readonly SubjectPlan[],
+  signal: AbortSignal,
+): Promise<void> {
   const entries = ROSTER.filter((entry) => subjects.some(({ name }) => name === entry.name));
-  for (const go of new Set(entries.flatMap(({ needs }) => needs ?? []))) programs.set(go, await build(go, signal));
+  for (const go of new Set(entries.flatMap(({ needs }) => needs ?? [])))
+    programs.set(go, await build(go, signal));
 }
 
 async function build(go: GoLibrary, signal: AbortSignal): Promise<Toolchain | Unavailable> {
@@ -177,7 +185,8 @@ async function build(go: GoLibrary, signal: AbortSignal): Promise<Toolchain | Un
 /** A GOPATH records no versions, so they come from the package manager or from git. */
 async function versionOf(go: GoLibrary, path: string): Promise<string | undefined> {
   if (go === ETCD_SERVER) return /\d\S*/.exec((await outputOf("etcd", ["--version"])) ?? "")?.[0];
-  if (path === DEBIAN_GOPATH) return (await outputOf("dpkg-query", ["--show", go.packageName]))?.split("\t")[1];
+  if (path === DEBIAN_GOPATH)
+    return (await outputOf("dpkg-query", ["--show", go.packageName]))?.split("\t")[1];
   return outputOf("git", ["-C", join(path, "src", go.folder), "describe", "--tags", "--always"]);
 }
 

@@ -20,17 +20,20 @@ export const raftSuite: Suite = {
   title: "Raft, with goroutines and with threads",
   setting: settingOf(USUAL),
   brief: {
-    "commit-throughput": { roundMs: 4_000, weight: 12 },
-    "commit-throughput-few": { roundMs: 4_000, weight: 6 },
-    "commit-throughput-disk": { roundMs: 3_000, weight: 4 },
-    "commit-throughput-workers": { roundMs: 4_000, weight: 5 },
-    "commit-latency": { roundMs: 4_000, weight: 5 },
+    "commit-throughput": { roundMs: 4_500, weight: 16 },
+    "commit-throughput-few": { roundMs: 4_500, weight: 6 },
+    "commit-throughput-disk": { roundMs: 4_000, weight: 4 },
+    "commit-throughput-workers": { roundMs: 6_500, weight: 5 },
+    "commit-latency": { roundMs: 4_500, weight: 5 },
     failover: { roundMs: 1_300, weight: 1 },
   },
   rows: ROWS.map(({ plan }) => plan.name),
   async prepare(rows, signal) {
     await buildPrograms();
-    await buildLibraries(rows.flatMap(({ subjects }) => subjects), signal);
+    await buildLibraries(
+      rows.flatMap(({ subjects }) => subjects),
+      signal,
+    );
   },
   plan: (effort, styles) => rowsOf(effort, styles).map(({ plan }) => plan),
   measure: (effort) => measure({ effort, scratch: BENCH_DIST, startOf }),
@@ -40,15 +43,28 @@ export const raftSuite: Suite = {
 function measure(clusters: Clusters): MeasureRound {
   return async (row, subjects, signal) => {
     const { question } = ROWS.find(({ plan }) => plan.name === row.name) as RaftRow;
-    const sampled = (sample: number): Outcome => ({ kind: "measured", samples: [sample], work: [workOf("nodes", question.nodes)] });
+    const sampled = (sample: number): Outcome => ({
+      kind: "measured",
+      samples: [sample],
+      work: [workOf("nodes", question.nodes)],
+    });
     if (question.measure === "memory")
-      return ask(question, subjects, ({ bytesANode }: MemoryLine) => sampled(bytesANode), clusters, signal);
-    if (question.measure !== "stable") return measureClusters(ROWS, clusters)(row, subjects, signal);
+      return ask(
+        question,
+        subjects,
+        ({ bytesANode }: MemoryLine) => sampled(bytesANode),
+        clusters,
+        signal,
+      );
+    if (question.measure !== "stable")
+      return measureClusters(ROWS, clusters)(row, subjects, signal);
     const outcomes: Outcome[] = [];
     for (const subject of subjects) {
       const isStable = async (nodes: number): Promise<Outcome> => {
         const judge = ({ stable }: { stable: boolean }): Outcome => sampled(stable ? 1 : 0);
-        return (await ask({ ...question, nodes }, [subject], judge, clusters, signal))[0] as Outcome;
+        return (
+          await ask({ ...question, nodes }, [subject], judge, clusters, signal)
+        )[0] as Outcome;
       };
       outcomes.push(await largestStable(isStable));
     }

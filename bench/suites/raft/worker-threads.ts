@@ -36,12 +36,14 @@ class RemoteNode {
 
 export class WorkerThreadsCluster implements Cluster {
   readonly settings: ClusterSettings;
+  readonly engines: number;
   #sequences: readonly number[];
   #nodes: RemoteNode[] = [];
   #leader: RemoteNode | null = null;
 
   constructor(settings: ClusterSettings) {
     this.settings = settings;
+    this.engines = settings.nodes;
     this.#sequences = new Array<number>(settings.clients).fill(0);
   }
 

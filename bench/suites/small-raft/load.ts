@@ -5,13 +5,15 @@
 
 import { parseArgs } from "node:util";
 import { turn } from "../../../src/cli/compare/processes/turn.ts";
-import { STEADY_PARTS, warmUp } from "../../../src/cli/compare/processes/warm-up.ts";
+import { cpuStopwatch, STEADY_PARTS, warmUp } from "../../../src/cli/compare/processes/warm-up.ts";
 import { quantilesOf } from "../../../src/cli/compare/raft/load.ts";
 import { WaitGroup } from "../../../src/index.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
 import { compileCluster, sourceOf } from "./program.ts";
 
 const TURNS = 5;
+/** The least processor time of a warm-up, in which V8 can compile the program. */
+const WARM_CPU_MS = 800;
 
 const { values } = parseArgs({
   options: {
@@ -71,13 +73,17 @@ async function timeMs(work: () => Promise<unknown>): Promise<number> {
 }
 
 async function measureCommits(): Promise<object> {
-  await warmUp(async () => {
-    const taken: number[] = [];
-    return (
-      (await timeMs(() => load(Number(values["warm-ms"]) / (STEADY_PARTS + 1), taken))) /
-      taken.length
-    );
-  });
+  const cpuMs = cpuStopwatch();
+  await warmUp(
+    async () => {
+      const taken: number[] = [];
+      return (
+        (await timeMs(() => load(Number(values["warm-ms"]) / (STEADY_PARTS + 1), taken))) /
+        taken.length
+      );
+    },
+    () => cpuMs() < WARM_CPU_MS,
+  );
   const latencies: number[] = [];
   let [ms, counted] = [0, 0];
   for (let i = 0; i < TURNS; i++) {

@@ -10,7 +10,12 @@ import {
   onOneCoreOnceWarm,
   type Start,
 } from "../../../src/cli/compare/processes/one-core.ts";
-import { type Flags, measureClusters, withFlags } from "../../../src/cli/compare/raft/ask.ts";
+import {
+  type Flags,
+  measureClusters,
+  warmSooner,
+  withFlags,
+} from "../../../src/cli/compare/raft/ask.ts";
 import {
   failover,
   latency,
@@ -87,8 +92,8 @@ export const smallRaftSuite: Suite = {
     "The four programs of examples/27-raft: three nodes in one process, with no disk, network or batching. " +
     "Failover is mostly a random timeout of 150 to 300 ms, which each program draws by itself, so it has no winner.",
   brief: {
-    "commit-throughput": { roundMs: 5_000, weight: 3 },
-    "commit-latency": { roundMs: 5_000, weight: 2 },
+    "commit-throughput": { roundMs: 4_500, weight: 3 },
+    "commit-latency": { roundMs: 4_500, weight: 2 },
     failover: { roundMs: 2_200, weight: 1 },
   },
   rows: ROWS.map(({ plan }) => plan.name),
@@ -109,7 +114,10 @@ function startOf({ name }: SubjectPlan, all: Flags): Start | Unavailable {
   if (name === "go" || name === "python") {
     const program = languages[name];
     if ("kind" in program) return program;
-    return withFlags(onOneCore({ command: program.command, env: { GOMAXPROCS: "1" } }), flags);
+    return withFlags(
+      onOneCore({ command: program.command, env: { GOMAXPROCS: "1" } }),
+      warmSooner(flags),
+    );
   }
   const command = [...NODE, join(BUILT_SUITES, "small-raft", "load.js")];
   return withFlags(onOneCoreOnceWarm({ command, env: {} }), { ...flags, idiom: name, root: ROOT });

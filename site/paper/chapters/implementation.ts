@@ -1,4 +1,4 @@
-/** The chapter on the implementation: the small Raft in Go and in Python, each beside TypeScript, and the differences. */
+/** The chapter on the implementation: the small Raft in Go and in Python, and the differences. */
 
 import { TWO_BY_TWO, twoByTwo } from "../../../bench/report/two-by-two.ts";
 import {

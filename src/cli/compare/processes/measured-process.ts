@@ -66,7 +66,8 @@ class MeasuredProcess<Line> {
   ) {
     this.#timeoutMs = timeoutMs;
     this.#child = spawn(command, args, {
-      env: { ...process.env, ...env, ...IN_TURN },
+      // Node would parse these certificates at every start, and no measured process uses TLS.
+      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...env, ...IN_TURN },
       stdio: ["pipe", "pipe", "pipe"],
       signal,
       killSignal: "SIGKILL",

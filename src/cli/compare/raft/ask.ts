@@ -60,6 +60,11 @@ export function withFlags({ command, env }: Start, flags: Flags): Start {
   return { command: [...command, ...args], env };
 }
 
+/** Returns the flags for a program in Go or Python, which compiles nothing as it runs and is warm sooner. */
+export function warmSooner(flags: Flags): Flags {
+  return { ...flags, "warm-ms": Math.ceil(Number(flags["warm-ms"]) / 3) };
+}
+
 /** Measures these rows of commits, latency or failover. */
 export function measureClusters(rows: readonly RaftRow[], clusters: Clusters): MeasureRound {
   return ({ name, unit }, subjects, signal) => {

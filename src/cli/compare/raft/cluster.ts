@@ -41,6 +41,8 @@ export const UNBATCHED = {
 
 export interface Cluster {
   readonly settings: ClusterSettings;
+  /** The number of threads of this process that run nodes, each of which compiles its own code. */
+  readonly engines: number;
   start(): Promise<void>;
   /** The leader among the running nodes; null if there is none. */
   leader(): Promise<number | null>;

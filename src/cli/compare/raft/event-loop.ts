@@ -9,6 +9,7 @@ import { addTraffic, NO_TRAFFIC, type Traffic } from "./traffic.ts";
 
 export class EventLoopCluster implements Cluster {
   readonly settings: ClusterSettings;
+  readonly engines: number = 1;
   readonly #network: MemoryNetwork = new MemoryNetwork();
   readonly #clients: Clients;
   #members: Member[] = [];

@@ -4,7 +4,7 @@
  */
 
 import { turn } from "../processes/turn.ts";
-import { STEADY_PARTS, warmUp } from "../processes/warm-up.ts";
+import { cpuStopwatch, STEADY_PARTS, warmUp } from "../processes/warm-up.ts";
 import { awaitLeader, type Cluster } from "./cluster.ts";
 import { leaderLost } from "./leader-lost.ts";
 import { commandOf } from "./ledger.ts";
@@ -31,6 +31,11 @@ export interface FailoverLine {
 /** The number of parts of a measurement, one per turn. */
 const TURNS = 5;
 
+/** The least processor time of a warm-up, in which V8 can compile a node. */
+const WARM_CPU_MS = 1_500;
+/** The least commits of a warm-up. The first snapshot, after 10,000, makes V8 compile much of a node again. */
+const WARM_COMMITS = 30_000;
+
 /** Starts the cluster, warms it up for at least `warmMs`, and measures how many commands it commits. */
 export async function measureCommits(
   cluster: Cluster,
@@ -39,6 +44,7 @@ export async function measureCommits(
 ): Promise<CommitsLine> {
   await cluster.start();
   await awaitLeader(cluster);
+  const cpuMs = cpuStopwatch();
   const partMs = warmMs / (STEADY_PARTS + 1);
   // The size of messages is determined before the measurement, since encoding them takes time, and at the very start,
   // since they grow with the log indexes.
@@ -47,11 +53,14 @@ export async function measureCommits(
   const { bytes } = await cluster.traffic();
   await cluster.weigh("none");
   let unmeasured = weighed.commits;
-  await warmUp(async () => {
-    const { commits, commitsASecond } = await cluster.load(partMs);
-    unmeasured += commits;
-    return 1 / commitsASecond;
-  });
+  await warmUp(
+    async () => {
+      const { commits, commitsASecond } = await cluster.load(partMs);
+      unmeasured += commits;
+      return 1 / commitsASecond;
+    },
+    () => unmeasured < WARM_COMMITS || cpuMs() < WARM_CPU_MS * cluster.engines,
+  );
   const { messages: before } = await cluster.traffic();
   const parts: Loaded[] = [];
   while (parts.length < TURNS) {

@@ -11,19 +11,24 @@ import { settingOf, TWIN_PAIRS, twin } from "./twins.ts";
 const FAILOVER_NODES = 3;
 
 /** @param scratch the parent of the nodes' files. */
-export function twinsSuite(cluster: Pick<Question, "nodes" | "clients" | "storage">, scratch: string): Suite {
+export function twinsSuite(
+  cluster: Pick<Question, "nodes" | "clients" | "storage">,
+  scratch: string,
+): Suite {
   const title = `commits, ${cluster.clients} client${cluster.clients === 1 ? "" : "s"}`;
   const subjects = [twin("csp", "event-loop"), twin("threads", "event-loop")];
-  const rows = [throughput({ name: "commit-throughput", title }, cluster), latency(cluster), failover(cluster)].map((topic) =>
-    rowOf(topic, subjects, TWIN_PAIRS),
-  );
+  const rows = [
+    throughput({ name: "commit-throughput", title }, cluster),
+    latency(cluster),
+    failover(cluster),
+  ].map((topic) => rowOf(topic, subjects, TWIN_PAIRS));
   return {
     name: "raft",
     title: "Raft, with goroutines and with threads",
     setting: settingOf(cluster),
     brief: {
-      "commit-throughput": { roundMs: 3_000, weight: 6 },
-      "commit-latency": { roundMs: 3_000, weight: 4 },
+      "commit-throughput": { roundMs: 3_800, weight: 6 },
+      "commit-latency": { roundMs: 3_800, weight: 4 },
       failover: { roundMs: 1_300, weight: 1 },
     },
     rows: rows.map(({ plan }) => plan.name),
@@ -34,7 +39,11 @@ export function twinsSuite(cluster: Pick<Question, "nodes" | "clients" | "storag
   };
 }
 
-function startOf({ idiom }: SubjectPlan, flags: Flags, { measure, nodes }: Question): Start | Outcome {
+function startOf(
+  { idiom }: SubjectPlan,
+  flags: Flags,
+  { measure, nodes }: Question,
+): Start | Outcome {
   if (measure === "failover" && nodes < FAILOVER_NODES)
     return { kind: "cannot", reason: `a failover needs ${FAILOVER_NODES} nodes` };
   const start = onOneCoreOnceWarm({ command: childCommand(), env: {} });
