@@ -69,9 +69,12 @@ export abstract class Operation<T> implements Iterable<Parked> {
     return performed<T>(g, this.perform(g));
   }
 
-  /** Operations are not promises: `await` is rejected at compile time and at run time. */
+  /**
+   * Operations are not promises: `await` is rejected at compile time and at run time. By the two callbacks, linters take
+   * an operation for a thenable, and report a forgotten `yield*`.
+   */
   // biome-ignore lint/suspicious/noThenProperty: it stands here to make `await` fail.
-  then(this: never, _yieldStarInAGenerator: never): never {
+  then(this: never, _yieldStarInAGenerator: () => never, _orAwaitTheMethod: () => never): never {
     throw new AwaitedOperationError();
   }
 }

@@ -34,6 +34,11 @@ const snippets = [
     codes: ["typescript(no-floating-promises)"],
   },
   {
+    mistake: "an operation without yield*",
+    body: "recv(ch);",
+    codes: ["typescript(no-floating-promises)"],
+  },
+  {
     mistake: "a lock that is not awaited",
     body: "new Mutex().lock();",
     codes: ["typescript(no-floating-promises)"],
