@@ -168,6 +168,7 @@ const command: Target = {
       ["examples 02 --output --lang ts", 0, "a = 4, b = 2"],
       ["raft serve --help", 0, "--peers"],
       ["simulate --seeds 1", 0, "1"],
+      ["compare --quick", 0, "All 6 programs"],
       ["compile", 2, "unknown command compile"],
     ];
     for (const [args, status, says] of expected) {

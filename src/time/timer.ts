@@ -9,7 +9,6 @@
 import { Channel, chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { type ClockTimer, now as monotonicMs, startTimer } from "../runtime/clock.ts";
-import type { Goroutine } from "../runtime/goroutine.ts";
 import { type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { checkDuration } from "./duration.ts";
 import { now } from "./now.ts";
@@ -103,11 +102,6 @@ class DueChannel extends Channel<number> {
   override poll(): ReturnType<Channel<number>["poll"]> {
     if (monotonicMs() >= this.dueMs) this.fire();
     return super.poll();
-  }
-
-  override receiveFor(g: Goroutine): boolean {
-    if (monotonicMs() >= this.dueMs) this.fire();
-    return super.receiveFor(g);
   }
 
   /** Sends the time at which it was due, once. */
