@@ -49,8 +49,11 @@ export class Mapping<T, R> {
   readonly #plan: Plan<T>;
   readonly #out: Output<R>;
   readonly #contexts: CallContexts;
-  /** A context costs more than a call, so a function that declares only the value gets the common one. */
-  readonly #takesContext: boolean;
+  /**
+   * A context costs more than a call. So a function that declares only the value gets the common one, unless its first
+   * call asks for a signal all the same, as `fetch` does.
+   */
+  #takesContext: boolean;
   /** Null if all results are awaited at once; `#collected` has them then. */
   readonly #results: Results<R> | null;
   readonly #collected: (R | typeof SKIPPED)[] = [];
@@ -64,12 +67,6 @@ export class Mapping<T, R> {
   #calls = 0;
   /** False once no further call will begin. */
   #isReading = true;
-
-  /** Waits until a call ends or a result is taken. */
-  readonly #change = operation<void>((g) => {
-    park(g, this.#waiting);
-    return false;
-  });
 
   constructor(plan: Plan<T>, out: Output<R>) {
     this.#plan = plan;
@@ -88,10 +85,15 @@ export class Mapping<T, R> {
       this.#fail(signal.reason);
     };
     signal.addEventListener("abort", stop);
+    // Waits until a call ends or a result is taken.
+    const change = operation<void>((g) => {
+      park(g, this.#waiting);
+      return false;
+    });
     let ofSource: ErrorOptions | undefined;
     try {
       while (this.#isReading) {
-        if (!this.#hasRoom) yield* this.#change;
+        if (!this.#hasRoom) yield* change;
         else if (this.#tryNext()) yield* counted;
         else yield* this.#next();
       }
@@ -100,7 +102,7 @@ export class Mapping<T, R> {
       if (this.#plan.stopOnError) this.#fail(error);
       else ofSource = { cause: error };
     }
-    while (this.#calls > 0 || this.#results?.length) yield* this.#change;
+    while (this.#calls > 0 || this.#results?.length) yield* change;
     signal.removeEventListener("abort", stop);
     const all = this.#out.all ?? [];
     for (const result of this.#collected) if (result !== SKIPPED) all.push(result);
@@ -152,11 +154,13 @@ export class Mapping<T, R> {
     const lane = this.#free.pop() ?? this.#newLane();
     this.#calls++;
     lane.value = value;
-    if (this.#takesContext) lane.ctx ??= this.#contexts.create();
+    if (this.#takesContext || this.#lanes.length === 1) lane.ctx ??= this.#contexts.create();
+    const ctx = lane.ctx ?? this.#contexts.all;
     if (isOrdered && this.#results !== null) lane.entry = this.#results.add();
     else if (isOrdered) lane.index = this.#collected.push(SKIPPED) - 1;
     try {
-      follow(fn(value, lane.ctx ?? this.#contexts.all), lane);
+      follow(fn(value, ctx), lane);
+      this.#takesContext ||= ctx.hasSignal;
     } catch (error) {
       lane.threw(error);
     }

@@ -44,6 +44,16 @@ describe.each([map, mapUnordered])("%o", (start) => {
     });
   });
 
+  it("leaves a response of fetch itself readable after its loop is left", async () => {
+    const responses: Response[] = [];
+    for await (const response of start<string, Response>(Array(20).fill("data:,page"), fetch, {
+      limit: 2,
+    })) {
+      if (responses.push(response) === 2) break;
+    }
+    for (const response of responses) expect(await response.text()).toBe("page");
+  });
+
   it("delivers finished results, uncancelled, before the first error", async () => {
     await explore(20, async () => {
       const call = (ms: number, ctx: Context) =>
