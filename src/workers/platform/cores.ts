@@ -1,6 +1,6 @@
 /** The number of cores that this process can use. Node 20 does not take a container's CPU quota into account. */
 
-import { node } from "./node.ts";
+import { builtIn, node } from "./node.ts";
 
 let quota: number | undefined;
 
@@ -11,7 +11,7 @@ export function cores(): number {
     node?.platform === "linux" && !("Deno" in globalThis)
       ? cpuQuota(readOrEmpty)
       : Number.POSITIVE_INFINITY;
-  const os = node?.getBuiltinModule?.("node:os");
+  const os = builtIn.os();
   return Math.min(
     Math.ceil(quota),
     os?.availableParallelism?.() ?? globalThis.navigator?.hardwareConcurrency ?? 1,
@@ -48,7 +48,7 @@ export function cpuQuota(read: (path: string) => string): number {
 
 function readOrEmpty(path: string): string {
   try {
-    return node?.getBuiltinModule?.("node:fs").readFileSync(path, "utf8") ?? "";
+    return builtIn.fs()?.readFileSync(path, "utf8") ?? "";
   } catch {
     return "";
   }

@@ -4,7 +4,7 @@ import { workerEnds, workerStarts } from "../../runtime/diagnostics.ts";
 import { START_DATA } from "../../runtime/start-data.ts";
 import type { StartWorker } from "../../worker.ts";
 import { loaderOf, missingLoaderAdvice } from "./modules.ts";
-import { node, type WorkerThreads, workerThreads } from "./node.ts";
+import { builtIn, node, WORKER_THREADS_SOURCE, type WorkerThreads, workerThreads } from "./node.ts";
 import type { Port } from "./ports.ts";
 import { type StartData, workerScriptValue } from "./start-data.ts";
 
@@ -114,7 +114,7 @@ function callWithWorker(start: StartWorker, name: string): ReturnType<StartWorke
 // Unbundled TypeScript refers to its files by their compiled names.
 function sourceOf(url: URL): URL {
   const source = new URL(url.href.replace(/\.([cm]?)js$/, ".$1ts"));
-  const files = node?.getBuiltinModule?.("node:fs");
+  const files = builtIn.fs();
   return files?.existsSync(url) === false && files.existsSync(source) ? source : url;
 }
 
@@ -124,7 +124,7 @@ const IMPORT_ADVICE: string =
 
 // The boot code is a string rather than a file, so it also exists in a bundle and needs no loader.
 const NODE_BOOT = `
-const { workerData } = process.getBuiltinModule("node:worker_threads");
+const { workerData } = ${WORKER_THREADS_SOURCE};
 globalThis[Symbol.for(${JSON.stringify(START_DATA)})] = workerData;
 (async () => {
   if (workerData.loader !== undefined) (await import(workerData.loader)).register();

@@ -1,12 +1,12 @@
 /** The import of a program's modules, TypeScript included, on worker threads. */
 
-import { node } from "./node.ts";
+import { builtIn, node } from "./node.ts";
 import { startData } from "./start-data.ts";
 
 /** Returns the URL of a module, given as `import.meta.url` or `__filename`; undefined if it is neither. */
 export function urlOf(module: string): string | undefined {
   if (/^(\/|[A-Za-z]:[\\/])/.test(module)) {
-    return node?.getBuiltinModule?.("node:url")?.pathToFileURL(module).href;
+    return builtIn.url()?.pathToFileURL(module).href;
   }
   return URL.canParse(module) ? module : undefined;
 }
@@ -19,8 +19,8 @@ const TYPESCRIPT = /\.[cm]?tsx?$/;
  */
 export function loaderOf(module: string): string | undefined {
   if (!URL.canParse(module) || !TYPESCRIPT.test(new URL(module).pathname)) return undefined;
-  const modules = node?.getBuiltinModule?.("node:module");
-  const urls = node?.getBuiltinModule?.("node:url");
+  const modules = builtIn.module();
+  const urls = builtIn.url();
   if (modules === undefined || urls === undefined) return undefined;
   try {
     // `require` would resolve to the CommonJS variant, which cannot register itself for `import`.
