@@ -11,7 +11,7 @@
  * Invariants:
  * - An idle worker takes half of the calls that wait at another. One whose own calls have all begun takes them only
  *   from a stalled worker, so that long-lived goroutines stay spread over workers that are still starting.
- * - A stuck worker loses its waiting calls to any worker that is not stalled.
+ * - A stuck worker loses its waiting calls to any worker that is not stalled, where they go before younger ones.
  * - Blocked workers do not count towards GOMAXPROCS, just as Go starts another thread when a system call blocks one.
  * - Calls move from worker to worker, never back to the queue, where they would depend on the main thread.
  */
@@ -103,11 +103,14 @@ export class PlainScheduler extends Scheduler {
     const mayStart =
       stall !== undefined && this.workers.filter(isUsable).length < this.host.processors;
     if (worker.tickets.open === 0 || !(isOvertaken || mayStart || worker.isBlocked)) return;
+    const takers = new Set<PoolWorker>();
     for (const call of worker.unbegun()) {
       const to = this.choose();
-      if (to === undefined || to === worker || this.#stallOf(to) !== undefined) return;
+      if (to === undefined || to === worker || this.#stallOf(to) !== undefined) break;
       this.move(call, to);
+      takers.add(to);
     }
+    for (const taker of takers) taker.sortOffers();
   }
 
   #stealFor(thief: PoolWorker): void {

@@ -62,6 +62,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   readonly #workers: Set<PoolWorker> = new Set();
   #isCheckDue = false;
   #started = 0;
+  #added = 0;
   #processors = cores();
 
   constructor() {
@@ -98,7 +99,16 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   }
 
   #add(scheduler: Scheduler, fn: number, args: Int32Array, caller: Caller): Call {
-    const call: Call = { number: 0, caller, fn, args, worker: null, ticket: 0, falseStarts: 0 };
+    const call: Call = {
+      number: 0,
+      order: this.#added++,
+      caller,
+      fn,
+      args,
+      worker: null,
+      ticket: 0,
+      falseStarts: 0,
+    };
     call.number = this.#calls.add(call);
     if (this.#calls.size === 1) this.#keepAlive.set(true);
     try {

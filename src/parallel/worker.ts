@@ -26,6 +26,8 @@ import { startServer } from "./server.ts";
 /** A call in progress. */
 export interface Call {
   number: number;
+  /** Its place in the order of all calls. */
+  readonly order: number;
   readonly caller: Caller;
   readonly fn: number;
   /** The slot of the arguments, which belongs to the worker once that has begun the call. */
@@ -138,7 +140,7 @@ export class PoolWorker {
     );
   }
 
-  /** The calls that it has not begun, oldest first. */
+  /** The calls that it has not begun, in the order of their offers. */
   unbegun(): Call[] {
     const calls: Call[] = [];
     for (let n = 1; n <= PLACES; n++) {
@@ -153,6 +155,14 @@ export class PoolWorker {
     if (!this.tickets.revoke(call.ticket)) return false;
     this.release(call);
     return true;
+  }
+
+  /** Makes its waiting calls begin oldest first, after it was offered older ones than it had. */
+  sortOffers(): void {
+    const calls = this.unbegun();
+    const sorted = calls.toSorted((a, b) => a.order - b.order);
+    if (sorted.every((call, index) => call === calls[index])) return;
+    for (const call of sorted.filter((each) => this.takeBack(each))) this.offer(call);
   }
 
   /** Forgets one of its calls. */

@@ -98,9 +98,10 @@ describe("a call by until", () => {
 
   it("does not end another call with its result, which was under way when it was cancelled", async () => {
     const controller = new AbortController();
-    const running = sharedChan<string>();
-    const cancelled = spinUntil.until(controller.signal, AbortSignal.abort(), running);
-    running.recvSync();
+    const [running, finish] = [sharedChan<string>(1), new AbortController()];
+    const cancelled = spinUntil.until(controller.signal, finish.signal, running);
+    await running.recv();
+    finish.abort();
     const endMs = performance.now() + 50;
     while (performance.now() < endMs); // the worker sends the result, which this thread does not receive yet
     controller.abort(new Error("enough"));

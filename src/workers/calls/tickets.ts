@@ -9,7 +9,7 @@
  * - There is no lock, so the thread may die at any point.
  */
 
-/** The number of tickets that a thread can be behind: a power of two, above the capacity of its channel. */
+/** The number of tickets that can be open: a power of two, above the capacity of its channel. */
 export const PLACES = 128;
 
 // The words after the places. Only the thread writes them.
@@ -32,7 +32,7 @@ export class Tickets {
     this.#words = new Int32Array(memory);
   }
 
-  /** Returns a new open ticket, which is never 0. `unseen` must be less than PLACES. */
+  /** Returns a new open ticket, which is never 0. `open` must be less than PLACES. */
   issue(): number {
     do this.#last = (this.#last + 1) | 0;
     while (
