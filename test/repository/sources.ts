@@ -41,7 +41,7 @@ export interface Node {
 }
 
 /** Every node of a file's syntax tree, parents before children. */
-export function* nodes(file: SourceFile): Generator<Node> {
+function* nodes(file: SourceFile): Generator<Node> {
   const { program, errors } = parseSync(file.path, file.text);
   const [error] = errors;
   if (error !== undefined) throw new SyntaxError(`${file.path}: ${error.message}`);

@@ -83,7 +83,7 @@ it("a value that is cut short is refused", () => {
 });
 
 const huge = [254, 255, 255, 255, 7];
-it.each([
+it.each<readonly [string, readonly number[]]>([
   ...(["array", "object", "latin1", "utf16", "bytes", "shared"] as const).map(
     (tag) => [tag, [TAG[tag], ...huge]] as const,
   ),
