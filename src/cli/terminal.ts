@@ -35,7 +35,7 @@ const STATUS_UNREAD = 141;
 
 /**
  * The terminal of this process. Once `interrupted` has been read, the first SIGINT or SIGTERM aborts it and
- * the second ends the process; until then the first ends the process. SIGHUP only aborts it, since a terminal that
+ * a later one ends the process; until then the first ends the process. SIGHUP only aborts it, since a terminal that
  * closes may send it several times.
  */
 export function terminalOf(process: NodeJS.Process): Terminal {
@@ -69,10 +69,15 @@ export function terminalOf(process: NodeJS.Process): Terminal {
   };
 }
 
+/** npm passes on a Ctrl-C that the terminal has sent to this process too. Signals this close together count as one. */
+const ECHO_MS = 1_000;
+
 function interruptible(process: NodeJS.Process): AbortController {
   const controller = new AbortController();
+  let firstMs: number | undefined;
   const interrupt = () => {
-    if (controller.signal.aborted) process.exit(STATUS_INTERRUPTED);
+    firstMs ??= performance.now();
+    if (performance.now() - firstMs > ECHO_MS) process.exit(STATUS_INTERRUPTED);
     controller.abort();
   };
   process.on("SIGINT", interrupt);
