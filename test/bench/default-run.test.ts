@@ -84,6 +84,14 @@ describe("the default run", () => {
     });
   });
 
+  it.each(["raft/commit-throughput-disk", "small-raft/commit-throughput"])(
+    "gives a ratio in %s, where timing decides the number of messages",
+    async (name) => {
+      const answers = (await runAt(1)).rows.find(({ id }) => id === name)?.answers;
+      expect(new Set(answers?.map(({ isSameJob }) => isSameJob))).toEqual(new Set([true]));
+    },
+  );
+
   it("has ts-chan in each row of channels, and compares a library that tries first with ours that does", async () => {
     const rows = (await runAt(1)).rows.filter(({ id }) => id.startsWith("channels/"));
     for (const { subjects } of rows)

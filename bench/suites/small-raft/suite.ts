@@ -65,10 +65,11 @@ const SUBJECTS: readonly SubjectPlan[] = [
   },
 ];
 
+/** A scheduler may let one follower fall behind and catch up in batches, which changes the number of messages. */
 const PAIRS: readonly Pair[] = [
-  { one: "csp", other: "threads" },
-  { one: "go", other: "csp" },
-  { one: "python", other: "threads" },
+  { one: "csp", other: "threads", isSameJob: true },
+  { one: "go", other: "csp", isSameJob: true },
+  { one: "python", other: "threads", isSameJob: true },
 ];
 
 const ROWS: readonly RaftRow[] = [

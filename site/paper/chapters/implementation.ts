@@ -33,7 +33,7 @@ export function implementation(material: Material): readonly Block[] {
       "The simplest cluster [copies a status to every node](examples/26-replicated-status.html), but fails when two " +
         "nodes are updated at once. So Raft [elects a leader](examples/07-election.html), which alone accepts " +
         "updates. The whole cluster, with elections, replication and restarts, fits in one file, and is written four " +
-        "times: [read the programs side by side](examples/27-raft.html). They send the same messages and differ in " +
+        "times: [read the programs side by side](examples/27-raft.html). They follow the same rules and differ in " +
         "how they wait.",
     ),
     ...inGo(quote),

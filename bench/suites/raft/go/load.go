@@ -140,21 +140,21 @@ func measureCommits(c cluster, clients, warmMs, runMs int) (*commits, error) {
 	if warm > 0 {
 		weight = float64(traffic.bytes) / float64(warm)
 	}
-	before := atomic.LoadUint64(&traffic.messages)
-	var measured uint64
+	var measured, messages uint64
 	var sample []time.Duration
 	perSecond := 0.0
 	for i := 0; i < turns; i++ {
 		turn()
+		before := atomic.LoadUint64(&traffic.messages)
 		commits, rate, latencies, err := load(c, sequences, time.Duration(runMs)*time.Millisecond/turns)
 		if err != nil {
 			return nil, err
 		}
 		measured += commits
+		messages += atomic.LoadUint64(&traffic.messages) - before
 		sample = append(sample, latencies...)
 		perSecond += rate / turns
 	}
-	messages := atomic.LoadUint64(&traffic.messages) - before
 	if err := settled(c.ledgers(), warm+measured); err != nil {
 		return nil, err
 	}

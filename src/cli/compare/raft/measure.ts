@@ -61,16 +61,18 @@ export async function measureCommits(
     },
     () => unmeasured < WARM_COMMITS || cpuMs() < WARM_CPU_MS * cluster.engines,
   );
-  const { messages: before } = await cluster.traffic();
+  let messages = 0;
   const parts: Loaded[] = [];
   while (parts.length < TURNS) {
     await turn();
     // The cluster may have elected another leader between its turns.
     await awaitLeader(cluster);
+    // Heartbeats between the turns do not count: the process that starts first waits longest.
+    const before = await cluster.traffic();
     parts.push(await cluster.load(runMs / TURNS));
+    messages += (await cluster.traffic()).messages - before.messages;
   }
   const commits = parts.reduce((sum, part) => sum + part.commits, 0);
-  const messages = (await cluster.traffic()).messages - before;
   await settled(() => cluster.tallies(), unmeasured + commits);
   await cluster.stop();
   return {

@@ -36,15 +36,27 @@ export interface Topic {
   readonly question: Question;
 }
 
-export function throughput(words: Pick<RowPlan, "name" | "title" | "scale">, differs: Partial<Question> = {}): Topic {
+export function throughput(
+  words: Pick<RowPlan, "name" | "title" | "scale">,
+  differs: Partial<Question> = {},
+): Topic {
   const operation = "a command from a client, committed and applied by the leader";
-  return { plan: { ...words, operation, unit: "1/s", better: "higher" }, question: { ...USUAL, ...differs } };
+  return {
+    plan: { ...words, operation, unit: "1/s", better: "higher" },
+    question: { ...USUAL, ...differs },
+  };
 }
 
 export function latency(differs: Partial<Question> = {}): Topic {
   const operation = "time from proposing a command to its result, with a single client";
   return {
-    plan: { name: "commit-latency", title: "commit latency, one client", operation, unit: "ms", better: "lower" },
+    plan: {
+      name: "commit-latency",
+      title: "commit latency, one client",
+      operation,
+      unit: "ms",
+      better: "lower",
+    },
     question: { ...USUAL, ...differs, clients: 1 },
   };
 }
@@ -58,8 +70,15 @@ export function failover(differs: Partial<Question> = {}): Topic {
 }
 
 /** Returns the row of these subjects, with those of the pairs that are complete. */
-export function rowOf({ plan, question }: Topic, subjects: readonly SubjectPlan[], pairs: readonly Pair[]): RaftRow {
+export function rowOf(
+  { plan, question }: Topic,
+  subjects: readonly SubjectPlan[],
+  pairs: readonly Pair[],
+): RaftRow {
   const names = subjects.map(({ name }) => name);
-  const asked = pairs.filter(({ one, other }) => names.includes(one) && names.includes(other));
+  const asked = pairs
+    .filter(({ one, other }) => names.includes(one) && names.includes(other))
+    // The timing of a disk decides the size of a batch, and so the number of messages.
+    .map((pair): Pair => (question.storage === "disk" ? { ...pair, isSameJob: true } : pair));
   return { plan: { ...plan, subjects, pairs: asked }, question };
 }

@@ -21,7 +21,7 @@ export function twin(idiom: Idiom, substrate: Substrate): Required<SubjectPlan> 
   };
 }
 
-/** On one event loop the twins must send the same messages. Elsewhere timing decides the size of a batch. */
+/** On one event loop and in memory, the twins must send the same messages. Elsewhere timing decides the size of a batch. */
 export const TWIN_PAIRS: readonly Pair[] = [
   { one: "csp-event-loop", other: "threads-event-loop" },
   { one: "csp-worker-threads", other: "threads-worker-threads", isSameJob: true },
@@ -36,12 +36,21 @@ export const TWINS: Contest = {
 };
 
 /** Returns the conditions that belong beside any verdict on the twins. `shared` is the share of their common code. */
-export function settingOf({ nodes, storage }: Pick<Question, "nodes" | "storage">, shared = "most"): string {
+export function settingOf(
+  { nodes, storage }: Pick<Question, "nodes" | "storage">,
+  shared = "most",
+): string {
   const cluster = nodes === 1 ? "1 node runs" : `${nodes} nodes run`;
   const [disk, bypass] =
     storage === "disk"
-      ? ["a log on disk for each and no network", "Small batches are applied at once, which bypasses the applier."]
-      : ["no disk or network", "Storage in memory is synchronous and small batches are applied at once, which bypasses the writer and the applier."];
+      ? [
+          "a log on disk for each and no network",
+          "Small batches are applied at once, which bypasses the applier.",
+        ]
+      : [
+          "no disk or network",
+          "Storage in memory is synchronous and small batches are applied at once, which bypasses the writer and the applier.",
+        ];
   return (
     `Unless a row says otherwise, ${cluster} on one event loop of one process, with ${disk}. ` +
     "A Thread is cooperative, like a goroutine: it is not a thread of the operating system. " +

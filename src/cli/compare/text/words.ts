@@ -23,7 +23,8 @@ export function answerInWords(
   const isInverse = !isSpeed(unit) && better === "lower";
   const interval = isInverse ? range(1 / ratio.high, 1 / ratio.low) : range(ratio.low, ratio.high);
   if (verdict === "noisy") {
-    if (ratio.low >= 1 / CLOSE && ratio.high <= CLOSE) return `no clear difference from ${name} ${interval}`;
+    if (ratio.low >= 1 / CLOSE && ratio.high <= CLOSE)
+      return `no clear difference from ${name} ${interval}`;
     const isTold = ratio.high / ratio.low < TELLING;
     return `too noisy to compare with ${name}${isTold ? ` ${interval}` : ""}`;
   }
@@ -54,7 +55,9 @@ export function messagesInWords(one: Measured, other: Measured): string {
   const [own, others] = [one, other].map(({ work }) =>
     sizeOf(work, MESSAGES)?.toLocaleString("en-US", { maximumSignificantDigits: 2 }),
   );
-  return own === undefined || others === undefined ? "" : `, with ${own} ${MESSAGES} against ${others}`;
+  return own === undefined || others === undefined
+    ? ""
+    : `, with ${own} ${MESSAGES} against ${others}`;
 }
 
 /** "Go" for "Go, one core", and "our threads" for "goroutine-kit, threads". */
@@ -69,6 +72,6 @@ export function isSpeed(unit: Unit): boolean {
 
 /** Formats with two significant digits, or two decimals near 1 to show the side: 0.95, 1.08, 1.9, 12, 170. */
 export function figure(ratio: number): string {
-  if (ratio >= 0.9 && ratio < 1.1) return ratio.toFixed(2);
+  if (ratio >= 0.9 && ratio < 1.2) return ratio.toFixed(2);
   return ratio.toLocaleString("en-US", { maximumSignificantDigits: 2 });
 }
