@@ -192,7 +192,7 @@ export class WaitQueue {
 
   #list(): void {
     if (occupied.length >= sweepAt) sweep();
-    occupied.push(this);
+    if (occupied.push(this) === 1) countCollections();
     this.#listedIn = occupied;
   }
 
@@ -221,7 +221,6 @@ function sweep(): void {
  * wait, because `main` is one of them. Whoever can wake a waiter also references its queue.
  */
 function age(): void {
-  countCollections();
   const young = occupied.length - YOUNG;
   let kept = HELD;
   for (let i = HELD; i < occupied.length; i++) {
@@ -244,7 +243,8 @@ export function beforeAging(listener: (queue: WaitQueue) => void): void {
 }
 
 afterCollection(() => {
-  if (occupied.length >= HELD + YOUNG + BATCH) sweep();
+  // Also in a quiet program, since an empty queue keeps its channel and the values in its buffer alive.
+  if (mayAge()) sweep();
   aged = aged.filter((ref) => ref.deref() !== undefined);
 });
 
