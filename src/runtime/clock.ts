@@ -17,6 +17,8 @@ export interface ClockTimer {
   readonly pending: boolean;
   /** Stops the timer. Returns false if it had already fired or was stopped. */
   stop(): boolean;
+  /** Makes a pending timer fire in `delayMs` instead, if that is cheaper than a new one. Returns whether it did. */
+  postpone?(delayMs: number): boolean;
 }
 
 export interface Clock {
@@ -54,7 +56,8 @@ function wallMs(): number {
 
 class RealTimer implements ClockTimer {
   pending = true;
-  readonly #dueMs: number;
+  readonly #isFake: boolean = areTimersFaked();
+  #dueMs: number;
   readonly #fire: () => void;
   #handle: ReturnType<typeof setTimeout>;
 
@@ -68,6 +71,15 @@ class RealTimer implements ClockTimer {
     if (!this.pending) return false;
     this.pending = false;
     clearTimeout(this.#handle);
+    return true;
+  }
+
+  // The platform's timer stays as it is, and is armed again for the rest when it fires.
+  postpone(delayMs: number): boolean {
+    if (!this.pending || clock !== realClock || this.#isFake || areTimersFaked()) return false;
+    const dueMs = monotonicMs() + delayMs;
+    if (dueMs < this.#dueMs || dueMs === Number.POSITIVE_INFINITY) return false;
+    this.#dueMs = dueMs;
     return true;
   }
 
@@ -85,13 +97,13 @@ class RealTimer implements ClockTimer {
 
   // Platform timers are rounded to whole milliseconds and can fire a fraction early.
   #elapsed(untilMs: number): void {
+    if (clock !== realClock) {
+      overdue.push(this);
+      return;
+    }
     if (areTimersFaked()) aheadMs += Math.max(0, untilMs - monotonicMs());
     if (monotonicMs() < this.#dueMs) {
       this.#handle = this.#arm();
-      return;
-    }
-    if (clock !== realClock) {
-      overdue.push(this);
       return;
     }
     this.pending = false;

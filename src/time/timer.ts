@@ -45,6 +45,7 @@ export class Timer implements Disposable {
    */
   reset(durationMs: number): boolean {
     checkDuration("Timer.reset", durationMs);
+    if (this.#timer.postpone?.(durationMs)) return true;
     const active = this.stop();
     this.#timer = this.#start(durationMs);
     return active;

@@ -31,3 +31,12 @@ it("after, newTimer, afterFunc and newTicker fire", async () => {
   ];
   expect(times.map((time) => typeof time)).toEqual(["number", "number", "number", "number"]);
 });
+
+it("a timer that is reset fires at its new time, whether that is later or earlier", async () => {
+  using timer = newTimer(1);
+  expect(timer.reset(3_600_000)).toBe(true);
+  await sleep(5);
+  expect(timer.c.tryRecv()).toBeUndefined();
+  expect([timer.reset(1), timer.reset(5)]).toEqual([true, true]);
+  expect(await timer.c.recv()).toBeTypeOf("number");
+});
