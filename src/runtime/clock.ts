@@ -45,12 +45,19 @@ function monotonicMs(): number {
   return performance.now() + aheadMs;
 }
 
+/** The function behind each stand-in of a simulation. Between runs a stand-in only calls it, and so is no fake. */
+export const originals: WeakMap<object, object> = new WeakMap();
+
+function isFaked(current: object, platforms: object): boolean {
+  return current !== platforms && originals.get(current) !== platforms;
+}
+
 function areTimersFaked(): boolean {
-  return globalThis.setTimeout !== platformSetTimeout;
+  return isFaked(globalThis.setTimeout, platformSetTimeout);
 }
 
 function wallMs(): number {
-  if (globalThis.Date !== PlatformDate) return Date.now();
+  if (isFaked(globalThis.Date, PlatformDate)) return Date.now();
   return performance.timeOrigin + performance.now() + (areTimersFaked() ? aheadMs : 0);
 }
 

@@ -10,13 +10,13 @@
  *   anyone calls Gosched.
  * - Delayed waiters resume in the order in which they became ready.
  * - Only async functions are delayed, because goroutines in the run queue run ahead anyway. Nothing is
- *   delayed in a simulation, which chooses who runs, or on platforms that isolate requests (platform.ts),
+ *   delayed in a simulation that chooses who runs, or on platforms that isolate requests (platform.ts),
  *   where the request that would resume the waiter may have ended.
  */
 
 import { afterMicrotasks, isolatesRequests } from "./platform.ts";
 import { ready } from "./scheduler.ts";
-import { simulated } from "./turn.ts";
+import { stepping } from "./turn.ts";
 import { CALL, START, type Waiter } from "./waiter.ts";
 
 /** This many wake-ups in a row, one per value, count as lockstep. */
@@ -63,9 +63,10 @@ export class Pace {
 let late: Waiter[] = [];
 const paces: Set<Pace> = new Set();
 let watching = false;
+let hasRunDry = false;
 
 function readyLate(w: Waiter, pace: Pace): void {
-  if (simulated || isolatesRequests || w.mode <= START || w.mode >= CALL) {
+  if (stepping || isolatesRequests || w.mode <= START || w.mode >= CALL) {
     ready(w);
     return;
   }
@@ -75,9 +76,17 @@ function readyLate(w: Waiter, pace: Pace): void {
   watching = true;
   afterMicrotasks(() => {
     watching = false;
+    hasRunDry = true;
     for (const each of paces) each.runDry();
     callLate();
   });
+}
+
+/** Whether delayed waiters will resume, or have since the last call. A simulation must then await more jobs. */
+export function hasLateJobs(): boolean {
+  const has = watching || hasRunDry;
+  hasRunDry = false;
+  return has;
 }
 
 /** Resumes all delayed waiters. */

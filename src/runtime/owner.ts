@@ -28,6 +28,21 @@ export function currentOwner(): Owner | null {
 /** Makes `currentOwner` follow async functions across their awaits; null turns this off. */
 export function followOwners(local: AsyncLocal<Owner> | null): void {
   ambient = local;
+  isTemporary = false;
+}
+
+let isTemporary = false;
+
+/** Follows owners until the returned function is called, or longer if `followOwners` asks for that. */
+export function followOwnersForNow(local: AsyncLocal<Owner> | undefined): () => void {
+  if (ambient !== null || local === undefined) return () => {};
+  ambient = local;
+  isTemporary = true;
+  return () => {
+    if (!isTemporary) return;
+    followOwners(null);
+    local.disable();
+  };
 }
 
 /** Calls `fn` as `owner`. If owners are followed, this includes everything that `fn` awaits. */

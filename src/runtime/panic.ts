@@ -53,9 +53,9 @@ export const GOEXIT: unique symbol = Symbol("Goexit");
 /** Reports an error that `owner` has thrown. */
 export function panic(owner: Owner, cause: unknown): void {
   if (cause === GOEXIT) return;
+  onPanic(owner, cause); // first, so that the error of an observer does not hide it
   if (watch !== null) watch.panicked(owner, cause);
   if (panics.hasSubscribers) panics.publish({ goroutine: identityOf(owner), error: cause });
-  onPanic(owner, cause);
 }
 
 // ----------------------------------------------------------------------------------- where it was
@@ -63,7 +63,9 @@ export function panic(owner: Owner, cause: unknown): void {
 // Frames of this package do not help its users. They are the ones below the parent folder of this file, which
 // is found from a frame of a function in this file. In a bundle there is no such frame, and all frames are
 // shown.
-const LOCATION = /([^\s(@]*)[\\/]runtime[\\/]panic\.[jt]s/;
+// The folder may contain spaces, parentheses and @, so the pattern describes what precedes it: V8's `at name (`, or
+// the `name@` of other engines.
+const LOCATION = /^(?: +at [^(\n]*\(|[^@\s]*@)(.*[\\/])runtime[\\/]panic\.[jt]s/m;
 let ownFolder: string | null | undefined;
 
 /** The caller's stack, one frame per line, without this package's frames. */

@@ -26,6 +26,11 @@ export function seedRandom(seed: number): number {
   return before;
 }
 
+/** The position of the stream, which changes with each number drawn. */
+export function randomState(): number {
+  return state;
+}
+
 /** Restores the state that `seedRandom` returned. */
 export function restoreRandom(before: number): void {
   state = before;

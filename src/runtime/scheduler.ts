@@ -16,8 +16,22 @@ import { coarseSecond, second } from "./clock.ts";
 import { watch } from "./observer.ts";
 import { currentOwner } from "./owner.ts";
 import { isolatesRequests, macrotask } from "./platform.ts";
-import { enqueue, promiseResolved, type Runnable, runOne, runQueueLength } from "./runqueue.ts";
-import { beginSimulatedTurns, endSimulatedTurns, onTurn, simulated, spend } from "./turn.ts";
+import {
+  enqueue,
+  promiseResolved,
+  type Runnable,
+  runOne,
+  runQueueLength,
+  swapRunQueue,
+} from "./runqueue.ts";
+import {
+  beginSimulatedTurns,
+  endSimulatedTurns,
+  onTurn,
+  simulated,
+  spend,
+  stepping,
+} from "./turn.ts";
 import {
   CALL,
   failureOf,
@@ -69,7 +83,7 @@ export function heldPromise<T>(value: T): Promise<T> {
  * the run queue counts only in batches.
  */
 export function inTurn(wake: () => void): void {
-  if (simulated || spend()) wake();
+  if (stepping || spend()) wake();
   else hold(new Waiter(VALUE, wake));
 }
 
@@ -77,6 +91,7 @@ export function inTurn(wake: () => void): void {
 export function hold(w: Wakeable): void {
   if (isolatesRequests && !simulated) macrotask(() => resume(w));
   else held.push(w);
+  onHold?.(w);
 }
 
 onTurn(() => {
@@ -139,7 +154,7 @@ export function fail(w: Waiter, error: unknown): void {
 
 /** Makes a goroutine runnable. The run queue counts it towards the turn when it runs. */
 export function makeRunnable(g: Runnable): void {
-  if (simulated === true) held.push(g);
+  if (stepping === true) hold(g);
   else enqueue(g);
 }
 
@@ -162,18 +177,27 @@ function outcomeOf({ mode, value, ok }: Waiter): unknown {
 // -------------------------------------------------------------------------------------- simulation
 
 let heldOutside: Wakeable[] = [];
+let runnableOutside: Runnable[] = [];
+let onHold: ((w: Wakeable) => void) | null = null;
 
-/** Starts holding every operation, so that a simulation can choose among them. */
-export function beginSimulation(): void {
-  beginSimulatedTurns();
+/** Calls `listener` when a goroutine, or an operation that did not wait, is held; null ends that. */
+export function watchHolds(listener: ((w: Wakeable) => void) | null): void {
+  onHold = listener;
+}
+
+/** Sets aside all that is ready. If the simulation `takesSteps`, every operation is held for it to choose from. */
+export function beginSimulation(takesSteps: boolean): void {
+  beginSimulatedTurns(takesSteps);
   heldOutside = held;
   held = [];
+  runnableOutside = swapRunQueue([]);
 }
 
 /** Returns to real turns and drops whatever the simulation still held. */
 export function endSimulation(): void {
   held = heldOutside;
   heldOutside = [];
+  swapRunQueue(runnableOutside.splice(0));
   endSimulatedTurns();
 }
 

@@ -21,7 +21,7 @@ export function trace(): void {
   const stacks = new WeakMap<Waiter, string>();
   waitStacks = stacks;
   recordStarts();
-  if (ambient === null) followOwners(asyncLocal<Owner>() ?? null);
+  followOwners(ambient ?? asyncLocal<Owner>() ?? null);
   observe({ parked: (wait) => void stacks.set((wait as Wait).waiter, callerStack()) });
 }
 

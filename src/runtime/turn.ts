@@ -12,7 +12,8 @@
  * - Where requests are isolated (platform.ts) there are no turns, because the clock does not advance while
  *   code runs. Instead, `spend` returns false once every OPERATIONS_PER_ISOLATED_TURN operations, and only that operation
  *   takes a macrotask.
- * - In a simulation, `spend` always returns false, because the simulation decides who runs.
+ * - In a simulation that takes steps, `spend` always returns false, because the simulation decides who runs. In one
+ *   that keeps the real order, a turn is a fixed number of operations.
  */
 
 import { isolatesRequests, macrotask } from "./platform.ts";
@@ -36,8 +37,10 @@ let checkedAtMs = 0;
 let over = false;
 const listeners: (() => void)[] = [];
 
-/** Whether a simulation decides who runs. */
+/** Whether a simulation is running. */
 export let simulated = false;
+/** Whether a simulation decides who runs. */
+export let stepping = false;
 
 /** Counts completed operations. Returns false if the last one must wait for the next turn. */
 export function spend(operations = 1): boolean {
@@ -85,15 +88,23 @@ export function onTurn(listener: () => void): void {
   listeners.push(listener);
 }
 
-/** Lets a simulation decide who runs. */
-export function beginSimulatedTurns(): void {
+/** Leaves the turns to a simulation, which decides who runs if it `takesSteps`. */
+export function beginSimulatedTurns(takesSteps: boolean): void {
   simulated = true;
+  stepping = takesSteps;
   credit = 0;
+}
+
+/** Starts a turn of so many `operations` in a simulation that keeps the real order. */
+export function nextSimulatedTurn(operations: number): void {
+  credit = operations;
+  for (const listener of listeners) listener();
 }
 
 /** Returns to real turns; what was ready before the simulation resumes. */
 export function endSimulatedTurns(): void {
   simulated = false;
+  stepping = false;
   over = true;
   credit = 0;
   macrotask(next);

@@ -26,8 +26,12 @@ export interface Report {
 const unreported = new Map<Failure, { readonly text: string; readonly isFatal: boolean }>();
 let holders: FinalizationRegistry<Failure> | null = null;
 
+/** The fatal failures in the running simulation that nobody has asked for. The simulation reports and clears them. */
+export const unreportedInSimulation: Set<Failure> = new Set();
+
 /** Records that `holder`, through which the program could still get the error, has failed unnoticed. */
 export function noteFailure(holder: object, failure: Failure, { heading, isFatal }: Report): void {
+  if (simulated && isFatal) unreportedInSimulation.add(failure);
   // Anything left behind by a simulation does not concern the program around it.
   if (simulated || typeof FinalizationRegistry !== "function") return;
   if (holders === null) {
@@ -43,6 +47,7 @@ export function noteFailure(holder: object, failure: Failure, { heading, isFatal
 
 /** Records that somebody gets the error, so that it need not be reported. */
 export function noteWait(failure: Failure): void {
+  if (simulated) unreportedInSimulation.delete(failure);
   if (unreported.delete(failure)) holders?.unregister(failure);
 }
 

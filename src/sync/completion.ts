@@ -8,6 +8,7 @@
 
 import {
   AsyncGeneratorError,
+  asEpilogue,
   isAsyncGenerator,
   isGenerator,
   isThenable,
@@ -48,7 +49,7 @@ function run(fn: GoroutineFunction, args: unknown[], completion: Completion): un
   if (typeof result === "object" && result !== null) {
     // The promise calls exactly one of them, whatever a thenable does.
     if (isThenable(result)) {
-      return Promise.resolve(result).then(completion.returned, completion.threw);
+      return asEpilogue(Promise.resolve(result).then(completion.returned, completion.threw));
     }
     if (isGenerator(result) && "throw" in result) return new CompletingSteps(result, completion);
     if (isAsyncGenerator(result)) {

@@ -24,8 +24,8 @@ export abstract class SimulationError extends Error {
   /** All goroutines and their waits. */
   readonly dump: string;
 
-  constructor(origin: Origin, what: string, dump: string) {
-    super(`${what}\n\n${dump}\n\n(${replay(origin)})`);
+  constructor(origin: Origin, what: string, dump: string, options?: ErrorOptions) {
+    super(`${what}\n\n${dump}\n\n(${replay(origin)})`, options);
     this.seed = typeof origin === "number" ? origin : 0;
     this.dump = dump;
   }
@@ -34,8 +34,9 @@ export abstract class SimulationError extends Error {
 /** All goroutines wait, and no timer is left that could wake one. */
 export class DeadlockError extends SimulationError {
   override readonly name = "DeadlockError";
-  constructor(origin: Origin, goroutines: Snapshot) {
-    super(origin, deadlockText(goroutines), dumpOf(goroutines));
+  constructor(origin: Origin, goroutines: Snapshot, requests: readonly string[] = []) {
+    const pending = requests.length === 0 ? "" : `\n${realIOText(requests)}`;
+    super(origin, `${deadlockText(goroutines)}${pending}`, dumpOf(goroutines));
   }
 }
 
@@ -43,17 +44,39 @@ function deadlockText(all: Snapshot): string {
   const { goroutines } = all;
   const text = deadlockMessage(all);
   const silent = goroutines.filter((g) => g.waits.length === 0).map((g) => `${g.id} (${g.name})`);
-  if (silent.length === 0) return text;
-  return `${text}\nNot parked: goroutine ${silent.join(", ")}. It awaits a promise that no goroutine settles, or one of the platform (fetch, a file, setTimeout), which never settles in a simulation. Wrap it in external(), or sleep with goroutine-kit/time.`;
+  if (silent.length === 0 || all.unattributed.length >= silent.length) return text;
+  return `${text}\nNot parked: goroutine ${silent.join(", ")}. It awaits a promise that no goroutine settles, or real I/O (fetch, a file, import(), a timer function saved before the run), which never ends in a simulation. Wrap real I/O in external().`;
+}
+
+/** Virtual time would have passed while real I/O was pending, so that any timeout would have won against it. */
+export class RealIOError extends SimulationError {
+  override readonly name = "RealIOError";
+  constructor(origin: Origin, kinds: readonly string[], dump: string) {
+    super(origin, realIOText(kinds), dump);
+  }
+}
+
+function realIOText(kinds: readonly string[]): string {
+  const text = `simulate: the program has started real I/O (${[...new Set(kinds)].join(", ")}), which never ends in a simulation. Wrap it in external(), or replace it with a fake.`;
+  if (!kinds.includes("Timeout") && !kinds.includes("Immediate")) return text;
+  return `${text} A timer function that was saved before the run, as by promisify(setTimeout), stays real.`;
+}
+
+/** A promise was rejected, and had no handler when nothing was left to run; `cause` is the reason. */
+export class UnhandledRejectionError extends SimulationError {
+  override readonly name = "UnhandledRejectionError";
+  constructor(origin: Origin, cause: unknown, dump: string) {
+    super(origin, `unhandled rejection: ${textOf(cause)}`, dump, { cause });
+  }
 }
 
 /** A simulation took more steps than `maxSteps`. */
 export class StepLimitError extends SimulationError {
   override readonly name = "StepLimitError";
-  constructor(origin: Origin, maxSteps: number, dump: string) {
+  constructor(origin: Origin, maxSteps: number, dump: string, unit = "steps") {
     super(
       origin,
-      `simulate: no end after ${maxSteps} steps (maxSteps): a livelock, or too low a limit`,
+      `simulate: no end after ${maxSteps} ${unit} (maxSteps): a livelock, or too low a limit`,
       dump,
     );
   }
@@ -90,9 +113,15 @@ export class ExploreError extends Error {
   readonly seed: number;
   /** The number of seeds that passed before it. */
   readonly passed: number;
+  /** The shrunk schedule, for the option `switches` of `simulate`; undefined if the run was not shrunk. */
+  readonly switches: string | undefined;
 
-  constructor(seed: number, passed: number, cause: unknown) {
-    super(`explore: seed ${seed} failed, after ${passed} that passed\n${textOf(cause)}`, { cause });
+  constructor(seed: number, passed: number, cause: unknown, explanation = "", switches?: string) {
+    super(
+      `explore: seed ${seed} failed, after ${passed} that passed\n${textOf(cause)}${explanation}`,
+      { cause },
+    );
+    this.switches = switches;
     this.seed = seed;
     this.passed = passed;
   }
@@ -106,22 +135,39 @@ export class ScheduleError extends Error {
   /** The number of schedules that passed before it. */
   readonly passed: number;
 
-  constructor(schedule: readonly number[], passed: number, cause: unknown) {
-    super(`exploreAll: a schedule failed, after ${passed} that passed\n${textOf(cause)}`, {
-      cause,
-    });
+  constructor(schedule: readonly number[], passed: number, cause: unknown, explanation = "") {
+    super(
+      `exploreAll: a schedule failed, after ${passed} that passed\n${textOf(cause)}${explanation}`,
+      {
+        cause,
+      },
+    );
     this.schedule = schedule;
     this.passed = passed;
   }
 }
 
-/** A program ran differently under the same schedule, or `from` is not a schedule of it. */
+/** A program ran differently under the same seed or schedule, or `from` is not a schedule of it. */
 export class NotRepeatableError extends Error {
   override readonly name = "NotRepeatableError";
-  constructor(at: number, chosen: number, count: number) {
+  constructor(difference: string);
+  constructor(at: number, chosen: number, count: number);
+  constructor(at: number | string, chosen?: number, count?: number) {
+    const difference =
+      typeof at === "string"
+        ? at
+        : `exploreAll: choice ${at + 1} of the schedule is ${chosen}, but there are ${count} alternatives`;
     super(
-      `exploreAll: choice ${at + 1} of the schedule is ${chosen}, but there are ${count} alternatives: a program must run the same way under the same choices, so it must not depend on Math.random, the time of day or state that an earlier run has left`,
+      `${difference}. The program does not replay: it depends on state that an earlier run has left, on random numbers of crypto, or on real I/O. Create all state inside the program, and give external() only calls whose results stay the same.`,
     );
+  }
+}
+
+/** `allBlocked` was called outside a simulation. */
+export class NoSimulationError extends Error {
+  override readonly name = "NoSimulationError";
+  constructor() {
+    super("allBlocked: no simulation is running; call it in a program of simulate or explore");
   }
 }
 
@@ -135,12 +181,12 @@ export class SeedsError extends RangeError {
   }
 }
 
-/** A simulation was started while another was running in this thread. */
+/** A simulation was started inside another. */
 export class ConcurrentSimulationError extends Error {
   override readonly name = "ConcurrentSimulationError";
   constructor(word: string, seed: number, running: number) {
     super(
-      `${word}: seed ${seed} cannot start while the simulation of seed ${running} is running: a thread has one clock and one schedule; await the first`,
+      `${word}: seed ${seed} cannot start while the simulation of seed ${running} is running: a thread has one clock and one schedule; start it outside the program`,
     );
   }
 }
@@ -155,7 +201,7 @@ export class LeakCheckInSimulationError extends Error {
   }
 }
 
-/** A seed is not a whole number from 0 to 4,294,967,295. */
+/** A seed is not a whole number from 0 to 4,294,967,295, nor one that `explore` has named. */
 export class SeedError extends RangeError {
   override readonly name = "SeedError";
   constructor(word: string, seed: unknown) {

@@ -2,17 +2,19 @@
  * `exploreAll`: runs a small program under every possible schedule.
  *
  * Invariants:
- * - Schedules are tried depth first: the next one changes the last choice that has an alternative left.
- * - All choices that a seed would otherwise make are enumerated: which ready goroutine runs, which due timer fires,
- *   which ready case a select takes, and the results of `randomBelow`.
+ * - There is a search for each order (schedule.ts). Steps overlap only if the first search has met a plain await.
+ * - All choices that a seed would otherwise make are enumerated: which ready goroutine runs, and after which gap,
+ *   which due timer fires, which ready case a select takes, and the results of `randomBelow`.
+ * - Anything that was left out makes `complete` false.
  */
 
-import { PanicError } from "../runtime/panic.ts";
-import { macrotask } from "../runtime/platform.ts";
-import { NotRepeatableError, OptionError, ScheduleError } from "./errors.ts";
-import { textOf } from "./explore.ts";
-import { checkOptions, type SimulateOptions } from "./options.ts";
-import { checkProgram, checkStart, type Program, run } from "./run.ts";
+import { OptionError, ScheduleError } from "./errors.ts";
+import { explainSchedule } from "./explain.ts";
+import { GapFinder } from "./gap-finder.ts";
+import { checkOptions, type Options, type SimulateOptions } from "./options.ts";
+import { Path } from "./path.ts";
+import { checkReplay, nextTurn, summaryOf, textOf } from "./repeat.ts";
+import { attempt, checkProgram, exclusively, type Program } from "./run.ts";
 
 /** The options of `exploreAll`. */
 export interface ExploreAllOptions extends SimulateOptions {
@@ -24,9 +26,12 @@ export interface ExploreAllOptions extends SimulateOptions {
 
 /** The result of an exploration in which no schedule failed. */
 export interface FullExploration {
-  /** The number of schedules tried. */
+  /** The number of schedules tried, without the runs in the real order. */
   readonly schedules: number;
-  /** Whether there are no other schedules after the first one tried. */
+  /**
+   * Whether every choice was enumerated. False if `maxSchedules` or `from` left schedules out, if the program drew from
+   * `Math.random` or `randomUnit`, or if the platform does not show its promise jobs, as Node does.
+   */
   readonly complete: boolean;
   /** The different results, by their text (JSON if possible), in the order of their first occurrence. */
   readonly outcomes: ReadonlyMap<string, ScheduleOccurrences>;
@@ -34,7 +39,7 @@ export interface FullExploration {
 
 /** The occurrences of a result. */
 export interface ScheduleOccurrences {
-  /** The number of schedules that gave it. */
+  /** The number of schedules that gave it, at least 1. */
   readonly count: number;
   /** The first schedule that gave it. */
   readonly schedule: readonly number[];
@@ -44,8 +49,8 @@ const DEFAULT_MAX_SCHEDULES = 100_000;
 
 /**
  * Simulates `fn` under all its schedules, one after another. For small programs: `n` steps with a choice of two each
- * have `2 ** n` schedules. `randomUnit` returns the same numbers in each. With the option `stepMs`, a timer that is
- * due within that time may fire before any step.
+ * have `2 ** n` schedules. `randomUnit` and `Math.random` return the same numbers in each. With the option `stepMs`, a
+ * timer that is due within that time may fire before any step.
  *
  * @throws {ScheduleError} (like all, as a rejection) for the first schedule that fails; its `cause` is what
  * `simulate` throws. {NotRepeatableError} if the program runs differently under the same choices;
@@ -58,67 +63,83 @@ export async function exploreAll<T>(
   checkProgram("exploreAll", fn);
   const { maxSchedules = DEFAULT_MAX_SCHEDULES, from = [] } = options;
   if (!(maxSchedules >= 1)) throw new OptionError("maxSchedules", maxSchedules, "a number from 1");
-  const checked = checkOptions(options);
-  const outcomes = new Map<string, { count: number; readonly schedule: readonly number[] }>();
-  const path = new Path(from);
-  for (let tried = 0; ; ) {
-    checkStart("exploreAll", 0);
-    const begun = path.taken;
-    try {
-      const { value } = await run(begun, fn, checked, path.choose);
-      const text = textOf(value);
-      const occurrences = outcomes.get(text);
-      if (occurrences === undefined) outcomes.set(text, { count: 1, schedule: begun });
-      else occurrences.count++;
-    } catch (error) {
-      const cause = error instanceof PanicError ? error.cause : error;
-      throw cause instanceof NotRepeatableError ? cause : new ScheduleError(begun, tried, error);
+  const start = Path.from(from);
+  const search = new Search(fn, checkOptions(options), maxSchedules);
+  await exclusively("exploreAll", 0, async () => {
+    await search.tryAll(start);
+    if (start.order === "steps") await search.tryAll(new Path("real"));
+    if (start.order === "real" || (start.order === "steps" && search.hasPlainAwaits)) {
+      await search.tryAll(new Path("overlap"));
     }
-    tried++;
-    const complete = !path.advance();
-    if (complete || tried >= maxSchedules) return { schedules: tried, complete, outcomes };
-    await new Promise<void>((resolve) => macrotask(resolve));
-  }
+    await search.checkReplayOf(from);
+  });
+  const { schedules, complete, outcomes } = search;
+  return { schedules, complete: complete && from.length === 0, outcomes };
 }
 
-/** The choices of a run: first those given, then the first alternative each time. */
-class Path {
-  readonly #choices: { chosen: number; count: number }[];
-  #at = 0;
+class Search<T> {
+  readonly outcomes = new Map<string, { count: number; readonly schedule: readonly number[] }>();
+  schedules = 0;
+  complete = true;
+  hasPlainAwaits = false;
+  readonly #fn: Program<T>;
+  readonly #options: Options;
+  readonly #maxSchedules: number;
+  #firstSummary = "";
 
-  constructor(from: readonly number[]) {
-    this.#choices = from.map((chosen) => ({ chosen, count: 0 }));
+  constructor(fn: Program<T>, options: Options, maxSchedules: number) {
+    this.#fn = fn;
+    this.#options = options;
+    this.#maxSchedules = maxSchedules;
   }
 
-  /** The choices made so far. */
-  get taken(): readonly number[] {
-    return this.#choices.map(({ chosen }) => chosen);
+  /** Tries the schedule of `path` and all after it. The real order has its own limit, so that it is never left out. */
+  async tryAll(path: Path): Promise<void> {
+    for (
+      let runs = 0;
+      (path.order === "real" ? runs : this.schedules) < this.#maxSchedules;
+      runs++
+    ) {
+      await this.#tryOne(path);
+      await nextTurn();
+      if (!path.advance()) return;
+    }
+    this.complete = false;
   }
 
-  /** Chooses one of `count` alternatives. A single alternative is no choice. */
-  readonly choose = (count: number): number => {
-    if (count === 1) return 0;
-    const choice = this.#choices[this.#at++];
-    if (choice === undefined) {
-      this.#choices.push({ chosen: 0, count });
-      return 0;
-    }
-    if (choice.count === 0) choice.count = count;
-    if (choice.count !== count || choice.chosen >= count) {
-      throw new NotRepeatableError(this.#at - 1, choice.chosen, count);
-    }
-    return choice.chosen;
-  };
+  checkReplayOf(first: readonly number[]): Promise<void> {
+    return checkReplay("exploreAll: the first schedule", this.#firstSummary, () =>
+      attempt(Path.from(first).direction, this.#fn, { ...this.#options, transcript: null }),
+    );
+  }
 
-  /** Moves to the next schedule. Returns false if there is none. */
-  advance(): boolean {
-    this.#at = 0;
-    for (let last = this.#choices.pop(); last !== undefined; last = this.#choices.pop()) {
-      if (++last.chosen < last.count) {
-        this.#choices.push(last);
-        return true;
-      }
+  async #tryOne(path: Path): Promise<void> {
+    const { taken: schedule, order } = path;
+    const seeksGaps = order === "overlap" || (order === "steps" && !this.hasPlainAwaits);
+    const gapFinder = seeksGaps ? new GapFinder((gap) => this.#found(path, gap)) : undefined;
+    const ended = await attempt({ ...path.direction, gapFinder }, this.#fn, this.#options);
+    path.checkFollowed("error" in ended);
+    if ("error" in ended) {
+      const text = await explainSchedule(
+        Path.from(schedule).direction,
+        ended,
+        this.#fn,
+        this.#options,
+      );
+      throw new ScheduleError(schedule, this.schedules, ended.error, text);
     }
-    return false;
+    this.#firstSummary ||= summaryOf(ended);
+    if (ended.drew || gapFinder?.hasMissed) this.complete = false;
+    const isCounted = order === "steps" || path.overlaps;
+    const text = textOf(ended.value);
+    const occurrences = this.outcomes.get(text);
+    if (occurrences === undefined) this.outcomes.set(text, { count: 1, schedule });
+    else if (isCounted) occurrences.count++;
+    if (isCounted) this.schedules++;
+  }
+
+  #found(path: Path, gap: number): void {
+    this.hasPlainAwaits = true;
+    path.offerGap(gap);
   }
 }

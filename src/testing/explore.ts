@@ -3,13 +3,17 @@
  *
  * Invariants:
  * - Seeds are tried in the given order, each in a simulation of its own. The first failure ends the exploration.
+ * - Further runs follow, in the other orders (schedule.ts). Each has a seed too, derived from a given one.
  * - The event loop turns between two seeds, so a test runner can still time out or be stopped.
  */
 
-import { macrotask } from "../runtime/platform.ts";
 import { ExploreError, SeedsError } from "./errors.ts";
+import { explainSeed } from "./explain.ts";
 import { checkOptions, type Options, type SimulateOptions } from "./options.ts";
-import { checkProgram, checkStart, type Program, type Run, run } from "./run.ts";
+import { checkReplay, nextTurn, summaryOf, textOf } from "./repeat.ts";
+import { attempt, checkProgram, checkSeed, exclusively, type Program } from "./run.ts";
+import { FIRST_SEED, streamOf } from "./schedule.ts";
+import { seeded } from "./switches.ts";
 
 /** The seeds to try: those below a number, a range with both ends included, or an iterable. */
 export type Seeds = number | { readonly from: number; readonly to: number } | Iterable<number>;
@@ -20,26 +24,31 @@ export interface Exploration {
   readonly seeds: number;
   /** The different results, by their text (JSON if possible), in the order of their first occurrence. */
   readonly outcomes: ReadonlyMap<string, Occurrences>;
-  /** The number of steps of all runs. */
+  /** The number of steps under the given seeds. */
   readonly steps: number;
-  /** The virtual time of all runs, in milliseconds. */
+  /** The virtual time under the given seeds, in milliseconds. */
   readonly elapsedMs: number;
 }
 
 /** The occurrences of a result. */
 export interface Occurrences {
-  /** The number of runs that gave it. */
+  /** The number of the given seeds that gave it; 1 if only further runs did. */
   readonly count: number;
   /** The first seed that gave it. */
   readonly seed: number;
 }
 
+/** The number of given seeds for each further run in the other orders. */
+const SEEDS_PER_RUN = { overlap: 6, real: 25 } as const;
+
 /**
- * Simulates `fn` under each of `seeds`, and counts the different results.
+ * Simulates `fn` under each of `seeds`, and counts the different results. About a fifth as many runs follow, at least
+ * three: in which goroutines interleave at plain awaits, in the order of a real run, and to check that a seed replays.
  *
- * @throws {ExploreError} (like all, as a rejection) for the first seed that fails; its `cause` is what `simulate`
- * throws for that seed. {SeedsError} if `seeds` is not valid; {SeedError} when it comes to an invalid seed;
- * {ConcurrentSimulationError}, {ProgramError} and {OptionError} as `simulate`.
+ * @throws {ExploreError} (like all, as a rejection) for the first seed that fails, with a shrunk schedule; its `cause`
+ * is what `simulate` throws for that seed. {NotRepeatableError} if a seed does not replay; {SeedsError} if `seeds` is
+ * not valid; {SeedError} when it comes to an invalid seed; {ConcurrentSimulationError}, {ProgramError} and
+ * {OptionError} as `simulate`.
  */
 export async function explore<T>(
   seeds: Seeds,
@@ -48,35 +57,49 @@ export async function explore<T>(
 ): Promise<Exploration> {
   checkProgram("explore", fn);
   const checked = checkOptions(options);
-  const outcomes = new Map<string, { count: number; readonly seed: number }>();
-  let [tried, steps, elapsedMs] = [0, 0, 0];
-  for (const seed of seedsOf(seeds)) {
-    checkStart("explore", seed);
-    const seen = await runOne(seed, tried, fn, checked);
-    tried++;
-    steps += seen.steps;
-    elapsedMs += seen.elapsedMs;
-    const text = textOf(seen.value);
-    const occurrences = outcomes.get(text);
-    if (occurrences === undefined) outcomes.set(text, { count: 1, seed });
-    else occurrences.count++;
-    await new Promise<void>((resolve) => macrotask(resolve));
-  }
-  if (tried === 0) throw new SeedsError(seeds);
-  return { seeds: tried, outcomes, steps, elapsedMs };
+  return await exclusively("explore", 0, () => trySeeds(seeds, fn, checked));
 }
 
-async function runOne<T>(
-  seed: number,
-  passed: number,
-  fn: Program<T>,
-  options: Options,
-): Promise<Run<T>> {
-  try {
-    return await run(seed, fn, options);
-  } catch (error) {
-    throw new ExploreError(seed, passed, error);
+async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Promise<Exploration> {
+  const outcomes = new Map<string, { count: number; readonly seed: number }>();
+  const further: Record<"overlap" | "real", number[]> = { overlap: [], real: [] };
+  let first: { readonly seed: number; readonly summary: string } | undefined;
+  let [tried, steps, elapsedMs] = [0, 0, 0];
+
+  async function trySeed(seed: number, isGiven: boolean): Promise<void> {
+    const ended = await attempt(seeded(seed), fn, options);
+    if ("error" in ended) {
+      const { text, switches } = await explainSeed(seed, ended, fn, options);
+      throw new ExploreError(seed, tried, ended.error, text, switches);
+    }
+    first ??= { seed, summary: summaryOf(ended) };
+    const text = textOf(ended.value);
+    const occurrences = outcomes.get(text);
+    if (occurrences === undefined) outcomes.set(text, { count: 1, seed });
+    else if (isGiven) occurrences.count++;
+    if (isGiven) {
+      tried++;
+      steps += ended.steps;
+      elapsedMs += ended.elapsedMs;
+    }
+    await nextTurn();
   }
+
+  for (const seed of seedsOf(seeds)) {
+    checkSeed("explore", seed);
+    for (const order of ["overlap", "real"] as const) {
+      if (tried % SEEDS_PER_RUN[order] === 0)
+        further[order].push(FIRST_SEED[order] + streamOf(seed));
+    }
+    await trySeed(seed, true);
+  }
+  if (first === undefined) throw new SeedsError(seeds);
+  for (const seed of [...further.overlap, ...further.real]) await trySeed(seed, false);
+  const { seed, summary } = first;
+  await checkReplay(`explore: seed ${seed}`, summary, () =>
+    attempt(seeded(seed), fn, { ...options, transcript: null }),
+  );
+  return { seeds: tried, outcomes, steps, elapsedMs };
 }
 
 function seedsOf(seeds: Seeds): Iterable<number> {
@@ -92,16 +115,6 @@ function seedsOf(seeds: Seeds): Iterable<number> {
 
 function* range(from: number, to: number): Generator<number, void, unknown> {
   for (let seed = from; seed <= to; seed++) yield seed;
-}
-
-/** The text of a result in `outcomes`. */
-export function textOf(value: unknown): string {
-  if (typeof value === "string") return value;
-  try {
-    return JSON.stringify(value) ?? String(value);
-  } catch {
-    return String(value); // a bigint or a circular structure
-  }
 }
 
 /** @deprecated Use {@link Occurrences}. */

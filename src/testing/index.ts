@@ -15,8 +15,8 @@ export {
   type ScheduleOccurrences,
 } from "./explore-all.ts";
 export { type LeakCheck, leakCheck } from "./leaks.ts";
-export type { SimulateOptions } from "./options.ts";
+export type { ReplayOptions, SimulateOptions } from "./options.ts";
 export { randomBelow, randomUnit } from "./random.ts";
 export type { Program, Run } from "./run.ts";
-export { external, type Recording, record, simulate } from "./simulate.ts";
+export { allBlocked, external, type Recording, record, simulate } from "./simulate.ts";
 export type { LineWriter } from "./transcript.ts";

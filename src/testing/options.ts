@@ -26,6 +26,15 @@ export interface SimulateOptions {
   readonly transcript?: LineWriter | undefined;
 }
 
+/** The options of a single run. */
+export interface ReplayOptions extends SimulateOptions {
+  /**
+   * A shrunk schedule, as an ExploreError prints it. It decides who runs, in place of the seed. The transcript then
+   * has the file and line of each step.
+   */
+  readonly switches?: string | undefined;
+}
+
 /** SimulateOptions with all defaults filled in. */
 export interface Options {
   readonly maxSteps: number;
@@ -36,6 +45,21 @@ export interface Options {
 }
 
 const DEFAULT_MAX_STEPS = 10_000_000;
+
+/** Returns the source text of the options that a replay needs: those that are not the default. */
+export function optionsText(
+  { maxSteps, maxTimeMs, stepMs, leaks }: Options,
+  switches?: string,
+): string {
+  const parts = [
+    maxSteps !== DEFAULT_MAX_STEPS && `maxSteps: ${maxSteps}`,
+    maxTimeMs !== Number.POSITIVE_INFINITY && `maxTimeMs: ${maxTimeMs}`,
+    stepMs !== 0 && `stepMs: ${stepMs}`,
+    leaks !== "abandon" && `leaks: "${leaks}"`,
+    switches !== undefined && `switches: "${switches}"`,
+  ].filter((part) => part !== false);
+  return parts.length === 0 ? "" : `, { ${parts.join(", ")} }`;
+}
 
 /** @throws {OptionError} if an option is out of range. */
 export function checkOptions(options: SimulateOptions): Options {

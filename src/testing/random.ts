@@ -1,6 +1,6 @@
 /**
  * Random numbers for programs under test: determined by the seed in a simulation, random outside of one.
- * `Math.random` is not simulated; a program that uses it runs differently each time.
+ * `exploreAll` tries every result of `randomBelow`.
  */
 
 import * as stream from "../runtime/random.ts";

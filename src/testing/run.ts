@@ -2,16 +2,18 @@
  * Starts simulations, one at a time.
  *
  * Invariant: at most one simulation runs in a thread, since the clock, the random numbers and the schedule belong to
- * the thread.
+ * the thread. Calls that want to simulate take turns, in the order in which they were made.
  */
 
-import { isGenerator } from "../runtime/goroutine.ts";
+import { sharedByCopies } from "../runtime/copies.ts";
+import { asEpilogue, isGenerator } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
-import type { Chooser } from "../runtime/random.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
-import { ConcurrentSimulationError, type Origin, ProgramError, SeedError } from "./errors.ts";
+import { ConcurrentSimulationError, ProgramError, SeedError } from "./errors.ts";
 import type { Options } from "./options.ts";
-import { Simulation } from "./simulation.ts";
+import { streamOf } from "./schedule.ts";
+import { type Direction, Simulation } from "./simulation.ts";
+import { installStandIns, isExternal } from "./stand-ins.ts";
 
 /** A program to simulate: an async function, a generator function of operations or a plain one. */
 export type Program<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;
@@ -30,9 +32,9 @@ const LARGEST_SEED = 0xffff_ffff;
 
 let running: Simulation<unknown> | null = null;
 
-/** Returns the running simulation, or null if there is none. */
+/** Returns the caller's simulation, or null if there is none. */
 export function current(): Simulation<unknown> | null {
-  return running;
+  return running?.isActive && !isExternal() ? running : null;
 }
 
 /** @throws {ProgramError} if `fn` is not a function. `word` is the name of the called function, for the message. */
@@ -40,30 +42,61 @@ export function checkProgram(word: string, fn: unknown): void {
   if (typeof fn !== "function") throw new ProgramError(word, fn);
 }
 
-/**
- * @throws {SeedError} if `seed` is not valid.
- * @throws {ConcurrentSimulationError} if a simulation is running.
- */
-export function checkStart(word: string, seed: number): void {
-  if (!Number.isInteger(seed) || seed < 0 || seed > LARGEST_SEED) throw new SeedError(word, seed);
-  if (running !== null) throw new ConcurrentSimulationError(word, seed, running.seed);
+/** @throws {SeedError} if `seed` is not valid. */
+export function checkSeed(word: string, seed: number): void {
+  if (!Number.isInteger(seed) || seed < 0 || streamOf(seed) > LARGEST_SEED)
+    throw new SeedError(word, seed);
 }
 
-/** Runs a program to its end. Call `checkStart` first. `chooser` makes the choices if no seed does. */
-export async function run<T>(
-  origin: Origin,
+/**
+ * Calls `runs` once all earlier calls have ended, with the platform's stand-ins installed.
+ *
+ * @throws {ConcurrentSimulationError} in a simulation, which would wait for itself.
+ */
+export async function exclusively<R>(
+  word: string,
+  seed: number,
+  runs: () => Promise<R>,
+): Promise<R> {
+  if (running !== null && (running.isActive || isExternal())) {
+    throw new ConcurrentSimulationError(word, seed, running.seed);
+  }
+  const queue = sharedByCopies("simulations", () => ({ last: Promise.resolve() }));
+  const earlier = queue.last;
+  let leave = () => {};
+  queue.last = new Promise((resolve) => {
+    leave = resolve;
+  });
+  await earlier;
+  let restore = () => {};
+  try {
+    restore = installStandIns();
+    return await runs();
+  } finally {
+    restore();
+    leave();
+  }
+}
+
+/** A run that has ended, well or not. */
+export type Attempt<T> = Omit<Run<T>, "value"> & {
+  /** Whether it drew a random number. */
+  readonly drew: boolean;
+} & ({ readonly value: T } | { readonly error: unknown });
+
+/** Runs a program to its end. Call it within `exclusively`. */
+export async function attempt<T>(
+  direction: Direction,
   fn: Program<T>,
   options: Options,
-  chooser?: Chooser,
-): Promise<Run<T>> {
-  const simulation = new Simulation<T>(origin, options, chooser);
+): Promise<Attempt<T>> {
+  const simulation = new Simulation<T>(direction, options);
   running = simulation as Simulation<unknown>;
-  try {
-    const value = await simulation.run((finish) => mainOf(fn, finish));
-    return { value, steps: simulation.steps, elapsedMs: simulation.elapsedMs };
-  } finally {
-    running = null;
-  }
+  const outcome = await simulation.run((finish) => mainOf(fn, finish));
+  running = null;
+  const { steps, elapsedMs, drew } = simulation;
+  if ("error" in outcome) return { error: outcome.error(), steps, elapsedMs, drew };
+  return { value: outcome.value, steps, elapsedMs, drew };
 }
 
 function mainOf<T>(fn: Program<T>, finish: (value: T) => void): GoroutineFunction {
@@ -73,7 +106,7 @@ function mainOf<T>(fn: Program<T>, finish: (value: T) => void): GoroutineFunctio
     if (typeof body === "object" && body !== null && isGenerator(body)) {
       return finishAfter(body, finish);
     }
-    return Promise.resolve(body).then(finish);
+    return asEpilogue(Promise.resolve(body).then(finish));
   };
 }
 

@@ -3,6 +3,11 @@
  * even schedule finds those in which two goroutines must meet within a few steps; the priority schedule finds those
  * in which one goroutine must be late by many steps.
  *
+ * Terms:
+ * - A plain await is one of a promise that is no operation of this package.
+ * - A round runs the promise jobs that are queued at its start.
+ * - A gap is the time between a step and the next: until all jobs are done, or a number of rounds or batches of ticks.
+ *
  * Invariants:
  * - Every choice is drawn from the random numbers of the simulation, and from nothing else.
  * - No goroutine starves: each ready goroutine runs at some time with probability 1.
@@ -10,18 +15,60 @@
 
 import { randomBelow, randomUnit } from "../runtime/random.ts";
 
-/** Chooses one of `count` candidates. `goroutineAt` returns the goroutine id of each, 0 for a timer. */
+/**
+ * The order of a run.
+ * - `"steps"`: a goroutine runs through all its plain awaits before the next is chosen.
+ * - `"overlap"`: the next may be chosen during those awaits.
+ * - `"real"`: the scheduler works as it does outside a simulation.
+ */
+export type Order = "steps" | "overlap" | "real";
+
+/** The first seed of each order. The rest of a seed starts the random numbers. */
+export const FIRST_SEED: Readonly<Record<Order, number>> = { steps: 0, overlap: 1e10, real: 2e10 };
+
+export function orderOf(seed: number): Order {
+  if (seed >= FIRST_SEED.real) return "real";
+  return seed >= FIRST_SEED.overlap ? "overlap" : "steps";
+}
+
+/** Returns the part of a seed that starts the random numbers. */
+export function streamOf(seed: number): number {
+  return seed - FIRST_SEED[orderOf(seed)];
+}
+
+/** The gap that lasts until all jobs are done. */
+export const DRAINED = 0;
+/** The gap of `n` rounds is `ROUNDS + n`, for `n` from 0. */
+export const ROUNDS = 1;
+/** The gap of `n` batches of ticks is `TICKS + n`, for `n` from 1. */
+export const TICKS = 1000;
+
 export interface Schedule {
+  /** Chooses one of `count` candidates. `goroutineAt` returns the goroutine id of each, 0 for a timer. */
   choose(count: number, goroutineAt: (index: number) => number): number;
+  /** Chooses the gap after a step; only in the order `"overlap"`. */
+  gap?(): number;
 }
 
 /** Draws the schedule of a seed. Call it first after seeding the random numbers. */
-export function drawSchedule(): Schedule {
-  return randomBelow(2) === 0 ? even : new Priorities();
+export function drawSchedule(order: Order): Schedule {
+  // Drawn in every order, so that the program's random numbers start at the same place.
+  const drawn = randomBelow(2) === 0 ? even : new Priorities();
+  if (order !== "overlap") return drawn;
+  // Priorities would need the goroutines' ids, which are not always known if steps overlap.
+  return { choose: (count, at) => (count === 1 ? drawn : even).choose(count, at), gap: drawGap };
 }
 
 /** All candidates are equally likely at every step. */
 export const even: Schedule = { choose: (count) => randomBelow(count) };
+
+/** Short gaps are the most likely, since most chains of plain awaits are short. */
+function drawGap(): number {
+  const kind = randomBelow(8);
+  if (kind === 0) return DRAINED;
+  const length = Math.floor(64 ** (randomUnit() ** 2));
+  return kind === 1 ? TICKS + length : ROUNDS + length - 1;
+}
 
 // The number of candidates that are compared, so that a step costs the same however many goroutines are ready.
 const LARGEST_FIELD = 32;

@@ -4,8 +4,19 @@
  * Invariant: the same seed and program give the same run, to the byte.
  */
 
-import { checkOptions, type SimulateOptions } from "./options.ts";
-import { checkProgram, checkStart, current, type Program, type Run, run } from "./run.ts";
+import { NoSimulationError } from "./errors.ts";
+import { checkOptions, type ReplayOptions } from "./options.ts";
+import {
+  attempt,
+  checkProgram,
+  checkSeed,
+  current,
+  exclusively,
+  type Program,
+  type Run,
+} from "./run.ts";
+import { asExternal } from "./stand-ins.ts";
+import { following, parseSwitches, seeded } from "./switches.ts";
 
 /**
  * Runs `fn` as the main goroutine in virtual time, with all choices determined by `seed`: which ready goroutine runs
@@ -13,20 +24,22 @@ import { checkProgram, checkStart, current, type Program, type Run, run } from "
  * clock jumps to the next timer. Returns the result of `fn`; goroutines that are still alive then are abandoned, as
  * in Go.
  *
- * Create channels and locks inside `fn`: those made outside keep their state from run to run. Promises of the
- * platform (fetch, files, setTimeout) never settle in a simulation; see `external`.
+ * Create channels and locks inside `fn`: those made outside keep their state from run to run. The platform's
+ * timers, clocks and `Math.random` are virtual too, except in a browser. Real I/O never ends in a simulation; see
+ * `external`. Concurrent calls run one after another.
  *
- * @param seed a whole number from 0 to 4,294,967,295.
+ * @param seed a whole number from 0 to 4,294,967,295, or a seed that `explore` has named.
  * @throws {DeadlockError} (like all, as a rejection) if all goroutines wait and no timer is left; {PanicError} if an
  * error escapes `fn` or another goroutine, with that error as its `cause`; {StepLimitError} or {TimeLimitError} if a
  * limit is exceeded; {LeakError} if goroutines are left and the option `leaks` is `"fail"`;
- * {ConcurrentSimulationError} if another simulation is running; {SeedError}, {ProgramError} and {OptionError} if an
+ * {UnhandledRejectionError} if a rejection has no handler in time; {RealIOError} if time would pass during real I/O;
+ * {ConcurrentSimulationError} inside another simulation; {SeedError}, {ProgramError} and {OptionError} if an
  * argument is not valid.
  */
 export async function simulate<T>(
   seed: number,
   fn: Program<T>,
-  options: SimulateOptions = {},
+  options: ReplayOptions = {},
 ): Promise<T> {
   return (await checkAndRun("simulate", seed, fn, options)).value;
 }
@@ -46,7 +59,7 @@ export interface Recording<T> extends Run<T> {
 export async function record<T>(
   seed: number,
   fn: Program<T>,
-  options: SimulateOptions = {},
+  options: ReplayOptions = {},
 ): Promise<Recording<T>> {
   const lines: string[] = [];
   const transcript = (line: string) => {
@@ -57,27 +70,42 @@ export async function record<T>(
   return { ...recorded, transcript: lines.join("\n") };
 }
 
-// Async, so that invalid arguments reject.
-async function checkAndRun<T>(
+/** Runs one seed. Async, so that invalid arguments reject. */
+export async function checkAndRun<T>(
   word: string,
   seed: number,
   fn: Program<T>,
-  options: SimulateOptions,
+  options: ReplayOptions,
 ): Promise<Run<T>> {
   checkProgram(word, fn);
   const checked = checkOptions(options);
-  checkStart(word, seed);
-  return run(seed, fn, checked);
+  checkSeed(word, seed);
+  const { switches } = options;
+  const direction =
+    switches === undefined ? seeded(seed) : following(seed, parseSwitches(switches));
+  const ended = await exclusively(word, seed, () => attempt(direction, fn, checked));
+  if ("error" in ended) throw ended.error;
+  return { value: ended.value, steps: ended.steps, elapsedMs: ended.elapsedMs };
 }
 
 /**
  * Awaits the platform in a simulation: `await external(() => readFile(path))`. The simulation stops until the promise
- * has settled, and no virtual time passes, so the schedule does not depend on how long that takes. Outside a
- * simulation it only calls `what`.
+ * has settled, and no virtual time passes, so the schedule does not depend on how long that takes. `what`, and all
+ * that it awaits, has the platform's real timers and clocks. Outside a simulation it only calls `what`.
  *
  * @throws what `what()` throws or rejects with.
  */
 export function external<T>(what: () => PromiseLike<T>): PromiseLike<T> {
-  const promise = what();
-  return current()?.pauseFor(promise) ?? promise;
+  const simulation = current();
+  return simulation === null ? what() : simulation.pauseFor(asExternal(what));
+}
+
+/**
+ * Waits until everything else in the simulation is blocked, as Go's `synctest.Wait`: no goroutine is ready, no timer
+ * is due, and no promise job, tick or immediate is pending. The clock does not jump meanwhile.
+ *
+ * @throws {NoSimulationError} (as a rejection) outside a simulation.
+ */
+export function allBlocked(): Promise<void> {
+  return current()?.allBlocked() ?? Promise.reject(new NoSimulationError());
 }

@@ -2,15 +2,13 @@
  * One run of a program in virtual time, with all choices determined by a seed.
  *
  * Terms:
- * - A step runs one ready goroutine until it waits again or ends, or fires one timer.
  * - A goroutine is durably blocked if only another goroutine or a timer of the run can wake it (the term of Go's
- *   testing/synctest). All parked goroutines are. A goroutine that awaits the platform, such as fetch, a file or
- *   setTimeout, is not, and a simulation cannot see that.
+ *   testing/synctest). All parked goroutines are. A goroutine that awaits real I/O is not.
  *
  * Invariants:
- * - Each step is drawn from all ready goroutines and all due timers.
- * - Time moves only when no goroutine is ready, no timer is due and all promise jobs have run; and, with the option
- *   `stepMs`, by a little at each step.
+ * - The clock jumps only when no step (steps.ts) is possible, all promise jobs and ticks have run, and no real I/O is
+ *   known to be pending.
+ * - A rejection is unhandled if it has no handler when no goroutine is ready, or when the run ends.
  * - The event loop does not turn during a run, unless `external` asks for it. So no promise of the platform settles
  *   in a run, which would make two runs of one seed differ. (In a browser it does turn: there is no other way to know
  *   that promise jobs have run.)
@@ -18,46 +16,52 @@
  *   restored, and nothing that the run leaves behind goes on.
  */
 
-import { swapClock } from "../runtime/clock.ts";
-import { Goroutine, spawn } from "../runtime/goroutine.ts";
-import { abandonGoroutines, emptyWorld, liveCount, swapWorld } from "../runtime/live.ts";
+import { spawn } from "../runtime/goroutine.ts";
+import { hasLateJobs } from "../runtime/late.ts";
+import { liveCount } from "../runtime/live.ts";
 import { watch } from "../runtime/observer.ts";
-import { ambient, setRunning } from "../runtime/owner.ts";
-import { PanicError, swapPanicHandler } from "../runtime/panic.ts";
-import { afterMicrotasks } from "../runtime/platform.ts";
-import {
-  type Chooser,
-  randomBelow,
-  randomUnit,
-  restoreRandom,
-  seedRandom,
-  swapChooser,
-} from "../runtime/random.ts";
+import { followOwnersForNow, setRunning } from "../runtime/owner.ts";
+import { PanicError } from "../runtime/panic.ts";
+import { afterMicrotasks, asyncLocal } from "../runtime/platform.ts";
+import { type Chooser, randomState } from "../runtime/random.ts";
 import { dump, snapshot } from "../runtime/report.ts";
-import { type GoroutineFunction, type Runnable } from "../runtime/runqueue.ts";
-import {
-  beginSimulation,
-  endSimulation,
-  heldAt,
-  heldCount,
-  parkAsync,
-  ready,
-  release,
-} from "../runtime/scheduler.ts";
-import { type Owner, START, swapWaits, VALUE, type Waiter, WaitQueue } from "../runtime/waiter.ts";
-import { abandonWaits, parkedWaiters } from "./abandon.ts";
+import type { GoroutineFunction } from "../runtime/runqueue.ts";
+import { heldCount, isIdle, parkAsync, READY, ready } from "../runtime/scheduler.ts";
+import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
+import { type Owner, VALUE, WaitQueue } from "../runtime/waiter.ts";
 import {
   DeadlockError,
   LeakError,
   type Origin,
+  RealIOError,
   replay,
   StepLimitError,
   TimeLimitError,
+  UnhandledRejectionError,
 } from "./errors.ts";
+import type { GapFinder } from "./gap-finder.ts";
+import { flushRejections, realRequests } from "./host.ts";
 import type { Options } from "./options.ts";
-import { drawSchedule, even, type Schedule } from "./schedule.ts";
-import { ownerOf, Transcript } from "./transcript.ts";
+import { DRAINED, type Order, ROUNDS, type Schedule, streamOf, TICKS } from "./schedule.ts";
+import { activate, forgetExternal } from "./stand-ins.ts";
+import { type Step, Steps } from "./steps.ts";
+import { siteOfCaller, Transcript } from "./transcript.ts";
 import { VirtualClock } from "./virtual-clock.ts";
+import { VirtualPlatform } from "./virtual-platform.ts";
+import { enterWorld } from "./world.ts";
+
+/** The source of a run's choices. */
+export interface Direction {
+  readonly origin: Origin;
+  readonly order: Order;
+  /** Called once the random numbers are seeded. */
+  schedule(): Schedule;
+  /** Makes the program's choices if no seed does. */
+  readonly chooser?: Chooser;
+  readonly gapFinder?: GapFinder | undefined;
+  /** Whether the goroutine of each step must be known, and a transcript has files and lines. */
+  readonly explains?: boolean;
+}
 
 /** The outcome of a run. The error is created where the caller awaits it, so that the stack trace leads there. */
 type Outcome<T> = { readonly value: T } | { readonly error: () => unknown };
@@ -65,38 +69,69 @@ type Outcome<T> = { readonly value: T } | { readonly error: () => unknown };
 // The number of steps of generators and timers before the promise jobs that they caused get their turn; the same as
 // in the real run queue.
 const STEPS_PER_JOB = 64;
+/** The ticks that one step may cause however low `maxSteps` is. */
+const LEAST_TICKS = 100_000;
+/** The number of jumps in a row with only unreferenced timers, and no step of a goroutine, that is a deadlock. */
+const UNREFERENCED_JUMPS = 10_000;
+
+const CALLBACK: Owner = { id: 0, name: "a callback" };
+const NOTHING = { describe: () => "" };
 
 /** Returns the function of the main goroutine, which calls `finish` with the program's result. */
 export type MainOf<T> = (finish: (value: T) => void) => GoroutineFunction;
 
 export class Simulation<T> {
-  readonly origin: Origin;
-  steps = 0;
-  /** Makes the choices if no seed does. */
-  readonly #chooser: Chooser | null;
-  readonly #clock: VirtualClock = new VirtualClock();
+  readonly seed: number;
+  /** Whether the run has begun, and neither ended nor stopped for `external`. */
+  isActive = false;
+  /** Whether the run drew a random number; known at its end. */
+  drew = false;
+  readonly #direction: Direction;
   readonly #options: Options;
+  readonly #clock: VirtualClock;
+  readonly #platform: VirtualPlatform;
   readonly #transcript: Transcript | null;
-  #schedule: Schedule | null = null;
+  readonly #steps: Steps;
   /** Restores the program around the run, and reports the outcome. */
   #leave: () => void = () => {};
   #outcome: Outcome<T> | null = null;
-  #resolve: (outcome: Outcome<T>) => void = () => {};
-  // Whether `#goOn` was scheduled.
-  #draining = false;
+  /** The gap after the latest step, and the batches of ticks since then. */
+  #gap = DRAINED;
+  #tickBatches = 0;
+  #unreferencedJumps = 0;
+  /** The real requests that are not the program's. */
+  #requestsOutside: string[] = [];
   // The number of platform promises that the run waits for, and the goroutines that await them.
   #unsettled = 0;
-  readonly #external = new WaitQueue("external", { describe: () => "" });
+  readonly #external = new WaitQueue("external", NOTHING);
+  readonly #awaitingRest = new WaitQueue("allBlocked", NOTHING);
 
-  constructor(origin: Origin, options: Options, chooser: Chooser | null = null) {
-    this.origin = origin;
-    this.#chooser = chooser;
+  constructor(direction: Direction, options: Options) {
+    const { origin, order, explains = false } = direction;
+    this.seed = typeof origin === "number" ? origin : 0;
+    this.#direction = direction;
     this.#options = options;
-    this.#transcript = options.transcript === null ? null : new Transcript(options.transcript);
+    this.#clock = new VirtualClock(order === "real");
+    this.#platform = new VirtualPlatform(this.#clock, streamOf(this.seed), {
+      threw: (error) => this.#panicked(CALLBACK, error),
+      rejected: (reason) => this.#rejected(reason),
+      exceeds: (ticks) => this.#exceeds(ticks, Math.max(options.maxSteps, LEAST_TICKS), "ticks"),
+    });
+    this.#transcript =
+      options.transcript === null ? null : new Transcript((line) => this.#write(line), explains);
+    if (explains && this.#transcript !== null) this.#clock.siteOfCaller = siteOfCaller;
+    this.#steps = new Steps(
+      order,
+      direction.chooser !== undefined,
+      options,
+      this.#clock,
+      this.#platform,
+      this.#transcript,
+    );
   }
 
-  get seed(): number {
-    return typeof this.origin === "number" ? this.origin : 0;
+  get steps(): number {
+    return this.#steps.count;
   }
 
   get elapsedMs(): number {
@@ -104,196 +139,250 @@ export class Simulation<T> {
   }
 
   /** Runs the program to its end. */
-  async run(mainOf: MainOf<T>): Promise<T> {
-    // Goroutines outside the simulation that are ready run first, so that none of them runs inside.
-    await new Promise<void>((resolve) => afterMicrotasks(resolve));
-    const outcome = await new Promise<Outcome<T>>((resolve) => {
-      this.#resolve = resolve;
-      this.#enter();
-      spawn(
-        mainOf((value) => {
+  run(mainOf: MainOf<T>): Promise<Outcome<T>> {
+    return new Promise((resolve) => {
+      afterOutside(() => {
+        this.#enter(resolve);
+        const main = mainOf((value) => {
           this.#outcome ??= { value };
-        }),
-        [],
-      );
-      this.#drain();
+        });
+        if (this.#direction.order === "real") this.#steps.take(false);
+        spawn(main, []);
+        this.#drain();
+      });
     });
-    if ("error" in outcome) throw outcome.error();
-    return outcome.value;
   }
 
   // ------------------------------------------------------------------------------------ the world
 
-  #enter(): void {
-    const clock = swapClock(this.#clock);
-    const random = seedRandom(this.seed);
-    const chooser = swapChooser(this.#chooser);
-    this.#schedule = this.#chooser === null ? drawSchedule() : even;
-    const world = swapWorld(emptyWorld());
-    const outsiders = parkedWaiters();
-    const waits = swapWaits({ occupied: [], lastId: 0 });
-    const handler = swapPanicHandler((owner, cause) => this.#panicked(owner, cause));
-    const stopTranscript = this.#transcript?.start();
-    beginSimulation();
+  #enter(resolve: (outcome: Outcome<T>) => void): void {
+    const { order, chooser = null, gapFinder, explains } = this.#direction;
+    const leaveWorld = enterWorld({
+      clock: this.#clock,
+      seed: streamOf(this.seed),
+      chooser,
+      takesSteps: order !== "real",
+      panicked: (owner, cause) => this.#panicked(owner, cause),
+    });
+    this.#steps.schedule = this.#direction.schedule();
+    const random = randomState();
+    const stops = [this.#transcript?.start(), gapFinder?.start()];
+    if (order !== "steps" && (explains || watch !== null))
+      stops.push(followOwnersForNow(asyncLocal()));
+    this.#setActive(true);
     this.#leave = () => {
-      abandonWaits(outsiders);
-      abandonGoroutines();
-      endSimulation();
-      stopTranscript?.();
-      swapPanicHandler(handler);
-      swapWaits(waits);
-      swapWorld(world);
-      swapChooser(chooser);
-      restoreRandom(random);
-      swapClock(clock);
-      this.#resolve(this.#outcome as Outcome<T>);
+      this.drew = this.#platform.drew || randomState() !== random;
+      this.#setActive(false);
+      forgetExternal();
+      leaveWorld();
+      for (const stop of stops) stop?.();
+      resolve(this.#outcome as Outcome<T>);
     };
   }
 
+  #setActive(isActive: boolean): void {
+    this.isActive = isActive;
+    activate(isActive ? this.#platform : null);
+    if (isActive) this.#requestsOutside = realRequests();
+  }
+
+  /** Writes a line of the transcript. The writer is no part of the program, and may use real I/O. */
+  #write(line: string): void {
+    const ofProgram = realRequests(this.#requestsOutside);
+    activate(null);
+    try {
+      this.#options.transcript?.(line);
+    } catch (error) {
+      this.#fail(() => error);
+    }
+    activate(this.#platform);
+    this.#requestsOutside = realRequests(ofProgram);
+  }
+
+  // ------------------------------------------------------------------------------------- failures
+
+  get #hasFailed(): boolean {
+    return this.#outcome !== null && "error" in this.#outcome;
+  }
+
   /** Ends the run with an error, unless it has failed already. */
-  #fail(error: () => unknown): void {
-    if (this.#outcome === null || "value" in this.#outcome) this.#outcome = { error };
+  #fail(error: (origin: Origin) => unknown): void {
+    if (!this.#hasFailed) this.#outcome = { error: () => error(this.#direction.origin) };
+  }
+
+  #failWithDump(error: (origin: Origin, dump: string) => unknown): void {
+    if (this.#hasFailed) return;
+    const text = dump();
+    this.#fail((origin) => error(origin, text));
   }
 
   #panicked(owner: Owner, cause: unknown): void {
-    this.#fail(() => new PanicError(owner, cause, `\n(${replay(this.origin)})`));
+    this.#fail((origin) => new PanicError(owner, cause, `\n(${replay(origin)})`));
+  }
+
+  #rejected(reason: unknown): void {
+    this.#failWithDump((origin, text) => new UnhandledRejectionError(origin, reason, text));
+  }
+
+  /** Fails the run if `count` is above `limit`. Returns whether it is. */
+  #exceeds(count: number, limit: number, unit: string): boolean {
+    if (count <= limit) return false;
+    this.#refuse(limit, unit);
+    return true;
+  }
+
+  #refuse(limit: number, unit: string): void {
+    this.#failWithDump((origin, text) => new StepLimitError(origin, limit, text, unit));
   }
 
   // ------------------------------------------------------------------------------------ the steps
 
-  #drain(): void {
-    if (this.#draining) return;
-    this.#draining = true;
-    afterMicrotasks(this.#goOn);
-  }
+  readonly #drain = (): void => afterMicrotasks(this.#goOn);
 
   readonly #goOn = (): void => {
-    this.#draining = false;
-    setRunning(null);
-    try {
+    if (this.#platform.hasTicked) {
+      this.#platform.hasTicked = false;
+      this.#tickBatches++;
+      if (this.#gap === DRAINED) this.#direction.gapFinder?.ticked(this.#tickBatches);
+      if (this.#gap === TICKS + this.#tickBatches) this.#overlap();
+      else this.#drain();
+    } else if (this.#direction.order === "real" && hasLateJobs()) this.#drain();
+    else {
+      setRunning(null);
       this.#takeSteps();
-    } catch (error) {
-      // Only the `transcript` function can throw.
-      this.#fail(() => error);
-      this.#leave();
     }
   };
 
   /** Takes steps until promise jobs must run. Those that were due have run. */
   #takeSteps(): void {
-    let drained = true;
-    for (let steps = 0; steps < STEPS_PER_JOB; steps++) {
-      if (this.#unsettled > 0) return; // `pauseFor` goes on
+    if (isIdle()) flushRejections();
+    if (!this.#external.empty) return this.#pause();
+    const steps = this.#steps;
+    const isBatched = this.#direction.order === "steps";
+    let last: Step | null = null;
+    for (let n = 0; n < STEPS_PER_JOB && this.#external.empty; n++) {
       const over = this.#over();
-      if (!drained && (over || this.#idle)) break;
-      if (over) {
-        this.#finish();
-        return;
+      if (last !== null && (over || steps.needsDrain)) break;
+      if (over) return this.#finish();
+      if (steps.isIdle) {
+        if (this.#rest()) break;
+      } else if (!this.#exceeds(steps.count + 1, this.#options.maxSteps, "steps")) {
+        last = steps.take(this.#outcome === null && this.#awaitingRest.empty);
+        if (last !== "callback") this.#unreferencedJumps = 0;
+        if (!isBatched || (last !== "generator" && last !== "timer")) break;
       }
-      if (this.#idle) this.#jump();
-      else if (this.steps >= this.#options.maxSteps) this.#refuseStep();
-      else if (this.#step()) break;
-      else drained = false;
     }
-    this.#drain();
+    if (last === null) this.#drain();
+    else this.#awaitGap(last !== "resumption");
   }
 
-  get #idle(): boolean {
-    return heldCount() === 0 && this.#clock.dueCount === 0;
+  /** Goes on after the gap that follows a step. `hasBegun` is false if all its code is in promise jobs. */
+  #awaitGap(hasBegun: boolean): void {
+    const { order, gapFinder } = this.#direction;
+    const gap = order === "overlap" ? (this.#steps.schedule.gap?.() ?? DRAINED) : DRAINED;
+    this.#gap = gap;
+    this.#tickBatches = 0;
+    if (gap !== DRAINED && gap < TICKS) this.#overlapAfter(gap - ROUNDS);
+    else if (gap !== DRAINED || gapFinder === undefined) this.#drain();
+    else gapFinder.follow(hasBegun, () => this.#platform.hasTicked, this.#drain);
+  }
+
+  #overlapAfter(rounds: number): void {
+    if (rounds === 0) this.#overlap();
+    else void READY.then(() => this.#overlapAfter(rounds - 1));
+  }
+
+  /** Runs a goroutine although jobs of the step before may be left. */
+  #overlap(): void {
+    const mayStep = this.#external.empty && !this.#over() && this.steps < this.#options.maxSteps;
+    if (!mayStep || heldCount() === 0) return this.#drain();
+    this.#steps.takeOverlapping();
+    this.#unreferencedJumps = 0;
+    this.#awaitGap(true);
   }
 
   #over(): boolean {
     if (this.#outcome === null) return false;
-    return "error" in this.#outcome || this.#options.leaks === "abandon" || this.#idle;
-  }
-
-  /** Takes one step. Returns whether promise jobs follow from it. */
-  #step(): boolean {
-    if (this.#options.stepMs > 0 && this.#outcome === null) this.#passTime();
-    const held = heldCount();
-    const choice = (this.#schedule as Schedule).choose(
-      held + this.#clock.dueCount,
-      this.#goroutineAt,
+    return (
+      "error" in this.#outcome ||
+      this.#options.leaks === "abandon" ||
+      (this.#steps.isIdle && this.#awaitingRest.empty)
     );
-    this.steps++;
-    if (choice >= held) {
-      this.#transcript?.timerStep(this.steps, this.elapsedMs);
-      if (watch !== null) watch.stepped(null);
-      this.#clock.fireDue(choice - held);
-      return false;
-    }
-    const w = heldAt(choice);
-    this.#transcript?.goroutineStep(this.steps, this.elapsedMs, w);
-    if (watch !== null) watch.stepped(ownerOf(w));
-    release(choice);
-    if (w instanceof Goroutine) return false;
-    // Only this goroutine runs until the promise jobs are done, so all of them belong to it.
-    if (ambient === null) setRunning(ownerOf(w));
-    return true;
   }
 
-  /** Passes the time of a step. If all schedules are tried, that is either none or the time until the next timer. */
-  #passTime(): void {
-    const { stepMs, maxTimeMs } = this.#options;
-    const leftMs = maxTimeMs - this.elapsedMs;
-    if (this.#chooser === null) this.#clock.pass(Math.min(randomUnit() * stepMs, leftMs));
-    else if (this.#clock.dueCount === 0) {
-      const untilNextMs = this.#clock.nextMs - this.elapsedMs;
-      if (untilNextMs <= Math.min(stepMs, leftMs) && randomBelow(2) === 1) this.#clock.advance();
-    }
-  }
-
-  /** Returns the goroutine id of the candidate at `index`; 0 for timers, which come last. */
-  readonly #goroutineAt = (index: number): number => {
-    if (index >= heldCount()) return 0;
-    const w = heldAt(index);
-    // The same as ownerOf, but cheaper.
-    return (w.mode <= START ? (w as Runnable) : (w as Waiter).owner)?.id ?? 0;
-  };
-
-  #jump(): void {
-    const { origin } = this;
+  /** Goes on when no step is possible. Returns whether it has woken callers of `allBlocked`. */
+  #rest(): boolean {
     const { nextMs } = this.#clock;
     const { maxTimeMs } = this.#options;
-    if (nextMs === Number.POSITIVE_INFINITY) {
+    const { loop } = this.#platform;
+    loop?.rest();
+    const isAwaited = !this.#awaitingRest.empty;
+    this.#unreferencedJumps = loop?.isUnreferenced ? this.#unreferencedJumps + 1 : 0;
+    const requests = realRequests(this.#requestsOutside);
+    if (
+      !isAwaited &&
+      (nextMs === Number.POSITIVE_INFINITY || this.#unreferencedJumps > UNREFERENCED_JUMPS)
+    ) {
       const goroutines = snapshot();
-      this.#fail(() => new DeadlockError(origin, goroutines));
-    } else if (nextMs > maxTimeMs) {
-      const text = dump();
-      this.#fail(() => new TimeLimitError(origin, maxTimeMs, nextMs, text));
+      this.#fail((origin) => new DeadlockError(origin, goroutines, requests));
+    } else if (requests.length > 0) {
+      this.#failWithDump((origin, text) => new RealIOError(origin, requests, text));
+    } else if (isAwaited) this.#awaitingRest.drain(ready);
+    else if (nextMs > maxTimeMs) {
+      this.#failWithDump((origin, text) => new TimeLimitError(origin, maxTimeMs, nextMs, text));
     } else this.#clock.advance();
-  }
-
-  #refuseStep(): void {
-    const { origin } = this;
-    const { maxSteps } = this.#options;
-    const text = dump();
-    this.#fail(() => new StepLimitError(origin, maxSteps, text));
+    return isAwaited;
   }
 
   #finish(): void {
+    if (!isIdle()) flushRejections();
+    for (const { error } of unreportedInSimulation) this.#rejected(error);
     this.#transcript?.endStep();
     if (this.#options.leaks === "fail" && liveCount() > 0) {
-      const text = dump();
-      this.#fail(() => new LeakError(text, `\n(${replay(this.origin)})`));
+      this.#failWithDump((origin, text) => new LeakError(text, `\n(${replay(origin)})`));
     }
     this.#leave();
   }
 
-  // ----------------------------------------------------------------------------- platform promises
+  /** Waits until no step is possible. */
+  allBlocked(): Promise<void> {
+    return parkAsync(this.#awaitingRest, VALUE);
+  }
+
+  // ---------------------------------------------------------------------------- platform promises
 
   /** Stops the run until `promise`, which the platform settles, has settled. */
   async pauseFor<R>(promise: PromiseLike<R>): Promise<R> {
     const resumed = parkAsync<void>(this.#external, VALUE);
     this.#unsettled++;
-    const goOn = () => {
-      if (--this.#unsettled > 0) return;
-      // In the order of the calls, not of the settling.
-      this.#external.drain(ready);
-      this.#drain();
+    const settled = () => {
+      if (--this.#unsettled === 0 && !this.isActive) this.#resume();
     };
-    promise.then(goOn, goOn);
+    Promise.resolve(promise).then(settled, settled);
     await resumed;
     return promise;
   }
+
+  #pause(): void {
+    flushRejections();
+    this.#setActive(false);
+    if (this.#unsettled === 0) this.#resume();
+  }
+
+  #resume(): void {
+    afterOutside(() => {
+      this.#setActive(true);
+      // In the order of the calls, not of the settling.
+      this.#external.drain(ready);
+      this.#drain();
+    });
+  }
+}
+
+/** Calls `next` once the jobs, ticks and rejections of the program around a run are done, so that none counts as its. */
+function afterOutside(next: () => void): void {
+  afterMicrotasks(() => {
+    flushRejections();
+    next();
+  });
 }

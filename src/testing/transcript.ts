@@ -8,7 +8,8 @@
 
 import { liveGoroutines, lives } from "../runtime/live.ts";
 import { observe, type Wait as Parked } from "../runtime/observer.ts";
-import { type Wakeable } from "../runtime/scheduler.ts";
+import { callerStack } from "../runtime/panic.ts";
+import { type Wakeable, watchHolds } from "../runtime/scheduler.ts";
 import { type Owner, START, Waiter } from "../runtime/waiter.ts";
 
 /** Called with each line of a transcript. */
@@ -19,9 +20,32 @@ export function ownerOf(w: Wakeable): Owner | null {
   return w instanceof Waiter ? w.owner : w;
 }
 
+// Enough to get past the frames of this package and of a library.
+const FRAMES = 40;
+const SITE = /^(?: +at (?:async )?(?:[^(\\/]* \()?|[^@\s]*@)(.+:\d+):\d+\)?$/;
+
+/** Returns the file and line of the caller: in the user's own code if possible, else in a library. */
+export function siteOfCaller(): string | undefined {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = FRAMES;
+  const frames = callerStack().split("\n");
+  Error.stackTraceLimit = stackTraceLimit;
+  // With no frame of a caller, the stack has those of this package, this function among them.
+  if (frames[0]?.includes("siteOfCaller") || frames[1]?.includes("siteOfCaller")) return undefined;
+  const sites = frames
+    .flatMap((frame) => SITE.exec(frame)?.[1] ?? [])
+    .filter((site) => !/^(node|ext|native):/.test(site));
+  return sites.find((site) => !site.includes("node_modules")) ?? sites[0];
+}
+
+function at(site: string | undefined): string {
+  return site === undefined ? "" : ` at ${site}`;
+}
+
 interface Wait {
   readonly reason: string;
   readonly on: readonly string[];
+  readonly site: string | undefined;
 }
 
 export class Transcript {
@@ -31,30 +55,52 @@ export class Transcript {
   readonly #begun: Map<Waiter, Wait> = new Map();
   #line: string | null = null;
   #owner: Owner | null = null;
+  /** The place where each waiter will go on; null unless the lines show it. */
+  readonly #sites: WeakMap<Wakeable, string | undefined> | null;
 
-  constructor(write: LineWriter) {
+  constructor(write: LineWriter, showsSites: boolean) {
     this.#write = write;
+    this.#sites = showsSites ? new WeakMap() : null;
   }
 
   /** Starts to observe waits. Returns a function that stops it. */
   start(): () => void {
-    return observe({ parked: (wait) => this.#parked(wait as Parked) });
+    const stop = observe({ parked: (wait) => this.#parked(wait as Parked) });
+    watchHolds((w) => {
+      if (!this.#waits.has(w)) this.#sites?.set(w, siteOfCaller());
+    });
+    return () => {
+      watchHolds(null);
+      stop();
+    };
   }
 
-  timerStep(step: number, timeMs: number): void {
-    this.#begin(step, timeMs, null, "a timer fires");
+  timerStep(step: number, timeMs: number, name: string, site: string | undefined): void {
+    this.#begin(step, timeMs, null, `${name} fires${site === undefined ? "" : `, set at ${site}`}`);
   }
 
-  goroutineStep(step: number, timeMs: number, w: Wakeable): void {
+  turnStep(step: number, timeMs: number): void {
+    this.#begin(step, timeMs, null, "all ready goroutines run");
+  }
+
+  goroutineStep(step: number, timeMs: number, w: Wakeable, overlaps: boolean): void {
     const owner = ownerOf(w);
     const who = owner === null ? "a goroutine" : `goroutine ${owner.id} (${owner.name})`;
-    this.#begin(step, timeMs, owner, `${who} ${this.#continuationOf(w)}`);
+    const what = `${who} ${this.#continuationOf(w)}${at(this.#sites?.get(w))}`;
+    this.#begin(
+      step,
+      timeMs,
+      owner,
+      overlaps ? `${what}, during the plain awaits of step ${step - 1}` : what,
+    );
   }
 
   /** Writes the line of the current step. */
   endStep(): void {
     if (this.#line === null) return;
-    const waits = [...this.#begun.values()].map(waitText);
+    const waits = [...this.#begun.values()].map(
+      (wait) => `${waitText(wait)}${this.#owner === null ? at(wait.site) : ""}`,
+    );
     if (waits.length > 0) this.#line += `; waits: ${waits.join(" and ")}`;
     else if (this.#owner !== null && hasEnded(this.#owner)) this.#line += "; ends";
     this.#begun.clear();
@@ -76,7 +122,8 @@ export class Transcript {
   }
 
   #parked({ waiter, reason, on }: Parked): void {
-    const wait: Wait = { reason, on };
+    const wait: Wait = { reason, on, site: this.#sites === null ? undefined : siteOfCaller() };
+    this.#sites?.set(waiter, wait.site);
     this.#begun.set(waiter, wait);
     this.#waits.set(waiter, wait);
   }

@@ -6,21 +6,32 @@
  * - Time never goes back, and never passes a timer that has not fired. Only `advance` and `pass` change it.
  * - A pending timer is either in the heap or in the list of due timers.
  * - The root of the heap is the earliest timer. Timers of the same instant have no order: the simulation draws which
- *   fires first.
+ *   fires first. Only a clock that keeps the real order sorts them, so that the oldest is the last in the list.
  * - Times are whole nanoseconds, as in Go, so that three times 0.1 ms is 0.3 ms.
  */
 
 import { type Clock, type ClockTimer, clockMoved } from "../runtime/clock.ts";
 
 /** Midnight UTC on 1 January 2000, as in Go's testing/synctest. */
-const EPOCH_MS = Date.UTC(2000, 0, 1);
+export const EPOCH_MS: number = Date.UTC(2000, 0, 1);
 const NANOSECONDS_PER_MS = 1_000_000;
 
 /** The place of a timer: an index in the heap, or one of these. */
 const NOWHERE = -1;
 const DUE = -2;
 
-class VirtualTimer implements ClockTimer {
+/** A timer that a step can fire. */
+export interface Due {
+  /** Its rank among all timers of the run, by the time of their start. */
+  readonly serial: number;
+  /** The file and line of its start, if these are recorded. */
+  readonly site: string | undefined;
+}
+
+class VirtualTimer implements ClockTimer, Due {
+  readonly serial: number;
+  site: string | undefined = undefined;
+  isAlarm = false;
   readonly dueMs: number;
   readonly fire: () => void;
   /** Its index in the heap, DUE or NOWHERE. */
@@ -29,6 +40,7 @@ class VirtualTimer implements ClockTimer {
 
   constructor(clock: VirtualClock, dueMs: number, fire: () => void) {
     this.#clock = clock;
+    this.serial = clock.nextSerial();
     this.dueMs = dueMs;
     this.fire = fire;
   }
@@ -46,6 +58,18 @@ export class VirtualClock implements Clock {
   #nowMs = 0;
   readonly #heap: VirtualTimer[] = [];
   readonly #due: VirtualTimer[] = [];
+  readonly #keepsOrder: boolean;
+  #serial = 0;
+  /** Returns the caller's file and line; null unless these are recorded. */
+  siteOfCaller: (() => string | undefined) | null = null;
+
+  constructor(keepsOrder = false) {
+    this.#keepsOrder = keepsOrder;
+  }
+
+  nextSerial(): number {
+    return ++this.#serial;
+  }
 
   now(): number {
     return this.#nowMs;
@@ -60,9 +84,31 @@ export class VirtualClock implements Clock {
     const atLeastMs = Math.max(delayMs, 1 / NANOSECONDS_PER_MS);
     const dueMs = delayMs > 0 ? wholeNanoseconds(this.#nowMs + atLeastMs) : this.#nowMs;
     const timer = new VirtualTimer(this, dueMs, fire);
-    if (dueMs <= this.#nowMs) this.#fallDue(timer);
-    else this.#push(timer);
+    timer.site = this.siteOfCaller?.();
+    if (dueMs > this.#nowMs) this.#push(timer);
+    else {
+      this.#fallDue(timer);
+      this.#sortDue();
+    }
     return timer;
+  }
+
+  /** Calls `ring`, without a step, as soon as the time is `atMs`. That may be at once. */
+  alarm(atMs: number, ring: () => void): ClockTimer {
+    const timer = new VirtualTimer(this, wholeNanoseconds(atMs), ring);
+    timer.isAlarm = true;
+    if (timer.dueMs > this.#nowMs) this.#push(timer);
+    else ring();
+    return timer;
+  }
+
+  /** The number of timers and alarms whose time has not come. */
+  get futureCount(): number {
+    return this.#heap.length;
+  }
+
+  dueAt(index: number): Due {
+    return this.#due[index] as Due;
   }
 
   /** The number of due timers that have not fired. */
@@ -79,7 +125,16 @@ export class VirtualClock implements Clock {
   advance(): void {
     this.#nowMs = this.nextMs;
     clockMoved();
-    while (this.nextMs === this.#nowMs) this.#fallDue(this.#shift());
+    while (this.nextMs === this.#nowMs) {
+      const timer = this.#shift();
+      if (timer.isAlarm) timer.fire();
+      else this.#fallDue(timer);
+    }
+    this.#sortDue();
+  }
+
+  #sortDue(): void {
+    if (this.#keepsOrder) this.#due.sort((a, b) => b.serial - a.serial);
   }
 
   /** Passes `ms` milliseconds, or the time until the next timer if that is shorter. */
@@ -116,8 +171,11 @@ export class VirtualClock implements Clock {
 
   #dropDue(index: number): void {
     const timer = this.#due[index] as VirtualTimer;
-    const end = this.#due.pop() as VirtualTimer;
-    if (end !== timer) this.#due[index] = end;
+    if (this.#keepsOrder) this.#due.splice(index, 1);
+    else {
+      const end = this.#due.pop() as VirtualTimer;
+      if (end !== timer) this.#due[index] = end;
+    }
     timer.at = NOWHERE;
   }
 

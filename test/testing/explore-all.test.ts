@@ -112,8 +112,8 @@ describe("exploreAll", () => {
     await expect(exploreAll(async () => await Gosched(), { maxSteps: 0 })).rejects.toThrow(
       OptionError,
     );
-    const running = simulate(1, () => sleep(1));
-    await expect(exploreAll(() => {})).rejects.toThrow(ConcurrentSimulationError);
-    await running;
+    await expect(exploreAll(() => {}, { from: [0, -1] })).rejects.toThrow(OptionError);
+    const error = await simulate(1, () => exploreAll(() => {}).catch((thrown: unknown) => thrown));
+    expect(error).toBeInstanceOf(ConcurrentSimulationError);
   });
 });

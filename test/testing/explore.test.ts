@@ -140,8 +140,7 @@ describe("explore rejects", () => {
   });
 
   it("a call during a simulation, without blaming a seed", async () => {
-    const running = simulate(1, () => 1);
-    await expect(explore(1, () => 1)).rejects.toThrow(ConcurrentSimulationError);
-    await running;
+    const error = await simulate(1, () => explore(1, () => 1).catch((thrown: unknown) => thrown));
+    expect(error).toBeInstanceOf(ConcurrentSimulationError);
   });
 });

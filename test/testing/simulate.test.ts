@@ -1,11 +1,13 @@
 // simulate, which runs a program in virtual time: its results, its errors and its clock.
 
+import { stat } from "node:fs/promises";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import * as gen from "../../src/gen.ts";
 import { chan, Goexit, go, now, PanicError, recv, select, since, sleep } from "../../src/index.ts";
 import {
   ConcurrentSimulationError,
   DeadlockError,
+  external,
   LeakError,
   OptionError,
   ProgramError,
@@ -216,7 +218,7 @@ describe("a simulation that fails", () => {
   it("names a goroutine that awaits the real event loop, and suggests external()", async () => {
     const failure = await failureOf(
       simulate(2, async () => {
-        await new Promise((resolve) => setImmediate(resolve));
+        await stat(".");
       }),
     );
     expect(failure).toBeInstanceOf(DeadlockError);
@@ -388,13 +390,11 @@ describe("simulate rejects", () => {
     expect((failure as Error).cause).toBeInstanceOf(ConcurrentSimulationError);
   });
 
-  it("a concurrent simulation", async () => {
-    const first = simulate(1, () => "first");
-    await expect(simulate(2, () => "second")).rejects.toThrow(
+  it("a simulation inside external(), which would wait for itself", async () => {
+    const inner = () => stat(".").then(() => simulate(2, () => "second"));
+    await expect(simulate(1, () => external(inner))).rejects.toThrow(
       "seed 2 cannot start while the simulation of seed 1 is running",
     );
-    expect(await first).toBe("first");
-    expect(await simulate(2, () => "second")).toBe("second");
   });
 
   it.each([-1, 0.5, Number.NaN, 2 ** 32])("the seed %d", async (seed) => {

@@ -6,8 +6,8 @@
  * - The event loop turns between two seeds, so the caller can stop a long series.
  */
 
-import { ExploreError } from "../../testing/errors.ts";
-import { explore } from "../../testing/index.ts";
+import { macrotask } from "../../runtime/platform.ts";
+import { checkAndRun } from "../../testing/simulate.ts";
 import { drawFaultProfile, type FaultProfile } from "./fault-profile.ts";
 import { type RunOptions, type RunReport, runCluster } from "./run.ts";
 
@@ -48,10 +48,11 @@ export async function runSeed(
     report = await runCluster(alter(drawFaultProfile()), options);
   };
   try {
-    const { steps, elapsedMs } = await explore([seed], run, limits);
+    const { steps, elapsedMs } = await checkAndRun("runSeed", seed, run, limits);
+    await new Promise<void>((resolve) => macrotask(resolve));
     return { seed, report: report as RunReport, steps, virtualMs: elapsedMs };
   } catch (error) {
-    throw new SeedFailedError(seed, error instanceof ExploreError ? error.cause : error);
+    throw new SeedFailedError(seed, error);
   }
 }
 

@@ -1,0 +1,211 @@
+/**
+ * The timeouts and immediates of the platform, on the clock of a simulation. Unlike the timers of this package they
+ * have an order, on which programs may rely.
+ *
+ * Invariants:
+ * - Timeouts of equal delay fire in the order of their start. Only the first of each delay is on the clock.
+ * - Immediates run in order, in batches: those that are queued when a batch begins, with no timeout between them.
+ * - An immediate runs after the goroutines that were ready when it was queued.
+ * - No callback runs between `go` and the start of its goroutine.
+ */
+
+import type { ClockTimer } from "../runtime/clock.ts";
+import { bindScope } from "../runtime/platform.ts";
+import { heldAt, heldCount, type Wakeable } from "../runtime/scheduler.ts";
+import { stepping } from "../runtime/turn.ts";
+import { START } from "../runtime/waiter.ts";
+import type { Due, VirtualClock } from "./virtual-clock.ts";
+
+/** The delay that stands for an immediate. That of a timeout is at least 1. */
+export const IMMEDIATE = 0;
+
+/** The number of batches of immediates that take a millisecond, about as in reality. */
+const BATCHES_PER_MS = 1000;
+/** After each so many batches without a rest, time passes twice as fast, so that a loop that polls comes to an end. */
+const BATCHES_PER_DOUBLING = 20_000;
+const MOST_DOUBLINGS = 20;
+/** The number of a run's first timeout, far from those of real ones. */
+const FIRST_NUMBER = 2 ** 30;
+
+export class EventLoop {
+  readonly clock: VirtualClock;
+  /** The pending timeouts of each delay, in order. */
+  readonly #lists = new Map<number, Set<Timeout>>();
+  readonly #immediates = new Set<Timeout>();
+  readonly #due = new Set<Timeout>();
+  /** The goroutines that run before the next immediate. */
+  readonly #ahead = new Set<Wakeable>();
+  /** The timeouts whose number the program has taken. */
+  readonly numbered: Map<number, Timeout> = new Map();
+  /** The serial that follows the immediates of the current batch. */
+  #batchEnd = 0;
+  #batches = 0;
+
+  constructor(clock: VirtualClock) {
+    this.clock = clock;
+  }
+
+  /** Whether no callback could run without time passing. */
+  get isIdle(): boolean {
+    return this.#due.size === 0 && this.#immediates.size === 0;
+  }
+
+  get hasDueTimeouts(): boolean {
+    return this.#due.size > 0;
+  }
+
+  get isInBatch(): boolean {
+    return (first(this.#immediates)?.serial ?? this.#batchEnd) < this.#batchEnd;
+  }
+
+  /** Whether a timeout of 1 ms may come before the immediates, as in Node. */
+  get mayBeOvertaken(): boolean {
+    return this.#lists.has(1) && this.#due.size === 0 && !this.isIdle && !this.isInBatch;
+  }
+
+  /** Whether all timers on the clock are timeouts that would not keep a process alive. */
+  get isUnreferenced(): boolean {
+    if (this.clock.futureCount > this.#lists.size) return false;
+    for (const list of this.#lists.values())
+      for (const each of list) if (each.hasRef()) return false;
+    return true;
+  }
+
+  /** Returns the callbacks that may run next, in the order that Node prefers. */
+  candidates(): Timeout[] {
+    for (let i = heldCount() - 1; i >= 0; i--) if (heldAt(i).mode === START) return [];
+    const found = this.isInBatch ? [] : [...this.#due].sort((a, b) => a.serial - b.serial);
+    const immediate = first(this.#immediates);
+    if (immediate !== undefined && this.#ahead.size === 0) found.push(immediate);
+    return found;
+  }
+
+  /** Notes that a goroutine takes its step. */
+  released(w: Wakeable): void {
+    if (this.#ahead.size > 0) this.#ahead.delete(w);
+  }
+
+  /** Notes that an immediate runs next. Returns the time that a long series of them has taken. */
+  beginImmediate(): number {
+    if (this.isInBatch) return 0;
+    this.#batchEnd = this.clock.nextSerial();
+    if (++this.#batches % BATCHES_PER_MS !== 0) return 0;
+    return 2 ** Math.min(MOST_DOUBLINGS, Math.floor(this.#batches / BATCHES_PER_DOUBLING));
+  }
+
+  /** Notes that nothing is left to run at this time. */
+  rest(): void {
+    this.#batches = 0;
+  }
+
+  add(timeout: Timeout): void {
+    const { delayMs } = timeout;
+    if (delayMs === IMMEDIATE) {
+      this.#immediates.add(timeout);
+      if (stepping) for (let i = heldCount() - 1; i >= 0; i--) this.#ahead.add(heldAt(i));
+      return;
+    }
+    this.#lists.set(delayMs, (this.#lists.get(delayMs) ?? new Set<Timeout>()).add(timeout));
+    this.#armFirst(delayMs);
+  }
+
+  remove(timeout: Timeout): void {
+    this.#immediates.delete(timeout);
+    if (!this.#lists.get(timeout.delayMs)?.delete(timeout)) return;
+    this.#due.delete(timeout);
+    timeout.alarm?.stop();
+    timeout.alarm = null;
+    this.#armFirst(timeout.delayMs);
+  }
+
+  #armFirst(delayMs: number): void {
+    const timeout = first(this.#lists.get(delayMs) as Set<Timeout>);
+    if (timeout === undefined) this.#lists.delete(delayMs);
+    else timeout.alarm ??= this.clock.alarm(timeout.dueMs, () => this.#due.add(timeout));
+  }
+}
+
+function first(timeouts: ReadonlySet<Timeout>): Timeout | undefined {
+  return timeouts.values().next().value;
+}
+
+/** The handle of a timeout, an interval or an immediate, with the methods of Node's. */
+export class Timeout implements Due {
+  readonly delayMs: number;
+  readonly site: string | undefined;
+  serial = 0;
+  dueMs = 0;
+  alarm: ClockTimer | null = null;
+  readonly #loop: EventLoop;
+  readonly #callback: () => void;
+  readonly #repeats: boolean;
+  readonly #number: number;
+  #isClosed = false;
+  #hasRef = true;
+
+  constructor(loop: EventLoop, delayMs: number, callback: () => void, repeats = false) {
+    this.#loop = loop;
+    this.delayMs = delayMs;
+    this.#callback = bindScope(callback);
+    this.#repeats = repeats;
+    this.site = loop.clock.siteOfCaller?.();
+    this.refresh();
+    this.#number = FIRST_NUMBER + this.serial;
+  }
+
+  /** Its name in a transcript. */
+  get name(): string {
+    if (this.delayMs === IMMEDIATE) return "an immediate";
+    return `${this.#repeats ? "an interval" : "a timeout"} of ${this.delayMs} ms`;
+  }
+
+  /** Node's `clearImmediate` would miscount its own immediates if it got this handle after the run. */
+  get _destroyed(): boolean {
+    return this.#isClosed || this.delayMs === IMMEDIATE;
+  }
+
+  fire(): void {
+    this.#loop.remove(this);
+    this.#callback();
+    if (this.#repeats) this.refresh();
+  }
+
+  refresh(): this {
+    if (this.#isClosed) return this;
+    const loop = this.#loop;
+    loop.remove(this);
+    this.serial = loop.clock.nextSerial();
+    this.dueMs = loop.clock.now() + this.delayMs;
+    loop.add(this);
+    return this;
+  }
+
+  close(): this {
+    this.#isClosed = true;
+    this.#loop.remove(this);
+    return this;
+  }
+
+  ref(): this {
+    this.#hasRef = true;
+    return this;
+  }
+
+  unref(): this {
+    this.#hasRef = false;
+    return this;
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+
+  [Symbol.toPrimitive](): number {
+    this.#loop.numbered.set(this.#number, this);
+    return this.#number;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * Finds the gaps (schedule.ts) that `exploreAll` must try after a step, by counting the promise jobs that follow it.
+ *
+ * Invariants:
+ * - A gap is found if a goroutine is ready at its end while code of the step is still to run.
+ * - A step that runs in one piece has no gaps. The jobs that report a goroutine's end are no pieces.
+ */
+
+import { asEpilogue, collectEpilogues } from "../runtime/goroutine.ts";
+import { heldCount, READY } from "../runtime/scheduler.ts";
+import { beforePromiseJobs } from "./host.ts";
+import { ROUNDS, TICKS } from "./schedule.ts";
+
+export class GapFinder {
+  /** Whether there may be gaps that were not found. */
+  hasMissed = false;
+  readonly #found: (gap: number) => void;
+  readonly #epilogues = new Set<unknown>();
+  #isBlind = false;
+  #jobs = 0;
+  #pieces = 0;
+
+  constructor(found: (gap: number) => void) {
+    this.#found = found;
+  }
+
+  /** Starts to count promise jobs. Returns a function that stops it. */
+  start(): () => void {
+    const stop = beforePromiseJobs((promise) => {
+      this.#jobs++;
+      if (!this.#epilogues.delete(promise)) this.#pieces++;
+    });
+    this.#isBlind = stop === undefined;
+    collectEpilogues(this.#epilogues);
+    return () => {
+      collectEpilogues(null);
+      stop?.();
+    };
+  }
+
+  /** Watches the promise jobs of a step, then calls `done`. `hasBegun` is false if all its code is in these jobs. */
+  follow(hasBegun: boolean, hasTicks: () => boolean, done: () => void): void {
+    const open: number[] = [];
+    let pieces = hasBegun ? 1 : 0;
+    let lastBusy = 0;
+    const startRound = (round: number) => {
+      if (heldCount() > 0) open.push(round);
+      [this.#jobs, this.#pieces] = [0, 0];
+      void asEpilogue(READY.then(() => endRound(round + 1)));
+    };
+    const endRound = (rounds: number) => {
+      pieces += this.#pieces;
+      if (this.#pieces > 0 && pieces > 1) lastBusy = rounds;
+      // This job is one itself.
+      if (this.#jobs > 1) return startRound(rounds);
+      if (this.#isBlind && heldCount() > 0) this.hasMissed = true;
+      for (const round of open) {
+        if (round >= lastBusy && !hasTicks()) break;
+        if (ROUNDS + round < TICKS) this.#found(ROUNDS + round);
+        else this.hasMissed = true;
+      }
+      done();
+    };
+    startRound(0);
+  }
+
+  /** Notes that `batches` batches of ticks have run since the step, and that their jobs have not. */
+  ticked(batches: number): void {
+    if (heldCount() > 0) this.#found(TICKS + batches);
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * The position of `exploreAll` in its tree of choices.
+ *
+ * Invariants:
+ * - Schedules are tried depth first: the next one changes the last choice that has an alternative left.
+ * - The first alternative of a gap is DRAINED. The run that takes it finds the others (gap-finder.ts).
+ * - A written schedule begins with the tag of its order, if that has one.
+ */
+
+import { NotRepeatableError, OptionError } from "./errors.ts";
+import { DRAINED, type Order } from "./schedule.ts";
+import type { Direction } from "./simulation.ts";
+
+const TAGS = { real: -1, overlap: -2 } as const;
+
+interface Choice {
+  chosen: number;
+  /** The number of alternatives; 0 until a run has come here, and for a gap. */
+  count: number;
+  /** For a gap: the alternatives that were not tried yet. */
+  gaps?: number[];
+}
+
+/** The choices of a run: first those given, then the first alternative each time. */
+export class Path {
+  readonly order: Order;
+  readonly #choices: Choice[];
+  #at = 0;
+  /** The alternatives of the latest gap, if this run is the first to come to it. */
+  #newGaps: number[] | null = null;
+  #mismatch: NotRepeatableError | null = null;
+
+  constructor(order: Order, given: readonly number[] = []) {
+    this.order = order;
+    this.#choices = given.map((chosen) => ({ chosen, count: 0 }));
+  }
+
+  /** @throws {OptionError} if `schedule` is not a written schedule. */
+  static from(schedule: readonly number[]): Path {
+    const isValid = (n: number, i: number) =>
+      Number.isInteger(n) && n >= (i === 0 ? TAGS.overlap : 0);
+    if (!Array.isArray(schedule) || !schedule.every(isValid)) {
+      throw new OptionError("from", schedule, "the schedule of a ScheduleError or of an outcome");
+    }
+    const order = (["real", "overlap"] as const).find((each) => TAGS[each] === schedule[0]);
+    return order === undefined ? new Path("steps", schedule) : new Path(order, schedule.slice(1));
+  }
+
+  /** The written schedule of the choices made so far. */
+  get taken(): readonly number[] {
+    const choices = this.#choices.map(({ chosen }) => chosen);
+    return this.order === "steps" ? choices : [TAGS[this.order], ...choices];
+  }
+
+  /** Whether a step begins before the jobs of the one before are done. */
+  get overlaps(): boolean {
+    return this.#choices.some(({ chosen, gaps }) => gaps !== undefined && chosen !== DRAINED);
+  }
+
+  get direction(): Direction {
+    const schedule = { choose: this.#choose, gap: this.#gap };
+    return {
+      origin: this.taken,
+      order: this.order,
+      chooser: this.#choose,
+      schedule: () => schedule,
+    };
+  }
+
+  /** Chooses one of `count` alternatives. A single alternative is no choice. */
+  readonly #choose = (count: number): number => {
+    if (count === 1) return 0;
+    const choice = this.#next();
+    choice.count ||= count;
+    if (choice.count === count && choice.chosen < count) return choice.chosen;
+    // Not thrown here, where the program could catch it.
+    this.#mismatch ??= new NotRepeatableError(this.#at - 1, choice.chosen, count);
+    return 0;
+  };
+
+  readonly #gap = (): number => {
+    const choice = this.#next();
+    this.#newGaps = choice.gaps === undefined ? [] : null;
+    if (this.#newGaps !== null) choice.gaps = this.#newGaps;
+    return choice.chosen;
+  };
+
+  #next(): Choice {
+    if (this.#at === this.#choices.length) this.#choices.push({ chosen: 0, count: 0 });
+    return this.#choices[this.#at++] as Choice;
+  }
+
+  /** Adds an alternative to the latest gap. */
+  offerGap(gap: number): void {
+    this.#newGaps?.push(gap);
+  }
+
+  /** @throws {NotRepeatableError} if the run did not come to the choices that it was given. */
+  checkFollowed(hasFailed: boolean): void {
+    if (this.#mismatch !== null) throw this.#mismatch;
+    if (hasFailed || this.#at === this.#choices.length) return;
+    throw new NotRepeatableError(
+      `exploreAll: a run ended after ${this.#at} of the ${this.#choices.length} choices of its schedule`,
+    );
+  }
+
+  /** Moves to the next schedule. Returns false if there is none. */
+  advance(): boolean {
+    this.#at = 0;
+    this.#newGaps = null;
+    for (let last = this.#choices.pop(); last !== undefined; last = this.#choices.pop()) {
+      const next = last.chosen + 1 < last.count ? last.chosen + 1 : last.gaps?.shift();
+      if (next === undefined) continue;
+      last.chosen = next;
+      this.#choices.push(last);
+      return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,257 @@
+/**
+ * Stand-ins for the platform's timers, clocks and `Math.random`, so that code that knows nothing of this package runs
+ * in virtual time.
+ *
+ * Invariants:
+ * - A stand-in calls its original unless a run is taking steps, and for callers within `external`. So it stays
+ *   installed between the runs of an exploration, and a module that has saved it works in and after later ones.
+ * - Invalid arguments go to the original, which throws the platform's own error.
+ * - Nothing is replaced in a browser. Its event loop turns during a run, so the page's timers would be caught too.
+ */
+
+import { originals } from "../runtime/clock.ts";
+import { asyncLocal } from "../runtime/platform.ts";
+import { IMMEDIATE, Timeout } from "./event-loop.ts";
+import { hostProcess, node, syncImports, timerPromises, timers } from "./host.ts";
+import { areValid, delay, intervals, timeoutSignal } from "./timer-promises.ts";
+import { EPOCH_MS } from "./virtual-clock.ts";
+import type { VirtualPlatform } from "./virtual-platform.ts";
+
+// biome-ignore lint/suspicious/noExplicitAny: the platform's functions have many signatures.
+type Fn = (...args: any[]) => unknown;
+/** A virtual function, which returns PASS to leave the call to the original. */
+type Virtual = (platform: VirtualPlatform, ...args: Parameters<Fn>) => unknown;
+type Virtuals = Readonly<Record<string, Virtual>>;
+
+const PASS = Symbol("pass");
+/** The age of the process at the start of a run. Not 0, which some packages take for "never". */
+const UPTIME_MS = 1000;
+const LONGEST_DELAY_MS = 0x7fff_ffff;
+
+// ------------------------------------------------------------------------------- inside and outside
+
+let active: VirtualPlatform | null = null;
+const externalCalls = asyncLocal<object>();
+/** Marks the calls of `external` in this run; null if there was none. */
+let externalMark: object | null = null;
+
+/** Directs the stand-ins to `platform`, or to their originals if it is null. */
+export function activate(platform: VirtualPlatform | null): void {
+  active = platform;
+}
+
+/** Calls `fn`, and all that it awaits, with the real platform. */
+export function asExternal<R>(fn: () => R): R {
+  externalMark ??= {};
+  return externalCalls === undefined ? fn() : externalCalls.run(externalMark, fn);
+}
+
+export function isExternal(): boolean {
+  return externalMark !== null && externalCalls?.get() === externalMark;
+}
+
+/** Stops following the calls of `external`, at the end of a run. */
+export function forgetExternal(): void {
+  if (externalMark !== null) externalCalls?.disable();
+  externalMark = null;
+}
+
+function platformOfCaller(): VirtualPlatform | null {
+  return isExternal() ? null : active;
+}
+
+// -------------------------------------------------------------------------------- virtual functions
+
+/** Node's reading of a delay. */
+function whole(delayMs: unknown): number {
+  const ms = Number(delayMs);
+  return ms >= 1 && ms <= LONGEST_DELAY_MS ? Math.trunc(ms) : 1;
+}
+
+function start(
+  p: VirtualPlatform,
+  fn: Fn,
+  delayMs: number,
+  args: unknown[],
+  repeats = false,
+): unknown {
+  if (typeof fn !== "function") return PASS;
+  const timeout: Timeout = new Timeout(
+    p.useLoop(),
+    delayMs,
+    () => void fn.apply(timeout, args),
+    repeats,
+  );
+  return timeout;
+}
+
+function clear(p: VirtualPlatform | null, handle: unknown): unknown {
+  const timeout = typeof handle === "object" ? handle : p?.loop?.numbered.get(Number(handle));
+  return timeout instanceof Timeout ? void timeout.close() : PASS;
+}
+
+function wallMs(p: VirtualPlatform): number {
+  return EPOCH_MS + Math.floor(p.now());
+}
+
+function uptimeNs(p: VirtualPlatform): bigint {
+  return BigInt(Math.round((UPTIME_MS + p.now()) * 1e6));
+}
+
+const TIMERS: Virtuals = {
+  setTimeout: (p, fn, ms, ...args) => start(p, fn, whole(ms), args),
+  setInterval: (p, fn, ms, ...args) => start(p, fn, whole(ms), args, true),
+  setImmediate: (p, fn, ...args) => start(p, fn, IMMEDIATE, args),
+  clearTimeout: clear,
+  clearInterval: clear,
+  clearImmediate: clear,
+};
+
+const PROMISES: Virtuals = {
+  setTimeout: (p, ms, value, options) =>
+    areValid(ms, options) ? delay(p.useLoop(), whole(ms), value, options) : PASS,
+  setInterval: (p, ms, value, options) =>
+    areValid(ms, options) ? intervals(p.useLoop(), whole(ms), value, options) : PASS,
+  setImmediate: (p, value, options) =>
+    areValid(0, options) ? delay(p.useLoop(), IMMEDIATE, value, options) : PASS,
+};
+
+const SCHEDULER: Virtuals = {
+  wait: (p, ms, options) =>
+    areValid(ms, options) ? delay(p.useLoop(), whole(ms), undefined, options) : PASS,
+  yield: (p) => delay(p.useLoop(), IMMEDIATE, undefined),
+};
+
+const PROCESS: Virtuals = {
+  nextTick: (p, fn, ...args) => (typeof fn === "function" ? p.nextTick(() => fn(...args)) : PASS),
+  uptime: (p) => (UPTIME_MS + p.now()) / 1000,
+  hrtime: (p, since = [0, 0]) => {
+    if (!Array.isArray(since) || since.length !== 2) return PASS;
+    const ns = Number(uptimeNs(p)) - since[0] * 1e9 - since[1];
+    const seconds = Math.floor(ns / 1e9);
+    return [seconds, ns - seconds * 1e9];
+  },
+  // A listener would not do: those of the test runner would be called too.
+  emit: (p, event, reason) => {
+    if (event !== "unhandledRejection") return PASS;
+    p.failures.rejected(reason);
+    return true;
+  },
+};
+
+const date: Virtual = (p) => new Date(wallMs(p)).toString();
+
+/** The objects with their virtual functions. Fake timers may have replaced the objects since the last call. */
+function targets(): [object | undefined, Virtuals][] {
+  return [
+    [globalThis, TIMERS],
+    [timers, TIMERS],
+    [timerPromises, PROMISES],
+    [timerPromises?.scheduler, SCHEDULER],
+    [node?.hrtime, { bigint: uptimeNs }],
+    [node, PROCESS],
+    [hostProcess === node ? undefined : hostProcess, PROCESS],
+    [Math, { random: (p) => p.random() }],
+    [performance, { now: (p) => UPTIME_MS + p.now() }],
+    [Date, { now: wallMs }],
+    [Date.prototype, { constructor: date }],
+    [
+      globalThis,
+      {
+        Date: date,
+        queueMicrotask: (p, fn) => (typeof fn === "function" ? p.queueMicrotask(fn) : PASS),
+      },
+    ],
+    [
+      AbortSignal,
+      { timeout: (p, ms) => (ms >>> 0 === ms ? timeoutSignal(p.useLoop(), whole(ms)) : PASS) },
+    ],
+  ];
+}
+
+// ------------------------------------------------------------------------------------- installation
+
+const standIns = new WeakMap<Fn, Fn>();
+
+/** A proxy, so that it has the original's properties, such as that for `util.promisify`. */
+function standInFor(original: Fn, virtual: Virtual): Fn {
+  const known = originals.has(original) ? original : standIns.get(original);
+  if (known !== undefined) return known;
+  const standIn: Fn = new Proxy(original, {
+    apply(_, self, args) {
+      const platform = platformOfCaller();
+      let result: unknown = PASS;
+      if (virtual === clear)
+        result = clear(platform, args[0]); // `external` may clear a timeout of the run
+      else if (platform !== null) result = virtual(platform, ...args);
+      return result === PASS ? Reflect.apply(original, self, args) : result;
+    },
+    construct(_, args, target) {
+      const platform = virtual === date && args.length === 0 ? platformOfCaller() : null;
+      return Reflect.construct(
+        original,
+        platform === null ? args : [wallMs(platform)],
+        target === standIn ? original : target,
+      );
+    },
+  });
+  standIns.set(original, standIn);
+  originals.set(standIn, original);
+  return standIn;
+}
+
+/** Redefines a property. Returns a function that restores it, unless somebody else has replaced it meanwhile. */
+function redefine(on: object, name: string, next: PropertyDescriptor): () => void {
+  const before = Object.getOwnPropertyDescriptor(on, name);
+  Reflect.defineProperty(on, name, { configurable: before?.configurable ?? true, ...next });
+  return () => {
+    if ("value" in next && Reflect.get(on, name) !== next.value) return;
+    if (before === undefined) Reflect.deleteProperty(on, name);
+    else Reflect.defineProperty(on, name, before);
+  };
+}
+
+/** The functions of the timer modules at import. */
+const imported = (
+  [
+    [timers, TIMERS],
+    [timerPromises, PROMISES],
+  ] as const
+).flatMap(([on, virtuals]) =>
+  on === undefined
+    ? []
+    : Object.keys(virtuals).map((name) => ({ on, name, value: Reflect.get(on, name) })),
+);
+
+/** Restores named imports. They must not get a test's fake timers, which would not restore them in their turn. */
+function restoreImports(): void {
+  const faked = imported.filter(({ on, name, value }) => Reflect.get(on, name) !== value);
+  const undo = faked.map(({ on, name, value }) => redefine(on, name, { value }));
+  syncImports();
+  for (const each of undo) each();
+}
+
+/** Installs the stand-ins, except on frozen objects. Returns a function that restores the originals. */
+export function installStandIns(): () => void {
+  if (node === undefined) return () => {};
+  const undo: (() => void)[] = [];
+  const restore = () => {
+    for (const each of undo.reverse()) each();
+    restoreImports();
+  };
+  for (const [on = {}, virtuals] of targets()) {
+    for (const [name, virtual] of Object.entries(virtuals)) {
+      const original = Reflect.get(on, name);
+      if (typeof original !== "function") continue;
+      undo.push(redefine(on, name, { value: standInFor(original, virtual), writable: true }));
+    }
+  }
+  const { timeOrigin } = performance;
+  undo.push(
+    redefine(performance, "timeOrigin", {
+      get: () => (platformOfCaller() === null ? timeOrigin : EPOCH_MS - UPTIME_MS),
+    }),
+  );
+  syncImports();
+  return restore;
+}

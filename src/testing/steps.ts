@@ -1,0 +1,189 @@
+/**
+ * Chooses and takes the steps of a run. A step runs one ready goroutine until it waits again or ends, or fires one
+ * timer. In the real order, a step fires one timer or begins a turn, and goroutines run as soon as they are ready.
+ *
+ * Invariants:
+ * - The candidates are numbered: ready goroutines, then due timers, then callbacks of the event loop.
+ * - A program that has no such callbacks draws no random number for them, so its recorded seeds stay valid.
+ * - Time never passes a due timer, nor `maxTimeMs`.
+ */
+
+import { Goroutine } from "../runtime/goroutine.ts";
+import { watch } from "../runtime/observer.ts";
+import { ambient, setRunning } from "../runtime/owner.ts";
+import { randomBelow, randomUnit } from "../runtime/random.ts";
+import type { Runnable } from "../runtime/runqueue.ts";
+import { heldAt, heldCount, isIdle, release } from "../runtime/scheduler.ts";
+import { nextSimulatedTurn } from "../runtime/turn.ts";
+import { START, type Waiter } from "../runtime/waiter.ts";
+import { IMMEDIATE, type Timeout } from "./event-loop.ts";
+import type { Options } from "./options.ts";
+import { even, type Order, type Schedule } from "./schedule.ts";
+import { ownerOf, type Transcript } from "./transcript.ts";
+import type { Due, VirtualClock } from "./virtual-clock.ts";
+import type { VirtualPlatform } from "./virtual-platform.ts";
+
+/** The kinds of steps. `"start"` and `"resumption"` are those of async goroutines. */
+export type Step = "generator" | "start" | "resumption" | "timer" | "callback" | "turn";
+
+/** The length of a turn in the real order: about the work of a millisecond. */
+const OPERATIONS_PER_TURN = 8192;
+/** The steps that a used-up turn counts for, so that `maxSteps` ends a livelock. Fewer than it would take singly. */
+const STEPS_PER_TURN = OPERATIONS_PER_TURN / 4;
+const NO_CALLBACKS: readonly Timeout[] = [];
+
+export class Steps {
+  count = 0;
+  schedule: Schedule = even;
+  readonly #order: Order;
+  /** Whether all choices are enumerated, instead of drawn. */
+  readonly #enumerates: boolean;
+  readonly #options: Options;
+  readonly #clock: VirtualClock;
+  readonly #platform: VirtualPlatform;
+  readonly #transcript: Transcript | null;
+  /** In the real order: the serial that follows the timers that come before the next turn; null while a turn lasts. */
+  #turnAt: number | null = null;
+  /** Whether a timer has fired since the last immediate. Immediates then come before later timers. */
+  #followsTimer = false;
+
+  constructor(
+    order: Order,
+    enumerates: boolean,
+    options: Options,
+    clock: VirtualClock,
+    platform: VirtualPlatform,
+    transcript: Transcript | null,
+  ) {
+    this.#order = order;
+    this.#enumerates = enumerates;
+    this.#options = options;
+    this.#clock = clock;
+    this.#platform = platform;
+    this.#transcript = transcript;
+  }
+
+  /** Whether no step is possible before time passes. */
+  get isIdle(): boolean {
+    return isIdle() && this.#clock.dueCount === 0 && this.#platform.loop?.isIdle !== false;
+  }
+
+  /** Whether promise jobs must run before the next step: none is possible, or it may be a callback. */
+  get needsDrain(): boolean {
+    return this.#platform.loop !== null || this.isIdle;
+  }
+
+  /** Takes one step. Time may pass before it if it `takesTime`. */
+  take(takesTime: boolean): Step {
+    this.count++;
+    this.#platform.beginStep();
+    const { loop } = this.#platform;
+    const mayOvertake = takesTime && loop?.mayBeOvertaken && !this.#followsTimer && isIdle();
+    if (mayOvertake && randomBelow(2) === 1) this.#pass(1);
+    if (this.#order === "real") return this.#takeInRealOrder();
+    if (this.#options.stepMs > 0 && takesTime) this.#passStepTime();
+    const callbacks = loop?.isIdle === false ? loop.candidates() : NO_CALLBACKS;
+    const held = heldCount();
+    const own = held + this.#clock.dueCount;
+    const choice = this.schedule.choose(own + callbacks.length, goroutineAt);
+    if (choice < held) return this.#run(choice, false);
+    return choice < own
+      ? this.#fire(choice - held)
+      : this.#call(callbacks[choice - own] as Timeout);
+  }
+
+  /** Runs a ready goroutine. Timers never fire among promise jobs. */
+  takeOverlapping(): void {
+    this.count++;
+    this.#run(this.schedule.choose(heldCount(), goroutineAt), true);
+  }
+
+  #takeInRealOrder(): Step {
+    if (this.count === 1) this.schedule.choose(1, goroutineAt); // for the random numbers of the other orders
+    const clock = this.#clock;
+    const { loop } = this.#platform;
+    if (!isIdle() && this.#turnAt === null) {
+      this.#turnAt = clock.nextSerial();
+      this.count += STEPS_PER_TURN;
+      this.#pass(this.#options.stepMs * STEPS_PER_TURN);
+    }
+    const isNext = (due: Due | undefined) =>
+      due !== undefined && due.serial < (this.#turnAt ?? Number.POSITIVE_INFINITY);
+    const callback = loop?.candidates().find(isNext);
+    const oldest = clock.dueCount - 1;
+    if (oldest >= 0 && !loop?.isInBatch && isNext(clock.dueAt(oldest))) {
+      const isFirst =
+        callback === undefined ||
+        callback.delayMs === IMMEDIATE ||
+        clock.dueAt(oldest).serial < callback.serial;
+      if (isFirst) return this.#fire(oldest);
+    }
+    if (callback !== undefined) return this.#call(callback);
+    this.#turnAt = null;
+    this.#transcript?.turnStep(this.count, clock.now());
+    nextSimulatedTurn(OPERATIONS_PER_TURN);
+    return "turn";
+  }
+
+  #run(index: number, overlaps: boolean): Step {
+    const w = heldAt(index);
+    const platform = this.#platform;
+    this.#transcript?.goroutineStep(this.count, this.#clock.now(), w, overlaps);
+    if (watch !== null) watch.stepped(ownerOf(w));
+    platform.loop?.released(w);
+    platform.isInGoroutine = true;
+    release(index);
+    platform.isInGoroutine = false;
+    if (w instanceof Goroutine) return "generator";
+    // Unless steps overlap, only this goroutine runs until the promise jobs are done, so all of them belong to it.
+    if (ambient === null && this.#order === "steps") setRunning(ownerOf(w));
+    return w.mode === START ? "start" : "resumption";
+  }
+
+  #fire(index: number): Step {
+    const clock = this.#clock;
+    this.#transcript?.timerStep(this.count, clock.now(), "a timer", clock.dueAt(index).site);
+    if (watch !== null) watch.stepped(null);
+    this.#followsTimer = true;
+    try {
+      clock.fireDue(index);
+    } catch (error) {
+      this.#platform.failures.threw(error);
+    }
+    return "timer";
+  }
+
+  #call(timeout: Timeout): Step {
+    const platform = this.#platform;
+    this.#followsTimer = timeout.delayMs !== IMMEDIATE;
+    if (!this.#followsTimer) this.#pass(platform.useLoop().beginImmediate());
+    this.#transcript?.timerStep(this.count, this.#clock.now(), timeout.name, timeout.site);
+    if (watch !== null) watch.stepped(null);
+    platform.call(() => timeout.fire());
+    return "callback";
+  }
+
+  /** Passes the time of a step. If all schedules are tried, that is either none or the time until the next timer. */
+  #passStepTime(): void {
+    const { stepMs, maxTimeMs } = this.#options;
+    const clock = this.#clock;
+    if (!this.#enumerates) this.#pass(randomUnit() * stepMs);
+    else if (clock.dueCount === 0 && !this.#platform.loop?.hasDueTimeouts) {
+      const isNear = clock.nextMs - clock.now() <= Math.min(stepMs, maxTimeMs - clock.now());
+      if (isNear && randomBelow(2) === 1) clock.advance();
+    }
+  }
+
+  #pass(ms: number): void {
+    if (this.#platform.loop?.hasDueTimeouts) return;
+    this.#clock.pass(Math.min(ms, this.#options.maxTimeMs - this.#clock.now()));
+  }
+}
+
+/** Returns the goroutine id of the candidate at `index`; 0 for timers and callbacks. */
+function goroutineAt(index: number): number {
+  if (index >= heldCount()) return 0;
+  const w = heldAt(index);
+  // The same as ownerOf, but cheaper.
+  return (w.mode <= START ? (w as Runnable) : (w as Waiter).owner)?.id ?? 0;
+}

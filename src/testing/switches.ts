@@ -1,0 +1,103 @@
+/**
+ * Schedules that are written as switches: the exceptions to a simple rule. By the rule, a goroutine runs for as long
+ * as it is ready, then the oldest ready one does; timers come last, and steps do not overlap.
+ *
+ * Format: switches are separated by spaces. Timers count as goroutine 0.
+ * - `2.3>4`: after the third step of goroutine 2, goroutine 4 runs.
+ * - `2.3>0:1`: the same, for the second of several candidates with that id.
+ * - `2.3+1`: the gap (schedule.ts) after that step is 1.
+ *
+ * Invariant: every subset of a schedule's switches is a schedule too, since one that does not apply is ignored.
+ */
+
+import { OptionError } from "./errors.ts";
+import { DRAINED, drawSchedule, orderOf, type Schedule } from "./schedule.ts";
+import type { Direction } from "./simulation.ts";
+
+const SWITCH = /^(\d+\.\d+[>+])(\d+)(?::(\d+))?$/;
+
+/** @throws {OptionError} if `text` is not a list of switches. */
+export function parseSwitches(text: unknown): string[] {
+  const switches = typeof text === "string" ? (text.match(/\S+/g) ?? []) : null;
+  if (switches?.every((each) => SWITCH.test(each))) return switches;
+  throw new OptionError("switches", text, 'the text that an ExploreError prints, such as "2.1>3"');
+}
+
+/** Directs a run by its seed alone. */
+export function seeded(seed: number): Direction {
+  const order = orderOf(seed);
+  return { origin: seed, order, schedule: () => drawSchedule(order) };
+}
+
+/** Directs a run by `switches`, or by its seed if that is null. Adds those that the run takes to `taken`. */
+export function following(
+  seed: number,
+  switches: readonly string[] | null,
+  taken: string[] = [],
+): Direction {
+  const direction = seeded(seed);
+  return {
+    ...direction,
+    explains: true,
+    schedule: () => new Switching(direction.schedule(), switches, taken),
+  };
+}
+
+class Switching implements Schedule {
+  /** Asked even if it is overruled, so that the program draws the same random numbers as under the seed. */
+  readonly #seeded: Schedule;
+  readonly #given: Map<string, readonly [number, number]> | null;
+  readonly #taken: string[];
+  /** The number of steps of each goroutine. */
+  readonly #steps: number[] = [];
+  #running = 0;
+
+  constructor(seeded: Schedule, given: readonly string[] | null, taken: string[]) {
+    this.#seeded = seeded;
+    this.#taken = taken;
+    this.#given = given === null ? null : new Map();
+    for (const each of given ?? []) {
+      const [, key = "", value, nth = 0] = SWITCH.exec(each) ?? [];
+      this.#given?.set(key, [Number(value), Number(nth)]);
+    }
+  }
+
+  get #place(): string {
+    return `${this.#running}.${this.#steps[this.#running] ?? 0}`;
+  }
+
+  choose(count: number, goroutineAt: (index: number) => number): number {
+    const ids = Array.from({ length: count }, (_, index) => goroutineAt(index));
+    const candidatesOf = (id: number) => [...ids.keys()].filter((index) => ids[index] === id);
+    const usual = this.#byRule(ids);
+    const key = `${this.#place}>`;
+    let chosen = this.#seeded.choose(count, goroutineAt);
+    if (this.#given !== null) {
+      const target = this.#given.get(key);
+      chosen = target === undefined ? usual : (candidatesOf(target[0])[target[1]] ?? usual);
+    }
+    const id = ids[chosen] as number;
+    if (chosen !== usual) {
+      const nth = candidatesOf(id).indexOf(chosen);
+      this.#taken.push(nth === 0 ? `${key}${id}` : `${key}${id}:${nth}`);
+    }
+    this.#running = id;
+    this.#steps[id] = (this.#steps[id] ?? 0) + 1;
+    return chosen;
+  }
+
+  gap(): number {
+    const key = `${this.#place}+`;
+    const drawn = this.#seeded.gap?.() ?? DRAINED;
+    const gap = this.#given === null ? drawn : (this.#given.get(key)?.[0] ?? DRAINED);
+    if (gap !== DRAINED) this.#taken.push(`${key}${gap}`);
+    return gap;
+  }
+
+  #byRule(ids: readonly number[]): number {
+    if (this.#running !== 0 && ids.includes(this.#running)) return ids.indexOf(this.#running);
+    return ids.indexOf(
+      ids.reduce((oldest, id) => (oldest === 0 || (id !== 0 && id < oldest) ? id : oldest)),
+    );
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * The platform as one run sees it: its event loop, ticks, time and `Math.random`.
+ *
+ * Invariants:
+ * - Ticks and microtasks stay in the platform's queues, so they have the platform's order. They are only watched.
+ * - An error that escapes a callback fails the run, not the process.
+ * - `Math.random` has a stream of its own, so that its use does not change the schedule of a seed.
+ */
+
+import { bindScope } from "../runtime/platform.ts";
+import { READY } from "../runtime/scheduler.ts";
+import { EventLoop } from "./event-loop.ts";
+import { nextTick } from "./host.ts";
+import type { VirtualClock } from "./virtual-clock.ts";
+
+/** A step that reads the time this often is taken to be waiting for it in a loop, which would never end. */
+const BUSY_READINGS = 200_000;
+const BUSY_READINGS_PER_MS = 100;
+
+/** The ways in which the platform fails a run. */
+export interface Failures {
+  threw(error: unknown): void;
+  rejected(reason: unknown): void;
+  /** Returns whether `ticks` ticks in one step have failed the run. */
+  exceeds(ticks: number): boolean;
+}
+
+export class VirtualPlatform {
+  readonly failures: Failures;
+  /** Null until the program starts a timer of the platform. */
+  loop: EventLoop | null = null;
+  /** Whether a tick was queued or has run since this was last cleared, so that promise jobs may be left. */
+  hasTicked = false;
+  /** Whether a goroutine is being called from the simulation's own tick. */
+  isInGoroutine = false;
+  drew = false;
+  readonly #clock: VirtualClock;
+  readonly #deferred: (() => void)[] = [];
+  #random: number;
+  #ticks = 0;
+  #readings = 0;
+  #busyMs = 0;
+
+  constructor(clock: VirtualClock, seed: number, failures: Failures) {
+    this.#clock = clock;
+    this.#random = Math.imul(seed + 1, 0x85ebca6b);
+    this.failures = failures;
+  }
+
+  useLoop(): EventLoop {
+    this.loop ??= new EventLoop(this.#clock);
+    return this.loop;
+  }
+
+  beginStep(): void {
+    this.#ticks = 0;
+    this.#readings = 0;
+  }
+
+  /** The milliseconds since the start of the run. */
+  now(): number {
+    if (++this.#readings > BUSY_READINGS && this.#readings % BUSY_READINGS_PER_MS === 0)
+      this.#busyMs++;
+    return this.#clock.now() + this.#busyMs;
+  }
+
+  /** A number from 0 to below 1. It has 53 bits, since programs make identifiers from its digits. */
+  random(): number {
+    this.drew = true;
+    return ((this.#bits() >>> 11) * 2 ** 32 + this.#bits()) / 2 ** 53;
+  }
+
+  // splitmix32
+  #bits(): number {
+    this.#random = (this.#random + 0x9e3779b9) | 0;
+    let z = Math.imul(this.#random ^ (this.#random >>> 16), 0x21f0aaad);
+    z = Math.imul(z ^ (z >>> 15), 0x735a2d97);
+    return (z ^ (z >>> 15)) >>> 0;
+  }
+
+  call(callback: () => void): void {
+    try {
+      callback();
+    } catch (error) {
+      this.failures.threw(error);
+    }
+  }
+
+  queueMicrotask(callback: () => void): void {
+    void READY.then(() => this.call(callback));
+  }
+
+  nextTick(callback: () => void): void {
+    if (this.failures.exceeds(++this.#ticks)) return;
+    this.hasTicked = true;
+    const queue = () =>
+      nextTick?.(() => {
+        this.hasTicked = true;
+        this.call(callback);
+      });
+    // A real goroutine runs in a promise job, so its ticks come after all promise jobs. Later ticks stay behind them.
+    if (!this.isInGoroutine && this.#deferred.length === 0) queue();
+    else if (this.#deferred.push(bindScope(queue)) === 1) {
+      void READY.then(() => {
+        for (const each of this.#deferred.splice(0)) each();
+      });
+    }
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * Gives a simulation a world of its own, and ends the waits that it leaves behind.
+ *
+ * Invariants:
+ * - No waiter of an abandoned wait is in a queue, so nothing outside the simulation (a send, close, unlock or abort)
+ *   can hand it a value or wake it.
+ * - Waiters of the program around the simulation, which wait on channels made outside, stay in their queues.
+ */
+
+import { type Clock, swapClock } from "../runtime/clock.ts";
+import { abandonGoroutines, emptyWorld, swapWorld } from "../runtime/live.ts";
+import { swapPanicHandler } from "../runtime/panic.ts";
+import { type Chooser, restoreRandom, seedRandom, swapChooser } from "../runtime/random.ts";
+import { beginSimulation, endSimulation } from "../runtime/scheduler.ts";
+import { selectOf } from "../runtime/selecting.ts";
+import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
+import { type Owner, occupiedQueues, swapWaits, type Waiter } from "../runtime/waiter.ts";
+
+interface WorldOptions {
+  readonly clock: Clock;
+  readonly seed: number;
+  readonly chooser: Chooser | null;
+  readonly takesSteps: boolean;
+  readonly panicked: (owner: Owner, cause: unknown) => void;
+}
+
+/** Replaces the clock, the random numbers, the goroutines and the waits. Returns a function that restores them. */
+export function enterWorld(options: WorldOptions): () => void {
+  const clock = swapClock(options.clock);
+  const random = seedRandom(options.seed);
+  const chooser = swapChooser(options.chooser);
+  const world = swapWorld(emptyWorld());
+  const outsiders = parkedWaiters();
+  const waits = swapWaits({ occupied: [], lastId: 0 });
+  const handler = swapPanicHandler(options.panicked);
+  beginSimulation(options.takesSteps);
+  return () => {
+    abandonWaits(outsiders);
+    abandonGoroutines();
+    unreportedInSimulation.clear();
+    endSimulation();
+    swapPanicHandler(handler);
+    swapWaits(waits);
+    swapWorld(world);
+    swapChooser(chooser);
+    restoreRandom(random);
+    swapClock(clock);
+  };
+}
+
+/** Returns all waiters that are parked in the current world. */
+function parkedWaiters(): Set<Waiter> {
+  const waiters = new Set<Waiter>();
+  for (const queue of occupiedQueues()) {
+    for (let w = queue.first; w !== null; w = w.later) waiters.add(w);
+  }
+  return waiters;
+}
+
+/** Removes the waiters of the current world from their queues, except the `outsiders`. */
+function abandonWaits(outsiders: ReadonlySet<Waiter>): void {
+  for (const w of parkedWaiters()) {
+    // A waiter without a queue was removed with the other cases of its select.
+    if (w.queue === null || outsiders.has(w)) continue;
+    const select = selectOf(w);
+    if (select === undefined) w.queue.remove(w);
+    else select.end();
+  }
+}

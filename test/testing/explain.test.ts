@@ -1,0 +1,115 @@
+// The report of a failed exploration: a shrunk schedule, its steps with files and lines, and a line that replays it.
+
+import { execFileSync } from "node:child_process";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { transformSync } from "esbuild";
+import { expect, it, onTestFinished } from "vitest";
+import { Gosched, sleep, WaitGroup } from "../../src/index.ts";
+import {
+  type ExploreError,
+  explore,
+  exploreAll,
+  OptionError,
+  simulate,
+} from "../../src/testing/index.ts";
+
+const failureOf = (exploration: Promise<unknown>) =>
+  exploration.then(
+    () => expect.unreachable("it should have failed"),
+    (error: ExploreError) => error,
+  );
+
+/** The source lines of this file that `message` names. */
+function linesIn(message: string): string {
+  const source = readFileSync(import.meta.filename, "utf8").split("\n");
+  return [...message.matchAll(/explain\.test\.ts:(\d+)/g)]
+    .map(([, n]) => source[Number(n) - 1])
+    .join("\n");
+}
+
+const noisyBank = (query: () => Promise<void>) =>
+  async function bank() {
+    let balance = 100;
+    const all = new WaitGroup();
+    async function withdraw() {
+      if (balance < 80) return;
+      await query();
+      balance -= 80;
+    }
+    all.go(withdraw);
+    all.go(withdraw);
+    for (let n = 0; n < 4; n++) {
+      all.go(async () => {
+        for (let i = 0; i < 5; i++) await Gosched();
+      });
+    }
+    await all.wait();
+    if (balance < 0) throw new Error("overdrawn");
+  };
+
+it.each([
+  ["an operation", Gosched, "await query();"],
+  ["a plain await", async () => {}, "all.go(withdraw);"],
+])("shrinks a race at %s to a switch or two, which replay it", async (_, query, line) => {
+  const bank = noisyBank(query);
+  const { seed, switches, message } = await failureOf(explore(300, bank, { leaks: "fail" }));
+  expect(switches?.split(" ").length).toBeLessThanOrEqual(2);
+  expect(message).toContain(
+    `await simulate(${seed}, bank, { leaks: "fail", switches: "${switches}" });`,
+  );
+  expect(linesIn(message)).toContain(line);
+  await expect(simulate(seed, bank, { switches })).rejects.toThrow("overdrawn");
+  await expect(simulate(seed, bank, { switches: "" })).resolves.toBeUndefined();
+});
+
+it("names the line that set each timer", async () => {
+  async function program() {
+    await sleep(3);
+    await new Promise((resolve) => setTimeout(resolve, 4));
+    throw new Error("late");
+  }
+  for (const start of [
+    () => explore(1, program),
+    () => explore([2e10], program),
+    () => exploreAll(program),
+  ]) {
+    const fired = (await failureOf(start())).message.match(/fires, set at \S.*?:\d+/g) ?? [];
+    expect(linesIn(fired.join())).toMatch(/sleep\(3\).*setTimeout\(resolve, 4\)/s);
+  }
+});
+
+it("rejects damaged switches", async () => {
+  await expect(simulate(0, () => {}, { switches: "2.1>" })).rejects.toThrow(OptionError);
+});
+
+it("tells the user's files from its own under a path with spaces and parentheses", () => {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "my (é) @app ")));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const part of ["runtime", "testing"]) {
+    const from = join(import.meta.dirname, "../../src", part);
+    mkdirSync(join(folder, "kit (1)", part), { recursive: true });
+    for (const file of readdirSync(from)) {
+      const source = readFileSync(join(from, file), "utf8").replaceAll('.ts"', '.js"');
+      const { code } = transformSync(source, { loader: "ts", format: "cjs" });
+      writeFileSync(join(folder, "kit (1)", part, file.replace(/ts$/, "js")), code);
+    }
+  }
+  const user = join(folder, "kit (1) user.js");
+  writeFileSync(
+    user,
+    `require("./kit (1)/testing").explore(1, () =>
+    new Promise((_, reject) => setTimeout(reject, 5))).catch((error) => console.log(error.message));`,
+  );
+  const message = execFileSync(process.execPath, [user], { encoding: "utf8" });
+  expect(message).toContain(`a timeout of 5 ms fires, set at ${user}:2\n`);
+});
