@@ -105,7 +105,7 @@ export function nextSimulatedTurn(operations: number): void {
 export function endSimulatedTurns(): void {
   simulated = false;
   stepping = false;
-  over = true;
   credit = 0;
-  macrotask(next);
+  if (!over) macrotask(next);
+  over = true;
 }

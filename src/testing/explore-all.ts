@@ -109,7 +109,7 @@ class Search<T> {
 
   checkReplayOf(first: readonly number[]): Promise<void> {
     return checkReplay("exploreAll: the first schedule", this.#firstSummary, () =>
-      attempt(Path.from(first).direction, this.#fn, { ...this.#options, transcript: null }),
+      attempt(Path.from(first).direction(), this.#fn, { ...this.#options, transcript: null }),
     );
   }
 
@@ -117,11 +117,11 @@ class Search<T> {
     const { taken: schedule, order } = path;
     const seeksGaps = order === "overlap" || (order === "steps" && !this.hasPlainAwaits);
     const gapFinder = seeksGaps ? new GapFinder((gap) => this.#found(path, gap)) : undefined;
-    const ended = await attempt({ ...path.direction, gapFinder }, this.#fn, this.#options);
+    const ended = await attempt(path.direction(gapFinder), this.#fn, this.#options);
     path.checkFollowed("error" in ended);
     if ("error" in ended) {
       const text = await explainSchedule(
-        Path.from(schedule).direction,
+        Path.from(schedule).direction(),
         ended,
         this.#fn,
         this.#options,

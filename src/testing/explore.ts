@@ -4,7 +4,7 @@
  * Invariants:
  * - Seeds are tried in the given order, each in a simulation of its own. The first failure ends the exploration.
  * - Further runs follow, in the other orders (schedule.ts). Each has a seed too, derived from a given one.
- * - The event loop turns between two seeds, so a test runner can still time out or be stopped.
+ * - The event loop turns between seeds now and then, so a test runner can still time out or be stopped.
  */
 
 import { ExploreError, SeedsError } from "./errors.ts";
@@ -12,7 +12,7 @@ import { explainSeed } from "./explain.ts";
 import { checkOptions, type Options, type SimulateOptions } from "./options.ts";
 import { checkReplay, nextTurn, summaryOf, textOf } from "./repeat.ts";
 import { attempt, checkProgram, checkSeed, exclusively, type Program } from "./run.ts";
-import { FIRST_SEED, streamOf } from "./schedule.ts";
+import { FIRST_SEED, orderOf, streamOf } from "./schedule.ts";
 import { seeded } from "./switches.ts";
 
 /** The seeds to try: those below a number, a range with both ends included, or an iterable. */
@@ -39,10 +39,13 @@ export interface Occurrences {
 }
 
 /** The number of given seeds for each further run in the other orders. */
-const SEEDS_PER_RUN = { overlap: 6, real: 25 } as const;
+const SEEDS_PER_RUN = { overlap: 8, real: 50 } as const;
+/** The work between two turns of the event loop, about a millisecond, and the work of a run beside its steps. */
+const STEPS_PER_TURN = 2000;
+const STEPS_PER_RUN = 20;
 
 /**
- * Simulates `fn` under each of `seeds`, and counts the different results. About a fifth as many runs follow, at least
+ * Simulates `fn` under each of `seeds`, and counts the different results. About a seventh as many runs follow, at least
  * three: in which goroutines interleave at plain awaits, in the order of a real run, and to check that a seed replays.
  *
  * @throws {ExploreError} (like all, as a rejection) for the first seed that fails, with a shrunk schedule; its `cause`
@@ -65,9 +68,11 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
   const further: Record<"overlap" | "real", number[]> = { overlap: [], real: [] };
   let first: { readonly seed: number; readonly summary: string } | undefined;
   let [tried, steps, elapsedMs] = [0, 0, 0];
+  let stepsToTurn = 0;
 
   async function trySeed(seed: number, isGiven: boolean): Promise<void> {
-    const ended = await attempt(seeded(seed), fn, options);
+    const defersIOCheck = tried > 0 && orderOf(seed) !== "real" && options.transcript === null;
+    const ended = await attempt(seeded(seed, defersIOCheck), fn, options);
     if ("error" in ended) {
       const { text, switches } = await explainSeed(seed, ended, fn, options);
       throw new ExploreError(seed, tried, ended.error, text, switches);
@@ -82,6 +87,9 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
       steps += ended.steps;
       elapsedMs += ended.elapsedMs;
     }
+    stepsToTurn -= STEPS_PER_RUN + ended.steps;
+    if (stepsToTurn > 0) return;
+    stepsToTurn = STEPS_PER_TURN;
     await nextTurn();
   }
 

@@ -3,12 +3,13 @@
  *
  * Invariants:
  * - A gap is found if a goroutine is ready at its end while code of the step is still to run.
- * - A step that runs in one piece has no gaps. The jobs that report a goroutine's end are no pieces.
+ * - A step that runs in one piece has no gaps. Jobs that only report a goroutine's end, or pass the result of one
+ *   promise on to another, are no pieces.
  */
 
 import { asEpilogue, collectEpilogues } from "../runtime/goroutine.ts";
 import { heldCount, READY } from "../runtime/scheduler.ts";
-import { beforePromiseJobs } from "./host.ts";
+import { watchPromises } from "./host.ts";
 import { ROUNDS, TICKS } from "./schedule.ts";
 
 export class GapFinder {
@@ -26,9 +27,25 @@ export class GapFinder {
 
   /** Starts to count promise jobs. Returns a function that stops it. */
   start(): () => void {
-    const stop = beforePromiseJobs((promise) => {
-      this.#jobs++;
-      if (!this.#epilogues.delete(promise)) this.#pieces++;
+    const reactions = new Set<unknown>();
+    // A job that is no reaction makes one promise follow another, by a `then` of its own.
+    let isAdopting = false;
+    const stop = watchPromises({
+      init: (promise, parent) => {
+        if (parent === undefined) return;
+        reactions.add(promise);
+        if (isAdopting) this.#epilogues.add(promise);
+        isAdopting = false;
+      },
+      before: (promise) => {
+        this.#jobs++;
+        isAdopting = !reactions.delete(promise);
+        if (!isAdopting && !this.#epilogues.delete(promise)) this.#pieces++;
+      },
+      after: () => {
+        if (isAdopting) this.#pieces++; // the program's own thenable
+        isAdopting = false;
+      },
     });
     this.#isBlind = stop === undefined;
     collectEpilogues(this.#epilogues);

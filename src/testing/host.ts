@@ -41,11 +41,65 @@ export function flushRejections(): void {
   if (isNode) hostProcess?._tickCallback?.();
 }
 
-/** Calls `listener` before each promise job. Returns a function that stops it; undefined if the platform cannot. */
-export function beforePromiseJobs(listener: (promise: unknown) => void): (() => void) | undefined {
-  return isNode
-    ? (node?.getBuiltinModule("node:v8").promiseHooks.onBefore(listener) as () => void)
-    : undefined;
+interface PromiseHooks {
+  /** A promise was created; `parent` is the one whose `then` or `await` did that. */
+  init(promise: unknown, parent: unknown): void;
+  /** A job for `promise` begins. */
+  before(promise: unknown): void;
+  after(): void;
+}
+
+/** Starts to watch promises. Returns a function that stops it; undefined if the platform cannot. */
+export function watchPromises(hooks: PromiseHooks): (() => void) | undefined {
+  if (!isNode) return undefined;
+  return node?.getBuiltinModule("node:v8").promiseHooks.createHook(hooks) as () => void;
+}
+
+/** Functions that start real work which `realRequests` does not list. */
+interface Unlisted {
+  readonly kind: string;
+  readonly on: object | undefined;
+  readonly names: readonly string[];
+  /** Whether a call with this receiver does; all do by default. */
+  readonly counts?: (self: { readonly remotePort?: number }) => boolean;
+}
+
+export function unlistedWork(): Unlisted[] {
+  if (!isNode || node === undefined) return [];
+  const crypto = node.getBuiltinModule("node:crypto");
+  const subtle: object = Object.getPrototypeOf(crypto.subtle);
+  // The base class of all compression streams.
+  let zlib: object = node.getBuiltinModule("node:zlib").Gzip.prototype;
+  while (!Object.hasOwn(zlib, "_transform")) zlib = Object.getPrototypeOf(zlib);
+  const socket = node.getBuiltinModule("node:net").Socket.prototype;
+  return [
+    {
+      kind: "a socket",
+      on: socket,
+      names: ["_write", "_writev"],
+      counts: (self) => self.remotePort !== undefined,
+    },
+    { kind: "zlib", on: zlib, names: ["_transform"] },
+    {
+      kind: "crypto",
+      on: crypto,
+      names: ["pbkdf2", "scrypt", "hkdf", "generateKey", "generateKeyPair"],
+    },
+    {
+      kind: "crypto",
+      on: subtle,
+      names: [
+        "digest",
+        "sign",
+        "verify",
+        "encrypt",
+        "decrypt",
+        "deriveBits",
+        "deriveKey",
+        "generateKey",
+      ],
+    },
+  ];
 }
 
 // Requests that end by themselves. Pipes and their writes are left out, since `console.log` makes them.

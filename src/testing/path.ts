@@ -8,6 +8,7 @@
  */
 
 import { NotRepeatableError, OptionError } from "./errors.ts";
+import type { GapFinder } from "./gap-finder.ts";
 import { DRAINED, type Order } from "./schedule.ts";
 import type { Direction } from "./simulation.ts";
 
@@ -57,9 +58,10 @@ export class Path {
     return this.#choices.some(({ chosen, gaps }) => gaps !== undefined && chosen !== DRAINED);
   }
 
-  get direction(): Direction {
+  direction(gapFinder?: GapFinder): Direction {
     const schedule = { choose: this.#choose, gap: this.#gap };
     return {
+      gapFinder,
       origin: this.taken,
       order: this.order,
       chooser: this.#choose,

@@ -10,10 +10,11 @@ import { asEpilogue, isGenerator } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { ConcurrentSimulationError, ProgramError, SeedError } from "./errors.ts";
+import { installStandIns } from "./install.ts";
 import type { Options } from "./options.ts";
 import { streamOf } from "./schedule.ts";
 import { type Direction, Simulation } from "./simulation.ts";
-import { installStandIns, isExternal } from "./stand-ins.ts";
+import { isExternal } from "./stand-ins.ts";
 
 /** A program to simulate: an async function, a generator function of operations or a plain one. */
 export type Program<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;
@@ -94,6 +95,7 @@ export async function attempt<T>(
   running = simulation as Simulation<unknown>;
   const outcome = await simulation.run((finish) => mainOf(fn, finish));
   running = null;
+  if (simulation.needsRecheck) return attempt({ ...direction, defersIOCheck: false }, fn, options);
   const { steps, elapsedMs, drew } = simulation;
   if ("error" in outcome) return { error: outcome.error(), steps, elapsedMs, drew };
   return { value: outcome.value, steps, elapsedMs, drew };

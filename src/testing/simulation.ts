@@ -61,6 +61,8 @@ export interface Direction {
   readonly gapFinder?: GapFinder | undefined;
   /** Whether the goroutine of each step must be known, and a transcript has files and lines. */
   readonly explains?: boolean;
+  /** Whether to look for real I/O at the end, and only now and then before. At each jump it doubles a short run's cost. */
+  readonly defersIOCheck?: boolean;
 }
 
 /** The outcome of a run. The error is created where the caller awaits it, so that the stack trace leads there. */
@@ -73,6 +75,7 @@ const STEPS_PER_JOB = 64;
 const LEAST_TICKS = 100_000;
 /** The number of jumps in a row with only unreferenced timers, and no step of a goroutine, that is a deadlock. */
 const UNREFERENCED_JUMPS = 10_000;
+const JUMPS_PER_CHECK = 256;
 
 const CALLBACK: Owner = { id: 0, name: "a callback" };
 const NOTHING = { describe: () => "" };
@@ -86,6 +89,8 @@ export class Simulation<T> {
   isActive = false;
   /** Whether the run drew a random number; known at its end. */
   drew = false;
+  /** Whether a deferred check has found real I/O, so that the run must be repeated with all checks. */
+  needsRecheck = false;
   readonly #direction: Direction;
   readonly #options: Options;
   readonly #clock: VirtualClock;
@@ -98,6 +103,7 @@ export class Simulation<T> {
   /** The gap after the latest step, and the batches of ticks since then. */
   #gap = DRAINED;
   #tickBatches = 0;
+  #jumps = 0;
   #unreferencedJumps = 0;
   /** The real requests that are not the program's. */
   #requestsOutside: string[] = [];
@@ -172,6 +178,9 @@ export class Simulation<T> {
     this.#setActive(true);
     this.#leave = () => {
       this.drew = this.#platform.drew || randomState() !== random;
+      if (this.#direction.defersIOCheck && this.#jumps > 0) {
+        this.needsRecheck = realRequests(this.#requestsOutside).length > 0;
+      }
       this.#setActive(false);
       forgetExternal();
       leaveWorld();
@@ -314,11 +323,13 @@ export class Simulation<T> {
   #rest(): boolean {
     const { nextMs } = this.#clock;
     const { maxTimeMs } = this.#options;
-    const { loop } = this.#platform;
+    const { loop, realWork } = this.#platform;
     loop?.rest();
     const isAwaited = !this.#awaitingRest.empty;
     this.#unreferencedJumps = loop?.isUnreferenced ? this.#unreferencedJumps + 1 : 0;
-    const requests = realRequests(this.#requestsOutside);
+    const isChecked = ++this.#jumps % JUMPS_PER_CHECK === 0 || !this.#direction.defersIOCheck;
+    const requests = isChecked ? realRequests(this.#requestsOutside) : [];
+    if (realWork !== null) requests.push(realWork);
     if (
       !isAwaited &&
       (nextMs === Number.POSITIVE_INFINITY || this.#unreferencedJumps > UNREFERENCED_JUMPS)
@@ -365,6 +376,7 @@ export class Simulation<T> {
 
   #pause(): void {
     flushRejections();
+    this.#platform.realWork = null; // `external` may await what the program has started
     this.#setActive(false);
     if (this.#unsettled === 0) this.#resume();
   }

@@ -6,22 +6,21 @@
  * - A stand-in calls its original unless a run is taking steps, and for callers within `external`. So it stays
  *   installed between the runs of an exploration, and a module that has saved it works in and after later ones.
  * - Invalid arguments go to the original, which throws the platform's own error.
- * - Nothing is replaced in a browser. Its event loop turns during a run, so the page's timers would be caught too.
  */
 
 import { originals } from "../runtime/clock.ts";
 import { asyncLocal } from "../runtime/platform.ts";
 import { IMMEDIATE, Timeout } from "./event-loop.ts";
-import { hostProcess, node, syncImports, timerPromises, timers } from "./host.ts";
+import { hostProcess, node, timerPromises, timers, unlistedWork } from "./host.ts";
 import { areValid, delay, intervals, timeoutSignal } from "./timer-promises.ts";
 import { EPOCH_MS } from "./virtual-clock.ts";
 import type { VirtualPlatform } from "./virtual-platform.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the platform's functions have many signatures.
-type Fn = (...args: any[]) => unknown;
+export type Fn = (...args: any[]) => unknown;
 /** A virtual function, which returns PASS to leave the call to the original. */
-type Virtual = (platform: VirtualPlatform, ...args: Parameters<Fn>) => unknown;
-type Virtuals = Readonly<Record<string, Virtual>>;
+export type Virtual = (platform: VirtualPlatform, ...args: Parameters<Fn>) => unknown;
+export type Virtuals = Readonly<Record<string, Virtual>>;
 
 const PASS = Symbol("pass");
 /** The age of the process at the start of a run. Not 0, which some packages take for "never". */
@@ -141,8 +140,19 @@ const PROCESS: Virtuals = {
 
 const date: Virtual = (p) => new Date(wallMs(p)).toString();
 
+/** The objects with functions that only note their call. */
+export function notices(): [object | undefined, Virtuals][] {
+  return unlistedWork().map(({ kind, on, names, counts }) => {
+    function notice(this: object, p: VirtualPlatform): unknown {
+      if (counts?.(this) !== false) p.realWork ??= kind;
+      return PASS;
+    }
+    return [on, Object.fromEntries(names.map((name) => [name, notice]))];
+  });
+}
+
 /** The objects with their virtual functions. Fake timers may have replaced the objects since the last call. */
-function targets(): [object | undefined, Virtuals][] {
+export function targets(): [object | undefined, Virtuals][] {
   return [
     [globalThis, TIMERS],
     [timers, TIMERS],
@@ -169,12 +179,12 @@ function targets(): [object | undefined, Virtuals][] {
   ];
 }
 
-// ------------------------------------------------------------------------------------- installation
+// ---------------------------------------------------------------------------------------- stand-ins
 
 const standIns = new WeakMap<Fn, Fn>();
 
 /** A proxy, so that it has the original's properties, such as that for `util.promisify`. */
-function standInFor(original: Fn, virtual: Virtual): Fn {
+export function standInFor(original: Fn, virtual: Virtual): Fn {
   const known = originals.has(original) ? original : standIns.get(original);
   if (known !== undefined) return known;
   const standIn: Fn = new Proxy(original, {
@@ -183,7 +193,7 @@ function standInFor(original: Fn, virtual: Virtual): Fn {
       let result: unknown = PASS;
       if (virtual === clear)
         result = clear(platform, args[0]); // `external` may clear a timeout of the run
-      else if (platform !== null) result = virtual(platform, ...args);
+      else if (platform !== null) result = virtual.call(self, platform, ...args);
       return result === PASS ? Reflect.apply(original, self, args) : result;
     },
     construct(_, args, target) {
@@ -200,58 +210,7 @@ function standInFor(original: Fn, virtual: Virtual): Fn {
   return standIn;
 }
 
-/** Redefines a property. Returns a function that restores it, unless somebody else has replaced it meanwhile. */
-function redefine(on: object, name: string, next: PropertyDescriptor): () => void {
-  const before = Object.getOwnPropertyDescriptor(on, name);
-  Reflect.defineProperty(on, name, { configurable: before?.configurable ?? true, ...next });
-  return () => {
-    if ("value" in next && Reflect.get(on, name) !== next.value) return;
-    if (before === undefined) Reflect.deleteProperty(on, name);
-    else Reflect.defineProperty(on, name, before);
-  };
-}
-
-/** The functions of the timer modules at import. */
-const imported = (
-  [
-    [timers, TIMERS],
-    [timerPromises, PROMISES],
-  ] as const
-).flatMap(([on, virtuals]) =>
-  on === undefined
-    ? []
-    : Object.keys(virtuals).map((name) => ({ on, name, value: Reflect.get(on, name) })),
-);
-
-/** Restores named imports. They must not get a test's fake timers, which would not restore them in their turn. */
-function restoreImports(): void {
-  const faked = imported.filter(({ on, name, value }) => Reflect.get(on, name) !== value);
-  const undo = faked.map(({ on, name, value }) => redefine(on, name, { value }));
-  syncImports();
-  for (const each of undo) each();
-}
-
-/** Installs the stand-ins, except on frozen objects. Returns a function that restores the originals. */
-export function installStandIns(): () => void {
-  if (node === undefined) return () => {};
-  const undo: (() => void)[] = [];
-  const restore = () => {
-    for (const each of undo.reverse()) each();
-    restoreImports();
-  };
-  for (const [on = {}, virtuals] of targets()) {
-    for (const [name, virtual] of Object.entries(virtuals)) {
-      const original = Reflect.get(on, name);
-      if (typeof original !== "function") continue;
-      undo.push(redefine(on, name, { value: standInFor(original, virtual), writable: true }));
-    }
-  }
-  const { timeOrigin } = performance;
-  undo.push(
-    redefine(performance, "timeOrigin", {
-      get: () => (platformOfCaller() === null ? timeOrigin : EPOCH_MS - UPTIME_MS),
-    }),
-  );
-  syncImports();
-  return restore;
+/** The virtual `performance.timeOrigin`; undefined if the caller has the real platform. */
+export function timeOrigin(): number | undefined {
+  return platformOfCaller() === null ? undefined : EPOCH_MS - UPTIME_MS;
 }

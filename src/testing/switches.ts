@@ -24,9 +24,9 @@ export function parseSwitches(text: unknown): string[] {
 }
 
 /** Directs a run by its seed alone. */
-export function seeded(seed: number): Direction {
+export function seeded(seed: number, defersIOCheck = false): Direction {
   const order = orderOf(seed);
-  return { origin: seed, order, schedule: () => drawSchedule(order) };
+  return { origin: seed, order, defersIOCheck, schedule: () => drawSchedule(order) };
 }
 
 /** Directs a run by `switches`, or by its seed if that is null. Adds those that the run takes to `taken`. */

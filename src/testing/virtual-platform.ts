@@ -34,6 +34,8 @@ export class VirtualPlatform {
   /** Whether a goroutine is being called from the simulation's own tick. */
   isInGoroutine = false;
   drew = false;
+  /** The kind of real work that the program has started, if a stand-in has noticed any. */
+  realWork: string | null = null;
   readonly #clock: VirtualClock;
   readonly #deferred: (() => void)[] = [];
   #random: number;

@@ -20,7 +20,7 @@ import {
 import { fromAsyncIterable, fromEventTarget } from "goroutine-kit/events";
 import * as gen from "goroutine-kit/gen";
 import { fromReadableStream, toReadableStream, toWritableStream } from "goroutine-kit/streams";
-import { simulate } from "goroutine-kit/testing";
+import { explore, simulate } from "goroutine-kit/testing";
 import { Condition, Lock, Queue, Thread, ThreadPoolExecutor } from "goroutine-kit/threading";
 
 function equal(got, want) {
@@ -141,6 +141,27 @@ const checks = {
       [1, 2, 3, 4],
     );
     equal(await simulate(7, program), first);
+  },
+
+  async "an exploration finds a race at a plain await, in virtual time"() {
+    const hasVirtualTimers =
+      globalThis.process?.getBuiltinModule !== undefined &&
+      globalThis.navigator?.userAgent !== "Cloudflare-Workers";
+    const { outcomes } = await explore(8, async () => {
+      let count = 0;
+      const done = chan(2);
+      const add = async () => {
+        count += await Promise.resolve(1);
+        await done.send();
+      };
+      go(add);
+      go(add);
+      await done.recv();
+      await done.recv();
+      if (hasVirtualTimers) await new Promise((resolve) => setTimeout(resolve, 60_000));
+      return count;
+    });
+    equal([...outcomes.keys()], ["2", "1"]);
   },
 
   async "threads share a queue, a lock and a condition"() {

@@ -2,6 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import { stat } from "node:fs/promises";
+import { gzip } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
@@ -175,6 +176,8 @@ describe("real I/O", () => {
   const savedTimeout = setTimeout;
 
   it.each([
+    ["compression", () => new Promise((resolve) => gzip("text", resolve))],
+    ["a digest", () => crypto.subtle.digest("SHA-256", new Uint8Array(1))],
     ["a file", () => stat(".")],
     ["a saved timer function", () => new Promise((resolve) => savedTimeout(resolve, 1))],
   ])("does not lose against a virtual timeout: %s", async (_, io) => {

@@ -199,6 +199,15 @@ describe("a run fails", () => {
     await expect(simulate(0, spin, { maxSteps: 10 })).rejects.toThrow(StepLimitError);
   });
 
+  it("if a tick throws after the test runner has assigned nextTick", async () => {
+    const nextTick: unknown = Reflect.get(process, "nextTick");
+    const program = () => {
+      Object.assign(process, { nextTick });
+      process.nextTick(() => expect.unreachable("oops"));
+    };
+    await expect(simulate(0, program)).rejects.toThrow("oops");
+  });
+
   it("if only an unreferenced interval is left", async () => {
     const program = () => new Promise(() => setInterval(() => {}, 1000).unref());
     await expect(simulate(0, program)).rejects.toThrow(DeadlockError);

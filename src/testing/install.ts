@@ -1,0 +1,124 @@
+/**
+ * Installs the stand-ins (stand-ins.ts), and restores the originals.
+ *
+ * Invariants:
+ * - Globals and the exports of the timer modules are restored at once.
+ * - So are named imports and the stand-ins that note real I/O, except in a long loop of `simulate`. They cost as much
+ *   as ten short runs, so there they stay until the event loop turns. They only call their originals meanwhile.
+ * - Nothing is replaced in a browser. Its event loop turns during a run, so the page's timers would be caught too.
+ */
+
+import { originals } from "../runtime/clock.ts";
+import { macrotask } from "../runtime/platform.ts";
+import { node, syncImports, timerPromises, timers } from "./host.ts";
+import {
+  type Fn,
+  notices,
+  standInFor,
+  targets,
+  timeOrigin,
+  type Virtual,
+  type Virtuals,
+} from "./stand-ins.ts";
+
+type Undo = () => void;
+
+/** The number of installations in one turn of the event loop that make a long loop. */
+const LONG_LOOP = 16;
+
+let isInstalled = false;
+let installationsInTurn = 0;
+let undoNotices: Undo[] | null = null;
+
+/** Installs the stand-ins, except on frozen objects. Returns a function that restores the originals. */
+export function installStandIns(): Undo {
+  if (node === undefined) return () => {};
+  // First, since it loads modules, which may save the timer functions.
+  const isFirst = undoNotices === null;
+  undoNotices ??= replaceAll(notices());
+  const undo = replaceAll(targets());
+  const real = performance.timeOrigin;
+  undo.push(redefine(performance, "timeOrigin", { get: () => timeOrigin() ?? real }));
+  if (isFirst) syncImports();
+  isInstalled = true;
+  if (installationsInTurn++ === 0) macrotask(endTurn);
+  return () => {
+    for (const each of undo.reverse()) each();
+    isInstalled = false;
+    if (installationsInTurn < LONG_LOOP) restoreRest();
+  };
+}
+
+function endTurn(): void {
+  installationsInTurn = 0;
+  if (!isInstalled) restoreRest();
+}
+
+/** The exports of the timer modules at import. */
+const imported = [timers, timerPromises].flatMap((on = {}) =>
+  Object.entries(on).map(([name, value]) => ({ on, name, value })),
+);
+
+function restoreRest(): void {
+  if (undoNotices === null) return;
+  for (const each of undoNotices) each();
+  undoNotices = null;
+  // Named imports must not get a test's fake timers, which would not restore them in their turn.
+  const faked = imported.filter(({ on, name, value }) => Reflect.get(on, name) !== value);
+  const undo = faked.map(({ on, name, value }) => replace(on, name, value));
+  syncImports();
+  for (const each of undo) each();
+}
+
+function replaceAll(all: readonly [object | undefined, Virtuals][]): Undo[] {
+  const undo: Undo[] = [];
+  for (const [on = {}, virtuals] of all) {
+    for (const name in virtuals) {
+      const original = Reflect.get(on, name);
+      const virtual = virtuals[name] as Virtual;
+      if (typeof original !== "function") continue;
+      if (name === "nextTick") undo.push(pinNextTick(on, original, virtual));
+      else undo.push(replace(on, name, standInFor(original, virtual)));
+    }
+  }
+  return undo;
+}
+
+/** Sets a property. It is not restored if somebody else has replaced it meanwhile. */
+function replace(on: object, name: string, value: unknown): Undo {
+  const before: unknown = Reflect.get(on, name);
+  const undo =
+    Object.hasOwn(on, name) && Reflect.set(on, name, value)
+      ? () => Reflect.set(on, name, before)
+      : redefine(on, name, { value, writable: true });
+  return () => {
+    if (Reflect.get(on, name) === value) undo();
+  };
+}
+
+function redefine(on: object, name: string, next: PropertyDescriptor): Undo {
+  const before = Object.getOwnPropertyDescriptor(on, name);
+  Reflect.defineProperty(on, name, { configurable: true, ...next });
+  return () => {
+    if (before === undefined) Reflect.deleteProperty(on, name);
+    else Reflect.defineProperty(on, name, before);
+  };
+}
+
+/**
+ * Replaces `nextTick`, whatever is assigned to it meanwhile, and restores it to the last value assigned. Vitest assigns
+ * it for each report, and again a tick later.
+ */
+function pinNextTick(on: object, original: Fn, virtual: Virtual): Undo {
+  let assigned = original;
+  const undo = redefine(on, "nextTick", {
+    get: () => standInFor(assigned, virtual),
+    set: (next: Fn) => {
+      assigned = (originals.get(next) as Fn | undefined) ?? next;
+    },
+  });
+  return () => {
+    undo();
+    Reflect.set(on, "nextTick", assigned);
+  };
+}
