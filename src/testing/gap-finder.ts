@@ -7,9 +7,9 @@
  *   promise on to another, are no pieces.
  */
 
-import { asEpilogue, collectEpilogues } from "../runtime/goroutine.ts";
-import { heldCount, READY } from "../runtime/scheduler.ts";
-import { watchPromises } from "./host.ts";
+import { collectEpilogues } from "../runtime/goroutine.ts";
+import { heldCount } from "../runtime/scheduler.ts";
+import { queueJob, watchPromises } from "./host.ts";
 import { ROUNDS, TICKS } from "./schedule.ts";
 
 export class GapFinder {
@@ -17,7 +17,6 @@ export class GapFinder {
   hasMissed = false;
   readonly #found: (gap: number) => void;
   readonly #epilogues = new Set<unknown>();
-  #isBlind = false;
   #jobs = 0;
   #pieces = 0;
 
@@ -47,7 +46,7 @@ export class GapFinder {
         isAdopting = false;
       },
     });
-    this.#isBlind = stop === undefined;
+    this.hasMissed = stop === undefined;
     collectEpilogues(this.#epilogues);
     return () => {
       collectEpilogues(null);
@@ -63,14 +62,13 @@ export class GapFinder {
     const startRound = (round: number) => {
       if (heldCount() > 0) open.push(round);
       [this.#jobs, this.#pieces] = [0, 0];
-      void asEpilogue(READY.then(() => endRound(round + 1)));
+      queueJob(() => endRound(round + 1));
     };
     const endRound = (rounds: number) => {
       pieces += this.#pieces;
       if (this.#pieces > 0 && pieces > 1) lastBusy = rounds;
       // This job is one itself.
       if (this.#jobs > 1) return startRound(rounds);
-      if (this.#isBlind && heldCount() > 0) this.hasMissed = true;
       for (const round of open) {
         if (round >= lastBusy && !hasTicks()) break;
         if (ROUNDS + round < TICKS) this.#found(ROUNDS + round);

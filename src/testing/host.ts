@@ -4,7 +4,9 @@
  * Invariant: on a platform that lacks a feature, its function here does nothing.
  */
 
+import { asEpilogue } from "../runtime/goroutine.ts";
 import { isolatesRequests } from "../runtime/platform.ts";
+import { READY } from "../runtime/scheduler.ts";
 
 /** The program's `process`; undefined where the event loop turns during a run, as in a browser. */
 export const node: NodeJS.Process | undefined =
@@ -26,6 +28,12 @@ export const timerPromises: { readonly scheduler?: object } | undefined =
 /** The platform's `nextTick`, captured at import since fake timers replace it. */
 export const nextTick: ((callback: () => void) => void) | undefined =
   hostProcess?.nextTick.bind(hostProcess);
+
+/** Queues a promise job that does not throw. It is no plain await of the program. */
+export function queueJob(job: () => void): void {
+  // oxlint-disable-next-line typescript/no-floating-promises
+  asEpilogue(READY.then(job));
+}
 
 /** Updates the named imports of Node's modules after a change to their exports. */
 export function syncImports(): void {

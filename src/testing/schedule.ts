@@ -47,7 +47,7 @@ export interface Schedule {
   /** Chooses one of `count` candidates. `goroutineAt` returns the goroutine id of each, 0 for a timer. */
   choose(count: number, goroutineAt: (index: number) => number): number;
   /** Chooses the gap after a step; only in the order `"overlap"`. */
-  gap?(): number;
+  gap?(usesTicks: boolean): number;
 }
 
 /** Draws the schedule of a seed. Call it first after seeding the random numbers. */
@@ -55,19 +55,26 @@ export function drawSchedule(order: Order): Schedule {
   // Drawn in every order, so that the program's random numbers start at the same place.
   const drawn = randomBelow(2) === 0 ? even : new Priorities();
   if (order !== "overlap") return drawn;
+  let limit: number | undefined;
+  const gap = (usesTicks: boolean) => {
+    limit ??= GAP_LIMITS[randomBelow(GAP_LIMITS.length)] as number;
+    return drawGap(limit, usesTicks);
+  };
   // Priorities would need the goroutines' ids, which are not always known if steps overlap.
-  return { choose: (count, at) => (count === 1 ? drawn : even).choose(count, at), gap: drawGap };
+  return { choose: (count, at) => (count === 1 ? drawn : even).choose(count, at), gap };
 }
 
 /** All candidates are equally likely at every step. */
 export const even: Schedule = { choose: (count) => randomBelow(count) };
 
-/** Short gaps are the most likely, since most chains of plain awaits are short. */
-function drawGap(): number {
+/** Each run draws one. Most chains of plain awaits are short, and some races need several short gaps in a row. */
+const GAP_LIMITS = [2, 4, 8, 64];
+
+function drawGap(limit: number, usesTicks: boolean): number {
   const kind = randomBelow(8);
   if (kind === 0) return DRAINED;
-  const length = Math.floor(64 ** (randomUnit() ** 2));
-  return kind === 1 ? TICKS + length : ROUNDS + length - 1;
+  const length = Math.floor(limit ** randomUnit());
+  return usesTicks && kind <= 4 ? TICKS + length : ROUNDS + length - 1;
 }
 
 // The number of candidates that are compared, so that a step costs the same however many goroutines are ready.

@@ -26,7 +26,7 @@ import { afterMicrotasks, asyncLocal } from "../runtime/platform.ts";
 import { type Chooser, randomState } from "../runtime/random.ts";
 import { dump, snapshot } from "../runtime/report.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
-import { heldCount, isIdle, parkAsync, READY, ready } from "../runtime/scheduler.ts";
+import { heldCount, isIdle, parkAsync, ready } from "../runtime/scheduler.ts";
 import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
 import { type Owner, VALUE, WaitQueue } from "../runtime/waiter.ts";
 import {
@@ -40,7 +40,7 @@ import {
   UnhandledRejectionError,
 } from "./errors.ts";
 import type { GapFinder } from "./gap-finder.ts";
-import { flushRejections, realRequests } from "./host.ts";
+import { flushRejections, queueJob, realRequests } from "./host.ts";
 import type { Options } from "./options.ts";
 import { DRAINED, type Order, ROUNDS, type Schedule, streamOf, TICKS } from "./schedule.ts";
 import { activate, forgetExternal } from "./stand-ins.ts";
@@ -288,7 +288,10 @@ export class Simulation<T> {
   /** Goes on after the gap that follows a step. `hasBegun` is false if all its code is in promise jobs. */
   #awaitGap(hasBegun: boolean): void {
     const { order, gapFinder } = this.#direction;
-    const gap = order === "overlap" ? (this.#steps.schedule.gap?.() ?? DRAINED) : DRAINED;
+    const gap =
+      order === "overlap"
+        ? (this.#steps.schedule.gap?.(this.#platform.usesTicks) ?? DRAINED)
+        : DRAINED;
     this.#gap = gap;
     this.#tickBatches = 0;
     if (gap !== DRAINED && gap < TICKS) this.#overlapAfter(gap - ROUNDS);
@@ -298,7 +301,7 @@ export class Simulation<T> {
 
   #overlapAfter(rounds: number): void {
     if (rounds === 0) this.#overlap();
-    else void READY.then(() => this.#overlapAfter(rounds - 1));
+    else queueJob(() => this.#overlapAfter(rounds - 1));
   }
 
   /** Runs a goroutine although jobs of the step before may be left. */

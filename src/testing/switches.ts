@@ -86,9 +86,9 @@ class Switching implements Schedule {
     return chosen;
   }
 
-  gap(): number {
+  gap(usesTicks: boolean): number {
     const key = `${this.#place}+`;
-    const drawn = this.#seeded.gap?.() ?? DRAINED;
+    const drawn = this.#seeded.gap?.(usesTicks) ?? DRAINED;
     const gap = this.#given === null ? drawn : (this.#given.get(key)?.[0] ?? DRAINED);
     if (gap !== DRAINED) this.#taken.push(`${key}${gap}`);
     return gap;

@@ -22,7 +22,7 @@ export function ownerOf(w: Wakeable): Owner | null {
 
 // Enough to get past the frames of this package and of a library.
 const FRAMES = 40;
-const SITE = /^(?: +at (?:async )?(?:[^(\\/]* \()?|[^@\s]*@)(.+:\d+):\d+\)?$/;
+const SITE = /^(?: +at (?!async )(?:[^(\\/]* \()?|[^@\s]*@)(.+:\d+):\d+\)?$/;
 
 /** Returns the file and line of the caller: in the user's own code if possible, else in a library. */
 export function siteOfCaller(): string | undefined {
@@ -35,7 +35,9 @@ export function siteOfCaller(): string | undefined {
   const sites = frames
     .flatMap((frame) => SITE.exec(frame)?.[1] ?? [])
     .filter((site) => !/^(node|ext|native):/.test(site));
-  return sites.find((site) => !site.includes("node_modules")) ?? sites[0];
+  const [site = sites[0], caller] = new Set(sites.filter((each) => !each.includes("node_modules")));
+  // The line of a helper, such as one that wraps setTimeout, says little by itself.
+  return caller === undefined ? site : `${site} from ${caller}`;
 }
 
 function at(site: string | undefined): string {

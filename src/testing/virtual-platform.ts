@@ -10,7 +10,7 @@
 import { bindScope } from "../runtime/platform.ts";
 import { READY } from "../runtime/scheduler.ts";
 import { EventLoop } from "./event-loop.ts";
-import { nextTick } from "./host.ts";
+import { nextTick, queueJob } from "./host.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
 /** A step that reads the time this often is taken to be waiting for it in a loop, which would never end. */
@@ -31,6 +31,7 @@ export class VirtualPlatform {
   loop: EventLoop | null = null;
   /** Whether a tick was queued or has run since this was last cleared, so that promise jobs may be left. */
   hasTicked = false;
+  usesTicks = false;
   /** Whether a goroutine is being called from the simulation's own tick. */
   isInGoroutine = false;
   drew = false;
@@ -89,12 +90,14 @@ export class VirtualPlatform {
   }
 
   queueMicrotask(callback: () => void): void {
-    void READY.then(() => this.call(callback));
+    // oxlint-disable-next-line typescript/no-floating-promises
+    READY.then(() => this.call(callback));
   }
 
   nextTick(callback: () => void): void {
     if (this.failures.exceeds(++this.#ticks)) return;
     this.hasTicked = true;
+    this.usesTicks = true;
     const queue = () =>
       nextTick?.(() => {
         this.hasTicked = true;
@@ -103,7 +106,7 @@ export class VirtualPlatform {
     // A real goroutine runs in a promise job, so its ticks come after all promise jobs. Later ticks stay behind them.
     if (!this.isInGoroutine && this.#deferred.length === 0) queue();
     else if (this.#deferred.push(bindScope(queue)) === 1) {
-      void READY.then(() => {
+      queueJob(() => {
         for (const each of this.#deferred.splice(0)) each();
       });
     }

@@ -22,7 +22,7 @@ import {
 const stub = async () => {};
 const tick = () => new Promise((resolve) => process.nextTick(resolve));
 
-async function together(...bodies: (() => unknown)[]): Promise<void> {
+async function together(...bodies: (() => Promise<void>)[]): Promise<void> {
   const group = new WaitGroup();
   for (const body of bodies) group.go(body);
   await group.wait();

@@ -101,7 +101,7 @@ describe("only the real order is explored for", () => {
   const jobsAndTicks = (log: Log) => {
     process.nextTick(log, "tick");
     queueMicrotask(() => process.nextTick(log, "later tick"));
-    void Promise.resolve("job").then(log);
+    Promise.resolve("job").then(log, log);
   };
 
   it.each<[string, (log: Log) => unknown]>([

@@ -43,7 +43,7 @@ export const races = [
     fixed: "p-map-1.1.1",
     symptom: "wrong results",
     async test(pMap) {
-      const letters = [..."abcd"];
+      const letters = ["a", "b", "c", "d"];
       assert.deepEqual(await pMap(letters, latency, { concurrency: 2 }), letters, "wrong results");
     },
   },
