@@ -120,13 +120,33 @@ const REQUESTS = new Set([
   "ConnectWrap",
   "ProcessWrap",
   "Timeout",
-  "Immediate",
 ]);
+
+const { setImmediate, clearImmediate } = globalThis;
+
+interface Queued {
+  readonly _idlePrev?: (Queued & NodeJS.Immediate) | null;
+}
+
+/**
+ * Counts the queued immediates that keep the process alive. Node's own number includes native ones, which a garbage
+ * collection adds at any time.
+ */
+function countImmediates(): number {
+  if (typeof setImmediate !== "function") return 0; // Jest with jsdom
+  const last = setImmediate(() => {});
+  let count = 0;
+  for (let each = (last as Queued)._idlePrev; each; each = each._idlePrev)
+    if (each.hasRef()) count++;
+  clearImmediate(last);
+  return count;
+}
 
 /** Returns the kinds of the pending real requests and timers, one entry for each, without those in `known`. */
 export function realRequests(known: readonly string[] = []): string[] {
-  const pending =
-    hostProcess?.getActiveResourcesInfo?.().filter((kind) => REQUESTS.has(kind)) ?? [];
+  if (!isNode) return [];
+  const pending = hostProcess?.getActiveResourcesInfo().filter((kind) => REQUESTS.has(kind)) ?? [];
+  for (let n = countImmediates(); n > 0; n--) pending.push("Immediate");
   for (const kind of known) {
     const at = pending.lastIndexOf(kind);
     if (at >= 0) pending.splice(at, 1);

@@ -2,8 +2,11 @@
 
 import { randomInt } from "node:crypto";
 import { stat } from "node:fs/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { gzip } from "node:zlib";
 import fc from "fast-check";
+import { parseSync } from "oxc-parser";
 import { describe, expect, it } from "vitest";
 import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
 import {
@@ -173,17 +176,29 @@ describe("a rejection", () => {
 });
 
 describe("real I/O", () => {
-  const savedTimeout = setTimeout;
+  const [savedTimeout, savedImmediate] = [setTimeout, setImmediate];
 
   it.each([
     ["compression", () => new Promise((resolve) => gzip("text", resolve))],
     ["a digest", () => crypto.subtle.digest("SHA-256", new Uint8Array(1))],
+    ["a saved setImmediate", () => new Promise((resolve) => savedImmediate(resolve))],
     ["a file", () => stat(".")],
     ["a saved timer function", () => new Promise((resolve) => savedTimeout(resolve, 1))],
   ])("does not lose against a virtual timeout: %s", async (_, io) => {
     const raced = simulate(0, () => Promise.race([io(), sleep(60_000)]));
     await expect(raced).rejects.toThrow(RealIOError);
     await expect(raced).rejects.toThrow("external()");
+  });
+
+  it("is not the finalizer of a native object", async () => {
+    setFlagsFromString("--expose-gc");
+    const collect: () => void = runInNewContext("gc");
+    const program = () => {
+      for (let n = 0; n < 50; n++) parseSync("a.js", "1");
+      collect();
+      return sleep(1);
+    };
+    await expect(simulate(0, program)).resolves.toBeUndefined();
   });
 
   it("is allowed around the run and in the writer of its transcript", async () => {
