@@ -28,7 +28,7 @@ const value = new Uint8Array(integer("--value-bytes", values["value-bytes"])).fi
 const heap = values["heap-mb"] === undefined ? [] : [`--max-old-space-size=${values["heap-mb"]}`];
 
 /** Runs in the node. Buffers are freed some time after the collection that finds them. */
-const reporter = `process.on("message", () => {
+const reporter = `process.on("disconnect", () => process.exit(1)).on("message", () => {
   gc();
   setTimeout(() => {
     gc();

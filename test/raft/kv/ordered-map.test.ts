@@ -1,4 +1,4 @@
-// The ordered map and its copies, compared with a Map that is sorted each time.
+// The ordered map and its captures, compared with a Map that is sorted each time.
 
 import { deepStrictEqual } from "node:assert";
 import fc from "fast-check";
@@ -20,12 +20,12 @@ const step = fc.record({
   bytes: fc.constantFrom(null, null, null, 0, 1, 90, 90, 700, 700, 5_000, 40_000),
 });
 
-it("an OrderedMap has the entries of a Map in order, and its copies remain unchanged", () => {
+it("an OrderedMap has the entries of a Map in order, and its captures remain unchanged", () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 300, maxLength: 2_000, size: "max" }), (steps) => {
       const model = new Map<string, KvEntry>();
       const map = new OrderedMap();
-      const copies: (readonly [copy: OrderedMap, asOfThen: readonly KvEntry[]])[] = [];
+      const copies: (readonly [copy: Iterable<KvEntry>, asOfThen: readonly KvEntry[]])[] = [];
       steps.forEach(({ key, bytes }, at) => {
         if (bytes === null) {
           model.delete(key);
@@ -34,14 +34,9 @@ it("an OrderedMap has the entries of a Map in order, and its copies remain uncha
           model.set(key, entryOf(key, bytes, 2 ** 40 + at));
           map.set(entryOf(key, bytes, 2 ** 40 + at));
         }
-        if (at % 250 === 0) copies.push([map.copy(), sorted(model)]);
+        if (at % 250 === 0) copies.push([map.capture(), sorted(model)]);
       });
-      for (const [copy, asOfThen] of copies) {
-        copy.set(entryOf("!", 3));
-        expect(map.get("!")).toBeUndefined();
-        copy.delete("!");
-        deepStrictEqual([...copy.from("")], asOfThen);
-      }
+      for (const [copy, asOfThen] of copies) deepStrictEqual([...copy], asOfThen);
       expect(map.size).toBe(model.size);
       for (const from of ["", "ab", "c"])
         deepStrictEqual(

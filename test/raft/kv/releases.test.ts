@@ -1,6 +1,6 @@
 // The data directories and backups of each release open whole; see fixtures/README.md.
 
-import { cp, mkdtemp, readFile, rm } from "node:fs/promises";
+import { cp, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -49,6 +49,7 @@ async function expectContentOf(name: string): Promise<void> {
 describe.each(["data", "marked-data"])("%s", (name) => {
   it.each(["6f71040", "ed46f53"])("in a directory of %s opens whole", async (release) => {
     await cp(fixture(`${release}/${name}`), folder, { recursive: true });
+    expect(await readdir(folder)).toContain("snapshot-0000000000000001");
     await expectContentOf(`${release}/${name}`);
   });
 

@@ -82,10 +82,9 @@ describe.each([...platforms])("on %s", (platform) => {
     expect(await raiseTerm().catch(String)).toBe(platform === "win32" ? 0 : "Error: EPERM");
   });
 
-  if (platform !== "win32")
-    it("only the owner can read the data", async () => {
-      await raiseTerm();
-      for (const name of [".", ...(await readdir(path))])
-        expect((await stat(join(path, name))).mode & 0o077, name).toBe(0);
-    });
+  it.skipIf(platform === "win32")("only the owner can read the data", async () => {
+    await raiseTerm();
+    for (const name of [".", ...(await readdir(path))])
+      expect((await stat(join(path, name))).mode & 0o077, name).toBe(0);
+  });
 });

@@ -32,9 +32,14 @@ export interface KvImage {
 }
 
 const format = "goroutine-kit kv 1";
-/** The maximum number of items in a frame, and the size of their values at which it is full. */
-const batchLength = 512;
-const batchBytes = 256 << 10;
+/**
+ * The maximum number of items in a frame, and the size of their keys and values at which it is full. A node saves one
+ * frame in each turn of the event loop. With smaller ones, a snapshot falls behind the writes and the log piles up.
+ */
+const batchLength = 4_096;
+const batchBytes = 512 << 10;
+/** The largest size of an encoded response of a session. */
+const responseBytes = 28;
 const maxFrameBytes = 0xffff_ffff;
 
 type SessionImage = SessionsImage<KvOutcome>["sessions"][number];
@@ -44,20 +49,23 @@ export async function* encodeImage(image: KvImage): AsyncGenerator<Uint8Array, v
   const { version, members, entries, sessions, history } = image;
   yield frameOf(["head", format, version, members.flat()]);
   let count = 0;
-  for (const batch of batchesOf(entries, valueBytes)) {
+  for (const batch of batchesOf(entries, contentBytes)) {
     count += batch.length;
-    yield frameOf(["entries", batch.flatMap(({ key, value, version }) => [key, value, version])]);
+    yield frameOf(["entries", flatChanges(batch)]);
   }
-  for (const batch of batchesOf(sessions.sessions, () => 0))
+  for (const batch of batchesOf(
+    sessions.sessions,
+    ({ responses }) => responseBytes * responses.length,
+  ))
     yield frameOf(["sessions", batch.map(flatSession)]);
   yield frameOf(["changes", [], history.after]);
-  for (const batch of batchesOf(history.changes, valueBytes))
-    yield frameOf(["changes", batch.flatMap(({ key, value, version }) => [key, value, version])]);
+  for (const batch of batchesOf(history.changes, contentBytes))
+    yield frameOf(["changes", flatChanges(batch)]);
   if (image.undone.length > 0) yield frameOf(["undone", image.undone.flat()]);
   yield frameOf(["end", count, sessions.sessions.length]);
 }
 
-const valueBytes = ({ value }: { readonly value: Uint8Array | null }) => value?.length ?? 0;
+const contentBytes = ({ key, value }: Change): number => key.length + (value?.length ?? 0);
 
 function* batchesOf<T>(
   items: Iterable<T>,
@@ -74,6 +82,12 @@ function* batchesOf<T>(
     bytes = 0;
   }
   if (batch.length > 0) yield batch;
+}
+
+function flatChanges(changes: readonly Change[]): unknown[] {
+  const flat: unknown[] = [];
+  for (const { key, value, version } of changes) flat.push(key, value, version);
+  return flat;
 }
 
 function flatSession({ id, firstUnacknowledged, responses }: SessionImage): unknown[] {

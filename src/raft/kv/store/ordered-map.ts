@@ -1,10 +1,10 @@
 /**
  * The entries of a store in key order. They are divided into ranges, each packed into a slab outside the JavaScript
- * heap. A copy of the map copies no entries: it shares all ranges that neither map changes afterwards.
+ * heap. A capture copies no entries: it shares all ranges that the map does not change afterwards.
  *
  * Invariants:
  * - Range n has the keys from `#starts[n]` up to, but not including, `#starts[n + 1]`. `#starts[0]` is "".
- * - A map modifies only the ranges that it has made since its last copy. It clones others first.
+ * - A map modifies only the ranges that it has made since its last capture. It clones others first.
  * - A slab is at most twice as large as the current records of its range, plus `2 * minRoom`.
  * - Values are copied in, and returned as views that never change and must not be modified.
  */
@@ -23,13 +23,13 @@ interface Range {
 
 /** A larger range is split, unless it has only one entry. */
 const maxRangeBytes = 32 << 10;
-/** The room that a new slab has for further records: a quarter of its content, plus this. */
+/** The room that a new slab has for further records: a quarter of its content (of a full range at most), plus this. */
 const minRoom = 256;
 
 export class OrderedMap {
   #owner: object = {};
-  #starts: string[] = [""];
-  #ranges: Range[] = [this.#packed(new Slab(0), [])];
+  readonly #starts: string[] = [""];
+  readonly #ranges: Range[] = [this.#packed(new Slab(0), [])];
   #size = 0;
 
   get size(): number {
@@ -72,7 +72,7 @@ export class OrderedMap {
     this.#resize(number);
   }
 
-  /** Yields the entries in key order, starting at `key`. The map must not change meanwhile, but may be copied. */
+  /** Yields the entries in key order, starting at `key`. The map must not change meanwhile. */
   *from(key: string): Generator<KvEntry, void, void> {
     for (let number = this.#rangeOf(key); number < this.#ranges.length; number++) {
       const range = this.#ranges[number] as Range;
@@ -82,14 +82,10 @@ export class OrderedMap {
     }
   }
 
-  /** Returns an independent copy. */
-  copy(): OrderedMap {
-    const copy = new OrderedMap();
-    copy.#starts = this.#starts.slice();
-    copy.#ranges = this.#ranges.slice();
-    copy.#size = this.#size;
+  /** Returns the entries of this moment in key order. Each range can be collected as soon as it has been read. */
+  capture(): Iterable<KvEntry> {
     this.#owner = {};
-    return copy;
+    return consume(this.#ranges.toReversed());
   }
 
   #remove(range: Range, at: number): void {
@@ -121,7 +117,7 @@ export class OrderedMap {
     return {
       owner: this.#owner,
       slab,
-      offsets: offsets.map((offset) => slab.appendFrom(former, offset)),
+      offsets: slab.appendFrom(former, offsets),
       bytes,
     };
   }
@@ -138,7 +134,7 @@ export class OrderedMap {
     return low;
   }
 
-  /** Returns a range that may be modified. Clones it if a copy of the map shares it. */
+  /** Returns a range that may be modified. Clones it if a capture shares it. */
   #own(number: number): Range {
     const range = this.#ranges[number] as Range;
     if (range.owner === this.#owner) return range;
@@ -146,6 +142,11 @@ export class OrderedMap {
     this.#ranges[number] = own;
     return own;
   }
+}
+
+function* consume(ranges: Range[]): Generator<KvEntry, void, void> {
+  for (let range = ranges.pop(); range !== undefined; range = ranges.pop())
+    for (const offset of range.offsets) yield range.slab.entryAt(offset);
 }
 
 /** Returns the position of a key in `offsets`. If it is absent, the complement (`~`) of where it belongs. */

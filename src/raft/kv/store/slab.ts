@@ -6,7 +6,7 @@
  * A key is stored as its UTF-16 code units, in one byte each if all fit. So it can be compared with a string, in the
  * order of strings, without being decoded. The format never leaves memory.
  *
- * Invariant: records are only appended and never change, so copies of a map can share a slab.
+ * Invariant: records are only appended and never change, so a map and its captures can share a slab.
  */
 
 import type { KvEntry } from "./commands.ts";
@@ -58,13 +58,20 @@ export class Slab {
     return offset;
   }
 
-  /** Appends a record of another slab, and returns its offset here. */
-  appendFrom(other: Slab, offset: number): number {
-    const start = this.#used;
-    const size = other.sizeAt(offset);
-    this.#bytes.set(other.#bytes.subarray(offset, offset + size), start);
-    this.#used += size;
-    return start;
+  /** Appends records of another slab, and returns their offsets here. Adjacent ones are copied together. */
+  appendFrom(other: Slab, offsets: readonly number[]): number[] {
+    let runBytes = 0;
+    return offsets.map((offset, at) => {
+      const size = other.sizeAt(offset);
+      const end = offset + size;
+      this.#used += size;
+      runBytes += size;
+      if (offsets[at + 1] !== end) {
+        this.#bytes.set(other.#bytes.subarray(end - runBytes, end), this.#used - runBytes);
+        runBytes = 0;
+      }
+      return this.#used - size;
+    });
   }
 
   sizeAt(offset: number): number {

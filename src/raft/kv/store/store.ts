@@ -5,7 +5,7 @@
  * Invariants:
  * - The version of an entry is the log index of the command that set it, so versions increase and are unique.
  * - `apply` never throws. An invalid command changes nothing on any node.
- * - Entries are immutable, so a copy of the map is a snapshot.
+ * - Entries are immutable, so a capture of the map is a snapshot.
  */
 
 import type { StateMachine } from "../../node/state-machine.ts";
@@ -304,7 +304,7 @@ export class KvStore implements StateMachine<KvAnswer> {
     if (this.#clusterId !== null) members.unshift([0, this.#clusterId]);
     return {
       version: this.#version,
-      entries: this.#entries.copy().from(""),
+      entries: this.#entries.capture(),
       members,
       sessions: imageOfSessions(this.#sessions),
       history: this.#changes.image(),
