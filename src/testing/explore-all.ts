@@ -116,7 +116,9 @@ class Search<T> {
   async #tryOne(path: Path): Promise<void> {
     const { taken: schedule, order } = path;
     const seeksGaps = order === "overlap" || (order === "steps" && !this.hasPlainAwaits);
-    const gapFinder = seeksGaps ? new GapFinder((gap) => this.#found(path, gap)) : undefined;
+    const gapFinder = seeksGaps
+      ? new GapFinder(order === "overlap", (gap) => this.#found(path, gap))
+      : undefined;
     const ended = await attempt(path.direction(gapFinder), this.#fn, this.#options);
     path.checkFollowed("error" in ended);
     if ("error" in ended) {

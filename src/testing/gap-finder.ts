@@ -5,22 +5,32 @@
  * - A gap is found if a goroutine is ready at its end while code of the step is still to run.
  * - A step that runs in one piece has no gaps. Jobs that only report a goroutine's end, or pass the result of one
  *   promise on to another, are no pieces.
+ * - The exception is a resumption in a program with plain awaits. A goroutine that needs no job to run can come just
+ *   before its job, and so have it among its own.
  */
 
 import { collectEpilogues } from "../runtime/goroutine.ts";
-import { heldCount } from "../runtime/scheduler.ts";
+import { heldAt, heldCount } from "../runtime/scheduler.ts";
+import { START } from "../runtime/waiter.ts";
 import { queueJob, watchPromises } from "./host.ts";
 import { ROUNDS, TICKS } from "./schedule.ts";
+
+function isRunnableHeld(): boolean {
+  for (let i = heldCount() - 1; i >= 0; i--) if (heldAt(i).mode <= START) return true;
+  return false;
+}
 
 export class GapFinder {
   /** Whether there may be gaps that were not found. */
   hasMissed = false;
+  readonly #hasPlainAwaits: boolean;
   readonly #found: (gap: number) => void;
   readonly #epilogues = new Set<unknown>();
   #jobs = 0;
   #pieces = 0;
 
-  constructor(found: (gap: number) => void) {
+  constructor(hasPlainAwaits: boolean, found: (gap: number) => void) {
+    this.#hasPlainAwaits = hasPlainAwaits;
     this.#found = found;
   }
 
@@ -58,7 +68,7 @@ export class GapFinder {
   follow(hasBegun: boolean, hasTicks: () => boolean, done: () => void): void {
     const open: number[] = [];
     let pieces = hasBegun ? 1 : 0;
-    let lastBusy = 0;
+    let lastBusy = !hasBegun && this.#hasPlainAwaits && isRunnableHeld() ? 1 : 0;
     const startRound = (round: number) => {
       if (heldCount() > 0) open.push(round);
       [this.#jobs, this.#pieces] = [0, 0];

@@ -112,6 +112,7 @@ describe("the outcome of a real run", () => {
     let log = "";
     await together(
       ...all.map((script, id) => async () => {
+        log += id;
         for (const action of script) {
           await act[action]();
           log += id;
@@ -120,6 +121,23 @@ describe("the outcome of a real run", () => {
     );
     return log;
   };
+
+  it("is in a complete exploration, like that of every seed", async () => {
+    const script = fc.array(fc.constantFrom(...actions.slice(0, 5)), {
+      minLength: 1,
+      maxLength: 2,
+    });
+    const law = fc.asyncProperty(fc.tuple(script, script), async (all) => {
+      const program = programOf(all);
+      const { complete, outcomes } = await exploreAll(program);
+      const seeded = await explore({ from: 1e10, to: 1e10 + 60 }, program);
+      expect(complete).toBe(true);
+      expect(
+        [await program(), ...seeded.outcomes.keys()].filter((text) => !outcomes.has(text)),
+      ).toEqual([]);
+    });
+    await fc.assert(law, { seed: 1, numRuns: 20, examples: [[[["stub"], ["send"]]]] });
+  });
 
   it("is among the explored ones, for generated programs", async () => {
     const law = fc.asyncProperty(scripts, async (all) => {
