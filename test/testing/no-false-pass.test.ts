@@ -9,6 +9,7 @@ import fc from "fast-check";
 import { parseSync } from "oxc-parser";
 import { describe, expect, it } from "vitest";
 import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
+import { fromAsyncIterable } from "../../src/interop/events.ts";
 import {
   ExploreError,
   explore,
@@ -186,6 +187,18 @@ describe("a rejection", () => {
     const failure = await explore([7], program).catch((error: unknown) => error);
     expect(failure).toMatchObject({ seed: 7, cause: { seed: 7, cause: reason } });
     expect((failure as Error).cause).toBeInstanceOf(UnhandledRejectionError);
+  });
+
+  it("of a source fails the run only if nobody awaits its done", async () => {
+    const program = (asks: boolean) => async () => {
+      const { done } = fromAsyncIterable({
+        [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(reason) }),
+      });
+      await sleep(1);
+      if (asks) await done.catch(() => {});
+    };
+    await expect(simulate(0, program(false))).rejects.toThrow(UnhandledRejectionError);
+    await expect(simulate(0, program(true))).resolves.toBeUndefined();
   });
 
   it.each([stub, tick, Gosched])("is handled in time after %o", async (wait) => {

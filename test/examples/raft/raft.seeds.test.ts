@@ -1,5 +1,6 @@
 // The TypeScript programs of the small Raft are safe under faults, and the checks catch bugs planted in them.
 
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { compileCluster, sourceOf } from "../../../bench/suites/small-raft/program.ts";
 import { edited, runFaults } from "./faults.ts";
@@ -40,7 +41,7 @@ const BUGS: readonly (readonly [string, string, string, RegExp])[] = [
 ];
 
 describe.each(["csp", "threads"] as const)("the small Raft in the idiom %s", (idiom) => {
-  const source = sourceOf(idiom);
+  const source = sourceOf(idiom, join(import.meta.dirname, "../../.."));
   // Figure 8 needs a backlog that takes several messages, which these short runs rarely have otherwise.
   const oneByOne = edited(source, "MAX_ENTRIES = 16", "MAX_ENTRIES = 1");
 
