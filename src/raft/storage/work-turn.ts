@@ -1,10 +1,11 @@
 /**
  * Divides long work into turns, between which the node can handle timers, messages and requests. In a
- * simulation, whose clock stands still during the work, there is only one turn.
+ * simulation, which cannot wait for the real event loop, there is only one turn.
  */
 
 import { now } from "../../runtime/clock.ts";
 import { macrotask } from "../../runtime/platform.ts";
+import { simulated } from "../../runtime/turn.ts";
 
 const maxTurnMs = 5;
 
@@ -13,7 +14,7 @@ export class WorkTurn {
 
   /** True once it is time to await `next`. */
   get isOver(): boolean {
-    return now() - this.#beganMs >= maxTurnMs;
+    return !simulated && now() - this.#beganMs >= maxTurnMs;
   }
 
   async next(): Promise<void> {
