@@ -17,7 +17,7 @@
 import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { CancelSignal, ownCancelSignal } from "../runtime/cancel.ts";
-import { allowManyListeners } from "../runtime/platform.ts";
+import { allowManyListeners } from "../runtime/platform/host.ts";
 import { beforeAging } from "../runtime/waiter.ts";
 import type { Context } from "./context.ts";
 import { DerivedContext, innermost } from "./derived-context.ts";

@@ -9,7 +9,7 @@
 
 import { sharedByCopies } from "../runtime/copies.ts";
 import { describe } from "../runtime/goroutine.ts";
-import { afterMicrotasks } from "../runtime/platform.ts";
+import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 
 /** The class of `Canceled`. */
 export class CanceledError extends Error {

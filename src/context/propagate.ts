@@ -13,7 +13,7 @@ import { recv } from "../csp/operations.ts";
 import { selectOperation } from "../csp/select.ts";
 import { signalOf } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
-import { throwUncaught } from "../runtime/platform.ts";
+import { throwUncaught } from "../runtime/platform/exit.ts";
 import { CancelContext, cause, innermostOf } from "./cancel-context.ts";
 import { type Context, NEVER } from "./context.ts";
 import { Canceled } from "./errors.ts";

@@ -11,13 +11,9 @@
 import { isAsyncGenerator, isGenerator, isThenable, spawn } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
-import {
-  exit,
-  exitStatus,
-  onEventLoopEmpty,
-  onQuitSignal,
-  writeReport,
-} from "../runtime/platform.ts";
+import { onEventLoopEmpty, onQuitSignal } from "../runtime/platform/event-loop.ts";
+import { exit, exitStatus } from "../runtime/platform/exit.ts";
+import { writeReport } from "../runtime/platform/output.ts";
 import { deadlockReport, dumpOfAll } from "../runtime/report.ts";
 import { type GoroutineFunction } from "../runtime/runqueue.ts";
 import { isMainThread } from "../runtime/start-data.ts";

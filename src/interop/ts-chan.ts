@@ -19,7 +19,7 @@ import { type Channel, isChannel } from "../csp/chan.ts";
 import { type Chan } from "../csp/directions.ts";
 import { NotAChannelError, SendOnClosedError } from "../csp/errors.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
-import { throwUncaught } from "../runtime/platform.ts";
+import { throwUncaught } from "../runtime/platform/exit.ts";
 import { fail, park, ready } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import { CALL, CALL_FAILURE, type WaitedOn, Waiter, WaitQueue } from "../runtime/waiter.ts";

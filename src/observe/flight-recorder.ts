@@ -12,13 +12,9 @@ import { liveCount } from "../runtime/live.ts";
 import { type Observer, observe } from "../runtime/observer.ts";
 import { ambient, followOwners } from "../runtime/owner.ts";
 import { textOf } from "../runtime/panic.ts";
-import {
-  asyncLocal,
-  asyncLocalIsCheap,
-  onSignal,
-  writeFile,
-  writeReport,
-} from "../runtime/platform.ts";
+import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
+import { onSignal } from "../runtime/platform/event-loop.ts";
+import { writeFile, writeReport } from "../runtime/platform/output.ts";
 import type { Owner } from "../runtime/waiter.ts";
 import { type FlightEvent, traceOf } from "./trace-events.ts";
 

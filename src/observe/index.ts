@@ -9,7 +9,7 @@ export {
   type Passage,
   type WaitInfo,
 } from "../runtime/observer.ts";
-export { NoFilesError } from "../runtime/platform.ts";
+export { NoFilesError } from "../runtime/platform/output.ts";
 export type { WaitedOn } from "../runtime/waiter.ts";
 export {
   EventLimitError,

@@ -12,7 +12,8 @@
 
 import { describe } from "../runtime/goroutine.ts";
 import { PanicError } from "../runtime/panic.ts";
-import { throwUncaught, writeReport } from "../runtime/platform.ts";
+import { throwUncaught } from "../runtime/platform/exit.ts";
+import { writeReport } from "../runtime/platform/output.ts";
 import {
   type Agent,
   CANCEL,

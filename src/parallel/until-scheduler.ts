@@ -10,7 +10,7 @@
  *   them from running for HOG_MS is the worker ended with them.
  */
 
-import { writeReport } from "../runtime/platform.ts";
+import { writeReport } from "../runtime/platform/output.ts";
 import { laterIfAlive } from "../workers/index.ts";
 import { MAX_SPARE_WORKERS, Scheduler } from "./scheduler.ts";
 import type { PoolWorker } from "./worker.ts";

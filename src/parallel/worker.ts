@@ -6,7 +6,7 @@
  * - A worker that is leaving gets no more calls.
  */
 
-import { throwUncaught } from "../runtime/platform.ts";
+import { throwUncaught } from "../runtime/platform/exit.ts";
 import {
   type Agent,
   CallThread,

@@ -15,7 +15,7 @@ import { signalOf } from "../runtime/cancel.ts";
 import { isThenable } from "../runtime/goroutine.ts";
 import { operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
-import { afterMicrotasks } from "../runtime/platform.ts";
+import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { park, ready } from "../runtime/scheduler.ts";
 import { simulated } from "../runtime/turn.ts";
 import { WaitQueue } from "../runtime/waiter.ts";

@@ -23,7 +23,7 @@ import { type ChannelIterator, iterateUntil } from "../runtime/channel-iterator.
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
-import { bindScope } from "../runtime/platform.ts";
+import { bindScope } from "../runtime/platform/async-context.ts";
 import { fail } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import type { Failure } from "../runtime/unreported-errors.ts";

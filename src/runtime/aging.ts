@@ -12,7 +12,7 @@
  * - Nothing ages during a simulation, whose seeds must replay, or during a leak check.
  */
 
-import { onCollection } from "./platform.ts";
+import { onCollection } from "./platform/tasks.ts";
 import { simulated } from "./turn.ts";
 
 /** The number of oldest entries in each list that never age. */

@@ -11,7 +11,9 @@
  */
 
 import { describe } from "./goroutine.ts";
-import { afterMicrotasks, awaitTimeout, hasTimeout, isolatesRequests } from "./platform.ts";
+import { awaitTimeout, hasTimeout } from "./platform/event-loop.ts";
+import { isolatesRequests } from "./platform/host.ts";
+import { afterMicrotasks } from "./platform/tasks.ts";
 
 /** Something that can cancel a wait: an AbortSignal, or an object with a `signal`, such as a Context. */
 export type Cancel = AbortSignal | { readonly signal: AbortSignal };

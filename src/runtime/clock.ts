@@ -9,7 +9,8 @@
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
  */
 
-import { everySecond, isolatesRequests } from "./platform.ts";
+import { isolatesRequests } from "./platform/host.ts";
+import { everySecond } from "./platform/tasks.ts";
 
 /** A started timer. */
 export interface ClockTimer {

@@ -5,7 +5,7 @@
  * Invariant: without a subscriber, an event costs one check.
  */
 
-import { diagnosticsChannel } from "./platform.ts";
+import { diagnosticsChannel } from "./platform/host.ts";
 import type { Owner, Waiter } from "./waiter.ts";
 
 /** A goroutine or thread has started: `{ goroutine }`, with its id and name. */

@@ -10,11 +10,12 @@
  *   anyone calls Gosched.
  * - Delayed waiters resume in the order in which they became ready.
  * - Only async functions are delayed, because goroutines in the run queue run ahead anyway. Nothing is
- *   delayed in a simulation that chooses who runs, or on platforms that isolate requests (platform.ts),
+ *   delayed in a simulation that chooses who runs, or on platforms that isolate requests (platform/host.ts),
  *   where the request that would resume the waiter may have ended.
  */
 
-import { afterMicrotasks, isolatesRequests } from "./platform.ts";
+import { isolatesRequests } from "./platform/host.ts";
+import { afterMicrotasks } from "./platform/tasks.ts";
 import { ready } from "./scheduler.ts";
 import { stepping } from "./turn.ts";
 import { CALL, START, type Waiter } from "./waiter.ts";

@@ -8,7 +8,7 @@
  */
 
 import { currentOwner } from "./owner.ts";
-import { throwUncaught } from "./platform.ts";
+import { throwUncaught } from "./platform/exit.ts";
 import type { Owner, WaitedOn, Waiter } from "./waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "./waiter.ts";
 

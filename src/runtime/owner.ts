@@ -6,7 +6,7 @@
  * each.
  */
 
-import type { AsyncLocal } from "./platform.ts";
+import type { AsyncLocal } from "./platform/async-context.ts";
 import type { Owner } from "./waiter.ts";
 
 /** The running goroutine or thread; null if not known. */

@@ -8,7 +8,7 @@
 
 import { identityOf, panics } from "./diagnostics.ts";
 import { watch } from "./observer.ts";
-import { throwUncaught } from "./platform.ts";
+import { throwUncaught } from "./platform/exit.ts";
 import type { Owner } from "./waiter.ts";
 
 /** An error escaped a goroutine; `cause` is that error. */

@@ -15,7 +15,8 @@
 import { coarseSecond, second } from "./clock.ts";
 import { watch } from "./observer.ts";
 import { currentOwner } from "./owner.ts";
-import { isolatesRequests, macrotask } from "./platform.ts";
+import { isolatesRequests } from "./platform/host.ts";
+import { macrotask } from "./platform/tasks.ts";
 import {
   enqueue,
   promiseResolved,

@@ -6,7 +6,8 @@
 import { observe, type Wait } from "./observer.ts";
 import { ambient, followOwners } from "./owner.ts";
 import { callerStack, recordStarts } from "./panic.ts";
-import { asyncLocal, environment } from "./platform.ts";
+import { asyncLocal } from "./platform/async-context.ts";
+import { environment } from "./platform/host.ts";
 import type { Owner, Waiter } from "./waiter.ts";
 
 let waitStacks: WeakMap<Waiter, string> | null = null;

@@ -9,14 +9,15 @@
  * Invariants:
  * - A turn that exceeds TURN_MS ends: `spend` returns false until a macrotask starts the next turn, and the
  *   refused operations complete in that turn.
- * - Where requests are isolated (platform.ts) there are no turns, because the clock does not advance while
+ * - Where requests are isolated (platform/host.ts) there are no turns, because the clock does not advance while
  *   code runs. Instead, `spend` returns false once every OPERATIONS_PER_ISOLATED_TURN operations, and only that operation
  *   takes a macrotask.
  * - In a simulation that takes steps, `spend` always returns false, because the simulation decides who runs. In one
  *   that keeps the real order, a turn is a fixed number of operations.
  */
 
-import { isolatesRequests, macrotask } from "./platform.ts";
+import { isolatesRequests } from "./platform/host.ts";
+import { macrotask } from "./platform/tasks.ts";
 
 // With 1 ms, timers are late by about a millisecond at most; a macrotask costs 0.9 us.
 const TURN_MS = 1;

@@ -8,7 +8,8 @@
  */
 
 import { textOf } from "./panic.ts";
-import { failAtExit, onExit, throwUncaught, writeReport } from "./platform.ts";
+import { failAtExit, onExit, throwUncaught } from "./platform/exit.ts";
+import { writeReport } from "./platform/output.ts";
 import { simulated } from "./turn.ts";
 
 /** A thrown value, which may be undefined. */

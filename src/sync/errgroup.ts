@@ -16,7 +16,7 @@ import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
-import { bindScope } from "../runtime/platform.ts";
+import { bindScope } from "../runtime/platform/async-context.ts";
 import { completed, fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { type Failure, noteFailure, noteWait, type Report } from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";

@@ -10,7 +10,7 @@
  */
 
 import type { ClockTimer } from "../runtime/clock.ts";
-import { bindScope } from "../runtime/platform.ts";
+import { bindScope } from "../runtime/platform/async-context.ts";
 import { heldAt, heldCount, type Wakeable } from "../runtime/scheduler.ts";
 import { stepping } from "../runtime/turn.ts";
 import { START } from "../runtime/waiter.ts";

@@ -5,7 +5,7 @@
  */
 
 import { asEpilogue } from "../runtime/goroutine.ts";
-import { isolatesRequests } from "../runtime/platform.ts";
+import { isolatesRequests } from "../runtime/platform/host.ts";
 import { READY } from "../runtime/scheduler.ts";
 
 /** The program's `process`; undefined where the event loop turns during a run, as in a browser. */

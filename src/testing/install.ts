@@ -9,7 +9,7 @@
  */
 
 import { originals } from "../runtime/clock.ts";
-import { macrotask } from "../runtime/platform.ts";
+import { macrotask } from "../runtime/platform/tasks.ts";
 import { node, syncImports, timerPromises, timers } from "./host.ts";
 import {
   type Fn,

@@ -9,7 +9,7 @@
 
 import { holdAll } from "../runtime/aging.ts";
 import { liveGoroutines } from "../runtime/live.ts";
-import { afterMicrotasks, macrotask } from "../runtime/platform.ts";
+import { afterMicrotasks, macrotask } from "../runtime/platform/tasks.ts";
 import { dumpOf, type Snapshot, snapshot } from "../runtime/report.ts";
 import { isIdle } from "../runtime/scheduler.ts";
 import { LeakCheckInSimulationError, LeakError } from "./errors.ts";

@@ -1,7 +1,7 @@
 /** The parts that `explore` and `exploreAll` share: the text of a result, and the check that a run replays. */
 
 import { textOf as textOfError } from "../runtime/panic.ts";
-import { macrotask } from "../runtime/platform.ts";
+import { macrotask } from "../runtime/platform/tasks.ts";
 import { NotRepeatableError } from "./errors.ts";
 import type { Attempt } from "./run.ts";
 

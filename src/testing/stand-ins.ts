@@ -9,7 +9,7 @@
  */
 
 import { originals } from "../runtime/clock.ts";
-import { asyncLocal } from "../runtime/platform.ts";
+import { asyncLocal } from "../runtime/platform/async-context.ts";
 import { IMMEDIATE, Timeout } from "./event-loop.ts";
 import { hostProcess, node, timerPromises, timers, unlistedWork } from "./host.ts";
 import { areValid, delay, intervals, timeoutSignal } from "./timer-promises.ts";

@@ -7,7 +7,7 @@
  * - `Math.random` has a stream of its own, so that its use does not change the schedule of a seed.
  */
 
-import { bindScope } from "../runtime/platform.ts";
+import { bindScope } from "../runtime/platform/async-context.ts";
 import { READY } from "../runtime/scheduler.ts";
 import { EventLoop } from "./event-loop.ts";
 import { nextTick, queueJob } from "./host.ts";

@@ -5,7 +5,7 @@
  * `setExcepthook` does that, and `excepthook` is Python's `threading.__excepthook__`.
  */
 
-import { writeReport } from "../runtime/platform.ts";
+import { writeReport } from "../runtime/platform/output.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";
 import { framesOf, traceback } from "./traceback.ts";
 

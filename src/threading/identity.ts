@@ -20,7 +20,7 @@
 import { Goroutine } from "../runtime/goroutine.ts";
 import { liveGoroutines } from "../runtime/live.ts";
 import { ambient, currentOwner, followOwners, running } from "../runtime/owner.ts";
-import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform.ts";
+import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
 import { simulated } from "../runtime/turn.ts";
 import type { Owner, Waiter } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";

@@ -10,7 +10,9 @@
 
 import { enlist } from "../runtime/live.ts";
 import { otherThreads } from "../runtime/other-threads.ts";
-import { exit, exitStatus, onEventLoopEmpty, writeReport } from "../runtime/platform.ts";
+import { onEventLoopEmpty } from "../runtime/platform/event-loop.ts";
+import { exit, exitStatus } from "../runtime/platform/exit.ts";
+import { writeReport } from "../runtime/platform/output.ts";
 import { type GoroutineState, type ParkedWait, snapshot } from "../runtime/report.ts";
 import { isMainThread } from "../runtime/start-data.ts";
 import { tracing } from "../runtime/trace.ts";

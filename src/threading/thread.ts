@@ -12,7 +12,7 @@
 import { enlist, nextId, nextNumber } from "../runtime/live.ts";
 import { currentOwner } from "../runtime/owner.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
-import { captureScope } from "../runtime/platform.ts";
+import { captureScope } from "../runtime/platform/async-context.ts";
 import { completed, makeRunnable } from "../runtime/scheduler.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";

@@ -7,7 +7,7 @@
 import { NotAFunctionError } from "../csp/errors.ts";
 import { type GoroutineBody, go } from "../csp/go.ts";
 import { type ClockTimer, startTimer } from "../runtime/clock.ts";
-import { bindScope } from "../runtime/platform.ts";
+import { bindScope } from "../runtime/platform/async-context.ts";
 import { checkDuration } from "./duration.ts";
 
 /** A pending call, made by `afterFunc`. `using` stops it at the end of the block. */

@@ -18,8 +18,8 @@ let asyncLocals = 0;
 async function loadFor(tracking: Tracking): Promise<Threading & { goroutines: Goroutines }> {
   vi.resetModules();
   asyncLocals = 0;
-  vi.doMock("../../src/runtime/platform.ts", async (original) => {
-    const platform = await original<typeof import("../../src/runtime/platform.ts")>();
+  vi.doMock("../../src/runtime/platform/async-context.ts", async (original) => {
+    const platform = await original<typeof import("../../src/runtime/platform/async-context.ts")>();
     return {
       ...platform,
       asyncLocalIsCheap: tracking === "free",
@@ -37,7 +37,7 @@ beforeEach(() => {
   captureStderr();
 });
 afterEach(() => {
-  vi.doUnmock("../../src/runtime/platform.ts");
+  vi.doUnmock("../../src/runtime/platform/async-context.ts");
 });
 
 describe("if tracking has a cost", () => {

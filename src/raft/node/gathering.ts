@@ -15,7 +15,7 @@
  */
 
 import { startTimer } from "../../runtime/clock.ts";
-import { afterMicrotasks, macrotask } from "../../runtime/platform.ts";
+import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { isIdle } from "../../runtime/scheduler.ts";
 import { simulated } from "../../runtime/turn.ts";
 import { broadcastCommit, type Raft } from "../rules/index.ts";

@@ -6,7 +6,7 @@
  * - The event loop turns between two seeds, so the caller can stop a long series.
  */
 
-import { macrotask } from "../../runtime/platform.ts";
+import { macrotask } from "../../runtime/platform/tasks.ts";
 import { checkAndRun } from "../../testing/simulate.ts";
 import { drawFaultProfile, type FaultProfile } from "./fault-profile.ts";
 import { type RunOptions, type RunReport, runCluster } from "./run.ts";

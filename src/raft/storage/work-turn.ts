@@ -4,7 +4,7 @@
  */
 
 import { now } from "../../runtime/clock.ts";
-import { macrotask } from "../../runtime/platform.ts";
+import { macrotask } from "../../runtime/platform/tasks.ts";
 import { simulated } from "../../runtime/turn.ts";
 
 const maxTurnMs = 5;

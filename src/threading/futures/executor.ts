@@ -8,7 +8,7 @@
 import { now } from "../../runtime/clock.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { describe } from "../../runtime/goroutine.ts";
-import { bindScope } from "../../runtime/platform.ts";
+import { bindScope } from "../../runtime/platform/async-context.ts";
 import type { Failure } from "../../runtime/unreported-errors.ts";
 import { ValueError } from "../errors.ts";
 import { endless } from "../timeout.ts";

@@ -11,7 +11,7 @@
  *   cancelled the future.
  */
 
-import { writeReport } from "../../runtime/platform.ts";
+import { writeReport } from "../../runtime/platform/output.ts";
 import { completed, fail, parkAsync, READY, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import {

@@ -8,7 +8,7 @@
  *   started. The call runs in the async context of the caller of `hand`.
  */
 
-import { bindScope } from "../../runtime/platform.ts";
+import { bindScope } from "../../runtime/platform/async-context.ts";
 import { SimpleQueue } from "../queue/simple-queue.ts";
 import { activityOf, Thread } from "../thread.ts";
 

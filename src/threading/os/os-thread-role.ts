@@ -8,7 +8,7 @@
  *   there keep running after the target has ended.
  */
 
-import { staysForTimeout } from "../../runtime/platform.ts";
+import { staysForTimeout } from "../../runtime/platform/event-loop.ts";
 import {
   attempt,
   type CallChannels,

@@ -6,7 +6,8 @@
  * - If it ends before it has answered a call, its executor still finds that call in `call`.
  */
 
-import { throwUncaught, writeReport } from "../../runtime/platform.ts";
+import { throwUncaught } from "../../runtime/platform/exit.ts";
+import { writeReport } from "../../runtime/platform/output.ts";
 import {
   type Agent,
   addressOf,

@@ -11,7 +11,7 @@
 
 import { Fifo } from "../../runtime/fifo.ts";
 import { liveCount } from "../../runtime/live.ts";
-import { afterMicrotasks, macrotask } from "../../runtime/platform.ts";
+import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { isIdle, READY as SETTLED } from "../../runtime/scheduler.ts";
 import type { Agent } from "../agent.ts";
 import { mayBlock } from "../memory/futex.ts";

@@ -11,7 +11,7 @@
  */
 
 import { Fifo } from "../../runtime/fifo.ts";
-import { macrotask } from "../../runtime/platform.ts";
+import { macrotask } from "../../runtime/platform/tasks.ts";
 import { spend } from "../../runtime/turn.ts";
 import type { Agent } from "../agent.ts";
 import { CLOSED, receive, send } from "../channel/channel.ts";

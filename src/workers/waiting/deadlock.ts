@@ -18,7 +18,7 @@
  */
 
 import { setOtherThreads } from "../../runtime/other-threads.ts";
-import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform.ts";
+import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform/event-loop.ts";
 import { threadReport } from "../../runtime/report.ts";
 import type { Agent } from "../agent.ts";
 import { SharedMemoryError } from "../errors.ts";

@@ -15,7 +15,7 @@
  *   (death.ts) is ended with DIED and handled as if it had been delivered.
  */
 
-import { afterMicrotasks, macrotask } from "../../runtime/platform.ts";
+import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { KeepAlive } from "../platform/keep-alive.ts";
 import { LONG_SPIN_MS } from "./adaptive-spin.ts";
 import { endIfLost } from "./death.ts";

@@ -1,0 +1,60 @@
+/** Async contexts, in which goroutines run and by which they are followed across awaits. */
+
+import { asyncHooks, node } from "./host.ts";
+
+/**
+ * An async context: determines what each AsyncLocalStorage of the program returns to code that runs in it.
+ */
+export interface AsyncScope {
+  /** Calls `fn` in this context. */
+  runInAsyncScope<R>(fn: () => R): R;
+}
+
+// Node's default is a dictionary, whose properties are slow to read.
+const SCOPE_OPTIONS = { requireManualDestroy: false };
+
+/** Captures the caller's async context; null on a platform without them. */
+export const captureScope: () => AsyncScope | null =
+  asyncHooks === undefined
+    ? () => null
+    : (
+        ({ AsyncResource }) =>
+        () =>
+          new AsyncResource("goroutine", SCOPE_OPTIONS)
+      )(asyncHooks);
+
+/** Returns a function that calls `fn` in the current async context, whoever calls it. */
+export function bindScope<R>(fn: () => R): () => R {
+  const scope = captureScope();
+  return scope === null ? fn : () => scope.runInAsyncScope(fn);
+}
+
+/**
+ * A value that follows an async function across its awaits; undefined if the platform does not support this.
+ */
+export interface AsyncLocal<T> {
+  run<R>(value: T, fn: () => R): R;
+  get(): T | undefined;
+  /** Sets the value for the rest of the running code and everything it awaits. */
+  enter(value: T | undefined): void;
+  /** Ends its cost for each promise, until the next `run`. */
+  disable(): void;
+}
+
+/**
+ * Whether an AsyncLocal costs almost nothing. Since Node 24, V8 stores it in its own continuations; earlier
+ * versions hook into every promise, which doubles the cost of an await.
+ */
+export const asyncLocalIsCheap: boolean = Number.parseInt(node?.versions?.node ?? "", 10) >= 24;
+
+/** Creates an AsyncLocal with AsyncLocalStorage, if the platform has it. */
+export function asyncLocal<T>(): AsyncLocal<T> | undefined {
+  if (asyncHooks === undefined) return undefined;
+  const storage = new asyncHooks.AsyncLocalStorage<T>();
+  return {
+    run: (value, fn) => storage.run(value, fn),
+    get: () => storage.getStore(),
+    enter: (value) => storage.enterWith(value as T),
+    disable: () => storage.disable(),
+  };
+}

@@ -1,0 +1,98 @@
+/** The empty event loop, which means a deadlock unless a signal or a timeout may still wake the program. */
+
+import { otherThreads } from "../other-threads.ts";
+import { node } from "./host.ts";
+
+const EVENT_WATCH_MS = 1000;
+const ownSignalListeners = new Set<unknown>();
+const emptyLoopListeners = new Set<() => void>();
+
+/**
+ * Calls `listener` each time the event loop has run empty, before the process would end. The process stays
+ * alive if it handles a signal or waits for an AbortSignal's timeout, which may still come although Node would not wait
+ * for it, or if another thread can still wake this one. Returns a function that removes the listener.
+ */
+export function onEventLoopEmpty(listener: () => void): () => void {
+  const onEmpty = () => {
+    if (staysForTimeout()) return;
+    if (listensForSignal()) setTimeout(() => {}, EVENT_WATCH_MS);
+    else if (!otherThreads.keepAlive()) listener();
+  };
+  node?.on?.("beforeExit", onEmpty);
+  emptyLoopListeners.add(listener);
+  return () => {
+    node?.off?.("beforeExit", onEmpty);
+    emptyLoopListeners.delete(listener);
+  };
+}
+
+/**
+ * Runs the listeners for an empty event loop on behalf of a thread that blocks forever. If there are any, the
+ * process ends with the status that they have set.
+ */
+export function endAsIfLoopEmpty(): void {
+  if (node === undefined || emptyLoopListeners.size === 0) return;
+  for (const listener of [...emptyLoopListeners]) listener();
+  node.exit();
+}
+
+// Node itself listens for SIGWINCH when it writes to a terminal, so that says nothing about the program.
+function listensForSignal(): boolean {
+  const signals = node?.eventNames().filter((name) => String(name).startsWith("SIG")) ?? [];
+  return signals.some((signal) => {
+    if (signal === "SIGWINCH") return false;
+    return node?.listeners(signal as "SIGINT").some((each) => !ownSignalListeners.has(each));
+  });
+}
+
+/** The number of waits that a timeout of the platform may end. */
+let pendingTimeouts = 0;
+
+/** Counts a wait for the timeout of an AbortSignal. Call the returned function when it has ended. */
+export function awaitTimeout(): () => void {
+  let waits = true;
+  pendingTimeouts++;
+  return () => {
+    if (waits) pendingTimeouts--;
+    waits = false;
+  };
+}
+
+/**
+ * For an event loop that has run empty: keeps it alive for a while if a timeout of an AbortSignal may still end a wait.
+ * Returns whether it did.
+ */
+export function staysForTimeout(): boolean {
+  if (pendingTimeouts === 0) return false;
+  setTimeout(() => {}, EVENT_WATCH_MS);
+  return true;
+}
+
+/** Whether `signal` was made by `AbortSignal.timeout`, or by `AbortSignal.any`, whose signals may include one. */
+export function hasTimeout(signal: AbortSignal): boolean {
+  // Node has no public property that tells.
+  return Object.getOwnPropertySymbols(signal).some(({ description }) => {
+    return description === "kTimeout" || description === "kSourceSignals";
+  });
+}
+
+/** Calls `listener` on SIGQUIT (control-backslash), on platforms with signals. */
+export function onQuitSignal(listener: () => void): void {
+  if (node === undefined || node.platform === "win32") return;
+  ownSignalListeners.add(listener);
+  node.on("SIGQUIT", listener);
+}
+
+/**
+ * Calls `listener` on each `signal`, on platforms with signals, without keeping the process alive. Returns a
+ * function that removes the listener.
+ */
+export function onSignal(signal: string, listener: () => void): () => void {
+  if (node?.on === undefined) return () => {};
+  ownSignalListeners.add(listener);
+  node.on(signal, listener);
+  return () => {
+    node?.off(signal, listener);
+    ownSignalListeners.delete(listener);
+  };
+}

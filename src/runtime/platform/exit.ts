@@ -1,0 +1,78 @@
+/** The end of the process: its status, and the errors that must be raised before it. */
+
+import { hasOtherThreads } from "../other-threads.ts";
+import { isMainThread } from "../start-data.ts";
+import { isolatesRequests, node } from "./host.ts";
+import { flushOutput } from "./output.ts";
+import { afterMicrotasks, macrotask } from "./tasks.ts";
+
+// Captured at import, since a test may replace it.
+const platformSetTimeout = globalThis.setTimeout;
+
+/**
+ * Ends the process with `status` after flushing its output and that of its other threads; does nothing where there is
+ * no process. Errors that are on their way, panics and unhandled rejections, are raised first.
+ */
+export function exit(status: number): void {
+  const process = node;
+  if (process === undefined) return;
+  process.exitCode = status;
+  const end = () => process.exit(status || exitStatus());
+  afterMicrotasks(() => macrotask(() => flushOutput(process, end)));
+}
+
+/** The exit status that the program has set, or 0. */
+export function exitStatus(): number {
+  return Number(node?.exitCode ?? 0);
+}
+
+/**
+ * Calls `listener` just before the process ends, on platforms that announce it. The listener must be
+ * synchronous.
+ */
+export function onExit(listener: () => void): void {
+  node?.on?.("exit", listener);
+}
+
+/** The longest time for which a slow reader of the output keeps a failed process alive. */
+const FLUSH_BEFORE_CRASH_MS = 5000;
+/** Errors that `throwUncaught` has yet to throw. */
+const unthrown = new Set<{ readonly error: unknown }>();
+
+/**
+ * Throws `error` outside every caller, so that it becomes an uncaught exception of the platform. If that will end the
+ * process, its output is flushed first. If the process exits meanwhile, the error is printed and the status is not 0.
+ */
+export function throwUncaught(error: unknown): void {
+  const entry = { error };
+  if (unthrown.size === 0) node?.on?.("exit", reportUnthrown);
+  unthrown.add(entry);
+  const raise = () => {
+    if (!unthrown.delete(entry)) return;
+    if (isUncaughtFatal()) unthrown.clear(); // later errors would be printed above the first
+    if (unthrown.size === 0) node?.off?.("exit", reportUnthrown);
+    throw error;
+  };
+  macrotask(() => {
+    if (node === undefined || !isMainThread || !isUncaughtFatal()) return raise();
+    const isWritten = !node.stdout?.writableLength && !node.stderr?.writableLength;
+    if (isWritten && !hasOtherThreads()) return raise();
+    platformSetTimeout(raise, FLUSH_BEFORE_CRASH_MS);
+    flushOutput(node, raise);
+  });
+}
+
+function isUncaughtFatal(): boolean {
+  if (isolatesRequests || node?.listenerCount?.("uncaughtException") !== 0) return false;
+  return node.hasUncaughtExceptionCaptureCallback?.() !== true;
+}
+
+function reportUnthrown(): void {
+  for (const { error } of unthrown) console.error(error);
+  failAtExit();
+}
+
+/** For a process that is exiting: makes sure that its status is not 0. */
+export function failAtExit(): void {
+  if (node !== undefined) node.exitCode = exitStatus() || 1;
+}

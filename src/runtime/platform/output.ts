@@ -1,0 +1,81 @@
+/** Reports, files, and the standard streams of all threads. */
+
+import { hasOtherThreads } from "../other-threads.ts";
+import { isMainThread } from "../start-data.ts";
+import { fileSystem, type NodeProcess, node } from "./host.ts";
+import { macrotask } from "./tasks.ts";
+
+/** Writes a report to where the platform shows errors. */
+export function writeReport(text: string): void {
+  if (node?.stderr?.write !== undefined) node.stderr.write(`${text}\n`);
+  else console.error(text);
+}
+
+/** Calls `done` once all that the threads of the process have printed so far is written. */
+export function flushOutput({ stdout, stderr }: NodeProcess, done: () => void): void {
+  // Writes to pipes may be asynchronous. The callback of an empty write runs after all earlier writes.
+  const flush = () => stdout.write("", () => stderr.write("", () => done()));
+  if (!hasOtherThreads()) {
+    flush();
+    return;
+  }
+  // Other threads print through this one, which forwards their output within two turns of its event loop, or as soon
+  // as its own has drained.
+  const takeRest = () => {
+    for (const stream of [stdout, stderr]) takeWithoutDraining(stream);
+    macrotask(flush);
+  };
+  macrotask(() => macrotask(takeRest));
+}
+
+/** Makes all sources that are piped into `stream` write to its buffer what they have, however full that is. */
+function takeWithoutDraining(stream: NodeJS.WriteStream): void {
+  const write = stream.write.bind(stream) as (...args: unknown[]) => boolean;
+  stream.write = (...args: unknown[]) => {
+    write(...args);
+    return true;
+  };
+  stream.emit("drain");
+}
+
+/** The number of writes that a worker thread sends before the main thread asks for them. */
+const MAX_AHEAD = 10_000;
+
+// A worker thread of Node prints through the main thread. By default it sends a write only when the main thread has
+// asked for it, so most of what a busy or blocked thread prints would appear late, or never.
+if (!isMainThread && node !== undefined)
+  for (const stream of [node.stdout, node.stderr]) if (stream.fd === undefined) sendAhead(stream);
+
+/** Sends writes at once. Beyond `MAX_AHEAD` they wait, since more could keep the main thread busy forever. */
+function sendAhead(stream: NodeJS.WriteStream): void {
+  const send = stream._writev?.bind(stream);
+  if (send === undefined) return;
+  let ahead = 0;
+  stream._writev = (chunks, done) => {
+    const waits = ++ahead > MAX_AHEAD;
+    send(chunks, () => {
+      ahead--;
+      if (waits) done();
+    });
+    if (!waits) done();
+  };
+}
+
+/** The platform has no file system, or denies the program write access. */
+export class NoFilesError extends Error {
+  override readonly name = "NoFilesError";
+  constructor(path: string) {
+    super(`cannot write ${path}: this platform has no files`);
+  }
+}
+
+/**
+ * Writes a file synchronously.
+ *
+ * @throws {NoFilesError} if the platform has no file system or denies write access.
+ */
+export function writeFile(path: string, text: string): void {
+  const files = fileSystem();
+  if (files === undefined) throw new NoFilesError(path);
+  files.writeFileSync(path, text);
+}
