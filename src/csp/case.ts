@@ -18,7 +18,7 @@ const CASE: unique symbol = Symbol.for(nameForCopies("case"));
 
 /** Reports whether `c` is a case, made by this copy of the package or another. */
 export function isCase(c: unknown): c is Case<unknown> {
-  return c instanceof Case || (typeof c === "object" && c !== null && CASE in c);
+  return (c as { [CASE]?: true } | null | undefined)?.[CASE] === true;
 }
 
 /** A select case, made by `recv` or `send`. */

@@ -17,30 +17,22 @@ import { MAKER, type Maker, nameForCopies, thisCopy } from "../runtime/copies.ts
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { Pace } from "../runtime/late.ts";
 import { watch } from "../runtime/observer.ts";
-import { type Parked, performed, performer, resultOf } from "../runtime/operation.ts";
-import {
-  completed,
-  completedWith,
-  fail,
-  park,
-  parkAsync,
-  READY,
-  ready,
-} from "../runtime/scheduler.ts";
+import type { Parked } from "../runtime/operation.ts";
+import * as operations from "../runtime/operation.ts";
+import * as scheduler from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import { simulated } from "../runtime/turn.ts";
-import {
-  ITERATION,
-  nextWaitedOnId,
-  VALUE,
-  VALUE_OK,
-  type WaitedOn,
-  type Waiter,
-  WaitQueue,
-} from "../runtime/waiter.ts";
+import type { WaitedOn } from "../runtime/waiter.ts";
+import * as waiters from "../runtime/waiter.ts";
 import { Case, type CaseResult } from "./case.ts";
 import type { Chan, Received } from "./directions.ts";
 import { CapacityError, CloseOfClosedError, MAX_CAPACITY, SendOnClosedError } from "./errors.ts";
+import { ChanIterator } from "./range.ts";
+
+// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { performed, performer, resultOf } = operations;
+const { completed, completedWith, fail, park, parkAsync, READY, ready } = scheduler;
+const { nextWaitedOnId, VALUE, VALUE_OK, WaitQueue } = waiters;
 
 /**
  * Makes a channel: Go's `make(chan T, capacity)`. The default capacity of 0 makes it unbuffered: a send waits
@@ -65,10 +57,9 @@ const CHANNEL: unique symbol = Symbol.for(nameForCopies("channel"));
 /** The implementation of `Chan`. Internal to this folder and to adapters for other kinds of channels. */
 export class Channel<T> implements Chan<T>, WaitedOn {
   readonly cap: number;
-  readonly recvq: WaitQueue = new WaitQueue("chan receive", this);
-  readonly sendq: WaitQueue = new WaitQueue("chan send", this);
-  /** The receive case of this channel. It has no state, so one is enough. */
-  readonly receive: Receive<T> = new Receive<T>(this);
+  readonly recvq: waiters.WaitQueue = new WaitQueue("chan receive", this);
+  readonly sendq: waiters.WaitQueue = new WaitQueue("chan send", this);
+  #receive: Receive<T> | null = null;
   // Assigned when a report first names the channel; most channels never need one.
   #id = 0;
   #closed = false;
@@ -96,6 +87,11 @@ export class Channel<T> implements Chan<T>, WaitedOn {
 
   get [MAKER](): Maker {
     return thisCopy;
+  }
+
+  /** The receive case of this channel. It has no state, so one is enough. */
+  get receive(): Receive<T> {
+    return (this.#receive ??= new Receive<T>(this));
   }
 
   get len(): number {
@@ -204,10 +200,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   }
 
   #grow(): void {
-    this.#ring =
-      this.#ring.length === 0
-        ? [undefined, undefined, undefined, undefined]
-        : doubled(this.#ring, this.#head);
+    this.#ring = this.#ring.length === 0 ? [undefined] : doubled(this.#ring, this.#head);
     this.#head = 0;
   }
 
@@ -224,7 +217,8 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   tryRecvOk(): Received<T> | undefined {
     const value = this.poll();
     if (value === EMPTY) return undefined;
-    return value === DRAINED ? { value: undefined, ok: false } : { value, ok: true };
+    const ok = value !== DRAINED;
+    return { value: ok ? value : undefined, ok } as Received<T>;
   }
 
   close(): void {
@@ -263,17 +257,17 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   // ---------------------------------------------------------------------- for async functions
 
   send(value: T, cancel?: Cancel): Promise<void> {
-    if (this.#closed) return Promise.reject(new SendOnClosedError());
-    const refused = cancel !== undefined && rejected(cancel);
-    if (refused) return refused;
+    if (this.#closed === true) return Promise.reject(new SendOnClosedError());
+    const refused = cancel === undefined ? undefined : rejected(cancel);
+    if (refused !== undefined) return refused;
     if (this.offer(value)) return this.handsOver ? READY : completed();
     if (cancel === undefined) return parkAsync(this.sendq, VALUE, value);
     return parkCancellable(this.sendq, VALUE, value, cancel);
   }
 
   recv(cancel?: Cancel): Promise<T | undefined> {
-    const refused = cancel !== undefined && rejected(cancel);
-    if (refused) return refused;
+    const refused = cancel === undefined ? undefined : rejected(cancel);
+    if (refused !== undefined) return refused;
     const polled = this.poll();
     if (polled !== EMPTY) return completedWith(polled === DRAINED ? undefined : polled);
     if (cancel === undefined) return parkAsync(this.recvq, VALUE);
@@ -281,8 +275,8 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   }
 
   recvOk(cancel?: Cancel): Promise<Received<T>> {
-    const refused = cancel !== undefined && rejected(cancel);
-    if (refused) return refused;
+    const refused = cancel === undefined ? undefined : rejected(cancel);
+    if (refused !== undefined) return refused;
     const received = this.tryRecvOk();
     if (received !== undefined) return completedWith(received);
     if (cancel === undefined) return parkAsync(this.recvq, VALUE_OK);
@@ -308,60 +302,23 @@ function doubled<T>(full: readonly T[], head: number): (T | undefined)[] {
 
 /** Reports whether `ch` is a channel of this thread, made by this copy of the package or another. */
 export function isChannel<T>(ch: unknown): ch is Channel<T> {
-  return ch instanceof Channel || (typeof ch === "object" && ch !== null && CHANNEL in ch);
-}
-
-class ChanIterator<T> implements ChannelIterator<T> {
-  #channel: Channel<T>;
-  /** The last wait of `next`. Waits end in their order, so if it has ended, so have the others. */
-  #lastWait: Waiter | null = null;
-
-  constructor(channel: Channel<T>) {
-    this.#channel = channel;
-  }
-
-  next(): Promise<IteratorResult<T, undefined>> {
-    const value = this.#channel.poll();
-    if (value === EMPTY) {
-      const { recvq } = this.#channel;
-      // Until a value comes, the iterator stands in its place, by which `return` finds the waiter.
-      const result = parkAsync<IteratorResult<T, undefined>>(recvq, ITERATION, this);
-      this.#lastWait = recvq.last;
-      return result;
-    }
-    this.#lastWait = null;
-    const result: IteratorResult<T, undefined> =
-      value === DRAINED ? { value: undefined, done: true } : { value, done: false };
-    return completedWith(result);
-  }
-
-  return(): Promise<IteratorResult<T, undefined>> {
-    if (this.#lastWait?.queue) this.#endWaits(this.#channel.recvq);
-    this.#channel = new Channel<T>(0);
-    this.#channel.close();
-    return Promise.resolve({ value: undefined, done: true });
-  }
-
-  // A `for await` loop has none when it is left, but a stream that reads the channel has, if it is destroyed.
-  #endWaits(recvq: WaitQueue): void {
-    for (let w = recvq.first; w !== null; ) {
-      const { later } = w;
-      if (w.value === this) {
-        recvq.remove(w);
-        w.value = undefined;
-        w.ok = false;
-        ready(w);
-      }
-      w = later;
-    }
-  }
-
-  [Symbol.asyncIterator](): this {
-    return this;
-  }
+  return (ch as { [CHANNEL]?: true } | null | undefined)?.[CHANNEL] === true;
 }
 
 // --------------------------------------------------------------- for select, and for generators
+
+// These two replace Operation's iterator, so that each call has a single target and V8 need not allocate a Send.
+function performReceive<T>(channel: Channel<T>): Iterator<Parked, T | undefined, unknown> {
+  const g = performer();
+  const done = channel.receiveFor(g);
+  return done === true && channel.handsOver ? resultOf(g) : performed(g, done);
+}
+
+function performSend<T>(channel: Channel<T>, value: T): Iterator<Parked, void, unknown> {
+  const g = performer();
+  const done = channel.sendFor(g, value);
+  return done === true && channel.handsOver ? resultOf(g) : performed(g, done);
+}
 
 /** A receive from a channel, as a select case and as an operation. */
 export class Receive<T> extends Case<T | undefined> {
@@ -373,11 +330,8 @@ export class Receive<T> extends Case<T | undefined> {
     this.channel = channel;
   }
 
-  // Repeats Operation's method so that each call has a single target, which V8 can inline.
   override [Symbol.iterator](): Iterator<Parked, T | undefined, unknown> {
-    const g = performer();
-    const done = this.channel.receiveFor(g);
-    return done && this.channel.handsOver ? resultOf(g) : performed(g, done);
+    return performReceive(this.channel);
   }
 
   perform(g: Goroutine): boolean {
@@ -404,8 +358,8 @@ export class Receive<T> extends Case<T | undefined> {
 
 /** A send to a channel, as a select case and as an operation. */
 export class Send<T> extends Case<void> {
-  readonly channel: Channel<T>;
-  readonly value: T;
+  declare readonly channel: Channel<T>;
+  declare readonly value: T;
 
   constructor(channel: Channel<T>, value: T) {
     super();
@@ -414,9 +368,7 @@ export class Send<T> extends Case<void> {
   }
 
   override [Symbol.iterator](): Iterator<Parked, void, unknown> {
-    const g = performer();
-    const done = this.channel.sendFor(g, this.value);
-    return done && this.channel.handsOver ? resultOf(g) : performed(g, done);
+    return performSend(this.channel, this.value);
   }
 
   perform(g: Goroutine): boolean {

@@ -19,11 +19,14 @@ import { park } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import { GOROUTINE_OK, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { Case, type CaseResult, type OneShotCase, type RecvCase, type SendCase } from "./case.ts";
-import { isChannel, Send } from "./chan.ts";
+import * as channels from "./chan.ts";
 import { type Received, type RecvChan, type SendChan } from "./directions.ts";
 import { CloseOfNilError, NotAChannelError } from "./errors.ts";
 import { isForeign } from "./foreign.ts";
 import { oneShotCase } from "./one-shot.ts";
+
+// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { Channel, isChannel, Send } = channels;
 
 type Nil = null | undefined;
 
@@ -52,6 +55,12 @@ export function recv<T>(promise: PromiseLike<T> | Nil, cancel?: Cancel): OneShot
 /** A receive from a channel. Repeats the first signature, since inference from `recv` as a value uses the last. */
 export function recv<T>(ch: RecvChan<T> | Nil, cancel?: Cancel): RecvCase<T>;
 export function recv<T>(ch: unknown, cancel?: Cancel): RecvCase<T> | OneShotCase<T> {
+  return cancel === undefined && ch instanceof Channel
+    ? (ch.receive as unknown as RecvCase<T>)
+    : recvFromAny(ch, cancel);
+}
+
+function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
   const receive: Case<T | undefined> = isChannel<T>(ch)
     ? ch.receive
     : isForeign<T>(ch)
@@ -69,6 +78,12 @@ export function recv<T>(ch: unknown, cancel?: Cancel): RecvCase<T> | OneShotCase
  * @throws {SendOnClosedError} if the channel is closed when the send is performed or selected.
  */
 export function send<T>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase {
+  return cancel === undefined && ch instanceof Channel
+    ? (new Send(ch, value) as unknown as SendCase)
+    : sendToAny(ch, value, cancel);
+}
+
+function sendToAny<T>(ch: SendChan<T> | Nil, value: T, cancel: Cancel | undefined): SendCase {
   const sending: Case<void> = isChannel<T>(ch)
     ? new Send<T>(ch, value)
     : isForeign<T>(ch)

@@ -17,18 +17,16 @@ import { interrupts, publishInterrupt } from "../runtime/diagnostics.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { Operation } from "../runtime/operation.ts";
 import { randomBelow, replacesChoice } from "../runtime/random.ts";
-import { asyncWaiter, completedWith, fail, park } from "../runtime/scheduler.ts";
+import * as scheduler from "../runtime/scheduler.ts";
 import { SelectWait } from "../runtime/selecting.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
-import {
-  type Case,
-  type CaseResult,
-  isCase,
-  type OneShotCase,
-  type RecvCase,
-  type SendCase,
-} from "./case.ts";
+import type { Case, CaseResult, OneShotCase, RecvCase, SendCase } from "./case.ts";
+import * as caseModule from "./case.ts";
 import { CaseError, MixedSelectError, NoCasesError } from "./errors.ts";
+
+// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { isCase } = caseModule;
+const { asyncWaiter, completedWith, fail, park } = scheduler;
 
 /** The cases of a select by name. A nil case (null or undefined) never fires. */
 export type Cases = Readonly<

@@ -7,19 +7,14 @@
  * - A cancelled wait has left its queue and received nothing.
  */
 
-import { type Cancel, type CancelSignal, type Listener, signalOf } from "./cancel-signal.ts";
+import type { Cancel, CancelSignal, Listener } from "./cancel-signal.ts";
+import * as signals from "./cancel-signal.ts";
 import { type ClockTimer, startTimer } from "./clock.ts";
 import { interrupts, publishInterrupt } from "./diagnostics.ts";
 import type { Goroutine } from "./goroutine.ts";
-import { asyncWaiter, fail, park, ready } from "./scheduler.ts";
-import {
-  CALL,
-  CALL_FAILURE,
-  failureOf,
-  type Waiter,
-  type WaitQueue,
-  type WakeMode,
-} from "./waiter.ts";
+import * as scheduler from "./scheduler.ts";
+import type { Waiter, WaitQueue, WakeMode } from "./waiter.ts";
+import * as waiters from "./waiter.ts";
 
 export {
   type Cancel,
@@ -28,6 +23,11 @@ export {
   ownCancelSignal,
   signalOf,
 } from "./cancel-signal.ts";
+
+// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { signalOf } = signals;
+const { asyncWaiter, fail, park, ready } = scheduler;
+const { CALL, CALL_FAILURE, failureOf } = waiters;
 
 /** A parked wait that a signal or a timer can end. It intercepts the wake-up of its waiter, to disarm them. */
 class Interruptible implements Listener {

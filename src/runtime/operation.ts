@@ -23,7 +23,11 @@ import type { Goroutine } from "./goroutine.ts";
 import { running } from "./owner.ts";
 import { hold } from "./scheduler.ts";
 import { spend } from "./turn.ts";
-import { GOROUTINE, type Owner } from "./waiter.ts";
+import type { Owner } from "./waiter.ts";
+import * as waiters from "./waiter.ts";
+
+// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { GOROUTINE } = waiters;
 
 declare const parked: unique symbol;
 

@@ -17,14 +17,8 @@ import { watch } from "./observer.ts";
 import { currentOwner } from "./owner.ts";
 import { isolatesRequests } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
-import {
-  enqueue,
-  promiseResolved,
-  type Runnable,
-  runOne,
-  runQueueLength,
-  swapRunQueue,
-} from "./runqueue.ts";
+import type { Runnable } from "./runqueue.ts";
+import * as runQueue from "./runqueue.ts";
 import {
   beginSimulatedTurns,
   endSimulatedTurns,
@@ -33,18 +27,20 @@ import {
   spend,
   stepping,
 } from "./turn.ts";
+import * as waiters from "./waiter.ts";
 import {
-  CALL,
   failureOf,
   ITERATION,
   type Resume,
-  START,
-  VALUE,
   VALUE_OK,
   Waiter,
   type WaitQueue,
   type WakeMode,
 } from "./waiter.ts";
+
+// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { enqueue, promiseResolved, runOne, runQueueLength, swapRunQueue } = runQueue;
+const { CALL, START, VALUE, Waiter: LocalWaiter } = waiters;
 
 /** The promise shared by all completed waits without a value. */
 export const READY: Promise<void> = Promise.resolve();
@@ -116,7 +112,12 @@ function reportParked(w: Waiter, queue: WaitQueue): void {
 
 /** Parks an async function at the end of `queue`, with `value` to hand over, if any. */
 export function parkAsync<T>(queue: WaitQueue, mode: WakeMode, value?: unknown): Promise<T> {
-  const { waiter, promise } = asyncWaiter<T>(mode);
+  // Not by `asyncWaiter`, whose pair V8 allocates where it does not inline the call.
+  let resolve: unknown;
+  const promise = new Promise<T>((settled) => {
+    resolve = settled;
+  });
+  const waiter = new LocalWaiter(mode, resolve, currentOwner());
   waiter.value = value;
   park(waiter, queue);
   return promise;
@@ -129,20 +130,21 @@ export function asyncWaiter<T>(mode: WakeMode): { waiter: Waiter; promise: Promi
   const promise = new Promise<T>((settled) => {
     resolve = settled as Resume;
   });
-  return { waiter: new Waiter(mode, resolve, currentOwner()), promise };
+  return { waiter: new LocalWaiter(mode, resolve, currentOwner()), promise };
 }
 
 /** Resumes `w` with the `value` and `ok` already written into it. This is the only way to wake a waiter. */
 export function ready(w: Waiter): void {
-  if (watch !== null) watch.readied(w);
+  watch?.readied(w);
   const { mode } = w;
-  if (mode <= START) makeRunnable(w as unknown as Runnable);
-  else if (mode >= CALL) (w.resume as Resume)(w);
-  else readyPromise(w);
+  if (mode >= CALL) (w.resume as Resume)(w);
+  else if (mode > START) readyPromise(w);
+  else if (stepping === true) hold(w);
+  else enqueue(w as unknown as Runnable);
 }
 
 function readyPromise(w: Waiter): void {
-  if (spend() || (isolatesRequests && !simulated)) settle(w);
+  if (spend(1) || (isolatesRequests && !simulated)) settle(w);
   else held.push(w);
 }
 

@@ -12,8 +12,13 @@
 
 import { watch } from "./observer.ts";
 import { randomBelow } from "./random.ts";
-import { fail, ready } from "./scheduler.ts";
-import { CALL, CALL_FAILURE, CLAIM, type Owner, Waiter } from "./waiter.ts";
+import * as scheduler from "./scheduler.ts";
+import * as waiters from "./waiter.ts";
+import { CLAIM, type Owner, Waiter } from "./waiter.ts";
+
+// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { CALL, CALL_FAILURE } = waiters;
+const { fail, ready } = scheduler;
 
 const LARGEST_POOL = 256;
 const pool: SelectWait[] = [];
@@ -114,8 +119,10 @@ export class SelectWait {
     for (let i = 0; i < this.#count; i++) {
       const w = this.#waiters[i] as CaseWaiter;
       if (w.queue !== null) w.queue.remove(w);
-      if (w.leave !== null) w.leave();
-      w.leave = null;
+      if (w.leave !== null) {
+        w.leave();
+        w.leave = null;
+      }
       w.value = undefined;
       w.mode = CALL;
     }

@@ -3,7 +3,7 @@
  * of one goroutine. A WaitQueue is a FIFO queue of waiters for the same thing.
  *
  * Invariants:
- * - A waiter is in at most one queue; `waiter.queue` is that queue, or null.
+ * - A waiter is in at most one queue; `waiter.queue` is that queue. Otherwise it is null, and so are its links.
  * - push, shift and remove take constant time, because the waiters themselves form a linked list.
  * - Every queue that holds a waiter is in `occupied`, so that reports can list all parked waits. Empty queues
  *   are swept out later. If there are very many queues, most of them are aged (aging.ts).
@@ -120,6 +120,9 @@ let aged: WeakRef<WaitQueue>[] = [];
 const YOUNG = 4 * BATCH;
 let lastId = 0;
 
+// A local constant for speed; see "Hot paths" in docs/how-it-works.md.
+const LOCAL_CLAIM = CLAIM;
+
 export class WaitQueue {
   first: Waiter | null = null;
   last: Waiter | null = null;
@@ -148,10 +151,11 @@ export class WaitQueue {
     if (this.#listedIn !== occupied) this.#list();
     const last = this.last;
     w.queue = this;
-    w.earlier = last;
-    w.later = null;
     if (last === null) this.first = w;
-    else last.later = w;
+    else {
+      w.earlier = last;
+      last.later = w;
+    }
     this.last = w;
   }
 
@@ -160,16 +164,28 @@ export class WaitQueue {
    * other threads may have ended the waits.
    */
   shift(): Waiter | null {
-    for (let w = this.first; w !== null; w = this.first) {
-      const next = w.later;
-      this.first = next;
-      if (next === null) this.last = null;
-      else next.earlier = null;
+    const w = this.#unlinkFirst();
+    return w !== null && w.mode === LOCAL_CLAIM ? this.#claimFrom(w) : w;
+  }
+
+  #unlinkFirst(): Waiter | null {
+    const w = this.first;
+    if (w === null) return null;
+    const next = w.later;
+    this.first = next;
+    if (next === null) this.last = null;
+    else {
+      next.earlier = null;
       w.later = null;
-      w.queue = null;
-      if (w.mode !== CLAIM || w.claim()) return w;
     }
-    return null;
+    w.queue = null;
+    return w;
+  }
+
+  #claimFrom(first: Waiter): Waiter | null {
+    let w: Waiter | null = first;
+    while (w !== null && w.mode === CLAIM && !w.claim()) w = this.#unlinkFirst();
+    return w;
   }
 
   /** Removes all waiters, longest waiting first, and calls `wake` with each. */
@@ -203,7 +219,7 @@ export class WaitQueue {
 }
 
 // A sweep takes time proportional to the length of the list and at least doubles the number of additions
-// before the next one. So listing a queue takes amortised constant time, and at most half of the list is
+// before the next one. So listing a queue takes amortised constant time, and at most half of a long list is
 // stale.
 function sweep(): void {
   let kept = 0;
@@ -213,7 +229,12 @@ function sweep(): void {
   }
   occupied.length = kept;
   if (kept >= HELD + YOUNG + BATCH && mayAge()) age();
-  sweepAt = Math.max(64, occupied.length * 2);
+  sweepAt = nextSweep();
+}
+
+// Goroutines that alternate between a few queues each must not have them swept out and listed again all the time.
+function nextSweep(): number {
+  return Math.max(64, occupied.length * 2, Math.min(occupied.length * 8, YOUNG));
 }
 
 /**
@@ -277,6 +298,6 @@ export function swapWaits(waits: Waits): Waits {
   occupied = waits.occupied;
   aged = waits.aged ?? [];
   lastId = waits.lastId;
-  sweepAt = Math.max(64, occupied.length * 2);
+  sweepAt = nextSweep();
   return before;
 }

@@ -7,7 +7,7 @@ import { asyncHooks, node } from "./host.ts";
  */
 export interface AsyncScope {
   /** Calls `fn` in this context. */
-  runInAsyncScope<R>(fn: () => R): R;
+  runInAsyncScope<R>(fn: () => R, self?: unknown): R;
 }
 
 // Node's default is a dictionary, whose properties are slow to read.
