@@ -30,9 +30,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("the programs in the docs", () => {
   it("are found", () => {
-    expect(
-      programs.filter(({ title }) => title.startsWith("README.md")).length,
-    ).toBeGreaterThanOrEqual(5);
+    const pagesWithPrograms = new Set(programs.map(({ title }) => title.replace(/:\d+$/, "")));
+    const guides = ["cancellation", "generators", "observing", "testing-with-seeds"];
+    for (const page of ["README.md", ...guides.map((name) => join("docs", `${name}.md`))])
+      expect(pagesWithPrograms).toContain(page);
   });
 
   it("compile", { timeout: 120_000 }, async () => {

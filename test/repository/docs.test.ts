@@ -40,6 +40,12 @@ describe("the documents of the package", () => {
     },
   );
 
+  it("are all listed in the README", () => {
+    const guides = [...shipped].filter((path) => /^docs\/.*\.md$/.test(path));
+    expect(guides).toContain("docs/design.md");
+    expect(guides.filter((path) => !read("README.md").includes(`](${path})`))).toEqual([]);
+  });
+
   it("have badges that agree with package.json", () => {
     const { engines, license, types } = JSON.parse(read("package.json"));
     const badges = [...read("README.md").matchAll(/^!\[(.+)\]\(.*\/badge\/(.+)-\w+\)$/gm)];
