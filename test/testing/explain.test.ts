@@ -95,10 +95,10 @@ it("rejects damaged switches", async () => {
 it("tells the user's files from its own under a path with spaces and parentheses", () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "my (é) @app ")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const part of ["runtime", "testing"]) {
+  for (const part of ["runtime", "runtime/platform", "testing"]) {
     const from = join(import.meta.dirname, "../../src", part);
     mkdirSync(join(folder, "kit (1)", part), { recursive: true });
-    for (const file of readdirSync(from)) {
+    for (const file of readdirSync(from).filter((name) => name.endsWith(".ts"))) {
       const source = readFileSync(join(from, file), "utf8").replaceAll('.ts"', '.js"');
       const { code } = transformSync(source, { loader: "ts", format: "cjs" });
       writeFileSync(join(folder, "kit (1)", part, file.replace(/ts$/, "js")), code);
