@@ -1,7 +1,9 @@
 // `npm run conformance`: runs the tests named after Go's own programs and tests. Prints for each name whether
 // it holds, in which kinds of goroutines, and why some do not apply. Exits with 0 if every name holds. `--
-// --report FILE` evaluates an existing JSON report of vitest instead of running the tests.
+// --report FILE` evaluates an existing JSON report of vitest instead of running the tests, and leaves out the sections
+// whose folder that run has left out.
 
+import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative, resolve, sep } from "node:path";
@@ -94,7 +96,11 @@ const { report } = readOptions();
 const text = report === undefined ? await runTests() : await readFile(report, "utf8");
 const results = resultsOf(JSON.parse(text) as VitestReport);
 let [held, all, notApplicable] = [0, 0, 0];
-for (const section of sections) {
+const wasLeftOut = (folder: string): boolean =>
+  report !== undefined &&
+  existsSync(join("test", folder)) &&
+  !results.some(({ file }) => file.startsWith(`${folder}/`));
+for (const section of sections.filter(({ folder }) => !wasLeftOut(folder))) {
   console.log(row(section.title, all === 0 ? columns.map((c) => c) : []));
   for (const line of scoreSection(section, results)) {
     console.log(lineText(line));
@@ -118,4 +124,4 @@ const differential = !hasPrograms || reportDifferential(results, await goVersion
 
 console.log();
 console.log(`${held} of ${all} names hold, ${notApplicable} do not apply`);
-process.exitCode = held === all && differential ? 0 : 1;
+process.exitCode = all > 0 && held === all && differential ? 0 : 1;

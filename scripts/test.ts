@@ -96,6 +96,11 @@ const longStages: readonly Stage[] = [
       ["npm", "run", "test:package", "--", "--quick", "--package", tarball],
     ),
   },
+  {
+    name: "long-conformance",
+    needs: "long-tests",
+    run: each(["npm", "run", "conformance", "--", "--report", reportOf("long")]),
+  },
 ];
 
 const stages = [...quickStages, ...longStages];

@@ -3,15 +3,17 @@
 import { readdirSync } from "node:fs";
 import { sep } from "node:path";
 
-/** Files that need more than Node, run many seeds, or test the project's tools instead of the product. */
 const long = [
-  /\.long\.test\.ts$/,
-  // The labs of MIT's course count in the conformance score of `npm test`.
-  /(?<!\/labs)\.seeds\.test\.ts$/,
+  /\.(long|seeds)\.test\.ts$/,
+  // Need more than Node, or test the project's tools instead of the product.
   /^test\/(bench|docs|examples|nats|site)\//,
-  /^test\/raft\/processes\//,
-  /^test\/workers\/(model|soak)\//,
   /^test\/repository\/lint\./,
+  // Run each of their programs in many ways or orders.
+  /^test\/(conformance|workers\/(model|soak|threads))\//,
+  // Fill memory, wait for real timeouts, or start many processes.
+  /^test\/(cli|raft\/processes|workers\/program-worker)\//,
+  /^test\/raft\/(kv\/(cluster|cut-off|server-stop)|simulation\/thousand-nodes)\./,
+  /^test\/(parallel|threading\/os)\/(memory|lifetime|deadlock|death|process)\./,
 ];
 
 /** The test files that vitest's `--mode quick` or `--mode long` leaves out. Any other mode runs all. */
