@@ -41,7 +41,8 @@ export function rowTable(row: AnsweredRow, reference: string | null): string {
     }),
   ]);
   const text = [`${title}: ${operation}`, ...columns(head, lines)];
-  for (const { one, words } of row.answers) text.push(`  ${subjects.find(({ name }) => name === one)?.title}: ${words}`);
+  for (const { one, words } of row.answers)
+    text.push(`  ${subjects.find(({ name }) => name === one)?.title}: ${words}`);
   const outside = new Set<string>();
   for (const { title: name, outcome } of subjects) {
     if (outcome.kind === "cannot") outside.add(`${name}: ${outcome.reason}`);

@@ -70,7 +70,9 @@ async function run(args: readonly string[], output: Output): Promise<number> {
   }
   const nodes = readCount("--nodes", values.nodes, MAX_NODES);
   const clients = readCount("--clients", values.clients, MAX_CLIENTS);
-  const suites = [twinsSuite({ nodes, clients, storage: values.disk ? "disk" : "memory" }, process.cwd())];
+  const suites = [
+    twinsSuite({ nodes, clients, storage: values.disk ? "disk" : "memory" }, process.cwd()),
+  ];
   const isBeyond = values.only?.split(",").some((name) => !namesOf("full", suites).includes(name));
   const start = isBeyond ? await startOfClone() : null;
   if (start !== null) return start(args, output);
@@ -90,7 +92,8 @@ async function run(args: readonly string[], output: Output): Promise<number> {
     display,
   );
   const status = display.conclude(results);
-  if (folder !== null) await writeFile(join(folder, "results.json"), `${JSON.stringify(results, null, 2)}\n`);
+  if (folder !== null)
+    await writeFile(join(folder, "results.json"), `${JSON.stringify(results, null, 2)}\n`);
   return status;
 }
 

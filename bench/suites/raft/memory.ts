@@ -11,9 +11,7 @@ export interface MemoryLine {
 const CLUSTERS = 100;
 
 /** Starts many clusters, after a first one that warms up the process. */
-export async function measureMemory(
-  newCluster: () => Cluster,
-): Promise<MemoryLine> {
+export async function measureMemory(newCluster: () => Cluster): Promise<MemoryLine> {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
   const first = newCluster();

@@ -5,7 +5,15 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Batching, StorageKind } from "../../../src/cli/compare/raft/cluster.ts";
-import { failover, latency, type RaftRow, rowOf, type Topic, throughput, USUAL } from "../../../src/cli/compare/raft/rows.ts";
+import {
+  failover,
+  latency,
+  type RaftRow,
+  rowOf,
+  type Topic,
+  throughput,
+  USUAL,
+} from "../../../src/cli/compare/raft/rows.ts";
 import { TWIN_PAIRS } from "../../../src/cli/compare/raft/twins.ts";
 import type { Effort, Pair, Styles, SubjectPlan } from "../../../src/cli/compare/rounds/suite.ts";
 import { ROSTER } from "./roster.ts";
@@ -18,21 +26,27 @@ const PAIRS: readonly Pair[] = [
   { one: "etcd-server", other: "csp-processes", isSameJob: true },
 ];
 
-const memory: Topic = { plan: {
+const memory: Topic = {
+  plan: {
     name: "memory-a-node",
     title: "memory of an idle node",
     operation: "resident bytes per node of an idle cluster of three",
     unit: "B",
     better: "lower",
-  }, question: { ...USUAL, measure: "memory", clients: 1 } };
+  },
+  question: { ...USUAL, measure: "memory", clients: 1 },
+};
 
-const largest: Topic = { plan: {
+const largest: Topic = {
+  plan: {
     name: "largest-cluster",
     title: "largest cluster that keeps its leader",
     operation: "number of nodes of the largest cluster that elects a leader, keeps it and commits",
     unit: "",
     better: "higher",
-  }, question: { ...USUAL, measure: "stable", clients: 1 } };
+  },
+  question: { ...USUAL, measure: "stable", clients: 1 },
+};
 
 const main: Topic = throughput({ name: "commit-throughput", title: "commits, 256 clients" });
 
@@ -89,7 +103,10 @@ function series(storage: StorageKind, batching: Batching): Topic[] {
   return [...clients, ...nodes];
 }
 
-const workers: Topic = throughput({ name: "commit-throughput-workers", title: "commits, 256 clients, a worker thread for each node" });
+const workers: Topic = throughput({
+  name: "commit-throughput-workers",
+  title: "commits, 256 clients, a worker thread for each node",
+});
 
 const leaderStopped: Topic = failover();
 
@@ -114,7 +131,13 @@ const TOPICS: readonly Topic[] = [
 export function rowsOf(effort: Effort, styles: Styles): readonly RaftRow[] {
   const topics = effort === "quick" ? [main, durable, leaderStopped] : TOPICS;
   const isShort = effort === "brief" && styles === "usual";
-  const rows = topics.map((topic) => rowOf(topic, subjectsOf(topic).filter((subject) => !isShort || isUsual(subject, topic)), PAIRS));
+  const rows = topics.map((topic) =>
+    rowOf(
+      topic,
+      subjectsOf(topic).filter((subject) => !isShort || isUsual(subject, topic)),
+      PAIRS,
+    ),
+  );
   return rows.map((row) => {
     const first = rows.find((other) => isSame(other, row)) ?? row;
     return first === row ? row : { ...row, plan: { ...row.plan, pairs: [], sameAs: first.plan } };
@@ -124,7 +147,10 @@ export function rowsOf(effort: Effort, styles: Styles): readonly RaftRow[] {
 /** All subjects that support a row. Rows without batching also list hashicorp's, since its reason is worth knowing. */
 function subjectsOf(topic: Topic): readonly SubjectPlan[] {
   const { question } = topic;
-  return ROSTER.filter(({ cannot, name }) => cannot(question) === null || (question.batching === "off" && name === "hashicorp-raft"))
+  return ROSTER.filter(
+    ({ cannot, name }) =>
+      cannot(question) === null || (question.batching === "off" && name === "hashicorp-raft"),
+  )
     .filter(({ substrate }) => topic !== workers || substrate === "worker threads")
     .map(({ name, title, side, idiom, substrate }) => ({ name, title, side, idiom, substrate }));
 }

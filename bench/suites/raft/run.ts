@@ -6,4 +6,9 @@
 import { runSuiteCommand } from "../../report/suite-command.ts";
 import { raftSuite } from "./suite.ts";
 
-await runSuiteCommand({ suite: raftSuite, reference: null, conclusion: () => "", aliases: { "generators-event-loop": "csp-event-loop" } });
+await runSuiteCommand({
+  suite: raftSuite,
+  reference: null,
+  conclusion: () => "",
+  aliases: { "generators-event-loop": "csp-event-loop" },
+});

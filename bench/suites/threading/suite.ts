@@ -5,7 +5,6 @@
  * Invariant: each measurement has its own process.
  */
 
-import type { Cannot } from "../../harness/program.ts";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Ended, runInTurn } from "../../../src/cli/compare/processes/measured-process.ts";
@@ -27,6 +26,7 @@ import { ONE_OPERATION, workOf } from "../../../src/cli/compare/rounds/work.ts";
 import { BUILT_SUITES, buildPrograms, findPython, NO_PYTHON, type Toolchain } from "../../build.ts";
 import { sizeFault } from "../../harness/asked.ts";
 import { NODE } from "../../harness/languages.ts";
+import type { Cannot } from "../../harness/program.ts";
 import type { Line } from "./child.ts";
 import type { OperationName } from "./subjects.ts";
 
@@ -64,7 +64,8 @@ let python: Toolchain | Unavailable = NO_PYTHON;
 export const threadingSuite: Suite = {
   name: "threading",
   title: "threads, locks and queues",
-  setting: "Our threads are cooperative and share an event loop. Python's are threads of the operating system.",
+  setting:
+    "Our threads are cooperative and share an event loop. Python's are threads of the operating system.",
   brief: {
     lock: { roundMs: 800, weight: 1 },
     queue: { roundMs: 800, weight: 1 },
@@ -174,7 +175,11 @@ async function measure(
   );
 }
 
-function judge(row: RowPlan, { lines: [line], trouble }: Ended<Line | Cannot>, effort: Effort): Outcome {
+function judge(
+  row: RowPlan,
+  { lines: [line], trouble }: Ended<Line | Cannot>,
+  effort: Effort,
+): Outcome {
   if (line === undefined) return { kind: "failed", reason: trouble || "printed no result" };
   if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
   const { answer, expected, size, value } = line;

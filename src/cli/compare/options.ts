@@ -13,7 +13,9 @@ export class UsageError extends Error {
 /** True for a UsageError, and for the errors of `parseArgs`. */
 export function isUsageError(error: unknown): error is Error {
   if (error instanceof UsageError) return true;
-  return error instanceof Error && "code" in error && String(error.code).startsWith("ERR_PARSE_ARGS");
+  return (
+    error instanceof Error && "code" in error && String(error.code).startsWith("ERR_PARSE_ARGS")
+  );
 }
 
 export const RUN_OPTIONS = {
@@ -34,7 +36,10 @@ interface RunValues {
 }
 
 /** @throws {UsageError} if the options contradict each other, or name something that the suites lack. */
-export function readRun(values: RunValues, suites: readonly Suite[]): Pick<ComparisonRequest, "effort" | "rounds" | "only" | "peers"> {
+export function readRun(
+  values: RunValues,
+  suites: readonly Suite[],
+): Pick<ComparisonRequest, "effort" | "rounds" | "only" | "peers"> {
   if (values.quick && values.full) throw new UsageError("--quick and --full cannot be combined");
   const effort = values.quick ? "quick" : values.full ? "full" : "brief";
   const rounds = values.rounds === undefined ? null : readCount("--rounds", values.rounds);
@@ -42,16 +47,23 @@ export function readRun(values: RunValues, suites: readonly Suite[]): Pick<Compa
   const [all, measured] = [namesOf("full", suites), namesOf(effort, suites)];
   for (const name of only ?? []) {
     if (!all.includes(name)) {
-      const near = all.filter((each) => !each.includes("/") || each.startsWith(`${name.split("/")[0]}/`));
+      const near = all.filter(
+        (each) => !each.includes("/") || each.startsWith(`${name.split("/")[0]}/`),
+      );
       throw new UsageError(`--only: unknown name ${name}; choose from ${near.join(", ")}`);
     }
-    if (!measured.includes(name)) throw new UsageError(`--only: a ${effort} run does not measure ${name}; use --full`);
+    if (!measured.includes(name))
+      throw new UsageError(`--only: a ${effort} run does not measure ${name}; use --full`);
   }
   return { effort, rounds: values.quick ? null : rounds, only, peers: null };
 }
 
 /** @throws {UsageError} unless `value` is a whole number from 1 to `most`. */
-export function readCount(option: string, value: string, most: number = Number.POSITIVE_INFINITY): number {
+export function readCount(
+  option: string,
+  value: string,
+  most: number = Number.POSITIVE_INFINITY,
+): number {
   const count = Number(value);
   if (Number.isInteger(count) && count >= 1 && count <= most) return count;
   const range = Number.isFinite(most) ? `from 1 to ${most}` : "of at least 1";

@@ -48,7 +48,8 @@ export async function newMember(
 /** Returns the random numbers of a node, from 0 to 1, which depend only on the seed and the node. */
 function drawsOf(seed: number, id: number): () => number {
   let drawn = 0;
-  return () => createHash("sha256").update(`${seed} ${id} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
+  return () =>
+    createHash("sha256").update(`${seed} ${id} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
 }
 
 type NewNode = (options: NodeOptions<number>) => RaftNode<number>;

@@ -10,7 +10,15 @@
  */
 
 import { EVALUATED_AFTER, ratioOf, verdictOf } from "./answer.ts";
-import type { Figure, Measured, MeasureRound, Outcome, Pair, RowPlan, SubjectPlan } from "./suite.ts";
+import type {
+  Figure,
+  Measured,
+  MeasureRound,
+  Outcome,
+  Pair,
+  RowPlan,
+  SubjectPlan,
+} from "./suite.ts";
 import { differenceInWork } from "./work.ts";
 
 export interface Rounds {
@@ -50,14 +58,18 @@ export async function measureRow(
     if (due.length === 0 || beganMs + due.length * eachMs > untilMs) break;
     onRound(round);
     const subjects = rotated(due, round - 1);
-    const found = await measure(row, subjects, signal).catch((error: unknown) => subjects.map(() => failureOf(error)));
+    const found = await measure(row, subjects, signal).catch((error: unknown) =>
+      subjects.map(() => failureOf(error)),
+    );
     // The output of a process that is being stopped is ignored.
     if (signal.aborted) break;
-    for (const [i, { name }] of subjects.entries()) outcomes.set(name, joined(outcomes.get(name), found[i] as Outcome));
+    for (const [i, { name }] of subjects.entries())
+      outcomes.set(name, joined(outcomes.get(name), found[i] as Outcome));
     eachMs = (clock() - beganMs) / due.length;
     if (round === rounds.first) untilMs = clock() + spareMs(clock() - startedMs);
   }
-  const isWhole = (outcome: Outcome): boolean => outcome.kind !== "measured" || outcome.samples.length >= rounds.first;
+  const isWhole = (outcome: Outcome): boolean =>
+    outcome.kind !== "measured" || outcome.samples.length >= rounds.first;
   return new Map([...outcomes].filter(([, outcome]) => isWhole(outcome)));
 }
 
@@ -72,7 +84,9 @@ function running({ subjects }: RowPlan, outcomes: Outcomes): readonly SubjectPla
 
 function undecided(row: RowPlan, outcomes: Outcomes): readonly SubjectPlan[] {
   const open = row.pairs.filter((pair) => isOpen(row, pair, outcomes));
-  return row.subjects.filter(({ name }) => open.some(({ one, other }) => one === name || other === name));
+  return row.subjects.filter(({ name }) =>
+    open.some(({ one, other }) => one === name || other === name),
+  );
 }
 
 /** True if the pair can be compared, and was undecided when it was last evaluated. */

@@ -12,7 +12,12 @@ export function answeredRow(row: Row, pairs: readonly Pair[]): AnsweredRow {
   return { ...row, subjects: row.subjects.map(summed), answers };
 }
 
-const OPPOSITE: Readonly<Record<Verdict, Verdict>> = { better: "worse", worse: "better", same: "same", noisy: "noisy" };
+const OPPOSITE: Readonly<Record<Verdict, Verdict>> = {
+  better: "worse",
+  worse: "better",
+  same: "same",
+  noisy: "noisy",
+};
 
 /** Returns the row's answer about two subjects as seen from the first, in whichever order it was asked. */
 export function answerBetween(row: AnsweredRow, one: string, other: string): Answer | undefined {
@@ -38,8 +43,14 @@ function summed(subject: Subject): SummedSubject {
 }
 
 /** Returns the answer for a pair; undefined if one of the two has no figures, or too few for a ratio. */
-function answerOf(row: Row, pair: Pair, judge: (ratio: Ratio) => Verdict = verdictOf): Answer | undefined {
-  const [one, other] = [pair.one, pair.other].map((name) => row.subjects.find((subject) => subject.name === name));
+function answerOf(
+  row: Row,
+  pair: Pair,
+  judge: (ratio: Ratio) => Verdict = verdictOf,
+): Answer | undefined {
+  const [one, other] = [pair.one, pair.other].map((name) =>
+    row.subjects.find((subject) => subject.name === name),
+  );
   if (one?.outcome.kind !== "measured" || other?.outcome.kind !== "measured") return undefined;
   const difference = pair.isSameJob ? null : differenceInWork(one.outcome, other.outcome);
   if (difference !== null) {

@@ -7,10 +7,7 @@
  */
 
 import { wrapLine } from "../../examples/wrap.ts";
-import type {
-  AnsweredRow as Row,
-  SummedSubject as Subject,
-} from "../rounds/result-set.ts";
+import type { AnsweredRow as Row, SummedSubject as Subject } from "../rounds/result-set.ts";
 import { amount, digits } from "./amount.ts";
 
 /** Longer lines are hard to read, even on a wide terminal. */
@@ -39,7 +36,9 @@ export function renderRow(row: Row, width: number): string {
     const bar = value === null ? "" : barOf(value, values, bars);
     const start = `  ${label.padEnd(labels)}  ${figure.padStart(figures)}  ${bar.padEnd(bars)}  `;
     if (cells - start.length < LEAST_WORDS)
-      return [start, `    ${words}`].flatMap((line) => (line.trim() === "" ? [] : wrapLine(line.trimEnd(), cells, "    ")));
+      return [start, `    ${words}`].flatMap((line) =>
+        line.trim() === "" ? [] : wrapLine(line.trimEnd(), cells, "    "),
+      );
     const [first, ...more] = wrapLine(words, cells - start.length, "");
     return [`${start}${first}`.trimEnd(), ...more.map((rest) => " ".repeat(start.length) + rest)];
   });
@@ -67,7 +66,9 @@ function lineOf(row: Row, { name, title: label, outcome, summary }: Subject): re
   if (outcome.kind === "failed") return [{ label, figure: "FAILED", value: null, words: "" }];
   if (outcome.kind === "cannot") return [{ label, figure: "", value: null, words: outcome.reason }];
   if (summary === undefined) return [];
-  const words = row.answers.flatMap((answer) => (answer.one === name ? answer.words : [])).join("; ");
+  const words = row.answers
+    .flatMap((answer) => (answer.one === name ? answer.words : []))
+    .join("; ");
   return [{ label, figure: amount(summary.median, row.unit), value: summary.median, words }];
 }
 

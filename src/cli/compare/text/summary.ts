@@ -76,4 +76,3 @@ export function renderMissing({ suites }: ResultSet): string {
   const packages = distinct(outcomes.map(({ debian }) => debian)).join(" ");
   return `Left out because not installed: ${names}. On Debian and Ubuntu: apt install ${packages}`;
 }
-
