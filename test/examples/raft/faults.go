@@ -26,13 +26,20 @@ func emit(e event) {
 	json.NewEncoder(os.Stdout).Encode(e)
 }
 
-// Only a node's own goroutine may report it while it runs.
+var reported [size][]entry
+
+// Only a node's own goroutine may report it while it runs. It reports the changes to its log: printing all of it would
+// slow the node down as retries make it longer, until no commit meets its client's timeout.
 func report(c *cluster, id int, e event) {
-	var log []event
-	for _, each := range c.disks[id].log {
-		log = append(log, event{"term": each.term, "command": each.command})
+	log, kept, added := c.disks[id].log, 0, []event{}
+	for kept < len(log) && kept < len(reported[id]) && log[kept] == reported[id][kept] {
+		kept++
 	}
-	e["id"], e["term"], e["log"] = id, c.disks[id].term, log
+	for _, each := range log[kept:] {
+		added = append(added, event{"term": each.term, "command": each.command})
+	}
+	reported[id] = append(reported[id][:kept], log[kept:]...)
+	e["id"], e["term"], e["kept"], e["added"] = id, c.disks[id].term, kept, added
 	emit(e)
 }
 

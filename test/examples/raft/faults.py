@@ -7,12 +7,13 @@ from random import random, randrange
 from threading import Event, Lock, Thread, Timer
 from time import sleep
 
-from raft import AppendEntries, Cluster, Message, RequestVote, VoteReply
+from raft import AppendEntries, Cluster, Entry, Message, RequestVote, VoteReply
 
 SIZE, ROUNDS = 5, 8
 
 printing = Lock()
 cut_off: set[int] = set()
+reported: list[list[Entry]] = [[] for _ in range(SIZE)]
 caught_up = [Event() for _ in range(SIZE)]
 
 
@@ -22,8 +23,11 @@ def emit(**event: object) -> None:
 
 
 def report(id: int, kind: str, **more: object) -> None:
-    """Needs the node's lock while the node runs."""
-    emit(kind=kind, id=id, term=cluster.disks[id].term, log=cluster.disks[id].log, **more)
+    """Needs the node's lock while the node runs. Reports the changes to its log, as faults.go does."""
+    log, before = cluster.disks[id].log, reported[id]
+    kept = len(before) if log[: len(before)] == before else 0
+    reported[id] = log.copy()
+    emit(kind=kind, id=id, term=cluster.disks[id].term, kept=kept, added=log[kept:], **more)
 
 
 def apply(id: int, index: int, command: str) -> None:

@@ -58,9 +58,14 @@ describe.each(PROGRAMS)(
       });
       const ended = Promise.all([text(child.stderr), once(child, "exit")]);
       const safety = new Safety(5);
+      const logs: unknown[][] = [];
       try {
-        for await (const line of createInterface(child.stdout))
-          safety.check(JSON.parse(line) as Event);
+        for await (const line of createInterface(child.stdout)) {
+          const { kept, added, ...event } = JSON.parse(line);
+          if (added !== undefined)
+            logs[event.id] = (logs[event.id] ?? []).slice(0, kept).concat(added);
+          safety.check({ ...event, log: logs[event.id] } as Event);
+        }
         expect(await ended).toEqual(["", [0, null]]);
         return safety;
       } finally {
