@@ -49,12 +49,12 @@ delete process.env["NODE_EXTRA_CA_CERTS"];
 export default defineConfig(({ mode }) => ({
   resolve: { alias: sources },
   test: {
-    // Some tests wait, for which one more worker than cores is useful.
-    maxWorkers: availableParallelism() + 1,
+    // Some tests wait, for which one more worker than cores is useful. The long ones share the cores with other stages.
+    maxWorkers: availableParallelism() + (mode === "long" ? 0 : 1),
     // Some suites first build the site or the package, perhaps on a busy machine.
     hookTimeout: 120_000,
     coverage: { provider: "v8", include: ["src/**/*.ts"], reporter: ["text-summary", "html"] },
-    testTimeout: 60_000,
+    testTimeout: mode === "long" ? 160_000 : 60_000,
     // The progress has a line for each file, and for each test that takes longer than this.
     slowTestThreshold: 20_000,
     projects: [

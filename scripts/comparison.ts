@@ -109,16 +109,19 @@ async function unreadable(page: Page): Promise<string[]> {
   const paper = await page.evaluate(
     () => getComputedStyle(document.documentElement).backgroundColor,
   );
-  const drawn = await page.$$eval("svg.chart text", (texts) =>
-    texts.map((text) => {
+  // Found and read in one step, since the live clusters keep replacing elements.
+  const drawn = await page.evaluate(() =>
+    [...document.querySelectorAll("svg.chart text")].map((text) => {
       const svg = text.closest("svg");
       const scale = (svg?.getBoundingClientRect().width ?? 0) / (svg?.viewBox.baseVal.width ?? 1);
       const { fontSize, fill } = getComputedStyle(text);
       return { pixels: Number.parseFloat(fontSize) * scale, colour: fill };
     }),
   );
-  const written = await page.$$eval("p, li, td, th, code span, figcaption", (elements) =>
-    elements.map((element) => getComputedStyle(element).color),
+  const written = await page.evaluate(() =>
+    [...document.querySelectorAll("p, li, td, th, code span, figcaption")].map(
+      (element) => getComputedStyle(element).color,
+    ),
   );
   const smallest = Math.min(...drawn.map(({ pixels }) => pixels));
   const colours = new Set([...drawn.map(({ colour }) => colour), ...written]);

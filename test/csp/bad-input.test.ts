@@ -295,7 +295,7 @@ describe("an operation", () => {
     };
     const refused = { name: "NotInGeneratorError", message: expect.stringContaining("go()") };
     expect(catchError(() => performed().next())).toMatchObject(refused);
-    expect(catchError(() => [...recv(ch)])).toMatchObject(refused);
+    expect(catchError(() => Array.from(recv(ch)))).toMatchObject(refused);
     let inAsync: unknown;
     go(async () => {
       inAsync = catchError(() => performed().next());

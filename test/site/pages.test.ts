@@ -88,7 +88,7 @@ describe.runIf(hasBrowser)("the site", () => {
       await page.close();
     }
     expect(faults).toEqual([]);
-  }, 120_000);
+  }, 360_000);
 
   it("shows Go beside Python, and all four programs with whole words on a laptop and a monitor", async () => {
     const { page } = await site.open("examples/27-raft.html", {

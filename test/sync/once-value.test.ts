@@ -60,7 +60,7 @@ describe("plain functions", () => {
 
   it("TestOnceFuncPanicNil: throws undefined every time if the function threw undefined", () => {
     const nothing: unknown = undefined;
-    const f = onceFunc(() => {
+    const f = onceFunc((): void => {
       throw nothing;
     });
     const thrown: unknown[] = [];
@@ -77,7 +77,7 @@ describe("plain functions", () => {
   it("TestOnceFuncGoexit: does not call the function a second time", async () => {
     let calls = 0;
     let returned = 0;
-    const f = onceFunc(() => {
+    const f = onceFunc((): void => {
       calls++;
       Goexit();
     });

@@ -40,7 +40,6 @@ describe.each(operations)("%s", (_word, operation) => {
   it("rejects await", async () => {
     const awaiting = async () => {
       // @ts-expect-error: an operation is not a promise.
-      // oxlint-disable-next-line typescript/await-thenable -- this is the mistake under test
       await operation;
     };
     await expect(awaiting()).rejects.toThrow("await of an operation");

@@ -82,7 +82,9 @@ describe.each([...platforms])("on %s", (platform) => {
     expect(await raiseTerm().catch(String)).toBe(platform === "win32" ? 0 : "Error: EPERM");
   });
 
-  it.skipIf(platform === "win32")("only the owner can read the data", async () => {
+  if (platform === "win32") return; // it has no permission bits
+
+  it("only the owner can read the data", async () => {
     await raiseTerm();
     for (const name of [".", ...(await readdir(path))])
       expect((await stat(join(path, name))).mode & 0o077, name).toBe(0);
