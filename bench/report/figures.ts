@@ -32,11 +32,19 @@ export function withFigures(page: string, results: ResultSet): string {
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
-function originOf({ effort, machine, versions, commit, startedAt, lastedMs }: ResultSet): string {
+function originOf({
+  effort,
+  suites,
+  machine,
+  versions,
+  commit,
+  startedAt,
+  lastedMs,
+}: ResultSet): string {
   const { cores, cpu, memoryBytes, platform, arch } = machine;
   const at = commit === null ? "" : ` at commit ${commit.slice(0, 7)}`;
   return [
-    `- Command: \`npm start${effort === "full" ? " -- --full" : ""}\`${at}, on ${startedAt.slice(0, 10)}, in ${Math.round(lastedMs / 1_000)} s`,
+    `- Command: \`npm start${flagsOf(effort, suites)}\`${at}, on ${startedAt.slice(0, 10)}, in ${Math.round(lastedMs / 1_000)} s`,
     `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
     `- Versions: ${Object.entries(versions)
       .map((entry) => entry.join(" "))
@@ -81,4 +89,14 @@ export function objectionsTo(
       .filter(([, { subjects }]) => !subjects.every(isSound))
       .map(([name]) => `${name} has a failure or fewer than ${LEAST_ROUNDS} rounds`),
   ];
+}
+
+/** Returns the options of the run. Only `--rounds` gives every program the same number of further rounds. */
+function flagsOf(effort: ResultSet["effort"], suites: ResultSet["suites"]): string {
+  if (effort === "full") return " -- --full";
+  const subjects = suites.flatMap(({ rows }) => rows.flatMap((row) => row.subjects));
+  const [rounds = 0, ...others] = new Set(
+    subjects.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome.samples.length : [])),
+  );
+  return others.length === 0 && rounds > LEAST_ROUNDS ? ` -- --rounds ${rounds}` : "";
 }

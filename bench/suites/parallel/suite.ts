@@ -48,9 +48,7 @@ export const parallelSuite: Suite = {
   name: "parallel",
   title: "channels and calls between threads",
   brief: {
-    "ping-pong": { roundMs: 3_000, weight: 1 },
     "stream-128-object": { roundMs: 3_200, weight: 2 },
-    "call-64": { roundMs: 4_500, weight: 2 },
   },
   rows: WORKLOAD_NAMES,
   async prepare(_rows, signal) {

@@ -20,7 +20,7 @@ import (
 	"time"
 )
 
-const turns = 5
+const turns = 10
 
 var (
 	shares    = []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1}

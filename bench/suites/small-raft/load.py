@@ -11,7 +11,7 @@ from time import perf_counter, sleep
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples" / "27-raft"))
 from raft import NO_OP, Cluster, Message
 
-TURNS = 5
+TURNS = 10
 SHARES = [0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1]
 
 parser = ArgumentParser(description=__doc__)

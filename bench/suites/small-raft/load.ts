@@ -11,7 +11,7 @@ import { WaitGroup } from "../../../src/index.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
 import { compileCluster, sourceOf } from "./program.ts";
 
-const TURNS = 5;
+const TURNS = 10;
 /** The least processor time of a warm-up, in which V8 can compile the program. */
 const WARM_CPU_MS = 800;
 

@@ -93,8 +93,8 @@ export const smallRaftSuite: Suite = {
     "The four programs of examples/27-raft: three nodes in one process, with no disk, network or batching. " +
     "Failover is mostly a random timeout of 150 to 300 ms, which each program draws by itself, so it has no winner.",
   brief: {
-    "commit-throughput": { roundMs: 4_500, weight: 3 },
-    "commit-latency": { roundMs: 4_500, weight: 2 },
+    "commit-throughput": { roundMs: 5_700, weight: 3 },
+    "commit-latency": { roundMs: 5_700, weight: 2 },
     failover: { roundMs: 2_200, weight: 1 },
   },
   rows: ROWS.map(({ plan }) => plan.name),

@@ -67,10 +67,8 @@ export const threadingSuite: Suite = {
   setting:
     "Our threads are cooperative and share an event loop. Python's are threads of the operating system.",
   brief: {
-    lock: { roundMs: 800, weight: 1 },
     queue: { roundMs: 800, weight: 1 },
     start: { roundMs: 500, weight: 1 },
-    memory: { roundMs: 700, weight: 1 },
   },
   rows: ["lock", "queue", "condition", "start", "memory"],
   async prepare() {

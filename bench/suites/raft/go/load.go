@@ -114,7 +114,7 @@ var shares = []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1}
 const sampledEvery = 16
 
 // The number of parts of a measurement, one per turn.
-const turns = 5
+const turns = 20
 
 var input = bufio.NewReader(os.Stdin)
 

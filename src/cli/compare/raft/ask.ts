@@ -20,7 +20,7 @@ const TIMES: Readonly<Record<Effort, { electionMs: number; warmMs: number; runMs
   // Short, although a slow machine may then elect twice.
   quick: { electionMs: 200, warmMs: 20, runMs: 50 },
   // Long enough that load causes no new elections.
-  brief: { electionMs: 200, warmMs: 400, runMs: 300 },
+  brief: { electionMs: 200, warmMs: 400, runMs: 600 },
   full: { electionMs: 400, warmMs: 1_000, runMs: 2_000 },
 };
 

@@ -28,8 +28,8 @@ export interface FailoverLine {
   readonly failoverMs: number;
 }
 
-/** The number of parts of a measurement, one per turn. */
-const TURNS = 5;
+/** The number of parts of a measurement, one per turn. Short turns let a change in the machine's speed affect all alike. */
+const TURNS = 20;
 
 /** The least processor time of a warm-up, in which V8 can compile a node. */
 const WARM_CPU_MS = 1_500;

@@ -27,8 +27,8 @@ export function twinsSuite(
     title: "Raft, with goroutines and with threads",
     setting: settingOf(cluster),
     brief: {
-      "commit-throughput": { roundMs: 3_800, weight: 6 },
-      "commit-latency": { roundMs: 3_800, weight: 4 },
+      "commit-throughput": { roundMs: 4_400, weight: 6 },
+      "commit-latency": { roundMs: 4_400, weight: 4 },
       failover: { roundMs: 1_300, weight: 1 },
     },
     rows: rows.map(({ plan }) => plan.name),

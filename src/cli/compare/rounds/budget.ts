@@ -10,7 +10,7 @@ import type { Cost } from "./suite.ts";
 const [FIRST_ROUNDS] = EVALUATED_AFTER;
 
 /** The first row gets no further round that would end later, so that the first answer comes within a minute. */
-const FIRST_ANSWER_MS = 45_000;
+const FIRST_ANSWER_MS = 52_000;
 
 /** Returns the planned duration of the first rounds of these rows. */
 function plannedMs(costs: readonly Cost[]): number {
