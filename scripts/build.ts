@@ -4,8 +4,8 @@
 
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { transform as substitute } from "esbuild";
-import { transform } from "sucrase";
+import { transform } from "esbuild";
+import ts from "typescript-6";
 import { runCommand } from "./command.ts";
 
 const folder = "dist/commonjs";
@@ -34,28 +34,21 @@ async function translate(path: string): Promise<void> {
 }
 
 /**
- * Converts an ES module to CommonJS. `import()` is kept, since it can also load ES modules. Sucrase exports plain
+ * Converts an ES module to CommonJS. `import()` is kept, since it can also load ES modules. TypeScript exports plain
  * properties; esbuild exports getters, which make each use of an import a call.
  */
 async function commonJsOf(text: string): Promise<string> {
-  const { code: module } = await substitute(text, {
+  const { code: module } = await transform(text, {
     target: "es2022",
     define: { "import.meta.url": "thisFile" },
     banner: text.includes("import.meta.url")
       ? 'var thisFile = typeof __filename === "string" ? __filename : undefined;'
       : "",
   });
-  const { code } = transform(module, {
-    transforms: ["imports"],
-    preserveDynamicImport: true,
-    disableESTransforms: true,
+  const { outputText } = ts.transpileModule(`${module}\nexport {};`, {
+    fileName: "module.cts",
+    compilerOptions: { module: ts.ModuleKind.Node16, target: ts.ScriptTarget.ES2022 },
   });
-  // Re-exports in the forms in which Node finds their names, for ES modules that import this build through another.
-  return code
-    .replace(
-      /_createNamedExportFrom\((\w+), '(\w+)', '(\w+)'\)/g,
-      'Object.defineProperty(exports, "$2", { enumerable: true, get: function () { return $1.$3; } })',
-    )
-    .replace(/var \w+ = (require\('[^']+'\)); _createStarExport\(\w+\)/g, "__exportStar($1)")
-    .replace("function _createStarExport", "function __exportStar");
+  // Only import cycles need these placeholders, and V8 reads an export more slowly once it has been redefined.
+  return outputText.replace(/^(exports\.[\w$]+ = )+void 0;\r?\n/gm, "");
 }
