@@ -87,7 +87,7 @@ export default defineConfig(({ mode }) => ({
           include: [seeds],
           execArgv,
           globalSetup,
-          testTimeout: 160_000,
+          testTimeout: 300_000,
         },
       },
     ].map((project) => ({

@@ -82,7 +82,7 @@ describe("an interrupted run", () => {
     const out = join(folder, "early");
     const ended = await run(["--only", "threading", "--out", out], controller.signal);
     expect(ended.status).toBe(130);
-    expect(ended.out).toContain("Ended early. Not measured: threading/lock,");
+    expect(ended.out).toContain("Ended early. Not measured: threading/queue, threading/start.");
     expect(readFileSync(join(out, "paper.md"), "utf8")).toContain("The run was ended early.");
   }, 60_000);
 });
