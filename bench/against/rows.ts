@@ -29,10 +29,10 @@ const SIZE = 4000;
 
 function rowsOf(kind: string, peer: Peer): [string, Row][] {
   return Object.values(WORKLOADS).flatMap((workload): [string, Row][] => {
-    if (workload.measure.kind !== "speed") return [];
+    if (workload.measure.kind !== "speed" && workload.measure.kind !== "use") return [];
     const { name } = workload.measure;
-    const program = peer.programs[name];
-    if ("cannot" in program) return [];
+    const program = { ...peer.programs, ...peer.uses }[name];
+    if (program === undefined || "cannot" in program) return [];
     const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
     return [
       [
