@@ -16,12 +16,11 @@ import { type ChannelIterator, iterateUntil } from "../runtime/channel-iterator.
 import { MAKER, type Maker, nameForCopies, thisCopy } from "../runtime/copies.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { Pace } from "../runtime/late.ts";
-import { watch } from "../runtime/observer.ts";
 import type { Parked } from "../runtime/operation.ts";
 import * as operations from "../runtime/operation.ts";
+import * as state from "../runtime/sched.ts";
 import * as scheduler from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
-import { simulated } from "../runtime/turn.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import * as waiters from "../runtime/waiter.ts";
 import { Case, type CaseResult } from "./case.ts";
@@ -30,6 +29,7 @@ import { CapacityError, CloseOfClosedError, MAX_CAPACITY, SendOnClosedError } fr
 import { ChanIterator } from "./range.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { sched } = state;
 const { performed, performer, resultOf } = operations;
 const { completed, completedWith, fail, park, parkAsync, READY, ready } = scheduler;
 const { nextWaitedOnId, VALUE, VALUE_OK, WaitQueue } = waiters;
@@ -108,7 +108,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
    * running forever.
    */
   get handsOver(): boolean {
-    return this.cap === 0 && this.#closed === false && simulated === false;
+    return this.cap === 0 && this.#closed === false && sched.simulated === false;
   }
 
   describe(): string {
@@ -139,7 +139,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   #sendDirect(value: T): boolean {
     const receiver = this.recvq.shift();
     if (receiver === null) return false;
-    watch?.passed(this, "caller", receiver, value);
+    sched.watch?.passed(this, "caller", receiver, value);
     receiver.value = value;
     receiver.ok = true;
     if (this.#receiverPace === null) ready(receiver);
@@ -151,21 +151,21 @@ export class Channel<T> implements Chan<T>, WaitedOn {
     const sender = this.sendq.shift();
     if (sender === null) return EMPTY;
     const value = sender.value as T;
-    watch?.passed(this, sender, "caller", value);
+    sched.watch?.passed(this, sender, "caller", value);
     sender.value = undefined;
     ready(sender);
     return value;
   }
 
   #sendToBuffer(value: T): void {
-    watch?.passed(this, "caller", "buffer", value);
+    sched.watch?.passed(this, "caller", "buffer", value);
     this.#put(value);
     this.#receiverPace?.runAhead(this.#count === this.cap >>> 1);
   }
 
   #recvFromBuffer(): T {
     const value = this.#take();
-    watch?.passed(this, "buffer", "caller", value);
+    sched.watch?.passed(this, "buffer", "caller", value);
     if (this.sendq.first !== null) this.#refill();
     else this.#senderPace?.runAhead(this.#count === this.cap >>> 1);
     return value;
@@ -175,7 +175,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   #refill(): void {
     const sender = this.sendq.shift();
     if (sender === null) return;
-    watch?.passed(this, sender, "buffer", sender.value);
+    sched.watch?.passed(this, sender, "buffer", sender.value);
     this.#put(sender.value as T);
     sender.value = undefined;
     if (this.#senderPace === null) ready(sender);

@@ -10,11 +10,12 @@
 import { now } from "../runtime/clock.ts";
 import { liveCount } from "../runtime/live.ts";
 import { type Observer, observe } from "../runtime/observer.ts";
-import { ambient, followOwners } from "../runtime/owner.ts";
+import { followOwners } from "../runtime/owner.ts";
 import { textOf } from "../runtime/panic.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
 import { onSignal } from "../runtime/platform/event-loop.ts";
 import { writeFile, writeReport } from "../runtime/platform/output.ts";
+import { sched } from "../runtime/sched.ts";
 import type { Owner } from "../runtime/waiter.ts";
 import { type FlightEvent, traceOf } from "./trace-events.ts";
 
@@ -126,7 +127,7 @@ export class FlightRecorder implements Disposable {
  */
 export function flightRecorder(options: FlightRecorderOptions = {}): FlightRecorder {
   const recorder = new FlightRecorder(options);
-  if (asyncLocalIsCheap && ambient === null && liveCount() === 0) {
+  if (asyncLocalIsCheap && sched.ambient === null && liveCount() === 0) {
     followOwners(asyncLocal<Owner>() ?? null);
   }
   return recorder;

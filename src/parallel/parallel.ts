@@ -13,7 +13,7 @@ import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import type { StandIn } from "../runtime/live.ts";
 import type { Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
-import { simulated } from "../runtime/turn.ts";
+import { sched } from "../runtime/sched.ts";
 import { type Agent, addressOf, bodyOf, declare, newSlot, placeOf } from "../workers/index.ts";
 import { type Dispatcher, WaitingCaller } from "./call.ts";
 import type { Checked } from "./crossable.ts";
@@ -130,6 +130,6 @@ export function parallel<A extends unknown[], R>(
 }
 
 function dispatcherOf(name: string): Dispatcher {
-  if (simulated) throw new SimulatedWorldError(name);
+  if (sched.simulated) throw new SimulatedWorldError(name);
   return thisServer() ?? thePool();
 }

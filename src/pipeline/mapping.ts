@@ -16,8 +16,8 @@ import { isThenable } from "../runtime/goroutine.ts";
 import { operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
+import { sched } from "../runtime/sched.ts";
 import { park, ready } from "../runtime/scheduler.ts";
-import { simulated } from "../runtime/turn.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { isSteps } from "../sync/call.ts";
 import { type Completion, goWithCompletion } from "../sync/completion.ts";
@@ -121,7 +121,7 @@ export class Mapping<T, R> {
   #wake(): void {
     if (this.#waiting.empty || (this.#isReading && !this.#hasRoom)) return;
     const hasEnough =
-      this.#isReading && !simulated && (this.#results?.length ?? 0) > this.#plan.limit / 2;
+      this.#isReading && !sched.simulated && (this.#results?.length ?? 0) > this.#plan.limit / 2;
     if (!hasEnough) this.#waiting.drain(ready);
     else if (!this.#isWakeDue) {
       this.#isWakeDue = true;

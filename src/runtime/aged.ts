@@ -10,8 +10,9 @@
 
 import { collections } from "./aging.ts";
 import { leaks } from "./diagnostics.ts";
-import { type GoroutineLeak, watch } from "./observer.ts";
+import { type GoroutineLeak } from "./observer.ts";
 import type { Live } from "./owner.ts";
+import { sched } from "./sched.ts";
 
 /** The id of every Kind. */
 export const AGED = -1;
@@ -113,7 +114,7 @@ export class Aged {
       kind.collected += count;
       if (count > 0) {
         const leak: GoroutineLeak = { count, name, reason, started };
-        watch?.leaked(leak);
+        sched.watch?.leaked(leak);
         if (leaks.hasSubscribers) leaks.publish(leak);
       } else if (kind.alive === 0 && kind.collected === 0) this.#kinds.delete(key);
     }

@@ -13,7 +13,7 @@
  */
 
 import { onCollection } from "./platform/tasks.ts";
-import { simulated } from "./turn.ts";
+import { sched } from "./sched.ts";
 
 /** The number of oldest entries in each list that never age. */
 export const HELD = 1000;
@@ -25,7 +25,7 @@ let holds = typeof WeakRef === "function" && typeof FinalizationRegistry === "fu
 
 /** Whether entries may age now. */
 export function mayAge(): boolean {
-  return holds === 0 && !simulated;
+  return holds === 0 && !sched.simulated;
 }
 
 /** Disables aging until the returned function is called. */

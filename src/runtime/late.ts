@@ -16,8 +16,8 @@
 
 import { isolatesRequests } from "./platform/host.ts";
 import { afterMicrotasks } from "./platform/tasks.ts";
+import { sched } from "./sched.ts";
 import { ready } from "./scheduler.ts";
-import { stepping } from "./turn.ts";
 import { CALL, START, type Waiter } from "./waiter.ts";
 
 /** This many wake-ups in a row, one per value, count as lockstep. */
@@ -67,7 +67,7 @@ let watching = false;
 let hasRunDry = false;
 
 function readyLate(w: Waiter, pace: Pace): void {
-  if (stepping || isolatesRequests || w.mode <= START || w.mode >= CALL) {
+  if (sched.stepping || isolatesRequests || w.mode <= START || w.mode >= CALL) {
     ready(w);
     return;
   }

@@ -9,6 +9,7 @@
 
 import { currentOwner } from "./owner.ts";
 import { throwUncaught } from "./platform/exit.ts";
+import { sched } from "./sched.ts";
 import type { Owner, WaitedOn, Waiter } from "./waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "./waiter.ts";
 
@@ -134,7 +135,7 @@ function ownerOf(party: Party): Owner | "buffer" | null {
 }
 
 /** Forwards the runtime's events to all observers. */
-class Watch {
+export class Watch {
   readonly #waits = new WeakMap<Waiter, Wait>();
 
   started(g: Owner): void {
@@ -177,16 +178,13 @@ class Watch {
   }
 }
 
-/** Forwards events to the observers; null if there are none. */
-export let watch: Watch | null = null;
-
 /** Registers an observer of this thread's goroutines. Returns a function that removes it. */
 export function observe(observer: Observer): () => void {
   const added = { observer };
   observers = [...observers, added];
-  watch ??= new Watch();
+  sched.watch ??= new Watch();
   return () => {
     observers = observers.filter((other) => other !== added);
-    if (observers.length === 0) watch = null;
+    if (observers.length === 0) sched.watch = null;
   };
 }

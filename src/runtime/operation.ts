@@ -20,13 +20,14 @@
 
 import { MAKER, type Maker, sharedByCopies, thisCopy } from "./copies.ts";
 import type { Goroutine } from "./goroutine.ts";
-import { running } from "./owner.ts";
+import * as state from "./sched.ts";
 import { hold } from "./scheduler.ts";
 import { spend } from "./turn.ts";
 import type { Owner } from "./waiter.ts";
 import * as waiters from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { sched } = state;
 const { GOROUTINE } = waiters;
 
 declare const parked: unique symbol;
@@ -89,13 +90,13 @@ export abstract class Operation<T> implements Iterable<Parked> {
  * @throws {NotInGeneratorError} if none is running.
  */
 export function performer(): Goroutine {
-  const g = running as Goroutine | null;
+  const g = sched.running as Goroutine | null;
   return g !== null && g.mode === GOROUTINE ? g : performerOfOtherCopy();
 }
 
 // Returns the running goroutine of each copy of this package.
 const runningByCopy = sharedByCopies<(() => Owner | null)[]>("running", () => []);
-runningByCopy.push(() => running);
+runningByCopy.push(() => sched.running);
 
 function performerOfOtherCopy(): Goroutine {
   for (const runningThere of runningByCopy) {

@@ -7,27 +7,21 @@
  */
 
 import type { AsyncLocal } from "./platform/async-context.ts";
+import * as state from "./sched.ts";
 import type { Owner } from "./waiter.ts";
 
-/** The running goroutine or thread; null if not known. */
-export let running: Owner | null = null;
-/** Follows owners across awaits; null while they are not followed. */
-export let ambient: AsyncLocal<Owner> | null = null;
-
-/** Sets the running goroutine or thread. */
-export function setRunning(owner: Owner | null): void {
-  running = owner;
-}
+// A local constant for speed; see "Hot paths" in docs/how-it-works.md.
+const { sched } = state;
 
 /** Returns the caller's goroutine or thread, if known. */
 export function currentOwner(): Owner | null {
-  if (running !== null) return running;
-  return ambient === null ? null : (ambient.get() ?? null);
+  if (sched.running !== null) return sched.running;
+  return sched.ambient === null ? null : (sched.ambient.get() ?? null);
 }
 
 /** Makes `currentOwner` follow async functions across their awaits; null turns this off. */
 export function followOwners(local: AsyncLocal<Owner> | null): void {
-  ambient = local;
+  sched.ambient = local;
   isTemporary = false;
 }
 
@@ -35,8 +29,8 @@ let isTemporary = false;
 
 /** Follows owners until the returned function is called, or longer if `followOwners` asks for that. */
 export function followOwnersForNow(local: AsyncLocal<Owner> | undefined): () => void {
-  if (ambient !== null || local === undefined) return () => {};
-  ambient = local;
+  if (sched.ambient !== null || local === undefined) return () => {};
+  sched.ambient = local;
   isTemporary = true;
   return () => {
     if (!isTemporary) return;
@@ -47,12 +41,12 @@ export function followOwnersForNow(local: AsyncLocal<Owner> | undefined): () => 
 
 /** Calls `fn` as `owner`. If owners are followed, this includes everything that `fn` awaits. */
 export function runAs<R>(owner: Owner, fn: () => R): R {
-  const before = running;
-  running = owner;
+  const before = sched.running;
+  sched.running = owner;
   try {
-    return ambient === null ? fn() : ambient.run(owner, fn);
+    return sched.ambient === null ? fn() : sched.ambient.run(owner, fn);
   } finally {
-    running = before;
+    sched.running = before;
   }
 }
 

@@ -13,20 +13,13 @@
  */
 
 import { coarseSecond, second } from "./clock.ts";
-import { watch } from "./observer.ts";
 import { currentOwner } from "./owner.ts";
 import { isolatesRequests } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
 import type { Runnable } from "./runqueue.ts";
 import * as runQueue from "./runqueue.ts";
-import {
-  beginSimulatedTurns,
-  endSimulatedTurns,
-  onTurn,
-  simulated,
-  spend,
-  stepping,
-} from "./turn.ts";
+import * as state from "./sched.ts";
+import { beginSimulatedTurns, endSimulatedTurns, onTurn, spend } from "./turn.ts";
 import * as waiters from "./waiter.ts";
 import {
   failureOf,
@@ -39,6 +32,7 @@ import {
 } from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { sched } = state;
 const { enqueue, promiseResolved, runOne, runQueueLength, swapRunQueue } = runQueue;
 const { CALL, START, VALUE, Waiter: LocalWaiter } = waiters;
 
@@ -80,13 +74,13 @@ export function heldPromise<T>(value: T): Promise<T> {
  * the run queue counts only in batches.
  */
 export function inTurn(wake: () => void): void {
-  if (stepping || spend()) wake();
+  if (sched.stepping || spend()) wake();
   else hold(new Waiter(VALUE, wake));
 }
 
 /** Holds a waiter that is in no queue. */
 export function hold(w: Wakeable): void {
-  if (isolatesRequests && !simulated) macrotask(() => resume(w));
+  if (isolatesRequests && !sched.simulated) macrotask(() => resume(w));
   else held.push(w);
   onHold?.(w);
 }
@@ -103,11 +97,11 @@ onTurn(() => {
 export function park(w: Waiter, queue: WaitQueue): void {
   w.since = second >= 0 ? second : coarseSecond();
   queue.push(w);
-  if (watch !== null) reportParked(w, queue);
+  if (sched.watch !== null) reportParked(w, queue);
 }
 
 function reportParked(w: Waiter, queue: WaitQueue): void {
-  if (!w.isCase) watch?.parked(w, queue.reason, [queue.on]);
+  if (!w.isCase) sched.watch?.parked(w, queue.reason, [queue.on]);
 }
 
 /** Parks an async function at the end of `queue`, with `value` to hand over, if any. */
@@ -135,16 +129,16 @@ export function asyncWaiter<T>(mode: WakeMode): { waiter: Waiter; promise: Promi
 
 /** Resumes `w` with the `value` and `ok` already written into it. This is the only way to wake a waiter. */
 export function ready(w: Waiter): void {
-  watch?.readied(w);
+  sched.watch?.readied(w);
   const { mode } = w;
   if (mode >= CALL) (w.resume as Resume)(w);
   else if (mode > START) readyPromise(w);
-  else if (stepping === true) hold(w);
+  else if (sched.stepping === true) hold(w);
   else enqueue(w as unknown as Runnable);
 }
 
 function readyPromise(w: Waiter): void {
-  if (spend(1) || (isolatesRequests && !simulated)) settle(w);
+  if (spend(1) || (isolatesRequests && !sched.simulated)) settle(w);
   else held.push(w);
 }
 
@@ -157,7 +151,7 @@ export function fail(w: Waiter, error: unknown): void {
 
 /** Makes a goroutine runnable. The run queue counts it towards the turn when it runs. */
 export function makeRunnable(g: Runnable): void {
-  if (stepping === true) hold(g);
+  if (sched.stepping === true) hold(g);
   else enqueue(g);
 }
 

@@ -4,10 +4,11 @@
  */
 
 import { observe, type Wait } from "./observer.ts";
-import { ambient, followOwners } from "./owner.ts";
+import { followOwners } from "./owner.ts";
 import { callerStack, recordStarts } from "./panic.ts";
 import { asyncLocal } from "./platform/async-context.ts";
 import { environment } from "./platform/host.ts";
+import { sched } from "./sched.ts";
 import type { Owner, Waiter } from "./waiter.ts";
 
 let waitStacks: WeakMap<Waiter, string> | null = null;
@@ -22,7 +23,7 @@ export function trace(): void {
   const stacks = new WeakMap<Waiter, string>();
   waitStacks = stacks;
   recordStarts();
-  followOwners(ambient ?? asyncLocal<Owner>() ?? null);
+  followOwners(sched.ambient ?? asyncLocal<Owner>() ?? null);
   observe({ parked: (wait) => void stacks.set((wait as Wait).waiter, callerStack()) });
 }
 

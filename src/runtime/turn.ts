@@ -18,6 +18,7 @@
 
 import { isolatesRequests } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
+import { sched } from "./sched.ts";
 
 // With 1 ms, timers are late by about a millisecond at most; a macrotask costs 0.9 us.
 const TURN_MS = 1;
@@ -31,31 +32,27 @@ const OPERATIONS_PER_ISOLATED_TURN = 4096;
 // The platform's clock, captured at import since a test may replace it: a turn is real time.
 const { performance } = globalThis;
 
+// V8 knows the types of fields, but not those of a module's variables.
+const turn = { credit: FIRST_STRIDE };
 let stride = FIRST_STRIDE;
-let credit = FIRST_STRIDE;
 let startMs = 0;
 let checkedAtMs = 0;
 let over = false;
 const listeners: (() => void)[] = [];
 
-/** Whether a simulation is running. */
-export let simulated = false;
-/** Whether a simulation decides who runs. */
-export let stepping = false;
-
 /** Counts completed operations. Returns false if the last one must wait for the next turn. */
 export function spend(operations = 1): boolean {
-  credit -= operations;
-  return credit >= 0 || checkClock();
+  turn.credit -= operations;
+  return turn.credit >= 0 || checkClock();
 }
 
 function checkClock(): boolean {
-  if (simulated || over) {
-    credit = 0;
+  if (sched.simulated || over) {
+    turn.credit = 0;
     return false;
   }
   if (isolatesRequests) {
-    credit = OPERATIONS_PER_ISOLATED_TURN;
+    turn.credit = OPERATIONS_PER_ISOLATED_TURN;
     return false;
   }
   const nowMs = performance.now();
@@ -66,10 +63,10 @@ function checkClock(): boolean {
   if (sinceCheckMs > TURN_MS / 2) stride = stride > 1 ? stride >> 1 : 1;
   else if (sinceCheckMs < TURN_MS / 4 && stride < LARGEST_STRIDE) stride <<= 1;
   if (nowMs - startMs < TURN_MS) {
-    credit = stride;
+    turn.credit = stride;
     return true;
   }
-  credit = 0;
+  turn.credit = 0;
   over = true;
   macrotask(next);
   return false;
@@ -77,10 +74,10 @@ function checkClock(): boolean {
 
 function next(): void {
   over = false;
-  if (simulated) return;
+  if (sched.simulated) return;
   startMs = performance.now();
   checkedAtMs = startMs;
-  credit = stride;
+  turn.credit = stride;
   for (const listener of listeners) listener();
 }
 
@@ -91,22 +88,22 @@ export function onTurn(listener: () => void): void {
 
 /** Leaves the turns to a simulation, which decides who runs if it `takesSteps`. */
 export function beginSimulatedTurns(takesSteps: boolean): void {
-  simulated = true;
-  stepping = takesSteps;
-  credit = 0;
+  sched.simulated = true;
+  sched.stepping = takesSteps;
+  turn.credit = 0;
 }
 
 /** Starts a turn of so many `operations` in a simulation that keeps the real order. */
 export function nextSimulatedTurn(operations: number): void {
-  credit = operations;
+  turn.credit = operations;
   for (const listener of listeners) listener();
 }
 
 /** Returns to real turns; what was ready before the simulation resumes. */
 export function endSimulatedTurns(): void {
-  simulated = false;
-  stepping = false;
-  credit = 0;
+  sched.simulated = false;
+  sched.stepping = false;
+  turn.credit = 0;
   if (!over) macrotask(next);
   over = true;
 }

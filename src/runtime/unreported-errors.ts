@@ -10,7 +10,7 @@
 import { textOf } from "./panic.ts";
 import { failAtExit, onExit, throwUncaught } from "./platform/exit.ts";
 import { writeReport } from "./platform/output.ts";
-import { simulated } from "./turn.ts";
+import { sched } from "./sched.ts";
 
 /** A thrown value, which may be undefined. */
 export interface Failure {
@@ -32,9 +32,9 @@ export const unreportedInSimulation: Set<Failure> = new Set();
 
 /** Records that `holder`, through which the program could still get the error, has failed unnoticed. */
 export function noteFailure(holder: object, failure: Failure, { heading, isFatal }: Report): void {
-  if (simulated && isFatal) unreportedInSimulation.add(failure);
+  if (sched.simulated && isFatal) unreportedInSimulation.add(failure);
   // Anything left behind by a simulation does not concern the program around it.
-  if (simulated || typeof FinalizationRegistry !== "function") return;
+  if (sched.simulated || typeof FinalizationRegistry !== "function") return;
   if (holders === null) {
     holders = new FinalizationRegistry(reportCollected);
     onExit(reportAll);
@@ -48,7 +48,7 @@ export function noteFailure(holder: object, failure: Failure, { heading, isFatal
 
 /** Records that somebody gets the error, so that it need not be reported. */
 export function noteWait(failure: Failure): void {
-  if (simulated) unreportedInSimulation.delete(failure);
+  if (sched.simulated) unreportedInSimulation.delete(failure);
   if (unreported.delete(failure)) holders?.unregister(failure);
 }
 

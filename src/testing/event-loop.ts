@@ -11,8 +11,8 @@
 
 import type { ClockTimer } from "../runtime/clock.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
+import { sched } from "../runtime/sched.ts";
 import { heldAt, heldCount, type Wakeable } from "../runtime/scheduler.ts";
-import { stepping } from "../runtime/turn.ts";
 import { START } from "../runtime/waiter.ts";
 import type { Due, VirtualClock } from "./virtual-clock.ts";
 
@@ -102,7 +102,7 @@ export class EventLoop {
     const { delayMs } = timeout;
     if (delayMs === IMMEDIATE) {
       this.#immediates.add(timeout);
-      if (stepping) for (let i = heldCount() - 1; i >= 0; i--) this.#ahead.add(heldAt(i));
+      if (sched.stepping) for (let i = heldCount() - 1; i >= 0; i--) this.#ahead.add(heldAt(i));
       return;
     }
     this.#lists.set(delayMs, (this.#lists.get(delayMs) ?? new Set<Timeout>()).add(timeout));

@@ -19,14 +19,14 @@
 import { spawn } from "../runtime/goroutine.ts";
 import { hasLateJobs } from "../runtime/late.ts";
 import { liveCount } from "../runtime/live.ts";
-import { watch } from "../runtime/observer.ts";
-import { followOwnersForNow, setRunning } from "../runtime/owner.ts";
+import { followOwnersForNow } from "../runtime/owner.ts";
 import { PanicError } from "../runtime/panic.ts";
 import { asyncLocal } from "../runtime/platform/async-context.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { type Chooser, randomState } from "../runtime/random.ts";
 import { dump, snapshot } from "../runtime/report.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
+import { sched } from "../runtime/sched.ts";
 import { heldCount, isIdle, parkAsync, ready } from "../runtime/scheduler.ts";
 import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
 import { type Owner, VALUE, WaitQueue } from "../runtime/waiter.ts";
@@ -174,7 +174,7 @@ export class Simulation<T> {
     this.#steps.schedule = this.#direction.schedule();
     const random = randomState();
     const stops = [this.#transcript?.start(), gapFinder?.start()];
-    if (order !== "steps" && (explains || watch !== null))
+    if (order !== "steps" && (explains || sched.watch !== null))
       stops.push(followOwnersForNow(asyncLocal()));
     this.#setActive(true);
     this.#leave = () => {
@@ -258,7 +258,7 @@ export class Simulation<T> {
       else this.#drain();
     } else if (this.#direction.order === "real" && hasLateJobs()) this.#drain();
     else {
-      setRunning(null);
+      sched.running = null;
       this.#takeSteps();
     }
   };

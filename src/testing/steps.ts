@@ -9,10 +9,9 @@
  */
 
 import { Goroutine } from "../runtime/goroutine.ts";
-import { watch } from "../runtime/observer.ts";
-import { ambient, setRunning } from "../runtime/owner.ts";
 import { randomBelow, randomUnit } from "../runtime/random.ts";
 import type { Runnable } from "../runtime/runqueue.ts";
+import { sched } from "../runtime/sched.ts";
 import { heldAt, heldCount, isIdle, release } from "../runtime/scheduler.ts";
 import { nextSimulatedTurn } from "../runtime/turn.ts";
 import { START, type Waiter } from "../runtime/waiter.ts";
@@ -129,21 +128,21 @@ export class Steps {
     const w = heldAt(index);
     const platform = this.#platform;
     this.#transcript?.goroutineStep(this.count, this.#clock.now(), w, overlaps);
-    if (watch !== null) watch.stepped(ownerOf(w));
+    if (sched.watch !== null) sched.watch.stepped(ownerOf(w));
     platform.loop?.released(w);
     platform.isInGoroutine = true;
     release(index);
     platform.isInGoroutine = false;
     if (w instanceof Goroutine) return "generator";
     // Unless steps overlap, only this goroutine runs until the promise jobs are done, so all of them belong to it.
-    if (ambient === null && this.#order === "steps") setRunning(ownerOf(w));
+    if (sched.ambient === null && this.#order === "steps") sched.running = ownerOf(w);
     return w.mode === START ? "start" : "resumption";
   }
 
   #fire(index: number): Step {
     const clock = this.#clock;
     this.#transcript?.timerStep(this.count, clock.now(), "a timer", clock.dueAt(index).site);
-    if (watch !== null) watch.stepped(null);
+    if (sched.watch !== null) sched.watch.stepped(null);
     this.#followsTimer = true;
     try {
       clock.fireDue(index);
@@ -158,7 +157,7 @@ export class Steps {
     this.#followsTimer = timeout.delayMs !== IMMEDIATE;
     if (!this.#followsTimer) this.#pass(platform.useLoop().beginImmediate());
     this.#transcript?.timerStep(this.count, this.#clock.now(), timeout.name, timeout.site);
-    if (watch !== null) watch.stepped(null);
+    if (sched.watch !== null) sched.watch.stepped(null);
     platform.call(() => timeout.fire());
     return "callback";
   }

@@ -19,9 +19,9 @@
 
 import { Goroutine } from "../runtime/goroutine.ts";
 import { liveGoroutines } from "../runtime/live.ts";
-import { ambient, currentOwner, followOwners, running } from "../runtime/owner.ts";
+import { currentOwner, followOwners } from "../runtime/owner.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
-import { simulated } from "../runtime/turn.ts";
+import { sched } from "../runtime/sched.ts";
 import type { Owner, Waiter } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
 import { ThreadIdentityError } from "./errors.ts";
@@ -47,11 +47,11 @@ export function trackIfCheap(): void {
 export function track(): void {
   if (tracking) return;
   tracking = true;
-  const local = ambient ?? asyncLocal<Owner>();
+  const local = sched.ambient ?? asyncLocal<Owner>();
   if (local === undefined) return;
-  if (running instanceof Activity && running.untracked) running.enter(local);
+  if (sched.running instanceof Activity && sched.running.untracked) sched.running.enter(local);
   // While goroutines are traced, they are tracked from their start.
-  const mayBeUntracked = ambient === null ? isUntracked : isUntrackedThread;
+  const mayBeUntracked = sched.ambient === null ? isUntracked : isUntrackedThread;
   untracked = liveGoroutines().filter(mayBeUntracked);
   followOwners(local);
 }
@@ -67,7 +67,7 @@ function isUntracked(owner: Owner): boolean {
 
 /** The main goroutine of a simulation is its main thread. */
 function isRoot(owner: Owner): boolean {
-  return owner.id === 1 && simulated;
+  return owner.id === 1 && sched.simulated;
 }
 
 /**
@@ -83,7 +83,7 @@ export function caller(): Owner {
   if (unknown.length > 0) {
     throw new ThreadIdentityError(
       unknown.map((each) => each.name),
-      ambient !== null,
+      sched.ambient !== null,
     );
   }
   return mainActivity;
@@ -103,7 +103,7 @@ export function ownerOf(w: Waiter): Owner {
 }
 
 function untrackedAlive(): readonly Owner[] {
-  if (ambient === null) return liveGoroutines().filter(isUntracked);
+  if (sched.ambient === null) return liveGoroutines().filter(isUntracked);
   if (untracked.length === 0) return untracked;
   const living = new Set(liveGoroutines());
   untracked = untracked.filter((owner) => living.has(owner) && isUntracked(owner));

@@ -16,8 +16,8 @@
 
 import { startTimer } from "../../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
+import { sched } from "../../runtime/sched.ts";
 import { isIdle } from "../../runtime/scheduler.ts";
-import { simulated } from "../../runtime/turn.ts";
 import { broadcastCommit, type Raft } from "../rules/index.ts";
 import type { Proposal, Proposals } from "./proposals.ts";
 
@@ -51,7 +51,7 @@ export class Gathering<Answer> {
   begin(): void {
     if (this.#isAwaited) return;
     this.#isAwaited = true;
-    if (simulated) startTimer(SIMULATED_ROUND_MS, this.#end);
+    if (sched.simulated) startTimer(SIMULATED_ROUND_MS, this.#end);
     else if (this.#isBusy) macrotask(this.#endOnceIdle);
     else afterMicrotasks(this.#endOnceIdle);
   }

@@ -5,7 +5,7 @@
 
 import { now } from "../../runtime/clock.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
-import { simulated } from "../../runtime/turn.ts";
+import { sched } from "../../runtime/sched.ts";
 
 const maxTurnMs = 5;
 
@@ -14,7 +14,7 @@ export class WorkTurn {
 
   /** True once it is time to await `next`. */
   get isOver(): boolean {
-    return !simulated && now() - this.#beganMs >= maxTurnMs;
+    return !sched.simulated && now() - this.#beganMs >= maxTurnMs;
   }
 
   async next(): Promise<void> {
