@@ -1,5 +1,6 @@
 /** The rows of `bench:against`: our programs of the channel suite, and uses that have no counterpart there. */
 
+import { setImmediate } from "node:timers/promises";
 import {
   background,
   chan,
@@ -8,6 +9,7 @@ import {
   sleep,
   WaitGroup,
   withCancel,
+  withTimeout,
   withValue,
 } from "goroutine-kit";
 import type { Program } from "../harness/program.ts";
@@ -76,6 +78,20 @@ const contexts: Program = async (size) => {
   return sum;
 };
 
+/** As a server makes them: a deadline for each request, below a context that can end. */
+const deadlines: Program = async (size) => {
+  const [server, stop] = withCancel(background());
+  let sum = 0;
+  for (let i = 0; i < size; i++) {
+    const [ctx, cancel] = withTimeout(withValue(server, "request", i), 60_000);
+    sum += ctx.value("request") as number;
+    cancel();
+  }
+  stop();
+  await setImmediate(); // the targets of WeakRefs stay alive until then
+  return sum;
+};
+
 /** A typical test: three workers with a channel, a lock and timers. */
 async function smallTest(): Promise<number> {
   const [jobs, mutex, workers] = [chan<number>(), new Mutex(), new WaitGroup()];
@@ -110,6 +126,7 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...rowsOf("await", awaits),
   ...rowsOf("generator", generators),
   ["context", summing(contexts)],
+  ["context-deadline", summing(deadlines, 100)],
   ["map", summing(async () => sumOf((await pipeline()).map(numbers, same, { limit: 8 })))],
   [
     "p-map",

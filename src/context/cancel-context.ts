@@ -194,7 +194,9 @@ export class CancelContext extends DerivedContext {
       return;
     }
     this.#ref ??= new ChildRef(this);
-    this.#cancelParents.push(parent);
+    // Not `push`, which would reserve room for 17.
+    const others = this.#cancelParents;
+    this.#cancelParents = others.length === 0 ? [parent] : [...others, parent];
     parent.children ??= new Children();
     parent.children.add(this.#ref);
   }
@@ -250,6 +252,12 @@ export class CancelContext extends DerivedContext {
 
   /** Ends this context and all below it with `err`, which is also the cause if none is given. */
   cancel(err: Error, cause?: unknown): void {
+    if (this.#err !== undefined) return;
+    if (this.#children === null) {
+      this.end(err, cause ?? err);
+      this.announce();
+      return;
+    }
     const ended: CancelContext[] = [];
     const open: CancelContext[] = [this];
     for (let ctx = open.pop(); ctx !== undefined; ctx = open.pop()) {
@@ -268,17 +276,18 @@ export class CancelContext extends DerivedContext {
     this.#cause = cause;
     this.#children = null;
     const { ref } = this;
-    for (const parent of this.#cancelParents) {
-      if (ref === null) continue;
-      parent.children?.remove(ref);
-      if (ref.isStrong) parent.release();
+    if (ref !== null) {
+      for (const parent of this.#cancelParents) {
+        parent.children?.remove(ref);
+        if (ref.isStrong) parent.release();
+      }
+      this.#cancelParents = [];
+      this.#ref = null;
     }
-    this.#cancelParents = [];
-    this.#ref = null;
     this.#done?.close();
-    const steps = this.#atEnd ?? [];
+    const steps = this.#atEnd;
     this.#atEnd = null;
-    for (const step of steps) step();
+    if (steps !== null) for (const step of steps) step();
   }
 
   /** The second half of `cancel` for one context: calls the listeners of its signals. */
