@@ -69,10 +69,11 @@ class RealTimer implements ClockTimer {
   readonly #fire: () => void;
   #handle: ReturnType<typeof setTimeout>;
 
-  constructor(dueMs: number, fire: () => void) {
-    this.#dueMs = dueMs;
+  constructor(delayMs: number, fire: () => void) {
+    const nowMs = monotonicMs();
+    this.#dueMs = nowMs + delayMs;
     this.#fire = fire;
-    this.#handle = this.#arm();
+    this.#handle = this.#arm(nowMs, delayMs);
   }
 
   stop(): boolean {
@@ -96,10 +97,12 @@ class RealTimer implements ClockTimer {
     if (this.pending) this.#handle = this.#arm();
   }
 
-  #arm(): ReturnType<typeof setTimeout> {
-    const remainingMs = Math.max(0, this.#dueMs - monotonicMs());
+  #arm(
+    nowMs: number = monotonicMs(),
+    remainingMs: number = Math.max(0, this.#dueMs - nowMs),
+  ): ReturnType<typeof setTimeout> {
     const delayMs = Math.min(remainingMs, LONGEST_TIMEOUT_MS);
-    const untilMs = monotonicMs() + delayMs;
+    const untilMs = nowMs + delayMs;
     return setTimeout(() => this.#elapsed(untilMs), Math.ceil(delayMs));
   }
 
@@ -122,7 +125,7 @@ class RealTimer implements ClockTimer {
 const realClock: Clock = {
   now: monotonicMs,
   wall: wallMs,
-  start: (delayMs, fire) => new RealTimer(monotonicMs() + Math.max(0, delayMs), fire),
+  start: (delayMs, fire) => new RealTimer(Math.max(0, delayMs), fire),
 };
 
 let clock: Clock = realClock;
@@ -183,12 +186,18 @@ class NeverTimer implements ClockTimer {
 /** The time in whole seconds, at most a second old, or -1 while nothing updates it. */
 export let second = -1;
 let asked = false;
+/**
+ * The first waits of a program all read the clock. V8 leaves out a call that it has not seen while it warms up, and would
+ * discard the compiled code of every goroutine when `second` first expires.
+ */
+let uncachedReads = 64;
 let stopTicking: (() => void) | null = null;
 
 /** Returns the time in whole seconds and keeps `second` up to date for as long as it is read. */
 export function coarseSecond(): number {
-  // In that case no timer outlives its request.
-  if (isolatesRequests) return Math.floor(clock.now() / 1000);
+  if (uncachedReads > 0) uncachedReads--;
+  // Where requests are isolated, no timer outlives its request.
+  if (uncachedReads > 0 || isolatesRequests) return Math.floor(clock.now() / 1000);
   asked = true;
   if (stopTicking === null) stopTicking = everySecond(tick);
   if (second < 0) second = Math.floor(clock.now() / 1000);
