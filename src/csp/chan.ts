@@ -16,6 +16,7 @@ import { type ChannelIterator, iterateUntil } from "../runtime/channel-iterator.
 import { MAKER, type Maker, nameForCopies, thisCopy } from "../runtime/copies.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { Pace } from "../runtime/late.ts";
+import * as observers from "../runtime/observer.ts";
 import type { Parked } from "../runtime/operation.ts";
 import * as operations from "../runtime/operation.ts";
 import * as state from "../runtime/sched.ts";
@@ -29,6 +30,7 @@ import { CapacityError, CloseOfClosedError, MAX_CAPACITY, SendOnClosedError } fr
 import { ChanIterator } from "./range.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { observed } = observers;
 const { sched } = state;
 const { performed, performer, resultOf } = operations;
 const { completed, completedWith, fail, park, parkAsync, READY, ready } = scheduler;
@@ -123,7 +125,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
    * must be open.
    */
   offer(value: T): boolean {
-    if (this.recvq.first !== null && this.#sendDirect(value)) return true;
+    if (this.recvq.first !== null && this.#sendDirect(value) === true) return true;
     if (this.#count >= this.cap) return false;
     this.#sendToBuffer(value);
     return true;
@@ -139,7 +141,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   #sendDirect(value: T): boolean {
     const receiver = this.recvq.shift();
     if (receiver === null) return false;
-    sched.watch?.passed(this, "caller", receiver, value);
+    observed.watch?.passed(this, "caller", receiver, value);
     receiver.value = value;
     receiver.ok = true;
     if (this.#receiverPace === null) ready(receiver);
@@ -151,21 +153,21 @@ export class Channel<T> implements Chan<T>, WaitedOn {
     const sender = this.sendq.shift();
     if (sender === null) return EMPTY;
     const value = sender.value as T;
-    sched.watch?.passed(this, sender, "caller", value);
+    observed.watch?.passed(this, sender, "caller", value);
     sender.value = undefined;
     ready(sender);
     return value;
   }
 
   #sendToBuffer(value: T): void {
-    sched.watch?.passed(this, "caller", "buffer", value);
+    observed.watch?.passed(this, "caller", "buffer", value);
     this.#put(value);
     this.#receiverPace?.runAhead(this.#count === this.cap >>> 1);
   }
 
   #recvFromBuffer(): T {
     const value = this.#take();
-    sched.watch?.passed(this, "buffer", "caller", value);
+    observed.watch?.passed(this, "buffer", "caller", value);
     if (this.sendq.first !== null) this.#refill();
     else this.#senderPace?.runAhead(this.#count === this.cap >>> 1);
     return value;
@@ -175,7 +177,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   #refill(): void {
     const sender = this.sendq.shift();
     if (sender === null) return;
-    sched.watch?.passed(this, sender, "buffer", sender.value);
+    observed.watch?.passed(this, sender, "buffer", sender.value);
     this.#put(sender.value as T);
     sender.value = undefined;
     if (this.#senderPace === null) ready(sender);
@@ -248,7 +250,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   /** Sends `value` for `g`. Returns false if `g` has parked. */
   sendFor(g: Goroutine, value: T): boolean {
     if (this.#closed === true) throw new SendOnClosedError();
-    if (this.offer(value)) return true;
+    if (this.offer(value) === true) return true;
     g.value = value;
     park(g, this.sendq);
     return false;
@@ -258,20 +260,31 @@ export class Channel<T> implements Chan<T>, WaitedOn {
 
   send(value: T, cancel?: Cancel): Promise<void> {
     if (this.#closed === true) return Promise.reject(new SendOnClosedError());
-    const refused = cancel === undefined ? undefined : rejected(cancel);
+    if (cancel !== undefined) return this.#sendUnless(cancel, value);
+    if (this.offer(value) === false) return parkAsync(this.sendq, VALUE, value);
+    return this.handsOver ? READY : completed();
+  }
+
+  #sendUnless(cancel: Cancel, value: T): Promise<void> {
+    const refused = rejected(cancel);
     if (refused !== undefined) return refused;
-    if (this.offer(value)) return this.handsOver ? READY : completed();
-    if (cancel === undefined) return parkAsync(this.sendq, VALUE, value);
-    return parkCancellable(this.sendq, VALUE, value, cancel);
+    if (this.offer(value) === false) return parkCancellable(this.sendq, VALUE, value, cancel);
+    return this.handsOver ? READY : completed();
   }
 
   recv(cancel?: Cancel): Promise<T | undefined> {
-    const refused = cancel === undefined ? undefined : rejected(cancel);
+    if (cancel !== undefined) return this.#recvUnless(cancel);
+    const polled = this.poll();
+    if (polled === EMPTY) return parkAsync(this.recvq, VALUE);
+    return completedWith(polled === DRAINED ? undefined : polled);
+  }
+
+  #recvUnless(cancel: Cancel): Promise<T | undefined> {
+    const refused = rejected(cancel);
     if (refused !== undefined) return refused;
     const polled = this.poll();
-    if (polled !== EMPTY) return completedWith(polled === DRAINED ? undefined : polled);
-    if (cancel === undefined) return parkAsync(this.recvq, VALUE);
-    return parkCancellable(this.recvq, VALUE, undefined, cancel);
+    if (polled === EMPTY) return parkCancellable(this.recvq, VALUE, undefined, cancel);
+    return completedWith(polled === DRAINED ? undefined : polled);
   }
 
   recvOk(cancel?: Cancel): Promise<Received<T>> {

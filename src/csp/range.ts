@@ -1,9 +1,12 @@
 /** `for await` over a channel, Go's `range`. */
 
 import type { ChannelIterator } from "../runtime/channel-iterator.ts";
-import { completedWith, parkAsync, ready } from "../runtime/scheduler.ts";
+import * as scheduler from "../runtime/scheduler.ts";
 import { ITERATION, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import type { Received } from "./directions.ts";
+
+// Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { completedWith, parkAsync, ready } = scheduler;
 
 /** The part of a channel that its iterator uses. */
 interface Receivable<T> {

@@ -10,9 +10,8 @@
 
 import { collections } from "./aging.ts";
 import { leaks } from "./diagnostics.ts";
-import { type GoroutineLeak } from "./observer.ts";
+import { type GoroutineLeak, observed } from "./observer.ts";
 import type { Live } from "./owner.ts";
-import { sched } from "./sched.ts";
 
 /** The id of every Kind. */
 export const AGED = -1;
@@ -114,7 +113,7 @@ export class Aged {
       kind.collected += count;
       if (count > 0) {
         const leak: GoroutineLeak = { count, name, reason, started };
-        sched.watch?.leaked(leak);
+        observed.watch?.leaked(leak);
         if (leaks.hasSubscribers) leaks.publish(leak);
       } else if (kind.alive === 0 && kind.collected === 0) this.#kinds.delete(key);
     }

@@ -13,11 +13,10 @@
 import { AGED, Aged } from "./aged.ts";
 import { afterCollection, BATCH, countCollections, HELD, mayAge } from "./aging.ts";
 import { ends, identityOf, starts } from "./diagnostics.ts";
-import { type GoroutineLeak } from "./observer.ts";
+import { type GoroutineLeak, observed } from "./observer.ts";
 import type { Live } from "./owner.ts";
 import { startStack } from "./panic.ts";
 import { type GoroutineFunction, runQueueLength } from "./runqueue.ts";
-import { sched } from "./sched.ts";
 import { type Owner, recentQueues } from "./waiter.ts";
 
 // The head of the list; its `older` is the newest record. It keeps the `newer` of every listed record
@@ -56,7 +55,7 @@ export function enlist(g: Live): void {
   if (older !== null) older.newer = g;
   list.older = g;
   if (++count >= ageAt) age();
-  if (sched.watch !== null) sched.watch.started(g);
+  if (observed.watch !== null) observed.watch.started(g);
   if (starts.hasSubscribers) starts.publish({ goroutine: identityOf(g) });
 }
 
@@ -94,7 +93,7 @@ export function delist(g: Live): boolean {
 }
 
 function publishEnd(g: Live): void {
-  if (sched.watch !== null) sched.watch.ended(g);
+  if (observed.watch !== null) observed.watch.ended(g);
   if (ends.hasSubscribers) ends.publish({ goroutine: identityOf(g) });
 }
 

@@ -9,7 +9,6 @@
 
 import { currentOwner } from "./owner.ts";
 import { throwUncaught } from "./platform/exit.ts";
-import { sched } from "./sched.ts";
 import type { Owner, WaitedOn, Waiter } from "./waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "./waiter.ts";
 
@@ -135,7 +134,7 @@ function ownerOf(party: Party): Owner | "buffer" | null {
 }
 
 /** Forwards the runtime's events to all observers. */
-export class Watch {
+class Watch {
   readonly #waits = new WeakMap<Waiter, Wait>();
 
   started(g: Owner): void {
@@ -178,13 +177,16 @@ export class Watch {
   }
 }
 
+/** `watch` forwards events to the observers; null if there are none. A field, for the reason given in sched.ts. */
+export const observed: { watch: Watch | null } = { watch: null };
+
 /** Registers an observer of this thread's goroutines. Returns a function that removes it. */
 export function observe(observer: Observer): () => void {
   const added = { observer };
   observers = [...observers, added];
-  sched.watch ??= new Watch();
+  observed.watch ??= new Watch();
   return () => {
     observers = observers.filter((other) => other !== added);
-    if (observers.length === 0) sched.watch = null;
+    if (observers.length === 0) observed.watch = null;
   };
 }

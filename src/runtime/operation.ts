@@ -22,12 +22,13 @@ import { MAKER, type Maker, sharedByCopies, thisCopy } from "./copies.ts";
 import type { Goroutine } from "./goroutine.ts";
 import * as state from "./sched.ts";
 import { hold } from "./scheduler.ts";
-import { spend } from "./turn.ts";
+import * as turns from "./turn.ts";
 import type { Owner } from "./waiter.ts";
 import * as waiters from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const { sched } = state;
+const { spend } = turns;
 const { GOROUTINE } = waiters;
 
 declare const parked: unique symbol;

@@ -7,8 +7,8 @@
  */
 
 import { identityOf, panics } from "./diagnostics.ts";
+import { observed } from "./observer.ts";
 import { throwUncaught } from "./platform/exit.ts";
-import { sched } from "./sched.ts";
 import type { Owner } from "./waiter.ts";
 
 /** An error escaped a goroutine; `cause` is that error. */
@@ -54,7 +54,7 @@ export const GOEXIT: unique symbol = Symbol("Goexit");
 export function panic(owner: Owner, cause: unknown): void {
   if (cause === GOEXIT) return;
   onPanic(owner, cause); // first, so that the error of an observer does not hide it
-  if (sched.watch !== null) sched.watch.panicked(owner, cause);
+  if (observed.watch !== null) observed.watch.panicked(owner, cause);
   if (panics.hasSubscribers) panics.publish({ goroutine: identityOf(owner), error: cause });
 }
 

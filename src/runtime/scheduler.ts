@@ -13,13 +13,15 @@
  */
 
 import { coarseSecond, second } from "./clock.ts";
-import { currentOwner } from "./owner.ts";
+import * as observers from "./observer.ts";
+import * as owners from "./owner.ts";
 import { isolatesRequests } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
 import type { Runnable } from "./runqueue.ts";
 import * as runQueue from "./runqueue.ts";
 import * as state from "./sched.ts";
-import { beginSimulatedTurns, endSimulatedTurns, onTurn, spend } from "./turn.ts";
+import * as turns from "./turn.ts";
+import { beginSimulatedTurns, endSimulatedTurns, onTurn } from "./turn.ts";
 import * as waiters from "./waiter.ts";
 import {
   failureOf,
@@ -32,7 +34,10 @@ import {
 } from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
+const { observed } = observers;
 const { sched } = state;
+const { currentOwner } = owners;
+const { spend } = turns;
 const { enqueue, promiseResolved, runOne, runQueueLength, swapRunQueue } = runQueue;
 const { CALL, START, VALUE, Waiter: LocalWaiter } = waiters;
 
@@ -97,11 +102,11 @@ onTurn(() => {
 export function park(w: Waiter, queue: WaitQueue): void {
   w.since = second >= 0 ? second : coarseSecond();
   queue.push(w);
-  if (sched.watch !== null) reportParked(w, queue);
+  if (observed.watch !== null) reportParked(w, queue);
 }
 
 function reportParked(w: Waiter, queue: WaitQueue): void {
-  if (!w.isCase) sched.watch?.parked(w, queue.reason, [queue.on]);
+  if (!w.isCase) observed.watch?.parked(w, queue.reason, [queue.on]);
 }
 
 /** Parks an async function at the end of `queue`, with `value` to hand over, if any. */
@@ -129,7 +134,7 @@ export function asyncWaiter<T>(mode: WakeMode): { waiter: Waiter; promise: Promi
 
 /** Resumes `w` with the `value` and `ok` already written into it. This is the only way to wake a waiter. */
 export function ready(w: Waiter): void {
-  sched.watch?.readied(w);
+  observed.watch?.readied(w);
   const { mode } = w;
   if (mode >= CALL) (w.resume as Resume)(w);
   else if (mode > START) readyPromise(w);
@@ -138,7 +143,12 @@ export function ready(w: Waiter): void {
 }
 
 function readyPromise(w: Waiter): void {
-  if (spend(1) || (isolatesRequests && !sched.simulated)) settle(w);
+  if (spend(1) === true) settle(w);
+  else settleAfterTurn(w);
+}
+
+function settleAfterTurn(w: Waiter): void {
+  if (isolatesRequests && !sched.simulated) settle(w);
   else held.push(w);
 }
 

@@ -10,14 +10,14 @@
  * - A select that has ended references nothing and returns to the pool; nobody else refers to it.
  */
 
+import * as observers from "./observer.ts";
 import { randomBelow } from "./random.ts";
-import * as state from "./sched.ts";
 import * as scheduler from "./scheduler.ts";
 import * as waiters from "./waiter.ts";
 import { CLAIM, type Owner, Waiter } from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { sched } = state;
+const { observed } = observers;
 const { CALL, CALL_FAILURE } = waiters;
 const { fail, ready } = scheduler;
 
@@ -97,11 +97,11 @@ export class SelectWait {
 
   /** Tells observers that the select is waiting, once all cases have been added and none has fired. */
   parked(): void {
-    if (sched.watch === null) return;
+    if (observed.watch === null) return;
     const cases = this.#waiters.slice(0, this.#count).map(({ key, queue }) => ({
       describe: () => (queue === null ? key : `${key}: ${queue.on.describe()}`),
     }));
-    sched.watch.parked(this.owner, "select", cases);
+    observed.watch.parked(this.owner, "select", cases);
   }
 
   /** Starts to wait on other threads as well. From now on, the waiters on this thread must be claimed. */

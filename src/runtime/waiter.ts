@@ -14,12 +14,9 @@
  */
 
 import { afterCollection, BATCH, countCollections, HELD, mayAge } from "./aging.ts";
+import type { Owner } from "./sched.ts";
 
-/** A goroutine, or a thread of `goroutine-kit/threading`. */
-export interface Owner {
-  readonly id: number;
-  readonly name: string;
-}
+export type { Owner };
 
 /** Resumes a generator goroutine, which is its own waiter, with `value`. */
 export const GOROUTINE = 0;
@@ -83,12 +80,13 @@ export class Waiter {
   /** Depending on `mode`: the promise's resolve function, the function to call, or the generator. */
   resume: unknown;
   /** When it parked, in seconds of the coarse clock. */
-  since = 0;
+  since: number;
   readonly #owner: Owner | null;
 
   constructor(mode: WakeMode, resume: unknown, owner: Owner | null = null) {
     this.mode = mode;
     this.resume = resume;
+    this.since = 0;
     this.#owner = owner;
   }
 
@@ -148,7 +146,7 @@ export class WaitQueue {
   }
 
   push(w: Waiter): void {
-    if (this.#listedIn !== occupied) this.#list();
+    if (this.#listedIn !== occupied) this.#listedIn = list(this);
     const last = this.last;
     w.queue = this;
     if (last === null) this.first = w;
@@ -164,27 +162,10 @@ export class WaitQueue {
    * other threads may have ended the waits.
    */
   shift(): Waiter | null {
-    const w = this.#unlinkFirst();
-    return w !== null && w.mode === LOCAL_CLAIM ? this.#claimFrom(w) : w;
-  }
-
-  #unlinkFirst(): Waiter | null {
     const w = this.first;
     if (w === null) return null;
-    const next = w.later;
-    this.first = next;
-    if (next === null) this.last = null;
-    else {
-      next.earlier = null;
-      w.later = null;
-    }
-    w.queue = null;
-    return w;
-  }
-
-  #claimFrom(first: Waiter): Waiter | null {
-    let w: Waiter | null = first;
-    while (w !== null && w.mode === CLAIM && !w.claim()) w = this.#unlinkFirst();
+    if (w.later !== null || w.mode === LOCAL_CLAIM) return shiftFrom(this, w);
+    this.first = this.last = w.queue = null;
     return w;
   }
 
@@ -206,16 +187,26 @@ export class WaitQueue {
     w.queue = null;
   }
 
-  #list(): void {
-    if (occupied.length >= sweepAt) sweep();
-    if (occupied.push(this) === 1) countCollections();
-    this.#listedIn = occupied;
-  }
-
   /** Called only by `sweep`. */
   unlist(): void {
     this.#listedIn = null;
   }
+}
+
+/** Adds `queue` to the occupied ones, and returns them. */
+function list(queue: WaitQueue): WaitQueue[] {
+  if (occupied.length >= sweepAt) sweep();
+  if (occupied.push(queue) === 1) countCollections();
+  return occupied;
+}
+
+/** `shift` for a queue with several waiters, or with one that must be claimed. */
+function shiftFrom(queue: WaitQueue, first: Waiter): Waiter | null {
+  for (let w: Waiter | null = first; w !== null; w = queue.first) {
+    queue.remove(w);
+    if (w.mode !== LOCAL_CLAIM || w.claim()) return w;
+  }
+  return null;
 }
 
 // A sweep takes time proportional to the length of the list and at least doubles the number of additions

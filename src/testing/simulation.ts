@@ -19,6 +19,7 @@
 import { spawn } from "../runtime/goroutine.ts";
 import { hasLateJobs } from "../runtime/late.ts";
 import { liveCount } from "../runtime/live.ts";
+import { observed } from "../runtime/observer.ts";
 import { followOwnersForNow } from "../runtime/owner.ts";
 import { PanicError } from "../runtime/panic.ts";
 import { asyncLocal } from "../runtime/platform/async-context.ts";
@@ -174,7 +175,7 @@ export class Simulation<T> {
     this.#steps.schedule = this.#direction.schedule();
     const random = randomState();
     const stops = [this.#transcript?.start(), gapFinder?.start()];
-    if (order !== "steps" && (explains || sched.watch !== null))
+    if (order !== "steps" && (explains || observed.watch !== null))
       stops.push(followOwnersForNow(asyncLocal()));
     this.#setActive(true);
     this.#leave = () => {

@@ -9,6 +9,7 @@
  */
 
 import { Goroutine } from "../runtime/goroutine.ts";
+import { observed } from "../runtime/observer.ts";
 import { randomBelow, randomUnit } from "../runtime/random.ts";
 import type { Runnable } from "../runtime/runqueue.ts";
 import { sched } from "../runtime/sched.ts";
@@ -128,7 +129,7 @@ export class Steps {
     const w = heldAt(index);
     const platform = this.#platform;
     this.#transcript?.goroutineStep(this.count, this.#clock.now(), w, overlaps);
-    if (sched.watch !== null) sched.watch.stepped(ownerOf(w));
+    if (observed.watch !== null) observed.watch.stepped(ownerOf(w));
     platform.loop?.released(w);
     platform.isInGoroutine = true;
     release(index);
@@ -142,7 +143,7 @@ export class Steps {
   #fire(index: number): Step {
     const clock = this.#clock;
     this.#transcript?.timerStep(this.count, clock.now(), "a timer", clock.dueAt(index).site);
-    if (sched.watch !== null) sched.watch.stepped(null);
+    if (observed.watch !== null) observed.watch.stepped(null);
     this.#followsTimer = true;
     try {
       clock.fireDue(index);
@@ -157,7 +158,7 @@ export class Steps {
     this.#followsTimer = timeout.delayMs !== IMMEDIATE;
     if (!this.#followsTimer) this.#pass(platform.useLoop().beginImmediate());
     this.#transcript?.timerStep(this.count, this.#clock.now(), timeout.name, timeout.site);
-    if (sched.watch !== null) sched.watch.stepped(null);
+    if (observed.watch !== null) observed.watch.stepped(null);
     platform.call(() => timeout.fire());
     return "callback";
   }
