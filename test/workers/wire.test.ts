@@ -139,6 +139,19 @@ describe("a value beyond plain data", () => {
       "a getter, as its value",
       () => Object.defineProperty({}, "a", { get: () => 1, enumerable: true }),
     ],
+    [
+      "an object whose getter deletes a later property",
+      () => ({
+        get a() {
+          return Reflect.deleteProperty(this, "b");
+        },
+        b: 1,
+      }),
+    ],
+    [
+      "keys that differ only in the middle",
+      () => ({ a1zz: 1, a2zz: 2, inner: { a2zz: 3, a1zz: 4 } }),
+    ],
   ])("arrives as structured clone would copy it: %s", (_name, make) => {
     expect(roundTrip(makeChannel(), make())).toStrictEqual(structuredClone(make()));
   });
@@ -176,6 +189,24 @@ describe("a value beyond plain data", () => {
     received.resize(8);
     expect(received.byteLength).toBe(8);
   });
+});
+
+it("values of each size up to 300 bytes leave their neighbours in memory intact", () => {
+  const channel = SharedChannel.make<unknown>(new Agent(makeHeap(1 << 22)), 600);
+  const values = Array.from({ length: 600 }, (_, i) => ({ a: `${i % 7}`.repeat(i >> 1) }));
+  for (const value of values) channel.trySend(value);
+  expect(values.map(() => channel.tryRecv())).toEqual(values);
+});
+
+it("an enumerable property of Object.prototype is not sent", () => {
+  const channel = SharedChannel.make<object>(new Agent(makeHeap(1 << 20)), 1);
+  Reflect.set(Object.prototype, "inherited", 1);
+  try {
+    channel.trySend({ own: 2 });
+  } finally {
+    Reflect.deleteProperty(Object.prototype, "inherited");
+  }
+  expect(channel.tryRecv()).toStrictEqual({ own: 2 });
 });
 
 it("a getter can send another value while its object is being sent", () => {

@@ -61,13 +61,13 @@ export class GraphPacker extends Writer {
 
   #object(value: object): void {
     const visited = this.#visited.get(value);
-    if (visited !== undefined) return this.#tagged(TAG.visited, visited);
+    if (visited !== undefined) return this.tagged(TAG.visited, visited);
     this.#visited.set(value, this.#visited.size);
     if (this.#attachments.given.includes(value)) return this.#platform(value);
     if (Array.isArray(value)) return this.#array(value);
     if (Object.getPrototypeOf(value) === Object.prototype) return this.#properties(value);
     const shared = this.#attachments.share(value);
-    if (shared >= 0) this.#tagged(TAG.shared, shared);
+    if (shared >= 0) this.tagged(TAG.shared, shared);
     else if (!this.#builtIn(value)) this.#instance(value);
   }
 
@@ -93,24 +93,19 @@ export class GraphPacker extends Writer {
     else this.#properties(value);
   }
 
-  #tagged(tag: number, varint: number): void {
-    this.byte(tag);
-    this.varint(varint);
-  }
-
   #platform(value: object): void {
-    this.#tagged(TAG.platform, this.#attachments.platform.push(value) - 1);
+    this.tagged(TAG.platform, this.#attachments.platform.push(value) - 1);
   }
 
   #array(value: readonly unknown[]): void {
     const keys = Object.keys(value);
     const isDense = keys.length === value.length && (keys.length === 0 || isIndexed(keys));
     if (!isDense) {
-      this.#tagged(TAG.sparse, value.length);
+      this.tagged(TAG.sparse, value.length);
       this.#entries(value, keys);
       return;
     }
-    this.#tagged(TAG.array, value.length);
+    this.tagged(TAG.array, value.length);
     for (const inner of value) this.#value(inner);
   }
 
@@ -141,7 +136,7 @@ export class GraphPacker extends Writer {
   // Like structured clone, lists the entries first: reading them may change the map or set.
   #map(value: ReadonlyMap<unknown, unknown>): void {
     const entries = [...value];
-    this.#tagged(TAG.map, entries.length);
+    this.tagged(TAG.map, entries.length);
     for (const [key, inner] of entries) {
       this.#value(key);
       this.#value(inner);
@@ -150,14 +145,14 @@ export class GraphPacker extends Writer {
 
   #set(value: ReadonlySet<unknown>): void {
     const values = [...value];
-    this.#tagged(TAG.set, values.length);
+    this.tagged(TAG.set, values.length);
     for (const inner of values) this.#value(inner);
   }
 
   #error(value: Error): void {
     const describesCauses = this.#describesCauses;
     const parts = partsOf(value, describesCauses);
-    this.#tagged(TAG.error, kindOf(value));
+    this.tagged(TAG.error, kindOf(value));
     this.string(String(value.name));
     this.string(String(value.message));
     this.varint(parts.length);
@@ -180,7 +175,7 @@ export class GraphPacker extends Writer {
 
   #buffer(value: ArrayBuffer): void {
     const { resizable, maxByteLength } = value as { resizable?: boolean; maxByteLength?: number };
-    if (resizable === true) this.#tagged(TAG.resizable, maxByteLength as number);
+    if (resizable === true) this.tagged(TAG.resizable, maxByteLength as number);
     else this.byte(TAG.buffer);
     this.raw(new Uint8Array(value));
   }
@@ -201,7 +196,7 @@ export class GraphPacker extends Writer {
 
   #view(value: ArrayBufferView): void {
     const name = (value as { [Symbol.toStringTag]?: string })[Symbol.toStringTag] ?? "";
-    this.#tagged(TAG.view, VIEWS.indexOf(name));
+    this.tagged(TAG.view, VIEWS.indexOf(name));
     this.varint(value.byteOffset);
     this.varint("length" in value ? (value.length as number) : value.byteLength);
     this.#value(value.buffer);

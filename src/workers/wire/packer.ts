@@ -11,8 +11,11 @@
 
 import type { Attachments } from "./attachments.ts";
 import { isNodeBuffer } from "./node-buffer.ts";
-import { TAG } from "./tags.ts";
+import * as tags from "./tags.ts";
 import { Writer } from "./writer.ts";
+
+// A local constant for speed; see "Hot paths" in docs/how-it-works.md.
+const { TAG } = tags;
 
 /** Returned if a value is not plain data. */
 export const NOT_PLAIN: number = -1;
@@ -57,9 +60,8 @@ export class Packer extends Writer {
   }
 
   #value(value: unknown): void {
-    if (this.scalar(value)) return;
-    if (typeof value !== "object") throw notPlain;
-    this.#object(value as object);
+    if (typeof value === "object" && value !== null) this.#object(value);
+    else if (this.scalar(value) === false) throw notPlain;
   }
 
   #object(value: object): void {
@@ -79,8 +81,7 @@ export class Packer extends Writer {
   #array(value: readonly unknown[]): void {
     const keys = Object.keys(value).length;
     if (Object.getPrototypeOf(value) !== Array.prototype || keys !== value.length) throw notPlain;
-    this.byte(TAG.array);
-    this.varint(value.length);
+    this.tagged(TAG.array, value.length);
     for (let i = 0; i < value.length; i++) {
       if (!(i in value)) throw notPlain;
       this.#value(value[i]);
@@ -89,14 +90,16 @@ export class Packer extends Writer {
 
   #plain(value: Record<string, unknown>): void {
     const keys = Object.keys(value);
-    this.byte(TAG.object);
-    this.varint(keys.length);
-    for (const key of keys) {
-      // The receiver assigns keys, and assigning this one would set the prototype.
-      if (key === "__proto__") throw notPlain;
+    this.tagged(TAG.object, keys.length);
+    let written = 0;
+    // Only within `for in` does V8 read a property without looking up its key.
+    for (const key in value) {
+      // The receiver assigns keys, and assigning `__proto__` would set the prototype.
+      if (key !== keys[written++] || key === "__proto__") throw notPlain;
       this.string(key);
       this.#value(value[key]);
     }
+    if (written !== keys.length) throw notPlain; // a getter has deleted a property
   }
 
   #byteArray(value: Uint8Array, tag: number): void {

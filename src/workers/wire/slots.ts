@@ -20,7 +20,7 @@ import { isBytes, NOT_PLAIN, Packer } from "./packer.ts";
 import { INTEGER, putNumber, putScalar, takeScalar } from "./scalars.ts";
 import { transferOf } from "./transfer.ts";
 import { unpack } from "./unpacker.ts";
-import type { Writer } from "./writer.ts";
+import type { Memory, Writer } from "./writer.ts";
 
 // The types of slots that own memory. Other types are in scalars.ts.
 /** A block of packed bytes. The next two words are its address and the number of bytes. */
@@ -46,7 +46,7 @@ const FROM = 1;
 const TRANSFER = 2;
 const ADDRESSES = 3;
 
-type Packed = Pick<Writer, "size" | "copyTo">;
+type Packed = Pick<Writer, "size" | "copyToBlock">;
 
 /** A copy of packed bytes, so that their writer can be reused. */
 class KeptBytes implements Packed {
@@ -61,8 +61,8 @@ class KeptBytes implements Packed {
     return this.#bytes.length;
   }
 
-  copyTo(target: Uint8Array, to: number): void {
-    target.set(this.#bytes, to);
+  copyToBlock({ bytes }: Memory, at: number): void {
+    bytes.set(this.#bytes, at * 4);
   }
 }
 
@@ -277,7 +277,7 @@ export class Slots {
     slots[at + 1] = block;
     slots[at + 2] = packed.size;
     if (attachments.isEmpty) {
-      packed.copyTo(this.#heap.bytes, block * 4);
+      packed.copyToBlock(this.#heap, block);
       slots[at] = PACKED;
       return;
     }
@@ -294,7 +294,7 @@ export class Slots {
     words[block + FROM] = owner;
     words[block + TRANSFER] = transfer;
     words.set(addresses, block + ADDRESSES);
-    packed.copyTo(this.#heap.bytes, (block + ADDRESSES + wordsOfAddresses(addresses.length)) * 4);
+    packed.copyToBlock(this.#heap, block + ADDRESSES + wordsOfAddresses(addresses.length));
     slots[at] = WITH_ATTACHMENTS;
     slots[at + 3] = transfer;
     attachments.clear();

@@ -35,15 +35,21 @@ const SHORT = 16;
 const codesByLength: number[][] = Array.from({ length: SHORT + 1 }, (_, length) =>
   Array.from({ length }, () => 0),
 );
-/** Recent property keys, by a hash. Using a new string as a key costs more than reading the rest of the property. */
+/**
+ * Recent property keys, by a hash of three of their characters. Using a new string as a key costs more than reading the
+ * rest of the property.
+ */
 const recentKeys: string[] = Array.from({ length: 1024 }, () => "");
 const LONGEST_RECENT_KEY = 32;
 
 const none: readonly object[] = [];
 
-let bytes: Uint8Array = doubleBytes;
-let next = 0;
-let end = 0;
+// V8 knows the types of fields, but not those of a module's variables.
+const input: { bytes: Uint8Array; next: number; end: number } = {
+  bytes: doubleBytes,
+  next: 0,
+  end: 0,
+};
 // The attachments of the value.
 let shared: readonly object[] = none;
 let platform: readonly object[] = none;
@@ -61,27 +67,27 @@ export function unpack(
   objects: readonly object[] = none,
   others: readonly object[] = none,
 ): unknown {
-  bytes = from;
-  next = at;
-  end = at + length;
+  input.bytes = from;
+  input.next = at;
+  input.end = at + length;
   shared = objects;
   platform = others;
   try {
     const value = read();
-    if (next !== end) throw new RangeError(`it ends after ${next - at} bytes`);
+    if (input.next !== input.end) throw new RangeError(`it ends after ${input.next - at} bytes`);
     return value;
   } catch (error) {
     throw new DamagedValueError(length, error);
   } finally {
-    bytes = doubleBytes;
+    input.bytes = doubleBytes;
     shared = none;
     platform = none;
   }
 }
 
 function read(): unknown {
-  if (next >= end) throw new RangeError("it is cut short");
-  const tag = bytes[next++] as number;
+  if (input.next >= input.end) throw new RangeError("it is cut short");
+  const tag = input.bytes[input.next++] as number;
   switch (tag) {
     case TAG.undefined:
       return undefined;
@@ -96,7 +102,7 @@ function read(): unknown {
       return (zigzag >>> 1) ^ -(zigzag & 1);
     }
     case TAG.double:
-      for (let i = 0; i < 8; i++) doubleBytes[i] = bytes[next++] as number;
+      for (let i = 0; i < 8; i++) doubleBytes[i] = input.bytes[input.next++] as number;
       return double.getFloat64(0);
     case TAG.bigint:
       return BigInt(`0x${latin1()}`);
@@ -135,28 +141,30 @@ function object(): Record<string, unknown> {
 }
 
 function propertyKey(): string {
-  const from = bytes;
-  const length = from[next + 1] as number;
-  if (from[next] !== TAG.latin1 || length > LONGEST_RECENT_KEY) return text(from[next++] as number);
-  const begin = next + 2;
-  let hash = length;
-  for (let i = 0; i < length; i++) hash = (hash * 31 + (from[begin + i] as number)) & 1023;
+  const from = input.bytes;
+  const length = from[input.next + 1] as number;
+  if (from[input.next] !== TAG.latin1 || length > LONGEST_RECENT_KEY)
+    return text(from[input.next++] as number);
+  const begin = input.next + 2;
+  const last = begin + length - 1;
+  const sample = ((from[begin] as number) * 31 + (from[last - 1] as number)) * 31;
+  const hash = ((sample + (from[last] as number)) * 31 + length) & 1023;
   const recent = recentKeys[hash] as string;
   let same = 0;
   if (recent.length === length)
     while (same < length && recent.charCodeAt(same) === from[begin + same]) same++;
   if (same === length && recent.length === length) {
-    next = begin + length;
+    input.next = begin + length;
     return recent;
   }
-  return (recentKeys[hash] = text(from[next++] as number));
+  return (recentKeys[hash] = text(from[input.next++] as number));
 }
 
 function raw(): Uint8Array<ArrayBuffer> {
   const length = count();
-  if (length >= ALIGNED) next = (next + 7) & ~7;
-  next += length;
-  return new Uint8Array(bytes.subarray(next - length, next));
+  if (length >= ALIGNED) input.next = (input.next + 7) & ~7;
+  input.next += length;
+  return new Uint8Array(input.bytes.subarray(input.next - length, input.next));
 }
 
 function text(tag: number): string {
@@ -164,18 +172,20 @@ function text(tag: number): string {
   if (tag !== TAG.utf16) throw new RangeError(`the tag ${tag} is unknown or out of place`);
   let value = "";
   for (let left = count(); left > 0; left--) {
-    value += String.fromCharCode(((bytes[next] as number) << 8) | (bytes[next + 1] as number));
-    next += 2;
+    value += String.fromCharCode(
+      ((input.bytes[input.next] as number) << 8) | (input.bytes[input.next + 1] as number),
+    );
+    input.next += 2;
   }
   return value;
 }
 
 function latin1(): string {
   const length = count();
-  const from = bytes;
-  const begin = next;
-  next += length;
-  if (length > SHORT) return stringOf(from, begin, next);
+  const from = input.bytes;
+  const begin = input.next;
+  input.next += length;
+  if (length > SHORT) return stringOf(from, begin, input.next);
   const codes = codesByLength[length] as number[];
   for (let i = 0; i < length; i++) codes[i] = from[begin + i] as number;
   return String.fromCharCode.apply(null, codes);
@@ -184,7 +194,7 @@ function latin1(): string {
 function varint(): number {
   let value = 0;
   for (let shift = 0; shift < 32; shift += 7) {
-    const byte = bytes[next++] as number;
+    const byte = input.bytes[input.next++] as number;
     value |= (byte & 127) << shift;
     if (byte < 128) return value >>> 0;
   }
@@ -200,7 +210,8 @@ function time(): number {
 /** Reads the number of parts that follow, each of at least one byte. */
 function count(): number {
   const parts = varint();
-  if (parts > end - next) throw new RangeError("a size exceeds the bytes that are left");
+  if (parts > input.end - input.next)
+    throw new RangeError("a size exceeds the bytes that are left");
   return parts;
 }
 
@@ -232,27 +243,27 @@ class Graph {
   readonly #visited: unknown[] = [];
 
   read(): unknown {
-    switch (bytes[next]) {
+    switch (input.bytes[input.next]) {
       case TAG.visited:
-        next++;
+        input.next++;
         return oneOf(this.#visited);
       case TAG.shared:
       case TAG.platform:
-        return this.#is(bytes[next++] === TAG.shared ? oneOf(shared) : oneOf(platform));
+        return this.#is(input.bytes[input.next++] === TAG.shared ? oneOf(shared) : oneOf(platform));
       case TAG.array:
-        next++;
+        input.next++;
         return this.#array();
       case TAG.sparse:
-        next++;
+        input.next++;
         return this.#properties(this.#is(gaps(varint())));
       case TAG.object:
-        next++;
+        input.next++;
         return this.#properties(this.#is({}));
       case TAG.map:
-        next++;
+        input.next++;
         return this.#map();
       case TAG.set:
-        next++;
+        input.next++;
         return this.#set();
       default:
         return this.#leaf();
@@ -261,29 +272,29 @@ class Graph {
 
   // Reads scalars and objects that cannot contain themselves.
   #leaf(): unknown {
-    switch (bytes[next]) {
+    switch (input.bytes[input.next]) {
       case TAG.date:
-        next++;
+        input.next++;
         return this.#is(new Date(time()));
       case TAG.regexp: {
-        next++;
-        const source = text(bytes[next++] as number);
-        return this.#is(new RegExp(source, text(bytes[next++] as number)));
+        input.next++;
+        const source = text(input.bytes[input.next++] as number);
+        return this.#is(new RegExp(source, text(input.bytes[input.next++] as number)));
       }
       case TAG.error:
-        next++;
+        input.next++;
         return this.#error();
       case TAG.boxed:
-        next++;
+        input.next++;
         return this.#is(Object(read()));
       case TAG.buffer:
-        next++;
+        input.next++;
         return this.#is(raw().buffer);
       case TAG.resizable:
-        next++;
+        input.next++;
         return this.#resizable();
       case TAG.view:
-        next++;
+        input.next++;
         return this.#view();
       case TAG.nodeBuffer:
         return this.#is(read());
@@ -336,10 +347,14 @@ class Graph {
 
   #error(): unknown {
     const kind = oneOf(ERRORS);
-    const copy = makeError(kind, text(bytes[next++] as number), text(bytes[next++] as number));
+    const copy = makeError(
+      kind,
+      text(input.bytes[input.next++] as number),
+      text(input.bytes[input.next++] as number),
+    );
     const error = this.#is(sentinelOf(kind) ?? copy);
     for (let left = count(); left > 0; left--)
-      setPart(copy, [text(bytes[next++] as number), this.read(), read() === true]);
+      setPart(copy, [text(input.bytes[input.next++] as number), this.read(), read() === true]);
     return error;
   }
 

@@ -9,7 +9,10 @@
  */
 
 import { writeString } from "../platform/latin1.ts";
-import { TAG } from "./tags.ts";
+import * as tags from "./tags.ts";
+
+// A local constant for speed; see "Hot paths" in docs/how-it-works.md.
+const { TAG } = tags;
 
 /** The length up to which checking characters one by one is faster. */
 const SHORT = 16;
@@ -18,9 +21,18 @@ const BEYOND_LATIN1 = /[\u0100-\uffff]/;
 /** The minimum length of byte arrays that are aligned, and of those that are not copied to the buffer. */
 export const ALIGNED = 32;
 const LONG = 1024;
+/** The length up to which a loop copies faster than `set`. */
+const LOOPED = 256;
+
+/** Two views of the same memory. */
+export interface Memory {
+  readonly words: Int32Array;
+  readonly bytes: Uint8Array;
+}
 
 export class Writer {
-  #buffer: Uint8Array = new Uint8Array(256);
+  #buffer: Uint8Array = new Uint8Array(LOOPED);
+  #words: Int32Array = new Int32Array(this.#buffer.buffer);
   #view: DataView = new DataView(this.#buffer.buffer);
   // The number of bytes in the buffer.
   #length = 0;
@@ -40,6 +52,14 @@ export class Writer {
     if (this.#long.length > 0) this.#long = [];
   }
 
+  /** Copies what was written to shared memory, from the word `at`. The rest of the last word is overwritten too. */
+  copyToBlock({ words, bytes }: Memory, at: number): void {
+    const length = this.size;
+    const from = this.#words;
+    if (length > LOOPED) this.copyTo(bytes, at * 4);
+    else for (let i = 0; i << 2 < length; i++) words[at + i] = from[i] as number;
+  }
+
   /** Copies what was written to `target`, from `to`. */
   copyTo(target: Uint8Array, to: number): void {
     let copied = 0;
@@ -55,32 +75,19 @@ export class Writer {
 
   /** Writes a scalar. Returns false if `value` is an object or cannot be written. */
   protected scalar(value: unknown): boolean {
-    switch (typeof value) {
-      case "number":
-        this.number(value);
-        return true;
-      case "string":
-        this.string(value);
-        return true;
-      case "boolean":
-        this.byte(value ? TAG.true : TAG.false);
-        return true;
-      case "undefined":
-        this.byte(TAG.undefined);
-        return true;
-      case "bigint":
-        this.#bigint(value);
-        return true;
-      default:
-        if (value === null) this.byte(TAG.null);
-        return value === null;
-    }
+    if (typeof value === "number") this.number(value);
+    else if (typeof value === "string") this.string(value);
+    else if (typeof value === "boolean") this.byte(value ? TAG.true : TAG.false);
+    else if (value === undefined) this.byte(TAG.undefined);
+    else if (value === null) this.byte(TAG.null);
+    else if (typeof value === "bigint") this.#bigint(value);
+    else return false;
+    return true;
   }
 
   protected number(value: number): void {
     if ((value | 0) === value && !Object.is(value, -0)) {
-      this.byte(TAG.integer);
-      this.varint(((value << 1) ^ (value >> 31)) >>> 0);
+      this.tagged(TAG.integer, ((value << 1) ^ (value >> 31)) >>> 0);
       return;
     }
     this.byte(TAG.double);
@@ -90,18 +97,22 @@ export class Writer {
   }
 
   #bigint(value: bigint): void {
-    this.byte(value < 0n ? TAG.negativeBigint : TAG.bigint);
-    this.#text((value < 0n ? -value : value).toString(16));
+    this.#text(
+      value < 0n ? TAG.negativeBigint : TAG.bigint,
+      (value < 0n ? -value : value).toString(16),
+    );
   }
 
   protected string(value: string): void {
-    const { length } = value;
     const start = this.#length;
-    this.byte(TAG.latin1);
-    if (this.#text(value)) return;
+    if (this.#text(TAG.latin1, value) === true) return;
     this.#length = start;
-    this.byte(TAG.utf16);
-    this.varint(length);
+    this.#utf16(value);
+  }
+
+  #utf16(value: string): void {
+    const { length } = value;
+    this.tagged(TAG.utf16, length);
     this.#room(length * 2);
     for (let i = 0; i < length; i++) {
       this.#view.setUint16(this.#length + i * 2, value.charCodeAt(i));
@@ -110,12 +121,12 @@ export class Writer {
   }
 
   // Writes one byte per character. Returns false if a character does not fit.
-  #text(value: string): boolean {
+  #text(tag: number, value: string): boolean {
     const { length } = value;
-    this.varint(length);
-    this.#room(length);
+    this.#room(length + 6);
     const bytes = this.#buffer;
-    const at = this.#length;
+    bytes[this.#length] = tag;
+    const at = putVarint(length, bytes, this.#length + 1);
     if (length > SHORT) {
       if (BEYOND_LATIN1.test(value)) return false;
       writeString(value, bytes, at);
@@ -156,12 +167,14 @@ export class Writer {
   /** Writes an integer from 0 to 2 ** 32 - 1. */
   protected varint(value: number): void {
     this.#room(5);
-    let rest = value;
-    while (rest > 127) {
-      this.#buffer[this.#length++] = (rest & 127) | 128;
-      rest >>>= 7;
-    }
-    this.#buffer[this.#length++] = rest;
+    this.#length = putVarint(value, this.#buffer, this.#length);
+  }
+
+  /** Like `byte(tag)` and `varint(value)`. */
+  protected tagged(tag: number, value: number): void {
+    this.#room(6);
+    this.#buffer[this.#length] = tag;
+    this.#length = putVarint(value, this.#buffer, this.#length + 1);
   }
 
   #room(more: number): void {
@@ -172,8 +185,18 @@ export class Writer {
     const longer = new Uint8Array(Math.max(needed, this.#buffer.length * 2));
     longer.set(this.#buffer.subarray(0, this.#length));
     this.#buffer = longer;
+    this.#words = new Int32Array(longer.buffer, 0, LOOPED / 4);
     this.#view = new DataView(longer.buffer);
   }
+}
+
+/** Returns the position after the integer. */
+function putVarint(value: number, bytes: Uint8Array, from: number): number {
+  let at = from;
+  let rest = value;
+  for (; rest > 127; rest >>>= 7) bytes[at++] = (rest & 127) | 128;
+  bytes[at] = rest;
+  return at + 1;
 }
 
 function copy(from: Uint8Array, begin: number, end: number, to: Uint8Array, into: number): void {
