@@ -5,6 +5,8 @@ import { startData } from "./start-data.ts";
 
 /** Returns the URL of a module, given as `import.meta.url` or `__filename`; undefined if it is neither. */
 export function urlOf(module: string): string | undefined {
+  if (typeof module !== "string")
+    return (module as unknown) instanceof URL ? String(module) : undefined;
   if (/^(\/|[A-Za-z]:[\\/])/.test(module)) {
     return builtIn.url()?.pathToFileURL(module).href;
   }
