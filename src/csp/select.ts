@@ -55,8 +55,8 @@ interface Event extends CaseResult {
 }
 
 // Pass 1: completes one of the ready cases, chosen at random, and returns its event. Returns null if none is
-// ready.
-function look(cases: Cases): Event | null {
+// ready. If any case is remote, `attempt` does this instead.
+function look(cases: Cases, attempt: (cases: Cases) => Event | null): Event | null {
   let chosen: Case<unknown> | null = null;
   let chosenName = "";
   let ready = 0;
@@ -66,7 +66,7 @@ function look(cases: Cases): Event | null {
     const c = cases[name] as unknown;
     if (c === null || c === undefined) continue;
     if (!isCase(c)) throw new CaseError(name, c);
-    if (c.remote !== null) return attemptInTurn(cases);
+    if (c.remote !== null) return attempt(cases);
     if (!c.isReady()) continue;
     if (++ready > 1 && !replacesChoice(ready)) continue;
     chosen = c;
@@ -78,7 +78,7 @@ function look(cases: Cases): Event | null {
   }
   const event: Event = { case: chosenName, value: undefined, ok: true };
   // `complete` fails if another thread has just ended the wait that made the case ready.
-  return chosen.complete(event) ? event : look(cases);
+  return chosen.complete(event) ? event : look(cases, attempt);
 }
 
 // Pass 1 if any case is remote: attempts the cases one by one in random order, like Go's pollorder.
@@ -123,6 +123,10 @@ function attemptTogether(cases: Cases): Event | null {
   const result: CaseResult = { value: undefined, ok: true };
   const chosen = (remote[0] as Case<unknown>).attemptTogether(remote, result);
   return chosen < 0 ? null : { case: names[chosen] as string, ...result };
+}
+
+function attemptBeforeDefault(cases: Cases): Event | null {
+  return attemptInTurn(cases) ?? attemptTogether(cases);
 }
 
 // Pass 2: enqueues `owner` on the channel of every case that is not nil.
@@ -186,7 +190,7 @@ export function select<const C extends Cases>(cases: C, cancel?: Cancel): Promis
   try {
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     if (signal?.aborted) return Promise.reject(signal.reason);
-    const event = look(cases) as SelectEvent<C> | null;
+    const event = look(cases, attemptInTurn) as SelectEvent<C> | null;
     if (event !== null) return completedWith(event);
     const { waiter, promise } = asyncWaiter<SelectEvent<C>>(VALUE);
     enqueueAll(waiter, cases, signal);
@@ -217,7 +221,7 @@ class SelectOperation<const C extends Cases> extends Operation<SelectEvent<C>> {
   perform(g: Goroutine): boolean {
     const signal = this.#cancel === undefined ? undefined : signalOf(this.#cancel);
     if (signal?.aborted) throw signal.reason;
-    const event = look(this.#cases);
+    const event = look(this.#cases, attemptInTurn);
     if (event === null) enqueueAll(g, this.#cases, signal);
     else g.value = event;
     return event !== null;
@@ -232,6 +236,6 @@ class SelectOperation<const C extends Cases> extends Operation<SelectEvent<C>> {
  * @throws {SendOnClosedError} if the chosen case sends on a closed channel.
  */
 export function trySelect<const C extends Cases>(cases: C): SelectEvent<C> | undefined {
-  const event = look(cases) ?? attemptTogether(cases);
+  const event = look(cases, attemptBeforeDefault);
   return (event as SelectEvent<C> | null) ?? undefined;
 }
