@@ -36,7 +36,7 @@ export type ClockNs = () => number;
 /** Resolves when this process may measure because the compared processes are idle. */
 export type Turn = () => Promise<void>;
 
-/** The durations of a measurement. Go and Python warm up for less time in brief runs. */
+/** The durations of a measurement. Go and Python warm up for less time. */
 export interface Pace {
   /** Long enough that the clock and the start of a run are negligible. */
   readonly runNs: number;
@@ -52,17 +52,20 @@ export interface Pace {
 export const FULL_PACE: Pace = {
   runNs: 2e6,
   batchNs: 60e6,
-  warmNs: 250e6,
+  warmNs: 600e6,
   batches: 10,
   enoughNs: 1e9,
 };
 
-/** For many peers in a few minutes. More rounds make up for the shorter measurements. */
+/**
+ * For many peers in a few minutes. More rounds make up for the shorter measurements. With less warm-up, V8 still compiles
+ * the larger libraries while they are measured.
+ */
 export const BRIEF_PACE: Pace = {
   runNs: 2e6,
-  batchNs: 15e6,
-  warmNs: 100e6,
-  batches: 8,
+  batchNs: 5e6,
+  warmNs: 300e6,
+  batches: 20,
   enoughNs: 240e6,
 };
 

@@ -24,8 +24,8 @@ var paces = map[string]measure.Pace{
 		Enough: time.Second, Batches: 10,
 	},
 	"brief": {
-		Run: 2 * time.Millisecond, Batch: 15 * time.Millisecond, Warm: 50 * time.Millisecond,
-		Enough: 240 * time.Millisecond, Batches: 8,
+		Run: 2 * time.Millisecond, Batch: 5 * time.Millisecond, Warm: 50 * time.Millisecond,
+		Enough: 240 * time.Millisecond, Batches: 20,
 	},
 }
 
