@@ -12,13 +12,11 @@
  */
 
 import { type Cancel, type CancelSignal, cancelWith, signalOf } from "../runtime/cancel.ts";
-import { listenerOf } from "../runtime/cancel-signal.ts";
-import { interrupts, publishInterrupt } from "../runtime/diagnostics.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { Operation } from "../runtime/operation.ts";
 import { randomBelow, replacesChoice } from "../runtime/random.ts";
 import * as scheduler from "../runtime/scheduler.ts";
-import { SelectWait } from "../runtime/selecting.ts";
+import { cancelSelect, SelectWait } from "../runtime/selecting.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import type { Case, CaseResult, OneShotCase, RecvCase, SendCase } from "./case.ts";
 import * as caseModule from "./case.ts";
@@ -26,7 +24,7 @@ import { CaseError, MixedSelectError, NoCasesError } from "./errors.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const { isCase } = caseModule;
-const { asyncWaiter, completedWith, fail, park } = scheduler;
+const { asyncWaiter, completedWith, park } = scheduler;
 
 /** The cases of a select by name. A nil case (null or undefined) never fires. */
 export type Cases = Readonly<
@@ -160,20 +158,6 @@ function enqueueAll(owner: Waiter, cases: Cases, signal: CancelSignal | undefine
 }
 
 const noCase: WaitedOn = { describe: () => "" };
-
-function cancelSelect(select: SelectWait, signal: CancelSignal): void {
-  const { owner } = select;
-  const listener = listenerOf(() => {
-    if (!select.claim()) return; // what another thread has decided stays decided
-    if (interrupts.hasSubscribers) {
-      publishInterrupt(owner, "select", select.waitedOn().join(", "), signal.reason);
-    }
-    select.end();
-    fail(owner, signal.reason);
-  });
-  signal.add(listener);
-  select.disarm = () => signal.remove(listener);
-}
 
 /**
  * Waits until one of the cases can proceed, and completes it: Go's select. The event has the name of the case

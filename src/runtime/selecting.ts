@@ -10,6 +10,8 @@
  * - A select that has ended references nothing and returns to the pool; nobody else refers to it.
  */
 
+import type { CancelSignal, Listener } from "./cancel-signal.ts";
+import { interrupts, publishInterrupt } from "./diagnostics.ts";
 import * as observers from "./observer.ts";
 import { randomBelow } from "./random.ts";
 import * as scheduler from "./scheduler.ts";
@@ -42,8 +44,8 @@ export interface RemoteSelect {
 export class SelectWait {
   /** The waiter of the goroutine. Its value becomes the event of the winning case. */
   owner: Waiter = nobody;
-  /** Called when the select ends, to remove its cancellation listener or timer. */
-  disarm: (() => void) | null = null;
+  /** Set if a signal can end the wait. */
+  cancellation: Cancellation | null = null;
   /** Set by the first case that other threads can complete. */
   remote: RemoteSelect | null = null;
   readonly #waiters: CaseWaiter[] = [];
@@ -129,8 +131,8 @@ export class SelectWait {
     }
     if (this.remote !== null) this.remote.leave();
     this.remote = null;
-    if (this.disarm !== null) this.disarm();
-    this.disarm = null;
+    if (this.cancellation !== null) this.cancellation.disarm();
+    this.cancellation = null;
     this.owner = nobody;
     this.#count = 0;
     if (pool.length < LARGEST_POOL) pool.push(this);
@@ -179,6 +181,44 @@ function fired(w: CaseWaiter): void {
   }
   owner.value = { case: key, value, ok };
   ready(owner);
+}
+
+/**
+ * Ends a parked select when its signal aborts. A class, since V8 may decide to allocate all objects of a literal in the
+ * old generation, which doubles the time of such a select on Node 24.
+ */
+class Cancellation implements Listener {
+  earlier: Listener | null = null;
+  later: Listener | null = null;
+  readonly #select: SelectWait;
+  readonly #signal: CancelSignal;
+
+  constructor(select: SelectWait, signal: CancelSignal) {
+    this.#select = select;
+    this.#signal = signal;
+  }
+
+  abort(): void {
+    const select = this.#select;
+    if (!select.claim()) return; // what another thread has decided stays decided
+    const { owner } = select;
+    const { reason } = this.#signal;
+    if (interrupts.hasSubscribers) {
+      publishInterrupt(owner, "select", select.waitedOn().join(", "), reason);
+    }
+    select.end();
+    fail(owner, reason);
+  }
+
+  disarm(): void {
+    this.#signal.remove(this);
+  }
+}
+
+/** Fails the parked `select` with the signal's reason if the signal aborts before a case fires. */
+export function cancelSelect(select: SelectWait, signal: CancelSignal): void {
+  select.cancellation = new Cancellation(select, signal);
+  signal.add(select.cancellation);
 }
 
 /** Returns the select that `w` belongs to, if any. */
