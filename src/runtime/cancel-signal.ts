@@ -104,6 +104,12 @@ export abstract class CancelSignal {
 /** Once a signal has lost its last wait this often, it counts as busy: another wait is likely to follow at once. */
 const BUSY = 16;
 
+/**
+ * The follower that became busy last, until the pending promise jobs have run. It is found without a look-up, which is slow
+ * on Node 20, where no two AbortSignals have the same shape.
+ */
+const busy: { follower: Follower | null } = { follower: null };
+
 /** The CancelSignal that follows an AbortSignal. */
 class Follower extends CancelSignal {
   readonly #signal: AbortSignal;
@@ -131,6 +137,10 @@ class Follower extends CancelSignal {
     return this.#signal.reason;
   }
 
+  follows(cancel: Cancel): boolean {
+    return cancel === this.#signal;
+  }
+
   protected override begin(): void {
     this.#hasWaits = true;
     if (this.#ends < BUSY) this.#signal.addEventListener("abort", this.#onAbort, { once: true });
@@ -148,7 +158,9 @@ class Follower extends CancelSignal {
       this.#signal.removeEventListener("abort", this.#onAbort);
       return;
     }
+    busy.follower = this;
     afterMicrotasks(() => {
+      busy.follower = null;
       this.#ends = 0;
       if (!this.#hasWaits) this.#leave();
     });
@@ -171,6 +183,8 @@ export class NotACancelError extends TypeError {
  * @throws {NotACancelError} if `cancel` is neither an AbortSignal nor has one.
  */
 export function signalOf(cancel: Cancel): CancelSignal {
+  const { follower } = busy;
+  if (follower !== null && follower.follows(cancel)) return follower;
   return (
     (cancel as { [ownCancelSignal]?: CancelSignal } | null)?.[ownCancelSignal] ??
     followers.get(cancel) ??

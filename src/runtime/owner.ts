@@ -15,8 +15,12 @@ const { sched } = state;
 
 /** Returns the caller's goroutine or thread, if known. */
 export function currentOwner(): Owner | null {
-  if (sched.running !== null) return sched.running;
-  return sched.ambient === null ? null : (sched.ambient.get() ?? null);
+  const { running, ambient } = sched;
+  return running !== null || ambient === null ? running : followedOwner(ambient);
+}
+
+function followedOwner(ambient: AsyncLocal<Owner>): Owner | null {
+  return ambient.get() ?? null;
 }
 
 /** Makes `currentOwner` follow async functions across their awaits; null turns this off. */
