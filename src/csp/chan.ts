@@ -27,6 +27,7 @@ import * as waiters from "../runtime/waiter.ts";
 import { Case, type CaseResult } from "./case.ts";
 import type { Chan, Received } from "./directions.ts";
 import { CapacityError, CloseOfClosedError, MAX_CAPACITY, SendOnClosedError } from "./errors.ts";
+import * as polls from "./poll.ts";
 import { ChanIterator } from "./range.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
@@ -35,6 +36,8 @@ const { sched } = state;
 const { performed, performer, resultOf } = operations;
 const { completed, completedWith, fail, park, parkAsync, READY, ready } = scheduler;
 const { nextWaitedOnId, VALUE, VALUE_OK, WaitQueue } = waiters;
+const EMPTY: typeof polls.EMPTY = polls.EMPTY;
+const DRAINED: typeof polls.DRAINED = polls.DRAINED;
 
 /**
  * Makes a channel: Go's `make(chan T, capacity)`. The default capacity of 0 makes it unbuffered: a send waits
@@ -45,11 +48,6 @@ const { nextWaitedOnId, VALUE, VALUE_OK, WaitQueue } = waiters;
 export function chan<T>(capacity = 0): Chan<T> {
   return new Channel<T>(capacity);
 }
-
-/** Returned by `poll` if a receive would block. */
-const EMPTY: unique symbol = Symbol.for(nameForCopies("empty"));
-/** Returned by `poll` if the channel is closed and drained. */
-const DRAINED: unique symbol = Symbol.for(nameForCopies("drained"));
 
 /** The ring of a channel that has not buffered anything. Unlike `[]`, it is the same kind of array as a used ring to V8. */
 const NO_RING: undefined[] = [undefined].slice(1);
@@ -132,7 +130,7 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   }
 
   /** Takes a value from the buffer or from a waiting sender. */
-  poll(): T | typeof EMPTY | typeof DRAINED {
+  poll(): polls.Polled<T> {
     if (this.#count > 0) return this.#recvFromBuffer();
     if (this.sendq.first !== null) return this.#recvDirect();
     return this.#closed === true ? DRAINED : EMPTY;

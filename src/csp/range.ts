@@ -2,16 +2,19 @@
 
 import type { ChannelIterator } from "../runtime/channel-iterator.ts";
 import * as scheduler from "../runtime/scheduler.ts";
-import { ITERATION, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
-import type { Received } from "./directions.ts";
+import type { Waiter, WaitQueue } from "../runtime/waiter.ts";
+import * as waiters from "../runtime/waiter.ts";
+import * as polls from "./poll.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const { completedWith, parkAsync, ready } = scheduler;
+const { ITERATION } = waiters;
+const { DRAINED, EMPTY } = polls;
 
 /** The part of a channel that its iterator uses. */
 interface Receivable<T> {
   readonly recvq: WaitQueue;
-  tryRecvOk(): Received<T> | undefined;
+  poll(): polls.Polled<T>;
 }
 
 export class ChanIterator<T> implements ChannelIterator<T> {
@@ -25,20 +28,22 @@ export class ChanIterator<T> implements ChannelIterator<T> {
   }
 
   next(): Promise<IteratorResult<T, undefined>> {
-    if (this.#hasReturned) return completedWith({ value: undefined, done: true });
-    const received = this.#channel.tryRecvOk();
-    if (received === undefined) {
-      const { recvq } = this.#channel;
-      // Until a value comes, the iterator stands in its place, by which `return` finds the waiter.
-      const result = parkAsync<IteratorResult<T, undefined>>(recvq, ITERATION, this);
-      this.#lastWait = recvq.last;
-      return result;
-    }
+    const polled = this.#hasReturned === true ? DRAINED : this.#channel.poll();
+    if (polled === EMPTY) return this.#park();
     this.#lastWait = null;
-    return completedWith({ value: received.value, done: !received.ok } as IteratorResult<
+    const done = polled === DRAINED;
+    return completedWith({ value: done ? undefined : polled, done } as IteratorResult<
       T,
       undefined
     >);
+  }
+
+  #park(): Promise<IteratorResult<T, undefined>> {
+    const { recvq } = this.#channel;
+    // Until a value comes, the iterator stands in its place, by which `return` finds the waiter.
+    const result = parkAsync<IteratorResult<T, undefined>>(recvq, ITERATION, this);
+    this.#lastWait = recvq.last;
+    return result;
   }
 
   return(): Promise<IteratorResult<T, undefined>> {
