@@ -49,7 +49,10 @@ const reportOf = (mode: Mode) => join(scratch, `${mode}.json`);
 /** The comparison runs all programs of its suites, so one row is enough to test the command of each. */
 const oneRow = new Map(
   SUITES.map(({ name: suite, rows: [row = ""] }) => [`bench:${suite}`, ["--only", row]]),
-).set("bench:against", ["--only", "await/ping-pong,context,p-map,explore,require"]);
+).set("bench:against", [
+  "--only",
+  "await/ping-pong,await/wake-1000,threading/memory,select-context,context,p-map,explore,require,parallel/await/start",
+]);
 
 const quickStages: readonly Stage[] = [
   { name: "tests", run: () => runVitest("quick") },

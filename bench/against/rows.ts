@@ -1,136 +1,45 @@
-/** The rows of `bench:against`: our programs of the channel suite, and uses that have no counterpart there. */
+/** The rows of `bench:against` that have one thread: our programs of two suites, and uses.ts. */
 
-import { setImmediate } from "node:timers/promises";
-import {
-  background,
-  chan,
-  go,
-  Mutex,
-  sleep,
-  WaitGroup,
-  withCancel,
-  withTimeout,
-  withValue,
-} from "goroutine-kit";
-import type { Program } from "../harness/program.ts";
-import { sumBelow } from "../harness/size.ts";
 import type { Peer } from "../suites/channels/peer.ts";
 import { peer as awaits } from "../suites/channels/peers/ours-async.ts";
 import { peer as generators } from "../suites/channels/peers/ours-generator.ts";
+import type { Workload } from "../suites/channels/workload.ts";
 import { WORKLOADS } from "../suites/channels/workloads/all.ts";
+import { OPERATIONS, parkThreads, startAndJoin } from "../suites/threading/subjects.ts";
+import { heap, type Row, type Rows, SIZE, summing, timed, waking } from "./row.ts";
+import { USES } from "./uses.ts";
 
-export interface Row {
-  readonly program: Program;
-  readonly size: number;
-  readonly operations: number;
-  readonly expected: number;
+const THREADS = 10_000;
+
+/** Returns null for the latencies, which are the length of a turn in every commit. */
+function channelRow(peer: Peer, workload: Workload): Row | null {
+  const { measure } = workload;
+  const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
+  if (measure.kind === "speed" || measure.kind === "use") {
+    const program = { ...peer.programs, ...peer.uses }[measure.name];
+    if (program === undefined || "cannot" in program) return null;
+    const [operations, expected] = [workload.operations(size), workload.expected(size)];
+    return timed(program, { size, operations, expected });
+  }
+  if (measure.kind !== "parked" || "cannot" in peer.park) return null;
+  return (measure.name === "memory" ? heap : waking)(peer.park, size);
 }
 
-/** A multiple of the numbers of channels and contenders in the workloads. */
-const SIZE = 4000;
-
-function rowsOf(kind: string, peer: Peer): [string, Row][] {
-  return Object.values(WORKLOADS).flatMap((workload): [string, Row][] => {
-    if (workload.measure.kind !== "speed" && workload.measure.kind !== "use") return [];
-    const { name } = workload.measure;
-    const program = { ...peer.programs, ...peer.uses }[name];
-    if (program === undefined || "cannot" in program) return [];
-    const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
-    return [
-      [
-        `${kind}/${name}`,
-        { program, size, operations: workload.operations(size), expected: workload.expected(size) },
-      ],
-    ];
+function channelRows(group: string, peer: Peer): [string, Row][] {
+  return Object.entries(WORKLOADS).flatMap(([name, workload]): [string, Row][] => {
+    const row = channelRow(peer, workload);
+    return row === null ? [] : [[`${group}/${name}`, row]];
   });
 }
 
-/** A row whose program adds up the numbers below its size. */
-function summing(program: Program, size = SIZE): Row {
-  return { program, size, operations: size, expected: sumBelow(size) };
-}
-
-/** Imports a module at its first use, so that the other rows also run with a commit that lacks it. */
-function lazy<Module>(load: () => Promise<Module>): () => Promise<Module> {
-  let loaded: Promise<Module> | undefined;
-  return () => (loaded ??= load());
-}
-
-const pipeline = lazy(() => import("goroutine-kit/pipeline"));
-const testing = lazy(() => import("goroutine-kit/testing"));
-const pMap = lazy(() => import("p-map"));
-const numbers = Array.from({ length: SIZE }, (_, i) => i);
-const same = async (n: number): Promise<number> => n;
-
-async function sumOf(values: AsyncIterable<number>): Promise<number> {
-  let sum = 0;
-  for await (const n of values) sum += n;
-  return sum;
-}
-
-const contexts: Program = async (size) => {
-  let sum = 0;
-  for (let i = 0; i < size; i++) {
-    const [ctx, cancel] = withCancel(withValue(background(), "request", i));
-    sum += ctx.value("request") as number;
-    cancel();
-  }
-  return sum;
-};
-
-/** As a server makes them: a deadline for each request, below a context that can end. */
-const deadlines: Program = async (size) => {
-  const [server, stop] = withCancel(background());
-  let sum = 0;
-  for (let i = 0; i < size; i++) {
-    const [ctx, cancel] = withTimeout(withValue(server, "request", i), 60_000);
-    sum += ctx.value("request") as number;
-    cancel();
-  }
-  stop();
-  await setImmediate(); // the targets of WeakRefs stay alive until then
-  return sum;
-};
-
-/** A typical test: three workers with a channel, a lock and timers. */
-async function smallTest(): Promise<number> {
-  const [jobs, mutex, workers] = [chan<number>(), new Mutex(), new WaitGroup()];
-  let sum = 0;
-  for (let w = 0; w < 3; w++) {
-    workers.go(async () => {
-      for await (const n of jobs) {
-        await mutex.lock();
-        await sleep(1);
-        sum += n;
-        mutex.unlock();
-      }
-    });
-  }
-  go(async () => {
-    for (let n = 0; n < 10; n++) await jobs.send(n);
-    jobs.close();
-  });
-  await workers.wait();
-  return sum;
-}
-
-const seeds: Program = async (size) => {
-  let right = 0;
-  await (await testing()).explore(size, async () => {
-    if ((await smallTest()) === sumBelow(10)) right++;
-  });
-  return Math.min(right, size); // an exploration may add runs of its own
-};
-
-export const ROWS: ReadonlyMap<string, Row> = new Map([
-  ...rowsOf("await", awaits),
-  ...rowsOf("generator", generators),
-  ["context", summing(contexts)],
-  ["context-deadline", summing(deadlines, 100)],
-  ["map", summing(async () => sumOf((await pipeline()).map(numbers, same, { limit: 8 })))],
-  [
-    "p-map",
-    summing(async () => sumOf((await pMap()).pMapIterable(numbers, same, { concurrency: 8 }))),
-  ],
-  ["explore", { program: seeds, size: 100, operations: 100, expected: 100 }],
+export const ROWS: Rows = new Map([
+  ...channelRows("await", awaits),
+  ...channelRows("generator", generators),
+  ...Object.entries(OPERATIONS).map(([name, { program, expected }]): [string, Row] => [
+    `threading/${name}`,
+    timed(program, { size: SIZE, operations: SIZE, expected: expected(SIZE) }),
+  ]),
+  ["threading/start", summing(startAndJoin, THREADS)],
+  ["threading/memory", heap(parkThreads, THREADS)],
+  ...USES,
 ]);

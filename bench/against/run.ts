@@ -1,98 +1,78 @@
 /**
- * `npm run bench:against`: compares the work tree with a commit.
- *
- * Both sides of a row run the work tree's program, each in a process with its own build of the package. They take
- * turns on one core in short batches, so that a change in the machine's speed affects both. V8 compiles a program
- * differently from one process to the next, so each round has new processes.
+ * `npm run bench:against`: compares the work tree with a commit. Both sides of a row run the work tree's program, each with
+ * its own build of the package.
  */
 
-import { fork, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { onOneCoreOnceWarm } from "../../src/cli/compare/processes/one-core.ts";
-import { median } from "../../src/cli/compare/rounds/statistics.ts";
-import { readChoice, readRounds, readValues, runCommand } from "../harness/command-line.ts";
+import { UsageError } from "../../src/cli/compare/options.ts";
+import { ratioOf } from "../../src/cli/compare/rounds/answer.ts";
+import { readRounds, readValues, runCommand } from "../harness/command-line.ts";
+import { amount } from "../report/columns.ts";
+import { type Figures, measureRound, medians, type Pair } from "./pair.ts";
+import { PARALLEL_ROWS } from "./parallel-rows.ts";
+import type { Row } from "./row.ts";
 import { ROWS } from "./rows.ts";
-import { buildTree } from "./trees.ts";
+import { selectRows } from "./selection.ts";
+import { buildTree, PROGRAMS } from "./trees.ts";
 
-const USAGE = `usage: npm run bench:against -- [--commit HEAD] [--only ROW,...] [--rounds 3] [--smoke]
+const USAGE = `usage: npm run bench:against -- [--commit HEAD] [--only ROW,...] [--rounds 5] [--smoke]
 
-Prints the time of the work tree relative to a commit; below 1 is faster. Two rows stay within the work tree:
-"require" compares require with import, and "p-map" compares map with p-map's pMapIterable.`;
+Prints the time or memory of the work tree relative to a commit, with its interval; below 1 is better.
 
-const WARM_UP_MS = 400;
-const BATCH_MS = 10;
-const BATCHES = 15;
+  --only    rows, such as await/ping-pong, or groups: await, generator, threading, parallel, parallel/await,
+            parallel/blocking. By default all but parallel
+  --rounds  the number of new processes for each side; more give a narrower interval
+  --smoke   run each row once to check its answers
 
-/** The program and the row of one side. */
-type Side = readonly [file: string, row: string];
+Two rows stay within the work tree: "require" compares require with import, and "p-map" compares map with p-map's
+pMapIterable.`;
 
-function sidesOf(row: string, commit: string, work: string): readonly [Side, Side] {
-  const ours = join(work, "child.mjs");
-  const stream = "generator/stream-128";
-  if (row === "require")
-    return [
-      [ours, stream],
-      [join(work, "child.cjs"), stream],
-    ];
-  if (row === "p-map")
-    return [
-      [ours, "p-map"],
-      [ours, "map"],
-    ];
-  return [
-    [join(commit, "child.mjs"), row],
-    [ours, row],
-  ];
-}
+/** The row that "require" runs both ways. */
+const REQUIRED = "generator/stream-128";
+const ALL: ReadonlyMap<string, Row> = new Map([
+  ...ROWS,
+  ["require", ROWS.get(REQUIRED) as Row],
+  ...PARALLEL_ROWS,
+]);
 
-/** Starts a side. Its batches give NaN once it has failed. */
-function start([file, row]: Side): AsyncDisposable & {
-  batch(durationMs: number): Promise<number>;
-} {
-  const { env } = onOneCoreOnceWarm({ command: [], env: {} });
-  const child = fork(file, [row], { execArgv: [], env: { ...process.env, ...env } });
-  const exited = once(child, "exit").then(() => Number.NaN);
+function sidesOf(row: string, commit: string, work: string): Pick<Pair, "base" | "work"> {
+  const program = PARALLEL_ROWS.has(row) ? PROGRAMS.parallel : PROGRAMS.import;
+  const file = join(work, program);
+  if (row === "p-map") return { base: { file, row }, work: { file, row: "map" } };
+  if (row !== "require") return { base: { file: join(commit, program), row }, work: { file, row } };
   return {
-    batch(durationMs) {
-      if (!child.connected) return exited;
-      child.send(durationMs);
-      return Promise.race([once(child, "message").then(([ns]) => ns as number), exited]);
-    },
-    async [Symbol.asyncDispose]() {
-      child.kill();
-      await exited;
-    },
+    base: { file, row: REQUIRED },
+    work: { file: join(work, PROGRAMS.require), row: REQUIRED },
   };
-}
-
-/** The times of the two sides, in nanoseconds per operation, and their ratio. */
-type Pair = Readonly<Record<"baseNs" | "workNs" | "ratio", number>>;
-
-function medianPair(pairs: readonly Pair[]): Pair {
-  const of = (key: keyof Pair): number => {
-    const values = pairs.map((pair) => pair[key]);
-    return values.includes(Number.NaN) ? Number.NaN : median(values);
-  };
-  return { baseNs: of("baseNs"), workNs: of("workNs"), ratio: of("ratio") };
-}
-
-async function round(sides: readonly [Side, Side], isSmoke: boolean): Promise<Pair> {
-  await using base = start(sides[0]);
-  await using work = start(sides[1]);
-  await Promise.all([base, work].map((side) => side.batch(isSmoke ? 0 : WARM_UP_MS)));
-  const pairs: Pair[] = [];
-  for (let i = 0; i < (isSmoke ? 1 : BATCHES); i++) {
-    const [baseNs, workNs] = [await base.batch(BATCH_MS), await work.batch(BATCH_MS)];
-    pairs.push({ baseNs, workNs, ratio: workNs / baseNs });
-  }
-  return medianPair(pairs);
 }
 
 function print(row: string, ...cells: readonly string[]): void {
-  console.log(row.padEnd(32) + cells.map((cell) => cell.padStart(14)).join(""));
+  console.log(row.padEnd(40) + cells.map((cell) => cell.padStart(14)).join(""));
+}
+
+function printRow(name: string, { unit }: Row, rounds: readonly Figures[]): void {
+  const { base, work, ratio } = medians(rounds);
+  if (Number.isNaN(ratio)) {
+    print(name, "failed");
+    process.exitCode = 1;
+    return;
+  }
+  const ratios = rounds.map((figures) => figures.ratio);
+  const all = ratioOf(
+    ratios,
+    ratios.map(() => 1),
+    "higher",
+  );
+  print(
+    name,
+    `${amount(base)} ${unit}`,
+    `${amount(work)} ${unit}`,
+    (all?.mean ?? ratio).toFixed(2),
+    all === undefined ? "" : `${all.low.toFixed(2)} to ${all.high.toFixed(2)}`,
+  );
 }
 
 await runCommand(USAGE, async () => {
@@ -100,16 +80,16 @@ await runCommand(USAGE, async () => {
     {
       commit: { type: "string", default: "HEAD" },
       only: { type: "string" },
-      rounds: { type: "string", default: "3" },
+      rounds: { type: "string", default: "5" },
       smoke: { type: "boolean", default: false },
     },
     USAGE,
   );
-  const rows = readChoice("--only", only, [...ROWS.keys(), "require"]);
-  const rounds = smoke ? 1 : readRounds(values.rounds);
+  const names =
+    only === undefined ? [...ROWS.keys(), "require"] : selectRows(only, [...ALL.keys()]);
+  const count = smoke ? 1 : readRounds(values.rounds);
   if (spawnSync("git", ["rev-parse", "--verify", `${commit}^{commit}`]).status !== 0) {
-    console.error(`--commit is ${commit}, which git does not know\n\n${USAGE}`);
-    process.exit(2);
+    throw new UsageError(`--commit is ${commit}, which git does not know`);
   }
   const scratch = mkdtempSync(join(tmpdir(), "goroutine-kit-against-"));
   process
@@ -118,20 +98,18 @@ await runCommand(USAGE, async () => {
   console.log(
     `The work tree against ${commit} on Node ${process.versions.node}${smoke ? "; a smoke run, whose figures mean nothing" : ""}`,
   );
-  const [base, work] = [
-    buildTree(commit, join(scratch, "commit")),
-    buildTree(null, join(scratch, "work")),
-  ];
-  print("", "base, ns", "work tree, ns", "ratio", "its rounds");
-  for (const row of rows) {
-    const pairs: Pair[] = [];
-    for (let i = 0; i < rounds; i++) pairs.push(await round(sidesOf(row, base, work), smoke));
-    const { baseNs, workNs, ratio } = medianPair(pairs);
-    const ratios = pairs.map((pair) => pair.ratio);
-    const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
-    if (Number.isNaN(ratio)) {
-      print(row, "failed");
-      process.exitCode = 1;
-    } else print(row, baseNs.toFixed(1), workNs.toFixed(1), ratio.toFixed(2), range);
+  const base = await buildTree(commit, join(scratch, "commit"));
+  const work = await buildTree(null, join(scratch, "work"));
+  print("", "base", "work tree", "ratio", "interval");
+  for (const name of names) {
+    const row = ALL.get(name) as Row;
+    const pair: Pair = {
+      ...sidesOf(name, base, work),
+      repeats: row.repeats && !smoke,
+      hasWorkers: PARALLEL_ROWS.has(name),
+    };
+    const rounds: Figures[] = [];
+    for (let i = 0; i < count; i++) rounds.push(await measureRound(pair, i % 2 === 0));
+    printRow(name, row, rounds);
   }
 });

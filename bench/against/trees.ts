@@ -1,14 +1,33 @@
-/** Builds the package of a commit or of the work tree by its own build script, and puts the measured program beside it. */
+/** Builds the package of a commit or of the work tree by its own build script, and puts the measured programs beside it. */
 
 import { execFileSync, execSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { buildSync } from "esbuild";
+import { type BuildOptions, build, type Plugin } from "esbuild";
 
 const root = join(import.meta.dirname, "../..");
 
-/** Builds `commit`, or the work tree if it is null, into the new folder `into`, with child.mjs and child.cjs. */
-export function buildTree(commit: string | null, into: string): string {
+/** The programs in a tree. Each takes the name of a row. */
+export const PROGRAMS = {
+  import: "rows.mjs",
+  require: "rows.cjs",
+  parallel: "parallel-rows.mjs",
+} as const;
+
+/** Workers import the module of their functions, so it stays a file of its own. */
+const BODIES = "bodies.mjs";
+const bodiesApart: Plugin = {
+  name: "bodies apart",
+  setup: (bundler) => {
+    bundler.onResolve({ filter: /\/bodies\/ours\.ts$/ }, () => ({
+      path: `./${BODIES}`,
+      external: true,
+    }));
+  },
+};
+
+/** Builds `commit`, or the work tree if it is null, into the new folder `into`. */
+export async function buildTree(commit: string | null, into: string): Promise<string> {
   mkdirSync(into);
   if (commit === null) {
     for (const name of readdirSync(root).filter((each) =>
@@ -22,19 +41,30 @@ export function buildTree(commit: string | null, into: string): string {
   }
   symlinkSync(join(root, "node_modules"), join(into, "node_modules"), "junction");
   execSync("npm run --silent build", { cwd: into, stdio: "inherit" });
-  for (const [format, file] of [
-    ["esm", "child.mjs"],
-    ["cjs", "child.cjs"],
-  ] as const) {
-    buildSync({
-      entryPoints: [join(import.meta.dirname, "child.ts")],
+  const bundle = (file: string, options: BuildOptions): Promise<unknown> =>
+    build({
       outfile: join(into, file),
-      format,
+      format: "esm",
       bundle: true,
       platform: "node",
       target: "es2022",
       external: ["goroutine-kit", "p-map"],
+      ...options,
     });
-  }
+  await Promise.all([
+    bundle(PROGRAMS.import, serving("ROWS", "rows.ts")),
+    bundle(PROGRAMS.require, { ...serving("ROWS", "rows.ts"), format: "cjs" }),
+    bundle(PROGRAMS.parallel, {
+      ...serving("PARALLEL_ROWS", "parallel-rows.ts"),
+      plugins: [bodiesApart],
+    }),
+    bundle(BODIES, { entryPoints: [join(root, "bench/suites/parallel/bodies/ours.ts")] }),
+  ]);
   return into;
+}
+
+/** The source of a program that serves the export `rows` of `file`. */
+function serving(rows: string, file: string): BuildOptions {
+  const contents = `import { ${rows} } from "./${file}"; import { serve } from "./serve.ts"; serve(${rows});`;
+  return { stdin: { contents, resolveDir: import.meta.dirname } };
 }

@@ -1,0 +1,24 @@
+/** The rows of `bench:against` that have worker threads: our programs of the suite `parallel`. */
+
+import type { Peer } from "../suites/parallel/peer.ts";
+import { peer as awaits } from "../suites/parallel/peers/ours-async.ts";
+import { peer as blocks } from "../suites/parallel/peers/ours-blocking.ts";
+import { WORKLOADS } from "../suites/parallel/workload.ts";
+import { type Row, type Rows, SIZE, timed } from "./row.ts";
+
+function rowsOf(group: string, { programs }: Peer): [string, Row][] {
+  return Object.values(WORKLOADS).flatMap((workload): [string, Row][] => {
+    const { name, unit } = workload;
+    const program = programs[name];
+    if ("cannot" in program) return [];
+    const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
+    const operations = unit === "ns" ? size : null;
+    const row = timed(program, { size, operations, expected: workload.expected(size) });
+    return [[`parallel/${group}/${name}`, { ...row, repeats: name !== "start" }]];
+  });
+}
+
+export const PARALLEL_ROWS: Rows = new Map([
+  ...rowsOf("await", awaits),
+  ...rowsOf("blocking", blocks),
+]);
