@@ -105,6 +105,8 @@ beforeAging(({ on }) => contextOfDone.get(on)?.hold());
 /** Keeps a loose context alive as long as its AbortSignal. */
 const contextOfSignal = new WeakMap<AbortSignal, CancelContext>();
 
+const NO_PARENTS: readonly CancelContext[] = [];
+
 export class CancelContext extends DerivedContext {
   #err: Error | undefined = undefined;
   #cause: unknown = undefined;
@@ -113,7 +115,7 @@ export class CancelContext extends DerivedContext {
   #cancelSignal: ContextSignal | null = null;
   #atEnd: (() => void)[] | null = null;
   #children: Children | null = null;
-  #cancelParents: CancelContext[] = [];
+  #cancelParents: readonly CancelContext[] = NO_PARENTS;
   #ref: ChildRef | null = null;
 
   get children(): Children | null {
@@ -125,7 +127,7 @@ export class CancelContext extends DerivedContext {
   }
 
   /** The contexts whose end ends this one: `parent` or the nearest one above it, and at most one more. */
-  get cancelParents(): CancelContext[] {
+  get cancelParents(): readonly CancelContext[] {
     return this.#cancelParents;
   }
 
@@ -246,8 +248,8 @@ export class CancelContext extends DerivedContext {
       step();
       return;
     }
-    this.#atEnd ??= [];
-    this.#atEnd.push(step);
+    if (this.#atEnd === null) this.#atEnd = [step];
+    else this.#atEnd.push(step);
   }
 
   /** Ends this context and all below it with `err`, which is also the cause if none is given. */
@@ -281,7 +283,7 @@ export class CancelContext extends DerivedContext {
         parent.children?.remove(ref);
         if (ref.isStrong) parent.release();
       }
-      this.#cancelParents = [];
+      this.#cancelParents = NO_PARENTS;
       this.#ref = null;
     }
     this.#done?.close();
