@@ -3,7 +3,8 @@
 import { getEventListeners } from "node:events";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { chan, recv, select, sleep } from "../../src/index.ts";
+import { chan, NotACancelError, recv, select, sleep } from "../../src/index.ts";
+import { collectGarbage } from "./garbage.ts";
 
 const listenersOf = (signal: AbortSignal) => getEventListeners(signal, "abort").length;
 const times = <T>(n: number, make: () => Promise<T>) => Array.from({ length: n }, make);
@@ -96,4 +97,53 @@ it("an abort rejects exactly the waits that are left, whichever have ended befor
     }),
     { seed: 1 },
   );
+});
+
+/** Uses `signal` for so many waits in a row that it counts as busy until the promise jobs have run. */
+function makeBusy(signal: AbortSignal): void {
+  const ch = chan<number>();
+  for (let i = 0; i < 40; i++) {
+    void ch.recv(signal);
+    ch.trySend(i);
+  }
+}
+
+it("a busy signal is not taken for another signal, or for an invalid one", async () => {
+  const [busy, other] = [new AbortController(), new AbortController()];
+  makeBusy(busy.signal);
+  const ends = Promise.allSettled([
+    chan().recv(other.signal),
+    chan().recv(null as never),
+    chan().recv(busy.signal),
+  ]);
+  busy.abort("busy");
+  other.abort("other");
+  expect(await ends).toMatchObject([
+    { reason: "other" },
+    { reason: expect.any(NotACancelError) },
+    { reason: "busy" },
+  ]);
+});
+
+it("a busy signal refuses a send from a listener that runs before ours", async () => {
+  const controller = new AbortController();
+  const ch = chan<number>(1);
+  let sent: Promise<void> | undefined;
+  controller.signal.addEventListener("abort", () => {
+    sent = ch.send(1, controller.signal);
+  });
+  makeBusy(controller.signal);
+  controller.abort("enough");
+  await expect(sent).rejects.toBe("enough");
+  expect(ch.len).toBe(0);
+});
+
+it("a signal that was busy is collected", async () => {
+  const dropped = (() => {
+    const { signal } = new AbortController();
+    makeBusy(signal);
+    return new WeakRef(signal);
+  })();
+  for (let i = 0; i < 20 && dropped.deref() !== undefined; i++) await collectGarbage();
+  expect(dropped.deref()).toBeUndefined();
 });
