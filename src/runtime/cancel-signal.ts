@@ -110,9 +110,16 @@ const BUSY = 16;
  */
 const busy: { follower: Follower | null } = { follower: null };
 
+const platformPrototype: object | undefined = globalThis.AbortSignal?.prototype;
+/** The getter of `aborted`. Calling it saves a look-up that is slow for the same reason. */
+// oxlint-disable-next-line typescript/unbound-method -- it is called on a signal.
+const isAborted = Object.getOwnPropertyDescriptor(platformPrototype ?? {}, "aborted")?.get;
+
 /** The CancelSignal that follows an AbortSignal. */
 class Follower extends CancelSignal {
   readonly #signal: AbortSignal;
+  /** False for a signal of a polyfill, a subclass, a mock or another realm. */
+  readonly #isPlain: boolean;
   readonly #hasTimeout: boolean;
   #hasWaits = false;
   /** Counts up to BUSY. At BUSY, the listener stays on the AbortSignal until the pending promise jobs have run. */
@@ -126,10 +133,13 @@ class Follower extends CancelSignal {
   constructor(signal: AbortSignal) {
     super();
     this.#signal = signal;
+    this.#isPlain =
+      Object.getPrototypeOf(signal) === platformPrototype && !Object.hasOwn(signal, "aborted");
     this.#hasTimeout = hasTimeout(signal);
   }
 
   get aborted(): boolean {
+    if (this.#isPlain === true && isAborted !== undefined) return isAborted.call(this.#signal);
     return this.#signal.aborted;
   }
 

@@ -147,3 +147,22 @@ it("a signal that was busy is collected", async () => {
   for (let i = 0; i < 20 && dropped.deref() !== undefined; i++) await collectGarbage();
   expect(dropped.deref()).toBeUndefined();
 });
+
+it.each([
+  ["an own property", (signal: AbortSignal) => signal],
+  ["a subclass", (signal: AbortSignal) => subclassOf(signal)],
+])("a signal whose `aborted` is replaced by %s is asked through it", async (_how, holderOf) => {
+  const { signal } = new AbortController();
+  Object.defineProperties(holderOf(signal), {
+    aborted: { value: true },
+    reason: { value: "mock" },
+  });
+  await expect(chan<number>(1).send(1, signal)).rejects.toBe("mock");
+});
+
+/** Puts a new prototype between `object` and its own, and returns it. */
+function subclassOf(object: object): object {
+  const prototype: object = Object.create(Object.getPrototypeOf(object));
+  Object.setPrototypeOf(object, prototype);
+  return prototype;
+}
