@@ -367,18 +367,24 @@ export class Receive<T> extends Case<T | undefined> {
   }
 }
 
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `inherit` makes it true.
+export interface Send<T> extends Case<void> {
+  channel: Channel<T>;
+  value: T;
+}
+
 /** A send to a channel, as a select case and as an operation. */
-export class Send<T> extends Case<void> {
-  declare readonly channel: Channel<T>;
-  declare readonly value: T;
+export class Send<T> {
+  static {
+    operations.inherit(Send, Case);
+  }
 
   constructor(channel: Channel<T>, value: T) {
-    super();
     this.channel = channel;
     this.value = value;
   }
 
-  override [Symbol.iterator](): Iterator<Parked, void, unknown> {
+  [Symbol.iterator](): Iterator<Parked, void, unknown> {
     return performSend(this.channel, this.value);
   }
 

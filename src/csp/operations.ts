@@ -14,7 +14,7 @@ import {
   signalOf,
 } from "../runtime/cancel.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
-import { type Operation, operation } from "../runtime/operation.ts";
+import { inherit, type Operation, operation } from "../runtime/operation.ts";
 import { park } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import { GOROUTINE_OK, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
@@ -135,13 +135,19 @@ function cancellableCase<T>(of: Case<T>, cancel: Cancel | undefined): Case<T> {
   return of.cancellableBy(cancel) ?? new CancellableCase<T>(of, cancel);
 }
 
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `inherit` makes it true.
+interface CancellableCase<T> extends Case<T> {}
+
 /** A case that `cancel` can interrupt in a generator. A select treats it like the original. */
-class CancellableCase<T> extends Case<T> {
+class CancellableCase<T> {
+  static {
+    inherit(CancellableCase, Case);
+  }
+
   readonly #of: Case<T>;
   readonly #signal: CancelSignal;
 
   constructor(of: Case<T>, cancel: Cancel) {
-    super();
     this.#of = of;
     this.#signal = signalOf(cancel);
   }

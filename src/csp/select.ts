@@ -13,7 +13,7 @@
 
 import { type Cancel, type CancelSignal, cancelWith, signalOf } from "../runtime/cancel.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
-import { Operation } from "../runtime/operation.ts";
+import { inherit, Operation } from "../runtime/operation.ts";
 import { randomBelow, replacesChoice } from "../runtime/random.ts";
 import * as scheduler from "../runtime/scheduler.ts";
 import { cancelSelect, SelectWait } from "../runtime/selecting.ts";
@@ -192,12 +192,18 @@ export function selectOperation<const C extends Cases>(
   return new SelectOperation(cases, cancel);
 }
 
-class SelectOperation<const C extends Cases> extends Operation<SelectEvent<C>> {
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `inherit` makes it true.
+interface SelectOperation<C extends Cases> extends Operation<SelectEvent<C>> {}
+
+class SelectOperation<const C extends Cases> {
+  static {
+    inherit(SelectOperation, Operation);
+  }
+
   readonly #cases: C;
   readonly #cancel: Cancel | undefined;
 
   constructor(cases: C, cancel: Cancel | undefined) {
-    super();
     this.#cases = cases;
     this.#cancel = cancel;
   }

@@ -86,6 +86,14 @@ export abstract class Operation<T> implements Iterable<Parked> {
 }
 
 /**
+ * Makes `kind` a subclass of `base`, which must have no fields. For operations that are created at each wait: unlike
+ * `extends`, it needs no call of `super`, which V8 does not inline within `try` or `for...of`.
+ */
+export function inherit(kind: { prototype: object }, base: { prototype: object }): void {
+  Object.setPrototypeOf(kind.prototype, base.prototype);
+}
+
+/**
  * Returns the running generator goroutine. Only that one has the mode GOROUTINE while it runs.
  *
  * @throws {NotInGeneratorError} if none is running.
