@@ -138,8 +138,7 @@ export function ready(w: Waiter): void {
   const { mode } = w;
   if (mode >= CALL) (w.resume as Resume)(w);
   else if (mode > START) readyPromise(w);
-  else if (sched.stepping === true) hold(w);
-  else enqueue(w as unknown as Runnable);
+  else makeRunnable(w as unknown as Runnable);
 }
 
 function readyPromise(w: Waiter): void {

@@ -42,8 +42,9 @@ const listeners: (() => void)[] = [];
 
 /** Counts completed operations. Returns false if the last one must wait for the next turn. */
 export function spend(operations = 1): boolean {
-  turn.credit -= operations;
-  return turn.credit >= 0 || checkClock() === true;
+  const credit = turn.credit - operations;
+  turn.credit = credit;
+  return credit >= 0 || checkClock() === true;
 }
 
 function checkClock(): boolean {
