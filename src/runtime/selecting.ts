@@ -45,7 +45,7 @@ export class SelectWait {
   /** The waiter of the goroutine. Its value becomes the event of the winning case. */
   owner: Waiter = nobody;
   /** Set if a signal can end the wait. */
-  cancellation: Cancellation | null = null;
+  cancellation: SelectCancellation | null = null;
   /** Set by the first case that other threads can complete. */
   remote: RemoteSelect | null = null;
   readonly #waiters: CaseWaiter[] = [];
@@ -187,7 +187,7 @@ function fired(w: CaseWaiter): void {
  * Ends a parked select when its signal aborts. A class, since V8 may decide to allocate all objects of a literal in the
  * old generation, which doubles the time of such a select on Node 24.
  */
-class Cancellation implements Listener {
+class SelectCancellation implements Listener {
   earlier: Listener | null = null;
   later: Listener | null = null;
   readonly #select: SelectWait;
@@ -217,7 +217,7 @@ class Cancellation implements Listener {
 
 /** Fails the parked `select` with the signal's reason if the signal aborts before a case fires. */
 export function cancelSelect(select: SelectWait, signal: CancelSignal): void {
-  select.cancellation = new Cancellation(select, signal);
+  select.cancellation = new SelectCancellation(select, signal);
   signal.add(select.cancellation);
 }
 

@@ -103,7 +103,7 @@ it("an abort rejects exactly the waits that are left, whichever have ended befor
 function makeBusy(signal: AbortSignal): void {
   const ch = chan<number>();
   for (let i = 0; i < 40; i++) {
-    void ch.recv(signal);
+    ch.recv(signal).catch(expect.unreachable);
     ch.trySend(i);
   }
 }
