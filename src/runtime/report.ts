@@ -146,7 +146,8 @@ function goroutineBlock(g: GoroutineState): string {
 
 function waitText(wait: ParkedWait): string {
   const on = wait.on === "" ? "" : ` on ${wait.on}`;
-  return `${wait.reason}${on}${wait.seconds >= 1 ? `, ${wait.seconds} s` : ""}`;
+  // The clock has whole seconds, so a difference of 1 can be a wait of a millisecond.
+  return `${wait.reason}${on}${wait.seconds >= 2 ? `, ${wait.seconds} s` : ""}`;
 }
 
 /** Go's message when nothing can run: `runtime/proc.go`, checkdead. */

@@ -67,7 +67,7 @@ describe("a dump", () => {
     expect(text).toMatch(/\[select on in: chan \d+ \(cap 0\)\]: generator/);
   });
 
-  it("shows the waiting time in seconds, from one second on", async () => {
+  it("shows the waiting time in seconds, from two seconds on", async () => {
     const start = () => {
       const [a, b] = [chan<number>(), chan<number>()];
       go(async function waits() {
@@ -81,6 +81,16 @@ describe("a dump", () => {
     expect(text).toMatch(/\[chan receive on chan \d+ \(cap 0\), 90 s\]: waits/);
     expect(text).toMatch(/\[select on in: chan \d+ \(cap 0\), 90 s\]: chooses/);
     expect(await dumpAfter(start, 500)).not.toMatch(/\d s\]/);
+  });
+
+  it("shows no waiting time for a short wait during which a second begins", async () => {
+    const text = await dumpAfter(() => {
+      go(async function waits() {
+        await sleep(999);
+        await chan().recv();
+      });
+    }, 1001);
+    expect(text).toMatch(/\[chan receive on chan \d+ \(cap 0\)\]: waits/);
   });
 
   it("shows Go's wait reasons for locks, groups, sleeps and nil channels", async () => {
