@@ -4,7 +4,7 @@ import { cp, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
 import { restore } from "../../../src/cli/raft/restore.ts";
 import { newNode } from "../../../src/raft/csp/index.ts";
 import { DiskStorage, nodeDirectory } from "../../../src/raft/storage/index.ts";
@@ -20,7 +20,9 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 async function expectContentOf(name: string): Promise<void> {
-  const { entries, session, answer } = JSON.parse(await readFile(fixture(`${name}.json`), "utf8"));
+  const { entries, session, answer, firstUndone } = JSON.parse(
+    await readFile(fixture(`${name}.json`), "utf8"),
+  );
   const storage = new DiskStorage(nodeDirectory(folder), { node: 1, founders: [1] });
   const cluster = await ServerCluster.start(newNode, 1, { storage });
   try {
@@ -32,6 +34,13 @@ async function expectContentOf(name: string): Promise<void> {
     });
     expect(await repeated.json()).toEqual(answer);
     const client = cluster.client();
+    if (firstUndone !== undefined) {
+      await expect(client.watch({ prefix: "" }, firstUndone).next()).rejects.toThrow(
+        "is not in the history of this cluster",
+      );
+      const { value: change } = await client.watch({ prefix: "" }, firstUndone - 1).next();
+      expect(change.version).toBeGreaterThan(1_000_000);
+    }
     const found = await client.list("");
     expect(
       found.map(({ key, version, value }) => [key, version, Buffer.from(value).toString("hex")]),
@@ -46,17 +55,25 @@ async function expectContentOf(name: string): Promise<void> {
   }
 }
 
-describe.each(["data", "marked-data"])("%s", (name) => {
-  it.each(["6f71040", "ed46f53"])("in a directory of %s opens whole", async (release) => {
-    await cp(fixture(`${release}/${name}`), folder, { recursive: true });
-    expect(await readdir(folder)).toContain("snapshot-0000000000000001");
-    await expectContentOf(`${release}/${name}`);
-  });
+const withBackups = [
+  "ed46f53/data",
+  "ed46f53/marked-data",
+  "98e291a/data",
+  "98e291a/restored-data",
+];
 
-  it("in a backup of ed46f53 is restored whole", async () => {
-    const file = fixture(`ed46f53/${name}.backup`);
-    const args = ["--backup", file, "--id", "1", "--data", folder, "--peers", "1=:1"];
-    expect(await runCaptured((output) => restore(args, output, {}))).toMatchObject({ status: 0 });
-    await expectContentOf(`ed46f53/${name}`);
-  });
+it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
+  "the directory %s opens whole",
+  async (name) => {
+    await cp(fixture(name), folder, { recursive: true });
+    expect((await readdir(folder)).join()).toContain("snapshot-");
+    await expectContentOf(name);
+  },
+);
+
+it.each(withBackups)("the backup of %s is restored whole", async (name) => {
+  const file = fixture(`${name}.backup`);
+  const args = ["--backup", file, "--id", "1", "--data", folder, "--peers", "1=:1"];
+  expect(await runCaptured((output) => restore(args, output, {}))).toMatchObject({ status: 0 });
+  await expectContentOf(name);
 });
