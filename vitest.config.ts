@@ -33,7 +33,7 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
 
 const threads = "test/{parallel,threading/os,workers}/**/*.test.ts";
 const unisolated =
-  "test/{bench,pipeline,raft/node,raft/rules,raft/simulation,repository,site,sync}/**/*.test.ts";
+  "test/{bench,measure,metrics,pipeline,raft/node,raft/rules,raft/simulation,repository,site,sync}/**/*.test.ts";
 const seeds = "test/{**/*.seeds,conformance/channels}.test.ts";
 /** Compiles the code that tests run in other processes and threads. */
 const globalSetup = ["test/compiled.ts"];

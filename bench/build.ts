@@ -12,13 +12,13 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { failureOf } from "../src/cli/compare/rounds/rounds.ts";
-import type { Unavailable } from "../src/cli/compare/rounds/suite.ts";
 import { findPython as pythonCommand } from "../src/cli/examples/runner.ts";
+import { failureOf } from "../src/measure/rounds.ts";
+import type { Unavailable } from "../src/measure/suite.ts";
+import { ROOT } from "../src/tools/root.ts";
 
 const run = promisify(execFile);
 
-export const ROOT = fileURLToPath(new URL("..", import.meta.url));
 export const BENCH_DIST = join(ROOT, "bench", "dist");
 export const BUILT_SUITES = join(BENCH_DIST, "bench", "suites");
 

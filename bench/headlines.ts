@@ -1,8 +1,8 @@
 /** The questions that `npm start` answers in its summary, which the paper and docs/benchmarks.md repeat. */
 
-import { TWINS } from "../src/cli/compare/raft/twins.ts";
-import type { AnsweredSuite } from "../src/cli/compare/rounds/result-set.ts";
-import { type Contest, standingsOf } from "../src/cli/compare/text/standings.ts";
+import { TWINS } from "../src/measure/raft/twins.ts";
+import type { AnsweredSuite } from "../src/measure/results.ts";
+import { type Contest, standingsOf } from "../src/measure/text/standings.ts";
 
 const BEST = "best library";
 

@@ -1,6 +1,6 @@
 /** The suites of the comparison, in running order: the main question first. */
 
-import type { Suite } from "../src/cli/compare/rounds/suite.ts";
+import type { Suite } from "../src/measure/suite.ts";
 import { channelsSuite } from "./suites/channels/suite.ts";
 import { parallelSuite } from "./suites/parallel/suite.ts";
 import { raftSuite } from "./suites/raft/suite.ts";

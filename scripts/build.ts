@@ -17,7 +17,7 @@ await compile("tsconfig.build.json");
 await compile("tsconfig.examples.json");
 
 const library = (await readdir("dist", { recursive: true })).filter(
-  (path) => !/^(cli|examples)\b/.test(path),
+  (path) => !/^(cli|examples|measure|metrics|tools)\b/.test(path),
 );
 const modules = library.filter((path) => path.endsWith(".js"));
 await copy(

@@ -1,11 +1,11 @@
 /** The material of a report: benchmark results, code metrics, traces and sources. */
 
 import { join } from "node:path";
-import type { ResultSet } from "../src/cli/compare/rounds/result-set.ts";
-import { ROOT, readText } from "../src/cli/examples/catalogue.ts";
-import { allExamples, type Comparison, compare } from "../src/cli/metrics/comparison.ts";
-import { openMeasurer } from "../src/cli/metrics/measure.ts";
-import { groupsUnder, twinGroups } from "../src/cli/metrics/sources.ts";
+import type { ResultSet } from "../src/measure/results.ts";
+import { allExamples, type Comparison, compare } from "../src/metrics/comparison.ts";
+import { openMeasurer } from "../src/metrics/measure.ts";
+import { groupsUnder, twinGroups } from "../src/metrics/sources.ts";
+import { ROOT, readText } from "../src/tools/root.ts";
 import { recordTraces } from "./trace/record.ts";
 import type { Trace } from "./trace/trace.ts";
 

@@ -8,7 +8,7 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
-import { ROOT } from "../src/cli/examples/catalogue.ts";
+import { ROOT } from "../src/tools/root.ts";
 import { clustersScript, wholeStyle } from "./build/assets.ts";
 import { standalone } from "./charts/draw.ts";
 import { chartsOf } from "./document/document.ts";

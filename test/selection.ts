@@ -6,7 +6,7 @@ import { sep } from "node:path";
 const long = [
   /\.(long|seeds)\.test\.ts$/,
   // Need more than Node, or test the project's tools instead of the product.
-  /^test\/(bench|docs|examples|nats|site)\//,
+  /^test\/(bench|docs|examples|measure|metrics|nats|site|tools)\//,
   /^test\/repository\/lint\./,
   // Run each of their programs in many ways or orders.
   /^test\/(conformance|workers\/(model|soak|threads))\//,

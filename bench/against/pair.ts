@@ -5,8 +5,8 @@
 
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { onOneCoreOnceWarm } from "../../src/cli/compare/processes/one-core.ts";
-import { median } from "../../src/cli/compare/rounds/statistics.ts";
+import { onOneCoreOnceWarm } from "../../src/measure/processes/cores.ts";
+import { median } from "../../src/measure/statistics.ts";
 import type { Request } from "./serve.ts";
 
 const BATCH_MS = 10;

@@ -1,7 +1,7 @@
 /** The measured side of `bench:against`. Measures its row for as long as each message says, and answers with the figure. */
 
-import { stayOnOneCore } from "../../src/cli/compare/processes/one-core.ts";
-import { warmUp } from "../../src/cli/compare/processes/warm-up.ts";
+import { stayOnOneCore } from "../../src/measure/processes/cores.ts";
+import { warmUp } from "../../src/measure/processes/warm-up.ts";
 import type { Row, Rows } from "./row.ts";
 
 /** A duration in milliseconds, or the request to run until V8 has compiled the program. */

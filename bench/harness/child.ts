@@ -11,7 +11,7 @@
 import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import type { Effort } from "../../src/cli/compare/rounds/suite.ts";
+import type { Effort } from "../../src/measure/suite.ts";
 import { readAsked } from "./asked.ts";
 
 /** Measures a program of a peer at the given size. */

@@ -3,7 +3,7 @@
  */
 
 import { type ParseArgsConfig, parseArgs } from "node:util";
-import { readCount, UsageError } from "../../src/cli/compare/options.ts";
+import { readCount, UsageError } from "../../src/cli/run-options.ts";
 
 type OptionsConfig = NonNullable<ParseArgsConfig["options"]>;
 

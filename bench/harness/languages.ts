@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Unavailable } from "../../src/cli/compare/rounds/suite.ts";
+import type { Unavailable } from "../../src/measure/suite.ts";
 import { buildGo, buildPrograms, findPython, NO_GO, NO_PYTHON, type Toolchain } from "../build.ts";
 
 export interface Languages {

@@ -82,7 +82,7 @@ def speed(program, size: int, scale: Scale) -> dict:
 
 
 def turn() -> None:
-    """Waits until the others are idle, as src/cli/compare/processes/turn.ts does."""
+    """Waits until the others are idle, as src/measure/processes/turn.ts does."""
     if "IN_TURN" in os.environ:
         print("turn", flush=True)
         sys.stdin.readline()

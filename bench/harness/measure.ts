@@ -6,8 +6,8 @@
  * answer, otherwise an error is thrown at once.
  */
 
-import { STEADY_PARTS, warmUp } from "../../src/cli/compare/processes/warm-up.ts";
-import { geometricMean, median } from "../../src/cli/compare/rounds/statistics.ts";
+import { STEADY_PARTS, warmUp } from "../../src/measure/processes/warm-up.ts";
+import { geometricMean, median } from "../../src/measure/statistics.ts";
 import type { ParkProgram, Program } from "./program.ts";
 import { SIZE_STEP, type Size } from "./size.ts";
 

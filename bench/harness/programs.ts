@@ -6,15 +6,15 @@
  * quick run has one per subject.
  */
 
-import { type Ended, runInTurn } from "../../src/cli/compare/processes/measured-process.ts";
-import type { Start } from "../../src/cli/compare/processes/one-core.ts";
+import type { Start } from "../../src/measure/processes/cores.ts";
+import { type Ended, runInTurn } from "../../src/measure/processes/group.ts";
 import type {
   Effort,
   MeasureRound,
   Outcome,
   SubjectPlan,
   Unavailable,
-} from "../../src/cli/compare/rounds/suite.ts";
+} from "../../src/measure/suite.ts";
 import { argumentOf, sizeFault } from "./asked.ts";
 import type { Measurement } from "./measure.ts";
 import { LATENCY_SHARES } from "./measure.ts";

@@ -1,7 +1,7 @@
 /** The sizes of workloads. Invariant: a calibrated size is always a multiple of SIZE_STEP. */
 
-import type { Effort, Figure } from "../../src/cli/compare/rounds/suite.ts";
-import { ONE_OPERATION, workOf } from "../../src/cli/compare/rounds/work.ts";
+import type { Effort, Figure } from "../../src/measure/suite.ts";
+import { ONE_OPERATION, workOf } from "../../src/measure/work.ts";
 import type { Asked } from "./asked.ts";
 
 /** Calibrated sizes are multiples of this, so they divide evenly among 16 channels or 10 goroutines. */

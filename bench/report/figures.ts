@@ -1,14 +1,10 @@
 /** The figures of a run as the last section of docs/benchmarks.md. */
 
-import { EVALUATED_AFTER } from "../../src/cli/compare/rounds/answer.ts";
-import type {
-  AnsweredRow,
-  AnsweredSuite,
-  ResultSet,
-} from "../../src/cli/compare/rounds/result-set.ts";
-import { amount, digits } from "../../src/cli/compare/text/amount.ts";
-import { capitalized } from "../../src/cli/compare/text/blocks.ts";
-import { renderMissing } from "../../src/cli/compare/text/summary.ts";
+import { EVALUATED_AFTER } from "../../src/measure/answer.ts";
+import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
+import { amount, digits } from "../../src/measure/text/amount.ts";
+import { capitalized } from "../../src/measure/text/blocks.ts";
+import { renderMissing } from "../../src/measure/text/summary.ts";
 import { headlinesOf } from "../headlines.ts";
 
 const [LEAST_ROUNDS] = EVALUATED_AFTER;

@@ -5,11 +5,11 @@
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type ComparisonRequest, runComparison } from "../../src/cli/compare/comparison.ts";
-import { Display } from "../../src/cli/compare/display.ts";
-import type { Effort, Row, Suite } from "../../src/cli/compare/rounds/suite.ts";
 import { terminalOf } from "../../src/cli/terminal.ts";
-import { ROOT } from "../build.ts";
+import { type ComparisonRequest, runComparison } from "../../src/measure/comparison.ts";
+import { Display } from "../../src/measure/display.ts";
+import type { Effort, Row, Suite } from "../../src/measure/suite.ts";
+import { ROOT } from "../../src/tools/root.ts";
 import { readChoice, readRounds, readValues, runCommand } from "../harness/command-line.ts";
 import { rowTable } from "./table.ts";
 

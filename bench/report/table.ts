@@ -3,9 +3,9 @@
  * the reasons for missing figures.
  */
 
-import type { AnsweredRow } from "../../src/cli/compare/rounds/result-set.ts";
-import { median, medianRatio, spread } from "../../src/cli/compare/rounds/statistics.ts";
-import type { Row } from "../../src/cli/compare/rounds/suite.ts";
+import type { AnsweredRow } from "../../src/measure/results.ts";
+import { median, medianRatio, spread } from "../../src/measure/statistics.ts";
+import type { Row } from "../../src/measure/suite.ts";
 import { amount, columns } from "./columns.ts";
 
 /** `reference` is the subject that the ratio column refers to; null for no such column. */

@@ -1,10 +1,10 @@
 /** The small Raft by idiom and language: its speed from a run, its length and complexity from the sources. */
 
 import { basename } from "node:path";
-import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
-import { amount } from "../../src/cli/compare/text/amount.ts";
-import type { Comparison } from "../../src/cli/metrics/comparison.ts";
-import type { Totals } from "../../src/cli/metrics/measure.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
+import { amount } from "../../src/measure/text/amount.ts";
+import type { Comparison } from "../../src/metrics/comparison.ts";
+import type { Totals } from "../../src/metrics/measure.ts";
 
 /** Neighbours differ in one thing only: the language, then the idiom, then the language. */
 const PROGRAMS = [

@@ -6,8 +6,8 @@
 
 import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
 import { readExamples } from "../../src/cli/examples/catalogue.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
 import { contentsPage } from "../examples/contents.ts";
 import { examplePage } from "../examples/page.ts";
 import { stepsOf } from "../examples/steps.ts";

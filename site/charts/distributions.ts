@@ -4,12 +4,9 @@
  */
 
 import * as Plot from "@observablehq/plot";
-import type {
-  AnsweredRow as Row,
-  SummedSubject as Subject,
-} from "../../src/cli/compare/rounds/result-set.ts";
-import type { Measured } from "../../src/cli/compare/rounds/suite.ts";
-import { amount } from "../../src/cli/compare/text/amount.ts";
+import type { AnsweredRow as Row, SummedSubject as Subject } from "../../src/measure/results.ts";
+import type { Measured } from "../../src/measure/suite.ts";
+import { amount } from "../../src/measure/text/amount.ts";
 import { type Chart, draw } from "./draw.ts";
 import { powers } from "./ranges.ts";
 import { MARK_DY, rowLabels, rowLayout } from "./rows.ts";

@@ -9,8 +9,8 @@ import type {
   AnsweredRow as Row,
   SummedSubject as Subject,
   Summary,
-} from "../../src/cli/compare/rounds/result-set.ts";
-import { amount } from "../../src/cli/compare/text/amount.ts";
+} from "../../src/measure/results.ts";
+import { amount } from "../../src/measure/text/amount.ts";
 import { type Chart, draw } from "./draw.ts";
 import { MARK_DY, rowLabels, rowLayout } from "./rows.ts";
 import { colourOf } from "./subjects.ts";

@@ -4,11 +4,8 @@
  */
 
 import * as Plot from "@observablehq/plot";
-import type {
-  AnsweredRow as Row,
-  SummedSubject as Subject,
-} from "../../src/cli/compare/rounds/result-set.ts";
-import { amount } from "../../src/cli/compare/text/amount.ts";
+import type { AnsweredRow as Row, SummedSubject as Subject } from "../../src/measure/results.ts";
+import { amount } from "../../src/measure/text/amount.ts";
 import { type Chart, draw } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { colourOf } from "./subjects.ts";

@@ -1,6 +1,6 @@
 /** The colour of a subject, the same in all charts. */
 
-import type { SummedSubject as Subject } from "../../src/cli/compare/rounds/result-set.ts";
+import type { SummedSubject as Subject } from "../../src/measure/results.ts";
 import { type ColourName, colour } from "./palette.ts";
 
 /** The colour of its idiom, or else of its side. */

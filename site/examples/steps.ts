@@ -9,12 +9,8 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  type Example,
-  type LanguageName,
-  type Program,
-  readText,
-} from "../../src/cli/examples/catalogue.ts";
+import { type Example, type LanguageName, type Program } from "../../src/cli/examples/catalogue.ts";
+import { readText } from "../../src/tools/root.ts";
 
 export interface Step {
   /** A sentence; empty for the imports before the first step. */

@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Marked } from "marked";
-import { readText } from "../../src/cli/examples/catalogue.ts";
+import { readText } from "../../src/tools/root.ts";
 import { anchorOf, type Language } from "../document/document.ts";
 import { highlighted } from "../document/highlight.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";

@@ -4,10 +4,10 @@
  * Invariant: a question with a ratio gets its chart whether it was won, lost or left undecided.
  */
 
-import type { Ratio } from "../../src/cli/compare/rounds/answer.ts";
-import type { Answer } from "../../src/cli/compare/rounds/result-set.ts";
-import { capitalized } from "../../src/cli/compare/text/blocks.ts";
-import { figure } from "../../src/cli/compare/text/words.ts";
+import type { Ratio } from "../../src/measure/answer.ts";
+import type { Answer } from "../../src/measure/results.ts";
+import { capitalized } from "../../src/measure/text/blocks.ts";
+import { figure } from "../../src/measure/text/words.ts";
 import { rangesChart } from "../charts/ranges.ts";
 import { type Block, charts, heading, paragraph } from "../document/document.ts";
 import type { Facts, RowId } from "./facts.ts";

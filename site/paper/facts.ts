@@ -6,15 +6,15 @@
  */
 
 import { basename } from "node:path";
-import { USUAL } from "../../src/cli/compare/raft/rows.ts";
-import { settingOf } from "../../src/cli/compare/raft/twins.ts";
-import type { Answer, AnsweredRow as Row } from "../../src/cli/compare/rounds/result-set.ts";
-import type { SubjectPlan } from "../../src/cli/compare/rounds/suite.ts";
-import { amount } from "../../src/cli/compare/text/amount.ts";
-import { answerBetween } from "../../src/cli/compare/text/answers.ts";
-import type { Comparison } from "../../src/cli/metrics/comparison.ts";
-import { type Totals, totalsOf } from "../../src/cli/metrics/measure.ts";
-import { IDIOM_LABELS } from "../../src/cli/metrics/sources.ts";
+import { USUAL } from "../../src/measure/raft/rows.ts";
+import { settingOf } from "../../src/measure/raft/twins.ts";
+import type { Answer, AnsweredRow as Row } from "../../src/measure/results.ts";
+import type { SubjectPlan } from "../../src/measure/suite.ts";
+import { amount } from "../../src/measure/text/amount.ts";
+import { answerBetween } from "../../src/measure/text/answers.ts";
+import type { Comparison } from "../../src/metrics/comparison.ts";
+import { type Totals, totalsOf } from "../../src/metrics/measure.ts";
+import { IDIOM_LABELS } from "../../src/metrics/sources.ts";
 import type { Pair } from "../charts/complexity.ts";
 import type { Material } from "../material.ts";
 

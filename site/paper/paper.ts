@@ -1,7 +1,7 @@
 /** Builds the paper as a document from the material of one run. */
 
 import { headlinesOf } from "../../bench/headlines.ts";
-import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
 import { marked } from "../charts/draw.ts";
 import { type Block, type Document, escaped, notice, paragraph } from "../document/document.ts";
 import type { Material } from "../material.ts";

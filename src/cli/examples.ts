@@ -7,13 +7,13 @@
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { ROOT } from "../tools/root.ts";
 import {
   type Example,
   findExample,
   LANGUAGES,
   type LanguageName,
   type Program,
-  ROOT,
   readExamples,
   searchExamples,
 } from "./examples/catalogue.ts";

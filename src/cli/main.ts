@@ -8,7 +8,7 @@ import { readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { ROOT } from "./examples/catalogue.ts";
+import { ROOT } from "../tools/root.ts";
 import { type Terminal, terminalOf } from "./terminal.ts";
 
 interface Command {

@@ -7,17 +7,17 @@ import { existsSync } from "node:fs";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { allExamples, type Comparison, compare } from "./metrics/comparison.ts";
+import { allExamples, type Comparison, compare } from "../metrics/comparison.ts";
 import {
   GrammarMissingError,
   NothingToMeasureError,
   SourceMissingError,
   SourceSyntaxError,
   UnknownLanguageError,
-} from "./metrics/errors.ts";
-import { openMeasurer } from "./metrics/measure.ts";
-import { groupsUnder, type SourceGroup, twinGroups } from "./metrics/sources.ts";
-import { renderComparisons, renderFunctions } from "./metrics/table.ts";
+} from "../metrics/errors.ts";
+import { openMeasurer } from "../metrics/measure.ts";
+import { groupsUnder, type SourceGroup, twinGroups } from "../metrics/sources.ts";
+import { renderComparisons, renderFunctions } from "../metrics/table.ts";
 
 const HELP = `usage: goroutine-kit metrics [--json | --functions] [path ...]
 

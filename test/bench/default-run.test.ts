@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from "vitest";
 import { BUDGET_MS, LIMIT_MS, SUITES } from "../../bench/suites.ts";
-import { runComparison } from "../../src/cli/compare/comparison.ts";
-import type { Suite } from "../../src/cli/compare/rounds/suite.ts";
-import { ONE_OPERATION } from "../../src/cli/compare/rounds/work.ts";
+import { runComparison } from "../../src/measure/comparison.ts";
+import type { Suite } from "../../src/measure/suite.ts";
+import { ONE_OPERATION } from "../../src/measure/work.ts";
 
 /** @param slowness the factor by which every round takes longer than planned. */
 async function runAt(slowness: number) {

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { objectionsTo, withFigures } from "../../bench/report/figures.ts";
-import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
-import { resultsOf } from "../site/results.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
+import { resultsOf } from "../measure/results.ts";
 
 const against = (ours: readonly number[], go: number) => ({ "ours-generator": ours, "go-1": [go] });
 

@@ -6,8 +6,8 @@ import { KINDS, PAYLOADS, weightOf } from "../../bench/suites/parallel/payload.t
 import { type Abilities, peerOf } from "../../bench/suites/parallel/peer.ts";
 import { countPrimes } from "../../bench/suites/parallel/primes.ts";
 import { CPU_PARTS, WORKLOAD_NAMES, WORKLOADS } from "../../bench/suites/parallel/workload.ts";
-import type { Row } from "../../src/cli/compare/rounds/suite.ts";
-import { ONE_OPERATION } from "../../src/cli/compare/rounds/work.ts";
+import type { Row } from "../../src/measure/suite.ts";
+import { ONE_OPERATION } from "../../src/measure/work.ts";
 
 describe("a payload", () => {
   it.each(PAYLOADS)("of %s has the expected checksum", (payload) => {

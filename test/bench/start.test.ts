@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { start } from "../../bench/start.ts";
-import type { ResultSet } from "../../src/cli/compare/rounds/result-set.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
 import { runCaptured } from "../run-captured.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-compare-"));

@@ -6,9 +6,9 @@ import { type JudgedWorkload, judge, type Line } from "../../bench/harness/progr
 import { WORKLOADS as CHANNELS } from "../../bench/suites/channels/workloads/all.ts";
 import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
-import type { Effort } from "../../src/cli/compare/rounds/suite.ts";
-import { differenceInWork, ONE_OPERATION, workOf } from "../../src/cli/compare/rounds/work.ts";
-import { differenceInWords } from "../../src/cli/compare/text/words.ts";
+import type { Effort } from "../../src/measure/suite.ts";
+import { differenceInWords } from "../../src/measure/text/words.ts";
+import { differenceInWork, ONE_OPERATION, workOf } from "../../src/measure/work.ts";
 
 const messages = (each: number) => ({ work: [workOf("messages a commit", each)] });
 

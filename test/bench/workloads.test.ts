@@ -6,8 +6,8 @@ import { SIZE_STEP, sizeFor, sumBelow } from "../../bench/harness/size.ts";
 import { WORKLOAD_NAMES, type WorkloadName } from "../../bench/suites/channels/workload.ts";
 import { WORKLOADS } from "../../bench/suites/channels/workloads/all.ts";
 import { firstPrimes } from "../../bench/suites/channels/workloads/sieve.ts";
-import type { Outcome } from "../../src/cli/compare/rounds/suite.ts";
-import { ONE_OPERATION } from "../../src/cli/compare/rounds/work.ts";
+import type { Outcome } from "../../src/measure/suite.ts";
+import { ONE_OPERATION } from "../../src/measure/work.ts";
 
 function line(workload: WorkloadName, size: number, answer: number): Line<WorkloadName> {
   return { workload, size, answer, value: 12, batches: [12] };

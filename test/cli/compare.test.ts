@@ -1,9 +1,9 @@
 // `goroutine-kit compare`: its arguments, and the check of a cluster's answers.
 
 import { describe, expect, it } from "vitest";
-import { commandOf, Ledger } from "../../src/cli/compare/raft/ledger.ts";
-import { settled } from "../../src/cli/compare/raft/load.ts";
 import { compare } from "../../src/cli/compare.ts";
+import { commandOf, Ledger } from "../../src/measure/raft/ledger.ts";
+import { settled } from "../../src/measure/raft/load.ts";
 import { runCaptured } from "../run-captured.ts";
 
 function run(args: readonly string[], interrupted = new AbortController().signal) {

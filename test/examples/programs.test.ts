@@ -2,8 +2,9 @@
 // package. Tests of languages that are not installed are skipped.
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LANGUAGES, ROOT, readExamples } from "../../src/cli/examples/catalogue.ts";
+import { LANGUAGES, readExamples } from "../../src/cli/examples/catalogue.ts";
 import { fromBuild, Runner } from "../../src/cli/examples/runner.ts";
+import { ROOT } from "../../src/tools/root.ts";
 import { type BuiltPackage, buildPackage } from "./built-package.ts";
 
 const examples = readExamples();

@@ -38,6 +38,9 @@ const dependencies: Readonly<Record<string, readonly string[]>> = {
   "raft/transport": ["raft/rules", "workers"],
   "raft/kv": ["raft/node"],
   "raft/simulation": ["testing", "raft/node"],
+  tools: [],
+  metrics: [],
+  measure: ["tools", "raft/csp", "raft/threads"],
   "worker.ts": [],
   "index.ts": goWing,
   "gen.ts": [...goWing, "pipeline"],
@@ -52,6 +55,9 @@ const wings: readonly (readonly string[])[] = [
 /** May import anything, but is not imported. */
 const top = "cli";
 
+/** The command and its libraries, which run only in Node. */
+const nodeOnly = [top, "measure", "metrics", "tools"];
+
 /** The other packages, with the path that may import each. */
 const packages: Readonly<Record<string, string>> = {
   "@msgpack/msgpack": "src/raft/transport/",
@@ -59,6 +65,7 @@ const packages: Readonly<Record<string, string>> = {
   "@nats-io/kv": "src/nats/",
   "@nats-io/transport-node": "src/nats/",
   "ts-chan": "src/interop/ts-chan.ts",
+  "web-tree-sitter": "src/metrics/",
 };
 
 /** Returns a line for each violation of the rules in the `src` of `base`. */
@@ -116,7 +123,7 @@ function checkFile(file: SourceFile, specifiers: readonly string[]): string[] {
 function spreadNodeImports(graph: ReadonlyMap<string, readonly string[]>): string[] {
   const byModule = new Map<string, string[]>();
   for (const [path, specifiers] of graph) {
-    if (moduleOf(path) === top) continue;
+    if (nodeOnly.includes(moduleOf(path))) continue;
     if (!specifiers.some((specifier) => specifier.startsWith("node:"))) continue;
     byModule.set(moduleOf(path), [...(byModule.get(moduleOf(path)) ?? []), path]);
   }

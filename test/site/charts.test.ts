@@ -10,7 +10,7 @@ import { rangesChart } from "../../site/charts/ranges.ts";
 import { scalingChart } from "../../site/charts/scaling.ts";
 import { chartsOf } from "../../site/document/document.ts";
 import { paperOf } from "../../site/paper/paper.ts";
-import { materialOf, type Outcomes, type RunOptions, resultsOf } from "./results.ts";
+import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../measure/results.ts";
 
 async function rowsOf(found: Outcomes, options: RunOptions = {}) {
   const { suites } = await resultsOf(found, options);

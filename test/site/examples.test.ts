@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { contentsReadme } from "../../site/examples/contents.ts";
 import { introductionOf, StepError, stepsOf } from "../../site/examples/steps.ts";
-import { type Example, ROOT, readExamples, readText } from "../../src/cli/examples/catalogue.ts";
+import { type Example, readExamples } from "../../src/cli/examples/catalogue.ts";
+import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const examples = readExamples();

@@ -7,7 +7,7 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from "p
 import { findBrowser } from "../../scripts/browser.ts";
 import { buildSite } from "../../site/build/build.ts";
 import { serveFolder } from "../../site/build/static-server.ts";
-import { ROOT } from "../../src/cli/examples/catalogue.ts";
+import { ROOT } from "../../src/tools/root.ts";
 
 const found = await findBrowser();
 

@@ -65,7 +65,7 @@ func Speed(p Program, a Asked, operations func(size int) int, pace Pace) Line {
 
 var input = bufio.NewReader(os.Stdin)
 
-// Turn waits until the others are idle, as src/cli/compare/processes/turn.ts does.
+// Turn waits until the others are idle, as src/measure/processes/turn.ts does.
 func Turn() {
 	if os.Getenv("IN_TURN") == "" {
 		return

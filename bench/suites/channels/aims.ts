@@ -3,8 +3,8 @@
  * event-loop latencies in milliseconds.
  */
 
-import { median, medianRatio } from "../../../src/cli/compare/rounds/statistics.ts";
-import type { Row } from "../../../src/cli/compare/rounds/suite.ts";
+import { median, medianRatio } from "../../../src/measure/statistics.ts";
+import type { Row } from "../../../src/measure/suite.ts";
 import { amount, columns } from "../../report/columns.ts";
 import { samplesOf } from "../../report/table.ts";
 import { REFERENCE } from "./roster.ts";

@@ -5,7 +5,7 @@
  * loads its own by `module`.
  */
 
-import type { Styles, SubjectPlan } from "../../../src/cli/compare/rounds/suite.ts";
+import type { Styles, SubjectPlan } from "../../../src/measure/suite.ts";
 import type { WorkloadName } from "./workload.ts";
 
 /** The runtime of a peer's programs. */

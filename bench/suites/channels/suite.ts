@@ -3,12 +3,8 @@
  */
 
 import { join } from "node:path";
-import {
-  onOneCore,
-  onOneCoreOnceWarm,
-  type Start,
-} from "../../../src/cli/compare/processes/one-core.ts";
-import { packageVersion } from "../../../src/cli/compare/rounds/machine.ts";
+import { packageVersion } from "../../../src/measure/machine.ts";
+import { onOneCore, onOneCoreOnceWarm, type Start } from "../../../src/measure/processes/cores.ts";
 import type {
   Effort,
   Pair,
@@ -17,7 +13,7 @@ import type {
   SubjectPlan,
   Suite,
   Unavailable,
-} from "../../../src/cli/compare/rounds/suite.ts";
+} from "../../../src/measure/suite.ts";
 import { BUILT_SUITES } from "../../build.ts";
 import {
   type Languages,

@@ -11,8 +11,8 @@
 
 import { AckPolicy, jetstream, jetstreamManager, RetentionPolicy } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
-import { median, medianRatio } from "../../../src/cli/compare/rounds/statistics.ts";
 import { WaitGroup } from "../../../src/index.ts";
+import { median, medianRatio } from "../../../src/measure/statistics.ts";
 import { bytes, NatsQueue } from "../../../src/nats/index.ts";
 import { natsServer, Server } from "../../../test/nats/server.ts";
 import { readRounds, readValues, runCommand } from "../../harness/command-line.ts";

@@ -1,7 +1,7 @@
 /** Targets for goroutine-kit relative to the others in the same round. */
 
-import { median, medianRatio } from "../../../src/cli/compare/rounds/statistics.ts";
-import type { Row } from "../../../src/cli/compare/rounds/suite.ts";
+import { median, medianRatio } from "../../../src/measure/statistics.ts";
+import type { Row } from "../../../src/measure/suite.ts";
 import { amount, columns } from "../../report/columns.ts";
 import { samplesOf } from "../../report/table.ts";
 import { REFERENCE } from "./roster.ts";

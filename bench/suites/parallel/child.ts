@@ -1,7 +1,7 @@
 /** The measured process for Node peers of the thread benchmark. */
 
-import { turn } from "../../../src/cli/compare/processes/turn.ts";
-import type { Effort } from "../../../src/cli/compare/rounds/suite.ts";
+import { turn } from "../../../src/measure/processes/turn.ts";
+import type { Effort } from "../../../src/measure/suite.ts";
 import { runChild } from "../../harness/child.ts";
 import {
   type Measured,

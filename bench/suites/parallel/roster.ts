@@ -4,7 +4,7 @@
  * Invariant: this file imports no peers; each process loads its own by `module`.
  */
 
-import type { SubjectPlan } from "../../../src/cli/compare/rounds/suite.ts";
+import type { SubjectPlan } from "../../../src/measure/suite.ts";
 
 /** The runtime of a peer's programs. */
 export type Runtime =

@@ -1,14 +1,14 @@
 /** The measured process of the Raft suite: that of `goroutine-kit compare`, with more substrates and measurements. */
 
-import type { Substrate } from "../../../src/cli/compare/raft/cluster.ts";
-import { measureAndExit, type NewCluster } from "../../../src/cli/compare/raft/process.ts";
+import type { Substrate } from "../../../src/measure/raft/cluster.ts";
+import { measureAndExit, type NewCluster } from "../../../src/measure/raft/process.ts";
 import { measureMemory } from "./memory.ts";
 import { keepsLeader } from "./stable.ts";
 
 /** Returns a constructor for clusters on this substrate, and loads nothing of the others. */
 async function clusterOn(substrate: Substrate): Promise<NewCluster> {
   if (substrate === "event-loop") {
-    const { EventLoopCluster } = await import("../../../src/cli/compare/raft/event-loop.ts");
+    const { EventLoopCluster } = await import("../../../src/measure/raft/event-loop.ts");
     return (settings) => new EventLoopCluster(settings);
   }
   if (substrate === "processes") {

@@ -2,7 +2,7 @@
 
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { awaitLeader, type Cluster } from "../../../src/cli/compare/raft/cluster.ts";
+import { awaitLeader, type Cluster } from "../../../src/measure/raft/cluster.ts";
 
 export interface MemoryLine {
   readonly bytesANode: number;

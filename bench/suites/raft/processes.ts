@@ -10,10 +10,10 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { KvClient } from "goroutine-kit/raft/kv";
-import type { Cluster, ClusterSettings } from "../../../src/cli/compare/raft/cluster.ts";
-import { sequenceOf, type Tally } from "../../../src/cli/compare/raft/ledger.ts";
-import { Clients, type Loaded } from "../../../src/cli/compare/raft/load.ts";
-import { NO_TRAFFIC, type Traffic } from "../../../src/cli/compare/raft/traffic.ts";
+import type { Cluster, ClusterSettings } from "../../../src/measure/raft/cluster.ts";
+import { sequenceOf, type Tally } from "../../../src/measure/raft/ledger.ts";
+import { Clients, type Loaded } from "../../../src/measure/raft/load.ts";
+import { NO_TRAFFIC, type Traffic } from "../../../src/measure/raft/traffic.ts";
 
 const MANIFEST = fileURLToPath(import.meta.resolve("goroutine-kit/package.json"));
 

@@ -6,16 +6,12 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import {
-  onOneCore,
-  onOneCoreOnceWarm,
-  type Start,
-} from "../../../src/cli/compare/processes/one-core.ts";
-import { type Flags, warmSooner, withFlags } from "../../../src/cli/compare/raft/ask.ts";
-import type { Idiom, Substrate } from "../../../src/cli/compare/raft/cluster.ts";
-import type { Question } from "../../../src/cli/compare/raft/rows.ts";
-import { twin } from "../../../src/cli/compare/raft/twins.ts";
-import type { Outcome, SubjectPlan, Unavailable } from "../../../src/cli/compare/rounds/suite.ts";
+import { onOneCore, onOneCoreOnceWarm, type Start } from "../../../src/measure/processes/cores.ts";
+import { type Flags, warmSooner, withFlags } from "../../../src/measure/raft/ask.ts";
+import type { Idiom, Substrate } from "../../../src/measure/raft/cluster.ts";
+import type { Question } from "../../../src/measure/raft/rows.ts";
+import { twin } from "../../../src/measure/raft/twins.ts";
+import type { Outcome, SubjectPlan, Unavailable } from "../../../src/measure/suite.ts";
 import { BUILT_SUITES, buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { NODE } from "../../harness/languages.ts";
 

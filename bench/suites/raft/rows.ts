@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Batching, StorageKind } from "../../../src/cli/compare/raft/cluster.ts";
+import type { Batching, StorageKind } from "../../../src/measure/raft/cluster.ts";
 import {
   failover,
   latency,
@@ -13,9 +13,9 @@ import {
   type Topic,
   throughput,
   USUAL,
-} from "../../../src/cli/compare/raft/rows.ts";
-import { TWIN_PAIRS } from "../../../src/cli/compare/raft/twins.ts";
-import type { Effort, Pair, Styles, SubjectPlan } from "../../../src/cli/compare/rounds/suite.ts";
+} from "../../../src/measure/raft/rows.ts";
+import { TWIN_PAIRS } from "../../../src/measure/raft/twins.ts";
+import type { Effort, Pair, Styles, SubjectPlan } from "../../../src/measure/suite.ts";
 import { ROSTER } from "./roster.ts";
 
 /** Compares the idioms on each substrate, and both with the best-known Raft in Go. */

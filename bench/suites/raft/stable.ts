@@ -1,9 +1,9 @@
 /** The test of whether a cluster of some size works at all. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { awaitLeader, type Cluster, heartbeatMsOf } from "../../../src/cli/compare/raft/cluster.ts";
-import { commandOf } from "../../../src/cli/compare/raft/ledger.ts";
-import { settled } from "../../../src/cli/compare/raft/load.ts";
+import { awaitLeader, type Cluster, heartbeatMsOf } from "../../../src/measure/raft/cluster.ts";
+import { commandOf } from "../../../src/measure/raft/ledger.ts";
+import { settled } from "../../../src/measure/raft/load.ts";
 
 /** A leader counts as stable after this many heartbeats. */
 const STABLE_HEARTBEATS = 40;

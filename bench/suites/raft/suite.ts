@@ -3,11 +3,11 @@
  * Load, answer check and rounds are those of `goroutine-kit compare`.
  */
 
-import { ask, type Clusters, measureClusters } from "../../../src/cli/compare/raft/ask.ts";
-import { type RaftRow, USUAL } from "../../../src/cli/compare/raft/rows.ts";
-import { settingOf } from "../../../src/cli/compare/raft/twins.ts";
-import type { MeasureRound, Outcome, Suite } from "../../../src/cli/compare/rounds/suite.ts";
-import { ONE_OPERATION, workOf } from "../../../src/cli/compare/rounds/work.ts";
+import { ask, type Clusters, measureClusters } from "../../../src/measure/raft/ask.ts";
+import { type RaftRow, USUAL } from "../../../src/measure/raft/rows.ts";
+import { settingOf } from "../../../src/measure/raft/twins.ts";
+import type { MeasureRound, Outcome, Suite } from "../../../src/measure/suite.ts";
+import { ONE_OPERATION, workOf } from "../../../src/measure/work.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import type { MemoryLine } from "./memory.ts";
 import { buildLibraries, startOf, versions } from "./roster.ts";

@@ -6,10 +6,10 @@
 import type { RecvChan, SendChan } from "goroutine-kit";
 import { parallel, type SharedChan } from "goroutine-kit/parallel";
 import { WorkerTransport } from "goroutine-kit/raft/transport";
-import type { ClusterSettings } from "../../../src/cli/compare/raft/cluster.ts";
-import { LeaderLostError, leaderLost } from "../../../src/cli/compare/raft/leader-lost.ts";
-import { Clients } from "../../../src/cli/compare/raft/load.ts";
-import { newMember } from "../../../src/cli/compare/raft/member.ts";
+import type { ClusterSettings } from "../../../src/measure/raft/cluster.ts";
+import { LeaderLostError, leaderLost } from "../../../src/measure/raft/leader-lost.ts";
+import { Clients } from "../../../src/measure/raft/load.ts";
+import { newMember } from "../../../src/measure/raft/member.ts";
 
 export type Request =
   | { readonly ask: "start" | "status" | "tally" | "traffic" | "stop" }

@@ -2,11 +2,11 @@
 
 import { go } from "goroutine-kit";
 import { GOMAXPROCS, type SharedChan, sharedChan } from "goroutine-kit/parallel";
-import type { Cluster, ClusterSettings } from "../../../src/cli/compare/raft/cluster.ts";
-import { LeaderLostError } from "../../../src/cli/compare/raft/leader-lost.ts";
-import type { Tally } from "../../../src/cli/compare/raft/ledger.ts";
-import type { Loaded } from "../../../src/cli/compare/raft/load.ts";
-import { addTraffic, NO_TRAFFIC, type Traffic } from "../../../src/cli/compare/raft/traffic.ts";
+import type { Cluster, ClusterSettings } from "../../../src/measure/raft/cluster.ts";
+import { LeaderLostError } from "../../../src/measure/raft/leader-lost.ts";
+import type { Tally } from "../../../src/measure/raft/ledger.ts";
+import type { Loaded } from "../../../src/measure/raft/load.ts";
+import { addTraffic, NO_TRAFFIC, type Traffic } from "../../../src/measure/raft/traffic.ts";
 import { type Answer, type Request, runNode } from "./worker-node.ts";
 
 /** The capacity of an inbox, in messages. */

@@ -4,10 +4,10 @@
  */
 
 import { parseArgs } from "node:util";
-import { turn } from "../../../src/cli/compare/processes/turn.ts";
-import { cpuStopwatch, STEADY_PARTS, warmUp } from "../../../src/cli/compare/processes/warm-up.ts";
-import { quantilesOf } from "../../../src/cli/compare/raft/load.ts";
 import { WaitGroup } from "../../../src/index.ts";
+import { turn } from "../../../src/measure/processes/turn.ts";
+import { cpuStopwatch, STEADY_PARTS, warmUp } from "../../../src/measure/processes/warm-up.ts";
+import { quantilesOf } from "../../../src/measure/raft/load.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
 import { compileCluster, sourceOf } from "./program.ts";
 

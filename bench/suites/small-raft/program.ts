@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { compileFunction } from "node:vm";
 import { transformSync } from "esbuild";
 import type { Cluster as Example } from "../../../examples/27-raft/raft.ts";
-import { ROOT } from "../../../src/cli/examples/catalogue.ts";
 import * as kit from "../../../src/index.ts";
 import * as threading from "../../../src/threading/index.ts";
+import { ROOT } from "../../../src/tools/root.ts";
 
 const FILES = { csp: "raft.ts", threads: "raft.threads.ts" };
 const MODULES: Record<string, object> = {

@@ -5,38 +5,23 @@
 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import {
-  onOneCore,
-  onOneCoreOnceWarm,
-  type Start,
-} from "../../../src/cli/compare/processes/one-core.ts";
+import { onOneCore, onOneCoreOnceWarm, type Start } from "../../../src/measure/processes/cores.ts";
 import {
   type Flags,
   measureClusters,
   warmSooner,
   withFlags,
-} from "../../../src/cli/compare/raft/ask.ts";
+} from "../../../src/measure/raft/ask.ts";
 import {
   failover,
   latency,
   type RaftRow,
   rowOf,
   throughput,
-} from "../../../src/cli/compare/raft/rows.ts";
-import type {
-  Pair,
-  SubjectPlan,
-  Suite,
-  Unavailable,
-} from "../../../src/cli/compare/rounds/suite.ts";
-import {
-  BENCH_DIST,
-  BUILT_SUITES,
-  buildPrograms,
-  builtWithGo,
-  findPython,
-  ROOT,
-} from "../../build.ts";
+} from "../../../src/measure/raft/rows.ts";
+import type { Pair, SubjectPlan, Suite, Unavailable } from "../../../src/measure/suite.ts";
+import { ROOT } from "../../../src/tools/root.ts";
+import { BENCH_DIST, BUILT_SUITES, buildPrograms, builtWithGo, findPython } from "../../build.ts";
 import { type Languages, languageVersions, NO_LANGUAGES, NODE } from "../../harness/languages.ts";
 import { buildGoDriver } from "./go.ts";
 

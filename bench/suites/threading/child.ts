@@ -10,8 +10,8 @@
 import { parseArgs } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { turn } from "../../../src/cli/compare/processes/turn.ts";
-import type { Effort } from "../../../src/cli/compare/rounds/suite.ts";
+import { turn } from "../../../src/measure/processes/turn.ts";
+import type { Effort } from "../../../src/measure/suite.ts";
 import {
   BRIEF_PACE,
   FULL_PACE,

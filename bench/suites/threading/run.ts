@@ -3,8 +3,8 @@
  * channel, and starting and joining 10,000 threads with Python.
  */
 
-import { medianRatio } from "../../../src/cli/compare/rounds/statistics.ts";
-import type { Row } from "../../../src/cli/compare/rounds/suite.ts";
+import { medianRatio } from "../../../src/measure/statistics.ts";
+import type { Row } from "../../../src/measure/suite.ts";
 import { columns } from "../../report/columns.ts";
 import { runSuiteCommand } from "../../report/suite-command.ts";
 import { samplesOf } from "../../report/table.ts";

@@ -7,12 +7,8 @@
 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Ended, runInTurn } from "../../../src/cli/compare/processes/measured-process.ts";
-import {
-  onOneCore,
-  onOneCoreOnceWarm,
-  type Start,
-} from "../../../src/cli/compare/processes/one-core.ts";
+import { onOneCore, onOneCoreOnceWarm, type Start } from "../../../src/measure/processes/cores.ts";
+import { type Ended, runInTurn } from "../../../src/measure/processes/group.ts";
 import type {
   Effort,
   Outcome,
@@ -21,8 +17,8 @@ import type {
   SubjectPlan,
   Suite,
   Unavailable,
-} from "../../../src/cli/compare/rounds/suite.ts";
-import { ONE_OPERATION, workOf } from "../../../src/cli/compare/rounds/work.ts";
+} from "../../../src/measure/suite.ts";
+import { ONE_OPERATION, workOf } from "../../../src/measure/work.ts";
 import { BUILT_SUITES, buildPrograms, findPython, NO_PYTHON, type Toolchain } from "../../build.ts";
 import { sizeFault } from "../../harness/asked.ts";
 import { NODE } from "../../harness/languages.ts";

@@ -3,8 +3,8 @@
  * is that of the terminal, and all answers are in one folded table.
  */
 
-import type { AnsweredRow as Row } from "../../../src/cli/compare/rounds/result-set.ts";
-import type { Totals } from "../../../src/cli/metrics/measure.ts";
+import type { AnsweredRow as Row } from "../../../src/measure/results.ts";
+import type { Totals } from "../../../src/metrics/measure.ts";
 import { complexityChart } from "../../charts/complexity.ts";
 import { distributionOf, distributionsChart } from "../../charts/distributions.ts";
 import { scalingChart } from "../../charts/scaling.ts";

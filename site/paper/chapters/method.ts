@@ -1,10 +1,7 @@
 /** The last chapters: method, machine, missing results and sources. */
 
-import type {
-  ResultSet,
-  SummedSubject as Subject,
-} from "../../../src/cli/compare/rounds/result-set.ts";
-import { digits } from "../../../src/cli/compare/text/amount.ts";
+import type { ResultSet, SummedSubject as Subject } from "../../../src/measure/results.ts";
+import { digits } from "../../../src/measure/text/amount.ts";
 import {
   type Block,
   escaped,

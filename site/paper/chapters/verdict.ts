@@ -1,6 +1,6 @@
 /** The verdict of the paper: two sentences with their key figures. */
 
-import { figure } from "../../../src/cli/compare/text/words.ts";
+import { figure } from "../../../src/measure/text/words.ts";
 import { type Block, escaped, type KeyFigure } from "../../document/document.ts";
 import { nodeCode } from "../../live/node-code.ts";
 import type { Material } from "../../material.ts";

@@ -2,8 +2,7 @@
  * The catalogue of paired examples.
  *
  * Invariants:
- * - The examples are in the folder `examples` at the root of the repository or of the installed package,
- *   which in both cases is three folders above this file.
+ * - The examples are in the folder `examples` at the root of the repository or of the installed package.
  * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and their output:
  *   `<source>.out` if a source has its own, otherwise `name.out`. A missing file is an error.
  * - `chapters.json` lists them in reading order; those not in the list come last.
@@ -11,7 +10,7 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { ROOT, readText } from "../../tools/root.ts";
 
 /** The languages of the programs, by their names on the command line. */
 export type LanguageName = "ts" | "go" | "threads" | "py";
@@ -60,9 +59,6 @@ export interface Example {
   readonly programs: readonly Program[];
 }
 
-/** The root of the repository or package that contains this file. */
-export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url));
-
 /** A file of an example is missing or incomplete. */
 export class ExampleIncompleteError extends Error {
   override readonly name = "ExampleIncompleteError";
@@ -89,11 +85,6 @@ export function readExamples(root: string = ROOT): Example[] {
   return [...chapters, last].flatMap(({ title, examples }) =>
     examples.map((folder) => readExample(home, folder, title)),
   );
-}
-
-/** Reads a text file with LF line ends, even from a CRLF checkout. */
-export function readText(path: string): string {
-  return readFileSync(path, "utf8").replaceAll("\r\n", "\n");
 }
 
 interface Chapter {

@@ -6,8 +6,8 @@
  * - The columns of a row have the same width, and their sections begin on the same line.
  */
 
-import { cellsOf, expandTabs, padToCells } from "./cells.ts";
-import { wrapLine } from "./wrap.ts";
+import { cellsOf, expandTabs, padToCells } from "../../tools/cells.ts";
+import { wrapLine } from "../../tools/wrap.ts";
 
 /** A part of a panel, below a rule with its label. */
 export interface Section {

@@ -1,9 +1,9 @@
 /** Formats the list of examples, and a single example with its programs. */
 
+import { wrapLine, wrapText } from "../../tools/wrap.ts";
 import type { Example, Program } from "./catalogue.ts";
 import { type Paint, type Panel, renderPanels, type Section } from "./columns.ts";
 import type { Outcome } from "./runner.ts";
-import { wrapLine, wrapText } from "./wrap.ts";
 
 /** A program, and its outcome if it was run. */
 export interface ProgramRun {

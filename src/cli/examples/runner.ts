@@ -14,7 +14,8 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { type Example, type LanguageName, type Program, ROOT } from "./catalogue.ts";
+import { ROOT } from "../../tools/root.ts";
+import { type Example, type LanguageName, type Program } from "./catalogue.ts";
 
 /** The outcome of a program. */
 export type Outcome =

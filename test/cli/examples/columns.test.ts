@@ -2,8 +2,8 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { cellsOf } from "../../../src/cli/examples/cells.ts";
 import { type Panel, PLAIN, renderPanels } from "../../../src/cli/examples/columns.ts";
+import { cellsOf } from "../../../src/tools/cells.ts";
 
 const panel = (name: string, source: string, output = `${name} printed\n`): Panel => [
   { label: `${name}.ts`, text: source },

@@ -4,9 +4,10 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { ROOT, readExamples } from "../../../src/cli/examples/catalogue.ts";
+import { readExamples } from "../../../src/cli/examples/catalogue.ts";
 import { PLAIN } from "../../../src/cli/examples/columns.ts";
 import { examples } from "../../../src/cli/examples.ts";
+import { ROOT } from "../../../src/tools/root.ts";
 import { runCaptured } from "../../run-captured.ts";
 import { folderWith } from "../../temporary-folder.ts";
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { chartsOf, type Document } from "../../../site/document/document.ts";
 import { toMarkdown } from "../../../site/document/markdown.ts";
 import { paperOf } from "../../../site/paper/paper.ts";
-import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../results.ts";
+import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../../measure/results.ts";
 
 const real = await materialOf({});
 

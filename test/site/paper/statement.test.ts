@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from "vitest";
 import { comparedCode, Facts } from "../../../site/paper/facts.ts";
-import type { Totals } from "../../../src/cli/metrics/measure.ts";
-import { materialOf } from "../results.ts";
+import type { Totals } from "../../../src/metrics/measure.ts";
+import { materialOf } from "../../measure/results.ts";
 
 const real = await materialOf({});
 

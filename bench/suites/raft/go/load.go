@@ -13,7 +13,7 @@ import (
 
 // A ledger is the state machine. It counts the commands, detects any that arrive out of their client's
 // order, and combines all of them into a checksum. Two ledgers with the same checksum have applied the
-// same commands in the same order. The ledger in src/cli/compare/raft/ledger.ts does the same.
+// same commands in the same order. The ledger in src/measure/raft/ledger.ts does the same.
 type ledger struct {
 	mutex    sync.Mutex
 	count    uint64
@@ -118,7 +118,7 @@ const turns = 20
 
 var input = bufio.NewReader(os.Stdin)
 
-// turn waits until the others are idle, as src/cli/compare/processes/turn.ts does.
+// turn waits until the others are idle, as src/measure/processes/turn.ts does.
 func turn() {
 	if os.Getenv("IN_TURN") == "" {
 		return

@@ -1,0 +1,84 @@
+/**
+ * The state machine of all measured clusters. It counts the commands, detects any that arrive out of their
+ * client's order, and combines all of them into a checksum. Two ledgers with the same checksum have applied
+ * the same commands in the same order. `ledger` in bench/suites/raft/go/load.go does the same.
+ */
+
+import type { StateMachine } from "../../raft/node/index.ts";
+
+/** The length of a command. Its first eight bytes are the client and the sequence number. */
+const COMMAND_BYTES = 16;
+const FIXED_WORDS = 4;
+
+/** The contents of a ledger, for comparison. */
+export interface Tally {
+  readonly count: number;
+  readonly disorder: number;
+  readonly sum: number;
+}
+
+export class Ledger implements StateMachine<number> {
+  #count = 0;
+  #disorder = 0;
+  #sum = 0;
+  #last: Uint32Array;
+
+  constructor(clients: number) {
+    this.#last = new Uint32Array(clients);
+  }
+
+  get tally(): Tally {
+    return { count: this.#count, disorder: this.#disorder, sum: this.#sum >>> 0 };
+  }
+
+  /** Applies a command and returns the number of commands applied so far. */
+  apply(command: Uint8Array): number {
+    const client = wordOf(command, 0);
+    const sequence = sequenceOf(command);
+    if (sequence !== (this.#last[client] as number) + 1) this.#disorder++;
+    this.#last[client] = sequence;
+    this.#count++;
+    this.#sum = (Math.imul(this.#sum, 31) + Math.imul(client, 7_919) + sequence) | 0;
+    return this.#count;
+  }
+
+  capture(): () => Uint8Array {
+    const words = Uint32Array.of(this.#count, this.#disorder, this.#sum, 0, ...this.#last);
+    return () => new Uint8Array(words.buffer);
+  }
+
+  restore(state: Uint8Array): void {
+    // Copied, since the bytes may not be aligned.
+    const words = new Uint32Array(state.slice().buffer);
+    const [count = 0, disorder = 0, sum = 0] = words;
+    this.#count = count;
+    this.#disorder = disorder;
+    this.#sum = sum | 0;
+    this.#last = words.slice(FIXED_WORDS);
+  }
+}
+
+/** Encodes the command number `sequence` of a client. Numbers start at 1. */
+export function commandOf(client: number, sequence: number): Uint8Array {
+  const command = new Uint8Array(COMMAND_BYTES);
+  putWord(command, 0, client);
+  putWord(command, 4, sequence);
+  return command;
+}
+
+/** The sequence number of a command, which is how many its client has proposed. */
+export function sequenceOf(command: Uint8Array): number {
+  return wordOf(command, 4);
+}
+
+function wordOf(bytes: Uint8Array, at: number): number {
+  const high = ((bytes[at + 3] as number) << 8) | (bytes[at + 2] as number);
+  return ((high << 16) | ((bytes[at + 1] as number) << 8) | (bytes[at] as number)) >>> 0;
+}
+
+function putWord(bytes: Uint8Array, at: number, word: number): void {
+  bytes[at] = word;
+  bytes[at + 1] = word >>> 8;
+  bytes[at + 2] = word >>> 16;
+  bytes[at + 3] = word >>> 24;
+}

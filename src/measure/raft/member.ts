@@ -1,0 +1,66 @@
+/** A node of a measured cluster with its ledger, on any thread. */
+
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { configurationOf, type NodeOptions, type RaftNode } from "../../raft/node/index.ts";
+import {
+  DiskStorage,
+  MemoryDisk,
+  MemoryStorage,
+  nodeDirectory,
+  type Storage,
+} from "../../raft/storage/index.ts";
+import type { Transport } from "../../raft/transport/index.ts";
+import { type ClusterSettings, heartbeatMsOf, type Idiom, UNBATCHED } from "./cluster.ts";
+import { Ledger } from "./ledger.ts";
+import { CountedTransport } from "./traffic.ts";
+
+export interface Member {
+  readonly node: RaftNode<number>;
+  readonly ledger: Ledger;
+  readonly transport: CountedTransport;
+}
+
+/** Creates the node with this id, without starting it. */
+export async function newMember(
+  settings: ClusterSettings,
+  id: number,
+  transport: Transport,
+): Promise<Member> {
+  const { idiom, nodes, clients, batching, electionTimeoutMs } = settings;
+  const newNode = await newNodeOf(idiom);
+  const ledger = new Ledger(clients);
+  const counted = new CountedTransport(transport);
+  const node = newNode({
+    id,
+    bootstrap: configurationOf(Array.from({ length: nodes }, (_, i) => i + 1)),
+    electionTimeoutMs,
+    heartbeatMs: heartbeatMsOf(settings),
+    random: drawsOf(settings.seed, id),
+    storage: storageOf(settings, id),
+    transport: counted,
+    stateMachine: ledger,
+    ...(batching === "on" ? {} : UNBATCHED),
+  });
+  return { node, ledger, transport: counted };
+}
+
+/** Returns the random numbers of a node, from 0 to 1, which depend only on the seed and the node. */
+function drawsOf(seed: number, id: number): () => number {
+  let drawn = 0;
+  return () =>
+    createHash("sha256").update(`${seed} ${id} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
+}
+
+type NewNode = (options: NodeOptions<number>) => RaftNode<number>;
+
+/** Returns `newNode` of the idiom, and loads nothing of the other. */
+async function newNodeOf(idiom: Idiom): Promise<NewNode> {
+  if (idiom === "threads") return (await import("../../raft/threads/index.ts")).newNode;
+  return (await import("../../raft/csp/index.ts")).newNode;
+}
+
+function storageOf({ storage, folder }: ClusterSettings, id: number): Storage {
+  if (storage === "memory") return new MemoryStorage(new MemoryDisk());
+  return new DiskStorage(nodeDirectory(join(folder, `node-${id}`)));
+}

@@ -1,0 +1,78 @@
+/** The end of a run in the terminal: what was answered, what failed and what is missing. */
+
+import type { Answer, ResultSet } from "../results.ts";
+
+/** Returns the paragraphs that follow the last row. */
+export function renderSummary(results: ResultSet): readonly string[] {
+  return [
+    ...results.headlines,
+    results.effort === "quick" ? renderRight(results) : renderAnswered(results),
+    renderMissing(results),
+    renderUnreached(results),
+    ...results.notices,
+  ].filter((paragraph) => paragraph !== "");
+}
+
+/** The rows that a run ended without; empty if it is complete. */
+function renderUnreached({ ended, suites }: ResultSet): string {
+  if (ended === "complete") return "";
+  const names = suites.flatMap((suite) =>
+    suite.rows
+      .filter(({ subjects }) => subjects.some(({ outcome }) => outcome.kind === "not reached"))
+      .map(({ name }) => `${suite.name}/${name}`),
+  );
+  return names.length === 0 ? "Ended early." : `Ended early. Not measured: ${names.join(", ")}.`;
+}
+
+/** The number of decided questions, and the reasons for the others. */
+export function renderAnswered({ suites }: ResultSet): string {
+  const answers = suites.flatMap(({ rows }) => rows.flatMap((row) => row.answers));
+  if (answers.length === 0) return "";
+  const count = (verdict: Answer["verdict"]) =>
+    answers.filter((answer) => answer.verdict === verdict).length;
+  const [noisy, different] = [count("noisy"), count("different work")];
+  const lacking = [
+    ...(noisy === 0 ? [] : [`${noisy} undecided (try --full or a quieter machine)`]),
+    ...(different === 0
+      ? []
+      : [`${different} not compared, because the programs did different work`]),
+  ];
+  const answered = answers.length - noisy - different;
+  const of = `${answered} of ${answers.length} questions answered`;
+  return `${[of, ...lacking].join("; ")}.`;
+}
+
+/** One line for each failure. */
+export function renderFailures({ suites }: ResultSet): string[] {
+  return suites.flatMap(({ rows }) =>
+    rows.flatMap(({ title, subjects }) =>
+      subjects.flatMap(({ title: subject, outcome }) =>
+        outcome.kind === "failed" ? [`FAILED ${title}, ${subject}: ${outcome.reason}`] : [],
+      ),
+    ),
+  );
+}
+
+/** The result of a quick run: how many programs gave the right answer. */
+export function renderRight({ suites }: ResultSet): string {
+  const kinds = suites.flatMap(({ rows }) =>
+    rows.flatMap(({ subjects }) => subjects.map(({ outcome }) => outcome.kind)),
+  );
+  const count = (kind: string) => kinds.filter((each) => each === kind).length;
+  const [right, failed] = [count("measured"), count("failed")];
+  return failed === 0
+    ? `All ${right} programs gave the right answer.`
+    : `${right} ${right === 1 ? "program" : "programs"} gave the right answer, ${failed} did not.`;
+}
+
+/** Programs that are not installed, with the command to install them; empty if there are none. */
+export function renderMissing({ suites }: ResultSet): string {
+  const outcomes = suites
+    .flatMap(({ rows }) => rows.flatMap(({ subjects }) => subjects))
+    .flatMap(({ outcome }) => (outcome.kind === "not installed" ? [outcome] : []));
+  if (outcomes.length === 0) return "";
+  const distinct = (names: readonly string[]) => [...new Set(names)];
+  const names = distinct(outcomes.map(({ what }) => what)).join(", ");
+  const packages = distinct(outcomes.map(({ debian }) => debian)).join(" ");
+  return `Left out because not installed: ${names}. On Debian and Ubuntu: apt install ${packages}`;
+}

@@ -1,0 +1,31 @@
+// Human-readable figures.
+
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { amount, digits } from "../../src/measure/text/amount.ts";
+
+describe("amount", () => {
+  it.each([
+    [173.4, "ns", "173 ns"],
+    [26_053, "ns", "26.1 µs"],
+    [1.5e6, "ns", "1.5 ms"],
+    [0.05, "ms", "50 µs"],
+    [2.5e9, "ns", "2.5 s"],
+    [515, "B", "515 B"],
+    [15_712, "B", "15.7 kB"],
+    [48_213, "1/s", "48,210/s"],
+    [0, "ns", "0 ns"],
+    [3, "", "3"],
+  ] as const)("shows %d %s as %s", (value, unit, shown) => {
+    expect(amount(value, unit)).toBe(shown);
+  });
+
+  it("rounds by less than one percent", () => {
+    fc.assert(
+      fc.property(fc.double({ min: 1e-3, max: 1e12, noNaN: true }), (value) => {
+        const shown = Number(digits(value).replaceAll(",", ""));
+        expect(Math.abs(shown / value - 1)).toBeLessThan(0.01);
+      }),
+    );
+  });
+});

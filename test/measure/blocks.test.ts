@@ -1,0 +1,108 @@
+// The terminal output of the comparison.
+
+import { describe, expect, it } from "vitest";
+import type { ResultSet } from "../../src/measure/results.ts";
+import { renderRow } from "../../src/measure/text/blocks.ts";
+import {
+  renderAnswered,
+  renderFailures,
+  renderMissing,
+  renderRight,
+} from "../../src/measure/text/summary.ts";
+import { resultsOf } from "./results.ts";
+
+const wide = 120;
+
+function renderBlocks({ suites }: ResultSet, width: number): string {
+  return suites.flatMap(({ rows }) => rows.map((row) => renderRow(row, width))).join("\n");
+}
+
+describe("the block of a row", () => {
+  it("prints a line for each subject: its result, a bar and all its answers", async () => {
+    const results = await resultsOf({
+      "channels/ping-pong": {
+        "ours-generator": [146, 146, 146],
+        "go-1": [280, 280, 280],
+        python: [46_300, 46_300, 46_300],
+      },
+    });
+    expect(renderBlocks(results, wide).split("\n")).toEqual([
+      "Ping-pong (lower is better)",
+      "  ours-generator   146 ns  #             1.9 x as fast as go-1 (1.9 to 1.9); 320 x as fast as python",
+      "                                         (320 to 320)",
+      "  go-1             280 ns  ##            170 x as fast as python (170 to 170)",
+      "  python          46.3 µs  ############",
+    ]);
+  });
+
+  it("prints the size of the work in the heading", async () => {
+    const work = [{ what: "primes found", unit: "", samples: [2_000] }] as const;
+    const results = await resultsOf(
+      { "channels/sieve": { ours: [1, 1, 1] } },
+      { measured: { work } },
+    );
+    expect(renderBlocks(results, wide)).toMatch(/^Sieve, 2,000 primes found \(lower is better\)\n/);
+  });
+
+  it("wraps long lines at the width of the terminal, but at 100 columns at most", async () => {
+    const title = "written-with-threads";
+    const results = await resultsOf({
+      "raft/commits": { [`${title}-1`]: [1, 1, 1], [`${title}-2`]: [2, 2, 2] },
+    });
+    for (const width of [40, 80, 100, 200]) {
+      const lines = renderBlocks(results, width).split("\n");
+      expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(
+        Math.min(width, 100),
+      );
+      expect(lines.join(" ").replace(/ +/g, " ")).toContain(`2 x as fast as ${title}-2 (2 to 2)`);
+    }
+  });
+
+  it("says why a subject cannot do this, and marks failed ones", async () => {
+    const results = await resultsOf({
+      "threading/lock": {
+        ours: [10, 10, 10],
+        none: { kind: "cannot", reason: "it has no lock" },
+        slow: { kind: "failed", reason: "wrong answer" },
+      },
+    });
+    const block = renderBlocks(results, wide);
+    expect(block).toMatch(/ours +10 ns/);
+    expect(block).toMatch(/slow +FAILED/);
+    expect(block).toMatch(/none +it has no lock/);
+    expect(renderFailures(results)).toEqual(["FAILED lock, slow: wrong answer"]);
+  });
+});
+
+describe("the summary", () => {
+  it("counts the answered questions, and says why the others are open", async () => {
+    const results = await resultsOf({
+      "threading/lock": { ours: [10, 10, 10], other: [20, 20, 20] },
+      "threading/queue": { ours: [10, 10, 30], other: [20, 10, 20] },
+    });
+    expect(renderAnswered(results)).toBe(
+      "1 of 2 questions answered; 1 undecided (try --full or a quieter machine).",
+    );
+  });
+
+  it("says how to install missing programs", async () => {
+    const results = await resultsOf({
+      "threading/lock": {
+        go: { kind: "not installed", what: "Go", debian: "golang" },
+        python: { kind: "not installed", what: "Python", debian: "python3" },
+      },
+    });
+    expect(renderMissing(results)).toBe(
+      "Left out because not installed: Go, Python. On Debian and Ubuntu: apt install golang python3",
+    );
+  });
+
+  it("reports only the number of correct answers for a quick run", async () => {
+    const quick = { effort: "quick" } as const;
+    const right = await resultsOf({ "threading/lock": { ours: [10], other: [20] } }, quick);
+    expect(renderRight(right)).toBe("All 2 programs gave the right answer.");
+    const failed = { kind: "failed", reason: "wrong answer" } as const;
+    const wrong = await resultsOf({ "threading/lock": { ours: [10], other: failed } }, quick);
+    expect(renderRight(wrong)).toBe("1 program gave the right answer, 1 did not.");
+  });
+});

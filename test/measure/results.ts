@@ -1,0 +1,27 @@
+// Benchmark results with given figures, and the paper's material with such results and the real sources and traces.
+
+import { headlinesOf } from "../../bench/headlines.ts";
+import type { Material } from "../../site/material.ts";
+import { gatherMaterial } from "../../site/material.ts";
+import { runComparison } from "../../src/measure/comparison.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
+import { type Outcomes, type SuiteOptions, suitesOf } from "./suites.ts";
+
+export type { Outcomes };
+
+export interface RunOptions extends SuiteOptions {
+  readonly effort?: "quick" | "brief";
+  readonly signal?: AbortSignal;
+}
+
+/** Runs a comparison whose subjects report `outcomes`, and returns its results as read from their JSON. */
+export async function resultsOf(found: Outcomes, options: RunOptions = {}): Promise<ResultSet> {
+  const { effort = "brief", signal = new AbortController().signal } = options;
+  const request = { effort, signal, styles: "usual", rounds: 3, only: null, peers: null } as const;
+  const results = await runComparison({ ...request, headlinesOf }, suitesOf(found, options));
+  return JSON.parse(JSON.stringify(results)) as ResultSet;
+}
+
+export async function materialOf(found: Outcomes, options: RunOptions = {}): Promise<Material> {
+  return gatherMaterial(await resultsOf(found, options));
+}
