@@ -10,15 +10,14 @@ import {
   ExtractorConfig,
   ExtractorLogLevel,
 } from "@microsoft/api-extractor";
+import { readArguments } from "../src/cli/command-line.ts";
 import { entryPoints, mergeNames, parseNames, readSurface } from "./api/surface.ts";
 import { runCommand } from "./command.ts";
 
-const options = process.argv.slice(2).join(" ");
-if (options !== "" && options !== "--check") {
-  console.error(`unknown option ${options}\n\nusage: npm run api -- [--check]`);
-  process.exit(2);
-}
-const isCheck = options === "--check";
+const isCheck = await readArguments(
+  { name: "api", help: "usage: npm run api -- [--check]\n", options: { check: "boolean" } },
+  ({ check }) => check,
+);
 const root = process.cwd();
 // Not below node_modules, where API Extractor would take the declarations for those of a dependency.
 const scratch = mkdtempSync(resolve(".api-"));

@@ -4,6 +4,7 @@
 
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { readArguments, UsageError } from "../src/cli/command-line.ts";
 import { type Command, runCommand } from "./command.ts";
 
 /** Returns the changed and new files according to git. */
@@ -26,14 +27,14 @@ function testsOf(path: string): string[] {
   return [];
 }
 
-const asked = process.argv.slice(2);
-const unknown = asked.filter((path) => !existsSync(path));
-if (unknown.length > 0) {
-  console.error(
-    `check: no such file or folder: ${unknown.join(", ")}\n\nusage: npm run check -- [FOLDER ...]`,
-  );
-  process.exit(2);
-}
+const asked = await readArguments(
+  { name: "check", help: "usage: npm run check -- [FOLDER ...]\n", options: {}, positionals: true },
+  (_, paths) => {
+    const unknown = paths.filter((path) => !existsSync(path));
+    if (unknown.length > 0) throw new UsageError(`no such file or folder: ${unknown.join(", ")}`);
+    return paths;
+  },
+);
 const places = asked.length > 0 ? asked : changedFiles().filter((path) => existsSync(path));
 const tests = [...new Set(["test/repository", ...places.flatMap(testsOf)])];
 const code = places.filter((path) => !/\.\w+$/.test(path) || /\.[cm]?[jt]s$/.test(path));

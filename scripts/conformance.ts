@@ -7,20 +7,11 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative, resolve, sep } from "node:path";
-import { parseArgs } from "node:util";
+import { readArguments } from "../src/cli/command-line.ts";
 import { sections } from "../test/conformance/manifest.ts";
 import { type Line, scoreSection, type TestResult } from "../test/conformance/score.ts";
 import { goVersion } from "../test/differential/toolchain.ts";
 import { runCommand } from "./command.ts";
-
-function readOptions(): { readonly report?: string } {
-  try {
-    return parseArgs({ options: { report: { type: "string" } } }).values;
-  } catch (error) {
-    console.error(`${(error as Error).message}\n\nusage: npm run conformance -- [--report FILE]`);
-    process.exit(2);
-  }
-}
 
 interface VitestReport {
   readonly testResults: readonly {
@@ -92,7 +83,14 @@ function reportDifferential(results: readonly TestResult[], version: string | un
   return holds;
 }
 
-const { report } = readOptions();
+const { report } = await readArguments(
+  {
+    name: "conformance",
+    help: "usage: npm run conformance -- [--report FILE]\n",
+    options: { report: "string" },
+  },
+  (values) => values,
+);
 const text = report === undefined ? await runTests() : await readFile(report, "utf8");
 const results = resultsOf(JSON.parse(text) as VitestReport);
 let [held, all, notApplicable] = [0, 0, 0];

@@ -2,7 +2,7 @@
 // tests do. Half of the programs are unrestricted; the others can have only one outcome. Prints each
 // difference with the program in Go and TypeScript. Exits with 0 if there is none.
 
-import { parseArgs } from "node:util";
+import { readArguments, wholeNumber } from "../src/cli/command-line.ts";
 import {
   compareDeterminate,
   compareUnrestricted,
@@ -13,31 +13,17 @@ import { goVersion } from "../test/differential/toolchain.ts";
 /** The number of programs compiled in one file. More would take longer per program. */
 const BATCH = 250;
 
-const USAGE = "usage: npm run differential -- [--programs N] [--seed N]";
-
-function readOptions(): { programs: string; seed: string } {
-  try {
-    return parseArgs({
-      options: {
-        programs: { type: "string", default: "500" },
-        seed: { type: "string", default: `${Math.floor(Math.random() * 1_000_000)}` },
-      },
-    }).values;
-  } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\n\n${USAGE}`);
-    process.exit(2);
-  }
-}
-
-const values = readOptions();
-
-function wholeNumber(name: "programs" | "seed"): number {
-  const value = Number(values[name]);
-  if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new RangeError(`--${name} is ${values[name]}; it must be a whole number of at least 0`);
-}
-
-const [wanted, seed] = [wholeNumber("programs"), wholeNumber("seed")];
+const { wanted, seed } = await readArguments(
+  {
+    name: "differential",
+    help: "usage: npm run differential -- [--programs N] [--seed N]\n",
+    options: { programs: "string", seed: "string" },
+  },
+  (values) => ({
+    wanted: wholeNumber("--programs", values.programs ?? "500", 0),
+    seed: wholeNumber("--seed", values.seed ?? `${Math.floor(Math.random() * 1_000_000)}`, 0),
+  }),
+);
 const version = await goVersion();
 const withGo = version !== undefined;
 console.log(

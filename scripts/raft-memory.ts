@@ -7,25 +7,23 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseArgs } from "node:util";
-import { integer } from "../src/cli/raft/options.ts";
+import { readArguments, wholeNumber } from "../src/cli/command-line.ts";
 import { KvClient, QuotaError } from "../src/raft/kv/index.ts";
 import { freePorts } from "../test/free-ports.ts";
 
-const { values } = parseArgs({
-  options: {
-    keys: { type: "string", default: "1000000" },
-    "value-bytes": { type: "string", default: "96" },
-    "heap-mb": { type: "string" },
-    program: {
-      type: "string",
-      default: fileURLToPath(new URL("../dist/cli/main.js", import.meta.url)),
-    },
+const { keys, value, heap, program } = await readArguments(
+  {
+    name: "raft-memory",
+    help: "usage: npx tsx scripts/raft-memory.ts [--keys N] [--value-bytes N] [--heap-mb N] [--program FILE]\n",
+    options: { keys: "string", "value-bytes": "string", "heap-mb": "string", program: "string" },
   },
-});
-const keys = integer("--keys", values.keys);
-const value = new Uint8Array(integer("--value-bytes", values["value-bytes"])).fill(1);
-const heap = values["heap-mb"] === undefined ? [] : [`--max-old-space-size=${values["heap-mb"]}`];
+  (values) => ({
+    keys: wholeNumber("--keys", values.keys ?? "1000000"),
+    value: new Uint8Array(wholeNumber("--value-bytes", values["value-bytes"] ?? "96")).fill(1),
+    heap: values["heap-mb"] === undefined ? [] : [`--max-old-space-size=${values["heap-mb"]}`],
+    program: values.program ?? fileURLToPath(new URL("../dist/cli/main.js", import.meta.url)),
+  }),
+);
 
 /** Runs in the node. Buffers are freed some time after the collection that finds them. */
 const reporter = `process.on("disconnect", () => process.exit(1)).on("message", () => {
@@ -51,7 +49,7 @@ async function measure(use: (client: KvClient) => Promise<string>): Promise<void
     `data:text/javascript,${encodeURIComponent(reporter)}`,
   ];
   const args = ["raft", "serve", "--id", "1", "--data", data, "--peers", `1=${address}`];
-  const node = spawn(process.execPath, [...flags, values.program, ...args], {
+  const node = spawn(process.execPath, [...flags, program, ...args], {
     stdio: ["ignore", "ignore", "inherit", "ipc"],
   });
   const client = new KvClient({ nodes: [address], timeoutMs: 120_000, maxOutstanding: 1_024 });

@@ -2,7 +2,7 @@
 // NATS while its servers and receivers are killed and suspended, for longer than the tests do. Exits with 0
 // if every stored value was handled and none is left.
 
-import { parseArgs } from "node:util";
+import { readArguments, UsageError, wholeNumber } from "../src/cli/command-line.ts";
 import { natsServer } from "../test/nats/server.ts";
 import { soak } from "../test/nats/soak.ts";
 import { seeded } from "../test/workers/soak/soak.ts";
@@ -16,42 +16,24 @@ const usage = `usage: npm run soak:nats -- [--values N] [--faults N] [--replicas
   --help          show this help
 `;
 
-function readOptions() {
-  try {
-    const { values } = parseArgs({
-      options: {
-        values: { type: "string", default: "100000" },
-        faults: { type: "string", default: "20" },
-        replicas: { type: "string", default: "1" },
-        seed: { type: "string", default: `${Math.floor(Math.random() * 1_000_000)}` },
-        help: { type: "boolean", default: false },
-      },
-    });
-    if (values.help) {
-      console.log(usage);
-      process.exit(0);
-    }
-    const [count, faults, seed] = [values.values, values.faults, values.seed].map(Number);
-    for (const number of [count, faults, seed]) {
-      if (!Number.isSafeInteger(number))
-        throw new RangeError("--values, --faults and --seed must be whole numbers");
-    }
-    const { replicas } = values;
+const options = await readArguments(
+  {
+    name: "soak:nats",
+    help: usage,
+    options: { values: "string", faults: "string", replicas: "string", seed: "string" },
+  },
+  (values) => {
+    const { replicas = "1" } = values;
     if (replicas !== "1" && replicas !== "3")
-      throw new RangeError(`--replicas is ${replicas}; it must be 1 or 3`);
-    return { values: count, faults, seed, replicas: replicas === "1" ? 1 : 3 } as {
-      values: number;
-      faults: number;
-      seed: number;
-      replicas: 1 | 3;
-    };
-  } catch (error) {
-    console.error(`soak:nats: ${(error as Error).message}\n\n${usage}`);
-    process.exit(2);
-  }
-}
-
-const options = readOptions();
+      throw new UsageError(`--replicas is ${replicas}; it must be 1 or 3`);
+    return {
+      values: wholeNumber("--values", values.values ?? "100000", 0),
+      faults: wholeNumber("--faults", values.faults ?? "20", 0),
+      seed: wholeNumber("--seed", values.seed ?? `${Math.floor(Math.random() * 1_000_000)}`, 0),
+      replicas: replicas === "1" ? 1 : 3,
+    } as const;
+  },
+);
 if (natsServer === null) {
   console.error("nats-server is not installed");
   process.exit(1);

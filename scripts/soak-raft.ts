@@ -5,7 +5,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
+import { readArguments, UsageError, type Values, wholeNumber } from "../src/cli/command-line.ts";
 import { LinearizabilityError } from "../src/raft/simulation/linearizability.ts";
 import compile from "../test/compiled.ts";
 import { ProcessCluster } from "../test/raft/processes/node-process.ts";
@@ -22,50 +22,40 @@ const usage = `usage: npm run soak:raft -- [--faults N] [--minutes N] [--only FA
   --help               show this help
 `;
 
-function readOptions() {
-  try {
-    const { values } = parseArgs({
-      options: {
-        faults: { type: "string" },
-        kills: { type: "string" },
-        minutes: { type: "string", default: "60" },
-        only: { type: "string" },
-        clients: { type: "string", default: "4" },
-        twin: { type: "string", default: "csp" },
-        help: { type: "boolean", default: false },
-      },
-    });
-    const numbers = {
-      faults: Number(values.faults ?? values.kills ?? 100),
-      minutes: Number(values.minutes),
-      clients: Number(values.clients),
-    };
-    for (const [name, number] of Object.entries(numbers))
-      if (!(Number.isSafeInteger(number) && number > 0))
-        throw new RangeError(`--${name} must be a whole number of at least 1`);
-    if (values.twin !== "csp" && values.twin !== "threads")
-      throw new RangeError(`--twin is ${values.twin}; it must be csp or threads`);
-    const only = values.only ?? (values.kills === undefined ? allFaults.join() : "kill,kill all");
-    const kinds = only
-      .split(",")
-      .map((kind) => kind.trim())
-      .filter(Boolean) as Fault[];
-    if (kinds.length === 0) throw new RangeError("--only names no fault");
-    const unknown = kinds.find((kind) => !allFaults.includes(kind));
-    if (unknown !== undefined)
-      throw new RangeError(`--only: unknown fault ${unknown}; choose from ${allFaults.join(", ")}`);
-    return { ...values, ...numbers, kinds };
-  } catch (error) {
-    console.error(`soak:raft: ${(error as Error).message}\n\n${usage}`);
-    process.exit(2);
-  }
+const options = {
+  faults: "string",
+  kills: "string",
+  minutes: "string",
+  only: "string",
+  clients: "string",
+  twin: "string",
+} as const;
+
+function checked(values: Values<typeof options>) {
+  const { twin = "csp" } = values;
+  const numbers = {
+    faults: wholeNumber("--faults", values.faults ?? values.kills ?? "100"),
+    minutes: wholeNumber("--minutes", values.minutes ?? "60"),
+    clients: wholeNumber("--clients", values.clients ?? "4"),
+  };
+  if (twin !== "csp" && twin !== "threads")
+    throw new UsageError(`--twin is ${twin}; it must be csp or threads`);
+  const only = values.only ?? (values.kills === undefined ? allFaults.join() : "kill,kill all");
+  const kinds = only
+    .split(",")
+    .map((kind) => kind.trim())
+    .filter(Boolean) as Fault[];
+  if (kinds.length === 0) throw new UsageError("--only names no fault");
+  const unknown = kinds.find((kind) => !allFaults.includes(kind));
+  if (unknown !== undefined)
+    throw new UsageError(`--only: unknown fault ${unknown}; choose from ${allFaults.join(", ")}`);
+  return { ...numbers, twin, kinds };
 }
 
-const { faults, kinds, clients, minutes, twin, help } = readOptions();
-if (help) {
-  console.log(usage);
-  process.exit(0);
-}
+const { faults, kinds, clients, minutes, twin } = await readArguments(
+  { name: "soak:raft", help: usage, options },
+  checked,
+);
 
 compile();
 const base = await mkdtemp(join(tmpdir(), "goroutine-kit-soak-"));

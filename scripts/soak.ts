@@ -1,42 +1,24 @@
 // `npm run soak -- --kills 500 --seed 7`: kills threads at random while values flow between them, for longer
 // than the tests do. Prints what happened to the values. Exits with 0 if each of them is accounted for.
 
-import { parseArgs } from "node:util";
+import { readArguments, wholeNumber } from "../src/cli/command-line.ts";
 import { seeded, soak } from "../test/workers/soak/soak.ts";
 
 /** The number of threads to kill in one scene. A scene ends early if a channel breaks. */
 const KILLS = 20;
 const CAPACITIES = [0, 1, 64] as const;
 
-const USAGE = "usage: npm run soak -- [--kills N] [--seed N]";
-
-function readOptions(): { kills: number; seed: number } {
-  try {
-    const { values } = parseArgs({
-      options: {
-        kills: { type: "string", default: "200" },
-        seed: { type: "string", default: `${Math.floor(Math.random() * 1_000_000)}` },
-        help: { type: "boolean", default: false },
-      },
-    });
-    if (values.help) {
-      console.log(USAGE);
-      process.exit(0);
-    }
-    return { kills: wholeNumber("kills", values.kills), seed: wholeNumber("seed", values.seed) };
-  } catch (error) {
-    console.error(`${error instanceof Error ? error.message : String(error)}\n\n${USAGE}`);
-    process.exit(2);
-  }
-}
-
-function wholeNumber(name: string, text: string): number {
-  const value = Number(text);
-  if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new RangeError(`--${name} is ${text}; it must be a whole number of at least 0`);
-}
-
-const { kills, seed } = readOptions();
+const { kills, seed } = await readArguments(
+  {
+    name: "soak",
+    help: "usage: npm run soak -- [--kills N] [--seed N]\n",
+    options: { kills: "string", seed: "string" },
+  },
+  (values) => ({
+    kills: wholeNumber("--kills", values.kills ?? "200", 0),
+    seed: wholeNumber("--seed", values.seed ?? `${Math.floor(Math.random() * 1_000_000)}`, 0),
+  }),
+);
 console.log(`${kills} threads to kill, from seed ${seed}`);
 const random = seeded(seed);
 let killed = 0;

@@ -8,8 +8,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { SUITES } from "../bench/suites.ts";
+import { readArguments, UsageError } from "../src/cli/command-line.ts";
 import { type Command, isCi, runCommand } from "./command.ts";
 
 /** The counts of a stage, and its output. */
@@ -175,26 +175,24 @@ function select(names: readonly string[]): readonly Stage[] {
   const unknown = names.filter((name) => !stages.some((stage) => stage.name === name));
   if (unknown.length > 0) {
     const known = stages.map((stage) => stage.name).join(", ");
-    throw new RangeError(`unknown stage ${unknown.join(", ")}; choose from ${known}`);
+    throw new UsageError(`unknown stage ${unknown.join(", ")}; choose from ${known}`);
   }
   const needed = stages.flatMap(({ name, needs }) => (names.includes(name) ? [name, needs] : []));
   return stages.filter((stage) => needed.includes(stage.name));
 }
 
-function readStages(): readonly Stage[] {
-  try {
-    const { values, positionals } = parseArgs({
-      allowPositionals: true,
-      options: { long: { type: "boolean" } },
-    });
-    if (positionals.length === 0) return values.long ? longStages : quickStages;
-    return select(positionals.map((name) => aliases.get(name) ?? name));
-  } catch (error) {
-    console.error(error instanceof Error ? error.message : String(error));
-    console.error("\nusage: npm test -- [--long] [STAGE ...]");
-    process.exit(2);
-  }
-}
+const selected = await readArguments(
+  {
+    name: "test",
+    help: "usage: npm test -- [--long] [STAGE ...]\n",
+    options: { long: "boolean" },
+    positionals: true,
+  },
+  ({ long }, names) => {
+    if (names.length === 0) return long ? longStages : quickStages;
+    return select(names.map((name) => aliases.get(name) ?? name));
+  },
+);
 
 /** Returns the lines of output about checks that could not run here. */
 function notRun(output: string): string {
@@ -228,7 +226,7 @@ async function runStage({ name, run, needs }: Stage): Promise<void> {
 }
 
 const running = new Set<Promise<void>>();
-for (const stage of readStages()) {
+for (const stage of selected) {
   while (running.size >= Math.min(availableParallelism(), 2)) await Promise.race(running);
   const run = runStage(stage).finally(() => running.delete(run));
   running.add(run);

@@ -4,10 +4,8 @@
  * 2, invalid command line.
  */
 
-import process from "node:process";
-import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
 import { ROOT } from "../tools/root.ts";
+import { runCommand, runIfMain, UsageError, type Values } from "./command-line.ts";
 import {
   type Example,
   findExample,
@@ -25,7 +23,7 @@ import {
   ProgramTimeoutError,
   Runner,
 } from "./examples/runner.ts";
-import { type Terminal, terminalOf } from "./terminal.ts";
+import type { Terminal } from "./terminal.ts";
 
 const HELP = `usage: goroutine-kit examples [--json] [WORD]
        goroutine-kit examples [--source | --output] [--lang LANG,...] [--json] EXAMPLE
@@ -44,20 +42,24 @@ ${LANGUAGES.map(({ name, title }) => `              ${name.padEnd(7)} ${title}`)
 /** The output of the command. */
 export type Output = Pick<Terminal, "out" | "err" | "width" | "paint">;
 
+const command = {
+  name: "examples",
+  help: HELP,
+  options: { json: "boolean", source: "boolean", output: "boolean", lang: "string" },
+  positionals: true,
+  isFailure: (error: Error) =>
+    error instanceof GoBuildError || error instanceof ProgramTimeoutError,
+} as const;
+
 /** Runs the command and returns its exit status. Rejects only because of a bug in this package. */
-export async function examples(args: readonly string[], output: Output): Promise<number> {
-  const { out, err } = output;
-  const all = readExamples();
-  const request = readArguments(args, all);
-  if (request.kind === "fault") {
-    err(`examples: ${request.fault}\n\n${HELP}`);
-    return 2;
-  }
-  if (request.kind === "help") out(HELP);
-  else if (request.kind === "list")
-    out(request.json ? json(request.examples.map(summary)) : renderList(request.examples, output));
-  else return show(request, output);
-  return 0;
+export function examples(args: readonly string[], output: Output): Promise<number> {
+  return runCommand(command, args, output, (values, positionals) => {
+    const request = requestOf(values, positionals, readExamples());
+    if (request.kind === "show") return show(request, output);
+    const listed = request.examples;
+    output.out(request.json ? json(listed.map(summary)) : renderList(listed, output));
+    return 0;
+  });
 }
 
 interface Show {
@@ -70,97 +72,57 @@ interface Show {
 
 type Request =
   | Show
-  | { readonly kind: "list"; readonly examples: readonly Example[]; readonly json: boolean }
-  | { readonly kind: "help" }
-  | { readonly kind: "fault"; readonly fault: string };
-
-function readArguments(args: readonly string[], all: readonly Example[]): Request {
-  try {
-    const { values, positionals } = parseArgs({
-      args: [...args],
-      allowPositionals: true,
-      options: {
-        help: { type: "boolean", default: false },
-        json: { type: "boolean", default: false },
-        source: { type: "boolean", default: false },
-        output: { type: "boolean", default: false },
-        lang: { type: "string" },
-      },
-    });
-    if (values.help) return { kind: "help" };
-    return requestOf(values, positionals, all);
-  } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
-    return { kind: "fault", fault: error.message };
-  }
-}
-
-interface Values {
-  readonly json: boolean;
-  readonly source: boolean;
-  readonly output: boolean;
-  readonly lang?: string | undefined;
-}
+  | { readonly kind: "list"; readonly examples: readonly Example[]; readonly json: boolean };
 
 function requestOf(
-  { json, source, output, lang }: Values,
+  { json, source, output, lang }: Values<typeof command.options>,
   [wanted, ...more]: readonly string[],
   all: readonly Example[],
 ): Request {
-  const fault = (text: string): Request => ({ kind: "fault", fault: text });
-  if (more.length > 0) return fault(`only one example at a time; also given: ${more.join(", ")}`);
+  if (more.length > 0)
+    throw new UsageError(`only one example at a time; also given: ${more.join(", ")}`);
   if (source && output)
-    return fault("--source and --output cannot be combined; leave out both to see everything");
+    throw new UsageError(
+      "--source and --output cannot be combined; leave out both to see everything",
+    );
   if (wanted === undefined) {
     const useless = source ? "--source" : output ? "--output" : lang !== undefined ? "--lang" : "";
-    return useless === ""
-      ? { kind: "list", examples: all, json }
-      : fault(`${useless} needs an example`);
+    if (useless !== "") throw new UsageError(`${useless} needs an example`);
+    return { kind: "list", examples: all, json };
   }
   const found = searchExamples(all, wanted);
   const example = findExample(all, wanted) ?? (found.length === 1 ? found[0] : undefined);
   if (example === undefined && found.length > 1) return { kind: "list", examples: found, json };
   if (example === undefined) {
-    return fault(
+    throw new UsageError(
       `unknown example "${wanted}"; choose one of ${all.map(({ folder }) => folder).join(", ")}`,
     );
   }
-  const languages = languagesOf(lang);
-  if (typeof languages === "string") return fault(languages);
   return {
     kind: "show",
     example,
-    languages,
+    languages: languagesOf(lang),
     part: source ? "source" : output ? "output" : "all",
     json,
   };
 }
 
-/** Parses a list of languages, and returns them in display order or the reason why the list is invalid. */
-function languagesOf(list: string | undefined): LanguageName[] | string {
+/** Parses a list of languages, and returns them in display order. */
+function languagesOf(list: string | undefined): LanguageName[] {
   const known = LANGUAGES.map(({ name }) => name);
   if (list === undefined) return known;
   const wanted = list.split(",").map((name) => name.trim());
   const unknown = wanted.find((name) => !known.some((one) => one === name));
   if (unknown !== undefined)
-    return `unknown language "${unknown}"; choose from ${known.join(", ")}`;
+    throw new UsageError(`unknown language "${unknown}"; choose from ${known.join(", ")}`);
   return known.filter((name) => wanted.includes(name));
 }
 
 async function show(request: Show, output: Output): Promise<number> {
   const { example, languages, part } = request;
   const programs = example.programs.filter(({ language }) => languages.includes(language.name));
-  let runs: ProgramRun[];
-  try {
-    runs =
-      part === "source"
-        ? programs.map((program) => ({ program }))
-        : await runAll(example, programs);
-  } catch (error) {
-    if (!(error instanceof GoBuildError || error instanceof ProgramTimeoutError)) throw error;
-    output.err(`examples: ${error.message}\n`);
-    return 1;
-  }
+  const runs: ProgramRun[] =
+    part === "source" ? programs.map((program) => ({ program })) : await runAll(example, programs);
   if (request.json) {
     output.out(json({ ...summary(example), programs: runs.map((run) => detail(run, part)) }));
   } else output.out(renderExample(example, runs, part, output));
@@ -210,7 +172,4 @@ function detail({ program, outcome }: ProgramRun, part: Show["part"]): object {
   };
 }
 
-const program = process.argv[1];
-if (program !== undefined && import.meta.url === pathToFileURL(program).href) {
-  process.exitCode = await examples(process.argv.slice(2), terminalOf(process));
-}
+await runIfMain(import.meta.url, examples);

@@ -4,12 +4,11 @@
  * is used. Exit status: that of the subcommand; 2 if there is none of that name.
  */
 
-import { readFileSync, realpathSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import process from "node:process";
-import { pathToFileURL } from "node:url";
 import { ROOT } from "../tools/root.ts";
-import { type Terminal, terminalOf } from "./terminal.ts";
+import { runIfMain } from "./command-line.ts";
+import type { Terminal } from "./terminal.ts";
 
 interface Command {
   /** The name as typed: one or two words. */
@@ -108,8 +107,4 @@ function version(): string {
   return manifest.version;
 }
 
-// npm starts the program by a symbolic link to it.
-const program = process.argv[1];
-if (program !== undefined && import.meta.url === pathToFileURL(realpathSync(program)).href) {
-  process.exitCode = await main(process.argv.slice(2), terminalOf(process));
-}
+await runIfMain(import.meta.url, main);

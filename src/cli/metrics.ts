@@ -4,9 +4,6 @@
  */
 
 import { existsSync } from "node:fs";
-import process from "node:process";
-import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
 import { allExamples, type Comparison, compare } from "../metrics/comparison.ts";
 import {
   GrammarMissingError,
@@ -18,6 +15,7 @@ import {
 import { openMeasurer } from "../metrics/measure.ts";
 import { groupsUnder, type SourceGroup, twinGroups } from "../metrics/sources.ts";
 import { renderComparisons, renderFunctions } from "../metrics/table.ts";
+import { type Output, runCommand, runIfMain, UsageError, type Values } from "./command-line.ts";
 
 const HELP = `usage: goroutine-kit metrics [--json | --functions] [path ...]
 
@@ -32,61 +30,25 @@ Needs a parser that the package does not install: npm install --save-dev web-tre
   --help       show this help
 `;
 
-/** The output streams. */
-export interface Output {
-  readonly out: (text: string) => void;
-  readonly err: (text: string) => void;
-}
+const command = {
+  name: "metrics",
+  help: HELP,
+  options: { json: "boolean", functions: "boolean" },
+  positionals: true,
+  isFailure: isAboutSources,
+} as const;
 
 /**
  * Runs the command and returns its exit status. Paths are relative to the working directory. Rejects only on an
  * internal error.
  */
-export async function metrics(args: readonly string[], { out, err }: Output): Promise<number> {
-  const options = readArguments(args);
-  if ("fault" in options) {
-    err(`metrics: ${options.fault}\n\n${HELP}`);
-    return 2;
-  }
-  if (options.help) {
-    out(HELP);
-    return 0;
-  }
-  try {
-    out(render(await measured(options.paths), options));
-    return 0;
-  } catch (error) {
-    if (!isAboutSources(error)) throw error;
-    err(`metrics: ${error.message}\n`);
-    return 1;
-  }
-}
-
-interface Options {
-  readonly help: boolean;
-  readonly json: boolean;
-  readonly functions: boolean;
-  readonly paths: readonly string[];
-}
-
-function readArguments(args: readonly string[]): Options | { readonly fault: string } {
-  try {
-    const { values, positionals } = parseArgs({
-      args: [...args],
-      allowPositionals: true,
-      options: {
-        help: { type: "boolean", default: false },
-        json: { type: "boolean", default: false },
-        functions: { type: "boolean", default: false },
-      },
-    });
+export function metrics(args: readonly string[], output: Output): Promise<number> {
+  return runCommand(command, args, output, async (values, paths) => {
     if (values.json && values.functions)
-      return { fault: "--functions is not needed with --json, which includes each function" };
-    return { ...values, paths: positionals };
-  } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
-    return { fault: error.message };
-  }
+      throw new UsageError("--functions is not needed with --json, which includes each function");
+    output.out(render(await measured(paths), values));
+    return 0;
+  });
 }
 
 async function measured(paths: readonly string[]): Promise<Comparison[]> {
@@ -103,7 +65,10 @@ function usualGroups(): SourceGroup[] {
   return [...groupsUnder(["examples"]), ...twins];
 }
 
-function render(comparisons: readonly Comparison[], { json, functions }: Options): string {
+function render(
+  comparisons: readonly Comparison[],
+  { json, functions }: Values<typeof command.options>,
+): string {
   if (json) return `${JSON.stringify({ comparisons }, null, 2)}\n`;
   return functions ? renderFunctions(comparisons) : renderComparisons(comparisons);
 }
@@ -118,10 +83,4 @@ function isAboutSources(error: unknown): error is Error {
   ].some((kind) => error instanceof kind);
 }
 
-const program = process.argv[1];
-if (program !== undefined && import.meta.url === pathToFileURL(program).href) {
-  process.exitCode = await metrics(process.argv.slice(2), {
-    out: (text) => process.stdout.write(text),
-    err: (text) => process.stderr.write(text),
-  });
-}
+await runIfMain(import.meta.url, metrics);

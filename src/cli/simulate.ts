@@ -5,15 +5,13 @@
  * kept every property.
  */
 
-import process from "node:process";
-import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
 import { newNode as newGoroutineNode } from "../raft/csp/node.ts";
 import { BugNotCaughtError, bugs, findBug } from "../raft/simulation/bugs.ts";
 import type { ClusterOptions } from "../raft/simulation/cluster.ts";
 import { stateNames } from "../raft/simulation/rare-states.ts";
 import { runSeed, runSeeds, SeedFailedError, type SeedResult } from "../raft/simulation/sweep.ts";
 import { newNode as newThreadNode } from "../raft/threads/node.ts";
+import { runCommand, runIfMain, UsageError, type Values, wholeNumber } from "./command-line.ts";
 import {
   addSeed,
   missed,
@@ -22,7 +20,7 @@ import {
   renderSweep,
   type Sweep,
 } from "./simulate/summary.ts";
-import { type Terminal, terminalOf } from "./terminal.ts";
+import type { Terminal } from "./terminal.ts";
 
 const TWINS = {
   csp: newGoroutineNode,
@@ -55,23 +53,23 @@ got must be linearizable. A run of 100 seeds or more also fails if it did not re
 /** Progress goes to `err`. */
 export type Output = Pick<Terminal, "out" | "err" | "isTerminal" | "interrupted">;
 
+const OPTIONS = {
+  json: "boolean",
+  transcript: "boolean",
+  bugs: "boolean",
+  seeds: "string",
+  from: "string",
+  seed: "string",
+  twin: "string",
+} as const;
+
 /** Runs the command and returns its exit status. Rejects only because of a bug in this package. */
-export async function simulate(args: readonly string[], output: Output): Promise<number> {
-  const request = readArguments(args);
-  switch (request.kind) {
-    case "fault":
-      output.err(`simulate: ${request.fault}\n\n${HELP}`);
-      return 2;
-    case "help":
-      output.out(HELP);
-      return 0;
-    case "bugs":
-      return plantBugs(request, output);
-    case "one":
-      return replay(request, output);
-    case "many":
-      return explore(request, output);
-  }
+export function simulate(args: readonly string[], output: Output): Promise<number> {
+  return runCommand({ name: "simulate", help: HELP, options: OPTIONS }, args, output, (values) => {
+    const request = requestOf(values);
+    if (request.kind === "bugs") return plantBugs(request, output);
+    return request.kind === "one" ? replay(request, output) : explore(request, output);
+  });
 }
 
 // ------------------------------------------------------------------------------------- command line
@@ -97,63 +95,37 @@ interface Bugs extends Common {
   readonly kind: "bugs";
 }
 
-type Request =
-  | Many
-  | One
-  | Bugs
-  | { readonly kind: "help" }
-  | { readonly kind: "fault"; readonly fault: string };
-
-function readArguments(args: readonly string[]): Request {
-  try {
-    const { values } = parseArgs({
-      args: [...args],
-      options: {
-        help: { type: "boolean", default: false },
-        json: { type: "boolean", default: false },
-        transcript: { type: "boolean", default: false },
-        bugs: { type: "boolean", default: false },
-        seeds: { type: "string" },
-        from: { type: "string" },
-        seed: { type: "string" },
-        twin: { type: "string" },
-      },
-    });
-    return values.help ? { kind: "help" } : requestOf(values);
-  } catch (error) {
-    if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
-    return { kind: "fault", fault: error.message };
-  }
-}
-
-interface Values {
-  readonly json: boolean;
-  readonly transcript: boolean;
-  readonly bugs: boolean;
-  readonly seeds?: string | undefined;
-  readonly from?: string | undefined;
-  readonly seed?: string | undefined;
-  readonly twin?: string | undefined;
-}
-
-/** @throws {RangeError} if a value is out of range. */
-function requestOf({ json, transcript, bugs, seeds, from, seed, twin }: Values): Request {
+/** @throws {UsageError} if a value is out of range. */
+function requestOf({
+  json,
+  transcript,
+  bugs,
+  seeds,
+  from,
+  seed,
+  twin,
+}: Values<typeof OPTIONS>): Many | One | Bugs {
   const common = { json, twins: twinsOf(twin) };
   const others = [seeds, from].some((value) => value !== undefined);
   if (bugs) {
     if (others || seed !== undefined || transcript)
-      throw new RangeError("--bugs chooses its own seeds; leave out --seed, --seeds and --from");
+      throw new UsageError("--bugs chooses its own seeds; leave out --seed, --seeds and --from");
     return { kind: "bugs", ...common };
   }
   if (seed !== undefined) {
-    if (others) throw new RangeError("--seed cannot be combined with --seeds or --from");
-    return { kind: "one", seed: readNumber("--seed", seed, 0), transcript, ...common };
+    if (others) throw new UsageError("--seed cannot be combined with --seeds or --from");
+    return {
+      kind: "one",
+      seed: wholeNumber("--seed", seed, 0, LARGEST_SEED),
+      transcript,
+      ...common,
+    };
   }
-  if (transcript) throw new RangeError("--transcript needs --seed");
-  const first = readNumber("--from", from ?? "1", 0);
-  const count = readNumber("--seeds", seeds ?? "100", 1);
+  if (transcript) throw new UsageError("--transcript needs --seed");
+  const first = wholeNumber("--from", from ?? "1", 0, LARGEST_SEED);
+  const count = wholeNumber("--seeds", seeds ?? "100", 1, LARGEST_SEED);
   if (first + count - 1 > LARGEST_SEED)
-    throw new RangeError(
+    throw new UsageError(
       `the last seed would be ${first + count - 1}; the largest is ${LARGEST_SEED}`,
     );
   return { kind: "many", from: first, seeds: count, ...common };
@@ -163,17 +135,8 @@ function twinsOf(name: string | undefined): readonly TwinName[] {
   const known = Object.keys(TWINS) as TwinName[];
   if (name === undefined) return known;
   const twin = known.find((one) => one === name);
-  if (twin === undefined) throw new RangeError(`unknown twin "${name}"; use ${known.join(" or ")}`);
+  if (twin === undefined) throw new UsageError(`unknown twin "${name}"; use ${known.join(" or ")}`);
   return [twin];
-}
-
-function readNumber(option: string, text: string, least: number): number {
-  const value = Number(text);
-  if (text.trim() === "" || !Number.isInteger(value) || value < least || value > LARGEST_SEED)
-    throw new RangeError(
-      `${option} is "${text}"; it must be a whole number from ${least} to ${LARGEST_SEED}`,
-    );
-  return value;
 }
 
 // ------------------------------------------------------------------------------------------ running
@@ -292,7 +255,4 @@ function json(value: unknown): string {
   return `${JSON.stringify(value, null, 2)}\n`;
 }
 
-const program = process.argv[1];
-if (program !== undefined && import.meta.url === pathToFileURL(program).href) {
-  process.exitCode = await simulate(process.argv.slice(2), terminalOf(process));
-}
+await runIfMain(import.meta.url, simulate);

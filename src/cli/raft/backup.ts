@@ -15,15 +15,8 @@ import { KvStore } from "../../raft/kv/store/store.ts";
 import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
 import { checkAuthority } from "../../raft/transport/sockets.ts";
-import {
-  type Environment,
-  fileOf,
-  type Output,
-  required,
-  runCommand,
-  tokenOf,
-  UsageError,
-} from "./options.ts";
+import { type Output, UsageError } from "../command-line.ts";
+import { type Environment, fileOf, required, runRaftCommand, tokenOf } from "./options.ts";
 
 const HELP = `usage: goroutine-kit raft backup --output FILE --from URL [--tls-ca FILE] [--token-file FILE]
        goroutine-kit raft backup --output FILE --data DIR
@@ -48,14 +41,19 @@ const optionKinds = {
   "token-file": "string",
 } as const;
 
-const command = { name: "raft backup", help: HELP, options: optionKinds };
+const command = {
+  name: "raft backup",
+  help: HELP,
+  options: optionKinds,
+  alternatives: ["from", "data"],
+} as const;
 
 export function backup(
   args: readonly string[],
   output: Output,
   environment: Environment = process.env,
 ): Promise<number> {
-  return runCommand(command, args, environment, output, async (values) => {
+  return runRaftCommand(command, args, environment, output, async (values) => {
     const { from, data } = values;
     const file = required("output", values.output);
     if ((from === undefined) === (data === undefined))

@@ -4,61 +4,43 @@
  */
 
 import { readFileSync } from "node:fs";
-import { type ParseArgsConfig, parseArgs } from "node:util";
 import { OptionError } from "../../raft/rules/index.ts";
 import { type Address, parseAddress } from "../../raft/transport/address.ts";
 import { AddressError } from "../../raft/transport/errors.ts";
-
-/** The output of a command. */
-export interface Output {
-  readonly out: (text: string) => void;
-  readonly err: (text: string) => void;
-}
+import {
+  type Command,
+  type Kinds,
+  type Output,
+  runCommand,
+  UsageError,
+  type Values,
+  wholeNumber,
+} from "../command-line.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The command line is invalid. */
-export class UsageError extends Error {}
-
-type Kinds = Readonly<Record<string, "string" | "boolean">>;
-export type Values<K extends Kinds> = {
-  readonly [Name in keyof K]: K[Name] extends "boolean" ? boolean : string | undefined;
-};
-
-/**
- * Returns the given options by name.
- *
- * @throws {UsageError}
- */
-function readOptions<const K extends Kinds>(
+/** Runs a `raft` command, which takes options from the environment too, and reports any error as a failure. */
+export function runRaftCommand<const K extends Kinds>(
+  command: Command<K>,
   args: readonly string[],
   environment: Environment,
-  kinds: K,
-): Values<K> {
-  const options: ParseArgsConfig["options"] = {};
-  for (const [name, type] of Object.entries(kinds)) options[name] = { type };
-  try {
-    const { values } = parseArgs({ args: [...args], options });
-    const read: Record<string, string | boolean | undefined> = {};
-    for (const [name, type] of Object.entries(kinds)) {
-      const set =
-        environment[`RAFT_${name.toUpperCase().replaceAll("-", "_")}`]?.trim() || undefined;
-      read[name] =
-        (values[name] as string | boolean | undefined) ??
-        (type === "string" ? set : isYes(name, set));
-    }
-    return read as Values<K>;
-  } catch (error) {
-    if (error instanceof TypeError) throw new UsageError(error.message);
-    throw error;
-  }
-}
-
-function isYes(name: string, text: string | undefined): boolean {
-  if (text === undefined || /^(false|no|off|0)$/i.test(text)) return false;
-  if (/^(true|yes|on|1)$/i.test(text)) return true;
-  throw new UsageError(
-    `${name} is ${JSON.stringify(text)} in the environment; it must be true or false`,
+  output: Output,
+  body: (values: Values<K>) => Promise<void>,
+): Promise<number> {
+  const variable = (option: string) =>
+    environment[`RAFT_${option.toUpperCase().replaceAll("-", "_")}`]?.trim() || undefined;
+  return runCommand(
+    { ...command, variable, isFailure: () => true },
+    args,
+    output,
+    async (values) => {
+      try {
+        await body(values);
+        return 0;
+      } catch (error) {
+        throw error instanceof OptionError ? new UsageError(error.message) : error;
+      }
+    },
   );
 }
 
@@ -83,7 +65,7 @@ export function peersOf(text: string): ReadonlyMap<number, Address> {
   const peers = new Map<number, Address>();
   for (const part of listOf(text.replace(/\s*=\s*/g, "="))) {
     const [id = "", ...rest] = part.split("=");
-    const node = integer("a node in --peers", id);
+    const node = wholeNumber("a node in --peers", id);
     if (peers.has(node)) throw new UsageError(`--peers names node ${node} twice`);
     peers.set(node, addressOf(rest.join("=")));
   }
@@ -98,15 +80,6 @@ export function addressOf(text: string): Address {
     if (error instanceof AddressError) throw new UsageError(error.message);
     throw error;
   }
-}
-
-/** @throws {UsageError} */
-export function integer(what: string, text: string): number {
-  if (!/^[1-9]\d{0,14}$/.test(text.trim()))
-    throw new UsageError(
-      `${what} is ${JSON.stringify(text)}; it must be a whole number of at least 1`,
-    );
-  return Number(text);
 }
 
 /**
@@ -185,38 +158,4 @@ export function tokenOf(file: string | undefined, environment: Environment): str
       `${source} has several lines, control characters or bytes that are not UTF-8; a token is one line of text`,
     );
   return token;
-}
-
-/** A command: its name, its help, and the types of its options other than --help. */
-interface Command<K extends Kinds> {
-  readonly name: string;
-  readonly help: string;
-  readonly options: K;
-}
-
-/**
- * Runs a command and returns its exit status: 0 when `body` returns; 2, with the help, if the command line is
- * invalid; 1, with the reason, if the command fails.
- */
-export async function runCommand<const K extends Kinds>(
-  { name, help, options }: Command<K>,
-  args: readonly string[],
-  environment: Environment,
-  { out, err }: Output,
-  body: (values: Values<K>) => Promise<void>,
-): Promise<number> {
-  try {
-    const values = readOptions(args, environment, { ...options, help: "boolean" });
-    if (values.help) out(help);
-    else await body(values);
-    return 0;
-  } catch (error) {
-    if (!(error instanceof Error)) throw error;
-    if (error instanceof UsageError || error instanceof OptionError) {
-      err(`${name}: ${error.message}\n\n${help}`);
-      return 2;
-    }
-    err(`${name}: ${error.message}\n`);
-    return 1;
-  }
 }

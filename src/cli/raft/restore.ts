@@ -12,15 +12,8 @@ import { KvStore } from "../../raft/kv/store/store.ts";
 import { configurationOf } from "../../raft/rules/index.ts";
 import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
-import {
-  type Environment,
-  integer,
-  type Output,
-  peersOf,
-  required,
-  runCommand,
-  UsageError,
-} from "./options.ts";
+import { type Output, UsageError, wholeNumber } from "../command-line.ts";
+import { type Environment, peersOf, required, runRaftCommand } from "./options.ts";
 
 const HELP = `usage: goroutine-kit raft restore --backup FILE --id N --data DIR --peers N=HOST:PORT,...
 
@@ -54,8 +47,8 @@ export function restore(
   output: Output,
   environment: Environment = process.env,
 ): Promise<number> {
-  return runCommand(command, args, environment, output, async (values) => {
-    const id = integer("--id", required("id", values.id));
+  return runRaftCommand(command, args, environment, output, async (values) => {
+    const id = wholeNumber("--id", required("id", values.id));
     const data = required("data", values.data);
     const nodes = [...peersOf(required("peers", values.peers)).keys()].sort((a, b) => a - b);
     if (!nodes.includes(id)) throw new UsageError(`--peers has no address for node ${id}`);

@@ -12,22 +12,19 @@ import { nodeDirectory } from "../../raft/storage/node-directory.ts";
 import { newNode as newThreadsNode } from "../../raft/threads/node.ts";
 import { describeAddress } from "../../raft/transport/address.ts";
 import { checkCertificates } from "../../raft/transport/sockets.ts";
+import { type Output, UsageError, type Values, wholeNumber } from "../command-line.ts";
 import { loggerFor, observerWith } from "./log.ts";
 import {
   addressOf,
   durationOf,
   type Environment,
   fileOf,
-  integer,
   listOf,
-  type Output,
   peersOf,
   required,
-  runCommand,
+  runRaftCommand,
   sizeOf,
   tokenOf,
-  UsageError,
-  type Values,
 } from "./options.ts";
 
 const HELP = `usage: goroutine-kit raft serve --id N --data DIR --peers N=HOST:PORT,... [options]
@@ -101,7 +98,7 @@ export function serve(
   stop: AbortSignal,
   environment: Environment = process.env,
 ): Promise<number> {
-  return runCommand(command, args, environment, output, async (values) => {
+  return runRaftCommand(command, args, environment, output, async (values) => {
     const { id, data, twin, options } = served(values, environment);
     const log = loggerFor(id, output.out);
     try {
@@ -152,7 +149,7 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
   const { http, cluster } = values;
   const twin = values.twin?.trim().toLowerCase() ?? "csp";
   const makeNode = Object.hasOwn(twins, twin) ? twins[twin] : undefined;
-  const id = integer("--id", required("id", values.id));
+  const id = wholeNumber("--id", required("id", values.id));
   const data = required("data", values.data);
   const peers = peersOf(required("peers", values.peers));
   if (makeNode === undefined)
@@ -163,7 +160,7 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
   const token = tokenOf(values["token-file"], environment);
   const number = (
     name: Exclude<keyof typeof values, "join" | "insecure">,
-    parse: typeof integer,
+    parse: typeof wholeNumber,
   ) => (values[name] === undefined ? undefined : parse(`--${name}`, values[name]));
   const options: Omit<KvServerOptions, "id" | "storage"> = {
     makeNode,
@@ -180,7 +177,7 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
     limits: { maxStoreBytes: number("quota-mb", sizeOf) },
     electionTimeoutMs: number("election-timeout-ms", durationOf),
     heartbeatMs: number("heartbeat-ms", durationOf),
-    snapshotEveryEntries: number("snapshot-every", integer),
+    snapshotEveryEntries: number("snapshot-every", wholeNumber),
   };
   return { id, data, twin, options };
 }

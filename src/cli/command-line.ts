@@ -1,0 +1,161 @@
+/**
+ * The command line of every command and script: its options, `--help`, and the exit status for a mistake.
+ *
+ * Invariants:
+ * - An invalid command line ends with status 2, the reason and the help, before anything else is done.
+ * - A flag wins over the environment, also over the variables of options that it excludes.
+ */
+
+import { existsSync, realpathSync } from "node:fs";
+import process from "node:process";
+import { pathToFileURL } from "node:url";
+import { type ParseArgsConfig, parseArgs } from "node:util";
+import { type Terminal, terminalOf } from "./terminal.ts";
+
+/** The output of a command. */
+export type Output = Pick<Terminal, "out" | "err">;
+
+/** The command line is invalid. */
+export class UsageError extends Error {
+  override readonly name = "UsageError";
+}
+
+/** The options of a command by name. A "string" takes a value; a "boolean" is a switch. */
+export type Kinds = Readonly<Record<string, "string" | "boolean">>;
+
+export type Values<K extends Kinds> = {
+  readonly [Name in keyof K]: K[Name] extends "boolean" ? boolean : string | undefined;
+};
+
+export interface Command<K extends Kinds> {
+  /** The name that its messages start with. */
+  readonly name: string;
+  readonly help: string;
+  /** Its options other than --help. */
+  readonly options: K;
+  /** True if it takes arguments that are not options. */
+  readonly positionals?: boolean;
+  /** Returns the value that the environment gives to an option. By default, it gives none. */
+  readonly variable?: (option: string) => string | undefined;
+  /** Options that exclude each other. If one is a flag, the variables of the others are ignored. */
+  readonly alternatives?: readonly (keyof K & string)[];
+  /** Reports whether an error is an expected failure, which ends with its message and status 1. */
+  readonly isFailure?: (error: Error) => boolean;
+}
+
+type Reader<K extends Kinds, Result> = (
+  values: Values<K>,
+  positionals: readonly string[],
+) => Result;
+
+/**
+ * Runs a command and returns its exit status: that of `body`; 0 after `--help`; 2 if the command line is invalid or
+ * `body` throws UsageError; 1 for an expected failure. Rejects with any other error.
+ */
+export async function runCommand<const K extends Kinds>(
+  command: Command<K>,
+  args: readonly string[],
+  { out, err }: Output,
+  body: Reader<K, number | Promise<number>>,
+): Promise<number> {
+  try {
+    const { flags, positionals } = parse(command, args);
+    if (flags["help"] !== true) return await body(valuesOf(command, flags), positionals);
+    out(command.help);
+    return 0;
+  } catch (error) {
+    if (error instanceof UsageError) {
+      err(`${command.name}: ${error.message}\n\n${command.help}`);
+      return 2;
+    }
+    if (!(error instanceof Error && command.isFailure?.(error))) throw error;
+    err(`${command.name}: ${error.message}\n`);
+    return 1;
+  }
+}
+
+type Flags = Readonly<Record<string, unknown>>;
+
+function parse<K extends Kinds>(
+  command: Command<K>,
+  args: readonly string[],
+): { readonly flags: Flags; readonly positionals: readonly string[] } {
+  const options: ParseArgsConfig["options"] = { help: { type: "boolean" } };
+  for (const [name, type] of Object.entries(command.options)) options[name] = { type };
+  try {
+    const allowPositionals = command.positionals ?? false;
+    const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals });
+    return { flags: values, positionals };
+  } catch (error) {
+    throw error instanceof TypeError ? new UsageError(error.message) : error;
+  }
+}
+
+function valuesOf<K extends Kinds>(command: Command<K>, flags: Flags): Values<K> {
+  const { options, alternatives = [] } = command;
+  const isChosen = alternatives.some((name) => flags[name] !== undefined);
+  const values: Record<string, unknown> = {};
+  for (const [name, type] of Object.entries(options)) {
+    const text = isChosen && alternatives.includes(name) ? undefined : command.variable?.(name);
+    values[name] = flags[name] ?? (type === "string" ? text : isYes(name, text));
+  }
+  return values as Values<K>;
+}
+
+function isYes(name: string, text: string | undefined): boolean {
+  if (text === undefined || /^(false|no|off|0)$/i.test(text)) return false;
+  if (/^(true|yes|on|1)$/i.test(text)) return true;
+  throw new UsageError(
+    `${name} is ${JSON.stringify(text)} in the environment; it must be true or false`,
+  );
+}
+
+/**
+ * Reads the command line of this process, for a script that continues at its top level. Returns the result of `read`.
+ * Ends the process after `--help`, or if the command line is invalid.
+ */
+export async function readArguments<const K extends Kinds, Result>(
+  command: Command<K>,
+  read: Reader<K, Result>,
+): Promise<Result> {
+  const results: Result[] = [];
+  const output: Output = {
+    out: (text) => process.stdout.write(text),
+    err: (text) => process.stderr.write(text),
+  };
+  const status = await runCommand(command, process.argv.slice(2), output, (values, positionals) => {
+    results.push(read(values, positionals));
+    return 0;
+  });
+  return results.length === 0 ? process.exit(status) : (results[0] as Result);
+}
+
+/** Runs a command with the arguments and the terminal of this process, if the module at `url` is its program. */
+export async function runIfMain(
+  url: string,
+  run: (args: readonly string[], terminal: Terminal) => Promise<number>,
+): Promise<void> {
+  const [, program, ...args] = process.argv;
+  // npm starts a program by a symbolic link to it.
+  if (
+    program !== undefined &&
+    existsSync(program) &&
+    url === pathToFileURL(realpathSync(program)).href
+  )
+    process.exitCode = await run(args, terminalOf(process));
+}
+
+/** @throws {UsageError} unless `text` is a whole number from `least` to `most`. */
+export function wholeNumber(
+  what: string,
+  text: string,
+  least = 1,
+  most: number = Number.MAX_SAFE_INTEGER,
+): number {
+  const value = Number(text);
+  if (text.trim() !== "" && Number.isInteger(value) && value >= least && value <= most)
+    return value;
+  const range =
+    most === Number.MAX_SAFE_INTEGER ? `of at least ${least}` : `from ${least} to ${most}`;
+  throw new UsageError(`${what} is ${JSON.stringify(text)}; it must be a whole number ${range}`);
+}
