@@ -136,7 +136,7 @@ function enqueueAll(owner: Waiter, cases: Cases, signal: CancelSignal | undefine
       if (c === null || c === undefined) continue;
       const w = select.add(name, c.value);
       c.enqueue(w);
-      if (select.owner !== owner) return; // a channel of others answered at once
+      if (select.owner !== owner) return; // another library's channel has completed the select at once
       if (w.earlier !== null) select.permute(w);
     }
   } catch (error) {

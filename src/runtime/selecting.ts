@@ -16,7 +16,7 @@ import * as observers from "./observer.ts";
 import { randomBelow } from "./random.ts";
 import * as scheduler from "./scheduler.ts";
 import * as waiters from "./waiter.ts";
-import { CLAIM, type Owner, Waiter } from "./waiter.ts";
+import { CLAIM, type Owner, Waiter, type WaitQueue } from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const { observed } = observers;
@@ -50,6 +50,8 @@ export class SelectWait {
   remote: RemoteSelect | null = null;
   readonly #waiters: CaseWaiter[] = [];
   #count = 0;
+  /** Its waiters in each queue that has several of them, in the order of the queue. */
+  #neighbours: Map<WaitQueue | null, CaseWaiter[]> | null = null;
 
   /** Returns a select without cases on behalf of `owner`. */
   static of(owner: Waiter): SelectWait {
@@ -85,11 +87,13 @@ export class SelectWait {
    * `runtime/select.go` the lock order starts as the poll order.
    */
   permute(w: CaseWaiter): void {
-    let others = 0;
-    for (let o = w.earlier; o instanceof CaseWaiter && o.select === this; o = o.earlier) others++;
-    if (others === 0) return;
-    let place = w;
-    for (let back = randomBelow(others + 1); back > 0; back--) place = place.earlier as CaseWaiter;
+    const { earlier, queue } = w;
+    if (!(earlier instanceof CaseWaiter) || earlier.select !== this) return;
+    this.#neighbours ??= new Map();
+    const neighbours = this.#neighbours.get(queue) ?? [earlier];
+    this.#neighbours.set(queue, neighbours);
+    const count = neighbours.push(w);
+    const place = neighbours[count - 1 - randomBelow(count)] as CaseWaiter;
     const { key, value } = place;
     place.key = w.key;
     place.value = w.value;
@@ -135,6 +139,7 @@ export class SelectWait {
     this.cancellation = null;
     this.owner = nobody;
     this.#count = 0;
+    this.#neighbours = null;
     if (pool.length < LARGEST_POOL) pool.push(this);
   }
 
