@@ -10,47 +10,27 @@
  */
 
 import { type Chan, chan } from "../../index.ts";
-import type { DiskBatch, SnapshotReport, SnapshotToSave } from "../node/agenda.ts";
+import type { DiskBatch, Input, SnapshotReport, SnapshotToSave } from "../node/agenda.ts";
 import type { Applied, Work } from "../node/application.ts";
 import type { ChangeRequest } from "../node/membership.ts";
 import type { NodeStatus } from "../node/node.ts";
 import type { Proposal } from "../node/proposals.ts";
 import type { Read } from "../node/reads.ts";
 import type { Reply } from "../node/reply.ts";
-import type { ChunkRequest, Message, NodeId } from "../rules/index.ts";
-
-export interface ReadRequest extends Read {
-  readonly kind: "read";
-}
-
-export interface Change extends ChangeRequest {
-  readonly kind: "change";
-}
-
-export interface Transfer {
-  readonly kind: "transfer";
-  readonly target: NodeId | null;
-  readonly reply: Reply<void>;
-}
-
-export interface AppliedWait {
-  readonly kind: "applied";
-  readonly index: number;
-  readonly reply: Reply<void>;
-}
-
-export interface StatusQuery {
-  readonly kind: "status";
-  readonly reply: Reply<NodeStatus>;
-}
+import type { AppliedWait, Transfer } from "../node/waiting.ts";
+import type { ChunkRequest } from "../rules/index.ts";
 
 /** A request from a caller. Proposals have a channel of their own, where they accumulate. */
-export type Request = ReadRequest | Change | Transfer | AppliedWait | StatusQuery;
+export type Request =
+  | (Read & { readonly kind: "read" })
+  | (ChangeRequest & { readonly kind: "change" })
+  | (Transfer & { readonly kind: "transfer" })
+  | (AppliedWait & { readonly kind: "applied" })
+  | { readonly kind: "status"; readonly reply: Reply<NodeStatus> };
 
 export interface Channels<Answer> {
   /** From the network. Messages that do not fit are dropped, just as the network may drop them. */
-  readonly inbox: Chan<Message>;
-  readonly unreachable: Chan<NodeId>;
+  readonly inbox: Chan<Input>;
   /** From callers, who wait while the buffer is full. */
   readonly proposals: Chan<Proposal<Answer>>;
   /** Signals that the batch of proposals is complete. */
@@ -74,7 +54,6 @@ export function newChannels<Answer>(
 ): Channels<Answer> {
   return {
     inbox: chan(maxQueuedMessages),
-    unreachable: chan(maxQueuedMessages),
     proposals: chan(maxQueuedRequests),
     gathered: chan(1),
     requests: chan(maxQueuedRequests),

@@ -9,32 +9,33 @@
  * - Work goes to its worker at once if that is ready to receive. Otherwise it stays in the agenda, and a case
  *   of the select offers it. That case is nil if there is no work, so the owner never blocks on a single
  *   goroutine.
+ * - A case that cannot fire is nil too, since a select parks on every other case and pays for each.
  */
 
 import {
   type Context,
   newTimer,
+  type RecvCase,
   recv,
   type SendCase,
   select,
   send,
   type Timer,
-  trySelect,
 } from "../../index.ts";
-import type { Agenda } from "../node/agenda.ts";
+import type { Agenda, SnapshotReport } from "../node/agenda.ts";
+import type { Applied } from "../node/application.ts";
 import type { NodeClock } from "../node/clock.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import type { Gathering, ProposalQueue } from "../node/gathering.ts";
 import { statusOf } from "../node/node.ts";
 import type { CheckedNodeOptions } from "../node/options.ts";
 import type { Proposal } from "../node/proposals.ts";
-import { type Raft, unreachable } from "../rules/index.ts";
+import type { Raft } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
 import { Heartbeat } from "./heartbeat.ts";
-import { AppliedWaits, Transfers } from "./waiting.ts";
 
-/** A send case while there is nothing to send. */
-const nil = null as SendCase | null;
+/** Returns a case that is nil for now. */
+const nil = <Case>(): Case | null => null;
 
 export class Owner<Answer> {
   readonly #raft: Raft;
@@ -47,8 +48,8 @@ export class Owner<Answer> {
   readonly #agenda: Agenda<Answer>;
   readonly #gathering: Gathering<Answer>;
   readonly #proposals: ProposalQueue<Answer>;
-  readonly #transfers: Transfers = new Transfers();
-  readonly #appliedWaits: AppliedWaits = new AppliedWaits();
+  /** The number of snapshots to save and chunks to read that have been handed over, but not reported. */
+  #reportsDue = 0;
 
   constructor(
     agenda: Agenda<Answer>,
@@ -88,35 +89,35 @@ export class Owner<Answer> {
     const cases = {
       stopped: recv(ctx.done()),
       message: recv(ch.inbox),
-      unreachable: recv(ch.unreachable),
       gathered: recv(ch.gathered),
       request: recv(ch.requests),
       election: recv(this.#election.c),
-      heartbeat: recv(this.#heartbeat.c),
-      persisted: recv(ch.persisted),
-      applied: recv(ch.applied),
-      report: recv(ch.reports),
-      write: nil,
-      apply: nil,
-      save: nil,
-      read: nil,
+      heartbeat: nil<RecvCase<number>>(),
+      persisted: nil<RecvCase<number>>(),
+      applied: nil<RecvCase<Applied>>(),
+      report: nil<RecvCase<SnapshotReport>>(),
+      write: nil<SendCase>(),
+      apply: nil<SendCase>(),
+      save: nil<SendCase>(),
+      read: nil<SendCase>(),
     };
     for (;;) {
       const { batch, work, snapshot, requested } = agenda;
+      cases.heartbeat = raft.role === "leader" ? recv(this.#heartbeat.c) : null;
+      cases.persisted = agenda.isWriting ? recv(ch.persisted) : null;
+      cases.applied = agenda.isApplying ? recv(ch.applied) : null;
+      cases.report = this.#reportsDue > 0 ? recv(ch.reports) : null;
       cases.write = batch && send(ch.batches, batch);
       cases.apply = work && send(ch.works, work);
       cases.save = snapshot && send(ch.snapshots, snapshot);
       cases.read = requested && send(ch.requested, requested);
-      const event = trySelect(cases) ?? (await select(cases));
+      const event = await select(cases);
       const nowMs = this.#clock.now();
       switch (event.case) {
         case "stopped":
           return;
         case "message":
           agenda.receive(received(event), nowMs);
-          break;
-        case "unreachable":
-          unreachable(raft, received(event));
           break;
         case "gathered":
           this.#gathering.takeIn(raft, agenda.proposals, this.#proposals);
@@ -138,6 +139,7 @@ export class Owner<Answer> {
           agenda.noteApplied(received(event));
           break;
         case "report":
+          this.#reportsDue--;
           agenda.noteSnapshot(received(event), nowMs);
           break;
         case "write":
@@ -147,9 +149,11 @@ export class Owner<Answer> {
           agenda.workTaken();
           break;
         case "save":
+          this.#reportsDue++;
           agenda.snapshotTaken();
           break;
         case "read":
+          this.#reportsDue++;
           agenda.requestTaken();
       }
       this.#takeMore(nowMs);
@@ -165,9 +169,9 @@ export class Owner<Answer> {
       if (message === undefined) break;
       this.#agenda.receive(message, nowMs);
     }
-    const written = ch.persisted.tryRecv();
+    const written = this.#agenda.isWriting ? ch.persisted.tryRecv() : undefined;
     if (written !== undefined) this.#agenda.notePersisted(written, nowMs);
-    const applied = ch.applied.tryRecv();
+    const applied = this.#agenda.isApplying ? ch.applied.tryRecv() : undefined;
     if (applied !== undefined) this.#agenda.noteApplied(applied);
   }
 
@@ -181,10 +185,10 @@ export class Owner<Answer> {
         this.#agenda.membership.request(raft, request, nowMs);
         break;
       case "transfer":
-        this.#transfers.begin(raft, request, nowMs);
+        this.#agenda.transfers.request(raft, request, nowMs);
         break;
       case "applied":
-        this.#appliedWaits.begin(request);
+        this.#agenda.appliedWaits.request(request);
         break;
       case "status":
         request.reply.answer(statusOf(raft));
@@ -192,13 +196,10 @@ export class Owner<Answer> {
   }
 
   #dispatchEffects(): void {
-    const raft = this.#raft;
     const roleChange = this.#agenda.conclude();
     if (roleChange !== null) this.#heartbeat.follow(roleChange);
-    this.#transfers.settle(raft);
-    this.#appliedWaits.settle(raft);
     this.#handOver();
-    this.#gathering.goOn(raft);
+    this.#gathering.endTurn(this.#raft);
   }
 
   #handOver(): void {

@@ -10,7 +10,7 @@
 import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancel.ts";
 import type { Reply } from "./reply.ts";
 
-/** The way of one reply to its caller. Neither method blocks. */
+/** The channel or Future that takes one reply to its caller. Neither method blocks. */
 export interface Carrier<T> {
   setResult(value: T): void;
   setException(error: unknown): void;

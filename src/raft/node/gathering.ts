@@ -5,11 +5,13 @@
  * more. At the same time the followers learn the commit index: from the append or, if there is none, from a
  * heartbeat.
  *
- * Both idioms use this, so a commit takes the same number of messages in each.
+ * A batch has at most `maxTurnInputs` commands. If more are waiting, the next batch also lets all that are ready
+ * run first. Both idioms use this, so a commit takes the same number of messages and writes in each.
  *
  * Invariants:
  * - A command waits for one round of the event loop, or two if goroutines were held back for the next one,
- *   however busy the loop is. Commands beyond the leader's limit of uncommitted bytes wait for a commit.
+ *   however busy the loop is. Each full batch ahead of it can add one. Commands beyond the leader's limit of
+ *   uncommitted bytes wait for a commit.
  * - If commands are waiting or followers have to learn the commit index, `ready` has been called since the
  *   last turn, or will be.
  */
@@ -52,7 +54,7 @@ export class Gathering<Answer> {
     if (this.#isAwaited) return;
     this.#isAwaited = true;
     if (sched.simulated) startTimer(SIMULATED_ROUND_MS, this.#end);
-    else if (this.#isBusy) macrotask(this.#endOnceIdle);
+    else if (this.#isBusy && !this.#hasMore) macrotask(this.#endOnceIdle);
     else afterMicrotasks(this.#endOnceIdle);
   }
 
@@ -74,11 +76,10 @@ export class Gathering<Answer> {
     if (owesNotice(raft) && (!this.#hasMore || !hasRoom(raft))) broadcastCommit(raft);
   }
 
-  /** Ends a turn of the node. If commands are left and may be proposed, requests another turn. */
-  goOn(raft: Raft): void {
+  /** Ends a turn of the node. Starts the next batch if commands are left and may be proposed. */
+  endTurn(raft: Raft): void {
     this.#isBusy = raft.uncommittedBytes > 0;
-    if (this.#hasMore && hasRoom(raft)) this.#ready();
-    else if (owesNotice(raft)) this.begin();
+    if ((this.#hasMore && hasRoom(raft)) || owesNotice(raft)) this.begin();
   }
 }
 

@@ -20,8 +20,8 @@ export interface Reply<T> {
 /** The replies to commands, in log order. */
 export class ReplyQueue<Answer> {
   // Two queues instead of one of pairs, which would allocate an object per command.
-  readonly #indexes: Fifo<number> = new Fifo();
-  readonly #replies: Fifo<Reply<Answer>> = new Fifo();
+  #indexes: Fifo<number> = new Fifo();
+  #replies: Fifo<Reply<Answer>> = new Fifo();
 
   push(index: number, reply: Reply<Answer>): void {
     this.#indexes.push(index);
@@ -33,12 +33,19 @@ export class ReplyQueue<Answer> {
    * earlier entries must have been removed.
    */
   take(index: number): Reply<Answer> | null {
-    return this.#firstIndex === index ? this.#takeFirst() : null;
+    return this.#indexes.at(0) === index ? this.#takeFirst() : null;
   }
 
   /** Moves the replies for all entries up to `index` to `into`, which must have only earlier ones. */
   moveUpTo(index: number, into: ReplyQueue<Answer>): void {
-    while (this.#firstIndex <= index) into.push(this.#firstIndex, this.#takeFirst());
+    const indexes = this.#indexes;
+    if (indexes.length === 0) return;
+    if (into.#indexes.length === 0 && (indexes.at(indexes.length - 1) as number) <= index) {
+      this.#swap(into);
+      return;
+    }
+    while (indexes.length > 0 && (indexes.at(0) as number) <= index)
+      into.push(indexes.at(0) as number, this.#takeFirst());
   }
 
   /** Refuses all replies. */
@@ -46,8 +53,13 @@ export class ReplyQueue<Answer> {
     while (this.#replies.length > 0) this.#takeFirst().refuse(error);
   }
 
-  get #firstIndex(): number {
-    return this.#indexes.length === 0 ? Number.POSITIVE_INFINITY : (this.#indexes.at(0) as number);
+  #swap(other: ReplyQueue<Answer>): void {
+    const indexes = this.#indexes;
+    const replies = this.#replies;
+    this.#indexes = other.#indexes;
+    this.#replies = other.#replies;
+    other.#indexes = indexes;
+    other.#replies = replies;
   }
 
   #takeFirst(): Reply<Answer> {

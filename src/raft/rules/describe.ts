@@ -1,12 +1,9 @@
 /**
- * Messages and nodes as one line of text each, for transcripts and dumps. Different messages give different
+ * Messages as one line of text each, for transcripts and dumps. Different messages give different
  * lines, except that commands are shown only by their number of bytes.
  */
 
-import { describeConfiguration } from "./membership/configuration.ts";
 import type { Message } from "./messages.ts";
-import { currentConfiguration, type Raft } from "./raft.ts";
-import { lastIndex } from "./replication/log.ts";
 
 /** Formats a message, such as `1 -> 2 append term 3: after 7 of term 2, entries 8 to 9, commit 7`. */
 export function describeMessage(message: Message): string {
@@ -56,17 +53,4 @@ function details(message: Message): string {
     case "removed":
       return `by configuration ${message.configurationIndex}`;
   }
-}
-
-/**
- * Formats a node, such as `node 1 leader term 2, leader 1, vote 1, log 1 to 9, durable 9, committed 8, ...`.
- */
-export function describeNode(raft: Raft): string {
-  const { options, role, term, leader, votedFor, log, commitIndex, appliedIndex } = raft;
-  return (
-    `node ${options.id} ${role} term ${term}, leader ${leader ?? "unknown"}, ` +
-    `vote ${votedFor ?? "none"}, log ${log.purgedIndex + 1} to ${lastIndex(log)}, ` +
-    `durable ${raft.durability.stableIndex}, committed ${commitIndex}, applied ${appliedIndex}, ` +
-    describeConfiguration(currentConfiguration(raft))
-  );
 }

@@ -10,7 +10,7 @@
  *                         electionTimeout / heartbeatTimeout / checkQuorum(raft, nowMs)
  *                         propose(raft, command), requestRead(raft, id, nowMs), ...
  *                         persisted(raft, write.number, nowMs), applied(raft, index)
- *     then:               replicate(raft)                    or nextAppend(raft, peer), peer by peer
+ *     then:               replicate(raft)
  *                         takeEffects(raft)                  and carry them out
  *
  * The owner may take the effects after each input or after many; all that happened in between then shares
@@ -37,7 +37,7 @@ export {
   type SessionsImage,
 } from "./clients/sessions.ts";
 export { type ChangeSituation, type Decisions, decisions } from "./decisions.ts";
-export { describeMessage, describeNode } from "./describe.ts";
+export { describeMessage } from "./describe.ts";
 export type { HardState, Write } from "./durability.ts";
 export { type Effects, hasEffects, type RoleChange, takeEffects } from "./effects.ts";
 export { electionTimeout } from "./election/election.ts";
@@ -80,7 +80,6 @@ export {
 export {
   changeJointly,
   changeSimply,
-  leaveJointly,
   requireReady,
 } from "./membership/reconfiguration.ts";
 export { checkMessage, type MessageLimits } from "./message-check.ts";
@@ -96,7 +95,6 @@ export {
 export { receive } from "./receive.ts";
 export {
   broadcastCommit,
-  nextAppend,
   replicate,
   unreachable,
 } from "./replication/append-entries.ts";

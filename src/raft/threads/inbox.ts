@@ -8,12 +8,10 @@
  */
 
 import { Queue, ShutDown } from "../../threading/index.ts";
-import { type Message, type NodeId, unreachable } from "../rules/index.ts";
+import type { Input } from "../node/agenda.ts";
+import type { Message, NodeId } from "../rules/index.ts";
 import type { Receiver } from "../transport/transport.ts";
 import type { Monitor } from "./state.ts";
-
-/** A message, or the id of an unreachable node. */
-type Input = Message | NodeId;
 
 export class Inbox implements Receiver {
   readonly #queue: Queue<Input>;
@@ -39,22 +37,19 @@ export class Inbox implements Receiver {
     try {
       for (;;) {
         const first = await this.#queue.get();
-        await monitor.turn(() => this.#handle(monitor, first));
+        const handle = () => this.#handle(monitor, first);
+        if (!monitor.tryTurn(handle)) await monitor.turn(handle);
       }
     } catch (error) {
       if (!(error instanceof ShutDown)) throw error;
     }
   }
 
-  #handle<Answer>({ raft, agenda, clock, maxTurnInputs }: Monitor<Answer>, first: Input): void {
+  #handle<Answer>({ agenda, clock, maxTurnInputs }: Monitor<Answer>, first: Input): void {
     const nowMs = clock.now();
-    let input = first;
-    for (let n = 1; ; n++) {
-      if (typeof input === "number") unreachable(raft, input);
-      else agenda.receive(input, nowMs);
-      if (n === maxTurnInputs || this.#queue.empty()) return;
-      input = this.#queue.getNowait();
-    }
+    agenda.receive(first, nowMs);
+    for (let n = 1; n < maxTurnInputs && !this.#queue.empty(); n++)
+      agenda.receive(this.#queue.getNowait(), nowMs);
   }
 
   /** Discards all queued messages, and any that arrive later. */

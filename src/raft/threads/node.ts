@@ -18,6 +18,7 @@ import { NotRunningError, OutcomeUnknownError, StartedTwiceError } from "../node
 import { type NodeStatus, type RaftNode, type ReadConsistency, statusOf } from "../node/node.ts";
 import { type CheckedNodeOptions, checkNodeOptions, type NodeOptions } from "../node/options.ts";
 import type { Proposal } from "../node/proposals.ts";
+import type { Reply } from "../node/reply.ts";
 import type { Configuration, MembershipChange, NodeId } from "../rules/index.ts";
 import { applyCommitted } from "./applier.ts";
 import { timeElections } from "./election.ts";
@@ -26,7 +27,6 @@ import { Inbox } from "./inbox.ts";
 import { QueuedProposals } from "./proposals.ts";
 import { readPieces, saveSnapshots } from "./snapshots.ts";
 import { Monitor } from "./state.ts";
-import { transferTo, waitUntilApplied } from "./waiting.ts";
 import { writeToDisk } from "./writer.ts";
 
 /**
@@ -148,61 +148,36 @@ class Node<Answer> implements RaftNode<Answer> {
       const monitor = this.#running(cancel);
       const future = new Future<Answer>();
       const proposal = { command, reply: this.#callers.add(future, outcomeUnknown, cancel) };
-      if (this.#proposals.tryPut(monitor, proposal)) return future.result();
-      return this.#putLater(monitor, proposal, cancel).then(() => future.result());
+      monitor.gathering.begin();
+      if (this.#proposals.tryPut(proposal)) return future.result();
+      return this.#proposeOnceRoom(proposal, future);
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
-  async #putLater(
-    monitor: Monitor<Answer>,
-    proposal: Proposal<Answer>,
-    cancel: Cancel | undefined,
-  ): Promise<void> {
-    try {
-      if (await this.#proposals.put(monitor, proposal, cancel)) return;
-      proposal.reply.refuse(this.#notRunning());
-    } catch (error) {
-      proposal.reply.refuse(error);
-    }
+  /** Waits for room in a full queue. A cancellation arrives as a refusal. */
+  async #proposeOnceRoom(proposal: Proposal<Answer>, future: Future<Answer>): Promise<Answer> {
+    if (!(await this.#proposals.put(proposal, future))) proposal.reply.refuse(this.#notRunning());
+    return await future.result();
   }
 
-  async read<T>(
-    query: () => T,
-    consistency: ReadConsistency = "quorum",
-    cancel?: Cancel,
-  ): Promise<T> {
-    const monitor = this.#running(cancel);
-    const future = new Future<T>();
-    const reply = this.#callers.add(future, this.#notRunning, cancel);
-    const read = { query, consistency, reply };
-    const { raft, agenda, clock } = monitor;
-    const asked = await monitor.turn(() => agenda.reads.request(raft, read, clock.now()));
-    if (!asked) reply.refuse(this.#notRunning());
-    return future.result();
+  read<T>(query: () => T, consistency: ReadConsistency = "quorum", cancel?: Cancel): Promise<T> {
+    return this.#call(this.#notRunning, cancel, ({ raft, agenda, clock }, reply) =>
+      agenda.reads.request(raft, { query, consistency, reply }, clock.now()),
+    );
   }
 
-  async changeMembership(
-    changes: readonly MembershipChange[],
-    cancel?: Cancel,
-  ): Promise<Configuration> {
-    const monitor = this.#running(cancel);
-    const future = new Future<Configuration>();
-    const reply = this.#callers.add(future, outcomeUnknown, cancel);
-    const { raft, agenda, clock } = monitor;
-    const asked = await monitor.turn(() =>
+  changeMembership(changes: readonly MembershipChange[], cancel?: Cancel): Promise<Configuration> {
+    return this.#call(outcomeUnknown, cancel, ({ raft, agenda, clock }, reply) =>
       agenda.membership.request(raft, { changes, reply }, clock.now()),
     );
-    if (!asked) reply.refuse(this.#notRunning());
-    return future.result();
   }
 
-  async transferLeadership(target: NodeId | null, cancel?: Cancel): Promise<void> {
-    const monitor = this.#running(cancel);
-    using _ = await monitor.acquire();
-    this.#running(cancel);
-    if (!(await transferTo(monitor, target, cancel))) throw this.#notRunning();
+  transferLeadership(target: NodeId | null, cancel?: Cancel): Promise<void> {
+    return this.#call(this.#notRunning, cancel, ({ raft, agenda, clock }, reply) =>
+      agenda.transfers.request(raft, { target, reply }, clock.now()),
+    );
   }
 
   async status(cancel?: Cancel): Promise<NodeStatus> {
@@ -212,11 +187,23 @@ class Node<Answer> implements RaftNode<Answer> {
     return statusOf(monitor.raft);
   }
 
-  async applied(index: number, cancel?: Cancel): Promise<void> {
+  applied(index: number, cancel?: Cancel): Promise<void> {
+    return this.#call(this.#notRunning, cancel, ({ agenda }, reply) =>
+      agenda.appliedWaits.request({ index, reply }),
+    );
+  }
+
+  /** Makes a request in a turn of its own, and waits for the reply. `orElse` is the error if the node ends first. */
+  async #call<T>(
+    orElse: () => Error,
+    cancel: Cancel | undefined,
+    request: (monitor: Monitor<Answer>, reply: Reply<T>) => void,
+  ): Promise<T> {
     const monitor = this.#running(cancel);
-    using _ = await monitor.acquire();
-    this.#running(cancel);
-    if (!(await waitUntilApplied(monitor, index, cancel))) throw this.#notRunning();
+    const future = new Future<T>();
+    const reply = this.#callers.add(future, orElse, cancel);
+    if (!(await monitor.turn(() => request(monitor, reply)))) reply.refuse(this.#notRunning());
+    return future.result();
   }
 
   /**

@@ -5,51 +5,38 @@
  * Invariants:
  * - Commands enter the log in the order in which they were proposed.
  * - While the leader has too many uncommitted bytes, commands and their callers wait in the queue. While the
- *   queue is full too, callers wait for room. A command whose caller has cancelled is skipped.
+ *   queue is full too, callers wait in line for room. A command whose caller has cancelled is skipped.
+ * - A caller in line is woken once: when its command is queued, when it cancels, or when the node stops.
  */
 
-import type { Cancel } from "../../runtime/cancel.ts";
-import { Queue } from "../../threading/index.ts";
+import { Event, type Future, Queue } from "../../threading/index.ts";
 import type { ProposalQueue } from "../node/gathering.ts";
 import type { Proposal } from "../node/proposals.ts";
 import type { Monitor } from "./state.ts";
-import { waitForResult } from "./waiting.ts";
 
 export class QueuedProposals<Answer> implements ProposalQueue<Answer> {
   readonly #queue: Queue<Proposal<Answer>>;
-  /** The number of callers that wait for room. Later callers must queue behind them. */
-  #callers = 0;
+  /** The callers that wait for room, oldest first. Each has an Event, since `Queue.put` cannot be cancelled. */
+  readonly #line: Map<Proposal<Answer>, Event> = new Map();
 
   constructor(maxQueuedRequests: number) {
     this.#queue = new Queue(maxQueuedRequests);
   }
 
-  /** Queues the command. Returns false if there is no room or the node is stopping. */
-  tryPut(monitor: Monitor<Answer>, proposal: Proposal<Answer>): boolean {
-    if (this.#queue.isShutdown || this.#queue.full() || this.#callers > 0) return false;
+  /** Queues the command. Returns false if there is no room, or others wait for it. */
+  tryPut(proposal: Proposal<Answer>): boolean {
+    if (this.#queue.full() || this.#line.size > 0) return false;
     this.#queue.putNowait(proposal);
-    monitor.gathering.begin();
     return true;
   }
 
-  /** Like `tryPut`, but waits for room. Throws the reason of `cancel` if that is cancelled. */
-  async put(
-    monitor: Monitor<Answer>,
-    proposal: Proposal<Answer>,
-    cancel: Cancel | undefined,
-  ): Promise<boolean> {
-    this.#callers++;
-    try {
-      using _ = await monitor.acquire();
-      const hasPlace = () => (this.#queue.full() ? null : true);
-      await waitForResult(monitor, monitor.progress, hasPlace, cancel);
-      if (monitor.stopping) return false;
-      this.#queue.putNowait(proposal);
-      monitor.gathering.begin();
-      return true;
-    } finally {
-      this.#callers--;
-    }
+  /** Waits for room and queues the command. Returns false if `answer` is done or the node stops first. */
+  async put(proposal: Proposal<Answer>, answer: Future<Answer>): Promise<boolean> {
+    const over = new Event();
+    this.#line.set(proposal, over);
+    answer.addDoneCallback(() => over.set());
+    await over.wait();
+    return !this.#line.delete(proposal);
   }
 
   /** Runs until the node stops. */
@@ -60,19 +47,31 @@ export class QueuedProposals<Answer> implements ProposalQueue<Answer> {
       gathering.takeIn(raft, agenda.proposals, this);
     };
     do await gathered.wait();
-    while (await monitor.turn(takeIn));
+    while (monitor.tryTurn(takeIn) || (await monitor.turn(takeIn)));
   }
 
   get length(): number {
-    return this.#queue.qsize();
+    return this.#queue.qsize() + this.#line.size;
   }
 
   shift(): Proposal<Answer> {
+    if (this.#queue.empty()) this.#admit();
     return this.#queue.getNowait();
   }
 
-  /** Discards the queued commands. */
+  /** Fills the queue from the line. */
+  #admit(): void {
+    for (const [proposal, over] of this.#line) {
+      if (this.#queue.full()) return;
+      this.#line.delete(proposal);
+      this.#queue.putNowait(proposal);
+      over.set();
+    }
+  }
+
+  /** Discards the queued commands, and wakes the callers in line. */
   close(): void {
     this.#queue.shutdown({ immediate: true });
+    for (const over of this.#line.values()) over.set();
   }
 }

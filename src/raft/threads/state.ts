@@ -37,8 +37,6 @@ export class Monitor<Answer> {
   readonly toRead: Condition = new Condition(this.#lock);
   /** The node has become leader or lost its leadership. */
   readonly roleChanged: Condition = new Condition(this.#lock);
-  /** A turn has ended, so the outcome that a caller waits for may be there. */
-  readonly progress: Condition = new Condition(this.#lock);
   /** The node is stopping. The election thread waits here with a timeout, as its timer. */
   readonly stopped: Condition = new Condition(this.#lock);
   /** Signals that the batch of proposals is complete. */
@@ -65,8 +63,17 @@ export class Monitor<Answer> {
    * the node is stopping. Throws what `change` throws.
    */
   async turn(change: () => void): Promise<boolean> {
-    // Without `using`, which is compiled to code that allocates in every turn.
     await this.#lock.acquire();
+    return this.#turnAndRelease(change);
+  }
+
+  /** Like `turn`, but never waits: also returns false if another thread holds the lock. */
+  tryTurn(change: () => void): boolean {
+    return this.#lock.tryAcquire() !== false && this.#turnAndRelease(change);
+  }
+
+  // Without `using`, which is compiled to code that allocates in every turn.
+  #turnAndRelease(change: () => void): boolean {
     try {
       if (this.stopping) return false;
       change();
@@ -95,8 +102,7 @@ export class Monitor<Answer> {
     if (work !== null) this.toApply.notify();
     if (snapshot !== null) this.toSave.notify();
     if (requested !== null) this.toRead.notify();
-    this.gathering.goOn(this.raft);
-    this.progress.notifyAll();
+    this.gathering.endTurn(this.raft);
   }
 
   /** Waits until the node is stopping. */
@@ -115,9 +121,8 @@ export class Monitor<Answer> {
     if (this.stopping) return;
     this.stopping = true;
     this.failure = failure;
-    const { toWrite, toApply, toSave, toRead, roleChanged, progress } = this;
-    for (const waited of [toWrite, toApply, toSave, toRead, roleChanged, progress])
-      waited.notifyAll();
+    const { toWrite, toApply, toSave, toRead, roleChanged } = this;
+    for (const waited of [toWrite, toApply, toSave, toRead, roleChanged]) waited.notifyAll();
     this.gathered.set();
     this.stopped.notifyAll();
   }

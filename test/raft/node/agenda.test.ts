@@ -88,6 +88,19 @@ describe("the agenda of a node", () => {
     expect(sent).toMatchObject([{ kind: "appendAccepted", matchIndex: 1 }]);
   });
 
+  it("offers the next write only once the previous one is reported", () => {
+    const follower = new Follower(async () => {});
+    const { agenda } = follower;
+    follower.get(1);
+    const write = agenda.batch?.writes[0]?.number as number;
+    agenda.batchTaken();
+    follower.get(1);
+    expect(agenda.batch).toBeNull();
+    agenda.notePersisted(write, 0);
+    agenda.conclude();
+    expect(agenda.batch?.writes).toMatchObject([{ entries: [{ index: 2 }] }]);
+  });
+
   it("leaves a large number of entries to the applier, and all later ones while it is busy", () => {
     const follower = new Follower(null);
     const { agenda } = follower;
@@ -95,7 +108,7 @@ describe("the agenda of a node", () => {
     expect([follower.applied, agenda.work?.entries.length]).toEqual([0, 300]);
     agenda.workTaken();
     follower.get(1);
-    expect([follower.applied, agenda.work?.entries.length]).toEqual([0, 1]);
+    expect([follower.applied, agenda.work]).toEqual([0, null]);
     agenda.noteApplied({ index: 300, capture: null });
     agenda.conclude();
     expect([follower.applied, agenda.work]).toEqual([1, null]);

@@ -7,12 +7,11 @@ import {
   checkMessage,
   configurationOf,
   describeMessage,
-  describeNode,
   LimitError,
   type Message,
   MessageError,
 } from "../../../src/raft/rules/index.ts";
-import { bytes, command, makeSettledLeader, noop, startNode } from "./one-node.ts";
+import { bytes, command, noop } from "./one-node.ts";
 
 const limits = { maxEntries: 3, maxBytes: 100 };
 const envelope = { from: 2, to: 1, term: 3 };
@@ -177,16 +176,5 @@ describe("the description of a message or node", () => {
     expect(describeMessage({ ...append, entries: [] } as Message)).toContain(", no entries, ");
     const [chunk] = messages[9] as [Message, string];
     expect(describeMessage({ ...chunk, done: false } as Message)).toMatch(/at 10$/);
-  });
-
-  it("shows the state of a node", () => {
-    expect(describeNode(startNode({ terms: [1, 1], learners: [4] }))).toBe(
-      "node 1 follower term 1, leader unknown, vote none, log 1 to 2, durable 2, " +
-        "committed 0, applied 0, voters 1 2 3, learners 4",
-    );
-    expect(describeNode(makeSettledLeader(startNode()))).toBe(
-      "node 1 leader term 1, leader 1, vote 1, log 1 to 1, durable 1, " +
-        "committed 1, applied 0, voters 1 2 3",
-    );
   });
 });

@@ -17,7 +17,6 @@ import {
   electionTimeout,
   encodeConfiguration,
   enterJoint,
-  leaveJointly,
   type MembershipChange,
   NotLeaderError,
   noConfiguration,
@@ -208,7 +207,6 @@ describe("thesis 4.1: one change at a time", () => {
     expect(() => changeSimply(raft, [{ kind: "addVoter", node: -1 }], startMs)).toThrow(
       "-1 in voters is not a node id",
     );
-    expect(() => leaveJointly(raft, startMs)).toThrow("the configuration is not joint");
     expect(inForce(raft)).toBe("voters 1 2 3");
   });
 });
@@ -260,11 +258,10 @@ describe("section 6 and thesis 4.3: joint consensus", () => {
     expect(raft.commitIndex).toBe(joint + 1);
   });
 
-  it("the leader leaves an explicit joint configuration on request, once it is committed", () => {
+  it("the leader stays in an explicit joint configuration, and refuses other changes", () => {
     const raft = makeSettledLeader(startNode());
     const joint = changeJointly(raft, replace23, "explicit", startMs);
     drain(raft);
-    expect(() => leaveJointly(raft, startMs)).toThrow(ChangePendingError);
     accept(raft, 4, joint);
     accept(raft, 2, joint);
     expect(inForce(raft)).toBe("voters 1 4 5, outgoing 1 2 3");
@@ -272,8 +269,6 @@ describe("section 6 and thesis 4.3: joint consensus", () => {
       "a joint configuration must be left before the next change",
     );
     expect(() => changeJointly(raft, add4, "explicit", startMs)).toThrow(ConfigurationError);
-    expect(leaveJointly(raft, startMs)).toBe(joint + 1);
-    expect(inForce(raft)).toBe("voters 1 4 5");
   });
 
   it("a new leader leaves the joint configuration of its predecessor", () => {

@@ -9,10 +9,8 @@ import {
   type Message,
   MessageError,
   NotLeaderError,
-  nextAppend,
   propose,
   receive,
-  replicate,
   takeEffects,
   unreachable,
 } from "../../../src/raft/rules/index.ts";
@@ -203,16 +201,12 @@ describe("thesis 10.2.1: pipelining and its limits", () => {
     expect(appendsTo(raft, 2).map(indexesOf)).toEqual([[2, 3]]);
   });
 
-  it("nextAppend returns the appends of one follower, one at a time", () => {
+  it("replicate sends several appends to a follower if one does not hold all entries", () => {
     const raft = makeSettledLeader(startNode({ options: { maxAppendEntries: 1 } }));
     for (let i = 0; i < 2; i++) propose(raft, bytes("x"));
     expect(takeEffects(raft).messages).toEqual([]);
-    expect(indexesOf(nextAppend(raft, 3) as Append)).toEqual([2]);
-    expect(indexesOf(nextAppend(raft, 3) as Append)).toEqual([3]);
-    expect(nextAppend(raft, 3)).toBeUndefined();
-    expect(nextAppend(raft, 9)).toBeUndefined();
-    replicate(raft);
-    expect(takeEffects(raft).messages.map(({ to }) => to)).toEqual([2, 2]);
+    expect(appendsTo(raft, 3).map(indexesOf)).toEqual([[2], [3]]);
+    expect(appendsTo(raft, 3)).toEqual([]);
   });
 
   it("a new commit index is sent with the next append, or by broadcastCommit in a heartbeat", () => {

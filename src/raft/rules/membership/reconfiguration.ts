@@ -14,13 +14,7 @@ import { advanceCommit, hasCommittedInTerm } from "../replication/commit.ts";
 import { termAt } from "../replication/log.ts";
 import type { Configuration } from "./configuration.ts";
 import { inForce } from "./history.ts";
-import {
-  enterJoint,
-  type Leaving,
-  leaveJoint,
-  type MembershipChange,
-  simpleChange,
-} from "./membership.ts";
+import { enterJoint, type Leaving, type MembershipChange, simpleChange } from "./membership.ts";
 
 /**
  * Changes one voter, or any number of learners, in a single step (4.1). Returns the log index of the new
@@ -54,15 +48,6 @@ export function changeJointly(
 ): number {
   requireReady(raft);
   return begin(raft, enterJoint(currentConfiguration(raft), changes, leaving), nowMs);
-}
-
-/**
- * Leaves the joint configuration, once that is committed. Returns the log index of the new configuration.
- * Throws the same errors as `changeSimply`.
- */
-export function leaveJointly(raft: Raft, nowMs: number): number {
-  requireReady(raft);
-  return begin(raft, leaveJoint(currentConfiguration(raft)), nowMs);
 }
 
 function begin(raft: Raft, configuration: Configuration, nowMs: number): number {

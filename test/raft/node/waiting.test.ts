@@ -1,7 +1,7 @@
 // Callers that wait for the state of a node to change.
 
 import { expect, it } from "vitest";
-import { AppliedWaits } from "../../../src/raft/csp/waiting.ts";
+import { AppliedWaits } from "../../../src/raft/node/waiting.ts";
 import type { Raft } from "../../../src/raft/rules/index.ts";
 
 it("a caller that has cancelled is forgotten, even if its entry is never applied", () => {
@@ -15,7 +15,7 @@ it("a caller that has cancelled is forgotten, even if its entry is never applied
     answer: () => asked++,
     refuse: () => asked++,
   };
-  waits.begin({ kind: "applied", index: 1_000_000, reply });
+  waits.request({ index: 1_000_000, reply });
   waits.settle({ appliedIndex: 1 } as Raft);
   const before = asked;
   waits.settle({ appliedIndex: 1_000_000 } as Raft);
