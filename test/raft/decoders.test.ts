@@ -1,5 +1,6 @@
 // Fuzzing of the decoders: damaged input gives a value that is no larger than the input allows, or a typed error.
 
+import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { serialize } from "node:v8";
 import fc from "fast-check";
@@ -8,6 +9,7 @@ import { CommandError, KvStore, SnapshotFormatError } from "../../src/raft/kv/in
 import { requestOf, responseOf } from "../../src/raft/kv/protocol.ts";
 import { decodeBackup, encodeBackup } from "../../src/raft/kv/store/backup.ts";
 import { decodeCommand, encodeCommand } from "../../src/raft/kv/store/commands.ts";
+import { checkImage } from "../../src/raft/kv/store/image.ts";
 import { DamagedFileError } from "../../src/raft/storage/errors.ts";
 import * as segments from "../../src/raft/storage/frame.ts";
 import { decodeRecords, encodeRecords } from "../../src/raft/storage/record.ts";
@@ -71,7 +73,12 @@ const edit = fc.tuple(
 it.each<[string, Uint8Array, (bytes: Uint8Array) => unknown, new (...args: never[]) => Error]>([
   ["command", command, decodeCommand, CommandError],
   ["image", image, restored, SnapshotFormatError],
-  ["backup", backup, decodeBackup, SnapshotFormatError],
+  [
+    "backup",
+    backup,
+    (bytes) => decodeBackup(Readable.from([bytes]), checkImage),
+    SnapshotFormatError,
+  ],
   ["log record", records, wholeRecords, RangeError],
   ["segment", segment, (bytes) => segments.readFrames("file", 1, bytes), DamagedFileError],
   [

@@ -5,15 +5,18 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { open, readdir, rename, rm } from "node:fs/promises";
 import { get as getPlain } from "node:http";
 import { get as getEncrypted } from "node:https";
 import { dirname } from "node:path";
 import process from "node:process";
 import { decodeBackup, encodeBackup } from "../../raft/kv/store/backup.ts";
+import { checkImage } from "../../raft/kv/store/image.ts";
 import { KvStore } from "../../raft/kv/store/store.ts";
 import { DiskStorage } from "../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../raft/storage/node-directory.ts";
+import { statePieces } from "../../raft/storage/storage.ts";
 import { checkAuthority } from "../../raft/transport/sockets.ts";
 import { type Output, UsageError } from "../command-line.ts";
 import { type Environment, fileOf, required, runRaftCommand, tokenOf } from "./options.ts";
@@ -83,8 +86,10 @@ async function writeAtomically(file: string, pieces: AsyncIterable<Uint8Array>) 
       bytes += piece.length;
     }
     await handle.sync();
-    const { version, state } = decodeBackup(await readFile(temporary));
-    await new KvStore().restore(state);
+    const { version } = await decodeBackup(
+      createReadStream(temporary, { highWaterMark: 4 << 20 }),
+      checkImage,
+    );
     await rename(temporary, file);
     // Makes the new name durable.
     await nodeDirectory(dirname(file)).sync();
@@ -143,8 +148,7 @@ async function* backupOfDirectory(path: string): AsyncGenerator<Uint8Array, void
   const { snapshot, entries } = await storage.load();
   try {
     const store = new KvStore();
-    const saved = await storage.readSnapshot();
-    if (saved !== null) await store.restore(saved.state);
+    if (snapshot !== null) await store.restoreFrom(statePieces(storage, snapshot.index));
     for (const { index, kind, data } of entries)
       if (kind === "command" && index > (snapshot?.index ?? 0)) store.apply(data, index);
     if (store.version === 0) throw noLog(path);

@@ -5,7 +5,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { readFile } from "node:fs/promises";
+import { createReadStream } from "node:fs";
 import process from "node:process";
 import { decodeBackup } from "../../raft/kv/store/backup.ts";
 import { KvStore } from "../../raft/kv/store/store.ts";
@@ -52,11 +52,9 @@ export function restore(
     const data = required("data", values.data);
     const nodes = [...peersOf(required("peers", values.peers)).keys()].sort((a, b) => a - b);
     if (!nodes.includes(id)) throw new UsageError(`--peers has no address for node ${id}`);
-    const { nonce, version, state } = decodeBackup(
-      await readFile(required("backup", values.backup)),
-    );
+    const file = createReadStream(required("backup", values.backup), { highWaterMark: 4 << 20 });
     const store = new KvStore();
-    await store.restore(state);
+    const { nonce, version } = await decodeBackup(file, (state) => store.restoreFrom(state));
     // The same for all nodes of the new cluster, and different from any other cluster's.
     const clusterId = createHash("sha256")
       .update(`${nonce} ${nodes.join()}`)

@@ -10,7 +10,12 @@
  */
 
 import type { Entry } from "../rules/index.ts";
-import type { StateBytes, Storage } from "../storage/storage.ts";
+import {
+  SnapshotReplacedError,
+  type StateBytes,
+  type Storage,
+  statePieces,
+} from "../storage/storage.ts";
 import { WorkTurn } from "../storage/work-turn.ts";
 import { OutcomeUnknownError } from "./errors.ts";
 import type { CheckedNodeOptions } from "./options.ts";
@@ -87,10 +92,24 @@ export class Application<Answer> {
 
   /** Restores the state machine from the snapshot in storage, unless it is already ahead of that. */
   async restore(): Promise<void> {
+    if (this.#stateMachine.restoreFrom !== undefined) return this.#restoreInPieces();
     const snapshot = await this.#storage.readSnapshot();
     if (snapshot === null || snapshot.description.index <= this.#index) return;
     await this.#stateMachine.restore(snapshot.state);
     this.#index = snapshot.description.index;
+    this.#capturedIndex = this.#index;
+  }
+
+  async #restoreInPieces(): Promise<void> {
+    const first = await this.#storage.readChunk(0, 0);
+    if (first === null || first.snapshot.index <= this.#index) return;
+    try {
+      await this.#stateMachine.restoreFrom?.(statePieces(this.#storage, first.snapshot.index));
+    } catch (error) {
+      if (error instanceof SnapshotReplacedError) return this.#restoreInPieces();
+      throw error;
+    }
+    this.#index = first.snapshot.index;
     this.#capturedIndex = this.#index;
   }
 

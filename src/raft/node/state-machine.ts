@@ -29,4 +29,10 @@ export interface StateMachine<Answer> {
    * may still come.
    */
   restore(state: Uint8Array): void | Promise<void>;
+
+  /**
+   * If present, called instead of `restore`, with the state in pieces. So it can be larger than one array, which has
+   * at most 4 GiB on Node 20. If `pieces` throws, reject with that error and leave the state unchanged.
+   */
+  restoreFrom?(pieces: AsyncIterable<Uint8Array>): Promise<void>;
 }

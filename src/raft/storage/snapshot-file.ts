@@ -29,7 +29,7 @@ const version = 2;
 /** The size of the blocks that have a checksum each. */
 const blockBytes = 1 << 16;
 /** The maximum size that is read and verified at once, so that the event loop is not blocked for long. */
-const pieceBytes = 16 * blockBytes;
+const pieceBytes = 64 * blockBytes;
 
 export const snapshotName = (number: number): string =>
   `snapshot-${String(number).padStart(16, "0")}`;

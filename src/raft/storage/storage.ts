@@ -74,3 +74,27 @@ export interface Storage {
   /** Waits for the operations in progress and closes all files. */
   close(): Promise<void>;
 }
+
+/** A later snapshot has replaced the one that was being read. */
+export class SnapshotReplacedError extends Error {
+  override readonly name = "SnapshotReplacedError";
+}
+
+const pieceBytes = 4 << 20;
+
+/** Yields the state of the snapshot that ends at `index`. Throws SnapshotReplacedError once another is in force. */
+export async function* statePieces(
+  storage: Storage,
+  index: number,
+): AsyncGenerator<Uint8Array, void, void> {
+  for (let offset = 0; ; ) {
+    const chunk = await storage.readChunk(offset, pieceBytes);
+    if (chunk?.snapshot.index !== index)
+      throw new SnapshotReplacedError(
+        `the snapshot at index ${index} was replaced while it was read`,
+      );
+    yield chunk.data;
+    if (chunk.done) return;
+    offset += chunk.data.length;
+  }
+}

@@ -11,14 +11,19 @@ const maxTurnMs = 5;
 
 export class WorkTurn {
   #beganMs = now();
+  #next: Promise<void> | null = null;
 
   /** True once it is time to await `next`. */
   get isOver(): boolean {
     return !sched.simulated && now() - this.#beganMs >= maxTurnMs;
   }
 
-  async next(): Promise<void> {
-    await new Promise<void>(macrotask);
-    this.#beganMs = now();
+  /** Waits for the next turn. Several callers share it. */
+  next(): Promise<void> {
+    this.#next ??= new Promise<void>(macrotask).then(() => {
+      this.#next = null;
+      this.#beganMs = now();
+    });
+    return this.#next;
   }
 }

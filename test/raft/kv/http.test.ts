@@ -390,9 +390,10 @@ describe("the cluster", () => {
     await put("/kv/kept", "forever");
     const { unsavedBytes } = follower.store;
     const response = await fetch(url("/backup", follower));
-    const { state, version } = decodeBackup(new Uint8Array(await response.arrayBuffer()));
     const store = new KvStore();
-    await store.restore(state);
+    const { version } = await decodeBackup(response.body as ReadableStream<Uint8Array>, (state) =>
+      store.restoreFrom(state),
+    );
     expect(store.version).toBe(version);
     expect(store.get("kept")?.value).toEqual(new TextEncoder().encode("forever"));
     // Unlike a snapshot, a backup does not shorten the log.

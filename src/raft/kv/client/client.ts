@@ -32,7 +32,7 @@ import {
   type Operation,
   writtenKey,
 } from "../store/commands.ts";
-import { type KvListed, maxListed, sessionLimits } from "../store/store.ts";
+import { type KvListed, type KvPage, maxListed, sessionLimits } from "../store/store.ts";
 import { ClientCalls } from "./calls.ts";
 import { Pending, PendingRequests } from "./pending.ts";
 import { ClientSession, type RequestedChange } from "./session.ts";
@@ -152,11 +152,12 @@ export class KvClient {
   }
 
   /**
-   * Returns the entries whose keys start with `prefix`, in key order. They are read in pages of up to 1,000
+   * Returns all entries whose keys start with `prefix`, in key order. They are read in pages of up to 1,000
    * entries or 1 MiB. Each page is consistent, but there can be changes between two pages. A watch from the
    * `version` of the result returns these too. Throws the same errors as `get`.
    *
-   * @param options `from`: the first key. `limit`: the maximum number of entries; default: 1,000.
+   * @param options `from`: the first key. `limit`: the maximum number of entries; by default there is none. If
+   * it cuts the list short, `next` of the result is the first key that was left out, otherwise null.
    * `consistency`: as for `get`.
    */
   async list(
@@ -167,8 +168,8 @@ export class KvClient {
       readonly consistency?: KvConsistency | undefined;
     } = {},
     cancel?: Cancel,
-  ): Promise<readonly KvEntry[] & KvListed> {
-    const { from = "", limit = 1_000, consistency = "quorum" } = options;
+  ): Promise<readonly KvEntry[] & KvListed & Pick<KvPage, "next">> {
+    const { from = "", limit = Number.MAX_SAFE_INTEGER, consistency = "quorum" } = options;
     checkPrefix("the prefix", prefix, largestSent);
     checkPrefix("from", from, largestSent);
     checkConsistency(consistency);
@@ -176,8 +177,12 @@ export class KvClient {
       throw new KvInputError(`limit is ${limit}, not a whole number from 1`);
     const found: KvEntry[] = [];
     let version: number | undefined;
-    for (let next: string | null = from; next !== null && found.length < limit; ) {
-      const page = { from: next, limit: Math.min(maxListed, limit - found.length) };
+    let next: string | null = from;
+    while (next !== null && found.length < limit) {
+      const page: { from: string; limit: number } = {
+        from: next,
+        limit: Math.min(maxListed, limit - found.length),
+      };
       const request = (id: number): Request => ({
         id,
         kind: "list",
@@ -193,7 +198,10 @@ export class KvClient {
       next = answer.next;
     }
     // Not enumerable, so that the result still equals a plain array.
-    return Object.defineProperty(found, "version", { value: version }) as KvEntry[] & KvListed;
+    return Object.defineProperties(found, {
+      version: { value: version },
+      next: { value: next },
+    }) as KvEntry[] & KvListed & Pick<KvPage, "next">;
   }
 
   /**

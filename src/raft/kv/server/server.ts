@@ -145,6 +145,7 @@ export class KvServer {
     const scheme = tls === undefined ? "http" : "https";
     const founders = configurationOf([...peers.keys()]);
     this.#electionTimeoutMs = options.electionTimeoutMs ?? 1_000;
+    const limits = withDefaults(defaultLimits, options.limits ?? {});
     this.node = options.makeNode({
       id,
       bootstrap: options.membership === "founder" ? founders : noConfiguration,
@@ -154,13 +155,15 @@ export class KvServer {
       transport: this.transport,
       stateMachine: options.storage instanceof DiskStorage ? this.store : capturedWhole(this.store),
       snapshotEveryEntries: options.snapshotEveryEntries ?? 100_000,
+      // A snapshot must be due before changes are refused for the lack of one.
+      snapshotEveryBytes: Math.max(1, Math.min(128 << 20, Math.floor(limits.maxUnsavedBytes / 2))),
       observer: { turned: (_raft, { roleChange }) => this.#noteLeader(roleChange) },
     });
     this.#watches = new Watches(this.node, this.store, this.#electionTimeoutMs);
     this.service = new KvService(this.node, this.store, this.transport, {
       cluster,
       service,
-      limits: withDefaults(defaultLimits, options.limits ?? {}),
+      limits,
       scheme,
       token: token === undefined ? "none" : "needed",
       electionTimeoutMs: this.#electionTimeoutMs,

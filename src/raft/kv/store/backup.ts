@@ -20,13 +20,11 @@ export interface Backup {
   readonly nonce: string;
   /** The log index of the last command in it. */
   readonly version: number;
-  /** The image of the store, for `KvStore.restore`. */
-  readonly state: Uint8Array;
 }
 
 /** Yields a backup in pieces. `state` is the image of the store. */
 export async function* encodeBackup(
-  { nonce, version }: Omit<Backup, "state">,
+  { nonce, version }: Backup,
   state: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, void> {
   const head = frameOf([format, nonce, version]);
@@ -41,19 +39,76 @@ export async function* encodeBackup(
   yield end;
 }
 
-/** Decodes a backup. Throws SnapshotFormatError if it is damaged, or is not a backup. */
-export function decodeBackup(bytes: Uint8Array): Backup {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const headEnd = bytes.length < 8 ? 0 : 4 + view.getUint32(0);
-  const end = bytes.length - checksumBytes;
-  if (headEnd === 0 || headEnd > maxHeadBytes || headEnd > end) throw unreadable("it has no head");
-  const head = headOf(bytes.subarray(4, headEnd));
+/**
+ * Reads a backup of any size from its pieces, and passes the image of the store to `restore`. What that has made may
+ * be used only once this has resolved. Throws SnapshotFormatError if the backup is damaged, or is not a backup.
+ */
+export async function decodeBackup(
+  pieces: AsyncIterable<Uint8Array>,
+  restore: (state: AsyncIterable<Uint8Array>) => Promise<void>,
+): Promise<Backup> {
+  const content = checked(pieces);
+  try {
+    let start: Uint8Array = new Uint8Array(0);
+    while (start.length < 4 || start.length < Math.min(headEndOf(start), maxHeadBytes)) {
+      const { value } = await content.next();
+      if (value === undefined) break;
+      start = joined(start, value);
+    }
+    const backup = backupOf(start);
+    async function* state(): AsyncGenerator<Uint8Array, void, void> {
+      yield start.subarray(headEndOf(start));
+      for (let next = await content.next(); !next.done; next = await content.next())
+        yield next.value;
+    }
+    try {
+      await restore(state());
+    } finally {
+      // A wrong checksum explains a failure better than the image can.
+      while (!(await content.next()).done);
+    }
+    return backup;
+  } finally {
+    await content.return();
+  }
+}
+
+/** Yields all bytes before the checksum, and then throws if that does not match. */
+async function* checked(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+  let crc = 0;
+  let last: Uint8Array = new Uint8Array(0);
+  for await (const piece of pieces) {
+    const parts = piece.length < checksumBytes ? [joined(last, piece)] : [last, piece];
+    const final = parts.pop() as Uint8Array;
+    last = final.subarray(-checksumBytes);
+    for (const part of [...parts, final.subarray(0, -checksumBytes)]) {
+      crc = crc32c(part, crc);
+      yield part;
+    }
+  }
+  if (last.length < checksumBytes || crc !== numberAtStart(last))
+    throw unreadable("it is damaged or truncated");
+}
+
+function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
+  const both = new Uint8Array(first.length + second.length);
+  both.set(first);
+  both.set(second, first.length);
+  return both;
+}
+
+const numberAtStart = (bytes: Uint8Array): number =>
+  new DataView(bytes.buffer, bytes.byteOffset, 4).getUint32(0);
+const headEndOf = (start: Uint8Array): number => 4 + numberAtStart(start);
+
+function backupOf(start: Uint8Array): Backup {
+  if (start.length < 4 || headEndOf(start) > Math.min(maxHeadBytes, start.length))
+    throw unreadable("it has no head");
+  const head = headOf(start.subarray(4, headEndOf(start)));
   const [found, nonce, version] = Array.isArray(head) ? (head as readonly unknown[]) : [];
   if (found !== format || typeof nonce !== "string" || typeof version !== "number")
     throw unreadable(`its format is ${String(found)}, not ${format}`);
-  if (crc32c(bytes.subarray(0, end)) !== view.getUint32(end))
-    throw unreadable("it is damaged or truncated");
-  return { nonce, version, state: bytes.subarray(headEnd, end) };
+  return { nonce, version };
 }
 
 function headOf(bytes: Uint8Array): unknown {

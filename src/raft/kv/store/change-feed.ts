@@ -1,12 +1,17 @@
 /**
  * The changes that one watch returns.
  *
- * Invariant: versions increase, starting above the one that was passed to the constructor. `push` ignores a
- * change that the feed has had already.
+ * A feed on a node is either live, and queues what is pushed, or behind, and reads pages of the node's history. It is
+ * behind at its start, after a snapshot, and when its queue overflows. A client's feed has no history.
+ *
+ * Invariants:
+ * - Versions increase, starting above the one that was passed to the constructor. `push` ignores a change that the
+ *   feed has had already.
+ * - Unless the feed has ended, every change of its keys up to `version` has been returned or is queued.
  */
 
 import { Fifo } from "../../../runtime/fifo.ts";
-import { WatchLaggedError } from "../errors.ts";
+import { HistoryGoneError, WatchLaggedError } from "../errors.ts";
 
 /** A change of one key. */
 export interface Change {
@@ -26,8 +31,16 @@ export function changeBytes({ key, value }: Change): number {
   return 100 + 2 * key.length + (value?.length ?? 0);
 }
 
-/** The maximum size of the queued changes in a feed, in bytes, without its initial changes. */
+/** The changes that a feed can catch up with; see `History`. */
+interface Past {
+  readonly after: number;
+  page(keys: Keys, after: number): { changes: Change[]; hasMore: boolean } | null;
+}
+
+/** The maximum size of the pushed changes in a queue, in bytes. */
 const maxQueuedBytes = 32 << 20;
+/** The number of pushed changes beyond which a feed with a history reads from there instead. */
+const maxLiveChanges = 4_096;
 
 /** An async iterator for one reader. Leaving a `for await` loop over it ends the feed. */
 export class ChangeFeed implements AsyncIterableIterator<Change> {
@@ -36,12 +49,15 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
   readonly since: number;
   readonly #onEnd: () => void;
   #version: number;
-  #maxQueued: number;
+  readonly #maxQueued: number;
+  readonly #past: Past | null;
+  #isBehind = false;
+  #copiesValues: boolean;
   readonly #queue: Fifo<Change> = new Fifo();
-  /** The size of the queued changes, without the initial ones. */
+  /** The number of changes at the front of the queue that do not count towards its limits. */
+  #uncounted = 0;
+  /** The size of the others. */
   #queuedBytes = 0;
-  /** The number of initial changes that are still queued. */
-  #initialChanges = 0;
   #error: Error | null = null;
   #ended = false;
   /** The calls of `next` that wait, in order. */
@@ -50,15 +66,23 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     readonly reject: (error: unknown) => void;
   }[] = [];
 
-  constructor(keys: Keys, after: number, maxQueued: number, onEnd: () => void) {
+  constructor(
+    keys: Keys,
+    after: number,
+    maxQueued: number,
+    onEnd: () => void,
+    past: Past | null = null,
+  ) {
     this.keys = keys;
     this.since = after;
     this.#version = after;
     this.#maxQueued = maxQueued;
     this.#onEnd = onEnd;
+    this.#past = past;
+    this.#copiesValues = past !== null;
   }
 
-  /** The version of the last change in the feed; `since` if there has been none. */
+  /** The version up to which the feed has had all its changes; `since` at first. */
   get version(): number {
     return this.#version;
   }
@@ -73,26 +97,76 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     return this.#waiting.length > 0;
   }
 
-  /** Queues the initial changes, which do not count towards the limits. */
-  start(changes: readonly Change[]): void {
-    for (const change of changes) this.#queue.push(change);
-    this.#initialChanges = changes.length;
-    this.#maxQueued += changes.length;
-    this.#version = changes.at(-1)?.version ?? this.#version;
+  /** Lets the reader have the store's own changes instead of copies. It must not modify them. */
+  shared(): this {
+    this.#copiesValues = false;
+    return this;
+  }
+
+  /**
+   * Continues with the history, which has changes that were not pushed. Fails with HistoryGoneError if it does not
+   * reach back far enough.
+   *
+   * @param pushed the version up to which all changes were pushed.
+   */
+  catchUp(pushed: number): void {
+    if (!this.#isBehind) this.#version = Math.max(this.#version, pushed);
+    if (this.#version < (this.#past?.after ?? 0)) {
+      this.fail(new HistoryGoneError(this.#version));
+      return;
+    }
+    this.#isBehind = true;
+    if (this.#queue.length === 0) this.#readPage();
+    while (this.#queue.length > 0 && this.#waiting.length > 0)
+      this.#waiting.shift()?.resolve(this.#take());
+  }
+
+  /** Fills the empty queue from the history. */
+  #readPage(): void {
+    const page = this.#past?.page(this.keys, this.#version) ?? null;
+    if (page === null) {
+      this.fail(new WatchLaggedError());
+      return;
+    }
+    for (const change of page.changes) this.#queue.push(change);
+    this.#uncounted = page.changes.length;
+    this.#version = page.changes.at(-1)?.version ?? this.#version;
+    this.#isBehind = page.hasMore;
   }
 
   /** Adds a change. If the reader is too slow, the feed drops its queue and fails with a WatchLaggedError. */
   push(change: Change): void {
+    if (this.#isBehind) {
+      if (this.#version < (this.#past as Past).after) this.#lag();
+      return;
+    }
     if (change.version <= this.#version) return;
     this.#version = change.version;
     const waiting = this.#waiting.shift();
     if (waiting !== undefined) {
-      waiting.resolve({ done: false, value: change });
+      waiting.resolve(this.#resultOf(change));
       return;
     }
     this.#queue.push(change);
     this.#queuedBytes += changeBytes(change);
-    if (this.#queue.length <= this.#maxQueued && this.#queuedBytes <= maxQueuedBytes) return;
+    const queued = this.#queue.length - this.#uncounted;
+    if (queued > this.#maxQueued) this.#lag();
+    else if (this.#queuedBytes > maxQueuedBytes || (this.#past !== null && queued > maxLiveChanges))
+      this.#fallBehind();
+  }
+
+  /** Drops the queue, if the history still has its changes. */
+  #fallBehind(): void {
+    const version = (this.#queue.at(0) as Change).version - 1;
+    if (this.#past === null || version < this.#past.after) {
+      this.#lag();
+      return;
+    }
+    this.#queue.clear();
+    [this.#version, this.#uncounted, this.#queuedBytes, this.#isBehind] = [version, 0, 0, true];
+  }
+
+  #lag(): void {
     this.#queue.clear();
     this.fail(new WatchLaggedError());
   }
@@ -114,11 +188,10 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
    * Resolves to the next change. If the feed has failed, rejects once with the error, and is done afterwards.
    */
   next(): Promise<IteratorResult<Change>> {
-    const value = this.#queue.shift();
-    if (value !== undefined) {
-      if (this.#initialChanges > 0) this.#initialChanges--;
-      else this.#queuedBytes -= changeBytes(value);
-      return Promise.resolve({ done: false, value });
+    if (this.#queue.length > 0) return Promise.resolve(this.#take());
+    if (this.#isBehind && !this.#ended) {
+      this.#readPage();
+      return this.next();
     }
     const error = this.#error;
     this.#error = null;
@@ -127,6 +200,21 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
     });
+  }
+
+  /** Takes the first change of the queue. */
+  #take(): IteratorResult<Change> {
+    const change = this.#queue.shift() as Change;
+    if (this.#uncounted > 0) this.#uncounted--;
+    else this.#queuedBytes -= changeBytes(change);
+    // Calls of `next` that still wait would not read the next page themselves.
+    if (this.#isBehind && this.#queue.length === 0 && this.#waiting.length > 0) this.#readPage();
+    return this.#resultOf(change);
+  }
+
+  #resultOf(change: Change): IteratorResult<Change> {
+    const value = this.#copiesValues ? { ...change, value: change.value?.slice() ?? null } : change;
+    return { done: false, value };
   }
 
   /** Called when a `for await` loop is left. */

@@ -15,9 +15,9 @@ import { FrameReader, frameOf } from "../../transport/frames.ts";
 import { SnapshotFormatError } from "../errors.ts";
 import { bytesOf, entriesOf, listOf, textOf, wholeOf } from "../fields.ts";
 import type { Change } from "./change-feed.ts";
-import type { ChangesImage } from "./changes.ts";
 import { entryBytes, type KvEntry, type KvOutcome, maxWrittenKeyBytes } from "./commands.ts";
-import { OrderedMap } from "./ordered-map.ts";
+import type { HistoryImage } from "./history.ts";
+import { maxPackedBytes, type OrderedMap } from "./ordered-map.ts";
 
 /** The versions that a restore has skipped: those after its backup, up to the start of the new cluster. */
 export type Undone = readonly [after: number, upTo: number];
@@ -27,7 +27,7 @@ export interface KvImage {
   readonly entries: Iterable<KvEntry>;
   readonly members: readonly (readonly [node: NodeId, address: string])[];
   readonly sessions: SessionsImage<KvOutcome>;
-  readonly history: ChangesImage;
+  readonly history: HistoryImage;
   readonly undone: readonly Undone[];
 }
 
@@ -37,7 +37,7 @@ const format = "goroutine-kit kv 1";
  * frame in each turn of the event loop. With smaller ones, a snapshot falls behind the writes and the log piles up.
  */
 const batchLength = 4_096;
-const batchBytes = 512 << 10;
+const batchBytes = 4 << 20;
 /** The largest size of an encoded response of a session. */
 const responseBytes = 28;
 const maxFrameBytes = 0xffff_ffff;
@@ -100,43 +100,62 @@ function flatSession({ id, firstUnacknowledged, responses }: SessionImage): unkn
 }
 
 export interface DecodedImage extends Omit<KvImage, "entries"> {
-  readonly entries: OrderedMap;
   /** The sum of `entryBytes`. */
   readonly bytes: number;
 }
 
+/** The receiver of an image's entries. */
+type Entries = Pick<OrderedMap, "set" | "size">;
+type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+
 /**
- * Decodes an image. The result does not refer to its bytes. Yields to the event loop now and then.
+ * Decodes an image, and puts its entries into `entries`. Nothing refers to its bytes afterwards. Yields to the event loop now and then.
  *
  * @throws {SnapshotFormatError} if the image is invalid or truncated.
  */
-export async function decodeImage(image: Uint8Array): Promise<DecodedImage> {
-  let decoded: DecodedImage | null;
-  try {
-    decoded = await decodeFrames(new FrameReader(maxFrameBytes).read(image));
-  } catch (cause) {
-    if (!(cause instanceof FrameError)) throw cause;
-    throw new SnapshotFormatError(
-      `${image.length} bytes are not a valid snapshot: ${cause.message}`,
-      { cause },
-    );
+export async function decodeImage(pieces: Pieces, entries: Entries): Promise<DecodedImage> {
+  const reader = new FrameReader(maxFrameBytes);
+  let length = 0;
+  async function* frames(): AsyncGenerator<unknown, void, void> {
+    for await (const piece of pieces) {
+      length += piece.length;
+      yield* reader.read(piece);
+    }
   }
-  if (decoded === null)
-    throw new SnapshotFormatError(`a snapshot of ${image.length} bytes is truncated`);
+  const decoded = await decodeFrames(frames(), entries).catch((cause: unknown) => {
+    if (!(cause instanceof FrameError)) throw cause;
+    throw new SnapshotFormatError(`${length} bytes are not a valid snapshot: ${cause.message}`, {
+      cause,
+    });
+  });
+  if (decoded === null) throw new SnapshotFormatError(`a snapshot of ${length} bytes is truncated`);
   return decoded;
 }
 
+/** Like `decodeImage`, but keeps no entries, so that it needs little memory. */
+export async function checkImage(pieces: Pieces): Promise<void> {
+  const counter = {
+    size: 0,
+    set: () => {
+      counter.size++;
+    },
+  };
+  await decodeImage(pieces, counter);
+}
+
 /** Returns null if frames are missing. */
-async function decodeFrames(frames: Iterable<unknown>): Promise<DecodedImage | null> {
+async function decodeFrames(
+  frames: AsyncIterable<unknown>,
+  entries: Entries,
+): Promise<DecodedImage | null> {
   const turn = new WorkTurn();
-  const entries = new OrderedMap();
   let bytes = 0;
   const sessions: SessionImage[] = [];
   const changes: Change[] = [];
   let undone: readonly Undone[] = [];
   let after: number | null = null;
   let head: Pick<KvImage, "version" | "members"> | null = null;
-  for (const frame of frames) {
+  for await (const frame of frames) {
     if (turn.isOver) await turn.next();
     const [kind, first, second, third] = listOf(frame, "frame");
     if (kind === "head") head = headOf(first, second, third);
@@ -151,7 +170,7 @@ async function decodeFrames(frames: Iterable<unknown>): Promise<DecodedImage | n
     } else if (kind === "end" && head !== null) {
       if (first !== entries.size || second !== sessions.length) break;
       const history = { after: after ?? head.version, changes };
-      return { ...head, entries, bytes, sessions: { sessions }, history, undone };
+      return { ...head, bytes, sessions: { sessions }, history, undone };
     }
   }
   return null;
@@ -160,12 +179,14 @@ async function decodeFrames(frames: Iterable<unknown>): Promise<DecodedImage | n
 const versionOf = (value: unknown): number => wholeOf(value, "version");
 
 /** Adds the entries of a frame, and returns the sum of their `entryBytes`. */
-function addEntries(entries: OrderedMap, flat: unknown): number {
+function addEntries(entries: Entries, flat: unknown): number {
   let bytes = 0;
   for (const entry of entriesOf(flat)) {
     if (entry.key.length > maxWrittenKeyBytes)
       throw new FrameError(`a key has ${entry.key.length} characters`);
-    entries.set(entry);
+    entries.set(
+      entry.value.length > maxPackedBytes ? { ...entry, value: entry.value.slice() } : entry,
+    );
     bytes += entryBytes(entry);
   }
   return bytes;

@@ -1,12 +1,13 @@
 /**
  * The entries of a store in key order. They are divided into ranges, each packed into a slab outside the JavaScript
- * heap. A capture copies no entries: it shares all ranges that the map does not change afterwards.
+ * heap. Large values stay in arrays of their own, since a slab is copied whenever it grows or splits.
+ * A capture copies no entries: it shares all ranges that the map does not change afterwards.
  *
  * Invariants:
  * - Range n has the keys from `#starts[n]` up to, but not including, `#starts[n + 1]`. `#starts[0]` is "".
  * - A map modifies only the ranges that it has made since its last capture. It clones others first.
  * - A slab is at most twice as large as the current records of its range, plus `2 * minRoom`.
- * - Values are copied in, and returned as views that never change and must not be modified.
+ * - Small values are copied in, and large ones are kept. Values never change, and must not be modified.
  */
 
 import type { KvEntry } from "./commands.ts";
@@ -17,10 +18,15 @@ interface Range {
   readonly slab: Slab;
   /** The offsets of the current records, in key order. The slab also has replaced and deleted ones. */
   readonly offsets: number[];
+  /** The large values, at the positions of their offsets; null if the range has none. Their records have no value. */
+  large: (Uint8Array | null)[] | null;
   /** The size of the current records. */
   bytes: number;
 }
 
+/** A larger value is not packed. An array of its own costs about 200 bytes of the heap. */
+export const maxPackedBytes = 512;
+const noValue = new Uint8Array(0);
 /** A larger range is split, unless it has only one entry. */
 const maxRangeBytes = 32 << 10;
 /** The room that a new slab has for further records: a quarter of its content (of a full range at most), plus this. */
@@ -29,7 +35,7 @@ const minRoom = 256;
 export class OrderedMap {
   #owner: object = {};
   readonly #starts: string[] = [""];
-  readonly #ranges: Range[] = [this.#packed(new Slab(0), [])];
+  readonly #ranges: Range[] = [this.#packed(new Slab(0), [], null)];
   #size = 0;
 
   get size(): number {
@@ -44,7 +50,7 @@ export class OrderedMap {
   get(key: string): KvEntry | undefined {
     const range = this.#ranges[this.#rangeOf(key)] as Range;
     const at = search(range, key);
-    return at < 0 ? undefined : range.slab.entryAt(range.offsets[at] as number, key);
+    return at < 0 ? undefined : entryAt(range, at, key);
   }
 
   set(entry: KvEntry): void {
@@ -53,12 +59,16 @@ export class OrderedMap {
     const found = search(range, entry.key);
     const at = found < 0 ? ~found : found;
     if (found >= 0) this.#remove(range, at);
-    const bytes = packedBytes(entry);
+    const isLarge = entry.value.length > maxPackedBytes;
+    const record = isLarge ? { key: entry.key, value: noValue, version: entry.version } : entry;
+    const bytes = packedBytes(record);
     if (range.slab.room < bytes) {
-      range = this.#packed(range.slab, range.offsets, bytes);
+      range = this.#packed(range.slab, range.offsets, range.large, bytes);
       this.#ranges[number] = range;
     }
-    range.offsets.splice(at, 0, range.slab.append(entry));
+    if (isLarge) range.large ??= range.offsets.map(() => null);
+    range.large?.splice(at, 0, isLarge ? entry.value : null);
+    range.offsets.splice(at, 0, range.slab.append(record));
     range.bytes += bytes;
     this.#size++;
     this.#resize(number);
@@ -78,7 +88,7 @@ export class OrderedMap {
       const range = this.#ranges[number] as Range;
       const found = search(range, key);
       for (let at = found < 0 ? ~found : found; at < range.offsets.length; at++)
-        yield range.slab.entryAt(range.offsets[at] as number);
+        yield entryAt(range, at);
     }
   }
 
@@ -91,33 +101,36 @@ export class OrderedMap {
   #remove(range: Range, at: number): void {
     range.bytes -= range.slab.sizeAt(range.offsets[at] as number);
     range.offsets.splice(at, 1);
+    range.large?.splice(at, 1);
     this.#size--;
   }
 
   /** Removes a range that is empty, splits one that is too large, and shrinks a slab that is half unused. */
   #resize(number: number): void {
-    const { slab, offsets, bytes } = this.#ranges[number] as Range;
+    const { slab, offsets, large, bytes } = this.#ranges[number] as Range;
     if (offsets.length === 0 && this.#ranges.length > 1) {
       this.#ranges.splice(number, 1);
       this.#starts.splice(number, 1);
       this.#starts[0] = "";
     } else if (bytes > maxRangeBytes && offsets.length > 1) {
       const middle = offsets.length >>> 1;
-      const halves = [offsets.slice(0, middle), offsets.slice(middle)];
-      this.#ranges.splice(number, 1, ...halves.map((half) => this.#packed(slab, half)));
+      const half = (from: number, to?: number) =>
+        this.#packed(slab, offsets.slice(from, to), large?.slice(from, to) ?? null);
+      this.#ranges.splice(number, 1, half(0, middle), half(middle));
       this.#starts.splice(number + 1, 0, slab.keyAt(offsets[middle] as number));
     } else if (slab.capacity > 2 * (bytes + minRoom))
-      this.#ranges[number] = this.#packed(slab, offsets);
+      this.#ranges[number] = this.#packed(slab, offsets, large);
   }
 
   /** Returns a range of these records in a new slab, with room for `moreBytes`. */
-  #packed(former: Slab, offsets: readonly number[], moreBytes = 0): Range {
+  #packed(former: Slab, offsets: readonly number[], large: Range["large"], moreBytes = 0): Range {
     const bytes = offsets.reduce((sum, offset) => sum + former.sizeAt(offset), 0);
     const slab = new Slab(bytes + moreBytes + (Math.min(bytes, maxRangeBytes) >>> 2) + minRoom);
     return {
       owner: this.#owner,
       slab,
       offsets: slab.appendFrom(former, offsets),
+      large,
       bytes,
     };
   }
@@ -138,7 +151,12 @@ export class OrderedMap {
   #own(number: number): Range {
     const range = this.#ranges[number] as Range;
     if (range.owner === this.#owner) return range;
-    const own = { ...range, owner: this.#owner, offsets: range.offsets.slice() };
+    const own = {
+      ...range,
+      owner: this.#owner,
+      offsets: range.offsets.slice(),
+      large: range.large?.slice() ?? null,
+    };
     this.#ranges[number] = own;
     return own;
   }
@@ -146,7 +164,13 @@ export class OrderedMap {
 
 function* consume(ranges: Range[]): Generator<KvEntry, void, void> {
   for (let range = ranges.pop(); range !== undefined; range = ranges.pop())
-    for (const offset of range.offsets) yield range.slab.entryAt(offset);
+    for (let at = 0; at < range.offsets.length; at++) yield entryAt(range, at);
+}
+
+function entryAt({ slab, offsets, large }: Range, at: number, key?: string): KvEntry {
+  const entry = slab.entryAt(offsets[at] as number, key);
+  const value = large?.[at] ?? null;
+  return value === null ? entry : { key: entry.key, value, version: entry.version };
 }
 
 /** Returns the position of a key in `offsets`. If it is absent, the complement (`~`) of where it belongs. */

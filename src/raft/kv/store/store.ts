@@ -48,7 +48,10 @@ export interface KvStoreOptions {
   readonly maxKeptChanges?: number | undefined;
   /** Their maximum size, in bytes. Default: 16 MiB. */
   readonly maxKeptBytes?: number | undefined;
-  /** The maximum number of changes queued in a watch. Beyond it, the watch fails. Default: 4,096. */
+  /**
+   * The maximum number of changes queued in a watch. Beyond it, the watch fails. By default, a watch fails only if it
+   * has thousands queued and the oldest of them is no longer kept.
+   */
   readonly maxQueuedChanges?: number | undefined;
   /** Called when the address of a node is set. `address` is null when it is removed. */
   readonly onMember?: ((node: NodeId, address: string | null) => void) | undefined;
@@ -91,7 +94,7 @@ export class KvStore implements StateMachine<KvAnswer> {
   constructor({
     maxKeptChanges = 65_536,
     maxKeptBytes = 16 << 20,
-    maxQueuedChanges = 4_096,
+    maxQueuedChanges = Number.POSITIVE_INFINITY,
     onMember = () => {},
     onClusterId = () => {},
   }: KvStoreOptions = {}) {
@@ -247,7 +250,7 @@ export class KvStore implements StateMachine<KvAnswer> {
     if (condition !== null && !holds(condition, former))
       return { kind: "unmet", version: former?.version ?? 0 };
     if (operation.kind === "set") {
-      // A copy: the value may be a view on a much larger buffer.
+      // A copy, which the map and the history share: the value may be a view on a much larger buffer.
       const entry = { key, value: new Uint8Array(operation.value), version };
       this.#entries.set(entry);
       this.#bytes += entryBytes(entry) - (former === undefined ? 0 : entryBytes(former));
@@ -323,9 +326,17 @@ export class KvStore implements StateMachine<KvAnswer> {
    *
    * @throws {SnapshotFormatError} if the snapshot is invalid. The state is unchanged then.
    */
-  async restore(state: Uint8Array): Promise<void> {
-    const { version, entries, bytes, members, sessions, history, undone } =
-      await decodeImage(state);
+  restore(state: Uint8Array): Promise<void> {
+    return this.restoreFrom([state]);
+  }
+
+  /** Like `restore`, for a snapshot in pieces, which may be larger than any one array. */
+  async restoreFrom(pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
+    const entries = new OrderedMap();
+    const { version, bytes, members, sessions, history, undone } = await decodeImage(
+      pieces,
+      entries,
+    );
     this.#undone = undone;
     this.#entries = entries;
     this.#bytes = bytes;
