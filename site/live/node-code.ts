@@ -59,7 +59,7 @@ type Source = Material["source"];
 
 export function nodeCode(source: Source): NodeCode {
   const owner = `${CSP}/state.ts`;
-  const all = [...source(owner).matchAll(/^ +\w+: (?:recv\(|nil,)/gm)];
+  const all = [...source(owner).matchAll(/^ +\w+: (?:recv\(|nil<)/gm)];
   const line = (path: string, start: string) => shortened(expressionIn(source(path), path, start));
   const cases = Object.entries(CASES).map(
     ([name, tip]): SelectCase => ({ name, tip, code: caseCode(source(owner), owner, name) }),
@@ -161,9 +161,10 @@ function threadsOf(line: (path: string, start: string) => string): Routine[] {
 
 /** The active form of a case: `recv(…)` or `send(…)`. */
 function caseCode(text: string, path: string, name: string): string {
-  const code = new RegExp(`\\b${name}(?::| = \\w+ &&) ((?:recv|send)\\(.*\\))[,;]$`, "m").exec(
-    text,
-  )?.[1];
+  const code = new RegExp(
+    `\\b${name}(?::| = \\w+ &&| = .* \\?) ((?:recv|send)\\(.*\\))(?: : null)?[,;]$`,
+    "m",
+  ).exec(text)?.[1];
   if (code === undefined) throw new CodeMissingError(path, `${name}: recv(…)`);
   return code.replace("this.#", "").replace("ch.", "");
 }
