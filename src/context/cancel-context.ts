@@ -10,24 +10,26 @@
  *   reference is strong while anything depends on the end of the child: a wait that it cancels, a wait for its done
  *   channel that has aged (runtime/aging.ts; younger ones are held by their queues), or its AbortSignal, which may
  *   have listeners. (A done channel and a CancelSignal refer to their context.)
+ * - `err`, `done` and `signal` agree. If the context or one above it has a `Poll`, each of them calls that first.
  * - Contexts of several copies of this package form one tree, so members that one context uses of another are not
  *   private.
  */
 
-import { chan } from "../csp/chan.ts";
+import { Channel, chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
+import type { Polled } from "../csp/poll.ts";
 import { CancelSignal, ownCancelSignal } from "../runtime/cancel.ts";
 import { allowManyListeners } from "../runtime/platform/host.ts";
 import { beforeAging } from "../runtime/waiter.ts";
-import type { Context } from "./context.ts";
-import { DerivedContext, innermost } from "./derived-context.ts";
-import { Canceled, removeStacksSoon } from "./errors.ts";
+import { type Context, DerivedContext, innermost } from "./context.ts";
+import { removeStacksSoon, restore } from "./errors.ts";
 
-/** Cancels a context. Only the first call has an effect. `using` calls it at the end of the block. */
-export type CancelFunc = (() => void) & Disposable;
-
-/** As CancelFunc, with the cause that `cause(ctx)` returns from then on; `Canceled` if it is null or undefined. */
-export type CancelCauseFunc = ((cause?: unknown) => void) & Disposable;
+/**
+ * Ends a context if it is due to end, for code that never pauses and so lets no message or timer run.
+ *
+ * @param readsClock false for a wait, which lets timers run anyway.
+ */
+export type Poll = (readsClock: boolean) => void;
 
 /** The reference of parents to a child: strong while there are more calls of `hold` than of `release`. */
 class ChildRef {
@@ -88,7 +90,9 @@ class Children {
   // Removes the references to collected contexts. Runs when the number has doubled: O(1) amortized.
   #sweep(): void {
     for (const ref of this.#refs) {
-      if (ref.child === undefined) this.#refs.delete(ref);
+      const { child } = ref;
+      if (child === undefined) this.#refs.delete(ref);
+      else if (ref.isStrong) child.releaseIdleDone();
     }
     this.#sweepAt = Math.max(FIRST_SWEEP, this.#refs.size * 2);
   }
@@ -100,17 +104,30 @@ closedDone.close();
 
 /** Keeps a context alive as long as its done channel. */
 const contextOfDone = new WeakMap<object, CancelContext>();
-beforeAging(({ on }) => contextOfDone.get(on)?.hold());
+/** The contexts that are held because a wait for their done channel has aged. */
+const heldByDone = new WeakSet<CancelContext>();
+beforeAging(({ on }) => {
+  const ctx = contextOfDone.get(on);
+  if (ctx === undefined || heldByDone.has(ctx)) return;
+  heldByDone.add(ctx);
+  ctx.holdAlive();
+});
 
-/** Keeps a loose context alive as long as its AbortSignal. */
-const contextOfSignal = new WeakMap<AbortSignal, CancelContext>();
+/** Keeps a context that its parents do not hold alive as long as its AbortSignal. */
+export const contextOfSignal: WeakMap<AbortSignal, CancelContext> = new WeakMap<
+  AbortSignal,
+  CancelContext
+>();
 
 const NO_PARENTS: readonly CancelContext[] = [];
 
 export class CancelContext extends DerivedContext {
   #err: Error | undefined = undefined;
   #cause: unknown = undefined;
-  #done: Chan<never> | null = null;
+  /** Whether `err` has returned its error. */
+  #isErrRead = false;
+  #poll: Poll | null = null;
+  #done: Channel<never> | null = null;
   #controller: AbortController | null = null;
   #cancelSignal: ContextSignal | null = null;
   #atEnd: (() => void)[] | null = null;
@@ -118,11 +135,11 @@ export class CancelContext extends DerivedContext {
   #cancelParents: readonly CancelContext[] = NO_PARENTS;
   #ref: ChildRef | null = null;
 
-  get children(): Children | null {
+  get childContexts(): Children | null {
     return this.#children;
   }
 
-  set children(children: Children | null) {
+  set childContexts(children: Children | null) {
     this.#children = children;
   }
 
@@ -132,38 +149,79 @@ export class CancelContext extends DerivedContext {
   }
 
   /** The reference that they hold to this context. */
-  get ref(): ChildRef | null {
+  get childRef(): ChildRef | null {
     return this.#ref;
   }
 
   override done(): RecvChan<never> {
     if (this.#done === null) {
       if (this.#err !== undefined) return closedDone;
-      this.#done = chan<never>();
+      this.#done = this.#poll === null ? new Channel<never>(0) : new PolledDone(this);
       contextOfDone.set(this.#done, this);
     }
     return this.#done;
   }
 
   override err(): Error | undefined {
-    return this.#err;
+    if (this.#err === undefined) this.#poll?.(true);
+    const err = this.#err;
+    // Not at its end: most contexts are cancelled after their work, and nobody sees the error.
+    if (err !== undefined && !this.#isErrRead) {
+      this.#isErrRead = true;
+      restore(err);
+    }
+    return err;
+  }
+
+  /** Whether it has ended, as far as this thread has noticed. */
+  get hasEnded(): boolean {
+    return this.#err !== undefined;
+  }
+
+  /** Its Poll, which includes those of the contexts above it; null if there is none. */
+  get endPoll(): Poll | null {
+    return this.#poll;
+  }
+
+  /** Adds a Poll. Call this before the context is used. */
+  addPoll(poll: Poll): void {
+    const other = this.#poll;
+    this.#poll =
+      other === null
+        ? poll
+        : (readsClock) => {
+            other(readsClock);
+            poll(readsClock);
+          };
   }
 
   /** The reason for which it has ended; undefined until then. */
-  get cause(): unknown {
+  get endCause(): unknown {
     return this.#cause;
   }
 
   override get signal(): AbortSignal {
     if (this.#controller === null) {
       this.#controller = new AbortController();
-      allowManyListeners(this.#controller.signal);
-      if (this.#err !== undefined) this.#controller.abort(this.#err);
-      else if (this.isLoose) contextOfSignal.set(this.#controller.signal, this);
-      else this.hold();
+      const { signal } = this.#controller;
+      allowManyListeners(signal);
+      if (this.#poll !== null) polledSignal(signal, () => this.err());
+      if (this.#err === undefined) this.keepAliveFor(signal);
     }
-    if (this.#err !== undefined) removeStacksSoon();
+    // Also for a listener of another context in the tree, which may run before this one is announced.
+    if (this.#err !== undefined) this.#abort(this.#controller);
     return this.#controller.signal;
+  }
+
+  #abort(controller: AbortController): void {
+    controller.abort(this.err());
+    removeStacksSoon();
+  }
+
+  /** Keeps this context alive for the listeners of its new `signal`. */
+  protected keepAliveFor(signal: AbortSignal): void {
+    if (this.isLoose) contextOfSignal.set(signal, this);
+    else this.holdAlive();
   }
 
   override get [ownCancelSignal](): CancelSignal {
@@ -175,15 +233,15 @@ export class CancelContext extends DerivedContext {
     return false;
   }
 
-  protected override knows(key: unknown): boolean {
+  protected override hasOwnValue(key: unknown): boolean {
     return key === innermost;
   }
 
-  protected override own(): unknown {
+  protected override ownValue(): unknown {
     return this;
   }
 
-  protected override kind(): string {
+  protected override kindName(): string {
     return "WithCancel";
   }
 
@@ -192,23 +250,25 @@ export class CancelContext extends DerivedContext {
     if (this.#err !== undefined) return;
     const err = parent.err();
     if (err !== undefined) {
-      this.cancel(err, parent.cause);
+      this.cancelTree(err, parent.endCause);
       return;
     }
+    const poll = parent.endPoll;
+    if (poll !== null) this.addPoll(poll);
     this.#ref ??= new ChildRef(this);
     // Not `push`, which would reserve room for 17.
     const others = this.#cancelParents;
     this.#cancelParents = others.length === 0 ? [parent] : [...others, parent];
-    parent.children ??= new Children();
-    parent.children.add(this.#ref);
+    parent.childContexts ??= new Children();
+    parent.childContexts.add(this.#ref);
   }
 
   /** Undoes `endWith(parent)`. */
-  leave(parent: CancelContext): void {
+  leaveParent(parent: CancelContext): void {
     if (this.#ref === null || !this.#cancelParents.includes(parent)) return;
     this.#cancelParents = this.#cancelParents.filter((each) => each !== parent);
-    parent.children?.remove(this.#ref);
-    if (this.#ref.isStrong) parent.release();
+    parent.childContexts?.remove(this.#ref);
+    if (this.#ref.isStrong) parent.releaseHold();
   }
 
   /** Whether its AbortSignal has been asked for. */
@@ -221,22 +281,27 @@ export class CancelContext extends DerivedContext {
     return false;
   }
 
-  /** Makes the references to this context and to all above it strong until it ends or `release` is called. */
-  hold(): void {
+  /** Makes the references to this context and to all above it strong until it ends or `releaseHold` is called. */
+  holdAlive(): void {
     let ctx: CancelContext | undefined = this;
-    while (ctx?.ref?.hold(ctx)) {
-      ctx.cancelParents[1]?.hold(); // there are at most two
+    while (ctx?.childRef?.hold(ctx)) {
+      ctx.cancelParents[1]?.holdAlive(); // there are at most two
       ctx = ctx.cancelParents[0];
     }
   }
 
-  /** Undoes one call of `hold`. */
-  release(): void {
+  /** Undoes one call of `holdAlive`. */
+  releaseHold(): void {
     let ctx: CancelContext | undefined = this;
-    while (ctx?.ref?.release()) {
-      ctx.cancelParents[1]?.release();
+    while (ctx?.childRef?.release()) {
+      ctx.cancelParents[1]?.releaseHold();
       ctx = ctx.cancelParents[0];
     }
+  }
+
+  /** Undoes the hold for its done channel, if nobody waits for that any more. */
+  releaseIdleDone(): void {
+    if (this.#done?.recvq.empty === true && heldByDone.delete(this)) this.releaseHold();
   }
 
   /**
@@ -253,35 +318,36 @@ export class CancelContext extends DerivedContext {
   }
 
   /** Ends this context and all below it with `err`, which is also the cause if none is given. */
-  cancel(err: Error, cause?: unknown): void {
+  cancelTree(err: Error, cause?: unknown): void {
     if (this.#err !== undefined) return;
     if (this.#children === null) {
-      this.end(err, cause ?? err);
-      this.announce();
+      this.endAlone(err, cause ?? err);
+      this.announceEnd();
       return;
     }
     const ended: CancelContext[] = [];
     const open: CancelContext[] = [this];
     for (let ctx = open.pop(); ctx !== undefined; ctx = open.pop()) {
-      if (ctx.err() !== undefined) continue;
+      if (ctx.hasEnded) continue;
       ended.push(ctx);
-      const children = ctx.children?.list() ?? [];
-      ctx.end(err, cause ?? err);
+      const children = ctx.childContexts?.list() ?? [];
+      ctx.endAlone(err, cause ?? err);
       for (const child of children.reverse()) open.push(child);
     }
-    for (const ctx of ended) ctx.announce();
+    for (const ctx of ended) ctx.announceEnd();
   }
 
-  /** The first half of `cancel` for one context. Runs no user code. */
-  end(err: Error, cause: unknown): void {
+  /** The first half of `cancelTree` for one context. Runs no user code. */
+  endAlone(err: Error, cause: unknown): void {
     this.#err = err;
     this.#cause = cause;
     this.#children = null;
-    const { ref } = this;
+    this.#poll = null;
+    const ref = this.#ref;
     if (ref !== null) {
       for (const parent of this.#cancelParents) {
-        parent.children?.remove(ref);
-        if (ref.isStrong) parent.release();
+        parent.childContexts?.remove(ref);
+        if (ref.isStrong) parent.releaseHold();
       }
       this.#cancelParents = NO_PARENTS;
       this.#ref = null;
@@ -292,12 +358,10 @@ export class CancelContext extends DerivedContext {
     if (steps !== null) for (const step of steps) step();
   }
 
-  /** The second half of `cancel` for one context: calls the listeners of its signals. */
-  announce(): void {
+  /** The second half of `cancelTree` for one context: calls the listeners of its signals. */
+  announceEnd(): void {
     this.#cancelSignal?.fire();
-    if (this.#controller === null) return;
-    this.#controller.abort(this.#err);
-    removeStacksSoon();
+    if (this.#controller !== null) this.#abort(this.#controller);
   }
 }
 
@@ -311,7 +375,9 @@ class ContextSignal extends CancelSignal {
   }
 
   get aborted(): boolean {
-    return this.#ctx.err() !== undefined;
+    const ctx = this.#ctx;
+    ctx.endPoll?.(false);
+    return ctx.hasEnded;
   }
 
   get reason(): unknown {
@@ -319,19 +385,12 @@ class ContextSignal extends CancelSignal {
   }
 
   protected override begin(): void {
-    this.#ctx.hold();
+    this.#ctx.holdAlive();
   }
 
   protected override end(): void {
-    this.#ctx.release();
+    this.#ctx.releaseHold();
   }
-}
-
-/** Returns the function that cancels `ctx`. */
-export function cancelFunc(ctx: CancelContext): CancelFunc {
-  const cancel = (() => ctx.cancel(Canceled)) as CancelFunc;
-  cancel[Symbol.dispose] = cancel;
-  return cancel;
 }
 
 /** Returns the innermost CancelContext, of any copy of this package, that `ctx` is or is derived from. */
@@ -339,12 +398,43 @@ export function innermostOf(ctx: Context): CancelContext | undefined {
   return (ctx.value(innermost) as CancelContext | null | undefined) ?? undefined;
 }
 
-/**
- * Go's `context.Cause`: returns the reason for which `ctx` has ended, or undefined until then. It is the cause that
- * was given to the cancel function of `withCancelCause`, to `withDeadlineCause` or to `withTimeoutCause`, or the reason
- * of the AbortSignal of `contextFromSignal`, whether that ended `ctx` itself or a context above it. If there is none,
- * it is `ctx.err()`.
- */
-export function cause(ctx: Context): unknown {
-  return innermostOf(ctx)?.cause ?? ctx.err();
+/** The reason for which `ctx` has ended, or undefined until then. */
+export function causeOf(ctx: Context): unknown {
+  const err = ctx.err();
+  return err && (innermostOf(ctx)?.endCause ?? err);
+}
+
+/** Makes `signal` call `poll` before it answers. Code that never pauses gives its abort event no chance to run. */
+export function polledSignal(signal: AbortSignal, poll: () => void): AbortSignal {
+  const read = (name: keyof AbortSignal) => () => {
+    poll();
+    return Reflect.get(AbortSignal.prototype, name, signal);
+  };
+  const throwIfAborted = () => {
+    if (signal.aborted) throw signal.reason;
+  };
+  return Object.defineProperties(signal, {
+    aborted: { get: read("aborted") },
+    reason: { get: read("reason") },
+    throwIfAborted: { value: throwIfAborted },
+  });
+}
+
+/** A done channel that polls its context before it answers. */
+class PolledDone extends Channel<never> {
+  readonly #ctx: Context;
+
+  constructor(ctx: Context) {
+    super(0);
+    this.#ctx = ctx;
+  }
+
+  override get closed(): boolean {
+    return this.#ctx.err() !== undefined;
+  }
+
+  override poll(): Polled<never> {
+    this.#ctx.err();
+    return super.poll();
+  }
 }

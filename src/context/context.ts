@@ -1,15 +1,19 @@
 /**
- * Go's `context.Context`, and the two root contexts.
+ * Go's `context.Context`, the two root contexts, and the derived contexts that cannot be cancelled themselves.
  *
- * Invariant: `background()` and `todo()` are never cancelled. Their done channel is never closed; Go's is nil, which
- * is the same to a receiver. So `done()` is a channel for every context, and `NEVER` identifies the one that is never
- * closed.
+ * Invariants:
+ * - `background()` and `todo()` are never cancelled. Their done channel is never closed; Go's is nil, which is the same
+ *   to a receiver. So `done()` is a channel for every context, and `NEVER` identifies the one that is never closed.
+ * - Values and deadlines are looked up from the innermost context outwards, without recursion, so the depth is not
+ *   limited. Keys are compared by identity (`Object.is`).
+ * - A context serves as the options of other libraries' functions. So `signal` is its only enumerable property, and the
+ *   names of internal members have several words: Node's timers would read a member `ref`, and its streams one named `end`.
  */
 
 import { chan } from "../csp/chan.ts";
 import { type RecvChan } from "../csp/directions.ts";
-import { CancelSignal, ownCancelSignal } from "../runtime/cancel.ts";
-import { sharedByCopies } from "../runtime/copies.ts";
+import { CancelSignal, ownCancelSignal, signalOf } from "../runtime/cancel.ts";
+import { nameForCopies, sharedByCopies } from "../runtime/copies.ts";
 
 /**
  * Carries a deadline, a cancellation and values across calls. All functions that block accept it as `cancel` and,
@@ -19,7 +23,7 @@ import { sharedByCopies } from "../runtime/copies.ts";
  * use. Otherwise a goroutine waits for its `done()` as long as a derived context has not ended.
  */
 export interface Context {
-  /** The time at which it ends, in milliseconds since the Unix epoch; undefined if it has no deadline. */
+  /** The time at which it ends, on the scale of `Date.now()`; undefined if it has no deadline. */
   deadline(): number | undefined;
   /**
    * A channel that is closed when the context ends; the same at each call. Use it in a select:
@@ -54,12 +58,12 @@ class NeverSignal extends CancelSignal {
 }
 
 /** The CancelSignal of contexts that are never cancelled. */
-export const neverSignal: CancelSignal = new NeverSignal();
+const neverSignal: CancelSignal = new NeverSignal();
 
 let abortSignal: AbortSignal | null = null;
 
 /** The AbortSignal of contexts that are never cancelled. It ignores its listeners. */
-export function neverAborted(): AbortSignal {
+function neverAborted(): AbortSignal {
   if (abortSignal === null) {
     abortSignal = new AbortController().signal;
     abortSignal.addEventListener = () => {};
@@ -77,7 +81,7 @@ interface DefinesGetters {
 }
 
 /** Repeats the `signal` of the class as an own property, since `{ ...ctx, method }` copies no others. */
-export function makeSpreadable(ctx: Context): void {
+function makeSpreadable(ctx: Context): void {
   (ctx as Context & DefinesGetters).__defineGetter__("signal", signalOfClass);
 }
 
@@ -129,4 +133,195 @@ export function background(): Context {
 /** As `background`, for code in which it is not clear yet which context to use. */
 export function todo(): Context {
   return theTodo;
+}
+
+/**
+ * The key under which a context returns the innermost CancelContext that it is or is derived from. Its number changes with
+ * the members of that class. Copies of the package with another number follow each other's contexts as they do a user's.
+ */
+export const innermost: unique symbol = Symbol.for(nameForCopies("CancelContext 2"));
+
+export abstract class DerivedContext implements Context {
+  readonly #parent: Context;
+  readonly #source: Context;
+
+  constructor(parent: Context) {
+    this.#parent = parent;
+    this.#source =
+      parent instanceof DerivedContext && parent.endsWithParent ? parent.endSource : parent;
+    makeSpreadable(this);
+  }
+
+  get parentContext(): Context {
+    return this.#parent;
+  }
+
+  /** The nearest context above this one that does not simply end when its own parent does. */
+  get endSource(): Context {
+    return this.#source;
+  }
+
+  deadline(): number | undefined {
+    let ctx = this.endSource;
+    while (ctx instanceof DerivedContext && !ctx.hasOwnDeadline) ctx = ctx.endSource;
+    return ctx.deadline();
+  }
+
+  done(): RecvChan<never> {
+    return this.endSource.done();
+  }
+
+  err(): Error | undefined {
+    return this.endSource.err();
+  }
+
+  value(key: unknown): unknown {
+    let ctx: Context = this;
+    while (ctx instanceof DerivedContext) {
+      if (ctx.hasOwnValue(key)) return ctx.ownValue(key);
+      ctx = ctx.parentContext;
+    }
+    return ctx.value(key);
+  }
+
+  get signal(): AbortSignal {
+    return this.endSource.signal;
+  }
+
+  get [ownCancelSignal](): CancelSignal {
+    return signalOf(this.endSource);
+  }
+
+  toString(): string {
+    return `${nameOf(this.parentContext)}.${this.kindName()}`;
+  }
+
+  /** Whether it ends exactly when its parent does. */
+  get endsWithParent(): boolean {
+    return true;
+  }
+
+  /** Whether its `deadline` does not depend on the contexts above it. */
+  protected get hasOwnDeadline(): boolean {
+    return false;
+  }
+
+  /** Whether it has a value of its own for `key`. */
+  protected hasOwnValue(_key: unknown): boolean {
+    return false;
+  }
+
+  /** Its own value for `key`, which it knows. */
+  protected ownValue(_key: unknown): unknown {
+    return undefined;
+  }
+
+  /** Its part of the name, as in Go: `WithCancel`. */
+  protected abstract kindName(): string;
+}
+
+/** The name of a context, or of its class if it has none. */
+function nameOf(ctx: Context): string {
+  const name = ctx.toString();
+  return name === "[object Object]" ? ctx.constructor.name : name;
+}
+
+export class ValueContext extends DerivedContext {
+  readonly #key: unknown;
+  readonly #value: unknown;
+
+  constructor(parent: Context, key: unknown, value: unknown) {
+    super(parent);
+    this.#key = key;
+    this.#value = value;
+  }
+
+  protected override hasOwnValue(key: unknown): boolean {
+    return Object.is(key, this.#key);
+  }
+
+  protected override ownValue(): unknown {
+    return this.#value;
+  }
+
+  protected override kindName(): string {
+    return `WithValue(${textOf(this.#key)}, ${textOf(this.#value)})`;
+  }
+}
+
+// As Go's stringify: shows strings, and only the type of other values, since they may be secret.
+function textOf(value: unknown): string {
+  if (typeof value === "string") return value;
+  if (value instanceof ContextKey) return value.name;
+  if (typeof value === "symbol") return value.toString();
+  if (value === null || value === undefined) return String(value);
+  return typeof value === "object" ? (value.constructor?.name ?? "object") : typeof value;
+}
+
+/** A context with the values of its parent and nothing else: no deadline, no end, no cause. */
+export class WithoutCancel extends DerivedContext {
+  override deadline(): undefined {
+    return undefined;
+  }
+
+  override done(): RecvChan<never> {
+    return NEVER;
+  }
+
+  override err(): undefined {
+    return undefined;
+  }
+
+  override get signal(): AbortSignal {
+    return neverAborted();
+  }
+
+  override get [ownCancelSignal](): CancelSignal {
+    return neverSignal;
+  }
+
+  override get endsWithParent(): boolean {
+    return false;
+  }
+
+  protected override get hasOwnDeadline(): boolean {
+    return true;
+  }
+
+  // It has no CancelContext: those above it do not end it.
+  protected override hasOwnValue(key: unknown): boolean {
+    return key === innermost;
+  }
+
+  protected override kindName(): string {
+    return "WithoutCancel";
+  }
+}
+
+/** A key for `withValue` whose values have the type `T`. Made by `contextKey`. */
+export class ContextKey<T> {
+  /** The name that contexts show for it. */
+  readonly name: string;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  /** Returns the value that `ctx` or a context above it has for this key; undefined if there is none. */
+  get(ctx: Context): T | undefined {
+    return ctx.value(this) as T | undefined;
+  }
+}
+
+/**
+ * Returns a new key, which differs from all others, also from those of the same name. The compiler checks its values:
+ *
+ * ```ts
+ * const user = contextKey<User>("user");
+ * const ctx = withValue(parent, user, alice);
+ * user.get(ctx); // User | undefined
+ * ```
+ */
+export function contextKey<T>(name: string): ContextKey<T> {
+  return new ContextKey<T>(name);
 }

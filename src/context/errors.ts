@@ -4,9 +4,12 @@
  * Invariants:
  * - Contexts of this package end with `Canceled` or `DeadlineExceeded` only, so `ctx.err() === Canceled` works as in
  *   Go. The classes are for `instanceof`.
+ * - These two are shared by all contexts, so each context removes what users have written on its error before it
+ *   returns that for the first time.
  * - Errors for wrong arguments are thrown before anything was created.
  */
 
+import { endingOf, someCause } from "../runtime/cancel-errors.ts";
 import { sharedByCopies } from "../runtime/copies.ts";
 import { describe } from "../runtime/goroutine.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
@@ -69,6 +72,61 @@ export function removeStacksSoon(): void {
     isRemovalDue = false;
     removeStacks();
   });
+}
+
+/** The own properties of the two errors, besides `stack`; made on first use. */
+const pristine = new Map<Error, Record<string, unknown>>();
+
+/** Undoes what users have written on `error`, if that is `Canceled` or `DeadlineExceeded`. */
+export function restore(error: Error): void {
+  if (error !== Canceled && error !== DeadlineExceeded) return;
+  let own = pristine.get(error);
+  if (own === undefined) {
+    const fresh = error === Canceled ? new CanceledError() : new DeadlineExceededError();
+    own = { ...Object.fromEntries(Object.entries(fresh)), message: fresh.message };
+    pristine.set(error, own);
+  }
+  for (const key of Reflect.ownKeys(error)) {
+    if (key === "stack" || Object.hasOwn(own, key)) continue;
+    if (!Reflect.deleteProperty(error, key)) Reflect.set(error, key, undefined);
+  }
+  for (const key in own) {
+    const value = own[key];
+    if (Reflect.get(error, key) === value) continue;
+    Reflect.defineProperty(error, key, { value, writable: true });
+  }
+}
+
+/**
+ * Go's `errors.Is`: reports whether `error` is `target` or wraps it. It looks through `cause`, the `errors` of an
+ * AggregateError, and both errors of a SuppressedError, to any depth.
+ *
+ * The platform's errors count too: a `TimeoutError` is `DeadlineExceeded`, and an `AbortError` is `Canceled` unless a
+ * deadline has caused it. So use this instead of `error === DeadlineExceeded`, which is false for Node's own functions.
+ */
+export function errorIs(error: unknown, target: unknown): boolean {
+  if (target === Canceled) return someCause(error, (each) => endingOf(each) === "cancel");
+  if (target === DeadlineExceeded) return someCause(error, (each) => endingOf(each) === "deadline");
+  return someCause(error, (each) => each === target);
+}
+
+/** The cause of a context that `notifyContext` has ended because the process received a signal. */
+export class SignalError extends Error {
+  override readonly name = "SignalError";
+  /** The name of the signal, such as `"SIGTERM"`. */
+  readonly signal: string;
+  constructor(signal: string) {
+    super(`${signal} received`);
+    this.signal = signal;
+  }
+}
+
+/** A value that should be a context or an AbortSignal is neither. */
+export class NotAContextError extends TypeError {
+  override readonly name = "NotAContextError";
+  constructor(caller: string, value: unknown) {
+    super(`${caller}: ${describe(value)} is neither a context nor an AbortSignal`);
+  }
 }
 
 /** The parent of a context is null or undefined. */

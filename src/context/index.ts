@@ -1,15 +1,33 @@
 /** Go's context: deadlines, cancellation with causes and values, and AbortSignal both ways. */
 
-export { afterFunc, type StopFunc } from "./after-func.ts";
-export { type CancelCauseFunc, type CancelFunc, cause } from "./cancel-context.ts";
-export { background, type Context, todo } from "./context.ts";
-export { withoutCancel, withValue } from "./derived-context.ts";
-export * from "./errors.ts";
-export { contextFromSignal } from "./from-signal.ts";
-export { withCancel, withCancelCause } from "./with-cancel.ts";
+export { background, type Context, type ContextKey, contextKey, todo } from "./context.ts";
 export {
+  afterFunc,
+  type CancelCauseFunc,
+  type CancelFunc,
+  cause,
+  notifyContext,
+  type StopFunc,
+  withCancel,
+  withCancelCause,
   withDeadline,
   withDeadlineCause,
+  withoutCancel,
   withTimeout,
   withTimeoutCause,
-} from "./with-deadline.ts";
+  withValue,
+} from "./derive.ts";
+export {
+  Canceled,
+  CanceledError,
+  DeadlineError,
+  DeadlineExceeded,
+  DeadlineExceededError,
+  errorIs,
+  NilKeyError,
+  NilParentError,
+  NotAContextError,
+  removeStacksSoon,
+  SignalError,
+} from "./errors.ts";
+export { contextFromSignal } from "./parents.ts";

@@ -12,6 +12,7 @@
  * - A source that has ended has no listeners left.
  */
 
+import "../runtime/dispose.ts";
 import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { go } from "../csp/go.ts";

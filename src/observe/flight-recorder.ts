@@ -7,6 +7,7 @@
  * - Values that pass through channels are not recorded.
  */
 
+import "../runtime/dispose.ts";
 import { now } from "../runtime/clock.ts";
 import { liveCount } from "../runtime/live.ts";
 import { type Observer, observe } from "../runtime/observer.ts";

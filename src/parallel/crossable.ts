@@ -3,6 +3,7 @@
  * rejected at run time by a CannotCrossError, which names the value and its path.
  */
 
+import { restore } from "../context/errors.ts";
 import type { Context } from "../context/index.ts";
 import { Canceled, DeadlineExceeded } from "../context/index.ts";
 import { Channel } from "../csp/chan.ts";
@@ -29,8 +30,8 @@ export type Checked<A extends unknown[], R> = CheckedWith<
 >;
 
 // The same on every thread, since programs compare them by identity.
-registerSentinel("Canceled", Canceled);
-registerSentinel("DeadlineExceeded", DeadlineExceeded);
+registerSentinel("Canceled", Canceled, restore);
+registerSentinel("DeadlineExceeded", DeadlineExceeded, restore);
 
 // A copy of these would not work.
 registerThreadLocal(Channel, Cond, Mutex, Once, RWMutex, Semaphore, WaitGroup, Ticker, Timer);

@@ -10,11 +10,10 @@
  * - The deadline crosses with the context; values do not, since they may be anything and belong to their
  *   thread.
  * - A context ends on other threads only once its own thread has ended it, which is late if that thread is
- *   blocked. A goroutine that never pauses sees the end when it asks: `while (!ctx.err())`, `while
- *   (!signal.aborted)`.
+ *   blocked. A goroutine that never pauses sees the end when it asks, in any way and through any derived context.
  */
 
-import { CancelContext, innermostOf } from "../context/cancel-context.ts";
+import { CancelContext, innermostOf, polledSignal } from "../context/cancel-context.ts";
 import { NEVER } from "../context/context.ts";
 import {
   background,
@@ -23,7 +22,7 @@ import {
   contextFromSignal,
   DeadlineExceeded,
 } from "../context/index.ts";
-import { propagate } from "../context/propagate.ts";
+import { propagate } from "../context/parents.ts";
 import {
   ADDRESS,
   type Agent,
@@ -100,18 +99,18 @@ function share(agent: Agent, value: Context | AbortSignal): number {
   putDeadline(words, address, ctx.deadline() ?? Number.POSITIVE_INFINITY);
   handles.hold(value, address, abandoning(agent, address));
   if (neverEnds) return address;
-  // The shared memory lives as long as `value`. `hold` makes the parents of `ctx` keep it alive until it ends.
-  const follower = new CancelContext("send", ctx);
+  // The shared memory lives as long as `value`. `holdAlive` makes the parents of `ctx` keep it alive until it ends.
+  const follower = new CancelContext(ctx);
   follower.atEnd(() => announce(agent, address, follower));
   propagate(follower);
   if (innermostOf(ctx)?.isLoose === true) followers.set(value, follower);
-  else follower.hold();
+  else follower.holdAlive();
   return address;
 }
 
 function announce(agent: Agent, address: number, ended: CancelContext): void {
   const { words } = agent.heap;
-  putCause(agent, ended.cause, address + CAUSE);
+  putCause(agent, ended.endCause, address + CAUSE);
   if (ended.err() === DeadlineExceeded) {
     words[address + FLAGS] = (words[address + FLAGS] as number) | BY_DEADLINE;
   }
@@ -163,24 +162,11 @@ function deadlineOf(words: Int32Array, address: number): number | undefined {
 class ReceivedContext extends CancelContext {
   readonly #address: number;
   readonly #deadlineMs: number | undefined;
-  readonly #refresh: () => void;
 
-  /** @param refresh ends this context if the original has ended. */
-  constructor(
-    parent: Context,
-    address: number,
-    deadlineMs: number | undefined,
-    refresh: () => void,
-  ) {
-    super("receive", parent);
+  constructor(parent: Context, address: number, deadlineMs: number | undefined) {
+    super(parent);
     this.#address = address;
     this.#deadlineMs = deadlineMs;
-    this.#refresh = refresh;
-  }
-
-  override err(): Error | undefined {
-    this.#refresh();
-    return super.err();
   }
 
   [ADDRESS](): number {
@@ -191,7 +177,11 @@ class ReceivedContext extends CancelContext {
     return this.#deadlineMs;
   }
 
-  protected override kind(): string {
+  protected override get hasOwnDeadline(): boolean {
+    return true;
+  }
+
+  protected override kindName(): string {
     return "FromThread";
   }
 }
@@ -207,20 +197,21 @@ function revive(agent: Agent, address: number): object {
   if (neverEnds && !isSignal) return background();
   // Everything that stands for the original on this thread ends with `source`, which refers to it weakly,
   // like any parent.
-  const source = new CancelContext("receive", background());
+  const source = new CancelContext(background());
   const controller = isSignal ? new AbortController() : null;
   const end = () => {
     const last = words[address + FLAGS] as number;
-    if (source.err() !== undefined || (last & IS_ABANDONED) !== 0) return;
+    if (source.hasEnded || (last & IS_ABANDONED) !== 0) return;
     const cause = causeOf(agent, address);
     const byDeadline = (last & BY_DEADLINE) !== 0;
-    source.cancel(byDeadline ? DeadlineExceeded : Canceled, cause);
+    source.cancelTree(byDeadline ? DeadlineExceeded : Canceled, cause);
     controller?.abort(cause);
   };
   const refresh = () => {
     if (Atomics.load(words, address + counter.COUNT) === 0) end();
   };
-  const ctx = new ReceivedContext(source, address, deadlineOf(words, address), refresh);
+  source.addPoll(refresh);
+  const ctx = new ReceivedContext(source, address, deadlineOf(words, address));
   ctx.endWith(source);
   const stop = neverEnds ? () => {} : watch(agent, address, end);
   if (controller === null) {
@@ -228,7 +219,7 @@ function revive(agent: Agent, address: number): object {
     return ctx;
   }
   addressesOf(agent).set(controller.signal, address);
-  return refreshingSignal(controller.signal, refresh);
+  return polledSignal(controller.signal, refresh);
 }
 
 /**
@@ -260,26 +251,6 @@ function watch(agent: Agent, address: number, onEnd: () => void): () => void {
     loop.forget(waiter);
     handles.drop(address);
   };
-}
-
-// Returns `signal`, changed to call `refresh` before it answers. A goroutine that never pauses does not let its
-// abort event run.
-function refreshingSignal(signal: AbortSignal, refresh: () => void): AbortSignal {
-  const { prototype } = AbortSignal;
-  return Object.defineProperties(signal, {
-    aborted: {
-      get: () => {
-        refresh();
-        return Reflect.get(prototype, "aborted", signal);
-      },
-    },
-    throwIfAborted: {
-      value: () => {
-        refresh();
-        prototype.throwIfAborted.call(signal);
-      },
-    },
-  });
 }
 
 function causeOf({ heap, slots }: Agent, address: number): unknown {

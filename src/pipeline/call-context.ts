@@ -9,11 +9,11 @@
 
 import { CancelContext } from "../context/cancel-context.ts";
 import { Canceled, type Context } from "../context/index.ts";
-import { propagate } from "../context/propagate.ts";
+import { propagate } from "../context/parents.ts";
 
 class LooseContext extends CancelContext {
   constructor(parent: Context) {
-    super("map", parent);
+    super(parent);
     propagate(this);
   }
 
@@ -33,13 +33,13 @@ export class CallContext extends LooseContext {
 
   /** Whether `result` may depend on it: by its signal, by a derived context, or by producing values later. */
   isNeededBy(result: unknown): boolean {
-    if (this.hasSignal || this.children !== null) return true;
+    if (this.hasSignal || this.childContexts !== null) return true;
     return typeof result === "object" && result !== null && Symbol.asyncIterator in result;
   }
 
   /** Called when the result belongs to the receiver. */
   handOver(): void {
-    this.leave(this.#calls);
+    this.leaveParent(this.#calls);
   }
 }
 
@@ -60,6 +60,6 @@ export class CallContexts {
   }
 
   cancel(cause?: unknown): void {
-    this.all.cancel(Canceled, cause);
+    this.all.cancelTree(Canceled, cause);
   }
 }

@@ -1,8 +1,9 @@
 /** Contexts among the values of type Cancel, which can also be AbortSignals. */
 
 import { background, type Context, contextFromSignal } from "../context/index.ts";
+import { asContext, isContext } from "../context/parents.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
-import { until } from "../time/now.ts";
+import { untilDate } from "../runtime/date-timer.ts";
 
 /** The two ways to cancel a function of this folder: its last argument, and the option `signal`. */
 export class Cancellation {
@@ -11,10 +12,14 @@ export class Cancellation {
   readonly #signals: CancelSignal[];
   #context: Context | null = null;
 
-  /** @throws {NotACancelError} if one of them is given and is no Cancel. */
-  constructor(cancel?: Cancel, signal?: Cancel | null) {
+  /**
+   * @param options may be a context themselves, whose deadline and values then count too.
+   * @throws {NotACancelError} if one of them is given and is no Cancel.
+   */
+  constructor(cancel?: Cancel, options?: { readonly signal?: AbortSignal | undefined }) {
     this.#cancel = cancel;
-    this.#option = signal ?? undefined;
+    const given = options as Cancel | undefined;
+    this.#option = given !== undefined && isContext(given) ? given : (options?.signal ?? undefined);
     this.#signals = [cancel, this.#option].filter((each) => each !== undefined).map(signalOf);
   }
 
@@ -43,17 +48,11 @@ function abortSignalOf(cancel: Cancel): AbortSignal {
 }
 
 function contextOf(cancel: Cancel | undefined): Context {
-  if (cancel === undefined) return background();
-  if (isContext(cancel)) return cancel;
-  return contextFromSignal(abortSignalOf(cancel));
+  return cancel === undefined ? background() : asContext("cancel", cancel);
 }
 
 /** The milliseconds until the deadline of `cancel`; Infinity if it has none or is a signal. */
 export function timeLeftOf(cancel: Cancel | undefined): number {
   const deadline = cancel !== undefined && isContext(cancel) ? cancel.deadline() : undefined;
-  return deadline === undefined ? Number.POSITIVE_INFINITY : until(deadline);
-}
-
-function isContext(cancel: Cancel): cancel is Context {
-  return "deadline" in cancel && "done" in cancel;
+  return deadline === undefined ? Number.POSITIVE_INFINITY : untilDate(deadline);
 }

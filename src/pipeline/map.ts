@@ -84,7 +84,7 @@ function start<T, R>(
   if (!(limit >= 1 && (Number.isSafeInteger(limit) || limit === Number.POSITIVE_INFINITY))) {
     throw new ConcurrencyError(word, limit);
   }
-  const cancellation = new Cancellation(cancel, options.signal);
+  const cancellation = new Cancellation(cancel, options);
   const reader = readerOf(word, source);
   const plan = {
     reader,

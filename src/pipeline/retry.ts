@@ -9,6 +9,7 @@
 
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
+import { GIVEN_UP } from "../runtime/cancel-errors.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { randomUnit } from "../runtime/random.ts";
@@ -42,8 +43,6 @@ export interface RetryOptions {
 
 /** The function that `retry` calls: async, a generator function or a plain one. The first attempt is 1. */
 export type Attempt<T> = (attempt: number) => PromiseLike<T> | Generator<Parked, T, unknown> | T;
-
-const GIVEN_UP = "retry: given up";
 
 /** Throw it in a function that `retry` calls to give up at once. `retry` then throws its `cause`. */
 export class AbortError extends Error {
@@ -145,7 +144,7 @@ class Backoff {
     this.#maxDelayMs = maxDelayMs;
     this.#boundMs = firstDelayMs;
     this.#options = options;
-    this.#cancellation = new Cancellation(cancel, options.signal);
+    this.#cancellation = new Cancellation(cancel, options);
   }
 
   get cancel(): Cancel | undefined {

@@ -11,6 +11,7 @@
  * - Its goroutines run in the async context in which it was made.
  */
 
+import "../runtime/dispose.ts";
 import { type CancelFunc, type Context, withCancel } from "../context/index.ts";
 import { Case, type CaseResult } from "../csp/case.ts";
 import { Channel, Send } from "../csp/chan.ts";

@@ -62,6 +62,33 @@ function wallMs(): number {
   return performance.timeOrigin + performance.now() + (areTimersFaked() ? aheadMs : 0);
 }
 
+/** Whether time is the machine's own: no simulation runs, and no test has faked the timers or the date. */
+export function isTimeReal(): boolean {
+  return clock === realClock && !areTimersFaked() && !isFaked(globalThis.Date, PlatformDate);
+}
+
+/** The difference between the two clocks that counts as none: `Date.now()` is rounded, and so is the origin. */
+const SKEW_TOLERANCE_MS = 10;
+let knownSkewMs = 0;
+let skewCheckedAt = 0;
+
+/**
+ * The lead of `Date.now()` over `wallTime()`. It is 0 until the machine sleeps or its clock is corrected, and constant
+ * between such events.
+ */
+export function skewMs(): number {
+  if (!isTimeReal()) return 0;
+  if (Date.now() === skewCheckedAt) return knownSkewMs;
+  // The thread may be descheduled between two readings, so the date is read between two of the other clock.
+  const beforeMs = wallMs();
+  skewCheckedAt = Date.now();
+  const afterMs = wallMs();
+  const expectedMs = skewCheckedAt - knownSkewMs;
+  if (expectedMs < beforeMs - SKEW_TOLERANCE_MS || expectedMs > afterMs + SKEW_TOLERANCE_MS)
+    knownSkewMs = skewCheckedAt - afterMs;
+  return knownSkewMs;
+}
+
 class RealTimer implements ClockTimer {
   pending = true;
   readonly #isFake: boolean = areTimersFaked();

@@ -9,6 +9,7 @@
  * - After the block of an `await using`, no goroutine of the group runs or starts.
  */
 
+import "../runtime/dispose.ts";
 import { type CancelCauseFunc, type Context, withCancelCause } from "../context/index.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { GoroutineBody } from "../csp/go.ts";
@@ -273,7 +274,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
  *
  * @throws {NilParentError} if `parent` is null or undefined.
  */
-export function withContext(parent: Context): [group: Group, ctx: Context] {
+export function withContext(parent: Context | Cancel): [group: Group, ctx: Context] {
   const [ctx, cancel] = withCancelCause(parent);
   return [new Group(cancel, null, ctx), ctx];
 }
@@ -290,7 +291,7 @@ export function withContext(parent: Context): [group: Group, ctx: Context] {
  *
  * @throws {NilParentError} if `parent` is null or undefined.
  */
-export function withResults<T>(parent: Context): [group: Group<T[]>, ctx: Context] {
+export function withResults<T>(parent: Context | Cancel): [group: Group<T[]>, ctx: Context] {
   const [ctx, cancel] = withCancelCause(parent);
   return [new Group<T[]>(cancel, [], ctx), ctx];
 }

@@ -2,6 +2,8 @@
  * The results of locking and acquiring, which release at the end of a block: `using` replaces Go's `defer`.
  */
 
+import "../runtime/dispose.ts";
+
 /**
  * A held lock. Disposing of it unlocks: `using guard = await mutex.lock()` replaces Go's `defer mu.Unlock()`.
  */

@@ -4,6 +4,7 @@
  * from users of the lock.
  */
 
+import "../runtime/dispose.ts";
 import { nameForCopies } from "../runtime/copies.ts";
 import type { Waiter } from "../runtime/waiter.ts";
 

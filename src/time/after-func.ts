@@ -4,6 +4,7 @@
  * Invariant: each setting starts the function once, unless it is stopped or reset first.
  */
 
+import "../runtime/dispose.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import { type GoroutineBody, go } from "../csp/go.ts";
 import { type ClockTimer, startTimer } from "../runtime/clock.ts";

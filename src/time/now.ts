@@ -7,7 +7,8 @@
 
 import { wallTime } from "../runtime/clock.ts";
 
-/** Returns the milliseconds since the Unix epoch, with a fraction. `new Date(now())` is the date. */
+/** Returns the milliseconds since the Unix epoch, with a fraction. It is for durations: after a correction of the
+ * clock or a sleep of the machine it differs from `Date.now()`. */
 export function now(): number {
   return wallTime();
 }

@@ -8,6 +8,7 @@
  * - `stop` and `reset` remove a tick that was not received, as in Go 1.23 and later.
  */
 
+import "../runtime/dispose.ts";
 import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { type ClockTimer, now as monotonicMs, startTimer } from "../runtime/clock.ts";

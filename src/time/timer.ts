@@ -6,6 +6,7 @@
  * - They return whether they prevented a value from being received.
  */
 
+import "../runtime/dispose.ts";
 import { Channel, chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { type ClockTimer, now as monotonicMs, startTimer } from "../runtime/clock.ts";

@@ -219,3 +219,50 @@ describe("a context with thousands of children that were never cancelled", () =>
     await expect(waiting.wait()).resolves.toBeUndefined();
   });
 });
+
+describe("the context of a request's signal and a server's context", () => {
+  const listen = (ctx: Context) => {
+    const listener = () => {};
+    ctx.signal.addEventListener("abort", listener);
+    ctx.signal.removeEventListener("abort", listener);
+  };
+
+  it.each<[string, (request: AbortSignal, server: Context) => Context]>([
+    ["as the parent", (request, server) => contextFromSignal(request, server)],
+    [
+      "as the signal",
+      (request, server) => contextFromSignal(server.signal, contextFromSignal(request)),
+    ],
+  ])("is released after the request, with the server's %s", async (_name, join) => {
+    const [server, stop] = withCancel(background());
+    const ref = new WeakRef(join(new AbortController().signal, server));
+    listen(ref.deref() as Context);
+    expect(await isCollected(ref)).toBe(true);
+    stop();
+  });
+
+  it("ends for a listener that nothing else refers to", async () => {
+    const [server, stop] = withCancel(background());
+    let hasEnded = false;
+    contextFromSignal(new AbortController().signal, server).signal.addEventListener("abort", () => {
+      hasEnded = true;
+    });
+    await collectGarbage();
+    stop();
+    expect(hasEnded).toBe(true);
+  });
+
+  it("is released after a long wait for its done channel", async () => {
+    const [server, stop] = withCancel(background());
+    const reply = chan<void>();
+    const ref = new WeakRef(contextFromSignal(new AbortController().signal, server));
+    const waits = select({ reply: recv(reply), done: recv((ref.deref() as Context).done()) });
+    for (let n = 0; n < 3; n++) await collectGarbage();
+    reply.close();
+    await waits;
+    for (let n = 0; n < 200; n++) withCancel(server);
+    await collectGarbage();
+    expect(await isCollected(ref)).toBe(true);
+    stop();
+  });
+});

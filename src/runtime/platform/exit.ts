@@ -76,3 +76,28 @@ function reportUnthrown(): void {
 export function failAtExit(): void {
   if (node !== undefined) node.exitCode = exitStatus() || 1;
 }
+
+/**
+ * Calls `listener` with the name of each of `signals` that the process receives, instead of ending the process. Returns a
+ * function that undoes this. Does nothing where there is no process.
+ *
+ * @throws {RangeError} if a name is not that of a signal which a process can catch.
+ */
+export function listenForSignals(
+  signals: readonly string[],
+  listener: (signal: string) => void,
+): () => void {
+  const known = node?.getBuiltinModule?.("node:os")?.constants.signals;
+  for (const name of signals) {
+    const isKnown = known === undefined || Object.hasOwn(known, name);
+    if (typeof name === "string" && isKnown && name !== "SIGKILL" && name !== "SIGSTOP") continue;
+    throw new RangeError(
+      `notifyContext: ${String(name)} is not the name of a signal that a process can catch, such as "SIGTERM"`,
+    );
+  }
+  const listeners = signals.map((name) => [name, () => listener(name)] as const);
+  for (const [name, each] of listeners) node?.on?.(name, each);
+  return () => {
+    for (const [name, each] of listeners) node?.off?.(name, each);
+  };
+}

@@ -5,6 +5,7 @@
  * cancels those that have not begun.
  */
 
+import "../../runtime/dispose.ts";
 import { now } from "../../runtime/clock.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { describe } from "../../runtime/goroutine.ts";

@@ -23,9 +23,19 @@ export class Thrown {
 
 const SENTINELS: readonly string[] = ["Canceled", "DeadlineExceeded"];
 const registered = new Map<string, unknown>();
+let restoreSentinel: ((error: Error) => void) | undefined;
 
-/** Registers one of the sentinels. Otherwise they are found only if the global object is not frozen. */
-export function registerSentinel(name: string, error: unknown): void {
+/**
+ * Registers one of the sentinels. Otherwise they are found only if the global object is not frozen.
+ *
+ * @param restore removes what earlier receivers have written on it.
+ */
+export function registerSentinel(
+  name: string,
+  error: unknown,
+  restore: (error: Error) => void,
+): void {
+  restoreSentinel = restore;
   registered.set(name, error);
 }
 
@@ -105,8 +115,8 @@ function isData(value: unknown): boolean {
   }
 }
 
-/** Appends `where` to the stack of an error that has arrived. */
+/** Appends `where` to the stack of an error that has arrived. A sentinel is restored instead. */
 export function appendToStack(error: Error, where: string): void {
-  if (SENTINELS.some((kind) => error === sentinelOf(kind))) return;
-  setPart(error, ["stack", error.stack ? `${error.stack}\n${where}` : where, false]);
+  if (SENTINELS.some((kind) => error === sentinelOf(kind))) restoreSentinel?.(error);
+  else setPart(error, ["stack", error.stack ? `${error.stack}\n${where}` : where, false]);
 }

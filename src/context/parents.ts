@@ -1,0 +1,166 @@
+/**
+ * The ways in which a context follows something else: a parent (Go's `propagateCancel`), or an AbortSignal.
+ *
+ * Invariants:
+ * - A parent that cannot end costs nothing.
+ * - A parent made by this package, or by another copy of it, has a list of its children. That includes a parent
+ *   wrapped in a class of another kind that returns the parent's `done`. For any other parent its `afterFunc` method is
+ *   used or, if it has none, a goroutine waits until the parent or the child has ended.
+ * - However many contexts are made from a signal, they add one listener to it, which does not keep them alive: they
+ *   are children of one context that belongs to the signal. The reason of the signal is their cause.
+ * - Nobody can cancel a context that joins a signal and a parent. So neither keeps it alive alone, unless something
+ *   waits for it or listens to it.
+ */
+
+import { go } from "../csp/go.ts";
+import { recv } from "../csp/operations.ts";
+import { selectOperation } from "../csp/select.ts";
+import { type Cancel, signalOf } from "../runtime/cancel.ts";
+import type { Parked } from "../runtime/operation.ts";
+import { throwUncaught } from "../runtime/platform/exit.ts";
+import { CancelContext, causeOf, contextOfSignal, innermostOf } from "./cancel-context.ts";
+import { background, type Context, NEVER } from "./context.ts";
+import { Canceled, DeadlineExceeded, NilParentError, NotAContextError } from "./errors.ts";
+
+/** Reports whether `cancel` is a context, as opposed to a signal or a spread context. */
+export function isContext(cancel: Cancel): cancel is Context {
+  return typeof (cancel as Partial<Context>).done === "function";
+}
+
+/** Returns `parent` as a context. `caller` is the name of the function that was given it, for error messages. */
+export function asContext(caller: string, parent: Cancel): Context {
+  if (parent === null || parent === undefined) throw new NilParentError(caller);
+  return isContext(parent) ? parent : contextOf(abortSignalOf(caller, parent));
+}
+
+function abortSignalOf(caller: string, cancel: Cancel): AbortSignal {
+  const signal = (cancel as { signal?: AbortSignal } | null)?.signal ?? (cancel as AbortSignal);
+  if (typeof signal?.addEventListener !== "function") throw new NotAContextError(caller, cancel);
+  return signal;
+}
+
+/** A context of another kind that can call a function once it has ended. */
+interface AfterFuncContext extends Context {
+  afterFunc(f: () => void): () => unknown;
+}
+
+/** Ends `child` when its parent ends; at once if the parent has ended. */
+export function propagate(child: CancelContext): void {
+  const parent = child.endSource;
+  if (parent instanceof CancelContext) child.endWith(parent);
+  else if (parent.done() !== NEVER) follow(child, parent);
+}
+
+function follow(child: CancelContext, parent: Context): void {
+  const inner = innermostOf(parent);
+  if (inner !== undefined && inner.done() === parent.done()) child.endWith(inner);
+  else if (parent.err() !== undefined) endAs(child, parent);
+  else if (hasAfterFunc(parent)) {
+    const stop = parent.afterFunc(() => endAs(child, parent));
+    // Not by `atEnd`, which must not run user code.
+    signalOf(child).addEventListener("abort", () => {
+      try {
+        stop();
+      } catch (error) {
+        throwUncaught(error);
+      }
+    });
+  } else go(watch, child, parent);
+}
+
+function hasAfterFunc(ctx: Context): ctx is AfterFuncContext {
+  return "afterFunc" in ctx && typeof ctx.afterFunc === "function";
+}
+
+function* watch(child: CancelContext, parent: Context): Generator<Parked, void, unknown> {
+  const event = yield* selectOperation({
+    parent: recv(parent.done()),
+    child: recv(child.done()),
+  });
+  if (event.case === "parent") endAs(child, parent);
+}
+
+function endAs(child: CancelContext, parent: Context): void {
+  child.cancelTree(parent.err() ?? Canceled, causeOf(parent));
+}
+
+// ------------------------------------------------------------------------------------ AbortSignals
+
+class SignalContext extends CancelContext {
+  protected override kindName(): string {
+    return "WithSignal";
+  }
+}
+
+const contexts = new WeakMap<AbortSignal, CancelContext>();
+
+/** Returns the one context that belongs to `signal`. */
+export function contextOf(signal: AbortSignal): CancelContext {
+  const known = contexts.get(signal);
+  if (known !== undefined) return known;
+  const ctx = new SignalContext(background());
+  contexts.set(signal, ctx);
+  const end = () => ctx.cancelTree(errorOf(signal.reason), signal.reason);
+  if (signal.aborted) end();
+  else signalOf(signal).addEventListener("abort", end);
+  // The own property is that of `polledSignal`: reading it calls the listener if the signal is due to abort.
+  if (Object.hasOwn(signal, "aborted")) ctx.addPoll(() => void signal.aborted);
+  return ctx;
+}
+
+function errorOf(reason: unknown): Error {
+  if (reason === DeadlineExceeded) return DeadlineExceeded;
+  return reason instanceof DOMException && reason.name === "TimeoutError"
+    ? DeadlineExceeded
+    : Canceled;
+}
+
+/** A context that ends with a signal or with its parent. */
+class JoinedContext extends SignalContext {
+  // Its parents hold it only while its signal has listeners, which the platform does not tell.
+  protected override keepAliveFor(signal: AbortSignal): void {
+    contextOfSignal.set(signal, this);
+    const listeners = new Set<unknown>();
+    const target: EventTarget = signal;
+    const add = target.addEventListener.bind(signal);
+    const remove = target.removeEventListener.bind(signal);
+    target.addEventListener = (...args) => {
+      add(...args);
+      if (listeners.size === 0) this.holdAlive();
+      listeners.add(args[1]);
+    };
+    target.removeEventListener = (...args) => {
+      remove(...args);
+      if (listeners.delete(args[1]) && listeners.size === 0) this.releaseHold();
+    };
+  }
+}
+
+/** The joined contexts by signal and parent. Each stays alive as long as both do. */
+const joined = new WeakMap<AbortSignal, WeakMap<Context, Context>>();
+
+/**
+ * Returns a context that ends when `signal` is aborted or `parent` ends, whichever comes first. Its `err()` is
+ * `DeadlineExceeded` if the signal was made by `AbortSignal.timeout()` or belongs to a context that ended so, and
+ * `Canceled` otherwise. `cause(ctx)` is the signal's reason.
+ *
+ * It needs no cancelling: a long-lived parent keeps it only while something waits for it or listens to its signal.
+ *
+ * @param parent `background()` by default.
+ * @throws {NotAContextError} if `signal` is no AbortSignal, or `parent` no context.
+ */
+export function contextFromSignal(signal: AbortSignal, parent?: Context | Cancel): Context {
+  const source = abortSignalOf("contextFromSignal", signal);
+  if (parent === undefined) return contextOf(source);
+  const above = asContext("contextFromSignal", parent);
+  const byParent = joined.get(source) ?? new WeakMap<Context, Context>();
+  const known = byParent.get(above);
+  if (known !== undefined) return known;
+  const ctx = new JoinedContext(above);
+  // In this order, since following a parent of another kind asks for `done`, which must know all polls.
+  const ofSignal = contextOf(source);
+  if (above.err() === undefined) ctx.endWith(ofSignal);
+  propagate(ctx);
+  joined.set(source, byParent.set(above, ctx));
+  return ctx;
+}

@@ -1,0 +1,81 @@
+/**
+ * Timers for a date. The platform's timers measure durations, and on most systems stand still while the machine sleeps.
+ *
+ * Invariants:
+ * - A timer fires once the system's clock has reached its date: not before, and at most a second late after a jump.
+ * - One interval watches the clock for all timers, and only while there are any.
+ */
+
+import { type ClockTimer, isTimeReal, skewMs, startTimer, wallTime } from "./clock.ts";
+import { isolatesRequests } from "./platform/host.ts";
+import { everySecond } from "./platform/tasks.ts";
+
+/** The milliseconds until `dateMs`, a time as returned by `Date.now()`; negative if it has passed. */
+export function untilDate(dateMs: number): number {
+  return dateMs - skewMs() - wallTime();
+}
+
+/** Calls `fire` at `dateMs`, a time as returned by `Date.now()`. */
+export function startDateTimer(dateMs: number, fire: () => void): ClockTimer {
+  const canJump = isTimeReal() && !isolatesRequests;
+  return canJump ? new DateTimer(dateMs, fire) : startTimer(untilDate(dateMs), fire);
+}
+
+const WATCH_MS = 1000;
+/** The timers that are due later than the next look at the clock. */
+const watched = new Set<DateTimer>();
+let stopWatching: (() => void) | null = null;
+
+function watch(timer: DateTimer): void {
+  watched.add(timer);
+  if (stopWatching !== null) return;
+  let seenMs = skewMs();
+  stopWatching = everySecond(() => {
+    if (!isTimeReal()) return;
+    const currentMs = skewMs();
+    if (currentMs !== seenMs) for (const each of watched) each.restart();
+    seenMs = currentMs;
+    if (watched.size > 0) return;
+    stopWatching?.();
+    stopWatching = null;
+  });
+}
+
+class DateTimer implements ClockTimer {
+  readonly #dateMs: number;
+  readonly #fire: () => void;
+  #timer: ClockTimer;
+
+  constructor(dateMs: number, fire: () => void) {
+    this.#dateMs = dateMs;
+    this.#fire = fire;
+    this.#timer = this.#start();
+  }
+
+  get pending(): boolean {
+    return this.#timer.pending;
+  }
+
+  stop(): boolean {
+    watched.delete(this);
+    return this.#timer.stop();
+  }
+
+  /** Starts again with the time that is left now. */
+  restart(): void {
+    this.#timer.stop();
+    this.#timer = this.#start();
+  }
+
+  #start(): ClockTimer {
+    const leftMs = untilDate(this.#dateMs);
+    if (leftMs > WATCH_MS) watch(this);
+    return startTimer(leftMs, () => this.#elapsed());
+  }
+
+  #elapsed(): void {
+    if (isTimeReal() && untilDate(this.#dateMs) > 0) return this.restart();
+    watched.delete(this);
+    this.#fire();
+  }
+}
