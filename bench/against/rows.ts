@@ -7,6 +7,7 @@ import type { Workload } from "../suites/channels/workload.ts";
 import { WORKLOADS } from "../suites/channels/workloads/all.ts";
 import { OPERATIONS, parkThreads, startAndJoin } from "../suites/threading/subjects.ts";
 import { heap, type Row, type Rows, SIZE, summing, timed, waking } from "./row.ts";
+import { STORE_ROWS } from "./store-rows.ts";
 import { USES } from "./uses.ts";
 
 const THREADS = 10_000;
@@ -42,4 +43,5 @@ export const ROWS: Rows = new Map([
   ["threading/start", summing(startAndJoin, THREADS)],
   ["threading/memory", heap(parkThreads, THREADS)],
   ...USES,
+  ...STORE_ROWS,
 ]);

@@ -32,7 +32,7 @@ it("an OrderedMap has the entries of a Map in order, and its captures remain unc
           map.delete(key);
         } else {
           model.set(key, entryOf(key, bytes, 2 ** 40 + at));
-          map.set(entryOf(key, bytes, 2 ** 40 + at));
+          map[at % 2 === 0 ? "set" : "load"](entryOf(key, bytes, 2 ** 40 + at));
         }
         if (at % 250 === 0) copies.push([map.capture(), sorted(model)]);
       });
@@ -52,7 +52,7 @@ it("an OrderedMap has the entries of a Map in order, and its captures remain unc
 it("an OrderedMap accepts sorted keys, and further ones at both ends", () => {
   const keys = Array.from({ length: 2_000 }, (_, at) => String(at + 1_000));
   const map = new OrderedMap();
-  for (const key of [...keys, "0", "9"]) map.set(entryOf(key, 100));
+  for (const key of [...keys, "0", "9"]) map.load(entryOf(key, 100));
   expect([...map.from("")].map(({ key }) => key)).toEqual(["0", ...keys, "9"]);
   expect([...new OrderedMap().from("")]).toEqual([]);
 });
@@ -60,7 +60,7 @@ it("an OrderedMap accepts sorted keys, and further ones at both ends", () => {
 it("an OrderedMap gives back the memory of replaced and deleted values", () => {
   const keys = Array.from({ length: 2_000 }, (_, at) => String(at));
   const map = new OrderedMap();
-  for (const bytes of [1_000, 1_000, 1_000, 200]) {
+  for (const bytes of [500, 500, 500, 100]) {
     for (const key of keys) map.set(entryOf(key, bytes));
     expect(map.capacity).toBeLessThan(2.5 * bytes * keys.length);
   }

@@ -17,7 +17,7 @@ import { bytesOf, entriesOf, listOf, textOf, wholeOf } from "../fields.ts";
 import type { Change } from "./change-feed.ts";
 import { entryBytes, type KvEntry, type KvOutcome, maxWrittenKeyBytes } from "./commands.ts";
 import type { HistoryImage } from "./history.ts";
-import { maxPackedBytes, type OrderedMap } from "./ordered-map.ts";
+import { keptCopy, maxPackedBytes, type OrderedMap } from "./ordered-map.ts";
 
 /** The versions that a restore has skipped: those after its backup, up to the start of the new cluster. */
 export type Undone = readonly [after: number, upTo: number];
@@ -105,7 +105,7 @@ export interface DecodedImage extends Omit<KvImage, "entries"> {
 }
 
 /** The receiver of an image's entries. */
-type Entries = Pick<OrderedMap, "set" | "size">;
+type Entries = Pick<OrderedMap, "load" | "size">;
 type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /**
@@ -136,7 +136,7 @@ export async function decodeImage(pieces: Pieces, entries: Entries): Promise<Dec
 export async function checkImage(pieces: Pieces): Promise<void> {
   const counter = {
     size: 0,
-    set: () => {
+    load: () => {
       counter.size++;
     },
   };
@@ -184,7 +184,7 @@ function addEntries(entries: Entries, flat: unknown): number {
   for (const entry of entriesOf(flat)) {
     if (entry.key.length > maxWrittenKeyBytes)
       throw new FrameError(`a key has ${entry.key.length} characters`);
-    entries.set(
+    entries.load(
       entry.value.length > maxPackedBytes ? { ...entry, value: entry.value.slice() } : entry,
     );
     bytes += entryBytes(entry);
@@ -195,7 +195,7 @@ function addEntries(entries: Entries, flat: unknown): number {
 function changeOf([key, value, version]: readonly unknown[]): Change {
   return {
     key: textOf(key),
-    value: value === null ? null : bytesOf(value).slice(),
+    value: value === null ? null : keptCopy(bytesOf(value)),
     version: versionOf(version),
   };
 }

@@ -6,7 +6,8 @@
  * Invariants:
  * - Range n has the keys from `#starts[n]` up to, but not including, `#starts[n + 1]`. `#starts[0]` is "".
  * - A map modifies only the ranges that it has made since its last capture. It clones others first.
- * - A slab is at most twice as large as the current records of its range, plus `2 * minRoom`.
+ * - A slab is at most twice as large as the current records of its range, plus `2 * minRoom`. The last one that `load`
+ *   has begun may be larger.
  * - Small values are copied in, and large ones are kept. Values never change, and must not be modified.
  */
 
@@ -31,6 +32,20 @@ const noValue = new Uint8Array(0);
 const maxRangeBytes = 32 << 10;
 /** The room that a new slab has for further records: a quarter of its content (of a full range at most), plus this. */
 const minRoom = 256;
+
+let pool = new ArrayBuffer(0);
+let pooledBytes = 0;
+
+/** Copies a value for the map and the history. Small ones share a buffer, which costs far less than one each. */
+export function keptCopy(value: Uint8Array): Uint8Array {
+  if (value.length > maxPackedBytes) return new Uint8Array(value);
+  if (pooledBytes + value.length > pool.byteLength)
+    [pool, pooledBytes] = [new ArrayBuffer(8 << 10), 0];
+  const copy = new Uint8Array(pool, pooledBytes, value.length);
+  copy.set(value);
+  pooledBytes += value.length;
+  return copy;
+}
 
 export class OrderedMap {
   #owner: object = {};
@@ -59,19 +74,33 @@ export class OrderedMap {
     const found = search(range, entry.key);
     const at = found < 0 ? ~found : found;
     if (found >= 0) this.#remove(range, at);
-    const isLarge = entry.value.length > maxPackedBytes;
-    const record = isLarge ? { key: entry.key, value: noValue, version: entry.version } : entry;
+    const record = recordOf(entry);
     const bytes = packedBytes(record);
     if (range.slab.room < bytes) {
       range = this.#packed(range.slab, range.offsets, range.large, bytes);
       this.#ranges[number] = range;
     }
-    if (isLarge) range.large ??= range.offsets.map(() => null);
-    range.large?.splice(at, 0, isLarge ? entry.value : null);
-    range.offsets.splice(at, 0, range.slab.append(record));
-    range.bytes += bytes;
-    this.#size++;
+    this.#insert(range, at, entry, record);
     this.#resize(number);
+  }
+
+  /** Like `set`, and faster if entries come in key order: it fills one slab after another, and never copies one. */
+  load(entry: KvEntry): void {
+    let range = this.#own(this.#ranges.length - 1);
+    const last = range.offsets.at(-1);
+    if (last === undefined || range.slab.compare(last, entry.key) >= 0) {
+      this.set(entry);
+      return;
+    }
+    const record = recordOf(entry);
+    const bytes = packedBytes(record);
+    if (range.slab.room < bytes) {
+      const slab = new Slab(Math.max(bytes, maxRangeBytes / 2));
+      range = { owner: this.#owner, slab, offsets: [], large: null, bytes: 0 };
+      this.#ranges.push(range);
+      this.#starts.push(entry.key);
+    }
+    this.#insert(range, range.offsets.length, entry, record);
   }
 
   delete(key: string): void {
@@ -96,6 +125,15 @@ export class OrderedMap {
   capture(): Iterable<KvEntry> {
     this.#owner = {};
     return consume(this.#ranges.toReversed());
+  }
+
+  #insert(range: Range, at: number, entry: KvEntry, record: KvEntry): void {
+    if (record !== entry) range.large ??= range.offsets.map(() => null);
+    range.large?.splice(at, 0, record === entry ? null : entry.value);
+    const offset = range.slab.append(record);
+    range.offsets.splice(at, 0, offset);
+    range.bytes += range.slab.sizeAt(offset);
+    this.#size++;
   }
 
   #remove(range: Range, at: number): void {
@@ -165,6 +203,12 @@ export class OrderedMap {
 function* consume(ranges: Range[]): Generator<KvEntry, void, void> {
   for (let range = ranges.pop(); range !== undefined; range = ranges.pop())
     for (let at = 0; at < range.offsets.length; at++) yield entryAt(range, at);
+}
+
+/** Returns the part of an entry that is packed. */
+function recordOf(entry: KvEntry): KvEntry {
+  const { key, value, version } = entry;
+  return value.length > maxPackedBytes ? { key, value: noValue, version } : entry;
 }
 
 function entryAt({ slab, offsets, large }: Range, at: number, key?: string): KvEntry {

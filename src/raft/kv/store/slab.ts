@@ -82,8 +82,12 @@ export class Slab {
   compare(offset: number, key: string): number {
     const length = this.#keyLength(offset);
     const shared = Math.min(length, key.length);
+    const bytes = this.#bytes;
+    const start = offset + headBytes;
+    const isNarrow = bytes[offset + unitBytesAt] === 1;
     for (let unit = 0; unit < shared; unit++) {
-      const difference = this.#unit(offset, unit) - key.charCodeAt(unit);
+      const own = isNarrow ? (bytes[start + unit] as number) : this.#unit(offset, unit);
+      const difference = own - key.charCodeAt(unit);
       if (difference !== 0) return difference;
     }
     return length - key.length;

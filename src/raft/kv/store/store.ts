@@ -34,7 +34,7 @@ import {
   type Operation,
 } from "./commands.ts";
 import { decodeImage, encodeImage, type KvImage, type Undone } from "./image.ts";
-import { OrderedMap } from "./ordered-map.ts";
+import { keptCopy, OrderedMap } from "./ordered-map.ts";
 
 /** The effect of commands depends on these limits, so they must be the same on all nodes and never change. */
 export const sessionLimits = { maxSessions: 65_536, maxResponses: 1_024 } as const;
@@ -251,7 +251,7 @@ export class KvStore implements StateMachine<KvAnswer> {
       return { kind: "unmet", version: former?.version ?? 0 };
     if (operation.kind === "set") {
       // A copy, which the map and the history share: the value may be a view on a much larger buffer.
-      const entry = { key, value: new Uint8Array(operation.value), version };
+      const entry = { key, value: keptCopy(operation.value), version };
       this.#entries.set(entry);
       this.#bytes += entryBytes(entry) - (former === undefined ? 0 : entryBytes(former));
       this.#changes.add(entry);
