@@ -31,11 +31,22 @@ import * as polls from "./poll.ts";
 import { ChanIterator } from "./range.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { observed } = observers;
-const { sched } = state;
-const { performed, performer, resultOf } = operations;
-const { completed, completedWith, fail, park, parkAsync, READY, ready } = scheduler;
-const { nextWaitedOnId, VALUE, VALUE_OK, WaitQueue } = waiters;
+const observed = observers.observed;
+const sched = state.sched;
+const performed = operations.performed;
+const performer = operations.performer;
+const resultOf = operations.resultOf;
+const completed = scheduler.completed;
+const completedWith = scheduler.completedWith;
+const fail = scheduler.fail;
+const park = scheduler.park;
+const parkAsync = scheduler.parkAsync;
+const READY = scheduler.READY;
+const ready = scheduler.ready;
+const nextWaitedOnId = waiters.nextWaitedOnId;
+const VALUE = waiters.VALUE;
+const VALUE_OK = waiters.VALUE_OK;
+const WaitQueue = waiters.WaitQueue;
 const EMPTY: typeof polls.EMPTY = polls.EMPTY;
 const DRAINED: typeof polls.DRAINED = polls.DRAINED;
 

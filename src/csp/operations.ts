@@ -26,7 +26,9 @@ import { isForeign } from "./foreign.ts";
 import { oneShotCase } from "./one-shot.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { Channel, isChannel, Send } = channels;
+const Channel = channels.Channel;
+const isChannel = channels.isChannel;
+const Send = channels.Send;
 
 type Nil = null | undefined;
 

@@ -7,9 +7,12 @@ import * as waiters from "../runtime/waiter.ts";
 import * as polls from "./poll.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { completedWith, parkAsync, ready } = scheduler;
-const { ITERATION } = waiters;
-const { DRAINED, EMPTY } = polls;
+const completedWith = scheduler.completedWith;
+const parkAsync = scheduler.parkAsync;
+const ready = scheduler.ready;
+const ITERATION = waiters.ITERATION;
+const DRAINED = polls.DRAINED;
+const EMPTY = polls.EMPTY;
 
 /** The part of a channel that its iterator uses. */
 interface Receivable<T> {

@@ -23,8 +23,10 @@ import * as caseModule from "./case.ts";
 import { CaseError, MixedSelectError, NoCasesError } from "./errors.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { isCase } = caseModule;
-const { asyncWaiter, completedWith, park } = scheduler;
+const isCase = caseModule.isCase;
+const asyncWaiter = scheduler.asyncWaiter;
+const completedWith = scheduler.completedWith;
+const park = scheduler.park;
 
 /** The cases of a select by name. A nil case (null or undefined) never fires. */
 export type Cases = Readonly<

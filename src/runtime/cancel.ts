@@ -25,9 +25,14 @@ export {
 } from "./cancel-signal.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { signalOf } = signals;
-const { asyncWaiter, fail, park, ready } = scheduler;
-const { CALL, CALL_FAILURE, failureOf } = waiters;
+const signalOf = signals.signalOf;
+const asyncWaiter = scheduler.asyncWaiter;
+const fail = scheduler.fail;
+const park = scheduler.park;
+const ready = scheduler.ready;
+const CALL = waiters.CALL;
+const CALL_FAILURE = waiters.CALL_FAILURE;
+const failureOf = waiters.failureOf;
 
 /** A parked wait that a signal or a timer can end. It intercepts the wake-up of its waiter, to disarm them. */
 class Interruptible implements Listener {

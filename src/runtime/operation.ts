@@ -27,9 +27,9 @@ import type { Owner } from "./waiter.ts";
 import * as waiters from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { sched } = state;
-const { spend } = turns;
-const { GOROUTINE } = waiters;
+const sched = state.sched;
+const spend = turns.spend;
+const GOROUTINE = waiters.GOROUTINE;
 
 declare const parked: unique symbol;
 

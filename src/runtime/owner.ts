@@ -11,7 +11,7 @@ import * as state from "./sched.ts";
 import type { Owner } from "./waiter.ts";
 
 // A local constant for speed; see "Hot paths" in docs/how-it-works.md.
-const { sched } = state;
+const sched = state.sched;
 
 /** Returns the caller's goroutine or thread, if known. */
 export function currentOwner(): Owner | null {

@@ -61,11 +61,12 @@ export function panic(owner: Owner, cause: unknown): void {
 // ----------------------------------------------------------------------------------- where it was
 
 // Frames of this package do not help its users. They are the ones below the parent folder of this file, which
-// is found from a frame of a function in this file. In a bundle there is no such frame, and all frames are
+// is found from a frame of a function in this file or in its chunk of the build. In a bundle there is no such frame, and all frames are
 // shown.
 // The folder may contain spaces, parentheses and @, so the pattern describes what precedes it: V8's `at name (`, or
 // the `name@` of other engines.
-const LOCATION = /^(?: +at [^(\n]*\(|[^@\s]*@)(.*[\\/])runtime[\\/]panic\.[jt]s/m;
+const LOCATION =
+  /^(?: +at [^(\n]*\(|[^@\s]*@)(.*[\\/])(?:runtime[\\/]panic|chunks[\\/]goroutine-kit-core)\.[jt]s/m;
 let ownFolder: string | null | undefined;
 
 /** The caller's stack, one frame per line, without this package's frames. */

@@ -34,12 +34,19 @@ import {
 } from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { observed } = observers;
-const { sched } = state;
-const { currentOwner } = owners;
-const { spend } = turns;
-const { enqueue, promiseResolved, runOne, runQueueLength, swapRunQueue } = runQueue;
-const { CALL, START, VALUE, Waiter: LocalWaiter } = waiters;
+const observed = observers.observed;
+const sched = state.sched;
+const currentOwner = owners.currentOwner;
+const spend = turns.spend;
+const enqueue = runQueue.enqueue;
+const promiseResolved = runQueue.promiseResolved;
+const runOne = runQueue.runOne;
+const runQueueLength = runQueue.runQueueLength;
+const swapRunQueue = runQueue.swapRunQueue;
+const CALL = waiters.CALL;
+const START = waiters.START;
+const VALUE = waiters.VALUE;
+const LocalWaiter = waiters.Waiter;
 
 /** The promise shared by all completed waits without a value. */
 export const READY: Promise<void> = Promise.resolve();

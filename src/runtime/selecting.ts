@@ -19,9 +19,11 @@ import * as waiters from "./waiter.ts";
 import { CLAIM, type Owner, Waiter, type WaitQueue } from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
-const { observed } = observers;
-const { CALL, CALL_FAILURE } = waiters;
-const { fail, ready } = scheduler;
+const observed = observers.observed;
+const CALL = waiters.CALL;
+const CALL_FAILURE = waiters.CALL_FAILURE;
+const fail = scheduler.fail;
+const ready = scheduler.ready;
 
 const LARGEST_POOL = 256;
 const pool: SelectWait[] = [];

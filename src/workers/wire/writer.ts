@@ -12,7 +12,7 @@ import { writeString } from "../platform/latin1.ts";
 import * as tags from "./tags.ts";
 
 // A local constant for speed; see "Hot paths" in docs/how-it-works.md.
-const { TAG } = tags;
+const TAG = tags.TAG;
 
 /** The length up to which checking characters one by one is faster. */
 const SHORT = 16;
