@@ -23,7 +23,7 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
           find: new RegExp(`^goroutine-kit${subpath.slice(1)}$`),
           replacement: fileURLToPath(
             new URL(
-              target.default.replace("./dist/", "./src/").replace(/\.js$/, ".ts"),
+              target.node.replace("./dist/", "./src/").replace(/\.js$/, ".ts"),
               import.meta.url,
             ),
           ),

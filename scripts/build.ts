@@ -1,81 +1,83 @@
-// Builds the published files into dist: ES modules with types, the examples, and in dist/commonjs the same
-// modules for `require`. The CommonJS build translates each file of dist on its own, so both builds have the
-// same files and types. TypeScript translates them, since it exports plain properties; esbuild exports getters, which
-// make each use of an import a call. `import()` is kept, since it can also load ES modules.
+// Builds the published files into dist:
+// - dist itself has what Node imports: the library in a few chunks, since Node takes longer to find and link a file than
+//   to compile it. Each entry point, and each file of the commands, keeps the path of its source.
+// - dist/commonjs has the same chunks for `require`, and the only copy of the types.
+// - dist/modules has the library file by file for bundlers, which can then leave out whole files.
+// - dist/examples has the examples.
 
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path/posix";
 import { transform } from "esbuild";
+import manifest from "../package.json" with { type: "json" };
+import { joinModules } from "./build/chunks.ts";
 import { runCommand } from "./command.ts";
 
-const folder = "dist/commonjs";
-/** The input of the translation. */
-const staged = "dist/staged";
+const compiled = "dist/compiled";
+const commonjs = "dist/commonjs";
+const modules = "dist/modules";
+/** Paths of modules are relative to src, and have no ending. */
+const entryPoints = Object.values(manifest.exports).flatMap((target) =>
+  typeof target === "string" ? [] : [relative("dist", target.node).replace(/\.js$/, "")],
+);
 
 await rm("dist", { recursive: true, force: true });
-await compile("tsconfig.build.json");
-await compile("tsconfig.examples.json");
+await compile("-p", "tsconfig.build.json", "--outDir", compiled);
+const all = (await readdir(compiled, { recursive: true }))
+  .filter((path) => path.endsWith(".js"))
+  .map((path) => path.replaceAll("\\", "/").slice(0, -".js".length));
+const onlyTypes = new Set<string>();
+await Promise.all(all.map(removeComments));
 
-const library = (await readdir("dist", { recursive: true })).filter(
-  (path) => !/^(cli|examples|measure|metrics|tools)\b/.test(path),
-);
-const modules = library.filter((path) => path.endsWith(".js"));
-await copy(
-  library.filter((path) => path.endsWith(".d.ts")),
-  "dist",
-  folder,
-  (text) => text,
-);
-await copy(modules, "dist", staged, withoutImportMeta);
-for (const each of [staged, folder])
-  await writeFile(join(each, "package.json"), '{ "type": "commonjs" }\n');
-const compilerOptions = {
-  allowJs: true,
-  noCheck: true,
-  module: "node16",
-  target: "es2022",
-  types: [],
-  outDir: "../commonjs",
-};
-await writeFile(join(staged, "tsconfig.json"), JSON.stringify({ compilerOptions }));
-await compile(staged);
-await rm(staged, { recursive: true });
-await copy(modules, folder, folder, withoutPlaceholders);
+const library = await joinModules(compiled, entryPoints, "cjs", commonjs);
+await write(join(commonjs, "package.json"), '{ "type": "commonjs" }\n');
+const commands = all.filter((path) => !library.includes(path) && !onlyTypes.has(path));
+await joinModules(compiled, [...entryPoints, ...commands], "es", "dist", library);
+for (const path of library) await write(join(modules, `${path}.js`), await read(`${path}.js`));
 
-async function compile(project: string): Promise<void> {
-  const { passed, output } = await runCommand(["tsc", "-p", project]);
+await copyTypes();
+for (const folder of ["dist", modules]) await referToTypes(folder);
+await rm(compiled, { recursive: true });
+await compile("-p", "tsconfig.examples.json");
+
+async function compile(...options: readonly string[]): Promise<void> {
+  const { passed, output } = await runCommand(["tsc", ...options]);
   if (passed) return;
   console.error(output);
   process.exit(1);
 }
 
-async function copy(
-  paths: readonly string[],
-  from: string,
-  to: string,
-  change: (text: string) => string | Promise<string>,
-): Promise<void> {
-  await Promise.all(
-    paths.map(async (path) => {
-      const text = await change(await readFile(join(from, path), "utf8"));
-      await mkdir(dirname(join(to, path)), { recursive: true });
-      await writeFile(join(to, path), text);
-    }),
-  );
+/** Removes the comments, which the types have too. Those that are meant for bundlers stay. */
+async function removeComments(path: string): Promise<void> {
+  const { code } = await transform(await read(`${path}.js`), { target: "es2022" });
+  if (code.trim() === "export {};") onlyTypes.add(path);
+  await write(join(compiled, `${path}.js`), code);
 }
 
-async function withoutImportMeta(text: string): Promise<string> {
-  const { code } = await transform(text, {
-    target: "es2022",
-    define: { "import.meta.url": "thisFile" },
-    banner: text.includes("import.meta.url")
-      ? 'var thisFile = typeof __filename === "string" ? __filename : undefined;'
-      : "",
-  });
-  return code;
+/** Copies the declarations that the entry points need. */
+async function copyTypes(): Promise<void> {
+  const needed = new Set(entryPoints);
+  for (const path of needed) {
+    const text = await read(`${path}.d.ts`);
+    await write(join(commonjs, `${path}.d.ts`), text);
+    const code = text.replace(/\/\*\*.*?\*\//gs, "");
+    for (const [, target = ""] of code.matchAll(/"(\.\.?\/[^"]+)\.[jt]s"/g))
+      needed.add(join(dirname(path), target));
+  }
 }
 
-/** Removes `exports.a = void 0`, which only import cycles need. V8 reads an export more slowly once it is redefined. */
-function withoutPlaceholders(text: string): string {
-  return text.replace(/^(exports\.[\w$]+ = )+void 0;\r?\n/gm, "");
+/** Gives the entry points in `folder` their types. An ES module can import the declarations of CommonJS. */
+async function referToTypes(folder: string): Promise<void> {
+  for (const path of entryPoints) {
+    const target = relative(dirname(join(folder, path)), join(commonjs, path));
+    await write(join(folder, `${path}.d.ts`), `export * from "./${target}.js";\n`);
+  }
+}
+
+function read(path: string): Promise<string> {
+  return readFile(join(compiled, path), "utf8");
+}
+
+async function write(path: string, text: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, text);
 }

@@ -14,9 +14,9 @@ export interface Surface {
 /** Returns the import name of each entry point, and its path below `src` or `dist` without an extension. */
 export function entryPoints(root: string): [name: string, path: string][] {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
-    exports: Record<string, { default?: string }>;
+    exports: Record<string, { node?: string }>;
   };
-  return Object.entries(exports).flatMap(([subpath, { default: file }]): [string, string][] =>
+  return Object.entries(exports).flatMap(([subpath, { node: file }]): [string, string][] =>
     file === undefined
       ? []
       : [[`goroutine-kit${subpath.slice(1)}`, file.replace(/^\.\/dist\/|\.js$/g, "")]],

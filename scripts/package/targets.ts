@@ -105,6 +105,9 @@ const node: Target = {
   async *run({ folder }) {
     yield* asModules(folder, ["node"]);
     yield* asCommonJs(folder, "node");
+    yield await attempt("one runtime", folder, ["node", "one-runtime.mjs"]);
+    yield await attempt("one runtime, CommonJS", folder, ["node", "one-runtime.cjs"]);
+    yield await attempt("both formats", folder, ["node", "both-formats.mjs"]);
   },
 };
 

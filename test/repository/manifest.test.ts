@@ -21,20 +21,23 @@ function read(path: string): string {
 
 describe("the package", () => {
   it.each(entryPoints)(
-    "has a source for %s, and offers it to import and require",
+    "has a source for %s, and offers it to import, require and bundlers",
     (_subpath, target) => {
-      expect(existsSync(join(root, sourceOf(target.default)))).toBe(true);
+      expect(existsSync(join(root, sourceOf(target.node)))).toBe(true);
       expect(target).toEqual({
-        require: target.default.replace("./dist/", "./dist/commonjs/"),
-        default: target.default,
+        module: target.default,
+        require: target.node.replace("./dist/", "./dist/commonjs/"),
+        node: target.node,
+        default: target.node.replace("./dist/", "./dist/modules/"),
       });
+      expect(Object.keys(target)).toEqual(["module", "require", "node", "default"]);
     },
   );
 
   it("lists all modules with side effects, so that bundlers keep them", () => {
     const effects = sourceFiles(root, ["src"], [".ts"]).flatMap(({ path, text }) =>
       [...text.matchAll(/^import "(.*)";$/gm)].map(([, target = ""]) =>
-        join(dirname(path), target).replace(/^src/, "./dist").replace(/ts$/, "js"),
+        join(dirname(path), target).replace(/^src/, "./dist/modules").replace(/ts$/, "js"),
       ),
     );
     const isListed = (file: string) =>
@@ -51,7 +54,7 @@ describe("the package", () => {
     };
     const expected = entryPoints.map(([subpath, target]) => [
       `goroutine-kit${subpath.slice(1)}`,
-      [sourceOf(target.default)],
+      [sourceOf(target.node)],
     ]);
     expect(settings.compilerOptions.paths).toEqual(Object.fromEntries(expected));
   });
@@ -59,7 +62,7 @@ describe("the package", () => {
   it("has the same entry points in typedoc.json", () => {
     const typedoc = JSON.parse(read("typedoc.json")) as { entryPoints: string[] };
     expect(typedoc.entryPoints).toEqual(
-      entryPoints.map(([, target]) => sourceOf(target.default).slice(2)),
+      entryPoints.map(([, target]) => sourceOf(target.node).slice(2)),
     );
   });
 

@@ -1,0 +1,71 @@
+// Joins compiled modules into one chunk for each layer, so that all entry points share one runtime. Rollup does it,
+// since esbuild turns each top-level `const` into a `var`, and both it and Rolldown export getters from CommonJS,
+// which make each use of an import a call.
+
+import { isAbsolute, relative, resolve, sep } from "node:path";
+import { type Plugin, rollup } from "rollup";
+
+/** The chunk of a module is the first that matches its path. src/runtime/panic.ts knows the name of the first. */
+const CHUNKS: readonly (readonly [name: string, paths: RegExp])[] = [
+  ["goroutine-kit-core", /^(?:runtime|csp|context|sync|time)\//],
+  ["threading-os", /^threading\/os\//],
+  ["raft", /^raft\/(?:rules|node|storage)\//],
+  ["raft-$1", /^raft\/([^/]+)\//],
+  ["$1", /^(workers|parallel|pipeline|observe|testing|threading|nats)\//],
+];
+
+/** `__filename` is missing where a bundler has wrapped the CommonJS build. */
+const thisFile: Plugin = {
+  name: "this-file",
+  resolveImportMeta: (property, { format }) =>
+    format === "cjs" && property === "url"
+      ? '(typeof __filename === "string" ? __filename : undefined)'
+      : null,
+};
+
+/**
+ * Writes `entries` and all that they import from the folder `from` to the folder `to`, and returns these modules.
+ * Each entry keeps its path. If `library` is given, only its modules go into chunks.
+ */
+export async function joinModules(
+  from: string,
+  entries: readonly string[],
+  format: "es" | "cjs",
+  to: string,
+  library?: readonly string[],
+): Promise<string[]> {
+  const pathOf = (id: string): string =>
+    relative(from, id).replaceAll(sep, "/").slice(0, -".js".length);
+  const build = await rollup({
+    input: Object.fromEntries(entries.map((path) => [path, resolve(from, `${path}.js`)])),
+    external: (id) => !id.startsWith(".") && !isAbsolute(id),
+    treeshake: false,
+    preserveEntrySignatures: "strict",
+    plugins: [thisFile],
+    onwarn({ code, message }) {
+      if (code !== "EMPTY_BUNDLE") throw new Error(message);
+    },
+  });
+  await build.write({
+    dir: to,
+    format,
+    chunkFileNames: "chunks/[name].js",
+    manualChunks: (id) => (library?.includes(pathOf(id)) === false ? null : chunkOf(pathOf(id))),
+    onlyExplicitManualChunks: true,
+    hoistTransitiveImports: false,
+    minifyInternalExports: false,
+    externalLiveBindings: false,
+    generatedCode: { constBindings: true, objectShorthand: true },
+    esModule: true,
+  });
+  await build.close();
+  return build.watchFiles.map(pathOf);
+}
+
+function chunkOf(path: string): string | null {
+  for (const [name, paths] of CHUNKS) {
+    const match = paths.exec(path);
+    if (match !== null) return name.replace("$1", match[1] ?? "");
+  }
+  return null;
+}
