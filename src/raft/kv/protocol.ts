@@ -13,6 +13,7 @@
 
 import type { ReadConsistency } from "../node/node.ts";
 import { FrameError } from "../transport/errors.ts";
+import { ListTail } from "../transport/frames.ts";
 import { bytesOf, entriesOf, listOf, textOf, wholeOf } from "./fields.ts";
 import { type Refusal, refusalReasons } from "./refusals.ts";
 import type { Change, Keys } from "./store/change-feed.ts";
@@ -99,32 +100,32 @@ export function valueOfRequest(request: Request): unknown {
 
 /** Decodes a request. Throws FrameError if the value is not one. */
 export function requestOf(value: unknown): Request {
-  const [id, number, first, second, third, fourth, fifth] = listOf(value, "request");
+  const [given, number, first, second, third, fourth, fifth] = listOf(value, "request");
   const kind = requestKinds[wholeOf(number, "kind")];
   if (kind === undefined) throw new FrameError(`${String(number)} is not a kind of request`);
-  const head = { id: wholeOf(id, "id") };
+  const id = wholeOf(given, "id");
   switch (kind) {
     case "command":
-      return { ...head, kind, command: bytesOf(first) };
+      return { id, kind, command: bytesOf(first) };
     case "get":
-      return { ...head, kind, key: textOf(first), consistency: consistencyOf(second) };
+      return { id, kind, key: textOf(first), consistency: consistencyOf(second) };
     case "list": {
       const [prefix, from] = [textOf(first), textOf(second)];
       const limit = wholeOf(third, "limit");
       const consistency = consistencyOf(fourth);
-      return { ...head, kind, prefix, from, limit, consistency, inPages: fifth === true };
+      return { id, kind, prefix, from, limit, consistency, inPages: fifth === true };
     }
     case "watch": {
       const keys = second === true ? { prefix: textOf(first) } : { key: textOf(first) };
       const after = third === null ? null : wholeOf(third, "version");
-      return { ...head, kind, keys, after, clusterId: clusterIdOf(fourth) };
+      return { id, kind, keys, after, clusterId: clusterIdOf(fourth) };
     }
     case "unwatch":
-      return { ...head, kind };
+      return { id, kind };
   }
 }
 
-export function valueOfResponse(response: Response): unknown {
+export function valueOfResponse(response: Response): readonly unknown[] {
   const head = [response.id, responseKinds.indexOf(response.kind)];
   switch (response.kind) {
     case "answer":
@@ -149,6 +150,18 @@ export function valueOfResponse(response: Response): unknown {
   }
 }
 
+const changeTails: WeakMap<Change, ListTail> = new WeakMap();
+
+/** Returns the frame of a `change` response. The change is encoded once, however many watches send it. */
+export function frameOfChange(id: number, change: Change): readonly Uint8Array[] {
+  let tail = changeTails.get(change);
+  if (tail === undefined) {
+    tail = new ListTail(valueOfResponse({ id, kind: "change", change }).slice(1));
+    changeTails.set(change, tail);
+  }
+  return tail.frameAfter(id);
+}
+
 function valueOfAnswer(answer: KvAnswer): readonly unknown[] {
   const kind = answerKinds.indexOf(answer.kind);
   switch (answer.kind) {
@@ -167,36 +180,36 @@ function valueOfAnswer(answer: KvAnswer): readonly unknown[] {
 
 /** Decodes a response. Throws FrameError if the value is not one. */
 export function responseOf(value: unknown): Response {
-  const [id, number, first, second, third] = listOf(value, "response");
+  const [given, number, first, second, third] = listOf(value, "response");
   const kind = responseKinds[wholeOf(number, "kind")];
   if (kind === undefined) throw new FrameError(`${String(number)} is not a kind of response`);
-  const head = { id: wholeOf(id, "id") };
+  const id = wholeOf(given, "id");
   switch (kind) {
     case "answer":
-      return { ...head, kind, answer: answerOf(first, second, third) };
+      return { id, kind, answer: answerOf(first, second, third) };
     case "entries":
       return {
-        ...head,
+        id,
         kind,
         entries: entriesOf(first),
         next: second == null ? null : textOf(second),
         version: third == null ? undefined : wholeOf(third, "version"),
       };
     case "watching":
-      return { ...head, kind, version: wholeOf(first, "version"), clusterId: clusterIdOf(second) };
+      return { id, kind, version: wholeOf(first, "version"), clusterId: clusterIdOf(second) };
     case "change": {
       const change = {
         key: textOf(first),
         version: wholeOf(second, "version"),
         value: third === null ? null : bytesOf(third),
       };
-      return { ...head, kind, change };
+      return { id, kind, change };
     }
     case "refused": {
       const reason = refusalReasons[wholeOf(first, "reason")];
       if (reason === undefined) throw new FrameError(`${String(first)} is not a reason`);
       return {
-        ...head,
+        id,
         kind,
         reason,
         message: textOf(second),

@@ -60,6 +60,16 @@ export class FramedStream {
     this.#stream.write(frame);
   }
 
+  /** Sends a frame that is already encoded. */
+  sendFrame(parts: readonly Uint8Array[]): void {
+    if (this.#closed) return;
+    this.sentFrames++;
+    for (const part of parts) {
+      this.sentBytes += part.length;
+      this.#stream.write(part);
+    }
+  }
+
   /** Resolves once everything sent has left this process, or the stream has closed. */
   drained(): Promise<void> {
     return this.#stream.drained();

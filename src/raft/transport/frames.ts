@@ -23,16 +23,45 @@ export function frameOf(value: unknown): Uint8Array {
   const { length } = encoded;
   const frame = new Uint8Array(lengthBytes + length);
   frame.set(encoded, lengthBytes);
+  writeLength(frame, length);
+  return frame;
+}
+
+function writeLength(frame: Uint8Array, length: number): void {
   frame[0] = length >>> 24;
   frame[1] = length >>> 16;
   frame[2] = length >>> 8;
   frame[3] = length;
-  return frame;
 }
 
 /** Encodes a value without the length, for transports that preserve message boundaries. */
 export function packed(value: unknown): Uint8Array {
   return encoder.encode(value);
+}
+
+/** The end of a list of fewer than 15 values, encoded once for many frames that differ in their first value. */
+export class ListTail {
+  readonly #length: number;
+  readonly #bytes: Uint8Array;
+
+  constructor(values: readonly unknown[]) {
+    this.#length = values.length;
+    this.#bytes = packed(values).subarray(1);
+  }
+
+  /** Returns the frame of the list that starts with `first`, in parts. A long tail is not copied. */
+  frameAfter(first: unknown): readonly Uint8Array[] {
+    const head = encoder.encodeSharedRef([first]);
+    const isShort = this.#bytes.length < 1_024;
+    const start = new Uint8Array(lengthBytes + head.length + (isShort ? this.#bytes.length : 0));
+    writeLength(start, head.length + this.#bytes.length);
+    start.set(head, lengthBytes);
+    // The first byte of a short list is 0x90 plus its length.
+    start[lengthBytes] = 0x91 + this.#length;
+    if (!isShort) return [start, this.#bytes];
+    start.set(this.#bytes, lengthBytes + head.length);
+    return [start];
+  }
 }
 
 export class FrameReader {

@@ -19,7 +19,7 @@ import {
   valueOfHelloReply,
 } from "./handshake.ts";
 import { messageOf } from "./message-frames.ts";
-import type { ByteStream } from "./sockets.ts";
+import { type ByteStream, descriptors } from "./sockets.ts";
 import type { CheckedTcpOptions } from "./tcp-options.ts";
 
 /** The overhead of a message: this much per entry, and for the rest. */
@@ -111,6 +111,11 @@ export class Incoming {
     }
     if (!this.#isAuthenticated && !isToken(token, this.#options.token)) {
       this.#refuse("the client did not send the cluster's token");
+      return;
+    }
+    const lack = descriptors().refusalFor("client");
+    if (lack !== null) {
+      this.#refuse(lack);
       return;
     }
     this.#welcome();

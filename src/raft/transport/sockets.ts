@@ -8,12 +8,14 @@
  */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
 import { createServer, connect as dial, isIP, type Server, type Socket } from "node:net";
-import { nextTick } from "node:process";
+import { nextTick, platform, report } from "node:process";
 import type { Writable } from "node:stream";
 import { createServer as createTlsServer, connect as dialTls, TLSSocket } from "node:tls";
 import { OptionError } from "../rules/index.ts";
 import { type Address, describeAddress } from "./address.ts";
+import { Descriptors } from "./descriptors.ts";
 
 /** The certificates of a stream, in PEM; see `TlsCertificates`. Clients need none of their own. */
 export interface StreamSecurity {
@@ -67,6 +69,7 @@ export interface StreamHandler {
 export class ByteStream {
   readonly #socket: Socket;
   #corked = false;
+  #draining: Promise<void> | null = null;
   #handler: StreamHandler | null = null;
   #reason = "the other end closed the connection";
 
@@ -132,7 +135,11 @@ export class ByteStream {
 
   /** Resolves once everything written has left this process, or the stream has closed. */
   drained(): Promise<void> {
-    return drained(this.#socket);
+    // Thousands of watches may wait on one stream.
+    this.#draining ??= drained(this.#socket).then(() => {
+      this.#draining = null;
+    });
+    return this.#draining;
   }
 
   /** Stops reading until `resume`, which makes the other end wait. */
@@ -185,6 +192,29 @@ export function connect(
   return new ByteStream(socket.on("secureConnect", connected));
 }
 
+let ofProcess: Descriptors | null = null;
+
+/** Returns the descriptors that all nodes of this process share. Throws if their limit is too low for one. */
+export function descriptors(): Descriptors {
+  ofProcess ??= new Descriptors(...limitAndOpenFiles());
+  return ofProcess;
+}
+
+function limitAndOpenFiles(): [limit: number, open: number] {
+  try {
+    // A report can take seconds, since it looks up the host of every socket.
+    const limit =
+      platform === "linux"
+        ? /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1]
+        : (report.getReport() as { userLimits?: { open_files: { soft: unknown } } }).userLimits
+            ?.open_files.soft;
+    return [Number(limit) || Number.POSITIVE_INFINITY, readdirSync("/dev/fd").length];
+  } catch {
+    // Windows has no such limit, and a sandbox may hide it.
+    return [Number.POSITIVE_INFINITY, 0];
+  }
+}
+
 export interface Listener {
   /** The address, with the actual port if 0 was requested. */
   readonly address: Address;
@@ -192,11 +222,32 @@ export interface Listener {
   close(): Promise<void>;
 }
 
+/** Makes a server close each new connection at once while this user may have no more descriptors. */
+export function admitConnections(
+  server: Server,
+  user: "client" | "node",
+  refused: (remote: string, reason: string) => void,
+): void {
+  const files = descriptors();
+  server.on("connection", (socket: Socket) => {
+    const reason = files.refusalFor(user);
+    if (reason === null) {
+      files.count(socket);
+      return;
+    }
+    refused(
+      describeAddress({ host: socket.remoteAddress ?? "?", port: socket.remotePort ?? 0 }),
+      reason,
+    );
+    socket.destroy();
+  });
+}
+
 const handshakeMs = 10_000;
 
 /**
- * Listens at an address. Calls `accept` with each stream, and `failed` if a TLS handshake fails. Throws an
- * error of the system, for example if the address is in use.
+ * Listens at an address. Calls `accept` with each stream, and `failed` if a TLS handshake fails or descriptors
+ * run out. Throws an error of the system, for example if the address is in use.
  */
 export async function listen(
   address: Address,
@@ -225,6 +276,7 @@ export async function listen(
     );
   });
   const taken = new Set<Socket>();
+  admitConnections(server, "node", failed);
   server.on("connection", (socket: Socket) => {
     taken.add(socket);
     socket.once("close", () => taken.delete(socket));

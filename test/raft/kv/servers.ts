@@ -35,9 +35,10 @@ export class ServerCluster {
     makeNode: KvServerOptions["makeNode"],
     count: number,
     more: Partial<KvServerOptions> = {},
+    host = "127.0.0.1",
   ): Promise<ServerCluster> {
     const ports = await freePorts(count);
-    const addresses = ports.map((port, at) => [at + 1, parseAddress(`127.0.0.1:${port}`)] as const);
+    const addresses = ports.map((port, at) => [at + 1, parseAddress(`${host}:${port}`)] as const);
     const cluster = new ServerCluster(makeNode, new Map(addresses));
     await Promise.all(addresses.map(([id]) => cluster.start(id, more)));
     return cluster;

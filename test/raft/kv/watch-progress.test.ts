@@ -10,6 +10,7 @@ import type { KvService } from "../../../src/raft/kv/server/service.ts";
 import { encodeCommand } from "../../../src/raft/kv/store/commands.ts";
 import { KvStore } from "../../../src/raft/kv/store/store.ts";
 import type { FramedStream } from "../../../src/raft/transport/framed-stream.ts";
+import { FrameReader } from "../../../src/raft/transport/frames.ts";
 
 function setAt(store: KvStore, key: string, version: number): void {
   const operation = { kind: "set", key, value: new Uint8Array([1]), condition: null } as const;
@@ -19,7 +20,12 @@ function setAt(store: KvStore, key: string, version: number): void {
 it("the server sends its version with each ping, once the watch has received all of its changes", async () => {
   const store = new KvStore();
   const sent: unknown[] = [];
-  const stream = { send: (value: unknown) => sent.push(value), bufferedBytes: 0 };
+  const stream = {
+    send: (value: unknown) => sent.push(value),
+    sendFrame: (parts: Uint8Array[]) =>
+      sent.push(...new FrameReader(100).read(Buffer.concat(parts))),
+    bufferedBytes: 0,
+  };
   const service = {
     watch: async () => store.watch({ key: "quiet" }, 0),
     get version() {

@@ -45,8 +45,8 @@ export function denialOf(
   const origin = header("origin");
   if (origin !== null && origin !== `${scheme}://${host}`)
     return denial(403, "origin", `pages of ${origin} may not use this node`);
-  // Open to monitoring without a token: it reveals only which node is the leader.
-  if (path === "/health") return null;
+  // Open to monitoring without a token: they reveal only which node is the leader.
+  if (path === "/health" || path === "/ready") return null;
   if (token !== undefined) {
     if (isToken(tokenIn(header("authorization") ?? ""), token)) return null;
     const message =

@@ -11,10 +11,17 @@
 
 import type { FramedStream, ValueHandler } from "../../transport/framed-stream.ts";
 import { KvInputError } from "../errors.ts";
-import { type Request, type Response, requestOf, valueOfResponse } from "../protocol.ts";
+import {
+  frameOfChange,
+  type Request,
+  type Response,
+  requestOf,
+  valueOfResponse,
+} from "../protocol.ts";
 import { refusalOf } from "../refusals.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
 import { type KvService, maxPageBytes } from "./service.ts";
+import { sendChanges } from "./watches.ts";
 
 const maxOutstanding = 1_024;
 const maxOutstandingBytes = 4 << 20;
@@ -118,10 +125,10 @@ export class ClientConnection implements ValueHandler {
       }
       this.#feeds.set(id, feed);
       this.#sendProgress(id, feed.since);
-      for await (const change of feed) {
-        this.#send({ id, kind: "change", change });
-        if (this.#stream.bufferedBytes > maxBufferedBytes) await this.#stream.drained();
-      }
+      await sendChanges(feed, (change) => {
+        this.#stream.sendFrame(frameOfChange(id, change));
+        return this.#stream.bufferedBytes > maxBufferedBytes ? this.#stream.drained() : null;
+      });
     } catch (error) {
       if (this.#feeds.delete(id)) this.#send(this.#refusal(id, error));
     }

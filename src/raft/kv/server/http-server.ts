@@ -4,6 +4,8 @@
  * Invariants:
  * - A request is authorised before its body is read. The size of the body and the time to receive it are
  *   limited.
+ * - A refusal reaches a client that is still sending. The rest of its request is discarded before the connection
+ *   closes, since closing it with unread data would reset it.
  * - Changes of a watch are sent only as fast as the client reads them. The watch ends when the client
  *   disconnects.
  * - Requests that only the leader can handle are forwarded to it, once. They are never repeated, because the
@@ -13,24 +15,33 @@
 
 import { once } from "node:events";
 import {
+  Agent,
   createServer,
   type IncomingMessage,
   request as requestPlain,
   type Server,
   type ServerResponse,
+  STATUS_CODES,
 } from "node:http";
-import { createServer as createTlsServer, request as requestEncrypted } from "node:https";
-import { Server as TcpServer } from "node:net";
+import {
+  createServer as createTlsServer,
+  request as requestEncrypted,
+  Agent as TlsAgent,
+} from "node:https";
+import { type Socket, Server as TcpServer } from "node:net";
 import { pipeline } from "node:stream/promises";
-import type { Address } from "../../transport/address.ts";
-import { drained } from "../../transport/sockets.ts";
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
+import { type Address, parseAddress } from "../../transport/address.ts";
+import { admitConnections, descriptors, drained } from "../../transport/sockets.ts";
 import type { TlsCertificates } from "../../transport/tcp-options.ts";
 import { refusalOf } from "../refusals.ts";
 import { ChangeFeed } from "../store/change-feed.ts";
 import { denialOf, type HttpAccess } from "./admission.ts";
-import { errorResponse, type HttpResponse, jsonOf, respondTo } from "./http.ts";
+import { changeEvent, errorEvent } from "./event-stream.ts";
+import { errorResponse, type HttpResponse, type Leader, respondTo } from "./http.ts";
 import { Query } from "./http-query.ts";
 import type { KvService } from "./service.ts";
+import { sendChanges } from "./watches.ts";
 
 export interface HttpOptions {
   readonly access: HttpAccess;
@@ -38,31 +49,40 @@ export interface HttpOptions {
   readonly tls: TlsCertificates | undefined;
   /** The maximum number of connections. Further ones are closed immediately. */
   readonly maxConnections: number;
+  /** Called when a connection is closed for the lack of file descriptors. */
+  readonly refused: (remote: string, reason: string) => void;
 }
 
 export class HttpServer {
   readonly #service: KvService;
   readonly #access: HttpAccess;
-  readonly #tls: TlsCertificates | undefined;
   readonly #server: Server;
+  readonly #refused: HttpOptions["refused"];
+  /** The connections to the leader. */
+  readonly #agent: Agent;
   /** The responses that are not complete yet. */
   readonly #responses: Set<ServerResponse> = new Set();
   readonly #feeds: Set<ChangeFeed> = new Set();
   /** Resolves once all connections have ended; null until `finish` is called. */
   #closed: Promise<void> | null = null;
 
-  constructor(service: KvService, { access, tls, maxConnections }: HttpOptions) {
+  constructor(service: KvService, { access, tls, maxConnections, refused }: HttpOptions) {
     this.#service = service;
     this.#access = access;
-    this.#tls = tls;
-    const limits = { maxHeaderSize: 16_384, requestTimeout: 30_000, headersTimeout: 10_000 };
+    this.#refused = refused;
+    this.#agent = agentFor(tls);
+    const limits = {
+      maxHeaderSize: maxHeaderBytes,
+      requestTimeout: requestMs,
+      headersTimeout: 10_000,
+    };
     const handle = (request: IncomingMessage, response: ServerResponse) => {
       this.#responses.add(response);
       response.once("close", () => this.#responses.delete(response));
       if (this.#closed !== null) response.setHeader("connection", "close");
       this.#serve(request, response).catch((error: unknown) => {
         // The client has received a part of the response, or has disconnected.
-        if (response.headersSent || request.destroyed) response.destroy();
+        if (response.headersSent || request.socket.destroyed) response.destroy();
         else answer(response, errorResponse(500, "internal", String(error)));
       });
     };
@@ -71,6 +91,9 @@ export class HttpServer {
         ? createServer(limits, handle)
         : createTlsServer({ ...limits, cert: tls.cert, key: tls.key }, handle);
     this.#server.maxConnections = maxConnections;
+    this.#server.on("clientError", (error, socket) =>
+      this.#refuseMalformed(error, socket as Socket),
+    );
   }
 
   /**
@@ -78,6 +101,7 @@ export class HttpServer {
    * EADDRINUSE.
    */
   async listen({ host, port }: Address): Promise<Address> {
+    admitConnections(this.#server, "client", this.#refused);
     await new Promise<void>((resolve, reject) => {
       this.#server.once("error", reject);
       this.#server.listen({ host, port }, resolve);
@@ -116,6 +140,7 @@ export class HttpServer {
     this.#server.closeAllConnections();
     // This also clears a timer that would keep the server in memory.
     this.#server.close();
+    this.#agent.destroy();
     await this.#closed;
   }
 
@@ -128,14 +153,14 @@ export class HttpServer {
     const denial = denialOf(path, header, this.#access);
     if (denial !== null) {
       const { status, error, message, headers } = denial;
-      answer(response, errorResponse(status, error, message, { ...headers, connection: "close" }));
+      refuseUnread(response, errorResponse(status, error, message, headers));
       return;
     }
     const maxBytes = this.#service.limits.maxValueBytes;
     const body = await bodyOf(request, maxBytes);
     if (body === null) {
       const message = `the body exceeds the limit of ${maxBytes} bytes`;
-      answer(response, errorResponse(413, "tooLarge", message, { connection: "close" }));
+      refuseUnread(response, errorResponse(413, "tooLarge", message));
       return;
     }
     const result = await respondTo(this.#service, {
@@ -162,26 +187,67 @@ export class HttpServer {
     } else answer(response, result);
   }
 
+  /** Answers bytes that are not a request within the limits. Called again for each piece that follows them. */
+  #refuseMalformed({ code, message }: Error & { code?: string }, socket: Socket): void {
+    if (socket.writableEnded) return;
+    const isAnswering = [...this.#responses].some(
+      (each) => each.socket === socket && each.headersSent,
+    );
+    if (!socket.writable || isAnswering) {
+      socket.destroy();
+      return;
+    }
+    const [status, error, text] = malformed[code ?? ""] ?? [
+      400,
+      "input",
+      `the request is not valid HTTP: ${message}`,
+    ];
+    const body = errorResponse(status, error, text).body as string;
+    const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close`;
+    socket.end(`${head}\r\n\r\n${body}`);
+    const timer = setTimeout(() => socket.destroy(), closeMs);
+    socket.once("close", () => clearTimeout(timer));
+    // After a timeout the parser still works, and could pass on the request that was just refused.
+    if (status === 408) socket.destroySoon();
+  }
+
   /** Forwards a request to the leader, and its response to the client. */
   async #forward(
-    address: string,
+    { service: address, address: nodeAddress }: Leader,
     request: IncomingMessage,
     body: Uint8Array,
     response: ServerResponse,
   ): Promise<void> {
     const leader = `${this.#access.scheme}://${address}`;
     const { method = "GET", headers } = request;
-    const { ca } = this.#tls ?? {};
-    const send = ca === undefined ? requestPlain : requestEncrypted;
+    const send = this.#agent instanceof TlsAgent ? requestEncrypted : requestPlain;
     const kept = Object.entries(headers).filter(([name]) => headersToForward.has(name));
     const options = {
       method,
       path: targetOf(request).join(""),
-      headers: { ...Object.fromEntries(kept), [forwardedHeader]: "1" },
+      // Node adds no length to a GET or DELETE, and the leader would take its body for the next request.
+      headers: {
+        ...Object.fromEntries(kept),
+        "content-length": body.length,
+        [forwardedHeader]: "1",
+      },
+      agent: this.#agent,
+      // A certificate need only name the host by which the nodes know each other.
+      checkServerIdentity: (host: string, certificate: PeerCertificate) =>
+        checkServerIdentity(host, certificate) &&
+        checkServerIdentity(parseAddress(nodeAddress ?? address).host, certificate),
       timeout: forwardMs,
     };
+    let isSent = false;
     const result = await new Promise<IncomingMessage | Error>((resolve) => {
-      const forwarded = send(leader, ca === undefined ? options : { ...options, ca }, resolve);
+      const forwarded = send(leader, options, resolve);
+      forwarded.once("socket", (socket) => {
+        isSent = forwarded.reusedSocket;
+        if (!isSent)
+          socket.once(send === requestPlain ? "connect" : "secureConnect", () => {
+            isSent = true;
+          });
+      });
       response.once("close", () => forwarded.destroy(new Error("the client has disconnected")));
       const stopChecking = this.#onceDeposed(address, () =>
         forwarded.destroy(new Error("it is no longer the leader")),
@@ -194,20 +260,17 @@ export class HttpServer {
       forwarded.end(body);
     });
     if (result instanceof Error) {
-      // The leader has not received the request, so nothing has changed.
-      if ((result as { code?: string }).code === "ECONNREFUSED") {
-        answer(
-          response,
-          errorResponse(503, "busy", "the leader is down; try again", { "retry-after": "1" }),
-        );
+      if (!isSent) {
+        const message = `the leader at ${leader} cannot be reached, so nothing was changed; try again: ${result.message}`;
+        answer(response, errorResponse(503, "busy", message, { "retry-after": "1" }));
         return;
       }
       const message = `the leader at ${leader} did not answer, so the change may or may not have been made: ${result.message}`;
       answer(response, errorResponse(504, "unknown", message));
       return;
     }
-    const { connection: _, "keep-alive": __, ...ownHeaders } = result.headers;
-    response.writeHead(result.statusCode ?? 502, ownHeaders);
+    const own = Object.entries(result.headers).filter(([name]) => !headersOfConnection.has(name));
+    response.writeHead(result.statusCode ?? 502, Object.fromEntries(own));
     await pipeline(result, response);
   }
 
@@ -230,10 +293,7 @@ export class HttpServer {
     return () => clearInterval(timer);
   }
 
-  /**
-   * Sends changes as server-sent events. The id of an event is the version, from which a client can continue.
-   * An id is sent alone at the start, and every `progressMs` if there are no changes.
-   */
+  /** Sends a watch. An id is sent alone at the start, and every `progressMs` if there are no changes. */
   async #sendChanges(
     response: ServerResponse,
     { status, headers }: HttpResponse,
@@ -263,15 +323,11 @@ export class HttpServer {
     response.writeHead(status, headers);
     response.write(`: watching\nid: ${feed.since}\n\n`);
     try {
-      for await (const change of feed) {
-        const kind = change.value === null ? "delete" : "set";
-        const text = `id: ${change.version}\nevent: ${kind}\ndata: ${JSON.stringify(jsonOf(change))}\n\n`;
-        response.write(text);
-        await drained(response);
-      }
+      await sendChanges(feed, (change) =>
+        response.write(changeEvent(change)) ? null : drained(response),
+      );
     } catch (error) {
-      const { reason, message } = refusalOf(error);
-      response.write(`event: error\ndata: ${JSON.stringify({ error: reason, message })}\n\n`);
+      response.write(errorEvent(refusalOf(error)));
     }
     response.end();
   }
@@ -282,8 +338,10 @@ export class HttpServer {
  * a URL, because that would change keys with a segment "." or "..".
  */
 function targetOf({ url = "/" }: IncomingMessage): [path: string, search: string] {
-  // A request can also name the whole address.
-  const target = url.replace(/^https?:\/\/[^/?]*/i, "");
+  // A request can also name the whole address. curl may leave UTF-8 as it is, and Node makes a character of each byte.
+  const target = url
+    .replace(/^https?:\/\/[^/?]*/i, "")
+    .replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
   const at = target.indexOf("?");
   return at < 0 ? [target || "/", ""] : [target.slice(0, at) || "/", target.slice(at)];
 }
@@ -293,7 +351,9 @@ async function bodyOf(request: IncomingMessage, maxBytes: number): Promise<Uint8
   if (Number(request.headers["content-length"] ?? 0) > maxBytes) return null;
   const parts: Uint8Array[] = [];
   let length = 0;
-  for await (const part of request as AsyncIterable<Uint8Array>) {
+  for await (const part of request.iterator({
+    destroyOnReturn: false,
+  }) as AsyncIterable<Uint8Array>) {
     length += part.length;
     if (length > maxBytes) return null;
     parts.push(part);
@@ -306,6 +366,47 @@ function answer(response: ServerResponse, { status, headers, body }: HttpRespons
   response.end(body);
 }
 
+/** Answers a request whose body has not been read, and closes the connection after that body or `requestMs`. */
+function refuseUnread(response: ServerResponse, { status, headers, body }: HttpResponse): void {
+  const length = Buffer.byteLength(body as string);
+  response.writeHead(status, { ...headers, "content-length": length, connection: "close" });
+  response.write(body);
+  response.req.once("end", () => response.end()).resume();
+}
+
+/** Returns an agent whose connections count towards the descriptors of the process. */
+function agentFor(tls: TlsCertificates | undefined): Agent {
+  const options = { keepAlive: true, timeout: 5_000 };
+  const agent = tls === undefined ? new Agent(options) : new TlsAgent({ ...options, ca: tls.ca });
+  const connect = agent.createConnection.bind(agent);
+  agent.createConnection = (target, done) => {
+    const lack = descriptors().refusalFor("forward");
+    const socket = lack === null ? connect(target, done) : undefined;
+    if (socket) descriptors().count(socket);
+    if (lack !== null) (done as (error: Error) => void)(new Error(lack));
+    return socket;
+  };
+  return agent;
+}
+
+const maxHeaderBytes = 16_384;
+/** The time for a request to arrive. */
+const requestMs = 30_000;
+const malformed: Readonly<
+  Record<string, readonly [status: number, error: string, message: string]>
+> = {
+  HPE_HEADER_OVERFLOW: [
+    431,
+    "tooLarge",
+    `the URL and headers exceed the limit of ${maxHeaderBytes} bytes`,
+  ],
+  ERR_HTTP_REQUEST_TIMEOUT: [
+    408,
+    "timeout",
+    "the request did not arrive in time; nothing was changed",
+  ],
+};
+
 /** Marks a request that was forwarded by another node, so that it is not forwarded again. */
 const forwardedHeader = "raft-passed-on";
 const headersToForward = new Set([
@@ -317,6 +418,7 @@ const headersToForward = new Set([
   "serial",
   "session",
 ]);
+const headersOfConnection = new Set(["connection", "keep-alive", "transfer-encoding"]);
 const forwardMs = 30_000;
 
 /** The maximum time to wait for the requests in progress when the server closes. */

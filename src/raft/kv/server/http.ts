@@ -10,12 +10,13 @@
 
 import { NotRunningError } from "../../node/errors.ts";
 import type { NodeId } from "../../rules/index.ts";
-import { KvInputError } from "../errors.ts";
+import { KvBusyError, KvInputError } from "../errors.ts";
 import { consistencies, type KvConsistency } from "../protocol.ts";
 import { type Refusal, refusalOf } from "../refusals.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
-import { encodeCommand, type KvAnswer, type KvEntry, type Operation } from "../store/commands.ts";
+import { encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
 import { maxListed } from "../store/store.ts";
+import { errorEvent, eventStreamHeaders, jsonOf } from "./event-stream.ts";
 import type { Query } from "./http-query.ts";
 import { metricsText } from "./metrics.ts";
 import { changeIf, failedHeader, preconditionsOf } from "./preconditions.ts";
@@ -37,10 +38,15 @@ export interface HttpResponse {
   readonly headers: Readonly<Record<string, string>>;
   /** A feed is sent as server-sent events. */
   readonly body: string | Uint8Array | ChangeFeed | Pieces;
-  /**
-   * If present, the request is forwarded to this HTTP address of the leader instead of sending the response.
-   */
-  readonly leader?: string;
+  /** If present, the request is forwarded to this leader instead of sending the response. */
+  readonly leader?: Leader;
+}
+
+export interface Leader {
+  /** Its HTTP address. */
+  readonly service: string;
+  /** Its address for other nodes; null if unknown. */
+  readonly address: string | null;
 }
 
 /** A body that is produced while it is sent. */
@@ -55,6 +61,7 @@ const routes: Readonly<Record<string, Readonly<Record<string, Route>>>> = {
   "/": { GET: page },
   "/status": { GET: status },
   "/health": { GET: health },
+  "/ready": { GET: ready },
   "/metrics": { GET: metrics },
   "/backup": { GET: backup },
   "/kv": { GET: list },
@@ -85,12 +92,12 @@ export async function respondTo(service: KvService, request: HttpRequest): Promi
   }
   if (!service.hasStarted) {
     const message = "this node is still starting; try another node, or try again";
-    return refusalResponse(service, { reason: "unavailable", message, leader: null });
+    return refusalResponse(service, request, { reason: "unavailable", message, leader: null });
   }
   try {
     return await route(service, request, decodeRest(request.path.slice(path.length)));
   } catch (error) {
-    return refusalResponse(service, refusalOf(error));
+    return refusalResponse(service, request, refusalOf(error));
   }
 }
 
@@ -230,8 +237,7 @@ async function watch(service: KvService, { query, header }: HttpRequest): Promis
   const lastEvent = header("last-event-id");
   const after = lastEvent === null ? wholeIn(query, "after") : wholeOf(lastEvent, "Last-Event-ID");
   const feed = await service.watch(key === null ? { prefix: prefix ?? "" } : { key }, after);
-  const headers = { "content-type": "text/event-stream", "cache-control": "no-store" };
-  return { status: 200, headers, body: feed };
+  return { status: 200, headers: eventStreamHeaders, body: feed };
 }
 
 // The cluster
@@ -244,6 +250,19 @@ async function status(service: KvService): Promise<HttpResponse> {
 async function health(service: KvService): Promise<HttpResponse> {
   const { leader } = await service.node.status();
   return json(leader === null ? 503 : 200, { healthy: leader !== null, leader });
+}
+
+/** A node is ready if it answers a linearizable read within an election timeout, so it has applied its log. */
+async function ready(service: KvService): Promise<HttpResponse> {
+  const { node, electionTimeoutMs } = service;
+  const timeout = AbortSignal.timeout(electionTimeoutMs);
+  try {
+    await node.read(() => null, "quorum", timeout);
+    return json(200, { ready: true });
+  } catch (error) {
+    if (!timeout.aborted) throw error;
+    throw new KvBusyError(`node ${node.id} has not caught up with its cluster yet; try again`);
+  }
 }
 
 async function metrics(service: KvService): Promise<HttpResponse> {
@@ -337,36 +356,32 @@ const statuses: Readonly<Record<Refusal["reason"], number>> = {
   quota: 507,
 };
 
-function refusalResponse(service: KvService, refusal: Refusal): HttpResponse {
+function refusalResponse(
+  service: KvService,
+  { path, header }: HttpRequest,
+  refusal: Refusal,
+): HttpResponse {
   const { reason, message, leader } = refusal;
   const status = statuses[reason];
+  // An EventSource never reconnects after another status than 200, but does after the end of a stream.
+  const isEventSource = /text\/event-stream/i.test(header("accept") ?? "");
+  if (status === 503 && path === "/watch" && isEventSource) {
+    const id = header("last-event-id");
+    return {
+      status: 200,
+      headers: eventStreamHeaders,
+      body: `${id === null ? "" : `id: ${id}\n`}${errorEvent(refusal)}`,
+    };
+  }
   const headers = status === 503 ? { "retry-after": "1" } : undefined;
   const response = errorResponse(status, reason, message, headers);
   const leaderAddress = service.leaderService(leader);
   return reason === "notLeader" && leaderAddress !== null
-    ? { ...response, leader: leaderAddress }
+    ? { ...response, leader: { service: leaderAddress, address: service.leaderAddress(leader) } }
     : response;
 }
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-/** Returns an entry or change for JSON. The value becomes text if it is valid UTF-8, otherwise base64. */
-export function jsonOf({
-  key,
-  version,
-  value,
-}: Omit<KvEntry, "value"> & { value: Uint8Array | null }) {
-  if (value === null) return { key, version, deleted: true };
-  try {
-    return { key, version, value: utf8.decode(value) };
-  } catch {
-    return {
-      key,
-      version,
-      base64: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join("")),
-    };
-  }
-}
 
 function etagOf(version: number): string {
   return `"${version}"`;

@@ -173,6 +173,7 @@ export class KvServer {
     const named = [options.listen, options.http, ...peers.values()].flatMap(
       (each) => each?.host ?? [],
     );
+    if (options.advertise !== undefined) named.push(parseAddress(options.advertise).host);
     const hosts = new Set([...named, ...(options.hosts ?? [])].map((name) => name.toLowerCase()));
     this.#http =
       options.http === undefined
@@ -181,6 +182,7 @@ export class KvServer {
             access: { scheme, token, hosts },
             tls,
             maxConnections: maxHttpConnections,
+            refused: (remote, reason) => this.#observer.left?.(remote, null, reason),
           });
     this.#httpAddress = options.http ?? null;
   }

@@ -11,8 +11,9 @@
 import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
 import { NotRunningError } from "../../node/errors.ts";
 import type { RaftNode } from "../../node/node.ts";
+import { WorkTurn } from "../../storage/work-turn.ts";
 import { CutOffError, HistoryGoneError, KvBusyError } from "../errors.ts";
-import type { ChangeFeed, Keys } from "../store/change-feed.ts";
+import type { Change, ChangeFeed, Keys } from "../store/change-feed.ts";
 import type { KvAnswer } from "../store/commands.ts";
 import type { KvStore } from "../store/store.ts";
 
@@ -25,6 +26,27 @@ export interface RoamingWatcher {
   readonly clusterId: string | undefined;
 }
 
+/** The turn that all watches share, since together they can have seconds of work. */
+let sending: WorkTurn | null = null;
+
+/**
+ * Passes each change of a feed to `send`, which must not modify it, and returns a promise while its client is behind.
+ * Yields to the event loop now and then. Throws the error of the feed.
+ */
+export async function sendChanges(
+  feed: ChangeFeed,
+  send: (change: Change) => Promise<void> | null,
+): Promise<void> {
+  sending ??= new WorkTurn();
+  let sent = 0;
+  for await (const change of feed.shared()) {
+    const behind = send(change);
+    if (behind !== null) await behind;
+    // Not after each change, so that one system call carries many.
+    if ((++sent % 32 === 0 || behind !== null) && sending.isOver) await sending.next();
+  }
+}
+
 export class Watches {
   readonly #node: RaftNode<KvAnswer>;
   readonly #store: KvStore;
@@ -33,6 +55,8 @@ export class Watches {
   #feeds: ChangeFeed[] = [];
   /** The timer of the next check, or of the one in progress. */
   #timer: ClockTimer | null = null;
+  /** The reads that have not begun yet, and that further watches can join. */
+  readonly #nextReads: Map<"once" | "retry", Promise<number>> = new Map();
 
   constructor(node: RaftNode<KvAnswer>, store: KvStore, electionTimeoutMs: number) {
     this.#node = node;
@@ -49,10 +73,12 @@ export class Watches {
     const isKnown = watcher === undefined && after !== null && after <= this.#store.version;
     const version = isKnown
       ? this.#store.version
-      : await this.#currentVersion(watcher === undefined ? "retry" : "once");
+      : await this.#sharedRead(watcher === undefined ? "retry" : "once");
     // Entries that are not commands raise the commit index, but not the version.
     if (after !== null && after > version && after > (await this.#node.status()).commitIndex)
       throw new HistoryGoneError(after, "foreign");
+    sending ??= new WorkTurn();
+    while (sending.isOver) await sending.next();
     if (this.#store.watchers >= maxWatches)
       throw new KvBusyError(`this node already has ${maxWatches} watches, which is the limit`);
     const feed = this.#store.watch(keys, after ?? version, watcher?.clusterId);
@@ -77,6 +103,20 @@ export class Watches {
         (error: Error) => this.failAll(error),
       );
     });
+  }
+
+  /** Like `#currentVersion`. Watches that start together share one read, since thousands would exceed the node's limit. */
+  #sharedRead(attempts: "once" | "retry"): Promise<number> {
+    const read =
+      this.#nextReads.get(attempts) ??
+      new Promise<void>((resolve) => {
+        startTimer(0, resolve);
+      }).then(() => {
+        this.#nextReads.delete(attempts);
+        return this.#currentVersion(attempts);
+      });
+    this.#nextReads.set(attempts, read);
+    return read;
   }
 
   /** Reads the version linearizably. Throws CutOffError or NotRunningError. */

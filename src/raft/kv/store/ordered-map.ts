@@ -26,7 +26,7 @@ interface Range {
 }
 
 /** A larger value is not packed. An array of its own costs about 200 bytes of the heap. */
-export const maxPackedBytes = 512;
+export const maxPackedBytes = 1_024;
 const noValue = new Uint8Array(0);
 /** A larger range is split, unless it has only one entry. */
 const maxRangeBytes = 32 << 10;
@@ -40,7 +40,7 @@ let pooledBytes = 0;
 export function keptCopy(value: Uint8Array): Uint8Array {
   if (value.length > maxPackedBytes) return new Uint8Array(value);
   if (pooledBytes + value.length > pool.byteLength)
-    [pool, pooledBytes] = [new ArrayBuffer(8 << 10), 0];
+    [pool, pooledBytes] = [new ArrayBuffer(16 << 10), 0];
   const copy = new Uint8Array(pool, pooledBytes, value.length);
   copy.set(value);
   pooledBytes += value.length;

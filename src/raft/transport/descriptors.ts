@@ -1,0 +1,47 @@
+/**
+ * The file descriptors of this process, as far as the connections of nodes use them.
+ *
+ * Invariant: connections leave `keptForFiles` descriptors free, since a node that cannot open its next segment or
+ * snapshot must stop. Clients also leave some for forwarded requests, and those leave some for other nodes.
+ */
+
+const keptForFiles = 48;
+const minForConnections = 16;
+
+/** The share of the connections' descriptors that a user must leave to those after it, up to a number. */
+const margins = {
+  client: { share: 1 / 4, most: 128 },
+  forward: { share: 1 / 8, most: 32 },
+  node: { share: 0, most: 0 },
+} as const;
+
+export class Descriptors {
+  readonly #limit: number;
+  readonly #forConnections: number;
+  #used = 0;
+
+  /** @throws {Error} if `limit` leaves too few beside the `open` ones. */
+  constructor(limit: number, open: number) {
+    const needed = open + keptForFiles + minForConnections;
+    if (limit < needed)
+      throw new Error(
+        `the limit on open files is ${limit}, but a node needs ${needed}; raise it with ulimit -n`,
+      );
+    this.#limit = limit;
+    this.#forConnections = limit - open - keptForFiles;
+  }
+
+  /** Counts a connection until it closes. */
+  count(connection: { once(event: "close", listener: () => void): unknown }): void {
+    this.#used++;
+    connection.once("close", () => this.#used--);
+  }
+
+  /** Returns the reason why this user may not have another connection, or null if it may. */
+  refusalFor(user: keyof typeof margins): string | null {
+    const { share, most } = margins[user];
+    if (this.#used < this.#forConnections - Math.min(most, share * this.#forConnections))
+      return null;
+    return `the limit of ${this.#limit} open files allows no more connections; raise it with ulimit -n`;
+  }
+}
