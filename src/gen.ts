@@ -10,4 +10,5 @@ export { selectOperation as select } from "./csp/select.ts";
 export { retryOperation as retry } from "./pipeline/retry.ts";
 export type { Operation, Parked } from "./runtime/operation.ts";
 export { acquire, doOnce, goInGroup, lock, rLock, wait } from "./sync/operations.ts";
+export { withLockOperation as withLock } from "./sync/with-lock.ts";
 export { sleepOperation as sleep } from "./time/sleep.ts";

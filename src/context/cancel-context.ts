@@ -53,7 +53,8 @@ class ChildRef {
 
   /** Returns whether the reference has become weak. */
   release(): boolean {
-    if (--this.#holds > 0) return false;
+    // A hold may date from before the child had a parent.
+    if (this.#holds === 0 || --this.#holds > 0) return false;
     this.#strong = null;
     return true;
   }

@@ -136,12 +136,15 @@ export function withTimeoutCause(
   const earlier = above.deadline();
   const isLater = earlier !== undefined && earlier < dueMs + skewMs();
   // Two timeouts keep their order, so the later one needs no timer.
-  if (isLater && above.value(DateContext) === undefined) return withCancel(above);
+  if (isLater && above.value(MOVABLE_DEADLINE) === undefined) return withCancel(above);
   const ctx = isLater ? new CancelContext(above) : new TimeoutContext(above, dueMs);
   propagate(ctx);
   expire(ctx, timeoutMs, cause);
   return [ctx, cancelFunc(ctx)];
 }
+
+/** The key for which a context has a value if its deadline may move, so that later ones below it need their own timers. */
+export const MOVABLE_DEADLINE: object = {};
 
 /** Ends `ctx` in `delayMs`, or at `dateMs` if that is given. Returns the timer, unless `ctx` has ended. */
 export function expire(
@@ -201,7 +204,6 @@ class TimeoutContext extends DeadlineContext {
   }
 }
 
-/** Contexts below one find it under the key `DateContext`. */
 class DateContext extends DeadlineContext {
   readonly #dateMs: number;
 
@@ -215,7 +217,7 @@ class DateContext extends DeadlineContext {
   }
 
   protected override hasOwnValue(key: unknown): boolean {
-    return key === DateContext || super.hasOwnValue(key);
+    return key === MOVABLE_DEADLINE || super.hasOwnValue(key);
   }
 }
 

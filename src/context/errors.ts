@@ -103,8 +103,11 @@ export function restore(error: Error): void {
  *
  * The platform's errors count too: a `TimeoutError` is `DeadlineExceeded`, and an `AbortError` is `Canceled` unless a
  * deadline has caused it. So use this instead of `error === DeadlineExceeded`, which is false for Node's own functions.
+ * `errorIs(error, ctx.err())` tells whether the end of `ctx` explains the error; it is false until `ctx` has ended.
  */
 export function errorIs(error: unknown, target: unknown): boolean {
+  // The result of `ctx.err()` for a context that has not ended.
+  if (target === undefined) return false;
   if (target === Canceled) return someCause(error, (each) => endingOf(each) === "cancel");
   if (target === DeadlineExceeded) return someCause(error, (each) => endingOf(each) === "deadline");
   return someCause(error, (each) => each === target);

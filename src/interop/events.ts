@@ -11,7 +11,8 @@
  */
 
 import { describe } from "../runtime/goroutine.ts";
-import { Feed, pump, type Source, type SourceOptions } from "./source.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
+import { Feed, pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 
 export type { Source, SourceOptions } from "./source.ts";
 
@@ -29,7 +30,7 @@ export function fromAsyncIterable<T>(
   iterable: AsyncIterable<T>,
   options: SourceOptions = {},
 ): Source<T> {
-  return pump<T>(options, iterable);
+  return pump<T>("fromAsyncIterable", options, iterable);
 }
 
 /**
@@ -67,7 +68,7 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
   name: string | symbol,
   options: EventOptions,
 ): Source<A> {
-  return listen<A>(name, options, (feed, take) => {
+  return listen<A>("fromEmitter", name, options, (feed, take) => {
     const listeners: [name: string | symbol, listener: (...args: unknown[]) => void][] = [
       [name, (...args) => take(args as unknown as A)],
     ];
@@ -92,7 +93,7 @@ export function fromEventTarget<E extends Event = Event>(
   options: EventOptions & { readonly until?: string | undefined },
 ): Source<E> {
   const { until } = options;
-  return listen<E>(type, options, (feed, take) => {
+  return listen<E>("fromEventTarget", type, options, (feed, take) => {
     const onEvent = (event: Event) => take(event as E);
     const onEnd = () => feed.end();
     target.addEventListener(type, onEvent);
@@ -108,10 +109,12 @@ export function fromEventTarget<E extends Event = Event>(
 type Subscribe<T> = (feed: Feed<T>, take: (event: T) => void) => () => void;
 
 function listen<T>(
+  caller: string,
   name: string | symbol,
   options: EventOptions,
   subscribe: Subscribe<T>,
 ): Source<T> {
+  warnOfUnknown(caller, options, [...SOURCE_OPTIONS, "overflow", "until"]);
   if (!Object.hasOwn(whenFull, options.overflow)) throw new OverflowPolicyError(options.overflow);
   const makeRoom = whenFull[options.overflow];
   return new Feed<T>(options, (feed) => {

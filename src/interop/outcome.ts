@@ -2,14 +2,21 @@
  * The `done` of a source. A receiver awaits it after its loop, when a plain promise would long have been an unhandled
  * rejection.
  *
- * Invariant: an error is reported (runtime/unreported-errors.ts) only if the promise never gets a handler.
+ * Invariant: an error is reported (runtime/unreported-errors.ts) only if the promise never gets a handler and the
+ * source is never stopped.
  */
 
-import { type Failure, noteFailure, noteWait, type Report } from "../runtime/unreported-errors.ts";
+import {
+  type Failure,
+  noteFailure,
+  noteWait,
+  type Report,
+  suppress,
+} from "../runtime/unreported-errors.ts";
 
 const UNAWAITED: Report = {
   heading: "the source of a channel has failed, and nobody awaited its done",
-  isFatal: true,
+  failsSimulation: true,
 };
 
 /* oxlint-disable unicorn/no-thenable -- it is a promise. */
@@ -42,6 +49,7 @@ export class Outcome {
   #settle: { resolve(): void; reject(error: unknown): void } | null = null;
   #failure: Failure | null = null;
   #isHandled = false;
+  #isDismissed = false;
 
   readonly promise: Promise<void> = new WatchedPromise(
     (resolve, reject) => {
@@ -63,6 +71,17 @@ export class Outcome {
     this.#settle.reject(error);
     this.#settle = null;
     this.#failure = { error };
-    if (!this.#isHandled) noteFailure(this.promise, this.#failure, UNAWAITED);
+    if (this.#isHandled) return;
+    if (this.#isDismissed) suppress(error);
+    else noteFailure(this.promise, this.#failure, UNAWAITED);
   };
+
+  /** Called when the user stops the source. Its error, earlier or later, goes to the observers instead of a report. */
+  dismiss(): void {
+    if (this.#isDismissed) return;
+    this.#isDismissed = true;
+    if (this.#failure === null || this.#isHandled) return;
+    noteWait(this.#failure);
+    suppress(this.#failure.error);
+  }
 }

@@ -8,10 +8,12 @@
  * - A source ends once: by itself, with an error, or because it was stopped. Its channel is closed then; values in
  *   the buffer can still be received.
  * - An error is not swallowed: it rejects `done`, which a receiver may await long afterwards. If nobody has by the
- *   time that it is garbage-collected or the process exits, the error fails the process, like a panic.
+ *   time that it is garbage-collected or the process exits, the error is printed and sets the exit status. That of a
+ *   source which its user has stopped goes to the observers instead.
  * - A source that has ended has no listeners left.
  */
 
+import { warnOfUnknown } from "../runtime/options.ts";
 import "../runtime/dispose.ts";
 import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
@@ -27,7 +29,7 @@ export interface Source<T> extends Disposable {
   /** Resolves when the source has ended or was stopped; rejects with the error that ended it. */
   readonly done: Promise<void>;
   /**
-   * Ends the source. Has no effect if it has ended.
+   * Ends the source, unless it has ended. From now on its error counts as handled, although it still rejects `done`.
    *
    * @param reason is passed to the origin of the values, if that accepts one.
    */
@@ -40,7 +42,11 @@ export interface SourceOptions {
   readonly capacity?: number | undefined;
   /** Stops the source when it is aborted, with the signal's reason. */
   readonly cancel?: Cancel | undefined;
+  /** The same, so that a context serves as options. If both are given, either stops it. */
+  readonly signal?: AbortSignal | undefined;
 }
+
+export const SOURCE_OPTIONS: readonly string[] = ["capacity", "cancel", "signal"];
 
 /** The origin of a source's values, as far as the source controls it. */
 export interface Origin {
@@ -56,19 +62,21 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
   readonly #outcome = new Outcome();
   readonly done: Promise<void> = this.#outcome.promise;
   readonly origin: O;
-  readonly #cancel: CancelSignal | undefined;
-  readonly #onCancel = (): void => this.stop(this.#cancel?.reason);
+  readonly #cancels: readonly CancelSignal[];
+  readonly #onCancel = (): void => this.stop(this.#cancels.find((each) => each.aborted)?.reason);
   #ended = false;
 
   /** @param begin returns the origin. It is called last, when nothing else can fail. */
-  constructor({ capacity = 0, cancel }: SourceOptions, begin: (feed: Feed<T, O>) => O) {
+  constructor({ capacity = 0, cancel, signal }: SourceOptions, begin: (feed: Feed<T, O>) => O) {
     this.#channel = chan<T>(capacity);
-    this.#cancel = cancel === undefined ? undefined : signalOf(cancel);
+    this.#cancels = [cancel, signal ?? undefined]
+      .filter((each) => each !== undefined)
+      .map(signalOf);
     this.origin = begin(this);
     // Some emitters emit while a listener is being added, which may have ended the source.
     if (this.#ended) this.origin.leave?.();
-    else if (this.#cancel?.aborted) this.#onCancel();
-    else this.#cancel?.addEventListener("abort", this.#onCancel);
+    else if (this.#cancels.some((each) => each.aborted)) this.#onCancel();
+    else for (const each of this.#cancels) each.addEventListener("abort", this.#onCancel);
   }
 
   get channel(): Chan<T> {
@@ -100,6 +108,7 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
   }
 
   stop(reason?: unknown): void {
+    this.#outcome.dismiss();
     if (this.#leave()) this.#stopOrigin(reason).then(this.#outcome.resolve, this.#outcome.reject);
   }
 
@@ -114,7 +123,7 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
   #leave(): boolean {
     if (this.#ended) return false;
     this.#ended = true;
-    this.#cancel?.removeEventListener("abort", this.#onCancel);
+    for (const each of this.#cancels) each.removeEventListener("abort", this.#onCancel);
     this.origin?.leave?.();
     this.#channel.close();
     return true;
@@ -132,9 +141,11 @@ interface Pull<T> extends Origin {
  * returned.
  */
 export function pump<T>(
+  caller: string,
   options: SourceOptions,
   from: AsyncIterable<T> | ReadableStream<T>,
 ): Source<T> {
+  warnOfUnknown(caller, options, SOURCE_OPTIONS);
   const feed = new Feed<T, Pull<T>>(options, () => {
     const stream = streamOpener<T>(from)?.();
     if (stream !== undefined)

@@ -23,7 +23,10 @@
 import { type Channel, isChannel } from "../csp/chan.ts";
 import { type RecvChan, type SendChan } from "../csp/directions.ts";
 import { NotAChannelError } from "../csp/errors.ts";
+import { signalOf } from "../runtime/cancel.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { completed, park } from "../runtime/scheduler.ts";
+import { suppress } from "../runtime/unreported-errors.ts";
 import { CALL, Waiter } from "../runtime/waiter.ts";
 import { pump, type Source, type SourceOptions } from "./source.ts";
 
@@ -42,7 +45,7 @@ export function fromReadableStream<T>(
   stream: ReadableStream<T>,
   options: SourceOptions = {},
 ): Source<T> {
-  return pump<T>(options, stream);
+  return pump<T>("fromReadableStream", options, stream);
 }
 
 /** The options of `toReadableStream`. */
@@ -58,6 +61,8 @@ export interface ReadableOptions {
    * `withCancelCause` fits.
    */
   readonly cancel?: ((reason: unknown) => void | PromiseLike<void>) | undefined;
+  /** Errors the stream with its reason when it is aborted. The senders are told as if the stream had been cancelled. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -72,6 +77,7 @@ export function toReadableStream<T>(
   options: ReadableOptions = {},
 ): ReadableStream<T> {
   if (typeof ch?.recvOk !== "function") throw new NotAChannelError("toReadableStream", ch);
+  warnOfUnknown("toReadableStream", options, ["done", "cancel", "signal"]);
   return new ReadableStream<T>(new Reading<T>(ch, options), { highWaterMark: 0 });
 }
 
@@ -82,13 +88,18 @@ class Reading<T> implements UnderlyingDefaultSource<T> {
   /** Ends the wait of a read, which then fails with `error` unless the stream was cancelled. */
   #interrupt: ((error: unknown) => void) | null = null;
   #failure: { readonly error: unknown } | null = null;
+  #stopListening: (() => void) | undefined;
 
   constructor(channel: RecvChan<T>, options: ReadableOptions) {
     this.#channel = channel;
     this.#options = options;
   }
 
-  start(): void {
+  start(controller: ReadableStreamDefaultController<T>): void {
+    this.#stopListening = onAbort(this.#options.signal, (reason) => {
+      controller.error(reason);
+      this.cancel(reason).catch(suppress);
+    });
     this.#options.done?.then(undefined, (error: unknown) => {
       this.#failure = { error };
       // Otherwise the error is thrown after the values sent before it have been read.
@@ -97,6 +108,21 @@ class Reading<T> implements UnderlyingDefaultSource<T> {
   }
 
   pull(controller: ReadableStreamDefaultController<T>): Promise<void> {
+    return this.#stopListening === undefined
+      ? this.#pull(controller)
+      : this.#pullOrLeave(controller);
+  }
+
+  async #pullOrLeave(controller: ReadableStreamDefaultController<T>): Promise<void> {
+    try {
+      await this.#pull(controller);
+    } catch (error) {
+      this.#stopListening?.();
+      throw error;
+    }
+  }
+
+  #pull(controller: ReadableStreamDefaultController<T>): Promise<void> {
     const received = this.#channel.tryRecvOk();
     if (received?.ok) {
       controller.enqueue(received.value);
@@ -136,6 +162,7 @@ class Reading<T> implements UnderlyingDefaultSource<T> {
   }
 
   async cancel(reason: unknown): Promise<void> {
+    this.#stopListening?.();
     this.#interrupt?.(reason);
     const tell = async () => this.#options.cancel?.(reason);
     await Promise.all([tell(), this.#channel[Symbol.asyncIterator]().return()]);
@@ -143,8 +170,22 @@ class Reading<T> implements UnderlyingDefaultSource<T> {
 
   async #close(controller: ReadableStreamDefaultController<T>): Promise<void> {
     await this.#options.done;
+    this.#stopListening?.();
     controller.close();
   }
+}
+
+/** Calls `listener` with the reason once `signal` is aborted, at once if it is. Returns a function that prevents that. */
+function onAbort(
+  signal: AbortSignal | undefined,
+  listener: (reason: unknown) => void,
+): (() => void) | undefined {
+  if (signal === undefined) return undefined;
+  const source = signalOf(signal);
+  const call = () => listener(source.reason);
+  if (source.aborted) call();
+  else source.addEventListener("abort", call);
+  return () => source.removeEventListener("abort", call);
 }
 
 /** The options of `toWritableStream`. */
@@ -154,6 +195,8 @@ export interface WritableOptions {
    * values are missing. The `cancel` of `withCancelCause` fits.
    */
   readonly abort?: ((reason: unknown) => void | PromiseLike<void>) | undefined;
+  /** Aborts the stream with its reason when it is aborted. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -169,15 +212,41 @@ export function toWritableStream<T>(
   options: WritableOptions = {},
 ): WritableStream<T> {
   if (typeof ch?.send !== "function") throw new NotAChannelError("toWritableStream", ch);
+  warnOfUnknown("toWritableStream", options, ["abort", "signal"]);
+  let stopListening: (() => void) | undefined;
+  // With a signal, this cancels writes in place of the controller's signal, which only a writer can abort.
+  const writes = options.signal === undefined ? null : new AbortController();
+  let aborted: Promise<void> | undefined;
+  const tellAndClose = async (reason: unknown) => {
+    stopListening?.();
+    try {
+      await options.abort?.(reason);
+    } finally {
+      ch.close();
+    }
+  };
+  const abort = (reason: unknown) => (aborted ??= tellAndClose(reason));
   return new WritableStream<T>({
-    write: (value, controller) => ch.send(value, controller.signal),
-    close: () => ch.close(),
-    abort: async (reason: unknown) => {
-      try {
-        await options.abort?.(reason);
-      } finally {
-        ch.close();
-      }
+    start: (controller) => {
+      if (writes === null) return;
+      controller.signal.addEventListener("abort", () => writes.abort(controller.signal.reason));
+      stopListening = onAbort(options.signal, (reason) => {
+        controller.error(reason);
+        writes.abort(reason);
+        abort(reason).catch(suppress);
+      });
     },
+    write: (value, controller) => {
+      if (writes === null) return ch.send(value, controller.signal);
+      return ch.send(value, writes.signal).catch((error: unknown) => {
+        stopListening?.();
+        throw error;
+      });
+    },
+    close: () => {
+      stopListening?.();
+      ch.close();
+    },
+    abort,
   });
 }

@@ -4,20 +4,22 @@
  *
  * Invariants:
  * - It holds the last `events` events, and no older ones.
- * - Values that pass through channels are not recorded.
+ * - An event holds only numbers and strings, copied when it took place. So it keeps no value, channel or goroutine alive.
  */
 
+import { warnOfUnknown } from "../runtime/options.ts";
 import "../runtime/dispose.ts";
 import { now } from "../runtime/clock.ts";
+import { identityOf } from "../runtime/diagnostics.ts";
 import { liveCount } from "../runtime/live.ts";
-import { type Observer, observe } from "../runtime/observer.ts";
+import { type GoroutineInfo, type Observer, observe, type WaitInfo } from "../runtime/observer.ts";
 import { followOwners } from "../runtime/owner.ts";
 import { textOf } from "../runtime/panic.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
 import { onSignal } from "../runtime/platform/event-loop.ts";
 import { writeFile, writeReport } from "../runtime/platform/output.ts";
 import { sched } from "../runtime/sched.ts";
-import type { Owner } from "../runtime/waiter.ts";
+import type { Owner, WaitedOn } from "../runtime/waiter.ts";
 import { type FlightEvent, traceOf } from "./trace-events.ts";
 
 /** The options of a flight recorder. */
@@ -49,6 +51,38 @@ export class EventLimitError extends RangeError {
 const DEFAULT_EVENTS = 65_536;
 const MAX_EVENTS = 16_777_216;
 
+/** The copies of waits and channels. Each has one, since a trace connects their events by identity. */
+class Copies {
+  readonly #waits = new WeakMap<WaitInfo, WaitInfo>();
+  readonly #channels = new WeakMap<WaitedOn, WaitedOn>();
+
+  ofWait(wait: WaitInfo): WaitInfo {
+    let copy = this.#waits.get(wait);
+    if (copy === undefined) {
+      copy = { goroutine: copyOf(wait.goroutine), reason: wait.reason, on: wait.on };
+      this.#waits.set(wait, copy);
+    }
+    return copy;
+  }
+
+  ofChannel(channel: WaitedOn): WaitedOn {
+    let copy = this.#channels.get(channel);
+    if (copy === undefined) {
+      copy = named(channel.describe());
+      this.#channels.set(channel, copy);
+    }
+    return copy;
+  }
+}
+
+function named(name: string): WaitedOn {
+  return { describe: () => name };
+}
+
+function copyOf<T extends "buffer" | null>(party: GoroutineInfo | T): GoroutineInfo | T {
+  return typeof party === "object" && party !== null ? identityOf(party) : party;
+}
+
 /** A running recorder, made by `flightRecorder`. `using` stops it at the end of the block. */
 export class FlightRecorder implements Disposable {
   readonly #ring: FlightEvent[] = [];
@@ -56,21 +90,26 @@ export class FlightRecorder implements Disposable {
   readonly #stops: (() => void)[];
   #next = 0;
 
-  constructor({ events = DEFAULT_EVENTS, file, signal }: FlightRecorderOptions) {
+  constructor(options: FlightRecorderOptions) {
+    warnOfUnknown("flightRecorder", options, ["events", "file", "signal"]);
+    const { events = DEFAULT_EVENTS, file, signal } = options;
     if (!Number.isInteger(events) || events < 1 || events > MAX_EVENTS) {
       throw new EventLimitError(events);
     }
     this.#limit = events;
+    const copies = new Copies();
     const observer: Observer = {
-      started: (what) => this.#note({ kind: "started", ms: now(), what }),
-      ended: (what) => this.#note({ kind: "ended", ms: now(), what }),
-      parked: (what) => this.#note({ kind: "parked", ms: now(), what }),
-      woken: (what, _value, failed) =>
-        this.#note({ kind: failed ? "failed" : "woken", ms: now(), what }),
-      passed: ({ channel, from, to }) =>
-        this.#note({ kind: "passed", ms: now(), what: { channel, from, to } }),
-      panicked: (what) => {
-        this.#note({ kind: "panicked", ms: now(), what });
+      started: (g) => this.#note({ kind: "started", ms: now(), what: identityOf(g) }),
+      ended: (g) => this.#note({ kind: "ended", ms: now(), what: identityOf(g) }),
+      parked: (wait) => this.#note({ kind: "parked", ms: now(), what: copies.ofWait(wait) }),
+      woken: (wait, _value, failed) =>
+        this.#note({ kind: failed ? "failed" : "woken", ms: now(), what: copies.ofWait(wait) }),
+      passed: ({ channel, from, to }) => {
+        const what = { channel: copies.ofChannel(channel), from: copyOf(from), to: copyOf(to) };
+        this.#note({ kind: "passed", ms: now(), what });
+      },
+      panicked: (g) => {
+        this.#note({ kind: "panicked", ms: now(), what: identityOf(g) });
         if (file !== undefined) this.#writeOrWarn(file);
       },
     };

@@ -46,7 +46,6 @@ const plan = { kind: KIND.mutex, words: mutex.MUTEX_WORDS };
  * channel. It is fair: goroutines get it in the order in which they came, whatever their thread.
  */
 export class SharedMutex extends SharedObject implements SharedLocker {
-  readonly #guard: Guard = new Guard(this);
   readonly #locking: BlockingOp<Guard>;
   readonly #unlocking: ImmediateOp;
   readonly #thread: number;
@@ -61,7 +60,7 @@ export class SharedMutex extends SharedObject implements SharedLocker {
     this.#thread = agent.thread.owner;
     this.#locking = new BlockingOp(agent, address, new WaitQueue("sync.Mutex.Lock", this), {
       step: mutex.lockMutex,
-      conclude: () => this.#guard,
+      conclude: () => new Guard(this),
     });
     this.#unlocking = new ImmediateOp(agent, address, mutex.unlockMutex);
   }

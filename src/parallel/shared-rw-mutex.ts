@@ -32,7 +32,6 @@ const plan = { kind: KIND.rwMutex, words: rwMutex.RW_MUTEX_WORDS };
 
 /** A lock for many readers or one writer, for goroutines of all threads. As a locker it locks for writing. */
 export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLockable {
-  readonly #guard: Guard = new Guard(this);
   readonly #writing: BlockingOp<Guard>;
   readonly #unlocking: ImmediateOp;
   readonly #readSide: ReadSide;
@@ -50,7 +49,7 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
     this.#writing = new BlockingOp(agent, address, new WaitQueue("sync.RWMutex.Lock", this), {
       step: rwMutex.lockForWriting,
       withdrawn: rwMutex.writerWithdrawn,
-      conclude: () => this.#guard,
+      conclude: () => new Guard(this),
     });
     this.#unlocking = new ImmediateOp(agent, address, rwMutex.unlockWriter);
     this.#readSide = new ReadSide(site, this);
@@ -167,7 +166,6 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
 /** The read side of a SharedRWMutex, as a locker. */
 export class ReadSide implements SharedLocker, WaitedOn {
   readonly rw: SharedRWMutex;
-  readonly #guard: Guard = new Guard(this);
   readonly #reading: BlockingOp<Guard>;
   readonly #unlocking: ImmediateOp;
   readonly #holder: number;
@@ -177,7 +175,7 @@ export class ReadSide implements SharedLocker, WaitedOn {
     this.#holder = joinHolders(agent, address, rwMutex.HOLDERS);
     this.#reading = new BlockingOp(agent, address, new WaitQueue("sync.RWMutex.RLock", this), {
       step: rwMutex.lockForReading,
-      conclude: () => this.#guard,
+      conclude: () => new Guard(this),
     });
     this.#unlocking = new ImmediateOp(agent, address, rwMutex.unlockReader);
   }

@@ -38,7 +38,6 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   readonly #releasing: ImmediateOp;
   readonly #holder: number;
   // Most requests have the weight 1, so their permit is made once.
-  readonly #unit: Permit = new Permit(this, 1);
 
   /**
    * @throws {SemaphoreSizeError} if `size` is not a whole number from 0 to 2,147,483,647.
@@ -57,13 +56,9 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
     this.#acquiring = new BlockingOp(agent, address, new WaitQueue("semaphore.Acquire", this), {
       step: semaphore.acquire,
       withdrawn: semaphore.serve,
-      conclude: (_outcome, entry, { heap }) => this.#permit(amountOf(heap.words, entry)),
+      conclude: (_outcome, entry, { heap }) => new Permit(this, amountOf(heap.words, entry)),
     });
     this.#releasing = new ImmediateOp(agent, address, semaphore.release);
-  }
-
-  #permit(weight: number): Permit {
-    return weight === 1 ? this.#unit : new Permit(this, weight);
   }
 
   /**

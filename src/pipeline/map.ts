@@ -4,6 +4,7 @@ import type { Context } from "../context/index.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { Cancellation } from "./cancelling.ts";
 import { ConcurrencyError } from "./errors.ts";
 import { Mapping } from "./mapping.ts";
@@ -84,6 +85,7 @@ function start<T, R>(
   if (!(limit >= 1 && (Number.isSafeInteger(limit) || limit === Number.POSITIVE_INFINITY))) {
     throw new ConcurrencyError(word, limit);
   }
+  warnOfUnknown(word, options, ["limit", "stopOnError", "signal"]);
   const cancellation = new Cancellation(cancel, options);
   const reader = readerOf(word, source);
   const plan = {

@@ -18,6 +18,7 @@ import { GOEXIT } from "../runtime/panic.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { sched } from "../runtime/sched.ts";
 import { park, ready } from "../runtime/scheduler.ts";
+import { suppress } from "../runtime/unreported-errors.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { isSteps } from "../sync/call.ts";
 import { type Completion, goWithCompletion } from "../sync/completion.ts";
@@ -67,6 +68,8 @@ export class Mapping<T, R> {
   #calls = 0;
   /** False once no further call will begin. */
   #isReading = true;
+  /** True once the stream was stopped or cancelled, so that nobody gets the errors of calls. */
+  #isStopped = false;
 
   constructor(plan: Plan<T>, out: Output<R>) {
     this.#plan = plan;
@@ -81,6 +84,7 @@ export class Mapping<T, R> {
     const signal = signalOf(ctx);
     if (signal.aborted) throw signal.reason;
     const stop = () => {
+      this.#isStopped = true;
       this.#results?.discard();
       this.#fail(signal.reason);
     };
@@ -198,6 +202,7 @@ export class Mapping<T, R> {
   }
 
   #callFailed(value: T, error: unknown): void {
+    if (this.#isStopped && error !== this.#contexts.all.err()) suppress(error);
     if (this.#plan.stopOnError) {
       this.#fail(error);
       return;

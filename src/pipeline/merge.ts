@@ -7,6 +7,10 @@ import { Cancellation } from "./cancelling.ts";
 import { passOn, readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 
+/** The type of the values of a source. */
+type ValueOf<S> =
+  S extends AsyncIterable<infer T> ? T : S extends Iterable<infer T> ? Awaited<T> : never;
+
 /**
  * Returns the values of all `sources` as they come; the values of one source keep their order. The stream ends when
  * all sources have ended. If a source fails, the others are stopped and the stream fails.
@@ -14,6 +18,12 @@ import { Stream } from "./stream.ts";
  * @param cancel ends the stream, which fails with the signal's reason.
  * @throws {SourceError} if one of the sources is neither a channel nor iterable.
  */
+export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<T>;
+/** Sources of different types give a stream of their union. */
+export function merge<S extends Source<unknown>>(
+  sources: Iterable<S>,
+  cancel?: Cancel,
+): Stream<ValueOf<S>>;
 export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<T> {
   const readers = Array.from(sources, (source) => readerOf<T>("merge", source));
   return new Stream<T>(readers, new Cancellation(cancel), function* merging(out, parent) {

@@ -7,16 +7,19 @@
  * - No call begins after `cancel` has ended, and no delay begins that would outlast its deadline.
  */
 
+import type { Context } from "../context/index.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { GIVEN_UP } from "../runtime/cancel-errors.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { randomUnit } from "../runtime/random.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { callAsync, callSteps } from "../sync/call.ts";
 import { steps } from "../sync/steps.ts";
 import { sleep, sleepOperation } from "../time/sleep.ts";
+import { AttemptContext } from "./call-context.ts";
 import { Cancellation, timeLeftOf } from "./cancelling.ts";
 import { RetryOptionError } from "./errors.ts";
 
@@ -28,6 +31,11 @@ export interface RetryOptions {
   readonly firstDelayMs?: number | undefined;
   /** The largest bound of a delay, in milliseconds; 10,000 by default. */
   readonly maxDelayMs?: number | undefined;
+  /**
+   * The time in milliseconds after which the context of an attempt ends with `DeadlineExceeded`; no limit by default. An
+   * attempt that then throws is repeated like any other. One that ignores its context is waited for.
+   */
+  readonly attemptTimeoutMs?: number | undefined;
   /** Decides after each failed call but the last whether to try again. If not, `retry` throws that error. */
   readonly shouldRetry?:
     | ((error: unknown, attempt: number) => boolean | PromiseLike<boolean>)
@@ -41,8 +49,25 @@ export interface RetryOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The function that `retry` calls: async, a generator function or a plain one. The first attempt is 1. */
-export type Attempt<T> = (attempt: number) => PromiseLike<T> | Generator<Parked, T, unknown> | T;
+const OPTIONS = [
+  "attempts",
+  "attemptTimeoutMs",
+  "firstDelayMs",
+  "maxDelayMs",
+  "shouldRetry",
+  "delayMs",
+  "signal",
+];
+
+/**
+ * The function that `retry` calls: async, a generator function or a plain one. The first attempt is 1. `ctx` ends with
+ * the caller's context, after `attemptTimeoutMs`, and when the attempt has failed. Success lifts the timeout and does not
+ * end it, so a Response can be read afterwards.
+ */
+export type Attempt<T> = (
+  attempt: number,
+  ctx: Context,
+) => PromiseLike<T> | Generator<Parked, T, unknown> | T;
 
 /** Throw it in a function that `retry` calls to give up at once. `retry` then throws its `cause`. */
 export class AbortError extends Error {
@@ -60,13 +85,12 @@ export class AbortError extends Error {
  * that double on average.
  *
  * ```ts
- * const page = await retry(() => fetchPage(url, ctx), { attempts: 3 }, ctx);
+ * const page = await retry((_, ctx) => fetchPage(url, ctx), { attempts: 3, attemptTimeoutMs: 500 }, parent);
  * ```
  *
  * In a generator goroutine: `yield* retry(fn)` of `goroutine-kit/gen`.
  *
- * @param cancel ends it: the promise rejects with the signal's reason, and `fn` is not called again. Pass it also to
- * what `fn` waits for.
+ * @param cancel ends it: the promise rejects with the signal's reason, and `fn` is not called again.
  * @throws (like all, as a rejection) the error of the last call; the cause of an AbortError, at once; if a context's
  * deadline comes before the next call, the error of the previous one.
  * @throws {RetryOptionError} if an option is out of range.
@@ -79,10 +103,11 @@ export async function retry<T>(
 ): Promise<T> {
   const backoff = new Backoff(fn, options, cancel);
   for (;;) {
-    backoff.begin();
+    const ctx = backoff.begin();
     try {
-      return (await callAsync(() => fn(backoff.attempt), called)) as T;
+      return ctx.hasSucceeded((await callAsync(() => fn(backoff.attempt, ctx), called)) as T);
     } catch (error) {
+      ctx.hasFailed(error);
       if (!(await backoff.mayRetry(error))) throw error;
       await sleep(backoff.delayAfter(error), backoff.cancel).catch(() => backoff.checkCancelled());
     }
@@ -98,10 +123,11 @@ export function retryOperation<T>(
   return steps(function* () {
     const backoff = new Backoff(fn, options, cancel);
     for (;;) {
-      backoff.begin();
+      const ctx = backoff.begin();
       try {
-        return (yield* callSteps(() => fn(backoff.attempt), called)) as T;
+        return ctx.hasSucceeded((yield* callSteps(() => fn(backoff.attempt, ctx), called)) as T);
       } catch (error) {
+        ctx.hasFailed(error);
         if (!(yield* callSteps(() => backoff.mayRetry(error), called))) throw error;
         const delay = sleepOperation(backoff.delayAfter(error), backoff.cancel);
         try {
@@ -122,6 +148,7 @@ class Backoff {
   /** The number of the current call, from 1. */
   attempt = 0;
   readonly #attempts: number;
+  readonly #attemptTimeoutMs: number;
   readonly #maxDelayMs: number;
   readonly #options: RetryOptions;
   readonly #cancellation: Cancellation;
@@ -129,6 +156,14 @@ class Backoff {
 
   constructor(fn: unknown, options: RetryOptions, cancel: Cancel | undefined) {
     if (typeof fn !== "function") throw new NotAFunctionError("retry", fn);
+    warnOfUnknown("retry", options, OPTIONS);
+    const { attemptTimeoutMs = Number.POSITIVE_INFINITY } = options;
+    if (!(typeof attemptTimeoutMs === "number" && attemptTimeoutMs > 0))
+      throw new RetryOptionError(
+        "attemptTimeoutMs",
+        attemptTimeoutMs,
+        "a number of milliseconds above 0",
+      );
     const { attempts = 5, firstDelayMs = 100, maxDelayMs = 10_000 } = options;
     if (!(attempts >= 1 && (Number.isInteger(attempts) || attempts === Number.POSITIVE_INFINITY))) {
       throw new RetryOptionError("attempts", attempts, "a whole number from 1, or Infinity");
@@ -141,6 +176,7 @@ class Backoff {
         throw new RetryOptionError(name, hook, "a function");
     }
     this.#attempts = attempts;
+    this.#attemptTimeoutMs = attemptTimeoutMs;
     this.#maxDelayMs = maxDelayMs;
     this.#boundMs = firstDelayMs;
     this.#options = options;
@@ -156,10 +192,11 @@ class Backoff {
     if (ended !== undefined) throw ended.reason;
   }
 
-  /** Begins the next attempt. */
-  begin(): void {
+  /** Begins the next attempt, and returns its context. */
+  begin(): AttemptContext {
     this.checkCancelled();
     this.attempt++;
+    return new AttemptContext(this.cancel, this.#attemptTimeoutMs);
   }
 
   /** Returns whether a call that threw `error` may be repeated. Throws if `retry` ends with another error. */

@@ -8,7 +8,7 @@
  */
 
 import { currentOwner } from "./owner.ts";
-import { throwUncaught } from "./platform/exit.ts";
+import { failLater, throwUncaught } from "./platform/exit.ts";
 import type { Owner, WaitedOn, Waiter } from "./waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "./waiter.ts";
 
@@ -60,7 +60,8 @@ export interface Passage {
 /**
  * Receives events about goroutines. All methods are optional. They are called while the event takes place, so
  * they may read and record but must not wait, or start, wake or end goroutines. An error thrown by an
- * observer becomes an uncaught exception and does not affect the goroutines.
+ * observer becomes an uncaught exception and does not affect the goroutines. One thrown by `leaked` is only printed, and
+ * sets the exit status.
  *
  * The goroutine of an event is always known for generators and in simulations. For async functions it is
  * known up to their first `await`, and after it only while tracing (`trace()`).
@@ -77,6 +78,11 @@ export interface Observer {
    * after the collection.
    */
   leaked?(leak: GoroutineLeak): void;
+  /**
+   * `error` is thrown to nobody, because it came from work that had been given up: a goroutine of an errgroup after its
+   * `await using` block, a call of a stopped `map`, or a stopped source.
+   */
+  suppressed?(error: unknown): void;
   /** A wait begins. */
   parked?(wait: WaitInfo): void;
   /**
@@ -120,7 +126,12 @@ function emit<E extends keyof Observer>(
     try {
       (observer[event] as ((...args: unknown[]) => void) | undefined)?.call(observer, ...args);
     } catch (error) {
-      throwUncaught(error);
+      if (event !== "leaked") throwUncaught(error);
+      else {
+        // A garbage collection must not end the process.
+        console.error(error);
+        failLater();
+      }
     }
   }
 }
@@ -151,6 +162,10 @@ class Watch {
 
   leaked(leak: GoroutineLeak): void {
     emit("leaked", leak);
+  }
+
+  suppressed(error: unknown): void {
+    emit("suppressed", error);
   }
 
   parked(w: Waiter, reason: string, on: readonly WaitedOn[]): void {

@@ -6,10 +6,14 @@
  * - Goexit is not an error.
  */
 
+import { isCancellation } from "./cancel-errors.ts";
 import { identityOf, panics } from "./diagnostics.ts";
 import { observed } from "./observer.ts";
 import { throwUncaught } from "./platform/exit.ts";
 import type { Owner } from "./waiter.ts";
+
+const CANCELLATION_ADVICE =
+  "\nA cancellation must not escape a goroutine. Start it with group.go() of an errgroup, or catch the error: if (!errorIs(error, ctx.err())) throw error;";
 
 /** An error escaped a goroutine; `cause` is that error. */
 export class PanicError extends Error {
@@ -22,7 +26,10 @@ export class PanicError extends Error {
     const what = textOf(cause);
     const started = startStack(owner);
     const where = started === undefined ? "" : `\nstarted by\n${started}`;
-    super(`panic: ${what} [goroutine ${owner.id} (${owner.name})]${where}${note}`, { cause });
+    const advice = isCancellation(cause) ? CANCELLATION_ADVICE : "";
+    super(`panic: ${what} [goroutine ${owner.id} (${owner.name})]${where}${note}${advice}`, {
+      cause,
+    });
     this.goroutine = owner.id;
   }
 }

@@ -4,11 +4,15 @@
  * A rejected promise must be handled by the end of the turn, but an errgroup or a source of a channel may be asked long
  * after it has failed. So its error is reported only when it is garbage-collected or the process exits.
  *
- * Invariant: an error is reported at most once, and never after `noteWait`.
+ * Invariants:
+ * - An error is reported at most once, and never after `noteWait`.
+ * - A report, on any thread, makes the exit status 1 if it would be 0. It never ends the process.
  */
 
+import { observed } from "./observer.ts";
 import { textOf } from "./panic.ts";
-import { failAtExit, onExit, throwUncaught } from "./platform/exit.ts";
+import { failLater, onExit } from "./platform/exit.ts";
+import { type DiagnosticsChannel, diagnosticsChannel } from "./platform/host.ts";
 import { writeReport } from "./platform/output.ts";
 import { sched } from "./sched.ts";
 
@@ -20,29 +24,34 @@ export interface Failure {
 /** The way to report a failure. */
 export interface Report {
   readonly heading: string;
-  /** Whether it fails the process, like an uncaught exception. */
-  readonly isFatal: boolean;
+  readonly failsSimulation: boolean;
 }
 
-const unreported = new Map<Failure, { readonly text: string; readonly isFatal: boolean }>();
+const unreported = new Map<Failure, string>();
 let holders: FinalizationRegistry<Failure> | null = null;
 
-/** The fatal failures in the running simulation that nobody has asked for. The simulation reports and clears them. */
+/** The failures that fail the running simulation unless somebody asks for them. The simulation reports and clears them. */
 export const unreportedInSimulation: Set<Failure> = new Set();
 
 /** Records that `holder`, through which the program could still get the error, has failed unnoticed. */
-export function noteFailure(holder: object, failure: Failure, { heading, isFatal }: Report): void {
-  if (sched.simulated && isFatal) unreportedInSimulation.add(failure);
+export function noteFailure(
+  holder: object,
+  failure: Failure,
+  { heading, failsSimulation }: Report,
+): void {
+  if (sched.simulated && failsSimulation) unreportedInSimulation.add(failure);
   // Anything left behind by a simulation does not concern the program around it.
   if (sched.simulated || typeof FinalizationRegistry !== "function") return;
   if (holders === null) {
-    holders = new FinalizationRegistry(reportCollected);
-    onExit(reportAll);
+    holders = new FinalizationRegistry(report);
+    onExit(() => {
+      for (const each of unreported.keys()) report(each);
+    });
   }
   const { error } = failure;
   // Reads the stack now: until then, an error keeps the objects on its call stack alive, the holder among them.
   const stack = error instanceof Error ? error.stack : undefined;
-  unreported.set(failure, { text: `${heading}:\n${stack ?? textOf(error)}`, isFatal });
+  unreported.set(failure, `${heading}:\n${stack ?? textOf(error)}`);
   holders.register(holder, failure, failure);
 }
 
@@ -52,17 +61,19 @@ export function noteWait(failure: Failure): void {
   if (unreported.delete(failure)) holders?.unregister(failure);
 }
 
-function reportCollected(failure: Failure): void {
-  const report = unreported.get(failure);
-  if (report === undefined) return;
+function report(failure: Failure): void {
+  const text = unreported.get(failure);
+  if (text === undefined) return;
   unreported.delete(failure);
-  if (report.isFatal) throwUncaught(failure.error);
-  else writeReport(report.text);
+  writeReport(text);
+  failLater();
 }
 
-function reportAll(): void {
-  for (const { text, isFatal } of unreported.values()) {
-    writeReport(text);
-    if (isFatal) failAtExit();
-  }
+let suppressions: DiagnosticsChannel | undefined;
+
+/** Passes an error to the observers that nobody else gets, because its work had been cancelled or stopped. */
+export function suppress(error: unknown): void {
+  observed.watch?.suppressed(error);
+  suppressions ??= diagnosticsChannel("goroutine-kit:suppressed");
+  if (suppressions.hasSubscribers) suppressions.publish({ error });
 }

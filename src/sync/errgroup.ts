@@ -6,9 +6,11 @@
  *   longest in `go`, and its goroutine starts at that moment.
  * - The group keeps its first error. That error cancels the group's context before the failed goroutine
  *   counts as ended.
- * - After the block of an `await using`, no goroutine of the group runs or starts.
+ * - After the block of an `await using`, no goroutine of the group runs or starts. The errors that its cancellation
+ *   causes do not replace the result of the block.
  */
 
+import { isCancellation } from "../runtime/cancel-errors.ts";
 import "../runtime/dispose.ts";
 import { type CancelCauseFunc, type Context, withCancelCause } from "../context/index.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
@@ -19,7 +21,13 @@ import { type Operation, operation, type Parked } from "../runtime/operation.ts"
 import { GOEXIT } from "../runtime/panic.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { completed, fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
-import { type Failure, noteFailure, noteWait, type Report } from "../runtime/unreported-errors.ts";
+import {
+  type Failure,
+  noteFailure,
+  noteWait,
+  type Report,
+  suppress,
+} from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 import { GroupDisposedError, LimitError, LimitInUseError } from "./errors.ts";
@@ -39,13 +47,13 @@ export type MemberFunction<R = void> = R extends readonly (infer T)[]
 type AnyMember = () => unknown;
 
 interface GroupFailure extends Failure {
-  /** True if the error only says that the group's context had ended. */
-  readonly isCancellation: boolean;
+  /** True if the error is a consequence of the end of the group's context, so that a disposal does not throw it. */
+  readonly isConsequence: boolean;
 }
 
 const UNAWAITED: Report = {
   heading: "errgroup: a goroutine has failed, and nobody waited for its group",
-  isFatal: false,
+  failsSimulation: false,
 };
 
 /**
@@ -73,8 +81,6 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   #limit = Number.POSITIVE_INFINITY;
   #active = 0;
   #failure: GroupFailure | null = null;
-  /** True once `wait` has been called, even if that was cancelled. */
-  #awaited = false;
   #hasThrown = false;
   #state: "open" | "disposing" | "disposed" = "open";
 
@@ -147,7 +153,6 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    * @throws (as a rejection) the first error in the group, if any.
    */
   wait(cancel?: Cancel): Promise<R> {
-    this.#await();
     return this.#members.wait(cancel).then(() => this.#finish());
   }
 
@@ -155,16 +160,20 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    * Cancels the group's context, if it has one, and waits until its goroutines have ended. `await using _ = group` does
    * so at the end of the block, however that is left. Call `wait` in the block to let them finish their work.
    *
-   * @throws (as a rejection) the first error in the group, unless `wait` has thrown it or it is that of the context.
+   * What the goroutines throw once it has cancelled them goes to the `suppressed` method of observers.
+   *
+   * @throws (as a rejection) an earlier error of the group, unless `wait` has thrown it or it is that of the context.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#await();
-    if (this.#state === "open") this.#state = "disposing";
+    if (this.#state === "open") {
+      this.#state = "disposing";
+      if (!this.#hasThrown && this.#failure?.isConsequence) this.#suppress(this.#failure.error);
+    }
     this.#cancel?.();
     while (this.#active > 0) await this.#members.wait();
     this.#state = "disposed";
     this.#blocked.drain((w) => fail(w, new GroupDisposedError()));
-    if (!this.#hasThrown && this.#failure?.isCancellation === false) this.#finish();
+    if (!this.#hasThrown && this.#failure?.isConsequence === false) this.#finish();
   }
 
   get [MAKER](): Maker {
@@ -176,7 +185,6 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   }
 
   *#waitSteps(cancel?: Cancel): Generator<Parked, R, unknown> {
-    this.#await();
     yield* this.#members[WAITING](cancel);
     return this.#finish();
   }
@@ -238,23 +246,21 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     }
   }
 
-  #await(): void {
-    this.#awaited = true;
-    if (this.#failure?.isCancellation) noteWait(this.#failure);
+  #fail(error: unknown): void {
+    const ended = this.#ctx?.err();
+    // Libraries report a cancellation by errors of their own, so after that of a disposal any error counts as one.
+    const isGivenUp = ended !== undefined && this.#state === "disposing";
+    if (isGivenUp) this.#suppress(error);
+    if (this.#failure !== null) return;
+    const isConsequence =
+      isGivenUp || (ended !== undefined && (error === ended || isCancellation(error)));
+    this.#failure = { error, isConsequence };
+    if (!isConsequence) noteFailure(this, this.#failure, UNAWAITED);
+    this.#cancel?.(error);
   }
 
-  #fail(error: unknown): void {
-    // A disposal throws no cancellation, so one must not hide a real error.
-    const isReplaceable = this.#state === "disposing" && this.#failure?.isCancellation;
-    if (this.#failure !== null && !isReplaceable) return;
-    const ended = this.#ctx?.err();
-    // Node's functions throw an AbortError whose cause is the signal's reason.
-    const isCancellation =
-      ended !== undefined && (error === ended || Object(error).cause === ended);
-    this.#failure = { error, isCancellation };
-    this.#hasThrown = false;
-    if (!(this.#awaited && isCancellation)) noteFailure(this, this.#failure, UNAWAITED);
-    this.#cancel?.(error);
+  #suppress(error: unknown): void {
+    if (error !== this.#ctx?.err()) suppress(error);
   }
 
   #finish(): R {

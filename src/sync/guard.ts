@@ -1,5 +1,7 @@
 /**
  * The results of locking and acquiring, which release at the end of a block: `using` replaces Go's `defer`.
+ *
+ * Invariant: each acquisition has its own, which releases once. A shared one would release the next holder's lock.
  */
 
 import "../runtime/dispose.ts";
@@ -8,14 +10,16 @@ import "../runtime/dispose.ts";
  * A held lock. Disposing of it unlocks: `using guard = await mutex.lock()` replaces Go's `defer mu.Unlock()`.
  */
 export class Guard implements Disposable {
-  readonly #locker: { unlock(): void };
+  #locker: { unlock(): void } | null;
 
   constructor(locker: { unlock(): void }) {
     this.#locker = locker;
   }
 
   [Symbol.dispose](): void {
-    this.#locker.unlock();
+    const locker = this.#locker;
+    this.#locker = null;
+    locker?.unlock();
   }
 }
 
@@ -23,7 +27,7 @@ export class Guard implements Disposable {
 export class Permit implements Disposable {
   /** The weight held. */
   readonly weight: number;
-  readonly #semaphore: { release(weight: number): void };
+  #semaphore: { release(weight: number): void } | null;
 
   constructor(semaphore: { release(weight: number): void }, weight: number) {
     this.#semaphore = semaphore;
@@ -31,6 +35,8 @@ export class Permit implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#semaphore.release(this.weight);
+    const semaphore = this.#semaphore;
+    this.#semaphore = null;
+    semaphore?.release(this.weight);
   }
 }

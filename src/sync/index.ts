@@ -21,3 +21,4 @@ export { RWMutex } from "./rwmutex.ts";
 export { Semaphore } from "./semaphore.ts";
 export * as singleflight from "./singleflight.ts";
 export { WaitGroup } from "./wait-group.ts";
+export { type LockOptions, withLock } from "./with-lock.ts";

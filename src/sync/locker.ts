@@ -13,7 +13,7 @@
 import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, nameForCopies, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
-import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
+import { completedWith, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { Guard } from "./guard.ts";
 import { has, LOCKING } from "./operations.ts";
@@ -25,11 +25,8 @@ export const RELOCKING: unique symbol = Symbol.for(nameForCopies("relock"));
 export abstract class Locker implements WaitedOn {
   /** The goroutines waiting to lock. */
   protected readonly waiters: WaitQueue;
-  readonly #guard: Guard = new Guard(this);
-  // Shared by all callers, so that locking a free lock allocates nothing.
-  readonly #locked: Promise<Guard> = Promise.resolve(this.#guard);
   readonly #locking: Operation<Guard> = operation((g) => {
-    g.value = this.#guard;
+    g.value = new Guard(this);
     if (this.tryLock()) return true;
     park(g, this.waiters);
     return false;
@@ -59,9 +56,9 @@ export abstract class Locker implements WaitedOn {
   lock(cancel?: Cancel): Promise<Guard> {
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
-    if (this.tryLock()) return proceed() ? this.#locked : heldPromise(this.#guard);
-    if (cancel === undefined) return parkAsync(this.waiters, VALUE, this.#guard);
-    return parkCancellable(this.waiters, VALUE, this.#guard, cancel, () => this.abandoned());
+    if (this.tryLock()) return completedWith(new Guard(this));
+    if (cancel === undefined) return parkAsync(this.waiters, VALUE, new Guard(this));
+    return parkCancellable(this.waiters, VALUE, new Guard(this), cancel, () => this.abandoned());
   }
 
   get [MAKER](): Maker {

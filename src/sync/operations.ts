@@ -61,7 +61,7 @@ export interface Joinable<F> {
 }
 
 /** Reports whether `value` is an object with a property named `symbol`. */
-export function has(value: unknown, symbol: symbol): boolean {
+export function has(value: unknown, symbol: PropertyKey): boolean {
   return typeof value === "object" && value !== null && symbol in value;
 }
 

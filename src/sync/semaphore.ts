@@ -12,7 +12,7 @@
 import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
-import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
+import { completedWith, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "./errors.ts";
 import { Permit } from "./guard.ts";
@@ -25,9 +25,6 @@ export class Semaphore implements WaitedOn {
   readonly #id = nextWaitedOnId();
   readonly #waiters: WaitQueue = new WaitQueue("semaphore.Acquire", this);
   readonly #oversized: WaitQueue = new WaitQueue("semaphore.Acquire (more than its size)", this);
-  // Most requests have a weight of 1, so their permit and promise are made only once.
-  readonly #unit = new Permit(this, 1);
-  readonly #acquiredUnit: Promise<Permit> = Promise.resolve(this.#unit);
   #held = 0;
 
   /** @throws {SemaphoreSizeError} if `size` is not a non-negative integer. */
@@ -50,11 +47,8 @@ export class Semaphore implements WaitedOn {
     if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
-    const permit = this.#permit(weight);
-    if (this.tryAcquire(weight)) {
-      if (!proceed()) return heldPromise(permit);
-      return permit === this.#unit ? this.#acquiredUnit : Promise.resolve(permit);
-    }
+    const permit = new Permit(this, weight);
+    if (this.tryAcquire(weight)) return completedWith(permit);
     const queue = this.#queueFor(weight);
     if (cancel === undefined) return parkAsync(queue, VALUE, permit);
     return parkCancellable(queue, VALUE, permit, cancel, () => this.#serve());
@@ -65,10 +59,9 @@ export class Semaphore implements WaitedOn {
   }
 
   [ACQUIRING](weight: number, cancel?: Cancel): Operation<Permit> {
-    const permit = this.#permit(weight);
     const perform = cancellable(
       (g) => {
-        g.value = permit;
+        g.value = new Permit(this, weight);
         if (this.tryAcquire(weight)) return true;
         park(g, this.#queueFor(weight));
         return false;
@@ -120,10 +113,6 @@ export class Semaphore implements WaitedOn {
 
   #queueFor(weight: number): WaitQueue {
     return weight > this.size ? this.#oversized : this.#waiters;
-  }
-
-  #permit(weight: number): Permit {
-    return weight === 1 ? this.#unit : new Permit(this, weight);
   }
 }
 

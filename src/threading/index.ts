@@ -26,7 +26,7 @@ export {
 } from "./futures/wait.ts";
 export { local } from "./local.ts";
 export { Lock } from "./lock.ts";
-export type { Held, Lockable } from "./lockable.ts";
+export { type Held, type Lockable, withLock } from "./lockable.ts";
 export { main } from "./main.ts";
 export { LifoQueue } from "./queue/lifo-queue.ts";
 export { type Compare, naturalOrder, PriorityQueue } from "./queue/priority-queue.ts";

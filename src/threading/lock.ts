@@ -8,7 +8,7 @@
  * - The lock has no owner: any thread may release it. So it does not need to know the calling thread.
  */
 
-import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
+import { completedWith, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
 import { ACQUIRE_RESTORE, Held, IS_OWNED, Lockable, RELEASE_SAVE } from "./lockable.ts";
@@ -26,8 +26,6 @@ import { checkLockTimeout, parkFor } from "./timeout.ts";
  */
 export class Lock extends Lockable implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("Lock.acquire", this);
-  readonly #held: Held = new Held(this);
-  readonly #acquired: Promise<Held> = Promise.resolve(this.#held);
   #locked = false;
 
   /** Acquires the lock, waiting while another thread holds it. */
@@ -40,9 +38,9 @@ export class Lock extends Lockable implements WaitedOn {
   override acquire(timeoutMs: number | undefined): Promise<Held | false>;
   override acquire(timeoutMs?: number): Promise<Held | false> {
     if (timeoutMs !== undefined) return this.#acquireWithin(timeoutMs);
-    if (this.#locked) return parkAsync(this.#queue, VALUE, this.#held);
+    if (this.#locked) return parkAsync(this.#queue, VALUE, new Held(this));
     this.#locked = true;
-    return proceed() ? this.#acquired : heldPromise(this.#held);
+    return completedWith(new Held(this));
   }
 
   async #acquireWithin(timeoutMs: number): Promise<Held | false> {
@@ -50,14 +48,14 @@ export class Lock extends Lockable implements WaitedOn {
     if (!this.#locked) return this.acquire();
     return timeoutMs === 0
       ? false
-      : parkFor<Held | false>(this.#queue, this.#held, timeoutMs, false);
+      : parkFor<Held | false>(this.#queue, new Held(this), timeoutMs, false);
   }
 
   /** Acquires the lock if nobody holds it; returns false otherwise. */
   override tryAcquire(): Held | false {
     if (this.#locked) return false;
     this.#locked = true;
-    return this.#held;
+    return new Held(this);
   }
 
   /**

@@ -7,6 +7,7 @@
 import "../runtime/dispose.ts";
 import { nameForCopies } from "../runtime/copies.ts";
 import type { Waiter } from "../runtime/waiter.ts";
+import { NotCallableError, TimeoutError } from "./errors.ts";
 
 export const IS_OWNED: unique symbol = Symbol.for(nameForCopies("isOwned"));
 export const RELEASE_SAVE: unique symbol = Symbol.for(nameForCopies("releaseSave"));
@@ -37,18 +38,43 @@ export abstract class Lockable {
 }
 
 /**
- * A held lock or semaphore. It is truthy, as in Python. Disposing of it releases it, once for each acquire:
+ * A held lock or semaphore. It is truthy, as in Python. Disposing of it undoes its one acquire:
  * `using _ = await lock.acquire()` replaces Python's `with lock:`.
  */
 export class Held implements Disposable {
-  readonly #of: { release(): void };
+  #of: { release(): void } | null;
 
   constructor(of: { release(): void }) {
     this.#of = of;
   }
 
-  /** Releases the lock. `using` calls this at the end of the block. */
+  /** Releases the lock, unless it has done so before. `using` calls this at the end of the block. */
   [Symbol.dispose](): void {
-    this.#of.release();
+    const of = this.#of;
+    this.#of = null;
+    of?.release();
+  }
+}
+
+/**
+ * Python's `with lock:` for programs that cannot write `using`: calls `fn` while it holds `lock`, and returns its result.
+ *
+ * @param lock a lock, a condition or a semaphore, also one of `goroutine-kit/threading/os`.
+ * @param timeoutMs the longest wait for the lock; no limit by default.
+ * @throws {TimeoutError} (like all, as a rejection) if that has passed. `fn` is not called then.
+ * @throws {NotCallableError} if `fn` is not a function.
+ */
+export async function withLock<T>(
+  lock: { acquire(timeoutMs: number | undefined): Promise<Held | false> },
+  fn: () => T | PromiseLike<T>,
+  timeoutMs?: number,
+): Promise<T> {
+  if (typeof fn !== "function") throw new NotCallableError("withLock: fn", fn);
+  const held = await lock.acquire(timeoutMs);
+  if (held === false) throw new TimeoutError(`withLock: not acquired within ${timeoutMs} ms`);
+  try {
+    return await fn();
+  } finally {
+    held[Symbol.dispose]();
   }
 }

@@ -23,7 +23,6 @@ import { checkLockTimeout, parkFor } from "./timeout.ts";
  */
 export class RLock extends Lockable implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("RLock.acquire", this);
-  readonly #held: Held = new Held(this);
   #owner: Owner | null = null;
   #depth = 0;
   // The depths to restore for waiters that return from a Condition; all others get 1.
@@ -48,11 +47,11 @@ export class RLock extends Lockable implements WaitedOn {
   override acquire(timeoutMs: number | undefined): Promise<Held | false>;
   override async acquire(timeoutMs?: number): Promise<Held | false> {
     if (timeoutMs !== undefined) checkLockTimeout(timeoutMs);
-    if (this.#take()) return proceed() ? this.#held : heldPromise(this.#held);
-    if (timeoutMs === undefined) return parkAsync<Held>(this.#queue, VALUE, this.#held);
+    if (this.#take()) return proceed() ? new Held(this) : heldPromise(new Held(this));
+    if (timeoutMs === undefined) return parkAsync<Held>(this.#queue, VALUE, new Held(this));
     return timeoutMs === 0
       ? false
-      : parkFor<Held | false>(this.#queue, this.#held, timeoutMs, false);
+      : parkFor<Held | false>(this.#queue, new Held(this), timeoutMs, false);
   }
 
   /**
@@ -61,7 +60,7 @@ export class RLock extends Lockable implements WaitedOn {
    * @throws {ThreadIdentityError} if the calling thread is not known.
    */
   override tryAcquire(): Held | false {
-    return this.#take() && this.#held;
+    return this.#take() && new Held(this);
   }
 
   #take(): boolean {

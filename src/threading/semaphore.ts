@@ -6,7 +6,7 @@
  * - `release` hands permits to the threads that have waited longest, and adds the rest to the value.
  */
 
-import { heldPromise, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
+import { completedWith, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
 import { Held } from "./lockable.ts";
@@ -15,8 +15,6 @@ import { parkFor } from "./timeout.ts";
 /** A counter that `acquire` decrements and `release` increments, and that is never negative. */
 export class Semaphore implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("Semaphore.acquire", this);
-  readonly #held: Held = new Held(this);
-  readonly #acquired: Promise<Held> = Promise.resolve(this.#held);
   #value: number;
 
   /** @throws {ValueError} if `value` is not a non-negative integer. */
@@ -42,10 +40,10 @@ export class Semaphore implements WaitedOn {
   acquire(timeoutMs?: number): Promise<Held | false> {
     if (this.#value > 0) {
       this.#value--;
-      return proceed() ? this.#acquired : heldPromise(this.#held);
+      return completedWith(new Held(this));
     }
-    if (timeoutMs === undefined) return parkAsync(this.#queue, VALUE, this.#held);
-    if (timeoutMs > 0) return parkFor<Held | false>(this.#queue, this.#held, timeoutMs, false);
+    if (timeoutMs === undefined) return parkAsync(this.#queue, VALUE, new Held(this));
+    if (timeoutMs > 0) return parkFor<Held | false>(this.#queue, new Held(this), timeoutMs, false);
     return Promise.resolve(false);
   }
 
@@ -53,7 +51,7 @@ export class Semaphore implements WaitedOn {
   tryAcquire(): Held | false {
     if (this.#value === 0) return false;
     this.#value--;
-    return this.#held;
+    return new Held(this);
   }
 
   /**

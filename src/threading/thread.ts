@@ -10,6 +10,7 @@
  */
 
 import { enlist, nextId, nextNumber } from "../runtime/live.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { currentOwner } from "../runtime/owner.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
 import { captureScope } from "../runtime/platform/async-context.ts";
@@ -20,6 +21,8 @@ import { NotCallableError, RuntimeError } from "./errors.ts";
 import { calls, trackIfCheap } from "./identity.ts";
 import { parkFor } from "./timeout.ts";
 import "../runtime/trace.ts";
+
+const OPTIONS = ["target", "args", "name", "daemon"];
 
 /** The options of a Thread; all are optional. */
 export interface ThreadOptions<A extends readonly unknown[] = readonly []> {
@@ -67,6 +70,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
 
   /** @throws {NotCallableError} if `target` is given and is not a function. */
   constructor(options: ThreadOptions<A> = {}) {
+    warnOfUnknown("Thread", options, OPTIONS);
     const { target, args, name, daemon } = options;
     if (target !== undefined && typeof target !== "function") {
       throw new NotCallableError("Thread: target", target);

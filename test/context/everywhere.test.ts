@@ -136,7 +136,8 @@ it("a key made by contextKey is unique and typed", () => {
   expectTypeOf(user.get(ctx)).toEqualTypeOf<{ id: number } | undefined>();
   // @ts-expect-error: the value has another type.
   withValue(ctx, other, 7);
-  withValue(ctx, "untyped" as unknown, 7 as unknown);
+  const untyped: unknown = "key";
+  withValue(ctx, untyped, untyped);
 });
 
 describe("notifyContext", () => {

@@ -1,17 +1,93 @@
-// The error of a source whose `done` nobody awaits fails the process.
+// An error that nobody looked at is printed and sets the exit status, but never ends a running process. One from work that
+// was given up goes to the observers.
 
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";
 
+const SET_UP = `
+  import { EventEmitter } from "node:events";
+  import { fromAsyncIterable, fromEmitter } from "goroutine-kit/events";
+  import { observe } from "goroutine-kit/observe";
+  import { map } from "goroutine-kit/pipeline";
+  import { fromReadableStream } from "goroutine-kit/streams";
+  const error = () => new Error("un" + "plugged");
+  const failAtEnd = (ctx) => ctx.done().recv().then(() => { throw error(); });
+  observe({ suppressed: ({ message }) => console.log("suppressed:", message) });`;
+const COLLECT = `
+  for (let n = 0; n < 4; n++) { await kit.sleep(1); gc(); }
+  await kit.sleep(1);
+  console.error("alive");
+  process.exitCode = 0;`;
+
+const run = (program: string) => runProgram(`${SET_UP}\n${program}`, { flags: ["--expose-gc"] });
+
+describe.each([
+  ["an iterable", "fromAsyncIterable((async function* () { throw error(); })())"],
+  ["a stream", "fromReadableStream(new ReadableStream({ pull() { throw error(); } }))"],
+  [
+    "an emitter",
+    `((from) => { const source = fromEmitter(from, "data", { capacity: 1, overflow: "fail" });
+      from.emit("error", error()); return source; })(new EventEmitter())`,
+  ],
+])("the error of a source of %s", (_name, source) => {
+  it("is printed when the source is collected, and the process runs on", async () => {
+    const { status, stderr } = await run(`(() => { ${source}; })(); ${COLLECT}`);
+    expect([status, stderr]).toEqual([1, expect.stringMatching(/unplugged.*alive\n$/s)]);
+  });
+
+  it("is printed at the exit", async () => {
+    const { status, stderr } = await run(`globalThis.kept = ${source};`);
+    expect([status, stderr]).toEqual([1, expect.stringContaining("unplugged")]);
+  });
+
+  it("goes to the observers if the source is stopped", async () => {
+    const ended = await run(`
+      await (async (source) => { await kit.sleep(1); source.stop(); source.stop(); })(${source}); ${COLLECT}`);
+    expect(ended).toEqual({ status: 0, stdout: "suppressed: unplugged\n", stderr: "alive\n" });
+  });
+});
+
 it.each([
-  ["at its exit", "globalThis.kept = fail();"],
-  ["when the source is collected", "fail(); for (;;) { await kit.sleep(1); gc(); }"],
-])("the unnoticed error of a source fails the process %s", async (_when, rest) => {
-  const { status, stderr } = await runProgram(
-    `import { fromAsyncIterable } from "goroutine-kit/events";
-    const fail = () => fromAsyncIterable((async function* () { throw new Error("un" + "plugged"); })());
-    ${rest}`,
-    { flags: ["--expose-gc"] },
-  );
-  expect([status, stderr]).toEqual([1, expect.stringContaining("unplugged")]);
+  [
+    "an errgroup",
+    `const [group, ctx] = kit.errgroup.withContext(kit.background());
+    await group.go(() => failAtEnd(ctx));
+    await group.go(() => kit.sleep(Infinity, ctx));
+    await group[Symbol.asyncDispose]();`,
+  ],
+  [
+    "a map",
+    `const stream = map([0, 1], (n, ctx) => n && failAtEnd(ctx), { limit: 2 });
+    await stream.recv();
+    await kit.sleep(1);
+    await stream[Symbol.asyncDispose]();`,
+  ],
+  [
+    "a source",
+    `const [ctx, cancel] = kit.withCancel(kit.background());
+    fromAsyncIterable((async function* () { await failAtEnd(ctx); })(), { ...ctx });
+    await kit.sleep(1);
+    cancel();`,
+  ],
+])("what %s throws once it is given up goes to the observers alone", async (_name, block) => {
+  const ended = await run(`await (async () => { ${block} })(); ${COLLECT}`);
+  expect(ended).toEqual({ status: 0, stdout: "suppressed: unplugged\n", stderr: "alive\n" });
+});
+
+it("a cancellation that escapes a goroutine is a panic that says what to write", async () => {
+  const { status, stderr } = await run(`
+    const [ctx] = kit.withTimeout(kit.background(), 1);
+    kit.go(() => kit.sleep(60_000, ctx).catch((cause) => { throw new Error("poll", { cause }); }));`);
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/panic: .*errgroup.*errorIs/s)]);
+});
+
+it.each([
+  ["takes no callback", "(text) => write(text)"],
+  ["drops its callback", "(...args) => write(args[0])"],
+])("main ends, with all its output, behind a logger that %s", async (_name, wrapper) => {
+  const { status, stdout } = await run(`
+    const write = process.stdout.write.bind(process.stdout);
+    process.stdout.write = ${wrapper};
+    kit.main(() => { setInterval(() => {}, 1000); console.log("x".repeat(2_000_000)); });`);
+  expect([status, stdout.length]).toEqual([0, 2_000_001]);
 });

@@ -1,4 +1,4 @@
-// `await using` an errgroup: on every schedule, no goroutine outlives the block and no error is lost.
+// `await using` an errgroup: on every schedule, no goroutine outlives the block and only its cancellation hides errors.
 
 import { describe, expect, it } from "vitest";
 import { background, type Context, errgroup, GroupDisposedError, sleep } from "../../src/index.ts";
@@ -21,9 +21,9 @@ describe("the block of an errgroup", () => {
       undefined,
     ],
     [
-      "has a goroutine whose clean-up fails",
+      "has a goroutine that fails once it is cancelled",
       (group) => group.go(() => sleep(50).then(fail)),
-      failure,
+      undefined,
     ],
   ])("ends its goroutines if it %s", async (_name, block, expected) => {
     await explore(

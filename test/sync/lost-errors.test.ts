@@ -13,9 +13,9 @@ const failed = `
     return group;
   };`;
 
-async function stderrOf(program: string): Promise<string> {
+async function stderrOf(program: string, expectedStatus = 1): Promise<string> {
   const { stderr, status } = await runProgram(`${failed}\n${program}`, { flags: ["--expose-gc"] });
-  expect(status).toBe(0);
+  expect(status).toBe(expectedStatus);
   return stderr;
 }
 
@@ -45,13 +45,16 @@ describe("an errgroup that has failed", () => {
   });
 
   it("is not reported if its error is received later", async () => {
-    const stderr = await stderrOf(`
+    const stderr = await stderrOf(
+      `
       kit.main(async () => {
         const group = await failed();
         gc();
         await kit.sleep(1);
         await group.wait().catch(() => {});
-      });`);
+      });`,
+      0,
+    );
     expect(stderr).toBe("");
   });
 });

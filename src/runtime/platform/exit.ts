@@ -1,7 +1,7 @@
 /** The end of the process: its status, and the errors that must be raised before it. */
 
 import { hasOtherThreads } from "../other-threads.ts";
-import { isMainThread } from "../start-data.ts";
+import { isMainThread, rawStartData } from "../start-data.ts";
 import { isolatesRequests, node } from "./host.ts";
 import { flushOutput } from "./output.ts";
 import { afterMicrotasks, macrotask } from "./tasks.ts";
@@ -73,8 +73,32 @@ function reportUnthrown(): void {
 }
 
 /** For a process that is exiting: makes sure that its status is not 0. */
-export function failAtExit(): void {
+function failAtExit(): void {
   if (node !== undefined) node.exitCode = exitStatus() || 1;
+}
+
+let hasFailed = false;
+let failureFlag: Int32Array | undefined;
+
+/** Makes sure that the exit status of the process will not be 0, and lets it run on. Works on any thread. */
+export function failLater(): void {
+  if (!isMainThread) {
+    Atomics.store(sharedFailureFlag(), 0, 1);
+    return;
+  }
+  failAtExit();
+  // The program may still set a status of 0.
+  if (!hasFailed) onExit(failAtExit);
+  hasFailed = true;
+}
+
+/** The word by which worker threads ask for `failLater`. Each gets it in its start data. */
+export function sharedFailureFlag(): Int32Array {
+  if (!isMainThread) return (rawStartData() as { failureFlag: Int32Array }).failureFlag;
+  if (failureFlag !== undefined) return failureFlag;
+  const flag = new Int32Array(new SharedArrayBuffer(4));
+  onExit(() => Atomics.load(flag, 0) !== 0 && failAtExit());
+  return (failureFlag = flag);
 }
 
 /**

@@ -13,8 +13,8 @@ export function writeReport(text: string): void {
 
 /** Calls `done` once all that the threads of the process have printed so far is written. */
 export function flushOutput({ stdout, stderr }: NodeProcess, done: () => void): void {
-  // Writes to pipes may be asynchronous. The callback of an empty write runs after all earlier writes.
-  const flush = () => stdout.write("", () => stderr.write("", () => done()));
+  const [flushOut, flushErr] = [flusherOf(stdout), flusherOf(stderr)];
+  const flush = () => flushOut(() => flushErr(done));
   if (!hasOtherThreads()) {
     flush();
     return;
@@ -26,6 +26,34 @@ export function flushOutput({ stdout, stderr }: NodeProcess, done: () => void): 
     macrotask(flush);
   };
   macrotask(() => macrotask(takeRest));
+}
+
+// Captured at import, since a test may replace them.
+const { clearInterval, setInterval } = globalThis;
+
+/** The interval between checks whether a stream has written all that it was given. */
+const FLUSH_CHECK_MS = 20;
+
+/**
+ * Returns a function that calls back once `stream` is flushed; writes to pipes may be asynchronous. The callback of an
+ * empty write tells that, but a logger that has wrapped `write` may drop it. So the stream's buffer is watched too.
+ */
+function flusherOf(stream: NodeJS.WriteStream): (done: () => void) => void {
+  // Such a wrapper would only add its prefix to the empty text.
+  const takesNoCallback = stream.write.length === 1;
+  return (done) => {
+    let isDone = false;
+    const finish = () => {
+      if (isDone) return;
+      isDone = true;
+      clearInterval(timer);
+      done();
+    };
+    const timer = setInterval(() => {
+      if (!stream.writableLength || stream.destroyed) finish();
+    }, FLUSH_CHECK_MS);
+    if (!takesNoCallback) stream.write("", finish);
+  };
 }
 
 /** Makes all sources that are piped into `stream` write to its buffer what they have, however full that is. */

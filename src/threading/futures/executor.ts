@@ -5,6 +5,7 @@
  * cancels those that have not begun.
  */
 
+import { warnOfUnknown } from "../../runtime/options.ts";
 import "../../runtime/dispose.ts";
 import { now } from "../../runtime/clock.ts";
 import { Fifo } from "../../runtime/fifo.ts";
@@ -78,7 +79,9 @@ export abstract class Executor implements AsyncDisposable {
     ...rest: (Iterable<unknown> | MapOptions)[]
   ): AsyncIterableIterator<Awaited<R>> {
     const iterables = rest.filter(isIterable);
-    const { timeoutMs, buffersize }: MapOptions = rest.find(isOptions) ?? {};
+    const options: MapOptions = rest.find(isOptions) ?? {};
+    warnOfUnknown("Executor.map", options, ["timeoutMs", "buffersize"]);
+    const { timeoutMs, buffersize } = options;
     if (buffersize !== undefined && !(Number.isInteger(buffersize) && buffersize > 0)) {
       throw new ValueError(`buffersize must be a whole number from 1, not ${describe(buffersize)}`);
     }

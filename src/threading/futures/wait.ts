@@ -4,6 +4,7 @@
  * Invariant: futures are observed only during the wait.
  */
 
+import { warnOfUnknown } from "../../runtime/options.ts";
 import { ValueError } from "../errors.ts";
 import { Event } from "../event.ts";
 import { type Future, hasFailed, isCompleted, observe, unobserve } from "./future.ts";
@@ -42,8 +43,10 @@ export interface DoneAndNotDone<F> {
  */
 export async function wait<F extends Future<unknown>>(
   futures: Iterable<F>,
-  { timeoutMs, returnWhen = ALL_COMPLETED }: WaitOptions = {},
+  options: WaitOptions = {},
 ): Promise<DoneAndNotDone<F>> {
+  warnOfUnknown("wait", options, ["timeoutMs", "returnWhen"]);
+  const { timeoutMs, returnWhen = ALL_COMPLETED } = options;
   if (!Object.hasOwn(ENOUGH, returnWhen)) {
     throw new ValueError(`Invalid return condition: ${returnWhen}`);
   }

@@ -12,6 +12,7 @@
 
 import { Fifo } from "../../runtime/fifo.ts";
 import { nextNumber } from "../../runtime/live.ts";
+import { warnOfUnknown } from "../../runtime/options.ts";
 import {
   cores,
   currentAgent,
@@ -80,6 +81,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    */
   constructor(options: ProcessPoolOptions<I> = {}) {
     super();
+    warnOfUnknown("ProcessPoolExecutor", options, ["maxWorkers", "initializer", "initargs"]);
     const { maxWorkers = cores(), initializer, initargs } = options;
     if (!Number.isInteger(maxWorkers) || maxWorkers < 1) {
       throw new ValueError(`max_workers must be greater than 0, not ${maxWorkers}`);
@@ -221,7 +223,9 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
    * With `wait: false` it does not wait; submitted calls still run. With `cancelFutures: true`, calls that
    * have not begun are cancelled.
    */
-  async shutdown({ wait = true, cancelFutures = false }: ShutdownOptions = {}): Promise<void> {
+  async shutdown(options: ShutdownOptions = {}): Promise<void> {
+    warnOfUnknown("shutdown", options, ["wait", "cancelFutures"]);
+    const { wait = true, cancelFutures = false } = options;
     if (this.#state === "open") this.#state = "shut down"; // before `cancel`, which runs callbacks
     if (cancelFutures) for (const call of this.#waiting.values()) call.future.cancel();
     this.#assignCalls();

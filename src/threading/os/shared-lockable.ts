@@ -39,7 +39,6 @@ export abstract class SharedLockable extends SharedObject {
   protected readonly releasing: ImmediateOp;
   /** The thread that uses this handle. */
   protected readonly thread: number;
-  readonly #held: Held = new Held(this);
   readonly #depth: 0 | 1;
 
   constructor(at: Site | undefined, plan: Plan, steps: LockSteps) {
@@ -50,7 +49,7 @@ export abstract class SharedLockable extends SharedObject {
     const queue = new WaitQueue(steps.reason, this);
     this.acquiring = new BlockingOp<Held | false>(agent, address, queue, {
       step: steps.acquire,
-      conclude: () => this.#held,
+      conclude: () => new Held(this),
     });
     this.releasing = new ImmediateOp(agent, address, steps.release);
   }

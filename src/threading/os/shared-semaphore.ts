@@ -31,7 +31,6 @@ const late = () => false as const;
 
 /** The base class of both semaphores. */
 abstract class AnySemaphore extends SharedObject {
-  readonly #held: Held = new Held(this);
   readonly #acquiring: BlockingOp<Held | false>;
   readonly #releasing: ImmediateOp;
   readonly #holder: number;
@@ -53,7 +52,7 @@ abstract class AnySemaphore extends SharedObject {
     this.#acquiring = new BlockingOp<Held | false>(agent, address, queue, {
       step: semaphore.acquire,
       withdrawn: semaphore.serve,
-      conclude: () => this.#held,
+      conclude: () => new Held(this),
     });
     this.#releasing = new ImmediateOp(agent, address, semaphore.release);
   }
