@@ -28,6 +28,7 @@ interface Root {
   [key: symbol]: unknown;
   onmessage?: ((event: { readonly data: unknown }) => void) | null;
   readonly process?: {
+    readonly argv?: string[];
     getBuiltinModule?(name: string): { readonly parentPort: Port | null } | undefined;
   };
 }
@@ -48,6 +49,9 @@ const root = globalThis as unknown as Root;
 export function serve(load: () => Promise<unknown>): void {
   const begin = (initial: unknown) => {
     root[Symbol.for("goroutine-kit/start-data")] = initial;
+    // The script's own name stays for now; see `asImport` in workers/platform/modules.ts.
+    const { argv = [] } = initial as { readonly argv?: readonly string[] };
+    root.process?.argv?.splice(2, Number.POSITIVE_INFINITY, ...argv.slice(2));
     const loaded = load();
     root[Symbol.for("goroutine-kit/loaded")] = loaded;
     loaded.catch((error: unknown) => {

@@ -21,7 +21,7 @@ import {
 } from "./errors.ts";
 import type { SharedHeap } from "./memory/heap.ts";
 import { publish, published } from "./memory/published.ts";
-import { importModule, urlOf } from "./platform/modules.ts";
+import { asImport, importModule, urlOf } from "./platform/modules.ts";
 import { startData, workerScriptValue } from "./platform/start-data.ts";
 
 /** The location of a portable function, which can be sent to another thread. */
@@ -118,7 +118,7 @@ export async function find(place: Place): Promise<PortableFunction> {
 async function findById(place: Place): Promise<PortableFunction> {
   const loaded = workerScriptValue("loaded") as Promise<unknown> | undefined;
   // If loading fails, this thread ends with the error, which fails all waiting calls. So never settle.
-  await loaded?.catch(() => new Promise(() => {}));
+  await asImport(() => loaded?.catch(() => new Promise(() => {})));
   const fn = foundAlready(place);
   if (fn === undefined) throw new NotLoadedError(place.module);
   return fn;

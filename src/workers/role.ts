@@ -9,12 +9,14 @@
  * - A started thread does not keep the process alive by itself.
  */
 
+import { sharedFailureFlag } from "../runtime/platform/exit.ts";
 import { currentAgent, currentTransfers } from "./current-agent.ts";
 import { addChild, recoverChild } from "./memory/children.ts";
 import { enrol } from "./memory/heap.ts";
 import { markEnding, setParent } from "./memory/thread-records.ts";
 import { type Host, type HostEnd, startHost } from "./platform/host.ts";
 import { loaderOf, urlOf } from "./platform/modules.ts";
+import { node } from "./platform/node.ts";
 import { watchOtherEnd } from "./platform/ports.ts";
 import { startData } from "./platform/start-data.ts";
 import { recoverFromDeath } from "./waiting/recovery.ts";
@@ -76,10 +78,22 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
         onDeath?.();
       },
     });
+    const argv = initial?.argv ?? node?.argv;
     let host: Host;
     try {
       host = startHost(
-        { memory, number, role: name, entry: url, loader, port, lifeline, argument },
+        {
+          memory,
+          number,
+          role: name,
+          entry: url,
+          loader,
+          port,
+          lifeline,
+          argument,
+          argv,
+          failureFlag: sharedFailureFlag(),
+        },
         threadName,
         (end) => {
           recoverChild(number);

@@ -5,7 +5,8 @@
  *
  * Invariants:
  * - Every received call is answered once, as long as the thread lives, unless its ticket was revoked.
- * - A call runs until it waits or ends before the next one begins.
+ * - A call runs until it waits or ends before the next one begins. While its transferred arguments are on their way, no
+ *   other ticket is claimed.
  * - If a result or an error cannot cross, the answer says so. No caller waits in vain.
  */
 
@@ -58,6 +59,12 @@ export interface Runner {
   closed(): void;
 }
 
+/**
+ * The time for which the thread blocks for the transferred arguments of a claimed call. No other goroutine runs meanwhile,
+ * which could delay the call or end the thread. It takes longer only if the main thread, which has them, is busy.
+ */
+const ARRIVAL_BLOCK_MS = 100;
+
 export class CallServer {
   readonly #agent: Agent;
   readonly #runner: Runner;
@@ -70,6 +77,8 @@ export class CallServer {
   readonly #ready = new Fifo<{ readonly call: Message; readonly fn: PortableFunction }>();
   // True while `#beginReady` is scheduled.
   #isBeginning = false;
+  /** True while a claimed call waits for its arguments. */
+  #isArriving = false;
   #inProgress = 0;
 
   constructor(agent: Agent, { answers, tickets }: CallChannels, runner: Runner) {
@@ -121,7 +130,8 @@ export class CallServer {
     this.#inProgress++;
     const fn = this.#functions.get(taken.fn);
     const searching = this.#searching.get(taken.fn);
-    if (fn !== undefined && !this.#isBeginning && this.#agent.thread.blockedIn === null)
+    const isBusy = this.#isBeginning || this.#isArriving;
+    if (fn !== undefined && !isBusy && this.#agent.thread.blockedIn === null)
       this.#begin(taken, fn);
     else if (fn !== undefined) this.#makeReady([taken], fn);
     else if (searching !== undefined) searching.push(taken);
@@ -165,7 +175,7 @@ export class CallServer {
 
   readonly #beginReady = (): void => {
     this.#isBeginning = false;
-    const next = this.#ready.shift();
+    const next = this.#isArriving ? undefined : this.#ready.shift();
     if (next === undefined) return;
     this.#begin(next.call, next.fn);
     this.#beginLater();
@@ -207,7 +217,16 @@ export class CallServer {
       threw: (error) => this.#threw(call, error),
     };
     const run = (args: unknown): void => this.#runner.run(fn, valuesOf(args), end);
-    takeBody(this.#agent, body as Int32Array, run, end.threw);
+    const take = (): void => takeBody(this.#agent, body as Int32Array, run, end.threw);
+    const arrival = this.#agent.slots.arrival(body as Int32Array, 0, ARRIVAL_BLOCK_MS);
+    if (arrival === null) return take();
+    this.#isArriving = true;
+    const resume = (): void => {
+      this.#isArriving = false;
+      take();
+      if (!this.#isBeginning) this.#beginLater();
+    };
+    arrival.then(resume, end.threw);
   }
 
   #returned(kind: number, call: number, value: unknown): void {

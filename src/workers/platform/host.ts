@@ -142,7 +142,14 @@ function startInNode(
   onEnd: (end: HostEnd) => void,
 ): Host {
   const transferList = portsOf(initial) as never[];
-  const worker = new Worker(NODE_BOOT, { eval: true, workerData: initial, transferList, name });
+  const argv = initial.argv?.slice(2);
+  const worker = new Worker(NODE_BOOT, {
+    eval: true,
+    workerData: initial,
+    transferList,
+    name,
+    argv,
+  });
   let failure: unknown;
   worker.on("error", (error: unknown) => {
     failure = error;

@@ -13,6 +13,9 @@ export function urlOf(module: string): string | undefined {
   return URL.canParse(module) ? module : undefined;
 }
 
+/** The `process.argv[1]` of a worker while it imports modules; Node's own for a worker without a file. */
+const NO_SCRIPT = "[worker eval]";
+
 const TYPESCRIPT = /\.[cm]?tsx?$/;
 
 /**
@@ -63,11 +66,30 @@ export function missingLoaderAdvice(module: string): string | undefined {
 /** Node's errors for TypeScript that it cannot strip, or whose imports only a compiler resolves. */
 const NEEDS_COMPILER = /^ERR_(UNKNOWN_FILE_EXTENSION|MODULE_NOT_FOUND|UNSUPPORTED_)/;
 
+let imports = 0;
+
+/**
+ * Runs `load`, which imports modules of the program on a worker. Meanwhile `process.argv[1]` is not the program's script,
+ * or a module that compares the two to find out whether it was started would run the whole program again.
+ */
+export async function asImport(load: () => unknown): Promise<void> {
+  const script = startData()?.argv?.[1];
+  const argv = script === undefined ? [] : (node?.argv ?? []);
+  if (imports++ === 0) argv[1] = NO_SCRIPT;
+  try {
+    await load();
+  } finally {
+    if (--imports === 0) argv[1] = script as string;
+  }
+}
+
 /** Imports a module of the program on this thread, which is not the main thread. */
 export async function importModule(module: string): Promise<void> {
   await makeLoadable(module);
   try {
-    await import(/* @vite-ignore */ /* webpackIgnore: true */ /* turbopackIgnore: true */ module);
+    await asImport(
+      () => import(/* @vite-ignore */ /* webpackIgnore: true */ /* turbopackIgnore: true */ module),
+    );
   } catch (cause) {
     const { code } = Object(cause);
     const advice =

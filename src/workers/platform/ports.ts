@@ -5,6 +5,9 @@ import { workerThreads } from "./node.ts";
 /** A MessagePort. Node's types declare the global only as a value. */
 export type Port = InstanceType<typeof MessagePort>;
 
+/** Whether `takeMessage` works on this platform. */
+export const canTakeMessages: boolean = workerThreads !== undefined;
+
 /**
  * Takes the next message from `port` without waiting. Returns undefined if there is none, and always in a
  * browser.

@@ -23,6 +23,10 @@ export interface StartData {
   /** A port that closes when this thread ends. */
   readonly lifeline: Port;
   readonly argument: unknown;
+  /** The `process.argv` of the main thread; undefined in a browser. */
+  readonly argv: readonly string[] | undefined;
+  /** See `sharedFailureFlag` in runtime/platform/exit.ts. */
+  readonly failureFlag: Int32Array;
 }
 
 /** Returns the initial data of this thread; undefined on the main thread. */

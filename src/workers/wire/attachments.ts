@@ -39,9 +39,9 @@ export interface Transport {
   discard(from: number, transfer: number): void;
   /**
    * Returns null if `receive` need not wait for the transfer, which is identified by its sender's number and
-   * its own. Otherwise returns a promise that resolves once that is so.
+   * its own. Otherwise returns a promise that resolves once that is so. It may block for `blockMs` before it decides.
    */
-  arrival(from: number, transfer: number): Promise<void> | null;
+  arrival(from: number, transfer: number, blockMs: number): Promise<void> | null;
   /** Returns the objects of a transfer. Blocks the thread until they have arrived. */
   receive(from: number, transfer: number): readonly object[];
 }

@@ -187,15 +187,14 @@ export class GraphPacker extends Writer {
       this.#attachments.given.includes(value.buffer) ||
       value.buffer instanceof SharedArrayBuffer
     ) {
-      this.#view(value);
+      this.#view(value, "Buffer");
       return;
     }
     this.byte(TAG.nodeBuffer);
     this.raw(value);
   }
 
-  #view(value: ArrayBufferView): void {
-    const name = (value as { [Symbol.toStringTag]?: string })[Symbol.toStringTag] ?? "";
+  #view(value: ArrayBufferView, name: string = Reflect.get(value, Symbol.toStringTag) ?? ""): void {
     this.tagged(TAG.view, VIEWS.indexOf(name));
     this.varint(value.byteOffset);
     this.varint("length" in value ? (value.length as number) : value.byteLength);

@@ -18,7 +18,7 @@ import { GraphPacker } from "./graph-packer.ts";
 import { asNodeBuffer, isNodeBuffer } from "./node-buffer.ts";
 import { isBytes, NOT_PLAIN, Packer } from "./packer.ts";
 import { INTEGER, putNumber, putScalar, takeScalar } from "./scalars.ts";
-import { transferOf } from "./transfer.ts";
+import { areSmallBuffers, detach, transferOf } from "./transfer.ts";
 import { unpack } from "./unpacker.ts";
 import type { Memory, Writer } from "./writer.ts";
 
@@ -187,11 +187,13 @@ export class Slots {
   /**
    * Returns null if the received value is complete. Otherwise returns a promise that resolves once it is, or
    * once part of it is known to be lost; `take` throws then.
+   *
+   * @param blockMs the time for which to block the thread first, if that can complete the value.
    */
-  arrival(slots: Int32Array, at: number): Promise<void> | null {
+  arrival(slots: Int32Array, at: number, blockMs = 0): Promise<void> | null {
     if (slots[at] !== WITH_ATTACHMENTS || slots[at + 3] === 0) return null;
     const from = this.#heap.words[(slots[at + 1] as number) + FROM] as number;
-    return this.#transport.arrival(from, slots[at + 3] as number);
+    return this.#transport.arrival(from, slots[at + 3] as number, blockMs);
   }
 
   /** Called after the value in the slot was sent. Sends its transfer. */
@@ -233,7 +235,10 @@ export class Slots {
     const attachments = this.#attachments;
     let writer: Writer = this.#packer;
     try {
-      const given = transferOf(value);
+      const listed = transferOf(value);
+      // A sender that can wait for room copies small buffers, so that their receiver needs no other thread's help.
+      const copied = keeps && listed !== null && areSmallBuffers(listed) ? listed : null;
+      const given = copied === null ? listed : null;
       let length = given === null ? this.#packer.pack(value) : NOT_PLAIN;
       if (length === NOT_PLAIN) {
         writer = this.#graphPacker;
@@ -251,6 +256,7 @@ export class Slots {
       if (block !== 0) this.#fill(block, writer, attachments, slots, at);
       else if (!keeps || words > this.#heap.largest) throw this.#heap.fullError(words);
       else this.#keep(new KeptBytes(writer), attachments.moved(), slots, at);
+      if (copied !== null) detach(copied);
     } catch (error) {
       attachments.discard();
       throw error;

@@ -97,4 +97,5 @@ export const VIEWS: readonly string[] = [
   "Float64Array",
   "BigInt64Array",
   "BigUint64Array",
+  "Buffer",
 ];

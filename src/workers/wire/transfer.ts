@@ -30,3 +30,27 @@ export function transferOf(value: unknown): readonly object[] | null {
   const all = new Set(value.flatMap((inner) => lists.get(inner as object) ?? []));
   return all.size === 0 ? null : [...all];
 }
+
+/** The size up to which buffers cross faster as copies in shared memory than through a port. */
+const SMALL_BYTES = 65_536;
+
+/** Reports whether `list` has only ArrayBuffers, none of them empty or detached, and these are small in all. */
+export function areSmallBuffers(list: readonly object[]): boolean {
+  let bytes = 0;
+  for (const each of list) {
+    if (!(each instanceof ArrayBuffer) || each.byteLength === 0) return false;
+    bytes += each.byteLength;
+  }
+  return bytes <= SMALL_BYTES;
+}
+
+/** Takes buffers away from their sender, as a transfer does. */
+export function detach(buffers: readonly object[]): void {
+  for (const buffer of buffers) {
+    try {
+      structuredClone(undefined, { transfer: [buffer as ArrayBuffer] });
+    } catch {
+      // The platform needs it, as Node does its pool of small Buffers. The receiver has a copy all the same.
+    }
+  }
+}

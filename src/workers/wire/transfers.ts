@@ -18,7 +18,7 @@ import { childHasEnded, recoverChildren } from "../memory/children.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { recordOf } from "../memory/thread-records.ts";
 import { Hold } from "../platform/keep-alive.ts";
-import { type Port, takeMessage } from "../platform/ports.ts";
+import { canTakeMessages, type Port, takeMessage } from "../platform/ports.ts";
 import { notify } from "../waiting/recovery.ts";
 import type { Transport } from "./attachments.ts";
 
@@ -37,6 +37,7 @@ interface Packed {
 
 /** The interval at which a blocked thread checks its ports. */
 const SLICE_MS = 1;
+const FIRST_SLICE_MS = 0.02;
 
 /** The number of the main thread, which has made the memory. */
 const MAIN = 1;
@@ -139,16 +140,37 @@ export class Transfers implements Transport {
     else post(this.#up, { kind: "drop", key });
   }
 
-  arrival(from: number, transfer: number): Promise<void> | null {
+  arrival(from: number, transfer: number, blockMs: number): Promise<void> | null {
     const key = keyOf(from, transfer);
     if (this.#isOwn(from, transfer)) return null;
     this.#drainAll();
-    if (this.#here.has(key) || this.#isLost(key)) return null;
+    if (this.#isDecided(key)) return null;
     this.#want(key);
+    if (blockMs > 0 && this.#blockFor(key, blockMs)) return null;
     this.#hold.set(true);
     return new Promise((resolve) => {
       this.#waiting.set(key, resolve);
     });
+  }
+
+  #isDecided(key: string): boolean {
+    return this.#here.has(key) || this.#isLost(key);
+  }
+
+  /** Blocks until the transfer has arrived or is lost. Returns false if `blockMs` have passed first. */
+  #blockFor(key: string, blockMs: number): boolean {
+    if (!mayBlock || !canTakeMessages) return false;
+    const endMs = performance.now() + blockMs;
+    for (
+      let sliceMs = FIRST_SLICE_MS;
+      performance.now() < endMs;
+      sliceMs = Math.min(2 * sliceMs, SLICE_MS)
+    ) {
+      pause(sliceMs);
+      this.#drainAll();
+      if (this.#isDecided(key)) return true;
+    }
+    return false;
   }
 
   receive(from: number, transfer: number): readonly object[] {
@@ -176,7 +198,7 @@ export class Transfers implements Transport {
       throw new MustNotBlockError("receiving transferred objects that have not arrived yet");
     }
     if (this.#agent.thread.poll()) return;
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, SLICE_MS);
+    pause(SLICE_MS);
     if (childHasEnded()) recoverChildren();
   }
 
@@ -239,6 +261,13 @@ export class Transfers implements Transport {
   }
 }
 
+let neverNotified: Int32Array | undefined;
+
+function pause(ms: number): void {
+  neverNotified ??= new Int32Array(new SharedArrayBuffer(4));
+  Atomics.wait(neverNotified, 0, 0, ms);
+}
+
 function post(port: Port, message: Message): void {
   port.postMessage(message);
 }
@@ -254,7 +283,9 @@ function bring(
 }
 
 function mustMove(object: object): boolean {
-  return object instanceof MessagePort || object instanceof ArrayBuffer;
+  return [ArrayBuffer, MessagePort, ReadableStream, WritableStream, TransformStream].some(
+    (kind) => object instanceof kind,
+  );
 }
 
 function copied({ objects, given }: Packed): readonly object[] {

@@ -368,13 +368,15 @@ class Graph {
 
   #view(): object {
     const number = this.#visited.push(null) - 1;
-    const View = classNamed(oneOf(VIEWS));
+    const name = oneOf(VIEWS);
+    const View = classNamed(name === "Buffer" ? "Uint8Array" : name);
     const begins = varint();
     const length = varint();
     const buffer = this.read();
     if (!Object.prototype.toString.call(buffer).endsWith("ArrayBuffer]"))
       throw new TypeError("a view has no buffer");
-    const view = new View(buffer, begins, length);
+    const made = new View(buffer, begins, length);
+    const view = name === "Buffer" ? asNodeBuffer(made as Uint8Array<ArrayBuffer>) : made;
     this.#visited[number] = view;
     return view;
   }
