@@ -57,6 +57,36 @@ describe("a value", () => {
     );
   });
 
+  it.each([10, 64, 65, 5_000])("of %i objects is read once", (length) => {
+    let reads = 0;
+    const counted = {
+      get id() {
+        return ++reads;
+      },
+    };
+    const others = Array.from({ length: length - 2 }, (_, id) => ({ id }));
+    expect(roundTrip(makeChannel(), [counted, ...others])).toEqual([{ id: 1 }, ...others]);
+  });
+
+  it("keeps a repeated reference or a shared buffer, wherever it is among many objects", () => {
+    const channel = makeChannel();
+    const place = fc.nat(150);
+    fc.assert(
+      fc.property(place, place, fc.boolean(), (one, other, isBytes) => {
+        const sent: object[] = Array.from({ length: 151 }, (_, id) => ({ id }));
+        const buffer = new ArrayBuffer(4);
+        for (const at of [one, other])
+          sent[at] = isBytes ? new Uint8Array(buffer) : (sent[one] as object);
+        const received = roundTrip(channel, sent) as { buffer?: ArrayBuffer }[];
+        expect(received).toEqual(sent);
+        expect(received[one]?.buffer ?? received[one]).toBe(
+          received[other]?.buffer ?? received[other],
+        );
+      }),
+      { numRuns: 200, seed: 1 },
+    );
+  });
+
   it("arrives as a copy", () => {
     const sent = { inner: [new Uint8Array([1, 2])] };
     const received = roundTrip(makeChannel(), sent) as typeof sent;
