@@ -6,8 +6,10 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Browser, findBrowser, runInBrowser } from "../browser.ts";
 import { type Command, type Ending, runCommand } from "../command.ts";
+import { readme } from "./installers.ts";
 import { compilers } from "./module-modes.ts";
 import { readPage, serveFiles, startServer } from "./page.ts";
+import { weight } from "./weight.ts";
 
 /** The folder in which a target is tested. */
 export interface Place {
@@ -116,7 +118,15 @@ const git: Target = {
   name: "git",
   async *run({ folder }) {
     const address = `git+${pathToFileURL(process.cwd()).href}`;
-    const install = ["npm", "install", "--no-audit", "--no-fund", "--prefer-offline", address];
+    const install = [
+      "npm",
+      "install",
+      "--no-audit",
+      "--no-fund",
+      "--prefer-offline",
+      "--allow-git=root",
+      address,
+    ];
     const cli = join(folder, "node_modules/.bin/goroutine-kit");
     const installed = await attempt("npm install", folder, install, [cli, "--version"]);
     yield installed;
@@ -332,7 +342,9 @@ function typescript(name: string, version: string, tools?: readonly string[]): T
 
 export const targets: readonly Target[] = [
   node,
+  weight,
   git,
+  readme,
   command,
   browser("chromium"),
   browser("firefox"),

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";
 import { describe, expect, it } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
+import { instructionsOf } from "../../scripts/package/installers.ts";
 import { root, sourceFiles } from "./sources.ts";
 
 const entryPoints = Object.entries(manifest.exports).filter(
@@ -72,6 +73,16 @@ describe("the package", () => {
     expect(Object.keys(manifest.peerDependencies)).toEqual(peers);
     expect(manifest.peerDependenciesMeta).toEqual(
       Object.fromEntries(peers.map((peer) => [peer, { optional: true }])),
+    );
+  });
+
+  it("is installed by the README from the tarball of this version", () => {
+    const { tarball } = instructionsOf(read("README.md"), "clone");
+    expect([...tarball].map(([manager, command]) => [manager, command.at(-1)])).toEqual(
+      ["npm", "pnpm", "yarn", "bun"].map((manager) => [
+        manager,
+        `clone/${manifest.name}-${manifest.version}.tgz`,
+      ]),
     );
   });
 

@@ -1,0 +1,125 @@
+// The install instructions of the README, carried out from its own text with each package manager.
+
+import { chmod, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { type Command, runCommand } from "../command.ts";
+import type { Attempt, Place, Target } from "./targets.ts";
+
+/** The path that stands for the clone in the README. */
+const CLONE = "/path/to/goroutine-kit";
+const platform = `${process.platform}-${process.arch}`;
+
+/** A package manager: its package, and its program below node_modules. A `.js` or `.cjs` file runs on Node 24. */
+interface Manager {
+  readonly name: string;
+  readonly tool: string;
+  readonly program: string;
+}
+
+const MANAGERS: readonly Manager[] = [
+  { name: "npm 10", tool: "npm-10@npm:npm@10", program: "npm-10/bin/npm-cli.js" },
+  { name: "npm 11", tool: "npm-11@npm:npm@11", program: "npm-11/bin/npm-cli.js" },
+  { name: "npm 12", tool: "npm-12@npm:npm@12", program: "npm-12/bin/npm-cli.js" },
+  { name: "pnpm 10", tool: "pnpm-10@npm:pnpm@10", program: "pnpm-10/bin/pnpm.cjs" },
+  { name: "pnpm 12", tool: "pnpm@12", program: `@pnpm/exe.${platform}/pnpm` },
+  { name: "yarn 1", tool: "yarn@1", program: "yarn/bin/yarn.js" },
+  { name: "yarn 4", tool: "yarn-4@npm:@yarnpkg/cli-dist@4", program: "yarn-4/bin/yarn.js" },
+  { name: "bun", tool: "bun", program: `@oven/bun-${platform}/bin/bun` },
+];
+
+/** The README's commands for installing, without their comments. */
+export interface Instructions {
+  /** Makes the tarball in a clone. */
+  readonly pack: readonly Command[];
+  /** The commands that install the tarball, by the name of the package manager. */
+  readonly tarball: ReadonlyMap<string, Command>;
+  readonly git: Command;
+}
+
+/** Finds the instructions in the text of the README, and puts the path of `clone` into them. */
+export function instructionsOf(readme: string, clone: string): Instructions {
+  const lines = [...readme.matchAll(/^```sh\n(.*?)^```/gms)]
+    .flatMap(([, block = ""]) => block.split("\n"))
+    .map((line) => line.replace(/ +#.*/, ""));
+  const wordsOf = (line: string): Command =>
+    line
+      .split(/ +/)
+      .map((word) => word.replace(`file://${CLONE}`, pathToFileURL(clone).href))
+      .map((word) => word.replace(CLONE, clone));
+  const lineWith = (text: string): string => {
+    const line = lines.find((each) => each.includes(text));
+    if (line === undefined) throw new Error(`README.md has no command with "${text}"`);
+    return line;
+  };
+  const tarball = lines.filter((line) => line.endsWith(".tgz")).map(wordsOf);
+  return {
+    pack: lineWith("npm pack").split(" && ").map(wordsOf),
+    tarball: new Map(tarball.map((command) => [command[0] as string, command])),
+    git: wordsOf(lineWith("git+file:")),
+  };
+}
+
+async function runAll(
+  name: string,
+  folder: string,
+  commands: readonly Command[],
+): Promise<Attempt> {
+  for (const command of commands) {
+    const { passed, output } = await runCommand(command, folder);
+    if (!passed) return { name, passed, output: `${command.join(" ")}\n${output}` };
+  }
+  return { name, passed: true, output: "" };
+}
+
+/** Runs `install` in an empty project, and then the smoke program with the command `node`. */
+async function installAndRun(
+  name: string,
+  { folder }: Place,
+  install: Command,
+  node: Command,
+): Promise<Attempt> {
+  // Beside the project of the other targets, whose copy of the package must not be found.
+  const project = join(folder, "../..", name.replaceAll(/\W+/g, "-"));
+  await mkdir(project);
+  await writeFile(join(project, "package.json"), '{ "private": true }');
+  for (const file of await readdir(folder))
+    if (file.endsWith(".mjs"))
+      await writeFile(join(project, file), await readFile(join(folder, file)));
+  return runAll(name, project, [install, [...node, "run-smoke.mjs"], [...node, "parallel.mjs"]]);
+}
+
+/** Clones the last commit and follows its README. */
+export const readme: Target = {
+  name: "readme",
+  tools: [`node-24@npm:node-${platform}@24`, ...MANAGERS.map(({ tool }) => tool)],
+  async *run(place) {
+    const modules = join(place.folder, "../node_modules");
+    const node = join(modules, "node-24/bin/node");
+    const programOf = async (name: string): Promise<Command> => {
+      const path = join(modules, MANAGERS.find((each) => each.name === name)?.program ?? "");
+      await Promise.all([chmod(node, 0o755), chmod(path, 0o755)]);
+      return path.endsWith("js") ? [node, path] : [path];
+    };
+    const clone = join(place.folder, "../../clone");
+    yield await runAll("git clone", ".", [["git", "clone", "--quiet", ".", clone]]);
+    const { pack, tarball, git } = instructionsOf(await readFile("README.md", "utf8"), clone);
+    const newest = await programOf("npm 12");
+    const byNewest = pack.map(([, ...args]) => [...newest, ...args]);
+    const packed = await runAll("the tarball, packed by npm 12", clone, byNewest);
+    yield packed;
+    if (!packed.passed) return;
+    for (const { name } of MANAGERS) {
+      const [, ...args] = tarball.get(name.replace(/ \d+$/, "")) ?? [];
+      if (args.length === 0) throw new Error(`README.md has no command for ${name}`);
+      const program = await programOf(name);
+      // Yarn 4 makes no node_modules, and must start Node itself.
+      const run = name === "yarn 4" ? [...program, "node"] : ["node"];
+      yield await installAndRun(name, place, [...program, ...args], run);
+    }
+    for (const name of ["npm 10", "npm 12"]) {
+      const install = [...(await programOf(name)), ...git.slice(1)];
+      yield await installAndRun(`${name}, from git`, place, install, ["node"]);
+    }
+  },
+};

@@ -1,0 +1,54 @@
+// Limits on the size of the installed package and of bundles. Unlike times, sizes are the same in every run. Raise a
+// limit only for something that the programs of its row need.
+
+import { readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { makeProject, WEIGHT_ROWS } from "../../bench/suites/weight/programs.ts";
+import type { Attempt, Target } from "./targets.ts";
+
+/** Gzipped bytes, by row of the benchmark. */
+const BUNDLE_LIMITS: Readonly<Record<string, number>> = {
+  "bundle-select": 13_200,
+  "bundle-mutex": 5_400,
+  "bundle-map": 20_400,
+};
+
+/** Bytes on a disk with blocks of 4 KiB, dependencies included. */
+const INSTALLED_LIMIT = 10_500_000;
+const BLOCK = 4096;
+
+function within(name: string, bytes: number, limit: number): Attempt {
+  return {
+    name: `${name}, ${bytes} bytes`,
+    passed: bytes <= limit,
+    output: `the limit is ${limit}`,
+  };
+}
+
+async function bytesOnDisk(folder: string): Promise<number> {
+  let bytes = 0;
+  for (const path of await readdir(folder, { recursive: true })) {
+    const stats = await stat(join(folder, path));
+    bytes += stats.isFile() ? Math.ceil(stats.size / BLOCK) * BLOCK : BLOCK;
+  }
+  return bytes;
+}
+
+export const weight: Target = {
+  name: "weight",
+  async *run({ folder }) {
+    const installed = join(folder, "../node_modules/goroutine-kit");
+    const sizes = await Promise.all([installed, join(installed, "../@msgpack")].map(bytesOnDisk));
+    yield within(
+      "installed",
+      sizes.reduce((sum, bytes) => sum + bytes),
+      INSTALLED_LIMIT,
+    );
+    using project = makeProject(installed);
+    for (const { name, unit, subjects } of WEIGHT_ROWS) {
+      if (unit !== "bytes") continue;
+      const bytes = (await subjects["goroutine-kit"]?.(project)) ?? Number.NaN;
+      yield within(name, bytes, BUNDLE_LIMITS[name] ?? 0);
+    }
+  },
+};
