@@ -156,6 +156,8 @@ const realClock: Clock = {
 };
 
 let clock: Clock = realClock;
+/** `clock.now` for `coarseSecond`. Every wait needs that, and `clock` would bring the timers into its bundle. */
+let readClock: () => number = monotonicMs;
 /** Real timers that came due while another clock was installed. */
 let overdue: RealTimer[] = [];
 
@@ -166,6 +168,7 @@ let overdue: RealTimer[] = [];
 export function swapClock(next: Clock): Clock {
   const before = clock;
   clock = next;
+  readClock = () => next.now();
   stopTicking?.();
   stopTicking = clock === realClock ? null : () => {};
   clockMoved();
@@ -224,10 +227,10 @@ let stopTicking: (() => void) | null = null;
 export function coarseSecond(): number {
   if (uncachedReads > 0) uncachedReads--;
   // Where requests are isolated, no timer outlives its request.
-  if (uncachedReads > 0 || isolatesRequests) return Math.floor(clock.now() / 1000);
+  if (uncachedReads > 0 || isolatesRequests) return Math.floor(readClock() / 1000);
   asked = true;
   if (stopTicking === null) stopTicking = everySecond(tick);
-  if (second < 0) second = Math.floor(clock.now() / 1000);
+  if (second < 0) second = Math.floor(readClock() / 1000);
   return second;
 }
 
