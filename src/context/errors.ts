@@ -11,7 +11,7 @@
 
 import { endingOf, someCause } from "../runtime/cancel-errors.ts";
 import { sharedByCopies } from "../runtime/copies.ts";
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 
 /** The class of `Canceled`. */

@@ -4,7 +4,7 @@
  * Where Go panics, the operation throws, or rejects if it returns a promise. Nothing has changed by then.
  */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 
 export { CapacityError, CloseOfClosedError, SendOnClosedError } from "../runtime/channel-errors.ts";
 

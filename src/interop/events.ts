@@ -10,7 +10,7 @@
  * - A listener never blocks its emitter, and is removed when the source has ended.
  */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { Feed, pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 

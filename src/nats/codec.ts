@@ -1,6 +1,6 @@
 /** Codecs, which convert the values of a queue to bytes, and schemas, which validate them. */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { InvalidValueError } from "./errors.ts";
 
 /** Converts values to bytes and back. Errors of either function are passed on to the caller. */

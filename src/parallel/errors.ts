@@ -1,6 +1,6 @@
 /** The errors of parallel goroutines, their pool, and atomic integers. */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 
 /** `shutdown` was called before a parallel goroutine had ended. */
 export class ShutdownError extends Error {

@@ -10,7 +10,7 @@
  * - The process stays alive exactly as long as calls or a shutdown are in progress.
  */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { PanicError } from "../runtime/panic.ts";
 import { throwUncaught } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";

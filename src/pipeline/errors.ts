@@ -1,6 +1,6 @@
 /** The errors of pipelines. All but MapError are thrown before anything has started. */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { textOf } from "../runtime/panic.ts";
 
 /** A source is neither a channel nor iterable. */

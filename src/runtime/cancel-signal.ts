@@ -10,7 +10,7 @@
  * - On abort, listeners are called once, in the order in which they were added.
  */
 
-import { describe } from "./goroutine.ts";
+import { describe } from "./describe.ts";
 import { awaitTimeout, hasTimeout } from "./platform/event-loop.ts";
 import { isolatesRequests } from "./platform/host.ts";
 import { afterMicrotasks } from "./platform/tasks.ts";

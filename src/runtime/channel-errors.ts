@@ -3,7 +3,7 @@
  * operation throws (or its promise rejects) before anything has changed.
  */
 
-import { describe } from "./goroutine.ts";
+import { describe } from "./describe.ts";
 
 /** Send on a closed channel, or on one that was closed while the sender waited. */
 export class SendOnClosedError extends Error {

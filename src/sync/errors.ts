@@ -5,7 +5,7 @@
  * return a promise reject instead.
  */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 
 /** `done` or `add` would make the counter of a WaitGroup negative. */
 export class NegativeCounterError extends RangeError {

@@ -13,7 +13,7 @@ import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { fail, park, parkAsync, ready } from "../runtime/scheduler.ts";

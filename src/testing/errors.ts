@@ -3,7 +3,7 @@
  * runs the same way.
  */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { textOf } from "../runtime/panic.ts";
 import { deadlockMessage, dumpOf, type Snapshot } from "../runtime/report.ts";
 

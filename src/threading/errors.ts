@@ -7,7 +7,7 @@
  * - They inherit as in Python: code that catches RuntimeError also catches BrokenBarrierError.
  */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 
 /** Python's RuntimeError: a lock, thread or executor was used in a way that it does not allow. */
 export class RuntimeError extends Error {

@@ -4,7 +4,7 @@
  * Invariant: functions check before they start, stop or receive anything, so an error changes nothing.
  */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 
 /** A duration is not a number of milliseconds. Zero, negative and infinite durations are valid. */
 export class DurationError extends RangeError {

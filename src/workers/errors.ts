@@ -2,7 +2,7 @@
  * The errors of shared memory and of sending values through it. Each is thrown before anything has changed.
  */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 
 /**
  * A worker thread has died, and what ran there is lost. `cause` is the error that ended the thread, if any.

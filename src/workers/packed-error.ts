@@ -1,6 +1,6 @@
 /** Thrown values in the bodies of messages. wire/error-parts.ts says what an error keeps. */
 
-import { describe } from "../runtime/goroutine.ts";
+import { describe } from "../runtime/describe.ts";
 import { appendToStack, makeError, Thrown } from "./wire/error-parts.ts";
 
 /** A thrown value, ready to be put into a slot. */

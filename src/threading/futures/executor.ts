@@ -8,8 +8,8 @@
 import { warnOfUnknown } from "../../runtime/options.ts";
 import "../../runtime/dispose.ts";
 import { now } from "../../runtime/clock.ts";
+import { describe } from "../../runtime/describe.ts";
 import { Fifo } from "../../runtime/fifo.ts";
-import { describe } from "../../runtime/goroutine.ts";
 import { bindScope } from "../../runtime/platform/async-context.ts";
 import type { Failure } from "../../runtime/unreported-errors.ts";
 import { ValueError } from "../errors.ts";

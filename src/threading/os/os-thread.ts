@@ -11,7 +11,7 @@
  * - `start` rejects arguments that cannot be sent to another thread, before it starts anything.
  */
 
-import { describe } from "../../runtime/goroutine.ts";
+import { describe } from "../../runtime/describe.ts";
 import { asyncWaiter, park, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
 import {

@@ -8,7 +8,7 @@
  */
 
 import { nameForCopies } from "../../runtime/copies.ts";
-import { describe } from "../../runtime/goroutine.ts";
+import { describe } from "../../runtime/describe.ts";
 import { categoryOf, refuse } from "./refusal.ts";
 import { ERRORS } from "./tags.ts";
 
