@@ -12,12 +12,10 @@
 import { type Chan, chan } from "../../index.ts";
 import type { DiskBatch, Input, SnapshotReport, SnapshotToSave } from "../node/agenda.ts";
 import type { Applied, Work } from "../node/application.ts";
-import type { ChangeRequest } from "../node/membership.ts";
+import type { Reply } from "../node/callers.ts";
 import type { NodeStatus } from "../node/node.ts";
 import type { Proposal } from "../node/proposals.ts";
-import type { Read } from "../node/reads.ts";
-import type { Reply } from "../node/reply.ts";
-import type { AppliedWait, Transfer } from "../node/waiting.ts";
+import type { AppliedWait, ChangeRequest, Read, Transfer } from "../node/requests.ts";
 import type { ChunkRequest } from "../rules/index.ts";
 
 /** A request from a caller. Proposals have a channel of their own, where they accumulate. */

@@ -5,7 +5,7 @@
  */
 
 import { newTimer, type RecvChan, type Timer } from "../../index.ts";
-import type { NodeClock } from "../node/clock.ts";
+import type { NodeClock } from "../node/options.ts";
 import { heartbeatTimeout, type Raft, type RoleChange } from "../rules/index.ts";
 
 export class Heartbeat {

@@ -5,7 +5,7 @@
  * Invariants:
  * - Only this goroutine touches the Raft state and the pending requests.
  * - A turn handles one event, and all messages that have arrived by then, which share appends and writes.
- *   Proposals enter the log in batches (node/gathering.ts).
+ *   Proposals enter the log in batches (node/proposals.ts).
  * - Work goes to its worker at once if that is ready to receive. Otherwise it stays in the agenda, and a case
  *   of the select offers it. That case is nil if there is no work, so the owner never blocks on a single
  *   goroutine.
@@ -24,12 +24,10 @@ import {
 } from "../../index.ts";
 import type { Agenda, SnapshotReport } from "../node/agenda.ts";
 import type { Applied } from "../node/application.ts";
-import type { NodeClock } from "../node/clock.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
-import type { Gathering, ProposalQueue } from "../node/gathering.ts";
 import { statusOf } from "../node/node.ts";
-import type { CheckedNodeOptions } from "../node/options.ts";
-import type { Proposal } from "../node/proposals.ts";
+import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
+import type { Gathering, Proposal, ProposalQueue } from "../node/proposals.ts";
 import type { Raft } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
 import { Heartbeat } from "./heartbeat.ts";

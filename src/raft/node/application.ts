@@ -17,11 +17,11 @@ import {
   statePieces,
 } from "../storage/storage.ts";
 import { WorkTurn } from "../storage/work-turn.ts";
+import { ReplyQueue } from "./callers.ts";
 import { OutcomeUnknownError } from "./errors.ts";
+import type { StateMachine } from "./node.ts";
 import type { CheckedNodeOptions } from "./options.ts";
-import type { ConfirmedRead, Read } from "./reads.ts";
-import { ReplyQueue } from "./reply.ts";
-import type { StateMachine } from "./state-machine.ts";
+import type { ConfirmedRead, Read } from "./requests.ts";
 
 /** A batch of work for the applier. The restore comes before the entries. */
 export interface Work<Answer> {

@@ -8,7 +8,7 @@
  */
 
 import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancel.ts";
-import type { Reply } from "./reply.ts";
+import { Fifo } from "../../runtime/fifo.ts";
 
 /** The channel or Future that takes one reply to its caller. Neither method blocks. */
 export interface Carrier<T> {
@@ -95,5 +95,71 @@ class PendingReply<T> implements Reply<T>, Link {
     this.later = this;
     this.#unfollow?.();
     return true;
+  }
+}
+
+// ----------------------------------------------------------------------------------------- replies
+
+// Invariants:
+// - A reply is answered or refused once; later calls have no effect. Neither call blocks.
+// - The log indexes in a queue increase.
+// - The cost of an operation does not depend on the length of the queue, and removed replies can be
+//   garbage-collected.
+
+export interface Reply<T> {
+  /** True if the caller no longer waits. Work that has not begun can then be skipped. */
+  readonly isOver: boolean;
+  answer(value: T): void;
+  refuse(error: unknown): void;
+}
+
+/** The replies to commands, in log order. */
+export class ReplyQueue<Answer> {
+  // Two queues instead of one of pairs, which would allocate an object per command.
+  #indexes: Fifo<number> = new Fifo();
+  #replies: Fifo<Reply<Answer>> = new Fifo();
+
+  push(index: number, reply: Reply<Answer>): void {
+    this.#indexes.push(index);
+    this.#replies.push(reply);
+  }
+
+  /**
+   * Removes and returns the reply for the entry at `index`, or returns null if there is none. The replies for
+   * earlier entries must have been removed.
+   */
+  take(index: number): Reply<Answer> | null {
+    return this.#indexes.at(0) === index ? this.#takeFirst() : null;
+  }
+
+  /** Moves the replies for all entries up to `index` to `into`, which must have only earlier ones. */
+  moveUpTo(index: number, into: ReplyQueue<Answer>): void {
+    const indexes = this.#indexes;
+    if (indexes.length === 0) return;
+    if (into.#indexes.length === 0 && (indexes.at(indexes.length - 1) as number) <= index) {
+      this.#swap(into);
+      return;
+    }
+    while (indexes.length > 0 && (indexes.at(0) as number) <= index)
+      into.push(indexes.at(0) as number, this.#takeFirst());
+  }
+
+  /** Refuses all replies. */
+  refuse(error: unknown): void {
+    while (this.#replies.length > 0) this.#takeFirst().refuse(error);
+  }
+
+  #swap(other: ReplyQueue<Answer>): void {
+    const indexes = this.#indexes;
+    const replies = this.#replies;
+    this.#indexes = other.#indexes;
+    this.#replies = other.#replies;
+    other.#indexes = indexes;
+    other.#replies = replies;
+  }
+
+  #takeFirst(): Reply<Answer> {
+    this.#indexes.shift();
+    return this.#replies.shift() as Reply<Answer>;
   }
 }

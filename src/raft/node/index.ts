@@ -23,8 +23,6 @@ export {
   type Role,
   TransferInProgressError,
 } from "../rules/index.ts";
-export type { NodeClock } from "./clock.ts";
 export * from "./errors.ts";
-export type { NodeStatus, RaftNode, ReadConsistency } from "./node.ts";
-export type { NodeObserver, NodeOptions } from "./options.ts";
-export type { StateMachine } from "./state-machine.ts";
+export type { NodeStatus, RaftNode, ReadConsistency, StateMachine } from "./node.ts";
+export type { NodeClock, NodeObserver, NodeOptions } from "./options.ts";

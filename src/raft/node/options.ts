@@ -1,5 +1,6 @@
 /** The options of a node, in either idiom. */
 
+import { now } from "../../runtime/clock.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import {
   type Configuration,
@@ -13,8 +14,7 @@ import {
 } from "../rules/index.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { Transport } from "../transport/transport.ts";
-import { type NodeClock, runtimeClock } from "./clock.ts";
-import type { StateMachine } from "./state-machine.ts";
+import type { StateMachine } from "./node.ts";
 
 /** The parts and limits of a node. */
 export interface NodeOptions<Answer> {
@@ -74,6 +74,20 @@ export interface NodeObserver {
   /** Called in every turn, after the node has handled its input and before it carries out the effects. */
   turned(raft: Raft, effects: Effects): void;
 }
+
+/**
+ * A node's source of time. No two machines' clocks run at the same rate. Raft relies on clocks only for leases,
+ * which require that none runs faster than another by more than `clockDriftBound` (thesis 6.4.1).
+ */
+export interface NodeClock {
+  /** Returns a time in milliseconds, from an arbitrary origin. Never decreases. */
+  now(): number;
+  /** Returns the runtime's milliseconds that pass while this clock advances by `durationMs`. */
+  lastsMs(durationMs: number): number;
+}
+
+/** The clock of the runtime. */
+export const runtimeClock: NodeClock = { now, lastsMs: (durationMs) => durationMs };
 
 export type CheckedNodeOptions<Answer> = NodeOptions<Answer> & typeof defaults;
 

@@ -17,11 +17,10 @@
  * messages and writes, which is all that batching takes. It never needs to wait before the next input: writes
  * are acknowledged by number, and messages that depend on a write are held back here until then.
  *
- * The folders correspond to sections of the paper: election (5.2), replication (5.3 and 5.4), membership (6), snapshots
- * (7) and clients (8).
+ * The folders and snapshots.ts correspond to sections of the paper: election (5.2), replication (5.3 and 5.4),
+ * membership (6), snapshots (7) and clients (8).
  */
 
-export { applied, persisted } from "./acknowledgement.ts";
 export { propose } from "./clients/propose.ts";
 export { forgetRead, holdsLease, requestLeaseRead, requestRead } from "./clients/reads.ts";
 export {
@@ -37,11 +36,16 @@ export {
   type SessionsImage,
 } from "./clients/sessions.ts";
 export { type ChangeSituation, type Decisions, decisions } from "./decisions.ts";
-export { describeMessage } from "./describe.ts";
 export type { HardState, Write } from "./durability.ts";
-export { type Effects, hasEffects, type RoleChange, takeEffects } from "./effects.ts";
-export { electionTimeout } from "./election/election.ts";
-export { hasLiveMajority } from "./election/liveness.ts";
+export {
+  applied,
+  type Effects,
+  hasEffects,
+  persisted,
+  type RoleChange,
+  takeEffects,
+} from "./effects.ts";
+export { electionTimeout, hasLiveMajority, transferLeadership } from "./election/election.ts";
 export {
   jointTally,
   jointValue,
@@ -50,9 +54,7 @@ export {
   majorityValue,
   type Tally,
 } from "./election/quorum.ts";
-export { transferLeadership } from "./election/transfer.ts";
 export * from "./errors.ts";
-export { advanceCatchUp, beginCatchUp, type CatchUp } from "./membership/catch-up.ts";
 export {
   type Configuration,
   checkConfiguration,
@@ -60,30 +62,31 @@ export {
   decodeConfiguration,
   describeConfiguration,
   encodeConfiguration,
+  enterJoint,
   isJoint,
   isVoter,
-  membersOf,
-  type NodeId,
-  noConfiguration,
-  votersOf,
-} from "./membership/configuration.ts";
-export type { Since } from "./membership/history.ts";
-export {
-  enterJoint,
   type Leaving,
   leaveJoint,
   type MembershipChange,
+  membersOf,
+  type NodeId,
   needsJoint,
+  noConfiguration,
+  type Since,
   simpleChange,
   votersAfter,
-} from "./membership/membership.ts";
+  votersOf,
+} from "./membership/configuration.ts";
 export {
+  advanceCatchUp,
+  beginCatchUp,
+  type CatchUp,
   changeJointly,
   changeSimply,
   requireReady,
 } from "./membership/reconfiguration.ts";
-export { checkMessage, type MessageLimits } from "./message-check.ts";
 export type * from "./messages.ts";
+export { checkMessage, describeMessage, type MessageLimits } from "./messages.ts";
 export { type CheckedOptions, checkOptions, type RaftOptions, withDefaults } from "./options.ts";
 export {
   type ChunkRequest,
@@ -99,10 +102,25 @@ export {
   unreachable,
 } from "./replication/append-entries.ts";
 export { hasCommittedInTerm } from "./replication/commit.ts";
-export { type Entry, type EntryKind, entryBytes, noData } from "./replication/entry.ts";
 export { checkQuorum, heartbeatTimeout } from "./replication/heartbeat.ts";
-export { entriesBetween, entryAt, lastIndex, lastTerm, termAt } from "./replication/log.ts";
+export {
+  type Entry,
+  type EntryKind,
+  entriesBetween,
+  entryAt,
+  entryBytes,
+  lastIndex,
+  lastTerm,
+  noData,
+  termAt,
+} from "./replication/log.ts";
 export type { Progress } from "./replication/progress.ts";
-export { describeSnapshot, maySaveSnapshot, snapshotTaken } from "./snapshots/compaction.ts";
-export { type Chunk, chunkRead, chunkUnreadable } from "./snapshots/install-snapshot.ts";
+export {
+  type Chunk,
+  chunkRead,
+  chunkUnreadable,
+  describeSnapshot,
+  maySaveSnapshot,
+  snapshotTaken,
+} from "./snapshots.ts";
 export { nothingRecovered, type Recovered, startRaft } from "./start.ts";

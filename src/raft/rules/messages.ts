@@ -1,8 +1,8 @@
 /**
- * The messages between nodes, all on one screen. The RPCs of figure 2 (AppendEntries, RequestVote) and figure
- * 13 (InstallSnapshot) are split into requests and replies, because a pipelining leader does not wait for
- * replies. The others are pre-vote (thesis 9.6), TimeoutNow (3.10), heartbeats with read rounds and reads
- * through a follower (6.4), and the notice to a removed node.
+ * The messages between nodes, with their validation and text. The RPCs of figure 2 (AppendEntries,
+ * RequestVote) and figure 13 (InstallSnapshot) are split into requests and replies, because a pipelining
+ * leader does not wait for replies. The others are pre-vote (thesis 9.6), TimeoutNow (3.10), heartbeats with
+ * read rounds and reads through a follower (6.4), and the notice to a removed node.
  *
  * Messages may be lost, delayed, duplicated or reordered. Raft stays safe.
  *
@@ -10,8 +10,9 @@
  * the term in which the candidate would run.
  */
 
-import type { Configuration, NodeId } from "./membership/configuration.ts";
-import type { Entry } from "./replication/entry.ts";
+import { LimitError, MessageError } from "./errors.ts";
+import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
+import type { Entry } from "./replication/log.ts";
 
 interface Envelope {
   readonly from: NodeId;
@@ -168,3 +169,190 @@ export type Message =
   | ReadRequest
   | ReadReply
   | Removed;
+
+// -------------------------------------------------------------------------------------- validation
+
+// Validation of messages from other machines: all fields are present and of the right type, numbers are in
+// range, and sizes are within limits. Together with the checks in `receive`, it keeps malformed input from
+// breaking a node.
+
+/** The largest message that is accepted. */
+export interface MessageLimits {
+  readonly maxEntries: number;
+  /** The maximum number of bytes in the entries of an append, or in a chunk of a snapshot. */
+  readonly maxBytes: number;
+}
+
+type Check = (value: unknown, field: string, limits: MessageLimits) => void;
+
+/** The fields of each kind of message, apart from kind, from, to and term. */
+const shapes: Readonly<Record<Message["kind"], Readonly<Record<string, Check>>>> = {
+  preVote: { lastIndex: whole, lastTerm: whole },
+  preVoteReply: { granted: yesOrNo },
+  vote: { lastIndex: whole, lastTerm: whole, cause },
+  voteReply: { granted: yesOrNo },
+  append: { prevIndex: whole, prevTerm: whole, entries, commit: whole },
+  appendAccepted: { matchIndex: whole },
+  appendRejected: { prevIndex: whole, hintIndex: whole, hintTerm: whole },
+  heartbeat: { commit: whole, round: whole, sentMs: time },
+  heartbeatReply: { round: whole, sentMs: time },
+  snapshotChunk: { snapshot, offset: whole, data: bytes, done: yesOrNo },
+  chunkAccepted: { snapshotIndex: whole, offset: whole },
+  timeoutNow: {},
+  readRequest: { reader: whole, id: integer },
+  readReply: { reader: whole, id: integer, readIndex: whole },
+  removed: { configurationIndex: whole },
+};
+
+const entryKinds: ReadonlySet<unknown> = new Set(["command", "noop", "configuration"]);
+
+/**
+ * Returns the message if it is valid. `from` is the node at the other end of the connection, as identified by
+ * the transport.
+ *
+ * @throws {MessageError} naming the invalid field and its value.
+ * @throws {LimitError} if the message is too large.
+ * @throws {ConfigurationError} if a snapshot has an invalid configuration.
+ */
+export function checkMessage(value: unknown, from: NodeId, limits: MessageLimits): Message {
+  const message = record(value, "message");
+  const kind = message["kind"];
+  const shape = Object.hasOwn(shapes, String(kind)) ? shapes[kind as Message["kind"]] : undefined;
+  if (shape === undefined) throw new MessageError(`${show(kind)} is not a kind of message`);
+  for (const field of ["from", "to", "term"]) {
+    whole(message[field], field);
+    if (message[field] === 0) throw new MessageError(`${field} of a message is 0`);
+  }
+  if (message["from"] !== from)
+    throw new MessageError(`node ${from} sent a message in the name of ${show(message["from"])}`);
+  for (const [field, check] of Object.entries(shape)) check(message[field], field, limits);
+  return value as Message;
+}
+
+function whole(value: unknown, field: string): void {
+  if (!Number.isSafeInteger(value) || (value as number) < 0)
+    throw new MessageError(`${field} is ${show(value)}, not a whole number from 0`);
+}
+
+function integer(value: unknown, field: string): void {
+  if (!Number.isSafeInteger(value))
+    throw new MessageError(`${field} is ${show(value)}, not a whole number`);
+}
+
+function time(value: unknown, field: string): void {
+  if (!Number.isFinite(value)) throw new MessageError(`${field} is ${show(value)}, not a time`);
+}
+
+function yesOrNo(value: unknown, field: string): void {
+  if (typeof value !== "boolean")
+    throw new MessageError(`${field} is ${show(value)}, not true or false`);
+}
+
+function cause(value: unknown, field: string): void {
+  if (value !== "timeout" && value !== "transfer")
+    throw new MessageError(`${field} is ${show(value)}, not "timeout" or "transfer"`);
+}
+
+function bytes(value: unknown, field: string, limits: MessageLimits): void {
+  if (!(value instanceof Uint8Array))
+    throw new MessageError(`${field} is ${show(value)}, not a Uint8Array`);
+  if (value.length > limits.maxBytes)
+    throw new LimitError(`bytes of ${field}`, value.length, limits.maxBytes);
+}
+
+function entries(value: unknown, field: string, limits: MessageLimits): void {
+  if (!Array.isArray(value)) throw new MessageError(`${field} is ${show(value)}, not a list`);
+  if (value.length > limits.maxEntries)
+    throw new LimitError(field, value.length, limits.maxEntries);
+  let total = 0;
+  for (const each of value as unknown[]) {
+    const entry = record(each, field);
+    whole(entry["index"], "index of an entry");
+    whole(entry["term"], "term of an entry");
+    if (!entryKinds.has(entry["kind"]))
+      throw new MessageError(`${show(entry["kind"])} is not a kind of entry`);
+    bytes(entry["data"], "data of an entry", limits);
+    total += (entry["data"] as Uint8Array).length;
+  }
+  if (total > limits.maxBytes) throw new LimitError(`bytes of ${field}`, total, limits.maxBytes);
+}
+
+/** Checks a description of a snapshot, which covers at least one entry and has a valid configuration. */
+function snapshot(value: unknown, field: string): void {
+  const description = record(value, field);
+  whole(description["index"], "index of a snapshot");
+  whole(description["term"], "term of a snapshot");
+  whole(description["configurationIndex"], "configurationIndex of a snapshot");
+  if (description["index"] === 0) throw new MessageError("index of a snapshot is 0");
+  const { voters, outgoing, learners, learnersNext, autoLeave } = record(
+    description["configuration"],
+    "configuration of a snapshot",
+  ) as unknown as Parameters<typeof checkConfiguration>[0];
+  checkConfiguration({ voters, outgoing, learners, learnersNext, autoLeave });
+}
+
+function record(value: unknown, field: string): Record<string, unknown> {
+  if (typeof value !== "object" || value === null)
+    throw new MessageError(`${field} is ${show(value)}, not an object`);
+  return value as Record<string, unknown>;
+}
+
+function show(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value.slice(0, 40));
+  return typeof value === "object" && value !== null ? "an object" : String(value);
+}
+
+// -------------------------------------------------------------------------------------------- text
+
+// Messages as one line of text each, for transcripts and dumps. Different messages give different
+// lines, except that commands are shown only by their number of bytes.
+
+/** Formats a message, such as `1 -> 2 append term 3: after 7 of term 2, entries 8 to 9, commit 7`. */
+export function describeMessage(message: Message): string {
+  const { from, to, kind, term } = message;
+  const rest = details(message);
+  return `${from} -> ${to} ${kind} term ${term}${rest === "" ? "" : `: ${rest}`}`;
+}
+
+function details(message: Message): string {
+  switch (message.kind) {
+    case "preVote":
+      return `log ends at ${message.lastIndex} of term ${message.lastTerm}`;
+    case "vote":
+      return `log ends at ${message.lastIndex} of term ${message.lastTerm}, by ${message.cause}`;
+    case "preVoteReply":
+    case "voteReply":
+      return message.granted ? "granted" : "denied";
+    case "append": {
+      const { prevIndex, prevTerm, entries, commit } = message;
+      const what =
+        entries.length === 0
+          ? "no entries"
+          : `entries ${prevIndex + 1} to ${prevIndex + entries.length}`;
+      return `after ${prevIndex} of term ${prevTerm}, ${what}, commit ${commit}`;
+    }
+    case "appendAccepted":
+      return `up to ${message.matchIndex}`;
+    case "appendRejected":
+      return `at ${message.prevIndex}, try ${message.hintIndex} of term ${message.hintTerm}`;
+    case "heartbeat":
+      return `round ${message.round}, commit ${message.commit}, sent at ${message.sentMs} ms`;
+    case "heartbeatReply":
+      return `round ${message.round}, sent at ${message.sentMs} ms`;
+    case "snapshotChunk": {
+      const { snapshot, offset, data, done } = message;
+      const end = done ? ", the last" : "";
+      return `snapshot ${snapshot.index} of term ${snapshot.term}, ${data.length} bytes at ${offset}${end}`;
+    }
+    case "chunkAccepted":
+      return `snapshot ${message.snapshotIndex} up to byte ${message.offset}`;
+    case "timeoutNow":
+      return "";
+    case "readRequest":
+      return `read ${message.id} of ${message.reader}`;
+    case "readReply":
+      return `read ${message.id} of ${message.reader} at ${message.readIndex}`;
+    case "removed":
+      return `by configuration ${message.configurationIndex}`;
+  }
+}

@@ -15,15 +15,14 @@ import {
   hasRecentLeader,
   receivePreVote,
   receivePreVoteReply,
+  receiveTimeoutNow,
   receiveVote,
   receiveVoteReply,
 } from "./election/election.ts";
-import { receiveTimeoutNow } from "./election/transfer.ts";
 import { MessageError } from "./errors.ts";
-import { receiveRemoved } from "./membership/removal.ts";
+import { receiveRemoved } from "./membership/members.ts";
 import type { Message, Removed } from "./messages.ts";
-import { send } from "./outbox.ts";
-import { observeTime, type Raft } from "./raft.ts";
+import { observeTime, type Raft, send } from "./raft.ts";
 import {
   checkEntries,
   receiveAppend,
@@ -33,11 +32,7 @@ import {
 import { receiveHeartbeat, receiveHeartbeatReply } from "./replication/heartbeat.ts";
 import { lastIndex } from "./replication/log.ts";
 import { becomeFollower } from "./roles.ts";
-import {
-  checkDescription,
-  receiveChunk,
-  receiveChunkAccepted,
-} from "./snapshots/install-snapshot.ts";
+import { checkDescription, receiveChunk, receiveChunkAccepted } from "./snapshots.ts";
 
 /**
  * Handles a message, which must be well-formed: pass messages from other machines through `checkMessage`

@@ -12,10 +12,8 @@ import { appendOwn } from "./clients/propose.ts";
 import { BrokenSafetyError } from "./errors.ts";
 import { isVoter } from "./membership/configuration.ts";
 import { markAllDue, trackMembers } from "./membership/members.ts";
-import { send } from "./outbox.ts";
-import { currentConfiguration, type Raft, type Role } from "./raft.ts";
-import { entryBytes, noData } from "./replication/entry.ts";
-import { entriesBetween, lastIndex } from "./replication/log.ts";
+import { currentConfiguration, type Raft, type Role, send } from "./raft.ts";
+import { entriesBetween, entryBytes, lastIndex, noData } from "./replication/log.ts";
 
 /** Becomes a follower of `leader` (null if unknown), in the current term or a later one. */
 export function becomeFollower(raft: Raft, term: number, leader: number | null): void {

@@ -7,13 +7,16 @@
 import { type Decisions, decisions as soundDecisions } from "./decisions.ts";
 import { type HardState, newDurability } from "./durability.ts";
 import { RangeOfStateError } from "./errors.ts";
-import { configurationOf, decodeConfiguration, type NodeId } from "./membership/configuration.ts";
-import type { History } from "./membership/history.ts";
+import {
+  configurationOf,
+  decodeConfiguration,
+  type History,
+  type NodeId,
+} from "./membership/configuration.ts";
 import type { SnapshotDescription } from "./messages.ts";
 import { type CheckedOptions, checkOptions, type RaftOptions } from "./options.ts";
 import type { Raft } from "./raft.ts";
-import type { Entry } from "./replication/entry.ts";
-import { type Log, lastIndex, newLog, pushEntry, termAt } from "./replication/log.ts";
+import { type Entry, type Log, lastIndex, newLog, pushEntry, termAt } from "./replication/log.ts";
 
 /**
  * The state found in storage. The state machine must be restored from the snapshot, or new if there is none.

@@ -9,8 +9,8 @@
 
 import { now } from "../../runtime/clock.ts";
 import { spawn } from "../../runtime/goroutine.ts";
-import { type NodeClock, runtimeClock } from "../node/clock.ts";
 import type { NodeStatus, RaftNode } from "../node/node.ts";
+import { type NodeClock, runtimeClock } from "../node/options.ts";
 import {
   type Configuration,
   configurationOf,

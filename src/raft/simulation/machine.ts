@@ -4,7 +4,7 @@
  * Invariant: the indexes of applied commands increase, across snapshots too, so no command is applied twice.
  */
 
-import type { StateMachine } from "../node/state-machine.ts";
+import type { StateMachine } from "../node/node.ts";
 import { SafetyViolation } from "./invariants.ts";
 import { type RegisterAnswer, Registers } from "./registers.ts";
 

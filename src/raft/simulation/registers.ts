@@ -3,7 +3,7 @@
  * its clients can be checked for linearizability.
  */
 
-import type { StateMachine } from "../node/state-machine.ts";
+import type { StateMachine } from "../node/node.ts";
 
 export interface SetCommand {
   readonly kind: "set";

@@ -6,7 +6,7 @@
 
 import { now } from "../../runtime/clock.ts";
 import { randomUnit } from "../../runtime/random.ts";
-import type { NodeClock } from "../node/clock.ts";
+import type { NodeClock } from "../node/options.ts";
 
 /** The maximum initial difference between two clocks, which exceeds every timeout. */
 const LARGEST_OFFSET_MS = 1_000_000;

@@ -1,6 +1,6 @@
 /**
  * The queue of proposed commands, and the thread that takes them in once the batch is complete
- * (node/gathering.ts), so that they share appends and writes.
+ * (node/proposals.ts), so that they share appends and writes.
  *
  * Invariants:
  * - Commands enter the log in the order in which they were proposed.
@@ -10,8 +10,7 @@
  */
 
 import { Event, type Future, Queue } from "../../threading/index.ts";
-import type { ProposalQueue } from "../node/gathering.ts";
-import type { Proposal } from "../node/proposals.ts";
+import type { Proposal, ProposalQueue } from "../node/proposals.ts";
 import type { Monitor } from "./state.ts";
 
 export class QueuedProposals<Answer> implements ProposalQueue<Answer> {

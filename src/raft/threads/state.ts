@@ -13,9 +13,8 @@
 
 import { Condition, Event, type Held, Lock } from "../../threading/index.ts";
 import type { Agenda } from "../node/agenda.ts";
-import type { NodeClock } from "../node/clock.ts";
-import { Gathering } from "../node/gathering.ts";
-import type { CheckedNodeOptions } from "../node/options.ts";
+import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
+import { Gathering } from "../node/proposals.ts";
 import type { Raft } from "../rules/index.ts";
 
 /** The error that a node has failed with. A record, because any value can be thrown, even undefined. */

@@ -1,7 +1,7 @@
 // The queue of callers that wait for the answers to log entries.
 
 import { describe, expect, it } from "vitest";
-import { ReplyQueue } from "../../../src/raft/node/reply.ts";
+import { ReplyQueue } from "../../../src/raft/node/callers.ts";
 
 /** Returns a reply that records its answers. */
 function reply() {

@@ -8,9 +8,8 @@
  */
 
 import { NotRunningError, TransferFailedError } from "../../node/errors.ts";
-import type { RaftNode } from "../../node/node.ts";
+import type { RaftNode, StateMachine } from "../../node/node.ts";
 import type { NodeOptions } from "../../node/options.ts";
-import type { StateMachine } from "../../node/state-machine.ts";
 import {
   configurationOf,
   type NodeId,

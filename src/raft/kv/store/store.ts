@@ -8,7 +8,7 @@
  * - Entries are immutable, so a capture of the map is a snapshot.
  */
 
-import type { StateMachine } from "../../node/state-machine.ts";
+import type { StateMachine } from "../../node/node.ts";
 import {
   admitCommand,
   imageOfSessions,

@@ -12,8 +12,7 @@ import { LimitError, NotLeaderError, TransferInProgressError } from "../errors.t
 import { type Configuration, encodeConfiguration } from "../membership/configuration.ts";
 import { adoptConfiguration, markAllDue } from "../membership/members.ts";
 import type { Raft } from "../raft.ts";
-import { type EntryKind, entryBytes } from "../replication/entry.ts";
-import { lastIndex, pushEntry } from "../replication/log.ts";
+import { type EntryKind, entryBytes, lastIndex, pushEntry } from "../replication/log.ts";
 
 /**
  * Appends a command and returns its log index. Its term is `raft.term`. The bytes are not copied and must not

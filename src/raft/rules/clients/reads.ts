@@ -13,8 +13,7 @@
 
 import { LimitError, NotLeaderError, RangeOfStateError } from "../errors.ts";
 import type { ReadReply, ReadRequest } from "../messages.ts";
-import { send } from "../outbox.ts";
-import { currentConfiguration, observeTime, type Raft, type WaitingRead } from "../raft.ts";
+import { currentConfiguration, observeTime, type Raft, send, type WaitingRead } from "../raft.ts";
 import { hasCommittedInTerm } from "../replication/commit.ts";
 import { sendHeartbeats } from "../replication/heartbeat.ts";
 import type { Progress } from "../replication/progress.ts";

@@ -1,6 +1,7 @@
 /**
  * Elections (Raft paper 5.2, 5.4.1), each preceded by a pre-vote (thesis 9.6), and the protection of a
- * working leader from nodes that do not hear from it (6, thesis 4.2.3).
+ * working leader from nodes that do not hear from it (6, thesis 4.2.3). A leadership transfer is an election
+ * that the leader asks for.
  *
  * Invariants:
  * - A node votes once per term, and its vote is on disk before the reply leaves (3.8).
@@ -10,12 +11,17 @@
  *   counts (thesis 4.1).
  */
 
+import {
+  ConfigurationError,
+  NoSuccessorError,
+  NotLeaderError,
+  TransferInProgressError,
+} from "../errors.ts";
 import { isVoter, type NodeId, votersOf } from "../membership/configuration.ts";
-import { isPromotable } from "../membership/members.ts";
-import { notifyIfRemoved } from "../membership/removal.ts";
-import type { Campaign, PreVote, PreVoteReply, Vote, VoteReply } from "../messages.ts";
-import { send } from "../outbox.ts";
-import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
+import { isPromotable, notifyIfRemoved } from "../membership/members.ts";
+import type { Campaign, PreVote, PreVoteReply, TimeoutNow, Vote, VoteReply } from "../messages.ts";
+import { currentConfiguration, observeTime, type Raft, send } from "../raft.ts";
+import { settleConfiguration } from "../replication/commit.ts";
 import { lastIndex, lastTerm } from "../replication/log.ts";
 import {
   becomeCandidate,
@@ -24,12 +30,13 @@ import {
   becomePreCandidate,
   castVote,
 } from "../roles.ts";
+import { majorityTally } from "./quorum.ts";
 
 /**
  * Handles the expiry of the election timer, which runs from `raft.timerMs` for a random time between one and
  * two election timeouts (5.2), and restarts it. Starts a pre-vote. Does nothing on a leader, or if the node
  * has heard from one within the election timeout. A node that must not become leader sends pre-votes too, but
- * only to learn whether it has been removed; see removal.ts.
+ * only to learn whether it has been removed; see membership/members.ts.
  */
 export function electionTimeout(raft: Raft, nowMs: number): void {
   observeTime(raft, nowMs);
@@ -141,4 +148,106 @@ function candidacy(raft: Raft): { from: NodeId; lastIndex: number; lastTerm: num
     lastIndex: lastIndex(raft.log),
     lastTerm: lastTerm(raft.log),
   };
+}
+
+// ----------------------------------------------------------------------------- leadership transfer
+
+// Leadership transfer (thesis 3.10): the leader stops accepting proposals, brings the target's log up to
+// date, and tells it to start an election at once, which the other nodes do not ignore.
+//
+// Invariants:
+// - During a transfer nothing is appended to the log, so the target can catch up.
+// - After an election timeout the leader aborts the transfer and accepts proposals again, since the target
+//   may be down.
+// - Once it has sent TimeoutNow, the leader relies on no lease for the rest of its term, because that message
+//   may take effect at any later time (6.4.1).
+
+/**
+ * Starts a transfer of leadership to the voter `to`, or, if null, to the live voter with the most complete
+ * log. Returns the id of the target. The transfer has succeeded once this node follows the target. It has
+ * failed if `raft.transfer` is null while this node is still the leader.
+ *
+ * @throws {NotLeaderError} if this node is not the leader.
+ * @throws {TransferInProgressError} if a transfer to another node is in progress.
+ * @throws {ConfigurationError} if `to` is this node or not a voter.
+ * @throws {NoSuccessorError} if no other voter is alive.
+ */
+export function transferLeadership(raft: Raft, to: NodeId | null, nowMs: number): NodeId {
+  const { id } = raft.options;
+  if (raft.role !== "leader") throw new NotLeaderError(id, raft.role, raft.leader);
+  const target = to ?? raft.transfer?.target ?? successorOf(raft);
+  if (raft.transfer !== null && raft.transfer.target !== target)
+    throw new TransferInProgressError(raft.transfer.target);
+  if (target === id || !isVoter(currentConfiguration(raft), target))
+    throw new ConfigurationError(
+      `node ${target} ${target === id ? "is already the leader" : "is not a voter"}`,
+    );
+  observeTime(raft, nowMs);
+  if (raft.transfer !== null) return target;
+  raft.transfer = { target, sinceMs: raft.nowMs };
+  handOver(raft);
+  return target;
+}
+
+function successorOf(raft: Raft): NodeId {
+  const { id } = raft.options;
+  const [first, ...others] = currentConfiguration(raft).voters.filter(
+    (node) => node !== id && isLive(raft, node),
+  );
+  if (first === undefined) throw new NoSuccessorError(`no voter except node ${id} is alive`);
+  return others.reduce(
+    (best, node) => (raft.matchOf(node) > raft.matchOf(best) ? node : best),
+    first,
+  );
+}
+
+/** Sends TimeoutNow if the target has the leader's complete log. */
+export function handOver(raft: Raft): void {
+  const target = raft.transfer?.target;
+  if (target === undefined || raft.matchOf(target) < lastIndex(raft.log)) return;
+  raft.leaseGivenUp = true;
+  send(raft, { kind: "timeoutNow", from: raft.options.id, to: target, term: raft.term });
+}
+
+/** Aborts a transfer that has taken an election timeout. */
+export function expireTransfer(raft: Raft): void {
+  const { transfer } = raft;
+  if (transfer === null || raft.nowMs - transfer.sinceMs < raft.options.electionTimeoutMs) return;
+  raft.transfer = null;
+  settleConfiguration(raft);
+}
+
+/** Starts an election without a pre-vote, since the leader has asked for it (thesis 3.10). */
+export function receiveTimeoutNow(raft: Raft, message: TimeoutNow): void {
+  if (raft.role !== "follower" || raft.leader !== message.from || !isPromotable(raft)) return;
+  startElection(raft, "transfer");
+}
+
+// ------------------------------------------------------------------------------------ live members
+
+// Tracks which members are alive, by the time of their last response to the leader (thesis 6.2).
+
+/** Reports whether a majority of `voters` is alive. */
+export function hasLiveMajority(raft: Raft, voters: readonly NodeId[]): boolean {
+  return majorityTally(voters, (node) => isLive(raft, node)) === "won";
+}
+
+/**
+ * Reports whether the node has responded to this leader in its term, and within the last election timeout.
+ */
+export function isLive(raft: Raft, node: NodeId): boolean {
+  const follower = raft.progress.get(node);
+  const hasAnswered =
+    follower === undefined || follower.answeredRound > 0 || follower.matchIndex > 0;
+  return hasAnswered && isHeard(raft, node);
+}
+
+/**
+ * Reports whether the node has responded within the last election timeout. A new leader assumes that all
+ * nodes just have.
+ */
+export function isHeard({ options, progress, nowMs }: Raft, node: NodeId): boolean {
+  if (node === options.id) return true;
+  const follower = progress.get(node);
+  return follower !== undefined && nowMs - follower.heardMs < options.electionTimeoutMs;
 }

@@ -8,11 +8,20 @@
  * - A follower is in `raft.due` exactly if its `due` is true, and only once.
  */
 
-import { currentConfiguration, type Raft } from "../raft.ts";
+import { RemovedError } from "../errors.ts";
+import type { Removed } from "../messages.ts";
+import { currentConfiguration, type Raft, send } from "../raft.ts";
 import { lastIndex } from "../replication/log.ts";
 import { newProgress, type Progress } from "../replication/progress.ts";
-import { type Configuration, isVoter, membersOf, type NodeId } from "./configuration.ts";
-import { fallBackBefore } from "./history.ts";
+import {
+  asOf,
+  type Configuration,
+  fallBackBefore,
+  inForce,
+  isVoter,
+  membersOf,
+  type NodeId,
+} from "./configuration.ts";
 
 /** Puts the configuration of the entry at `index`, just appended, in force. */
 export function adoptConfiguration(raft: Raft, index: number, configuration: Configuration): void {
@@ -79,4 +88,35 @@ function dropFollower(raft: Raft, follower: Progress): void {
   raft.progress.delete(follower.node);
   if (follower.due) raft.due.splice(raft.due.indexOf(follower), 1);
   follower.due = false;
+}
+
+// ----------------------------------------------------------------------------------- removed nodes
+
+// Tells a node that it has been removed. The leader sends nothing to a node once the configuration without it
+// is in the log (thesis 4.1). So the node's election timer expires, it sends a pre-vote, and the leader's
+// reply to that is the notice.
+//
+// Invariants:
+// - Only a leader sends the notice, and only once the configuration in force is committed. The bootstrap
+//   configuration has removed nobody: a node that is missing from it belongs to another cluster or has yet to
+//   be added.
+// - Committed configurations are compared by log index, whatever the term. A node that has a later one has
+//   been added again.
+
+/**
+ * Sends the notice if `node`, which has sent a pre-vote, has been removed. Does nothing unless this node is
+ * the leader.
+ */
+export function notifyIfRemoved(raft: Raft, node: NodeId): void {
+  const { index, configuration } = inForce(raft.history);
+  if (raft.role !== "leader" || index === 0 || index > raft.commitIndex) return;
+  if (membersOf(configuration).includes(node)) return;
+  const { id: from } = raft.options;
+  send(raft, { kind: "removed", from, to: node, term: raft.term, configurationIndex: index });
+}
+
+/** @throws {RemovedError} unless this node has a later committed configuration. */
+export function receiveRemoved(raft: Raft, { configurationIndex }: Removed): void {
+  if (asOf(raft.history, raft.commitIndex).index > configurationIndex) return;
+  throw new RemovedError(raft.options.id, configurationIndex);
 }

@@ -10,13 +10,10 @@
  */
 
 import { appendConfiguration } from "../clients/propose.ts";
-import { isJoint, isVoter } from "../membership/configuration.ts";
-import { inForce } from "../membership/history.ts";
-import { leaveJoint } from "../membership/membership.ts";
+import { inForce, isJoint, isVoter, leaveJoint } from "../membership/configuration.ts";
 import { currentConfiguration, type Raft } from "../raft.ts";
 import { becomeFollower } from "../roles.ts";
-import { type Entry, entryBytes } from "./entry.ts";
-import { entryAt, termAt } from "./log.ts";
+import { type Entry, entryAt, entryBytes, termAt } from "./log.ts";
 
 /** Raises the commit index to `index`. The log must have that entry. */
 export function commitTo(raft: Raft, index: number): void {

@@ -9,15 +9,13 @@
  *   round was sent.
  */
 
-import { isHeard } from "../election/liveness.ts";
-import { expireTransfer, handOver } from "../election/transfer.ts";
+import { expireTransfer, handOver, isHeard } from "../election/election.ts";
 import { BrokenSafetyError } from "../errors.ts";
 import { followerOf, markDue } from "../membership/members.ts";
 import type { Heartbeat, HeartbeatReply } from "../messages.ts";
-import { send } from "../outbox.ts";
-import { currentConfiguration, observeTime, type Raft } from "../raft.ts";
+import { currentConfiguration, observeTime, type Raft, send } from "../raft.ts";
 import { becomeFollower, hearLeader } from "../roles.ts";
-import { resumeSnapshot } from "../snapshots/install-snapshot.ts";
+import { resumeSnapshot } from "../snapshots.ts";
 import { commitTo } from "./commit.ts";
 import { lastIndex } from "./log.ts";
 import type { Progress } from "./progress.ts";

@@ -1,13 +1,4 @@
-/**
- * Membership changes in progress (Raft paper 6, thesis 4). A new voter joins as a learner and gets its vote
- * once it has caught up with the log (thesis 4.2.1), so a node that is down cannot block the cluster.
- *
- * Invariants:
- * - A change is identified by the index and term of its log entry, because another leader may replace that
- *   entry.
- * - Voters change only if a majority of the new voters is alive.
- * - The caller gets the resulting configuration once that is committed.
- */
+/** The requests in progress other than proposals, each kind with the callers that wait for it. */
 
 import {
   advanceCatchUp,
@@ -17,6 +8,8 @@ import {
   changeJointly,
   changeSimply,
   currentConfiguration,
+  type Effects,
+  forgetRead,
   hasLiveMajority,
   isJoint,
   lastIndex,
@@ -27,12 +20,104 @@ import {
   needsJoint,
   type Raft,
   RefusedError,
+  requestLeaseRead,
+  requestRead,
   requireReady,
   termAt,
+  transferLeadership,
   votersAfter,
 } from "../rules/index.ts";
-import { CatchUpError, OutcomeUnknownError } from "./errors.ts";
-import type { Reply } from "./reply.ts";
+import type { Reply } from "./callers.ts";
+import {
+  CatchUpError,
+  OutcomeUnknownError,
+  ReadAbandonedError,
+  TransferFailedError,
+} from "./errors.ts";
+import type { ReadConsistency } from "./node.ts";
+
+// ------------------------------------------------------------------------------------------- reads
+
+// Reads that wait for the leader to be confirmed (thesis 6.4). The applier then serves them once the state
+// machine has reached their read index.
+//
+// Invariants:
+// - Each read ends once: it is passed to the applier, rejected, or abandoned after two election timeouts,
+//   since a follower's request to the leader may be lost.
+// - `#waiting` is in order of arrival, the oldest first.
+
+export interface Read {
+  readonly query: () => unknown;
+  readonly consistency: ReadConsistency;
+  readonly reply: Reply<unknown>;
+}
+
+/** A read to be served once all entries up to `readIndex` have been applied. */
+export interface ConfirmedRead {
+  readonly readIndex: number;
+  readonly read: Read;
+}
+
+interface WaitingRead {
+  readonly read: Read;
+  readonly sinceMs: number;
+}
+
+export class Reads {
+  readonly #waiting: Map<number, WaitingRead> = new Map();
+  #lastId = 0;
+
+  /** Requests a read, unless the caller has cancelled. Errors of the rules go to the caller. */
+  request(raft: Raft, read: Read, nowMs: number): void {
+    if (read.reply.isOver) return;
+    const id = ++this.#lastId;
+    const ask = read.consistency === "lease" ? requestLeaseRead : requestRead;
+    try {
+      ask(raft, id, nowMs);
+    } catch (error) {
+      read.reply.refuse(error);
+      return;
+    }
+    this.#waiting.set(id, { read, sinceMs: nowMs });
+  }
+
+  /** Moves the confirmed reads to `into`, and rejects those that the rules have abandoned. */
+  settle({ options }: Raft, effects: Effects, into: ConfirmedRead[]): void {
+    for (const { id, readIndex } of effects.reads) {
+      const read = this.#take(id);
+      if (read !== undefined) into.push({ readIndex, read });
+    }
+    for (const id of effects.abandonedReads)
+      this.#take(id)?.reply.refuse(new ReadAbandonedError(options.id));
+  }
+
+  /** Rejects the reads that have waited for two election timeouts. */
+  expire(raft: Raft, nowMs: number): void {
+    const { id: node, electionTimeoutMs } = raft.options;
+    for (const [id, { sinceMs }] of this.#waiting) {
+      if (nowMs - sinceMs < 2 * electionTimeoutMs) return;
+      forgetRead(raft, id);
+      this.#take(id)?.reply.refuse(new ReadAbandonedError(node));
+    }
+  }
+
+  #take(id: number): Read | undefined {
+    const waiting = this.#waiting.get(id);
+    this.#waiting.delete(id);
+    return waiting?.read;
+  }
+}
+
+// ------------------------------------------------------------------------------ membership changes
+
+// Membership changes in progress (Raft paper 6, thesis 4). A new voter joins as a learner and gets its vote
+// once it has caught up with the log (thesis 4.2.1), so a node that is down cannot block the cluster.
+//
+// Invariants:
+// - A change is identified by the index and term of its log entry, because another leader may replace that
+//   entry.
+// - Voters change only if a majority of the new voters is alive.
+// - The caller gets the resulting configuration once that is committed.
 
 /** A request to change the membership. */
 export interface ChangeRequest {
@@ -182,5 +267,68 @@ class Change {
     if (isKept && last !== undefined && last <= raft.commitIndex) return configuration;
     if (this.#leads(raft)) return null;
     throw new OutcomeUnknownError("lost its leadership");
+  }
+}
+
+// --------------------------------------------------------------------------- transfers and entries
+
+// Callers that wait for a leadership transfer (thesis 3.10), or for an entry to be applied. The end of each turn
+// answers those whose wait is over, and wakes no other.
+//
+// Invariant: a transfer has ended once this node follows another leader, or is still leader and has aborted it.
+
+export interface Transfer {
+  /** The next leader, or null to let the rules choose. */
+  readonly target: NodeId | null;
+  readonly reply: Reply<void>;
+}
+
+export interface AppliedWait {
+  readonly index: number;
+  readonly reply: Reply<void>;
+}
+
+export class Transfers {
+  #waiting: { readonly target: NodeId; readonly reply: Reply<void> }[] = [];
+
+  /** Starts a transfer, unless the caller has cancelled. Errors of the rules go to the caller. */
+  request(raft: Raft, { target, reply }: Transfer, nowMs: number): void {
+    if (reply.isOver) return;
+    try {
+      this.#waiting.push({ target: transferLeadership(raft, target, nowMs), reply });
+    } catch (error) {
+      reply.refuse(error);
+    }
+  }
+
+  /** Answers the callers if the transfer has ended. */
+  settle(raft: Raft): void {
+    if (this.#waiting.length === 0 || isTransferring(raft)) return;
+    for (const { target, reply } of this.#waiting)
+      if (raft.leader === target) reply.answer();
+      else reply.refuse(new TransferFailedError(target, raft.leader));
+    this.#waiting = [];
+  }
+}
+
+function isTransferring({ options, role, leader, transfer }: Raft): boolean {
+  return role === "leader" ? transfer !== null : leader === null || leader === options.id;
+}
+
+export class AppliedWaits {
+  #waiting: AppliedWait[] = [];
+
+  request(wait: AppliedWait): void {
+    this.#waiting.push(wait);
+  }
+
+  /** Answers the callers whose entry has been applied, and forgets those that have cancelled. */
+  settle({ appliedIndex }: Raft): void {
+    if (this.#waiting.length === 0) return;
+    const early: AppliedWait[] = [];
+    for (const wait of this.#waiting)
+      if (wait.index <= appliedIndex) wait.reply.answer();
+      else if (!wait.reply.isOver) early.push(wait);
+    this.#waiting = early;
   }
 }
