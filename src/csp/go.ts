@@ -7,7 +7,7 @@
  */
 
 import { nameForCopies } from "../runtime/copies.ts";
-import { spawn } from "../runtime/goroutine.ts";
+import { seeEpilogues, spawn } from "../runtime/goroutine.ts";
 import { callLate } from "../runtime/late.ts";
 import { liveCount } from "../runtime/live.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
@@ -72,6 +72,7 @@ export function named<F extends GoroutineFunction>(name: string, fn: F): F {
 
 /** The number of goroutines that have started and not yet ended: Go's runtime.NumGoroutine. */
 export function NumGoroutine(): number {
+  seeEpilogues();
   return liveCount();
 }
 

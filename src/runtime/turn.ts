@@ -39,6 +39,8 @@ let startMs = 0;
 let checkedAtMs = 0;
 let over = false;
 const listeners: (() => void)[] = [];
+/** Decides whether a simulated turn goes on although its credit is used up. */
+let goesOn: (() => boolean) | undefined;
 
 /** Counts completed operations. Returns false if the last one must wait for the next turn. */
 export function spend(operations = 1): boolean {
@@ -50,7 +52,7 @@ export function spend(operations = 1): boolean {
 function checkClock(): boolean {
   if (sched.simulated || over) {
     turn.credit = 0;
-    return false;
+    return goesOn?.() === true;
   }
   if (isolatesRequests) {
     turn.credit = OPERATIONS_PER_ISOLATED_TURN;
@@ -94,14 +96,16 @@ export function beginSimulatedTurns(takesSteps: boolean): void {
   turn.credit = 0;
 }
 
-/** Starts a turn of so many `operations` in a simulation that keeps the real order. */
-export function nextSimulatedTurn(operations: number): void {
+/** Starts a turn in a simulation that keeps the real order. After so many `operations`, each asks `allows`. */
+export function nextSimulatedTurn(operations: number, allows?: () => boolean): void {
+  goesOn = allows;
   turn.credit = operations;
   for (const listener of listeners) listener();
 }
 
 /** Returns to real turns; what was ready before the simulation resumes. */
 export function endSimulatedTurns(): void {
+  goesOn = undefined;
   sched.simulated = false;
   sched.stepping = false;
   turn.credit = 0;

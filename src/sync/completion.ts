@@ -25,6 +25,8 @@ export interface Completion {
   readonly returned: (value: unknown) => void;
   /** The function threw `error`, which is GOEXIT if it called Goexit. */
   readonly threw: (error: unknown) => void;
+  /** Whether both are epilogues (goroutine.ts), which only count the end. */
+  readonly isEpilogue?: boolean;
 }
 
 /** Starts a goroutine that calls `fn(...args)` and reports the outcome to `completion`. */
@@ -49,7 +51,8 @@ function run(fn: GoroutineFunction, args: unknown[], completion: Completion): un
   if (typeof result === "object" && result !== null) {
     // The promise calls exactly one of them, whatever a thenable does.
     if (isThenable(result)) {
-      return asEpilogue(Promise.resolve(result).then(completion.returned, completion.threw));
+      const end = Promise.resolve(result).then(completion.returned, completion.threw);
+      return completion.isEpilogue ? asEpilogue(end) : end;
     }
     if (isGenerator(result) && "throw" in result) return new CompletingSteps(result, completion);
     if (isAsyncGenerator(result)) {

@@ -11,6 +11,7 @@ import { NotAFunctionError } from "../csp/errors.ts";
 import type { GoroutineBody } from "../csp/go.ts";
 import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
+import { seeEpilogues } from "../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
@@ -59,6 +60,7 @@ export class WaitGroup implements WaitedOn {
     if (typeof fn !== "function") throw new NotAFunctionError("sync.WaitGroup.go", fn);
     this.add(1);
     this.#completion ??= {
+      isEpilogue: true,
       returned: () => this.done(),
       threw: (error) => {
         if (error === GOEXIT) this.done();
@@ -76,6 +78,7 @@ export class WaitGroup implements WaitedOn {
    *   this call returned.
    */
   wait(cancel?: Cancel): Promise<void> {
+    if (cancel !== undefined) seeEpilogues();
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
     if (this.#counter === 0) return completed();
@@ -95,6 +98,7 @@ export class WaitGroup implements WaitedOn {
   }
 
   *#waitSteps(cancel?: Cancel): Generator<Parked, void, unknown> {
+    if (cancel !== undefined) seeEpilogues();
     const waits = this.#counter > 0;
     const perform = cancellable((g) => {
       if (waits) park(g, this.#waiters);

@@ -17,6 +17,9 @@ export function replay(origin: Origin): string {
     : `exploreAll(..., { from: [${origin.join(", ")}] }) begins with the same run`;
 }
 
+const SAVED_TIMERS =
+  'A timer function that was saved before the run stays real. If a package saves one at its import, as bluebird does, import it with preload(() => import("package")).';
+
 /** A simulation could not continue. */
 export abstract class SimulationError extends Error {
   /** The seed of the run; 0 for all runs of `exploreAll`. */
@@ -35,17 +38,18 @@ export abstract class SimulationError extends Error {
 export class DeadlockError extends SimulationError {
   override readonly name = "DeadlockError";
   constructor(origin: Origin, goroutines: Snapshot, requests: readonly string[] = []) {
-    const pending = requests.length === 0 ? "" : `\n${realIOText(requests)}`;
-    super(origin, `${deadlockText(goroutines)}${pending}`, dumpOf(goroutines));
+    const pending = requests.length === 0 ? ` ${SAVED_TIMERS}` : `\n${realIOText(requests)}`;
+    const hint = notParkedText(goroutines);
+    const hints = hint === "" && requests.length === 0 ? "" : `${hint}${pending}`;
+    super(origin, `${deadlockMessage(goroutines)}${hints}`, dumpOf(goroutines));
   }
 }
 
-function deadlockText(all: Snapshot): string {
+function notParkedText(all: Snapshot): string {
   const { goroutines } = all;
-  const text = deadlockMessage(all);
   const silent = goroutines.filter((g) => g.waits.length === 0).map((g) => `${g.id} (${g.name})`);
-  if (silent.length === 0 || all.unattributed.length >= silent.length) return text;
-  return `${text}\nNot parked: goroutine ${silent.join(", ")}. It awaits a promise that no goroutine settles, or real I/O (fetch, a file, import(), a timer function saved before the run), which never ends in a simulation. Wrap real I/O in external().`;
+  if (silent.length === 0 || all.unattributed.length >= silent.length) return "";
+  return `\nNot parked: goroutine ${silent.join(", ")}. It awaits a promise that no goroutine settles, or real I/O (fetch, a file, import(), a real timer), which never ends in a simulation. Wrap real I/O in external().`;
 }
 
 /** Virtual time would have passed while real I/O was pending, so that any timeout would have won against it. */
@@ -59,7 +63,7 @@ export class RealIOError extends SimulationError {
 function realIOText(kinds: readonly string[]): string {
   const text = `simulate: the program has started real I/O (${[...new Set(kinds)].join(", ")}), which never ends in a simulation. Wrap it in external(), or replace it with a fake.`;
   if (!kinds.includes("Timeout") && !kinds.includes("Immediate")) return text;
-  return `${text} A timer function that was saved before the run, as by promisify(setTimeout), stays real.`;
+  return `${text} ${SAVED_TIMERS}`;
 }
 
 /** A promise was rejected, and had no handler when nothing was left to run; `cause` is the reason. */
@@ -70,15 +74,15 @@ export class UnhandledRejectionError extends SimulationError {
   }
 }
 
-/** A simulation took more steps than `maxSteps`. */
+/** A simulation took more steps than `maxSteps`, or only intervals kept it going. */
 export class StepLimitError extends SimulationError {
   override readonly name = "StepLimitError";
   constructor(origin: Origin, maxSteps: number, dump: string, unit = "steps") {
-    super(
-      origin,
-      `simulate: no end after ${maxSteps} ${unit} (maxSteps): a livelock, or too low a limit`,
-      dump,
-    );
+    const why =
+      unit === "beats"
+        ? "of setInterval with no other timer to wait for: the program hangs, or needs the option maxSteps or maxTimeMs"
+        : "(maxSteps): a livelock, or too low a limit";
+    super(origin, `simulate: no end after ${maxSteps} ${unit} ${why}`, dump);
   }
 }
 
@@ -150,15 +154,16 @@ export class ScheduleError extends Error {
 /** A program ran differently under the same seed or schedule, or `from` is not a schedule of it. */
 export class NotRepeatableError extends Error {
   override readonly name = "NotRepeatableError";
-  constructor(difference: string);
+  constructor(difference: string, options?: ErrorOptions);
   constructor(at: number, chosen: number, count: number);
-  constructor(at: number | string, chosen?: number, count?: number) {
+  constructor(at: number | string, chosen?: number | ErrorOptions, count?: number) {
     const difference =
       typeof at === "string"
         ? at
-        : `exploreAll: choice ${at + 1} of the schedule is ${chosen}, but there are ${count} alternatives`;
+        : `exploreAll: choice ${at + 1} of the schedule is ${chosen as number}, but there are ${count} alternatives`;
     super(
-      `${difference}. The program does not replay: it depends on state that an earlier run has left, on random numbers of crypto, or on real I/O. Create all state inside the program, and give external() only calls whose results stay the same.`,
+      `${difference}. The program does not replay: it depends on state that an earlier run has left, on random numbers of crypto, or on real I/O. Create all state inside the program, and give external() only calls whose results stay the same. ${SAVED_TIMERS}`,
+      typeof chosen === "object" ? chosen : undefined,
     );
   }
 }

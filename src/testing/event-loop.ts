@@ -37,6 +37,8 @@ export class EventLoop {
   readonly #ahead = new Set<Wakeable>();
   /** The timeouts whose number the program has taken. */
   readonly numbered: Map<number, Timeout> = new Map();
+  /** The number of times that an interval has fired. */
+  beats = 0;
   /** The serial that follows the immediates of the current batch. */
   #batchEnd = 0;
   #batches = 0;
@@ -65,10 +67,23 @@ export class EventLoop {
 
   /** Whether all timers on the clock are timeouts that would not keep a process alive. */
   get isUnreferenced(): boolean {
+    return this.#hasOnly((timeout) => !timeout.hasRef());
+  }
+
+  /** Whether only intervals would keep a process alive. */
+  get isOnlyBeating(): boolean {
+    return this.#hasOnly((timeout) => timeout.repeats || !timeout.hasRef());
+  }
+
+  #hasOnly(test: (timeout: Timeout) => boolean): boolean {
     if (this.clock.futureCount > this.#lists.size) return false;
-    for (const list of this.#lists.values())
-      for (const each of list) if (each.hasRef()) return false;
+    for (const list of this.#lists.values()) for (const each of list) if (!test(each)) return false;
     return true;
+  }
+
+  /** Returns the pending callbacks that were to run as soon as possible. */
+  prompt(): Timeout[] {
+    return [...this.#immediates, ...(this.#lists.get(1) ?? [])].filter((each) => each.isPrompt);
   }
 
   /** Returns the callbacks that may run next, in the order that Node prefers. */
@@ -136,9 +151,11 @@ export class Timeout implements Due {
   serial = 0;
   dueMs = 0;
   alarm: ClockTimer | null = null;
+  /** Whether it is an immediate, or a timeout that was given no delay. */
+  isPrompt: boolean;
+  readonly repeats: boolean;
   readonly #loop: EventLoop;
   readonly #callback: () => void;
-  readonly #repeats: boolean;
   readonly #number: number;
   #isClosed = false;
   #hasRef = true;
@@ -147,7 +164,8 @@ export class Timeout implements Due {
     this.#loop = loop;
     this.delayMs = delayMs;
     this.#callback = bindScope(callback);
-    this.#repeats = repeats;
+    this.repeats = repeats;
+    this.isPrompt = delayMs === IMMEDIATE;
     this.site = loop.clock.siteOfCaller?.();
     this.refresh();
     this.#number = FIRST_NUMBER + this.serial;
@@ -156,7 +174,7 @@ export class Timeout implements Due {
   /** Its name in a transcript. */
   get name(): string {
     if (this.delayMs === IMMEDIATE) return "an immediate";
-    return `${this.#repeats ? "an interval" : "a timeout"} of ${this.delayMs} ms`;
+    return `${this.repeats ? "an interval" : "a timeout"} of ${this.delayMs} ms`;
   }
 
   /** Node's `clearImmediate` would miscount its own immediates if it got this handle after the run. */
@@ -167,7 +185,9 @@ export class Timeout implements Due {
   fire(): void {
     this.#loop.remove(this);
     this.#callback();
-    if (this.#repeats) this.refresh();
+    if (!this.repeats) return;
+    this.#loop.beats++;
+    this.refresh();
   }
 
   refresh(): this {
@@ -182,6 +202,7 @@ export class Timeout implements Due {
 
   close(): this {
     this.#isClosed = true;
+    this.isPrompt = false;
     this.#loop.remove(this);
     return this;
   }

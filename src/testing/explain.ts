@@ -6,13 +6,13 @@
  * - The work is limited by numbers of runs and steps, never by time, so the explanation is the same each time.
  */
 
-import { textOf } from "../runtime/panic.ts";
+import type { Direction } from "./direction.ts";
 import { NotRepeatableError, StepLimitError } from "./errors.ts";
 import { type Options, optionsText } from "./options.ts";
-import { nextTurn, summaryOf } from "./repeat.ts";
+import { kindOf, summaryOf } from "./repeat.ts";
 import { type Attempt, attempt, type Program } from "./run.ts";
-import type { Direction } from "./simulation.ts";
 import { following, seeded } from "./switches.ts";
+import { nextTurn } from "./turns.ts";
 
 /** The steps of the longest run that is explained. Each step costs a stack trace. */
 const LONGEST_RUN = 5000;
@@ -65,7 +65,7 @@ export async function explainSchedule(
   failed: Ended,
   fn: Program<unknown>,
   options: Options,
-  heading: string = direction.order === "real" ? "Steps, in the order of a real run" : "Steps",
+  heading: string = headingOf(direction),
 ): Promise<string> {
   if (failed.steps > LONGEST_RUN) return "";
   const lines: string[] = [];
@@ -100,13 +100,10 @@ async function shrink(
   return best;
 }
 
-/** Identifies a failure by the first line of its message. Numbers are left out, since they vary with the schedule. */
-function kindOf(ended: Ended): string | undefined {
-  return "error" in ended
-    ? textOf(ended.error)
-        .split("\n", 1)[0]
-        ?.replace(/-?[\d.]+/g, "")
-    : undefined;
+function headingOf({ order, caller, pauses }: Direction): string {
+  if (order !== "real") return "Steps";
+  const machine = pauses === undefined ? "" : " on a busy machine";
+  return `Steps, in the order of a real run${machine}, called from a ${caller}`;
 }
 
 function notRepeated(again: Ended): string {

@@ -2,7 +2,8 @@
  * `exploreAll`: runs a small program under every possible schedule.
  *
  * Invariants:
- * - There is a search for each order (schedule.ts). Steps overlap only if the first search has met a plain await.
+ * - There are searches in each order (path.ts). If the first finds no gap, every run is a series of whole steps, and the
+ *   searches with overlapping steps and with pauses would add nothing.
  * - All choices that a seed would otherwise make are enumerated: which ready goroutine runs, and after which gap,
  *   which due timer fires, which ready case a select takes, and the results of `randomBelow`.
  * - Anything that was left out makes `complete` false.
@@ -10,11 +11,13 @@
 
 import { OptionError, ScheduleError } from "./errors.ts";
 import { explainSchedule } from "./explain.ts";
-import { GapFinder } from "./gap-finder.ts";
+import { GapFinder, type Traits } from "./gap-finder.ts";
 import { checkOptions, type Options, type SimulateOptions } from "./options.ts";
-import { Path } from "./path.ts";
-import { checkReplay, nextTurn, summaryOf, textOf } from "./repeat.ts";
+import { Outcomes } from "./outcomes.ts";
+import { Path, SEARCHES } from "./path.ts";
+import { checkBlame, checkReplay, summaryOf } from "./repeat.ts";
 import { attempt, checkProgram, exclusively, type Program } from "./run.ts";
+import { nextTurn } from "./turns.ts";
 
 /** The options of `exploreAll`. */
 export interface ExploreAllOptions extends SimulateOptions {
@@ -29,8 +32,9 @@ export interface FullExploration {
   /** The number of schedules tried, without the runs in the real order. */
   readonly schedules: number;
   /**
-   * Whether every choice was enumerated. False if `maxSchedules` or `from` left schedules out, if the program drew from
-   * `Math.random` or `randomUnit`, or if the platform does not show its promise jobs, as Node does.
+   * Whether `outcomes` has the result of every seed and every real run. False if `maxSchedules` or `from` left schedules
+   * out, with `stepMs`, if the program drew from `Math.random` or `randomUnit`, if two timers were so close that real
+   * lateness could swap them, and on platforms other than Node, which do not show their promise jobs.
    */
   readonly complete: boolean;
   /** The different results, by their text (JSON if possible), in the order of their first occurrence. */
@@ -54,7 +58,7 @@ const DEFAULT_MAX_SCHEDULES = 100_000;
  *
  * @throws {ScheduleError} (like all, as a rejection) for the first schedule that fails; its `cause` is what
  * `simulate` throws. {NotRepeatableError} if the program runs differently under the same choices;
- * {ConcurrentSimulationError}, {ProgramError} and {OptionError} as `simulate`.
+ * {ConcurrentSimulationError}, {ProgramError} and {OptionError} as `simulate`; the reason of the option `signal`.
  */
 export async function exploreAll<T>(
   fn: Program<T>,
@@ -64,84 +68,93 @@ export async function exploreAll<T>(
   const { maxSchedules = DEFAULT_MAX_SCHEDULES, from = [] } = options;
   if (!(maxSchedules >= 1)) throw new OptionError("maxSchedules", maxSchedules, "a number from 1");
   const start = Path.from(from);
-  const search = new Search(fn, checkOptions(options), maxSchedules);
-  await exclusively("exploreAll", 0, async () => {
-    await search.tryAll(start);
-    if (start.order === "steps") await search.tryAll(new Path("real"));
-    if (start.order === "real" || (start.order === "steps" && search.hasPlainAwaits)) {
-      await search.tryAll(new Path("overlap"));
-    }
-    await search.checkReplayOf(from);
-  });
-  const { schedules, complete, outcomes } = search;
-  return { schedules, complete: complete && from.length === 0, outcomes };
+  const checked = checkOptions(options, true);
+  const explorer = new Explorer(fn, checked, maxSchedules, from);
+  await exclusively("exploreAll", 0, checked, () => explorer.tryAllFrom(start));
+  const { schedules, complete, outcomes } = explorer;
+  return { schedules, complete, outcomes: outcomes.byText() };
 }
 
-class Search<T> {
-  readonly outcomes = new Map<string, { count: number; readonly schedule: readonly number[] }>();
+const FIRST_RUN = "exploreAll: the first schedule";
+
+class Explorer<T> {
+  readonly outcomes = new Outcomes<{ count: number; readonly schedule: readonly number[] }>();
   schedules = 0;
-  complete = true;
-  hasPlainAwaits = false;
+  complete: boolean;
   readonly #fn: Program<T>;
   readonly #options: Options;
   readonly #maxSchedules: number;
+  readonly #from: readonly number[];
   #firstSummary = "";
+  #hasGaps = false;
+  readonly #traits: Traits = new Set();
+  #wasCutOff = false;
 
-  constructor(fn: Program<T>, options: Options, maxSchedules: number) {
+  constructor(fn: Program<T>, options: Options, maxSchedules: number, from: readonly number[]) {
     this.#fn = fn;
     this.#options = options;
     this.#maxSchedules = maxSchedules;
+    this.#from = from;
+    // The times of steps are too many to enumerate.
+    this.complete = from.length === 0 && options.stepMs === 0;
   }
 
-  /** Tries the schedule of `path` and all after it. The real order has its own limit, so that it is never left out. */
-  async tryAll(path: Path): Promise<void> {
+  async tryAllFrom(start: Path): Promise<void> {
+    this.#hasGaps = start.search.order !== "steps";
+    await this.#tryAll(start);
+    for (const search of SEARCHES.slice(SEARCHES.indexOf(start.search) + 1)) {
+      const isIdleMachine = search.order === "real" && search.pauses === undefined;
+      if (isIdleMachine || (this.#hasGaps && !this.#wasCutOff))
+        await this.#tryAll(new Path(search));
+    }
+    await checkReplay(FIRST_RUN, this.#firstSummary, this.#replayFirst);
+  }
+
+  /** Tries the schedule of `first` and all after it. The real order has its own limit, so that it is never left out. */
+  async #tryAll(first: Path): Promise<void> {
+    const { search } = first;
+    let path = first;
     for (
       let runs = 0;
-      (path.order === "real" ? runs : this.schedules) < this.#maxSchedules;
+      (search.order === "real" ? runs : this.schedules) < this.#maxSchedules;
       runs++
     ) {
+      const traits = this.#traits.size;
       await this.#tryOne(path);
       await nextTurn();
-      if (!path.advance()) return;
+      // The runs so far have passed over gaps that count after all.
+      if (this.#traits.size > traits && search.order === "overlap") path = new Path(search);
+      else if (!path.advance()) return;
     }
     this.complete = false;
+    this.#wasCutOff = true;
   }
 
-  checkReplayOf(first: readonly number[]): Promise<void> {
-    return checkReplay("exploreAll: the first schedule", this.#firstSummary, () =>
-      attempt(Path.from(first).direction(), this.#fn, { ...this.#options, transcript: null }),
-    );
-  }
+  readonly #replayFirst = () =>
+    attempt(Path.from(this.#from).direction(), this.#fn, { ...this.#options, transcript: null });
 
   async #tryOne(path: Path): Promise<void> {
-    const { taken: schedule, order } = path;
-    const seeksGaps = order === "overlap" || (order === "steps" && !this.hasPlainAwaits);
-    const gapFinder = seeksGaps
-      ? new GapFinder(order === "overlap", (gap) => this.#found(path, gap))
-      : undefined;
+    const { taken: schedule, search } = path;
+    const { order } = search;
+    const found = (gap: number) => {
+      this.#hasGaps = true;
+      path.offerGap(gap);
+    };
+    const seeksGaps = order === "overlap" || (order === "steps" && !this.#hasGaps);
+    const gapFinder = seeksGaps ? new GapFinder(this.#traits, found) : undefined;
     const ended = await attempt(path.direction(gapFinder), this.#fn, this.#options);
     path.checkFollowed("error" in ended);
     if ("error" in ended) {
-      const text = await explainSchedule(
-        Path.from(schedule).direction(),
-        ended,
-        this.#fn,
-        this.#options,
-      );
+      if (this.#firstSummary !== "") await checkBlame(FIRST_RUN, ended, this.#replayFirst);
+      const direction = Path.from(schedule).direction();
+      const text = await explainSchedule(direction, ended, this.#fn, this.#options);
       throw new ScheduleError(schedule, this.schedules, ended.error, text);
     }
     this.#firstSummary ||= summaryOf(ended);
-    if (ended.drew || gapFinder?.hasMissed) this.complete = false;
+    if (ended.isInexact || gapFinder?.hasMissed) this.complete = false;
+    this.#hasGaps ||= this.#traits.size > 0;
     const isCounted = order === "steps" || path.overlaps;
-    const text = textOf(ended.value);
-    const occurrences = this.outcomes.get(text);
-    if (occurrences === undefined) this.outcomes.set(text, { count: 1, schedule });
-    else if (isCounted) occurrences.count++;
+    this.outcomes.add(ended.texts, { count: 1, schedule }, isCounted);
     if (isCounted) this.schedules++;
-  }
-
-  #found(path: Path, gap: number): void {
-    this.hasPlainAwaits = true;
-    path.offerGap(gap);
   }
 }

@@ -4,16 +4,18 @@
  * Invariants:
  * - Seeds are tried in the given order, each in a simulation of its own. The first failure ends the exploration.
  * - Further runs follow, in the other orders (schedule.ts). Each has a seed too, derived from a given one.
- * - The event loop turns between seeds now and then, so a test runner can still time out or be stopped.
+ * - The event loop turns between seeds now and then, so a test runner can time out, and other calls get their turn.
  */
 
 import { ExploreError, SeedsError } from "./errors.ts";
 import { explainSeed } from "./explain.ts";
 import { checkOptions, type Options, type SimulateOptions } from "./options.ts";
-import { checkReplay, nextTurn, summaryOf, textOf } from "./repeat.ts";
+import { Outcomes } from "./outcomes.ts";
+import { checkBlame, checkReplay, summaryOf } from "./repeat.ts";
 import { attempt, checkProgram, checkSeed, exclusively, type Program } from "./run.ts";
-import { FIRST_SEED, orderOf, streamOf } from "./schedule.ts";
+import { CALLERS, orderOf, seedIn } from "./schedule.ts";
 import { seeded } from "./switches.ts";
+import { nextTurn } from "./turns.ts";
 
 /** The seeds to try: those below a number, a range with both ends included, or an iterable. */
 export type Seeds = number | { readonly from: number; readonly to: number } | Iterable<number>;
@@ -46,12 +48,12 @@ const STEPS_PER_RUN = 20;
 
 /**
  * Simulates `fn` under each of `seeds`, and counts the different results. About a seventh as many runs follow, at least
- * three: in which goroutines interleave at plain awaits, in the order of a real run, and to check that a seed replays.
+ * five: in which goroutines interleave at plain awaits, in the order of a real run, and to check that a seed replays.
  *
  * @throws {ExploreError} (like all, as a rejection) for the first seed that fails, with a shrunk schedule; its `cause`
- * is what `simulate` throws for that seed. {NotRepeatableError} if a seed does not replay; {SeedsError} if `seeds` is
+ * is what `simulate` throws for that seed. {NotRepeatableError} if a run depends on earlier ones; {SeedsError} if `seeds` is
  * not valid; {SeedError} when it comes to an invalid seed; {ConcurrentSimulationError}, {ProgramError} and
- * {OptionError} as `simulate`.
+ * {OptionError} as `simulate`; the reason of the option `signal`.
  */
 export async function explore<T>(
   seeds: Seeds,
@@ -59,29 +61,30 @@ export async function explore<T>(
   options: SimulateOptions = {},
 ): Promise<Exploration> {
   checkProgram("explore", fn);
-  const checked = checkOptions(options);
-  return await exclusively("explore", 0, () => trySeeds(seeds, fn, checked));
+  const checked = checkOptions(options, true);
+  return await exclusively("explore", 0, checked, () => trySeeds(seeds, fn, checked));
 }
 
 async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Promise<Exploration> {
-  const outcomes = new Map<string, { count: number; readonly seed: number }>();
+  const outcomes = new Outcomes<{ count: number; readonly seed: number }>();
   const further: Record<"overlap" | "real", number[]> = { overlap: [], real: [] };
   let first: { readonly seed: number; readonly summary: string } | undefined;
   let [tried, steps, elapsedMs] = [0, 0, 0];
   let stepsToTurn = 0;
+  const replay = (seed: number) => () =>
+    attempt(seeded(seed), fn, { ...options, transcript: null });
 
   async function trySeed(seed: number, isGiven: boolean): Promise<void> {
     const defersIOCheck = tried > 0 && orderOf(seed) !== "real" && options.transcript === null;
     const ended = await attempt(seeded(seed, defersIOCheck), fn, options);
     if ("error" in ended) {
+      if (first !== undefined)
+        await checkBlame(`explore: seed ${first.seed}`, ended, replay(first.seed));
       const { text, switches } = await explainSeed(seed, ended, fn, options);
       throw new ExploreError(seed, tried, ended.error, text, switches);
     }
     first ??= { seed, summary: summaryOf(ended) };
-    const text = textOf(ended.value);
-    const occurrences = outcomes.get(text);
-    if (occurrences === undefined) outcomes.set(text, { count: 1, seed });
-    else if (isGiven) occurrences.count++;
+    outcomes.add(ended.texts, { count: 1, seed }, isGiven);
     if (isGiven) {
       tried++;
       steps += ended.steps;
@@ -95,19 +98,18 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
 
   for (const seed of seedsOf(seeds)) {
     checkSeed("explore", seed);
-    for (const order of ["overlap", "real"] as const) {
-      if (tried % SEEDS_PER_RUN[order] === 0)
-        further[order].push(FIRST_SEED[order] + streamOf(seed));
+    if (tried % SEEDS_PER_RUN.overlap === 0) further.overlap.push(seedIn("overlap", seed));
+    if (tried % SEEDS_PER_RUN.real === 0) {
+      const callers = tried === 0 ? CALLERS : [CALLERS[further.real.length % CALLERS.length]];
+      for (const caller of callers) further.real.push(seedIn("real", seed, caller));
     }
     await trySeed(seed, true);
   }
   if (first === undefined) throw new SeedsError(seeds);
   for (const seed of [...further.overlap, ...further.real]) await trySeed(seed, false);
   const { seed, summary } = first;
-  await checkReplay(`explore: seed ${seed}`, summary, () =>
-    attempt(seeded(seed), fn, { ...options, transcript: null }),
-  );
-  return { seeds: tried, outcomes, steps, elapsedMs };
+  await checkReplay(`explore: seed ${seed}`, summary, replay(seed));
+  return { seeds: tried, outcomes: outcomes.byText(), steps, elapsedMs };
 }
 
 function seedsOf(seeds: Seeds): Iterable<number> {

@@ -1,16 +1,19 @@
 /**
  * Finds the gaps (schedule.ts) that `exploreAll` must try after a step, by counting the promise jobs that follow it.
  *
+ * Terms:
+ * - A piece is a promise job, or the code that a step runs at once. An epilogue (runtime/goroutine.ts) is none, unless
+ *   the program can see it.
+ *
  * Invariants:
- * - A gap is found if a goroutine is ready at its end while code of the step is still to run.
- * - A step that runs in one piece has no gaps. Jobs that only report a goroutine's end, or pass the result of one
- *   promise on to another, are no pieces.
- * - The exception is a resumption in a program with plain awaits. A goroutine that needs no job to run can come just
- *   before its job, and so have it among its own.
+ * - A gap is found if a goroutine is ready at its end while a piece of the step is still to run.
+ * - A resumption is a promise job. If it is the step's only piece, the gap before it is left out: a second resumption
+ *   would only queue up behind it, and a step that runs at once might as well be chosen first. That gap does count if the
+ *   piece awaits an older promise, which the second resumption may settle, or if such a step may queue jobs behind it.
  */
 
-import { collectEpilogues } from "../runtime/goroutine.ts";
-import { heldAt, heldCount } from "../runtime/scheduler.ts";
+import { collectEpilogues, type Epilogues } from "../runtime/goroutine.ts";
+import { heldAt, heldCount, READY } from "../runtime/scheduler.ts";
 import { START } from "../runtime/waiter.ts";
 import { queueJob, watchPromises } from "./host.ts";
 import { ROUNDS, TICKS } from "./schedule.ts";
@@ -20,67 +23,88 @@ function isRunnableHeld(): boolean {
   return false;
 }
 
+/**
+ * The traits of a program that make more gaps count, in all its runs: it can see its epilogues, or a step that runs at
+ * once (a start or a generator's) has further pieces.
+ */
+export type Traits = Set<"sees epilogues" | "queues jobs at once">;
+
+/** The way in which a step begins: as a promise job, at once, or among the jobs of the step before. */
+export type Beginning = "job" | "at once" | "overlap";
+
 export class GapFinder {
   /** Whether there may be gaps that were not found. */
   hasMissed = false;
-  readonly #hasPlainAwaits: boolean;
+  readonly #traits: Traits;
   readonly #found: (gap: number) => void;
-  readonly #epilogues = new Set<unknown>();
+  readonly #epilogues: Epilogues = { promises: new Set(), areSeen: false };
+  /** The promises that the current step has created. */
+  readonly #young = new Set<unknown>();
+  #awaitsOlder = false;
   #jobs = 0;
   #pieces = 0;
 
-  constructor(hasPlainAwaits: boolean, found: (gap: number) => void) {
-    this.#hasPlainAwaits = hasPlainAwaits;
+  /** Adds to `traits` what the run shows. */
+  constructor(traits: Traits, found: (gap: number) => void) {
+    this.#traits = traits;
     this.#found = found;
   }
 
   /** Starts to count promise jobs. Returns a function that stops it. */
   start(): () => void {
-    const reactions = new Set<unknown>();
-    // A job that is no reaction makes one promise follow another, by a `then` of its own.
-    let isAdopting = false;
+    const countsEpilogues = this.#traits.has("sees epilogues");
     const stop = watchPromises({
       init: (promise, parent) => {
-        if (parent === undefined) return;
-        reactions.add(promise);
-        if (isAdopting) this.#epilogues.add(promise);
-        isAdopting = false;
+        this.#young.add(promise);
+        if (parent !== undefined && parent !== READY && !this.#young.has(parent))
+          this.#awaitsOlder = true;
       },
       before: (promise) => {
         this.#jobs++;
-        isAdopting = !reactions.delete(promise);
-        if (!isAdopting && !this.#epilogues.delete(promise)) this.#pieces++;
-      },
-      after: () => {
-        if (isAdopting) this.#pieces++; // the program's own thenable
-        isAdopting = false;
+        if (!this.#epilogues.promises.delete(promise) || countsEpilogues) this.#pieces++;
       },
     });
     this.hasMissed = stop === undefined;
     collectEpilogues(this.#epilogues);
     return () => {
+      if (this.#epilogues.areSeen) this.#traits.add("sees epilogues");
       collectEpilogues(null);
       stop?.();
     };
   }
 
-  /** Watches the promise jobs of a step, then calls `done`. `hasBegun` is false if all its code is in these jobs. */
-  follow(hasBegun: boolean, hasTicks: () => boolean, done: () => void): void {
+  /** Notes that a step follows another with no gap at all, as those after a generator do in the order `"steps"`. */
+  skipGap(): void {
+    queueJob(() => {
+      // This job is one itself.
+      this.#jobs--;
+      if (--this.#pieces > 0) this.#traits.add("queues jobs at once");
+    });
+  }
+
+  /** Watches the promise jobs of a step, then calls `done`. */
+  follow(beginning: Beginning, hasTicks: () => boolean, done: () => void): void {
     const open: number[] = [];
-    let pieces = hasBegun ? 1 : 0;
-    let lastBusy = !hasBegun && this.#hasPlainAwaits && isRunnableHeld() ? 1 : 0;
+    const isOvertaken = this.#traits.has("queues jobs at once") && isRunnableHeld();
+    let pieces = beginning === "job" ? 0 : 1;
+    /** The number of rounds up to the last piece that another step may precede. */
+    let lastBusy = 0;
+    this.#young.clear();
+    this.#awaitsOlder = false;
     const startRound = (round: number) => {
       if (heldCount() > 0) open.push(round);
       [this.#jobs, this.#pieces] = [0, 0];
       queueJob(() => endRound(round + 1));
     };
     const endRound = (rounds: number) => {
-      pieces += this.#pieces;
-      if (this.#pieces > 0 && pieces > 1) lastBusy = rounds;
       // This job is one itself.
-      if (this.#jobs > 1) return startRound(rounds);
+      const [jobs, newPieces] = [this.#jobs - 1, this.#pieces - 1];
+      pieces += newPieces;
+      if (newPieces > 0 && (pieces > 1 || isOvertaken || this.#awaitsOlder)) lastBusy = rounds;
+      if (jobs > 0) return startRound(rounds);
       for (const round of open) {
         if (round >= lastBusy && !hasTicks()) break;
+        if (beginning === "at once") this.#traits.add("queues jobs at once");
         if (ROUNDS + round < TICKS) this.#found(ROUNDS + round);
         else this.hasMissed = true;
       }

@@ -4,7 +4,6 @@
  * Invariant: on a platform that lacks a feature, its function here does nothing.
  */
 
-import { asEpilogue } from "../runtime/goroutine.ts";
 import { isolatesRequests } from "../runtime/platform/host.ts";
 import { READY } from "../runtime/scheduler.ts";
 
@@ -29,10 +28,10 @@ export const timerPromises: { readonly scheduler?: object } | undefined =
 export const nextTick: ((callback: () => void) => void) | undefined =
   hostProcess?.nextTick.bind(hostProcess);
 
-/** Queues a promise job that does not throw. It is no plain await of the program. */
+/** Queues a promise job that does not throw. */
 export function queueJob(job: () => void): void {
   // oxlint-disable-next-line typescript/no-floating-promises
-  asEpilogue(READY.then(job));
+  READY.then(job);
 }
 
 /** Updates the named imports of Node's modules after a change to their exports. */
@@ -54,7 +53,6 @@ interface PromiseHooks {
   init(promise: unknown, parent: unknown): void;
   /** A job for `promise` begins. */
   before(promise: unknown): void;
-  after(): void;
 }
 
 /** Starts to watch promises. Returns a function that stops it; undefined if the platform cannot. */
@@ -63,49 +61,87 @@ export function watchPromises(hooks: PromiseHooks): (() => void) | undefined {
   return node?.getBuiltinModule("node:v8").promiseHooks.createHook(hooks) as () => void;
 }
 
-/** Functions that start real work which `realRequests` does not list. */
-interface Unlisted {
+/** Functions that start real work which `realRequests` does not list. One that returns a promise works until that settles. */
+export interface Unlisted {
   readonly kind: string;
   readonly on: object | undefined;
   readonly names: readonly string[];
-  /** Whether a call with this receiver does; all do by default. */
-  readonly counts?: (self: { readonly remotePort?: number }) => boolean;
+  /** Whether a call does; all do by default. */
+  readonly counts?: (self: never, args: readonly unknown[]) => boolean;
 }
 
+// Loaded at import, since it replaces `process.chdir`, which a run should not seem to do.
+const threads = isNode ? node?.getBuiltinModule("node:worker_threads") : undefined;
+
+const CRYPTO_CALLS =
+  "argon2 checkPrime decapsulate diffieHellman encapsulate generateKey generateKeyPair generatePrime hkdf pbkdf2 randomBytes randomFill randomInt scrypt sign verify";
+
 export function unlistedWork(): Unlisted[] {
-  if (!isNode || node === undefined) return [];
+  if (node === undefined || threads === undefined) return [];
   const crypto = node.getBuiltinModule("node:crypto");
   const subtle: object = Object.getPrototypeOf(crypto.subtle);
+  const dns = node.getBuiltinModule("node:dns");
+  const queries = Object.keys(dns).filter((name) => /^(resolve|reverse)/.test(name));
   // The base class of all compression streams.
   let zlib: object = node.getBuiltinModule("node:zlib").Gzip.prototype;
   while (!Object.hasOwn(zlib, "_transform")) zlib = Object.getPrototypeOf(zlib);
-  const socket = node.getBuiltinModule("node:net").Socket.prototype;
   return [
     {
       kind: "a socket",
-      on: socket,
-      names: ["_write", "_writev"],
-      counts: (self) => self.remotePort !== undefined,
+      on: node.getBuiltinModule("node:net").Socket.prototype,
+      names: ["_write", "_writev", "_final", "_destroy"],
+      // Neither a fake, nor the output of `console.log`.
+      counts: ({ _handle, fd }: { _handle?: object | null; fd?: number }) =>
+        Boolean(_handle) && fd !== 1 && fd !== 2,
     },
+    { kind: "a socket", on: node.getBuiltinModule("node:dgram").Socket.prototype, names: ["send"] },
+    {
+      kind: "a child process",
+      on: node.getBuiltinModule("node:child_process").ChildProcess.prototype,
+      names: ["kill"],
+    },
+    { kind: "a worker", on: threads.Worker.prototype, names: ["postMessage", "terminate"] },
+    {
+      kind: "a message port",
+      on: threads.MessagePort.prototype,
+      names: ["postMessage"],
+      // A test runner's worker thread reports through a port, also during a run.
+      counts: () => threads.isMainThread,
+    },
+    ...[dns, dns.promises]
+      .flatMap((on) => [on, on.Resolver.prototype])
+      .map((on) => ({ kind: "DNS", on, names: queries })),
+    { kind: "vm.measureMemory", on: node.getBuiltinModule("node:vm"), names: ["measureMemory"] },
     { kind: "zlib", on: zlib, names: ["_transform"] },
     {
       kind: "crypto",
       on: crypto,
-      names: ["pbkdf2", "scrypt", "hkdf", "generateKey", "generateKeyPair"],
+      names: CRYPTO_CALLS.split(" "),
+      counts: (_, args) => typeof args.at(-1) === "function",
     },
     {
       kind: "crypto",
       on: subtle,
-      names: [
-        "digest",
-        "sign",
-        "verify",
-        "encrypt",
-        "decrypt",
-        "deriveBits",
-        "deriveKey",
-        "generateKey",
-      ],
+      names: Object.getOwnPropertyNames(subtle).filter((name) => name !== "constructor"),
+    },
+    {
+      kind: "a blob",
+      on: node.getBuiltinModule("node:buffer").Blob.prototype,
+      names: ["arrayBuffer", "bytes", "text"],
+    },
+    {
+      kind: "WebAssembly",
+      on: Reflect.get(globalThis, "WebAssembly"),
+      names: ["compile", "compileStreaming", "instantiate", "instantiateStreaming"],
+      // The first use of `Response` or `Headers` compiles a parser, for which nobody waits.
+      counts: () => !new Error().stack?.includes("node:internal/deps/undici"),
+    },
+    {
+      kind: "Atomics.waitAsync",
+      on: Atomics,
+      names: ["waitAsync"],
+      counts: (_, [array, index, value, timeoutMs]) =>
+        timeoutMs !== 0 && (array as Int32Array | undefined)?.[index as number] === value,
     },
   ];
 }

@@ -18,5 +18,5 @@ export { type LeakCheck, leakCheck } from "./leaks.ts";
 export type { ReplayOptions, SimulateOptions } from "./options.ts";
 export { randomBelow, randomUnit } from "./random.ts";
 export type { Program, Run } from "./run.ts";
-export { allBlocked, external, type Recording, record, simulate } from "./simulate.ts";
+export { allBlocked, external, preload, type Recording, record, simulate } from "./simulate.ts";
 export type { LineWriter } from "./transcript.ts";

@@ -5,6 +5,7 @@
  * - Globals and the exports of the timer modules are restored at once.
  * - So are named imports and the stand-ins that note real I/O, except in a long loop of `simulate`. They cost as much
  *   as ten short runs, so there they stay until the event loop turns. They only call their originals meanwhile.
+ * - Installations may overlap: the first installs, and the last restores.
  * - Nothing is replaced in a browser. Its event loop turns during a run, so the page's timers would be caught too.
  */
 
@@ -26,32 +27,46 @@ type Undo = () => void;
 /** The number of installations in one turn of the event loop that make a long loop. */
 const LONG_LOOP = 16;
 
-let isInstalled = false;
+let installations = 0;
+let undoTargets: Undo[] = [];
+/** For each replaced property, a function that removes what the program has put in its place. */
+let repairs: Undo[] = [];
 let installationsInTurn = 0;
 let undoNotices: Undo[] | null = null;
 
 /** Installs the stand-ins, except on frozen objects. Returns a function that restores the originals. */
 export function installStandIns(): Undo {
   if (node === undefined) return () => {};
-  // First, since it loads modules, which may save the timer functions.
-  const isFirst = undoNotices === null;
-  undoNotices ??= replaceAll(notices());
-  const undo = replaceAll(targets());
-  const real = performance.timeOrigin;
-  undo.push(redefine(performance, "timeOrigin", { get: () => timeOrigin() ?? real }));
-  if (isFirst) syncImports();
-  isInstalled = true;
-  if (installationsInTurn++ === 0) macrotask(endTurn);
+  if (installations === 0) install();
+  installations++;
   return () => {
-    for (const each of undo.reverse()) each();
-    isInstalled = false;
+    if (--installations > 0) return;
+    for (const each of undoTargets.reverse()) each();
     if (installationsInTurn < LONG_LOOP) restoreRest();
   };
 }
 
+function install(): void {
+  // First, since it loads modules, which may save the timer functions.
+  const isFirst = undoNotices === null;
+  undoNotices ??= replaceAll(notices());
+  // Fake timers replace these as a whole.
+  repairs = [keep(globalThis, "performance"), keep(globalThis, "Intl")];
+  undoTargets = replaceAll(targets(), repairs);
+  const real = performance.timeOrigin;
+  undoTargets.push(redefine(performance, "timeOrigin", { get: () => timeOrigin() ?? real }));
+  if (isFirst) syncImports();
+  if (installationsInTurn++ === 0) macrotask(endTurn);
+}
+
+/** Removes the fake timers and mocks that were installed over the stand-ins. */
+export function removeFakes(): void {
+  for (const each of repairs) each();
+}
+
 function endTurn(): void {
   installationsInTurn = 0;
-  if (!isInstalled) restoreRest();
+  if (installations === 0) restoreRest();
 }
 
 /** The exports of the timer modules at import. */
@@ -70,7 +85,7 @@ function restoreRest(): void {
   for (const each of undo) each();
 }
 
-function replaceAll(all: readonly [object | undefined, Virtuals][]): Undo[] {
+function replaceAll(all: readonly [object | undefined, Virtuals][], repairs?: Undo[]): Undo[] {
   const undo: Undo[] = [];
   for (const [on = {}, virtuals] of all) {
     for (const name in virtuals) {
@@ -79,9 +94,18 @@ function replaceAll(all: readonly [object | undefined, Virtuals][]): Undo[] {
       if (typeof original !== "function") continue;
       if (name === "nextTick") undo.push(pinNextTick(on, original, virtual));
       else undo.push(replace(on, name, standInFor(original, virtual)));
+      repairs?.push(keep(on, name));
     }
   }
   return undo;
+}
+
+/** Returns a function that gives a property its present value again. */
+function keep(on: object, name: string): Undo {
+  const value: unknown = Reflect.get(on, name);
+  return () => {
+    if (Reflect.get(on, name) !== value) Reflect.set(on, name, value);
+  };
 }
 
 /** Sets a property. It is not restored if somebody else has replaced it meanwhile. */

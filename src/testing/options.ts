@@ -5,15 +5,18 @@ import type { LineWriter } from "./transcript.ts";
 
 /** The options of `simulate`. */
 export interface SimulateOptions {
-  /** The largest number of steps, a whole number or Infinity; 10 million by default. */
+  /**
+   * The largest number of steps, a whole number or Infinity; 10 million by default. Without this option and
+   * `maxTimeMs`, a run also ends once intervals have fired 250,000 times with no other timer to wait for.
+   */
   readonly maxSteps?: number | undefined;
   /** The largest virtual time, in milliseconds; no limit by default. */
   readonly maxTimeMs?: number | undefined;
   /**
    * The largest virtual time of a step, in milliseconds. With 0, the default, time stands still while any goroutine
    * is ready, so no timer fires while one is running. With more, each step takes a random time up to that, so that
-   * timers race with running code as they do in reality: recommended for programs with timers, with a small fraction
-   * of their durations.
+   * timers race with running code as they do in reality. In half of all runs the event loop also wakes late, by up to
+   * three times that. Recommended for programs with timers, with a small fraction of their durations.
    */
   readonly stepMs?: number | undefined;
   /**
@@ -24,6 +27,8 @@ export interface SimulateOptions {
   readonly leaks?: "abandon" | "fail" | undefined;
   /** Called with each line of the transcript, one for each step. The same seed gives the same lines, to the byte. */
   readonly transcript?: LineWriter | undefined;
+  /** Ends the call, which rejects with the signal's reason: between two runs, or while a run waits for `external`. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The options of a single run. */
@@ -42,17 +47,24 @@ export interface Options {
   readonly stepMs: number;
   readonly leaks: "abandon" | "fail";
   readonly transcript: LineWriter | null;
+  readonly signal: AbortSignal | undefined;
+  /** The number of times that intervals may fire with no other timer to wait for. */
+  readonly maxIdleBeats: number;
+  /** Whether a run keeps the texts of its result. */
+  readonly comparesResults: boolean;
 }
 
 const DEFAULT_MAX_STEPS = 10_000_000;
+const DEFAULT_MAX_IDLE_BEATS = 250_000;
 
 /** Returns the source text of the options that a replay needs: those that are not the default. */
 export function optionsText(
-  { maxSteps, maxTimeMs, stepMs, leaks }: Options,
+  { maxSteps, maxTimeMs, maxIdleBeats, stepMs, leaks }: Options,
   switches?: string,
 ): string {
+  const liftsBeats = maxIdleBeats === Number.POSITIVE_INFINITY && maxTimeMs === maxIdleBeats;
   const parts = [
-    maxSteps !== DEFAULT_MAX_STEPS && `maxSteps: ${maxSteps}`,
+    (maxSteps !== DEFAULT_MAX_STEPS || liftsBeats) && `maxSteps: ${maxSteps}`,
     maxTimeMs !== Number.POSITIVE_INFINITY && `maxTimeMs: ${maxTimeMs}`,
     stepMs !== 0 && `stepMs: ${stepMs}`,
     leaks !== "abandon" && `leaks: "${leaks}"`,
@@ -62,9 +74,9 @@ export function optionsText(
 }
 
 /** @throws {OptionError} if an option is out of range. */
-export function checkOptions(options: SimulateOptions): Options {
+export function checkOptions(options: SimulateOptions, comparesResults = false): Options {
   const { maxSteps = DEFAULT_MAX_STEPS, maxTimeMs = Number.POSITIVE_INFINITY } = options;
-  const { stepMs = 0, leaks = "abandon", transcript = null } = options;
+  const { stepMs = 0, leaks = "abandon", transcript = null, signal } = options;
   if (!(maxSteps >= 1 && (Number.isInteger(maxSteps) || maxSteps === Number.POSITIVE_INFINITY))) {
     throw new OptionError("maxSteps", maxSteps, "a whole number from 1, or Infinity");
   }
@@ -78,5 +90,10 @@ export function checkOptions(options: SimulateOptions): Options {
   if (transcript !== null && typeof transcript !== "function") {
     throw new OptionError("transcript", transcript, "a function that takes a line");
   }
-  return { maxSteps, maxTimeMs, stepMs, leaks, transcript };
+  if (signal !== undefined && typeof signal?.addEventListener !== "function") {
+    throw new OptionError("signal", signal, "an AbortSignal");
+  }
+  const hasLimit = options.maxSteps !== undefined || options.maxTimeMs !== undefined;
+  const maxIdleBeats = hasLimit ? Number.POSITIVE_INFINITY : DEFAULT_MAX_IDLE_BEATS;
+  return { maxSteps, maxTimeMs, maxIdleBeats, stepMs, leaks, transcript, signal, comparesResults };
 }

@@ -4,15 +4,28 @@
  * Invariants:
  * - Schedules are tried depth first: the next one changes the last choice that has an alternative left.
  * - The first alternative of a gap is DRAINED. The run that takes it finds the others (gap-finder.ts).
- * - A written schedule begins with the tag of its order, if that has one.
+ * - A written schedule begins with the tag of its search: its index in SEARCHES, negated. The first search has none.
  */
 
+import type { Direction } from "./direction.ts";
 import { NotRepeatableError, OptionError } from "./errors.ts";
 import type { GapFinder } from "./gap-finder.ts";
-import { DRAINED, type Order } from "./schedule.ts";
-import type { Direction } from "./simulation.ts";
+import { CALLERS, DRAINED } from "./schedule.ts";
 
-const TAGS = { real: -1, overlap: -2 } as const;
+/** One tree of choices. */
+export type Search = Pick<Direction, "order" | "caller" | "pauses">;
+
+/** The pauses (steps.ts) in one run. A real turn that follows one has a whole millisecond, so a third is rare. */
+const PAUSES = 2;
+
+export const SEARCHES: readonly Search[] = [
+  { order: "steps", caller: "goroutine" },
+  { order: "real", caller: "goroutine" },
+  { order: "overlap", caller: "goroutine" },
+  { order: "real", caller: "promise job" },
+  { order: "real", caller: "callback" },
+  ...CALLERS.map((caller) => ({ order: "real" as const, caller, pauses: PAUSES })),
+];
 
 interface Choice {
   chosen: number;
@@ -24,33 +37,34 @@ interface Choice {
 
 /** The choices of a run: first those given, then the first alternative each time. */
 export class Path {
-  readonly order: Order;
+  readonly search: Search;
   readonly #choices: Choice[];
   #at = 0;
   /** The alternatives of the latest gap, if this run is the first to come to it. */
   #newGaps: number[] | null = null;
   #mismatch: NotRepeatableError | null = null;
 
-  constructor(order: Order, given: readonly number[] = []) {
-    this.order = order;
+  constructor(search: Search, given: readonly number[] = []) {
+    this.search = search;
     this.#choices = given.map((chosen) => ({ chosen, count: 0 }));
   }
 
   /** @throws {OptionError} if `schedule` is not a written schedule. */
   static from(schedule: readonly number[]): Path {
     const isValid = (n: number, i: number) =>
-      Number.isInteger(n) && n >= (i === 0 ? TAGS.overlap : 0);
+      Number.isInteger(n) && n >= (i === 0 ? 1 - SEARCHES.length : 0);
     if (!Array.isArray(schedule) || !schedule.every(isValid)) {
       throw new OptionError("from", schedule, "the schedule of a ScheduleError or of an outcome");
     }
-    const order = (["real", "overlap"] as const).find((each) => TAGS[each] === schedule[0]);
-    return order === undefined ? new Path("steps", schedule) : new Path(order, schedule.slice(1));
+    const index = Math.max(0, -(schedule[0] ?? 0));
+    return new Path(SEARCHES[index] as Search, index === 0 ? schedule : schedule.slice(1));
   }
 
   /** The written schedule of the choices made so far. */
   get taken(): readonly number[] {
     const choices = this.#choices.map(({ chosen }) => chosen);
-    return this.order === "steps" ? choices : [TAGS[this.order], ...choices];
+    const index = SEARCHES.indexOf(this.search);
+    return index === 0 ? choices : [-index, ...choices];
   }
 
   /** Whether a step begins before the jobs of the one before are done. */
@@ -63,7 +77,7 @@ export class Path {
     return {
       gapFinder,
       origin: this.taken,
-      order: this.order,
+      ...this.search,
       chooser: this.#choose,
       schedule: () => schedule,
     };

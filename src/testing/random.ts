@@ -24,3 +24,26 @@ export function randomBelow(limit: number): number {
 export function randomUnit(): number {
   return stream.randomUnit();
 }
+
+/** Random numbers that follow a seed, and leave the stream of its schedule alone. */
+export class SideStream {
+  #state: number;
+
+  /** `salt` is an odd number that sets this stream apart from the seed's others. */
+  constructor(seed: number, salt: number) {
+    this.#state = Math.imul(seed + 1, salt);
+  }
+
+  /** A number from 0 to below 1. It has 53 bits, since programs make identifiers from its digits. */
+  next(): number {
+    return ((this.#bits() >>> 11) * 2 ** 32 + this.#bits()) / 2 ** 53;
+  }
+
+  // splitmix32
+  #bits(): number {
+    this.#state = (this.#state + 0x9e3779b9) | 0;
+    let z = Math.imul(this.#state ^ (this.#state >>> 16), 0x21f0aaad);
+    z = Math.imul(z ^ (z >>> 15), 0x735a2d97);
+    return (z ^ (z >>> 15)) >>> 0;
+  }
+}

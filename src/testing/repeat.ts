@@ -1,29 +1,21 @@
-/** The parts that `explore` and `exploreAll` share: the text of a result, and the check that a run replays. */
+/** The checks that the runs of an exploration do not depend on each other. */
 
-import { textOf as textOfError } from "../runtime/panic.ts";
-import { macrotask } from "../runtime/platform/tasks.ts";
+import { textOf } from "../runtime/panic.ts";
 import { NotRepeatableError } from "./errors.ts";
 import type { Attempt } from "./run.ts";
 
-/** The text of a result in `outcomes`. */
-export function textOf(value: unknown): string {
-  if (typeof value === "string") return value;
-  try {
-    return JSON.stringify(value) ?? String(value);
-  } catch {
-    return String(value); // a bigint or a circular structure
-  }
-}
-
-/** Lets the event loop turn between two runs, so that a test runner can time out or be stopped. */
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => macrotask(resolve));
+/** Identifies a failure by the first line of its message. Numbers are left out, since they vary with the schedule. */
+export function kindOf(ended: Attempt<unknown>): string | undefined {
+  return "error" in ended
+    ? textOf(ended.error)
+        .split("\n", 1)[0]
+        ?.replace(/-?[\d.]+/g, "")
+    : undefined;
 }
 
 /** Describes the end of a run, for comparison with a replay. */
 export function summaryOf(ended: Attempt<unknown>): string {
-  const result =
-    "error" in ended ? textOfError(ended.error).split("\n", 1)[0] : textOf(ended.value);
+  const result = "error" in ended ? textOf(ended.error).split("\n", 1)[0] : ended.texts.exact;
   return `${result} after ${ended.steps} steps and ${ended.elapsedMs} ms`;
 }
 
@@ -42,4 +34,21 @@ export async function checkReplay(
   if (second === first) return;
   if ("value" in ended && summaryOf(await replay()) === second) return;
   throw new NotRepeatableError(`${name} gave ${first}, and then ${second}`);
+}
+
+/**
+ * Repeats the first run, which has passed, after a later one has `failed`.
+ *
+ * @throws {NotRepeatableError} if it now fails in the same way, since the schedule is then not to blame.
+ */
+export async function checkBlame(
+  name: string,
+  failed: Attempt<unknown> & { readonly error: unknown },
+  replay: () => Promise<Attempt<unknown>>,
+): Promise<void> {
+  if (kindOf(await replay()) !== kindOf(failed)) return;
+  throw new NotRepeatableError(
+    `${name} passed, but now fails like a later run, which may pass alone (${summaryOf(failed)})`,
+    { cause: failed.error },
+  );
 }

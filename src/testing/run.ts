@@ -1,20 +1,17 @@
-/**
- * Starts simulations, one at a time.
- *
- * Invariant: at most one simulation runs in a thread, since the clock, the random numbers and the schedule belong to
- * the thread. Calls that want to simulate take turns, in the order in which they were made.
- */
+/** Checks the arguments of a simulation, and runs it. */
 
-import { sharedByCopies } from "../runtime/copies.ts";
-import { asEpilogue, isGenerator } from "../runtime/goroutine.ts";
+import { isGenerator } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
+import type { Direction } from "./direction.ts";
 import { ConcurrentSimulationError, ProgramError, SeedError } from "./errors.ts";
-import { installStandIns } from "./install.ts";
+import { removeFakes } from "./install.ts";
 import type { Options } from "./options.ts";
+import type { Texts } from "./outcomes.ts";
 import { streamOf } from "./schedule.ts";
-import { type Direction, Simulation } from "./simulation.ts";
+import { Simulation } from "./simulation.ts";
 import { isExternal } from "./stand-ins.ts";
+import { withTurn } from "./turns.ts";
 
 /** A program to simulate: an async function, a generator function of operations or a plain one. */
 export type Program<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;
@@ -50,55 +47,53 @@ export function checkSeed(word: string, seed: number): void {
 }
 
 /**
- * Calls `runs` once all earlier calls have ended, with the platform's stand-ins installed.
+ * Calls `runs` once it is the caller's turn (turns.ts).
  *
  * @throws {ConcurrentSimulationError} in a simulation, which would wait for itself.
  */
 export async function exclusively<R>(
   word: string,
   seed: number,
+  { signal }: Options,
   runs: () => Promise<R>,
 ): Promise<R> {
   if (running !== null && (running.isActive || isExternal())) {
     throw new ConcurrentSimulationError(word, seed, running.seed);
   }
-  const queue = sharedByCopies("simulations", () => ({ last: Promise.resolve() }));
-  const earlier = queue.last;
-  let leave = () => {};
-  queue.last = new Promise((resolve) => {
-    leave = resolve;
-  });
-  await earlier;
-  let restore = () => {};
-  try {
-    restore = installStandIns();
-    return await runs();
-  } finally {
-    restore();
-    leave();
-  }
+  return await withTurn(signal, runs);
 }
 
 /** A run that has ended, well or not. */
 export type Attempt<T> = Omit<Run<T>, "value"> & {
-  /** Whether it drew a random number. */
-  readonly drew: boolean;
-} & ({ readonly value: T } | { readonly error: unknown });
+  /** Whether it depended on what no search enumerates. */
+  readonly isInexact: boolean;
+} & ({ readonly value: T; readonly texts: Texts } | { readonly error: unknown });
 
-/** Runs a program to its end. Call it within `exclusively`. */
+const NO_TEXTS: Texts = { short: "", exact: "" };
+
+/**
+ * Runs a program to its end. Call it within `exclusively`.
+ *
+ * @throws the reason of the options' signal.
+ */
 export async function attempt<T>(
   direction: Direction,
   fn: Program<T>,
   options: Options,
 ): Promise<Attempt<T>> {
+  const { signal } = options;
+  if (signal?.aborted) throw signal.reason;
   const simulation = new Simulation<T>(direction, options);
   running = simulation as Simulation<unknown>;
   const outcome = await simulation.run((finish) => mainOf(fn, finish));
   running = null;
+  // A program that fails does not come to the line that removes its fake timers.
+  if ("error" in outcome) removeFakes();
+  if (signal?.aborted) throw signal.reason;
   if (simulation.needsRecheck) return attempt({ ...direction, defersIOCheck: false }, fn, options);
-  const { steps, elapsedMs, drew } = simulation;
-  if ("error" in outcome) return { error: outcome.error(), steps, elapsedMs, drew };
-  return { value: outcome.value, steps, elapsedMs, drew };
+  const { steps, elapsedMs, isInexact } = simulation;
+  if ("error" in outcome) return { error: outcome.error(), steps, elapsedMs, isInexact };
+  return { value: outcome.value, texts: outcome.texts ?? NO_TEXTS, steps, elapsedMs, isInexact };
 }
 
 function mainOf<T>(fn: Program<T>, finish: (value: T) => void): GoroutineFunction {
@@ -108,7 +103,7 @@ function mainOf<T>(fn: Program<T>, finish: (value: T) => void): GoroutineFunctio
     if (typeof body === "object" && body !== null && isGenerator(body)) {
       return finishAfter(body, finish);
     }
-    return asEpilogue(Promise.resolve(body).then(finish));
+    return Promise.resolve(body).then(finish);
   };
 }
 

@@ -23,17 +23,38 @@ import { randomBelow, randomUnit } from "../runtime/random.ts";
  */
 export type Order = "steps" | "overlap" | "real";
 
-/** The first seed of each order. The rest of a seed starts the random numbers. */
-export const FIRST_SEED: Readonly<Record<Order, number>> = { steps: 0, overlap: 1e10, real: 2e10 };
+/**
+ * The code that calls the program in the real order. It decides what follows the program's first lines: the goroutines
+ * that they have started, their promise jobs, or their ticks. A callback is a timer, an immediate, a tick or an event.
+ */
+export const CALLERS = ["goroutine", "promise job", "callback"] as const;
+export type Caller = (typeof CALLERS)[number];
+
+/** Each order has a range of seeds, and the real order has one for each caller. */
+const RANGE = 1e10;
+const FIRST_RANGE: Readonly<Record<Order, number>> = { steps: 0, overlap: 1, real: 2 };
+
+function rangeOf(seed: number): number {
+  return Math.min(Math.floor(seed / RANGE), FIRST_RANGE.real + CALLERS.length - 1);
+}
 
 export function orderOf(seed: number): Order {
-  if (seed >= FIRST_SEED.real) return "real";
-  return seed >= FIRST_SEED.overlap ? "overlap" : "steps";
+  if (rangeOf(seed) >= FIRST_RANGE.real) return "real";
+  return rangeOf(seed) === FIRST_RANGE.overlap ? "overlap" : "steps";
+}
+
+export function callerOf(seed: number): Caller {
+  return CALLERS[Math.max(0, rangeOf(seed) - FIRST_RANGE.real)] as Caller;
 }
 
 /** Returns the part of a seed that starts the random numbers. */
 export function streamOf(seed: number): number {
-  return seed - FIRST_SEED[orderOf(seed)];
+  return seed - rangeOf(seed) * RANGE;
+}
+
+/** Returns the seed that has the random numbers of `seed` in another order. */
+export function seedIn(order: Order, seed: number, caller: Caller = "goroutine"): number {
+  return (FIRST_RANGE[order] + CALLERS.indexOf(caller)) * RANGE + streamOf(seed);
 }
 
 /** The gap that lasts until all jobs are done. */

@@ -5,6 +5,7 @@
  */
 
 import { NoSimulationError } from "./errors.ts";
+import { installStandIns } from "./install.ts";
 import { checkOptions, type ReplayOptions } from "./options.ts";
 import {
   attempt,
@@ -26,7 +27,7 @@ import { following, parseSwitches, seeded } from "./switches.ts";
  *
  * Create channels and locks inside `fn`: those made outside keep their state from run to run. The platform's
  * timers, clocks and `Math.random` are virtual too, except in a browser. Real I/O never ends in a simulation; see
- * `external`. Concurrent calls run one after another.
+ * `external`. Concurrent calls take turns.
  *
  * @param seed a whole number from 0 to 4,294,967,295, or a seed that `explore` has named.
  * @throws {DeadlockError} (like all, as a rejection) if all goroutines wait and no timer is left; {PanicError} if an
@@ -34,7 +35,7 @@ import { following, parseSwitches, seeded } from "./switches.ts";
  * limit is exceeded; {LeakError} if goroutines are left and the option `leaks` is `"fail"`;
  * {UnhandledRejectionError} if a rejection has no handler in time; {RealIOError} if time would pass during real I/O;
  * {ConcurrentSimulationError} inside another simulation; {SeedError}, {ProgramError} and {OptionError} if an
- * argument is not valid.
+ * argument is not valid; the reason of the option `signal`.
  */
 export async function simulate<T>(
   seed: number,
@@ -83,7 +84,7 @@ export async function checkAndRun<T>(
   const { switches } = options;
   const direction =
     switches === undefined ? seeded(seed) : following(seed, parseSwitches(switches));
-  const ended = await exclusively(word, seed, () => attempt(direction, fn, checked));
+  const ended = await exclusively(word, seed, checked, () => attempt(direction, fn, checked));
   if ("error" in ended) throw ended.error;
   return { value: ended.value, steps: ended.steps, elapsedMs: ended.elapsedMs };
 }
@@ -98,6 +99,23 @@ export async function checkAndRun<T>(
 export function external<T>(what: () => PromiseLike<T>): PromiseLike<T> {
   const simulation = current();
   return simulation === null ? what() : simulation.pauseFor(asExternal(what));
+}
+
+/**
+ * Loads a module that saves timer or clock functions at its import, as bluebird does, so that it has virtual ones in
+ * simulations and real ones outside: `await preload(() => import("bluebird"))`. It must be the module's first import.
+ * Works outside a simulation and inside one.
+ *
+ * @throws (as a rejection) what `load()` throws or rejects with; {ProgramError} if it is not a function.
+ */
+export async function preload<T>(load: () => PromiseLike<T> | T): Promise<T> {
+  checkProgram("preload", load);
+  const restore = installStandIns();
+  try {
+    return await external(async () => load());
+  } finally {
+    restore();
+  }
 }
 
 /**

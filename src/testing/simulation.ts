@@ -13,7 +13,9 @@
  *   in a run, which would make two runs of one seed differ. (In a browser it does turn: there is no other way to know
  *   that promise jobs have run.)
  * - However a run ends, the clock, the random numbers, the goroutines and the waits of the program around it are
- *   restored, and nothing that the run leaves behind goes on.
+ *   restored, and nothing that the run leaves behind goes on afterwards.
+ * - Pending immediates run before that, but cannot change the outcome. A package that batches its callbacks behind one
+ *   would otherwise wait for it forever.
  */
 
 import { spawn } from "../runtime/goroutine.ts";
@@ -24,13 +26,14 @@ import { followOwnersForNow } from "../runtime/owner.ts";
 import { PanicError } from "../runtime/panic.ts";
 import { asyncLocal } from "../runtime/platform/async-context.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
-import { type Chooser, randomState } from "../runtime/random.ts";
+import { randomState } from "../runtime/random.ts";
 import { dump, snapshot } from "../runtime/report.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { sched } from "../runtime/sched.ts";
-import { heldCount, isIdle, parkAsync, ready } from "../runtime/scheduler.ts";
+import { heldCount, isIdle, parkAsync, ready, release } from "../runtime/scheduler.ts";
 import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
 import { type Owner, VALUE, WaitQueue } from "../runtime/waiter.ts";
+import { type Direction, seedOf } from "./direction.ts";
 import {
   DeadlockError,
   LeakError,
@@ -41,10 +44,12 @@ import {
   TimeLimitError,
   UnhandledRejectionError,
 } from "./errors.ts";
-import type { GapFinder } from "./gap-finder.ts";
+import type { EventLoop, Timeout } from "./event-loop.ts";
+import type { Beginning } from "./gap-finder.ts";
 import { flushRejections, queueJob, realRequests } from "./host.ts";
 import type { Options } from "./options.ts";
-import { DRAINED, type Order, ROUNDS, type Schedule, streamOf, TICKS } from "./schedule.ts";
+import { type Texts, textsOf } from "./outcomes.ts";
+import { DRAINED, ROUNDS, streamOf, TICKS } from "./schedule.ts";
 import { activate, forgetExternal } from "./stand-ins.ts";
 import { type Step, Steps } from "./steps.ts";
 import { siteOfCaller, Transcript } from "./transcript.ts";
@@ -52,23 +57,8 @@ import { VirtualClock } from "./virtual-clock.ts";
 import { VirtualPlatform } from "./virtual-platform.ts";
 import { enterWorld } from "./world.ts";
 
-/** The source of a run's choices. */
-export interface Direction {
-  readonly origin: Origin;
-  readonly order: Order;
-  /** Called once the random numbers are seeded. */
-  schedule(): Schedule;
-  /** Makes the program's choices if no seed does. */
-  readonly chooser?: Chooser;
-  readonly gapFinder?: GapFinder | undefined;
-  /** Whether the goroutine of each step must be known, and a transcript has files and lines. */
-  readonly explains?: boolean;
-  /** Whether to look for real I/O at the end, and only now and then before. At each jump it doubles a short run's cost. */
-  readonly defersIOCheck?: boolean;
-}
-
 /** The outcome of a run. The error is created where the caller awaits it, so that the stack trace leads there. */
-type Outcome<T> = { readonly value: T } | { readonly error: () => unknown };
+type Outcome<T> = { readonly value: T; texts?: Texts } | { readonly error: () => unknown };
 
 // The number of steps of generators and timers before the promise jobs that they caused get their turn; the same as
 // in the real run queue.
@@ -78,6 +68,10 @@ const LEAST_TICKS = 100_000;
 /** The number of jumps in a row with only unreferenced timers, and no step of a goroutine, that is a deadlock. */
 const UNREFERENCED_JUMPS = 10_000;
 const JUMPS_PER_CHECK = 256;
+/** A prime, so that the checks do not keep meeting the same phase of a periodic program. */
+const BEATS_PER_CHECK = 1009;
+/** The generations of immediates that run after the end. A loop that polls would have no last one. */
+const LAST_GENERATIONS = 8;
 
 const CALLBACK: Owner = { id: 0, name: "a callback" };
 const NOTHING = { describe: () => "" };
@@ -89,8 +83,8 @@ export class Simulation<T> {
   readonly seed: number;
   /** Whether the run has begun, and neither ended nor stopped for `external`. */
   isActive = false;
-  /** Whether the run drew a random number; known at its end. */
-  drew = false;
+  /** Whether the run depended on what no search enumerates: a random number, or a close race of timers. */
+  isInexact = false;
   /** Whether a deferred check has found real I/O, so that the run must be repeated with all checks. */
   needsRecheck = false;
   readonly #direction: Direction;
@@ -107,6 +101,12 @@ export class Simulation<T> {
   #tickBatches = 0;
   #jumps = 0;
   #unreferencedJumps = 0;
+  /** The beats of intervals up to the latest check, and those of them with nothing else to wait for. */
+  #checkedBeats = 0;
+  #idleBeats = 0;
+  #isPaused = false;
+  /** The callbacks that run after the end; null until then. */
+  #leftovers: Iterator<Timeout, void> | null = null;
   /** The real requests that are not the program's. */
   #requestsOutside: string[] = [];
   // The number of platform promises that the run waits for, and the goroutines that await them.
@@ -115,8 +115,8 @@ export class Simulation<T> {
   readonly #awaitingRest = new WaitQueue("allBlocked", NOTHING);
 
   constructor(direction: Direction, options: Options) {
-    const { origin, order, explains = false } = direction;
-    this.seed = typeof origin === "number" ? origin : 0;
+    const { order, explains = false } = direction;
+    this.seed = seedOf(direction);
     this.#direction = direction;
     this.#options = options;
     this.#clock = new VirtualClock(order === "real");
@@ -128,14 +128,7 @@ export class Simulation<T> {
     this.#transcript =
       options.transcript === null ? null : new Transcript((line) => this.#write(line), explains);
     if (explains && this.#transcript !== null) this.#clock.siteOfCaller = siteOfCaller;
-    this.#steps = new Steps(
-      order,
-      direction.chooser !== undefined,
-      options,
-      this.#clock,
-      this.#platform,
-      this.#transcript,
-    );
+    this.#steps = new Steps(direction, options, this.#clock, this.#platform, this.#transcript);
   }
 
   get steps(): number {
@@ -154,11 +147,22 @@ export class Simulation<T> {
         const main = mainOf((value) => {
           this.#outcome ??= { value };
         });
-        if (this.#direction.order === "real") this.#steps.take(false);
-        spawn(main, []);
+        if (this.#direction.order === "real") this.#steps.beginTurns();
+        this.#start(main);
         this.#drain();
       });
     });
+  }
+
+  #start(main: GoroutineFunction): void {
+    const { caller } = this.#direction;
+    if (caller === "goroutine") return spawn(main, []);
+    // Held and released, it runs without the run queue, like a function that is called.
+    sched.stepping = true;
+    spawn(main, []);
+    sched.stepping = false;
+    if (caller === "callback") release(0);
+    else queueJob(() => release(0));
   }
 
   // ------------------------------------------------------------------------------------ the world
@@ -179,10 +183,7 @@ export class Simulation<T> {
       stops.push(followOwnersForNow(asyncLocal()));
     this.#setActive(true);
     this.#leave = () => {
-      this.drew = this.#platform.drew || randomState() !== random;
-      if (this.#direction.defersIOCheck && this.#jumps > 0) {
-        this.needsRecheck = realRequests(this.#requestsOutside).length > 0;
-      }
+      this.isInexact = this.#platform.drew || randomState() !== random || this.#clock.hadCloseRace;
       this.#setActive(false);
       forgetExternal();
       leaveWorld();
@@ -212,17 +213,17 @@ export class Simulation<T> {
 
   // ------------------------------------------------------------------------------------- failures
 
-  get #hasFailed(): boolean {
-    return this.#outcome !== null && "error" in this.#outcome;
+  get #isFinal(): boolean {
+    return this.#leftovers !== null || (this.#outcome !== null && "error" in this.#outcome);
   }
 
-  /** Ends the run with an error, unless it has failed already. */
+  /** Ends the run with an error, unless its outcome is final. */
   #fail(error: (origin: Origin) => unknown): void {
-    if (!this.#hasFailed) this.#outcome = { error: () => error(this.#direction.origin) };
+    if (!this.#isFinal) this.#outcome = { error: () => error(this.#direction.origin) };
   }
 
   #failWithDump(error: (origin: Origin, dump: string) => unknown): void {
-    if (this.#hasFailed) return;
+    if (this.#isFinal) return;
     const text = dump();
     this.#fail((origin) => error(origin, text));
   }
@@ -266,6 +267,7 @@ export class Simulation<T> {
 
   /** Takes steps until promise jobs must run. Those that were due have run. */
   #takeSteps(): void {
+    if (this.#leftovers !== null) return this.#tidy(true);
     if (isIdle()) flushRejections();
     if (!this.#external.empty) return this.#pause();
     const steps = this.#steps;
@@ -278,17 +280,18 @@ export class Simulation<T> {
       if (steps.isIdle) {
         if (this.#rest()) break;
       } else if (!this.#exceeds(steps.count + 1, this.#options.maxSteps, "steps")) {
+        if (last !== null) this.#direction.gapFinder?.skipGap();
         last = steps.take(this.#outcome === null && this.#awaitingRest.empty);
         if (last !== "callback") this.#unreferencedJumps = 0;
         if (!isBatched || (last !== "generator" && last !== "timer")) break;
       }
     }
     if (last === null) this.#drain();
-    else this.#awaitGap(last !== "resumption");
+    else this.#awaitGap(last === "resumption" ? "job" : "at once");
   }
 
-  /** Goes on after the gap that follows a step. `hasBegun` is false if all its code is in promise jobs. */
-  #awaitGap(hasBegun: boolean): void {
+  /** Goes on after the gap that follows a step. */
+  #awaitGap(beginning: Beginning): void {
     const { order, gapFinder } = this.#direction;
     const gap =
       order === "overlap"
@@ -298,7 +301,7 @@ export class Simulation<T> {
     this.#tickBatches = 0;
     if (gap !== DRAINED && gap < TICKS) this.#overlapAfter(gap - ROUNDS);
     else if (gap !== DRAINED || gapFinder === undefined) this.#drain();
-    else gapFinder.follow(hasBegun, () => this.#platform.hasTicked, this.#drain);
+    else gapFinder.follow(beginning, () => this.#platform.hasTicked, this.#drain);
   }
 
   #overlapAfter(rounds: number): void {
@@ -312,7 +315,7 @@ export class Simulation<T> {
     if (!mayStep || heldCount() === 0) return this.#drain();
     this.#steps.takeOverlapping();
     this.#unreferencedJumps = 0;
-    this.#awaitGap(true);
+    this.#awaitGap("overlap");
   }
 
   #over(): boolean {
@@ -327,14 +330,16 @@ export class Simulation<T> {
   /** Goes on when no step is possible. Returns whether it has woken callers of `allBlocked`. */
   #rest(): boolean {
     const { nextMs } = this.#clock;
-    const { maxTimeMs } = this.#options;
+    const { maxTimeMs, maxIdleBeats } = this.#options;
     const { loop, realWork } = this.#platform;
     loop?.rest();
-    const isAwaited = !this.#awaitingRest.empty;
+    // After a late wake-up, more timers may be overdue.
+    const isAwaited = !this.#awaitingRest.empty && nextMs > this.#clock.now();
+    if (loop !== null) this.#countBeats(loop);
     this.#unreferencedJumps = loop?.isUnreferenced ? this.#unreferencedJumps + 1 : 0;
     const isChecked = ++this.#jumps % JUMPS_PER_CHECK === 0 || !this.#direction.defersIOCheck;
     const requests = isChecked ? realRequests(this.#requestsOutside) : [];
-    if (realWork !== null) requests.push(realWork);
+    if (realWork.size > 0) for (const { kind } of realWork) requests.push(kind);
     if (
       !isAwaited &&
       (nextMs === Number.POSITIVE_INFINITY || this.#unreferencedJumps > UNREFERENCED_JUMPS)
@@ -346,8 +351,16 @@ export class Simulation<T> {
     } else if (isAwaited) this.#awaitingRest.drain(ready);
     else if (nextMs > maxTimeMs) {
       this.#failWithDump((origin, text) => new TimeLimitError(origin, maxTimeMs, nextMs, text));
-    } else this.#clock.advance();
+    } else if (this.#idleBeats > maxIdleBeats) this.#refuse(maxIdleBeats, "beats");
+    else this.#steps.wake();
     return isAwaited;
+  }
+
+  #countBeats(loop: EventLoop): void {
+    const beats = loop.beats - this.#checkedBeats;
+    if (beats < BEATS_PER_CHECK) return;
+    this.#checkedBeats = loop.beats;
+    if (loop.isOnlyBeating) this.#idleBeats += beats;
   }
 
   #finish(): void {
@@ -357,7 +370,27 @@ export class Simulation<T> {
     if (this.#options.leaks === "fail" && liveCount() > 0) {
       this.#failWithDump((origin, text) => new LeakError(text, `\n(${replay(origin)})`));
     }
-    this.#leave();
+    if (this.#direction.defersIOCheck && this.#jumps > 0) {
+      this.needsRecheck = realRequests(this.#requestsOutside).length > 0;
+    }
+    const outcome = this.#outcome as Outcome<T>;
+    if (this.#options.comparesResults && "value" in outcome) outcome.texts = textsOf(outcome.value);
+    if (this.#platform.loop === null) return this.#leave();
+    this.#gap = DRAINED;
+    this.#leftovers = leftoversOf(this.#platform.loop);
+    this.#tidy(false);
+  }
+
+  /** Runs the next leftover and its promise jobs, or leaves. */
+  #tidy(hasRunAny: boolean): void {
+    const next = this.#leftovers?.next().value;
+    if (next === undefined) {
+      if (hasRunAny) flushRejections();
+      return this.#leave();
+    }
+    this.#platform.beginStep();
+    this.#platform.call(() => next.fire());
+    this.#drain();
   }
 
   /** Waits until no step is possible. */
@@ -372,7 +405,7 @@ export class Simulation<T> {
     const resumed = parkAsync<void>(this.#external, VALUE);
     this.#unsettled++;
     const settled = () => {
-      if (--this.#unsettled === 0 && !this.isActive) this.#resume();
+      if (--this.#unsettled === 0) this.#resume();
     };
     Promise.resolve(promise).then(settled, settled);
     await resumed;
@@ -381,18 +414,39 @@ export class Simulation<T> {
 
   #pause(): void {
     flushRejections();
-    this.#platform.realWork = null; // `external` may await what the program has started
+    this.#platform.realWork.clear(); // `external` may await what the program has started
     this.#setActive(false);
-    if (this.#unsettled === 0) this.#resume();
+    this.#isPaused = true;
+    const { signal } = this.#options;
+    signal?.addEventListener("abort", this.#abort);
+    if (signal?.aborted) this.#abort();
+    else if (this.#unsettled === 0) this.#resume();
   }
 
+  readonly #abort = (): void => {
+    this.#fail(() => this.#options.signal?.reason);
+    this.#resume();
+  };
+
   #resume(): void {
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    this.#options.signal?.removeEventListener("abort", this.#abort);
     afterOutside(() => {
       this.#setActive(true);
       // In the order of the calls, not of the settling.
       this.#external.drain(ready);
       this.#drain();
     });
+  }
+}
+
+function* leftoversOf(loop: EventLoop): Generator<Timeout, void> {
+  for (let generation = 0; generation < LAST_GENERATIONS; generation++) {
+    const pending = loop.prompt();
+    if (pending.length === 0) return;
+    // One may clear another.
+    for (const each of pending) if (each.isPrompt) yield each;
   }
 }
 

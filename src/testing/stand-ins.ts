@@ -98,7 +98,11 @@ function uptimeNs(p: VirtualPlatform): bigint {
 }
 
 const TIMERS: Virtuals = {
-  setTimeout: (p, fn, ms, ...args) => start(p, fn, whole(ms), args),
+  setTimeout: (p, fn, ms, ...args) => {
+    const timeout = start(p, fn, whole(ms), args);
+    if (timeout instanceof Timeout) timeout.isPrompt = !ms;
+    return timeout;
+  },
   setInterval: (p, fn, ms, ...args) => start(p, fn, whole(ms), args, true),
   setImmediate: (p, fn, ...args) => start(p, fn, IMMEDIATE, args),
   clearTimeout: clear,
@@ -140,15 +144,33 @@ const PROCESS: Virtuals = {
 
 const date: Virtual = (p) => new Date(wallMs(p)).toString();
 
+let knownNotices: [object | undefined, Virtuals][] | undefined;
+
 /** The objects with functions that only note their call. */
 export function notices(): [object | undefined, Virtuals][] {
-  return unlistedWork().map(({ kind, on, names, counts }) => {
-    function notice(this: object, p: VirtualPlatform): unknown {
-      if (counts?.(this) !== false) p.realWork ??= kind;
-      return PASS;
+  knownNotices ??= unlistedWork().map((unlisted) => {
+    function notice(this: never, _: VirtualPlatform, ...args: unknown[]): unknown {
+      return unlisted.counts?.(this, args) === false ? PASS : new RealWork(unlisted.kind);
     }
-    return [on, Object.fromEntries(names.map((name) => [name, notice]))];
+    return [unlisted.on, Object.fromEntries(unlisted.names.map((name) => [name, notice]))];
   });
+  return knownNotices;
+}
+
+/** A notice's result: the call goes to the original, and starts real work. */
+class RealWork {
+  readonly kind: string;
+
+  constructor(kind: string) {
+    this.kind = kind;
+  }
+
+  /** Notes the work until `result` settles; some promises do so by jobs alone. Returns the result for the caller. */
+  note(p: VirtualPlatform, result: unknown): unknown {
+    p.realWork.add(this);
+    const promise = result as Partial<Promise<unknown>> | null | undefined;
+    return promise?.finally?.(() => p.realWork.delete(this)) ?? result;
+  }
 }
 
 /** The objects with their virtual functions. Fake timers may have replaced the objects since the last call. */
@@ -194,6 +216,8 @@ export function standInFor(original: Fn, virtual: Virtual): Fn {
       if (virtual === clear)
         result = clear(platform, args[0]); // `external` may clear a timeout of the run
       else if (platform !== null) result = virtual.call(self, platform, ...args);
+      if (platform !== null && result instanceof RealWork)
+        return result.note(platform, Reflect.apply(original, self, args));
       return result === PASS ? Reflect.apply(original, self, args) : result;
     },
     construct(_, args, target) {

@@ -5,7 +5,10 @@
  * Invariants:
  * - The candidates are numbered: ready goroutines, then due timers, then callbacks of the event loop.
  * - A program that has no such callbacks draws no random number for them, so its recorded seeds stay valid.
- * - Time never passes a due timer, nor `maxTimeMs`.
+ * - No time passes while a timer is due, and none beyond `maxTimeMs`.
+ *
+ * Terms:
+ * - A pause is the early end of a turn. A real turn ends by the clock, so on a busy machine at any operation.
  */
 
 import { Goroutine } from "../runtime/goroutine.ts";
@@ -14,11 +17,13 @@ import { randomBelow, randomUnit } from "../runtime/random.ts";
 import type { Runnable } from "../runtime/runqueue.ts";
 import { sched } from "../runtime/sched.ts";
 import { heldAt, heldCount, isIdle, release } from "../runtime/scheduler.ts";
-import { nextSimulatedTurn } from "../runtime/turn.ts";
+import { nextSimulatedTurn, spend } from "../runtime/turn.ts";
 import { START, type Waiter } from "../runtime/waiter.ts";
+import { type Direction, seedOf } from "./direction.ts";
 import { IMMEDIATE, type Timeout } from "./event-loop.ts";
 import type { Options } from "./options.ts";
-import { even, type Order, type Schedule } from "./schedule.ts";
+import { SideStream } from "./random.ts";
+import { even, type Order, type Schedule, streamOf } from "./schedule.ts";
 import { ownerOf, type Transcript } from "./transcript.ts";
 import type { Due, VirtualClock } from "./virtual-clock.ts";
 import type { VirtualPlatform } from "./virtual-platform.ts";
@@ -30,6 +35,8 @@ export type Step = "generator" | "start" | "resumption" | "timer" | "callback" |
 const OPERATIONS_PER_TURN = 8192;
 /** The steps that a used-up turn counts for, so that `maxSteps` ends a livelock. Fewer than it would take singly. */
 const STEPS_PER_TURN = OPERATIONS_PER_TURN / 4;
+/** The latest wake-up of the event loop, as a multiple of `stepMs`. */
+const LATEST_STEPS = 3;
 const NO_CALLBACKS: readonly Timeout[] = [];
 
 export class Steps {
@@ -46,17 +53,24 @@ export class Steps {
   #turnAt: number | null = null;
   /** Whether a timer has fired since the last immediate. Immediates then come before later timers. */
   #followsTimer = false;
+  /** The pauses that the run may still choose; undefined if it has none at all. */
+  #pauses: number | undefined;
+  #operations = 0;
+  readonly #lateness: SideStream;
+  /** Whether the event loop of this run wakes late; chosen at its first wake-up. */
+  #wakesLate: boolean | undefined;
 
   constructor(
-    order: Order,
-    enumerates: boolean,
+    direction: Direction,
     options: Options,
     clock: VirtualClock,
     platform: VirtualPlatform,
     transcript: Transcript | null,
   ) {
-    this.#order = order;
-    this.#enumerates = enumerates;
+    this.#order = direction.order;
+    this.#enumerates = direction.chooser !== undefined;
+    this.#pauses = direction.pauses;
+    this.#lateness = new SideStream(streamOf(seedOf(direction)), 0xc2b2ae35);
     this.#options = options;
     this.#clock = clock;
     this.#platform = platform;
@@ -65,12 +79,33 @@ export class Steps {
 
   /** Whether no step is possible before time passes. */
   get isIdle(): boolean {
-    return isIdle() && this.#clock.dueCount === 0 && this.#platform.loop?.isIdle !== false;
+    return (
+      isIdle() &&
+      this.#turnAt === null &&
+      this.#clock.dueCount === 0 &&
+      this.#platform.loop?.isIdle !== false
+    );
   }
 
   /** Whether promise jobs must run before the next step: none is possible, or it may be a callback. */
   get needsDrain(): boolean {
     return this.#platform.loop !== null || this.isIdle;
+  }
+
+  /** Begins the first turn of the real order. It may be over before the program starts. */
+  beginTurns(): void {
+    this.take(false);
+    if (this.#pauses !== undefined) spend();
+  }
+
+  /** Jumps to the next timer. With `stepMs`, half of all runs wake late, mostly by a little. */
+  wake(): void {
+    const { stepMs, maxTimeMs } = this.#options;
+    const clock = this.#clock;
+    if (stepMs === 0) return clock.advance();
+    this.#wakesLate ??= this.#enumerates ? randomBelow(2) === 1 : this.#lateness.next() < 0.5;
+    const steps = this.#enumerates ? 1 : this.#lateness.next() ** 3 * LATEST_STEPS;
+    clock.advance(this.#wakesLate ? Math.min(steps * stepMs, maxTimeMs - clock.nextMs) : 0);
   }
 
   /** Takes one step. Time may pass before it if it `takesTime`. */
@@ -109,6 +144,7 @@ export class Steps {
     }
     const isNext = (due: Due | undefined) =>
       due !== undefined && due.serial < (this.#turnAt ?? Number.POSITIVE_INFINITY);
+    if (this.#pauses !== undefined && !this.isIdle) return this.#takeAny(isNext);
     const callback = loop?.candidates().find(isNext);
     const oldest = clock.dueCount - 1;
     if (oldest >= 0 && !loop?.isInBatch && isNext(clock.dueAt(oldest))) {
@@ -118,12 +154,39 @@ export class Steps {
         clock.dueAt(oldest).serial < callback.serial;
       if (isFirst) return this.#fire(oldest);
     }
-    if (callback !== undefined) return this.#call(callback);
+    return callback === undefined ? this.#beginTurn() : this.#call(callback);
+  }
+
+  /** Takes any step that a real event loop could: timers of one instant are not really due at the same time. */
+  #takeAny(isNext: (due: Due) => boolean): Step {
+    const { loop } = this.#platform;
+    const timers = loop?.isInBatch ? 0 : this.#clock.dueCount;
+    const callbacks = (loop?.candidates() ?? []).filter(
+      (each) => each.delayMs !== IMMEDIATE || isNext(each),
+    );
+    const turns = this.#turnAt === null || callbacks.at(-1)?.delayMs === IMMEDIATE ? 0 : 1;
+    const choice = randomBelow(timers + callbacks.length + turns);
+    if (choice < timers) return this.#fire(choice);
+    const callback = callbacks[choice - timers];
+    return callback === undefined ? this.#beginTurn() : this.#call(callback);
+  }
+
+  #beginTurn(): Step {
     this.#turnAt = null;
-    this.#transcript?.turnStep(this.count, clock.now());
-    nextSimulatedTurn(OPERATIONS_PER_TURN);
+    this.#operations = 0;
+    this.#transcript?.turnStep(this.count, this.#clock.now());
+    if (this.#pauses === undefined) nextSimulatedTurn(OPERATIONS_PER_TURN);
+    else nextSimulatedTurn(0, this.#allowsOperation);
     return "turn";
   }
+
+  readonly #allowsOperation = (): boolean => {
+    if (this.#turnAt !== null || ++this.#operations > OPERATIONS_PER_TURN) return false;
+    if (!this.#pauses || randomBelow(2) === 0) return true;
+    this.#pauses--;
+    this.#turnAt = this.#clock.nextSerial();
+    return false;
+  };
 
   #run(index: number, overlaps: boolean): Step {
     const w = heldAt(index);

@@ -10,9 +10,9 @@
  * Invariant: every subset of a schedule's switches is a schedule too, since one that does not apply is ignored.
  */
 
+import type { Direction } from "./direction.ts";
 import { OptionError } from "./errors.ts";
-import { DRAINED, drawSchedule, orderOf, type Schedule } from "./schedule.ts";
-import type { Direction } from "./simulation.ts";
+import { callerOf, DRAINED, drawSchedule, orderOf, type Schedule } from "./schedule.ts";
 
 const SWITCH = /^(\d+\.\d+[>+])(\d+)(?::(\d+))?$/;
 
@@ -26,7 +26,13 @@ export function parseSwitches(text: unknown): string[] {
 /** Directs a run by its seed alone. */
 export function seeded(seed: number, defersIOCheck = false): Direction {
   const order = orderOf(seed);
-  return { origin: seed, order, defersIOCheck, schedule: () => drawSchedule(order) };
+  return {
+    origin: seed,
+    order,
+    caller: callerOf(seed),
+    defersIOCheck,
+    schedule: () => drawSchedule(order),
+  };
 }
 
 /** Directs a run by `switches`, or by its seed if that is null. Adds those that the run takes to `taken`. */

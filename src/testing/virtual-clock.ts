@@ -3,7 +3,8 @@
  * or moves a little at each step if the simulation says so.
  *
  * Invariants:
- * - Time never goes back, and never passes a timer that has not fired. Only `advance` and `pass` change it.
+ * - Time never goes back. Only `advance` and `pass` change it.
+ * - Timers fall due one instant at a time, in order, also if a late wake-up has taken the time past several.
  * - A pending timer is either in the heap or in the list of due timers.
  * - The root of the heap is the earliest timer. Timers of the same instant have no order: the simulation draws which
  *   fires first. Only a clock that keeps the real order sorts them, so that the oldest is the last in the list.
@@ -15,6 +16,9 @@ import { type Clock, type ClockTimer, clockMoved } from "../runtime/clock.ts";
 /** Midnight UTC on 1 January 2000, as in Go's testing/synctest. */
 export const EPOCH_MS: number = Date.UTC(2000, 0, 1);
 const NANOSECONDS_PER_MS = 1_000_000;
+
+/** The lateness of a real wake-up on an idle machine, at most. */
+const LATENESS_MS = 1;
 
 /** The place of a timer: an index in the heap, or one of these. */
 const NOWHERE = -1;
@@ -33,6 +37,8 @@ class VirtualTimer implements ClockTimer, Due {
   site: string | undefined = undefined;
   isAlarm = false;
   readonly dueMs: number;
+  /** The number of wake-ups before its start. In reality their lateness adds up. */
+  readonly wakeUps: number;
   readonly fire: () => void;
   /** Its index in the heap, DUE or NOWHERE. */
   at = NOWHERE;
@@ -42,6 +48,7 @@ class VirtualTimer implements ClockTimer, Due {
     this.#clock = clock;
     this.serial = clock.nextSerial();
     this.dueMs = dueMs;
+    this.wakeUps = clock.wakeUps;
     this.fire = fire;
   }
 
@@ -55,6 +62,9 @@ class VirtualTimer implements ClockTimer, Due {
 }
 
 export class VirtualClock implements Clock {
+  wakeUps = 0;
+  /** Whether a timer came so shortly before another that real lateness could swap them. */
+  hadCloseRace = false;
   #nowMs = 0;
   readonly #heap: VirtualTimer[] = [];
   readonly #due: VirtualTimer[] = [];
@@ -121,15 +131,20 @@ export class VirtualClock implements Clock {
     return this.#heap[0]?.dueMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Jumps to the time of the next timer, which must exist. */
-  advance(): void {
-    this.#nowMs = this.nextMs;
+  /** Makes the next timer due, which must exist. The clock jumps to `lateMs` after its time, unless it is past that. */
+  advance(lateMs = 0): void {
+    const dueMs = this.nextMs;
+    if (dueMs > this.#nowMs) this.#nowMs = lateMs > 0 ? wholeNanoseconds(dueMs + lateMs) : dueMs;
     clockMoved();
-    while (this.nextMs === this.#nowMs) {
+    let wakeUps = 0;
+    while (this.nextMs === dueMs) {
       const timer = this.#shift();
+      wakeUps = Math.max(wakeUps, timer.wakeUps);
       if (timer.isAlarm) timer.fire();
       else this.#fallDue(timer);
     }
+    if (this.nextMs - dueMs <= wakeUps * LATENESS_MS) this.hadCloseRace = true;
+    this.wakeUps++;
     this.#sortDue();
   }
 

@@ -11,6 +11,7 @@ import { bindScope } from "../runtime/platform/async-context.ts";
 import { READY } from "../runtime/scheduler.ts";
 import { EventLoop } from "./event-loop.ts";
 import { nextTick, queueJob } from "./host.ts";
+import { SideStream } from "./random.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
 /** A step that reads the time this often is taken to be waiting for it in a loop, which would never end. */
@@ -35,18 +36,18 @@ export class VirtualPlatform {
   /** Whether a goroutine is being called from the simulation's own tick. */
   isInGoroutine = false;
   drew = false;
-  /** The kind of real work that the program has started, if a stand-in has noticed any. */
-  realWork: string | null = null;
+  /** The real work that stand-ins have noticed, and that has not ended. */
+  readonly realWork: Set<{ readonly kind: string }> = new Set();
   readonly #clock: VirtualClock;
   readonly #deferred: (() => void)[] = [];
-  #random: number;
+  readonly #random: SideStream;
   #ticks = 0;
   #readings = 0;
   #busyMs = 0;
 
   constructor(clock: VirtualClock, seed: number, failures: Failures) {
     this.#clock = clock;
-    this.#random = Math.imul(seed + 1, 0x85ebca6b);
+    this.#random = new SideStream(seed, 0x85ebca6b);
     this.failures = failures;
   }
 
@@ -67,18 +68,9 @@ export class VirtualPlatform {
     return this.#clock.now() + this.#busyMs;
   }
 
-  /** A number from 0 to below 1. It has 53 bits, since programs make identifiers from its digits. */
   random(): number {
     this.drew = true;
-    return ((this.#bits() >>> 11) * 2 ** 32 + this.#bits()) / 2 ** 53;
-  }
-
-  // splitmix32
-  #bits(): number {
-    this.#random = (this.#random + 0x9e3779b9) | 0;
-    let z = Math.imul(this.#random ^ (this.#random >>> 16), 0x21f0aaad);
-    z = Math.imul(z ^ (z >>> 15), 0x735a2d97);
-    return (z ^ (z >>> 15)) >>> 0;
+    return this.#random.next();
   }
 
   call(callback: () => void): void {

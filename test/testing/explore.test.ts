@@ -7,6 +7,7 @@ import {
   DeadlockError,
   ExploreError,
   explore,
+  exploreAll,
   OptionError,
   ProgramError,
   randomBelow,
@@ -103,9 +104,46 @@ describe("explore", () => {
     ["a string", () => "text", "text"],
     ["an object", () => ({ a: [1, null] }), '{"a":[1,null]}'],
     ["a bigint", () => 12n, "12"],
+    ["a missing element", () => [1, undefined], "[1,null]"],
+    ["a date", () => new Date(0), '"1970-01-01T00:00:00.000Z"'],
+    ["a map", () => ({ a: new Map([["b", 1]]) }), '{"a":Map(["b",1])}'],
+    ["an error", () => new RangeError("oops"), 'RangeError("oops")'],
   ])("identifies outcomes by their text: %s", async (_, program, text) => {
     const { outcomes } = await explore<unknown>(1, program);
     expect([...outcomes.keys()]).toEqual([text]);
+  });
+
+  it("tells different results apart, and no equal ones", async () => {
+    class Point {
+      x = 1;
+    }
+    const circular = (name: string) => {
+      const value: unknown[] = [name];
+      value.push(value);
+      return value;
+    };
+    const results = (): unknown[] => [
+      ...[1, "1", '"1"', 1n, 0, -0, null, "null", undefined, Number.NaN, 1 / 0],
+      ...[{}, "{}", { x: undefined }, { x: 1 }, new Point(), [null], [undefined], [1n], [2n]],
+      ...["a", "b"].flatMap((text) => [
+        new Map([[text, 1]]),
+        new Map([[1, text]]),
+        { inner: [new Set([text])] },
+        new Error(text),
+        new TypeError(text),
+        new Error("", { cause: text }),
+        Object.assign(new Error(""), { code: text }),
+        new AggregateError([text]),
+        new DOMException("", text),
+        new RegExp(text),
+        new Headers({ text }),
+        new TextEncoder().encode(text).buffer,
+        circular(text),
+      ]),
+    ];
+    const { length } = results();
+    const { outcomes } = await exploreAll(() => results()[randomBelow(2 * length) % length]);
+    expect([...outcomes.values()].map(({ count }) => count)).toEqual(Array(length).fill(2));
   });
 
   it("yields to the event loop between seeds", async () => {

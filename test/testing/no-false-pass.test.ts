@@ -1,12 +1,7 @@
 // Explorations of wrong programs: each must fail, or say that it was not complete.
 
 import { randomInt } from "node:crypto";
-import { stat } from "node:fs/promises";
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
-import { gzip } from "node:zlib";
 import fc from "fast-check";
-import { parseSync } from "oxc-parser";
 import { describe, expect, it } from "vitest";
 import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
 import { fromAsyncIterable } from "../../src/interop/events.ts";
@@ -16,7 +11,6 @@ import {
   exploreAll,
   NotRepeatableError,
   type Program,
-  RealIOError,
   randomBelow,
   randomUnit,
   simulate,
@@ -123,23 +117,6 @@ describe("the outcome of a real run", () => {
     return log;
   };
 
-  it("is in a complete exploration, like that of every seed", async () => {
-    const script = fc.array(fc.constantFrom(...actions.slice(0, 5)), {
-      minLength: 1,
-      maxLength: 2,
-    });
-    const law = fc.asyncProperty(fc.tuple(script, script), async (all) => {
-      const program = programOf(all);
-      const { complete, outcomes } = await exploreAll(program);
-      const seeded = await explore({ from: 1e10, to: 1e10 + 60 }, program);
-      expect(complete).toBe(true);
-      expect(
-        [await program(), ...seeded.outcomes.keys()].filter((text) => !outcomes.has(text)),
-      ).toEqual([]);
-    });
-    await fc.assert(law, { seed: 1, numRuns: 20, examples: [[[["stub"], ["send"]]]] });
-  });
-
   it("is among the explored ones, for generated programs", async () => {
     const law = fc.asyncProperty(scripts, async (all) => {
       const program = programOf(all);
@@ -163,6 +140,21 @@ describe("exploreAll is not complete", () => {
     ["randomUnit", () => randomUnit() < 0.5],
   ])("if the program draws from %s", async (_, program) => {
     expect((await exploreAll(program)).complete).toBe(false);
+  });
+
+  it("with stepMs", async () => {
+    expect((await exploreAll(() => sleep(5), { stepMs: 1 })).complete).toBe(false);
+  });
+
+  it("if the lateness of real timers could decide a race", async () => {
+    const against = (timeoutMs: number) => async () => {
+      const poll = async () => {
+        for (let n = 0; n < 20; n++) await sleep(1);
+      };
+      await Promise.race([poll(), sleep(timeoutMs)]);
+    };
+    expect((await exploreAll(against(25))).complete).toBe(false);
+    expect((await exploreAll(against(100))).complete).toBe(true);
   });
 
   it("if it began in the middle", async () => {
@@ -203,40 +195,6 @@ describe("a rejection", () => {
 
   it.each([stub, tick, Gosched])("is handled in time after %o", async (wait) => {
     expect((await explore(5, handledAfter(wait))).seeds).toBe(5);
-  });
-});
-
-describe("real I/O", () => {
-  const [savedTimeout, savedImmediate] = [setTimeout, setImmediate];
-
-  it.each([
-    ["compression", () => new Promise((resolve) => gzip("text", resolve))],
-    ["a digest", () => crypto.subtle.digest("SHA-256", new Uint8Array(1))],
-    ["a saved setImmediate", () => new Promise((resolve) => savedImmediate(resolve))],
-    ["a file", () => stat(".")],
-    ["a saved timer function", () => new Promise((resolve) => savedTimeout(resolve, 1))],
-  ])("does not lose against a virtual timeout: %s", async (_, io) => {
-    const raced = simulate(0, () => Promise.race([io(), sleep(60_000)]));
-    await expect(raced).rejects.toThrow(RealIOError);
-    await expect(raced).rejects.toThrow("external()");
-  });
-
-  it("is not the finalizer of a native object", async () => {
-    setFlagsFromString("--expose-gc");
-    const collect: () => void = runInNewContext("gc");
-    const program = () => {
-      for (let n = 0; n < 50; n++) parseSync("a.js", "1");
-      collect();
-      return sleep(1);
-    };
-    await expect(simulate(0, program)).resolves.toBeUndefined();
-  });
-
-  it("is allowed around the run and in the writer of its transcript", async () => {
-    const calls = [stat(".")];
-    const transcript = () => void calls.push(stat("."));
-    await simulate(0, () => sleep(1).then(() => sleep(1)), { transcript });
-    expect(await Promise.all(calls)).toHaveLength(6);
   });
 });
 

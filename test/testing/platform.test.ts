@@ -169,9 +169,12 @@ describe("only the real order is explored for", () => {
       await promises.setImmediate();
       return entries.join();
     };
-    const real = await Promise.resolve().then(program);
-    expect(real).not.toBe("");
-    expect(await outcomesOf(program)).toEqual([real]);
+    const fromJob = await Promise.resolve().then(program);
+    const fromTick = await new Promise<string>((resolve) =>
+      process.nextTick(() => resolve(program())),
+    );
+    expect(fromJob).not.toBe("");
+    expect(await outcomesOf(program)).toEqual([...new Set([fromJob, fromTick])].sort());
   });
 });
 

@@ -19,9 +19,11 @@ import {
   withCancel,
 } from "../../src/index.ts";
 import {
+  allBlocked,
   DeadlockError,
   ExploreError,
   explore,
+  exploreAll,
   OptionError,
   record,
   StepLimitError,
@@ -153,6 +155,37 @@ describe("with stepMs", () => {
       },
       { stepMs: 0.5 },
     );
+  });
+
+  const wait = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
+  it("the event loop wakes late in some runs, and the lateness adds up", async () => {
+    async function poll() {
+      for (let n = 0; n < 100; n++) await wait(1);
+      return "done";
+    }
+    const race = () => Promise.race([poll(), wait(105).then(() => "timeout")]);
+    const all = await exploreAll(race, { stepMs: 0.5, maxSchedules: 20 });
+    for (const { outcomes } of [await explore(20, race, { stepMs: 0.5 }), all]) {
+      expect([...outcomes.keys()].sort()).toEqual(["done", "timeout"]);
+    }
+    expect([...(await explore(20, race)).outcomes.keys()]).toEqual(["done"]);
+  });
+
+  it("overdue timeouts fire in order, and before allBlocked returns", async () => {
+    let overdue = 0;
+    const program = async () => {
+      const fired: number[] = [];
+      for (const ms of [3, 1, 2]) setTimeout(() => fired.push(ms), ms);
+      const startMs = now();
+      await wait(1);
+      const due = [1, 2, 3].filter((ms) => ms <= now() - startMs);
+      await allBlocked();
+      expect(fired.slice(0, due.length)).toEqual(due);
+      if (due.length > 1) overdue++;
+    };
+    await explore(60, program, { stepMs: 1 });
+    expect(overdue).toBeGreaterThan(0);
   });
 
   it("a seed always gives the same transcript", async () => {

@@ -1,0 +1,28 @@
+/** The source of a run's choices: a seed, a list of switches, or a path of `exploreAll`. */
+
+import type { Chooser } from "../runtime/random.ts";
+import type { Origin } from "./errors.ts";
+import type { GapFinder } from "./gap-finder.ts";
+import type { Caller, Order, Schedule } from "./schedule.ts";
+
+export interface Direction {
+  readonly origin: Origin;
+  readonly order: Order;
+  readonly caller: Caller;
+  /** In the real order: the number of pauses (steps.ts) that the run may choose. Due timers then fire in any order. */
+  readonly pauses?: number;
+  /** Called once the random numbers are seeded. */
+  schedule(): Schedule;
+  /** Makes the program's choices if no seed does. */
+  readonly chooser?: Chooser;
+  readonly gapFinder?: GapFinder | undefined;
+  /** Whether the goroutine of each step must be known, and a transcript has files and lines. */
+  readonly explains?: boolean;
+  /** Whether to look for real I/O at the end, and only now and then before. At each jump it doubles a short run's cost. */
+  readonly defersIOCheck?: boolean;
+}
+
+/** The seed of a run's random numbers; 0 for all runs of `exploreAll`. */
+export function seedOf({ origin }: Direction): number {
+  return typeof origin === "number" ? origin : 0;
+}
