@@ -24,6 +24,10 @@ const BATCHES_PER_MS = 1000;
 /** After each so many batches without a rest, time passes twice as fast, so that a loop that polls comes to an end. */
 const BATCHES_PER_DOUBLING = 20_000;
 const MOST_DOUBLINGS = 20;
+/** A prime, so that the checks do not keep meeting the same phase of a periodic program. */
+const BEATS_PER_CHECK = 1009;
+/** The generations of immediates that run after the end of a run. A loop that polls would have no last one. */
+const LAST_GENERATIONS = 8;
 /** The number of a run's first timeout, far from those of real ones. */
 const FIRST_NUMBER = 2 ** 30;
 
@@ -39,6 +43,8 @@ export class EventLoop {
   readonly numbered: Map<number, Timeout> = new Map();
   /** The number of times that an interval has fired. */
   beats = 0;
+  #checkedBeats = 0;
+  #idleBeats = 0;
   /** The serial that follows the immediates of the current batch. */
   #batchEnd = 0;
   #batches = 0;
@@ -70,9 +76,14 @@ export class EventLoop {
     return this.#hasOnly((timeout) => !timeout.hasRef());
   }
 
-  /** Whether only intervals would keep a process alive. */
-  get isOnlyBeating(): boolean {
-    return this.#hasOnly((timeout) => timeout.repeats || !timeout.hasRef());
+  /** Returns about how many of the beats so far came while only intervals would have kept a process alive. */
+  countIdleBeats(): number {
+    const beats = this.beats - this.#checkedBeats;
+    if (beats >= BEATS_PER_CHECK) {
+      this.#checkedBeats = this.beats;
+      if (this.#hasOnly((each) => each.repeats || !each.hasRef())) this.#idleBeats += beats;
+    }
+    return this.#idleBeats;
   }
 
   #hasOnly(test: (timeout: Timeout) => boolean): boolean {
@@ -81,9 +92,13 @@ export class EventLoop {
     return true;
   }
 
-  /** Returns the pending callbacks that were to run as soon as possible. */
-  prompt(): Timeout[] {
-    return [...this.#immediates, ...(this.#lists.get(1) ?? [])].filter((each) => each.isPrompt);
+  /** Yields the callbacks that still run at the end of a run: the prompt ones, and those that they start. */
+  *leftovers(): Generator<Timeout, void> {
+    for (let generation = 0; generation < LAST_GENERATIONS; generation++) {
+      if (this.#immediates.size === 0 && !this.#lists.has(1)) return;
+      const pending = [...this.#immediates, ...(this.#lists.get(1) ?? [])];
+      for (const each of pending) if (each.isPrompt) yield each;
+    }
   }
 
   /** Returns the callbacks that may run next, in the order that Node prefers. */

@@ -44,7 +44,7 @@ import {
   TimeLimitError,
   UnhandledRejectionError,
 } from "./errors.ts";
-import type { EventLoop, Timeout } from "./event-loop.ts";
+import type { Timeout } from "./event-loop.ts";
 import type { Beginning } from "./gap-finder.ts";
 import { flushRejections, queueJob, realRequests } from "./host.ts";
 import type { Options } from "./options.ts";
@@ -68,10 +68,6 @@ const LEAST_TICKS = 100_000;
 /** The number of jumps in a row with only unreferenced timers, and no step of a goroutine, that is a deadlock. */
 const UNREFERENCED_JUMPS = 10_000;
 const JUMPS_PER_CHECK = 256;
-/** A prime, so that the checks do not keep meeting the same phase of a periodic program. */
-const BEATS_PER_CHECK = 1009;
-/** The generations of immediates that run after the end. A loop that polls would have no last one. */
-const LAST_GENERATIONS = 8;
 
 const CALLBACK: Owner = { id: 0, name: "a callback" };
 const NOTHING = { describe: () => "" };
@@ -101,9 +97,6 @@ export class Simulation<T> {
   #tickBatches = 0;
   #jumps = 0;
   #unreferencedJumps = 0;
-  /** The beats of intervals up to the latest check, and those of them with nothing else to wait for. */
-  #checkedBeats = 0;
-  #idleBeats = 0;
   #isPaused = false;
   /** The callbacks that run after the end; null until then. */
   #leftovers: Iterator<Timeout, void> | null = null;
@@ -335,7 +328,6 @@ export class Simulation<T> {
     loop?.rest();
     // After a late wake-up, more timers may be overdue.
     const isAwaited = !this.#awaitingRest.empty && nextMs > this.#clock.now();
-    if (loop !== null) this.#countBeats(loop);
     this.#unreferencedJumps = loop?.isUnreferenced ? this.#unreferencedJumps + 1 : 0;
     const isChecked = ++this.#jumps % JUMPS_PER_CHECK === 0 || !this.#direction.defersIOCheck;
     const requests = isChecked ? realRequests(this.#requestsOutside) : [];
@@ -351,16 +343,10 @@ export class Simulation<T> {
     } else if (isAwaited) this.#awaitingRest.drain(ready);
     else if (nextMs > maxTimeMs) {
       this.#failWithDump((origin, text) => new TimeLimitError(origin, maxTimeMs, nextMs, text));
-    } else if (this.#idleBeats > maxIdleBeats) this.#refuse(maxIdleBeats, "beats");
+    } else if (loop !== null && loop.countIdleBeats() > maxIdleBeats)
+      this.#refuse(maxIdleBeats, "beats");
     else this.#steps.wake();
     return isAwaited;
-  }
-
-  #countBeats(loop: EventLoop): void {
-    const beats = loop.beats - this.#checkedBeats;
-    if (beats < BEATS_PER_CHECK) return;
-    this.#checkedBeats = loop.beats;
-    if (loop.isOnlyBeating) this.#idleBeats += beats;
   }
 
   #finish(): void {
@@ -377,7 +363,7 @@ export class Simulation<T> {
     if (this.#options.comparesResults && "value" in outcome) outcome.texts = textsOf(outcome.value);
     if (this.#platform.loop === null) return this.#leave();
     this.#gap = DRAINED;
-    this.#leftovers = leftoversOf(this.#platform.loop);
+    this.#leftovers = this.#platform.loop.leftovers();
     this.#tidy(false);
   }
 
@@ -438,15 +424,6 @@ export class Simulation<T> {
       this.#external.drain(ready);
       this.#drain();
     });
-  }
-}
-
-function* leftoversOf(loop: EventLoop): Generator<Timeout, void> {
-  for (let generation = 0; generation < LAST_GENERATIONS; generation++) {
-    const pending = loop.prompt();
-    if (pending.length === 0) return;
-    // One may clear another.
-    for (const each of pending) if (each.isPrompt) yield each;
   }
 }
 

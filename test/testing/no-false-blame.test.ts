@@ -107,7 +107,7 @@ describe("a signal", () => {
   it("ends a run that waits for external(), and a call that waits for its turn", async () => {
     const first = new AbortController();
     const stuck = simulate(0, () => external(never), { signal: first.signal });
-    const program = vi.fn(() => 1);
+    const program = vi.fn<() => number>(() => 1);
     const [queued, last] = [explore(1, program, { signal: soon() }), simulate(0, program)];
     await expect(queued).rejects.toBe(reason);
     await new Promise(setImmediate);
