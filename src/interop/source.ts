@@ -13,14 +13,20 @@
  * - A source that has ended has no listeners left.
  */
 
-import { warnOfUnknown } from "../runtime/options.ts";
 import "../runtime/dispose.ts";
 import { chan } from "../csp/chan.ts";
-import { type Chan, type RecvChan } from "../csp/directions.ts";
+import type { Chan, RecvChan } from "../csp/directions.ts";
 import { go } from "../csp/go.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { streamOpener } from "../runtime/stream-iterator.ts";
-import { Outcome } from "./outcome.ts";
+import {
+  type Failure,
+  noteFailure,
+  noteWait,
+  type Report,
+  suppress,
+} from "../runtime/unreported-errors.ts";
 
 /** A channel that is fed from outside, with its end. `using` stops it at the end of the block. */
 export interface Source<T> extends Disposable {
@@ -164,4 +170,80 @@ export function pump<T>(
     }
   });
   return feed;
+}
+
+const UNAWAITED: Report = {
+  heading: "the source of a channel has failed, and nobody awaited its done",
+  failsSimulation: true,
+};
+
+/* oxlint-disable unicorn/no-thenable -- it is a promise. */
+
+/** A promise that tells when it gets a handler. `await` calls `then` only on a subclass. */
+class WatchedPromise extends Promise<void> {
+  readonly #onHandler: () => void;
+
+  static override get [Symbol.species](): PromiseConstructor {
+    return Promise;
+  }
+
+  constructor(executor: ConstructorParameters<typeof Promise<void>>[0], onHandler: () => void) {
+    super(executor);
+    this.#onHandler = onHandler;
+    super.then(undefined, () => {});
+  }
+
+  // biome-ignore lint/suspicious/noThenProperty: it is a promise.
+  override then<A = void, B = never>(
+    onFulfilled?: ((value: undefined) => A | PromiseLike<A>) | null,
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    this.#onHandler();
+    return super.then(onFulfilled as () => A, onRejected);
+  }
+}
+
+/**
+ * The `done` of a source. A receiver awaits it after its loop, when a plain promise would long have been an unhandled
+ * rejection. Its error is reported only if the promise never gets a handler and the source is never stopped.
+ */
+class Outcome {
+  #settle: { resolve(): void; reject(error: unknown): void } | null = null;
+  #failure: Failure | null = null;
+  #isHandled = false;
+  #isDismissed = false;
+
+  readonly promise: Promise<void> = new WatchedPromise(
+    (resolve, reject) => {
+      this.#settle = { resolve, reject };
+    },
+    () => {
+      this.#isHandled = true;
+      if (this.#failure !== null) noteWait(this.#failure);
+    },
+  );
+
+  readonly resolve = (): void => {
+    this.#settle?.resolve();
+    this.#settle = null;
+  };
+
+  readonly reject = (error: unknown): void => {
+    if (this.#settle === null) return;
+    this.#settle.reject(error);
+    this.#settle = null;
+    this.#failure = { error };
+    if (this.#isHandled) return;
+    if (this.#isDismissed) suppress(error);
+    else noteFailure(this.promise, this.#failure, UNAWAITED);
+  };
+
+  /** Called when the user stops the source. Its error, earlier or later, goes to the observers instead of a report. */
+  dismiss(): void {
+    if (this.#isDismissed) return;
+    this.#isDismissed = true;
+    if (this.#failure === null || this.#isHandled) return;
+    noteWait(this.#failure);
+    suppress(this.#failure.error);
+  }
 }

@@ -11,9 +11,8 @@ export {
   TransferLostError,
   WorkerDiedError,
 } from "../workers/errors.ts";
-export { transfer } from "../workers/wire/transfer.ts";
-export { AtomicInt32 } from "./atomic-int32.ts";
-export { AtomicInt64 } from "./atomic-int64.ts";
+export { transfer } from "../workers/wire/attachments.ts";
+export { AtomicInt32, AtomicInt64 } from "./atomics.ts";
 export {
   NotAnIntegerError,
   OnMainThreadOnlyError,
@@ -24,7 +23,7 @@ export {
   TooManyCasesError,
 } from "./errors.ts";
 export { type ParallelFunction, type ParallelResult, parallel } from "./parallel.ts";
-export { GOMAXPROCS, NumCPU, shutdown } from "./processors.ts";
+export { GOMAXPROCS, NumCPU, shutdown } from "./pool.ts";
 export { type SharedChan, sharedChan } from "./shared-chan.ts";
 export { SharedCond } from "./shared-cond.ts";
 export { type SharedLocker, SharedMutex } from "./shared-mutex.ts";

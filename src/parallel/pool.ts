@@ -1,6 +1,7 @@
 /**
  * The pool of worker threads that run parallel goroutines. It lives on the main thread and follows each call to its
- * end. Two schedulers decide where calls run: plain-scheduler.ts and until-scheduler.ts.
+ * end. Two schedulers decide where calls run: plain-scheduler.ts and until-scheduler.ts. `GOMAXPROCS` and `shutdown`
+ * control it.
  *
  * Invariants:
  * - Every call ends once: with its worker's answer, or with an error if it is cancelled, its worker dies or the pool is
@@ -10,10 +11,12 @@
  * - The process stays alive exactly as long as calls or a shutdown are in progress.
  */
 
+import "./crossable.ts";
 import { describe } from "../runtime/describe.ts";
 import { PanicError } from "../runtime/panic.ts";
 import { throwUncaught } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";
+import { isMainThread } from "../runtime/start-data.ts";
 import {
   type Agent,
   CANCEL,
@@ -40,8 +43,7 @@ import {
   WorkerDiedError,
 } from "../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
-import "./crossable.ts";
-import { ShutdownError } from "./errors.ts";
+import { OnMainThreadOnlyError, ProcessorsError, ShutdownError } from "./errors.ts";
 import { PlainScheduler } from "./plain-scheduler.ts";
 import type { Scheduler, SchedulerHost } from "./scheduler.ts";
 import type { Panic } from "./server.ts";
@@ -50,7 +52,7 @@ import { type Call, PoolWorker, type WorkerListener } from "./worker.ts";
 
 /** The interval between checks of the workers while any call has not begun. */
 const CHECK_MS = 10;
-/** The number of workers that may die in importing the module of a call before the call is held to be the reason. */
+/** The number of workers that may die while they import the module of a call. After that, the call fails. */
 const MAX_FALSE_STARTS = 3;
 
 class Pool implements Dispatcher, WorkerListener, SchedulerHost {
@@ -318,4 +320,38 @@ let pool: Pool | undefined;
 export function thePool(): Pool {
   pool ??= new Pool();
   return pool;
+}
+
+/**
+ * Sets the maximum number of workers that run parallel goroutines and returns the previous setting, which is
+ * NumCPU() at first. If `n` is less than 1, the setting does not change. Workers are started on demand;
+ * surplus workers end once nothing runs on them. Calls by `until` have as many workers again.
+ *
+ * @throws {ProcessorsError} if `n` is not an integer.
+ * @throws {OnMainThreadOnlyError} on a worker.
+ */
+export function GOMAXPROCS(n: number): number {
+  if (!Number.isSafeInteger(n)) throw new ProcessorsError(n);
+  if (!isMainThread) throw new OnMainThreadOnlyError("GOMAXPROCS");
+  const pool = thePool();
+  const before = pool.processors;
+  if (n >= 1) pool.processors = n;
+  return before;
+}
+
+/** Returns the number of cores that the process can use. A container's CPU quota counts, rounded up. */
+export function NumCPU(): number {
+  return cores();
+}
+
+/**
+ * Ends all workers; resolves when they have ended. Parallel goroutines that are running or waiting to run
+ * fail with a ShutdownError, so wait for them first. A parallel goroutine started later starts new workers.
+ * Most programs need not call this: workers do not keep the process alive.
+ *
+ * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
+ */
+export async function shutdown(): Promise<void> {
+  if (!isMainThread) throw new OnMainThreadOnlyError("shutdown");
+  await thePool().shutdown();
 }

@@ -3,11 +3,14 @@
  * goroutine. When one of these calls a parallel function itself, the server passes the call to the main
  * thread.
  *
- * Invariant: an error that escapes a goroutine on the worker is sent to the main thread, where it is an
- * uncaught exception.
+ * Invariants:
+ * - An error that escapes a goroutine on the worker is sent to the main thread, where it is an uncaught exception.
+ * - The pool must not end a worker on which goroutines have outlived their calls. So the main thread learns of them before
+ *   it gets the answer that leaves the worker without calls. Goroutines that a module starts while it is imported do not
+ *   count: each worker has its own.
  */
 
-import { liveCount } from "../runtime/live.ts";
+import { liveCount, liveGoroutines, lives } from "../runtime/live.ts";
 import { GOEXIT, startStack, swapPanicHandler } from "../runtime/panic.ts";
 import type { Owner } from "../runtime/waiter.ts";
 import { goWithCompletion } from "../sync/completion.ts";
@@ -21,6 +24,7 @@ import {
   find,
   INHABITED,
   KeepAlive,
+  laterIfAlive,
   type Message,
   message,
   PANICKED,
@@ -35,7 +39,6 @@ import {
 } from "../workers/index.ts";
 import { type Caller, Calls, type Dispatcher } from "./call.ts";
 import { StartedWhileImportedError } from "./errors.ts";
-import { Tenants } from "./tenants.ts";
 
 /** An error that has escaped a goroutine. */
 export interface Panic {
@@ -144,4 +147,54 @@ export const startServer = role<CallChannels>("parallel", import.meta.url, (chan
 /** Returns the server of this thread; undefined if this is not a pool worker. */
 export function thisServer(): Dispatcher | undefined {
   return server;
+}
+
+/** The interval between checks whether goroutines that have outlived their calls have ended. */
+const CHECK_MS = 100;
+
+/** Tells the main thread whether goroutines live on this worker after their calls have returned. */
+class Tenants {
+  readonly #report: (isInhabited: boolean) => void;
+  #ofModules: Owner[] = [];
+  /** The calls that are running, each of which is one goroutine. */
+  #calls = 0;
+  #isInhabited = false;
+  #isCheckDue = false;
+
+  constructor(report: (isInhabited: boolean) => void) {
+    this.#report = report;
+  }
+
+  /**
+   * Called after an import, to exclude the goroutines that the module has started. If others are running, there is no way
+   * to tell them apart, so all of them keep the worker alive.
+   */
+  imported(): void {
+    if (this.#calls === 0 && !this.#isInhabited) this.#ofModules = liveGoroutines();
+  }
+
+  /** Called before the goroutine of a call is started. */
+  callBegins(): void {
+    if (this.#isInhabited) this.#check();
+    this.#calls++;
+  }
+
+  /** Called by the goroutine of a call, before it answers. */
+  callEnds(): void {
+    if (this.#calls === 1) this.#check();
+    this.#calls--;
+  }
+
+  #check(): void {
+    const others = liveCount() - this.#calls;
+    const isInhabited = others > 0 && others > this.#ofModules.filter(lives).length;
+    if (isInhabited !== this.#isInhabited) this.#report(isInhabited);
+    this.#isInhabited = isInhabited;
+    if (!isInhabited || this.#isCheckDue) return;
+    this.#isCheckDue = true;
+    laterIfAlive(CHECK_MS, () => {
+      this.#isCheckDue = false;
+      if (this.#isInhabited) this.#check();
+    });
+  }
 }

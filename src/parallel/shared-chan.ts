@@ -15,14 +15,11 @@ import { FOREIGN, type ForeignChannel } from "../csp/foreign.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
 import {
-  type Agent,
   currentAgent,
-  disposeChannel,
-  KIND,
   makeChannel,
   recvBatch,
   recvBatchSync,
-  registerKind,
+  reviveChannelsAs,
   SharedChannel,
   sendBatch,
   sendBatchSync,
@@ -117,7 +114,4 @@ export function sharedChan<T>(capacity = 0): SharedChan<T> {
   return agent.handles.hold(new SharedChan<T>(agent, address), address);
 }
 
-registerKind<Agent>(KIND.channel, {
-  revive: (agent, address) => new SharedChan(agent, address),
-  dispose: disposeChannel,
-});
+reviveChannelsAs(SharedChan);

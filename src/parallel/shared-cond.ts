@@ -12,9 +12,9 @@
 import { type Cancel, rejected } from "../runtime/cancel.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
+import { steps } from "../sync/call.ts";
 import { NotALockerError } from "../sync/errors.ts";
 import { LOCKING, WAITING, type Waitable } from "../sync/operations.ts";
-import { steps } from "../sync/steps.ts";
 import {
   BlockingOp,
   condition,

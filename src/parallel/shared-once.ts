@@ -13,9 +13,8 @@ import type { GoroutineBody } from "../csp/go.ts";
 import { type Cancel, rejected } from "../runtime/cancel.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
-import { callAsync, callSteps } from "../sync/call.ts";
+import { callAsync, callSteps, steps } from "../sync/call.ts";
 import { DOING, type Doable } from "../sync/operations.ts";
-import { steps } from "../sync/steps.ts";
 import {
   BlockingOp,
   ImmediateOp,

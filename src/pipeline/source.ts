@@ -39,18 +39,18 @@ export interface Reader<T> extends Input {
 }
 
 /**
- * Returns a reader of `source`, from which nothing is read yet. `word` is the function that was given it, for error
+ * Returns a reader of `source`, from which nothing is read yet. `caller` is the function that was given it, for error
  * messages.
  *
  * @throws {SourceError} if it is neither a channel nor iterable.
  */
-export function readerOf<T>(word: string, source: Source<T>): Reader<T> {
+export function readerOf<T>(caller: string, source: Source<T>): Reader<T> {
   if (isReceived<T>(source)) return new ChannelReader<T>(source);
   const open = streamOpener<T>(source);
   if (open !== undefined) return new IteratorReader<T>(open, true);
   const object = Object(source) as Partial<AsyncIterable<T> & Iterable<T>>;
   const iterate = object[Symbol.asyncIterator] ?? object[Symbol.iterator];
-  if (iterate === undefined) throw new SourceError(word, source);
+  if (iterate === undefined) throw new SourceError(caller, source);
   if (Array.isArray(source) || source instanceof Set) {
     for (const value of source) if (value instanceof Promise) value.catch(() => {});
   }
@@ -58,9 +58,9 @@ export function readerOf<T>(word: string, source: Source<T>): Reader<T> {
 }
 
 /** As `readerOf`, but returns a channel, for use in a select. */
-export function channelOf<T>(word: string, source: Source<T>): RecvChan<T> {
+export function channelOf<T>(caller: string, source: Source<T>): RecvChan<T> {
   if (isReceived<T>(source)) return source;
-  const reader = readerOf(word, source);
+  const reader = readerOf(caller, source);
   return new Stream<T>([reader], new Cancellation(), function* read(out, ctx) {
     while (yield* passOn(reader, out, ctx));
   });

@@ -1,17 +1,19 @@
 /**
  * Calls a function of any kind (async, generator or plain) from either kind of goroutine, and waits for its
- * result.
+ * result. Also operations that wait more than once, as such a call may. (A generator would work with `yield*`, but `await`
+ * would accept it too and do nothing.)
  *
  * Invariants:
  * - The calling goroutine calls the function at once, and gets what it returns or throws.
  * - If an async function calls a generator function, the generator runs as a goroutine of its own, since only
  *   goroutines can perform operations. The caller stays parked until it ends.
+ * - Like any operation, one made by `steps` does nothing until `yield*`, and can be performed again.
  */
 
 import { parkUntilSettled } from "../csp/awaiting.ts";
 import { isGenerator, isThenable } from "../runtime/goroutine.ts";
-import { type Operation, operation, type Parked } from "../runtime/operation.ts";
-import { type GoroutineFunction } from "../runtime/runqueue.ts";
+import { Operation, operation, type Parked } from "../runtime/operation.ts";
+import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { asyncWaiter, fail, park, ready } from "../runtime/scheduler.ts";
 import { VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
@@ -82,4 +84,26 @@ function wakes(w: Waiter): Completion {
       fail(w, error);
     },
   };
+}
+
+class Steps<T> extends Operation<T> {
+  readonly #begin: () => Iterator<Parked, T, unknown>;
+
+  constructor(begin: () => Iterator<Parked, T, unknown>) {
+    super();
+    this.#begin = begin;
+  }
+
+  override [Symbol.iterator](): Iterator<Parked, T, unknown> {
+    return this.#begin();
+  }
+
+  perform(): never {
+    throw new Error("sync: this operation waits more than once; perform it with yield*");
+  }
+}
+
+/** Makes an operation from a generator function. */
+export function steps<T>(begin: () => Iterator<Parked, T, unknown>): Operation<T> {
+  return new Steps<T>(begin);
 }

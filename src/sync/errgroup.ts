@@ -29,10 +29,10 @@ import {
   suppress,
 } from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
+import { steps } from "./call.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 import { GroupDisposedError, LimitError, LimitInUseError } from "./errors.ts";
 import { GOING, WAITING } from "./operations.ts";
-import { steps } from "./steps.ts";
 import { WaitGroup } from "./wait-group.ts";
 
 /**

@@ -1,23 +1,27 @@
 /**
- * Go's sync.Once.
+ * Go's sync.Once, and OnceFunc, OnceValue and OnceValues, which call a function once and then repeat its result.
  *
  * Invariants:
  * - Only the first function given to a Once is ever called.
  * - Callers that arrive while it runs wait for it to end. So when `do` returns, the function has returned,
  *   thrown or called Goexit.
+ * - The three functions release theirs after its call, so that it and what it refers to can be garbage-collected. Every
+ *   call has the same outcome: the same value (the same promise, if the function is async) or the same error.
  */
 
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { GoroutineBody } from "../csp/go.ts";
 import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
+import { isGenerator } from "../runtime/goroutine.ts";
+import { nameOf } from "../runtime/live.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
-import { callAsync, callSteps } from "./call.ts";
+import { callAsync, callSteps, steps } from "./call.ts";
+import { OnceWithinItselfError } from "./errors.ts";
 import { DOING } from "./operations.ts";
-import { steps } from "./steps.ts";
 
 type Stage = "fresh" | "running" | "done";
 
@@ -93,4 +97,88 @@ export class Once implements WaitedOn {
     this.#stage = "done";
     this.#waiters.drain(ready);
   }
+}
+
+type Steps<T> = Generator<Parked, T, unknown>;
+
+/**
+ * Returns a function that calls `fn` the first time, and returns the same value or throws the same error
+ * every time. If `fn` is async, all callers get the same promise. If `fn` is a generator function, they all
+ * get an operation for `yield*` that runs it once.
+ *
+ * @throws {OnceWithinItselfError} (when called) if `fn` calls the returned function.
+ */
+export function onceValue<T>(fn: () => Steps<T>): () => Operation<T>;
+export function onceValue<T>(fn: () => T): () => T;
+export function onceValue(fn: () => unknown): () => unknown {
+  return repeat(fn);
+}
+
+/** Like `onceValue`, for a function that returns several values, as a tuple. */
+export function onceValues<T extends unknown[]>(fn: () => [...T]): () => [...T];
+export function onceValues<T extends unknown[]>(fn: () => Promise<[...T]>): () => Promise<[...T]>;
+export function onceValues<T extends unknown[]>(fn: () => Steps<[...T]>): () => Operation<[...T]>;
+export function onceValues(fn: () => unknown): () => unknown {
+  return repeat(fn);
+}
+
+/** Like `onceValue`, for a function that returns nothing. */
+export function onceFunc(fn: () => Steps<unknown>): () => Operation<void>;
+export function onceFunc(fn: () => Promise<unknown>): () => Promise<void>;
+export function onceFunc(fn: () => void): () => void;
+export function onceFunc(fn: () => unknown): () => unknown {
+  return repeat(fn);
+}
+
+type Outcome =
+  | { readonly kind: "fresh" | "running" }
+  | { readonly kind: "value"; readonly value: unknown }
+  | { readonly kind: "error"; readonly error: unknown };
+
+function repeat(fn: () => unknown): () => unknown {
+  let first: (() => unknown) | null = fn;
+  let outcome: Outcome = { kind: "fresh" };
+  const name = nameOf(fn);
+  return () => {
+    if (outcome.kind === "fresh") {
+      outcome = { kind: "running" };
+      const call = first as () => unknown;
+      first = null;
+      outcome = outcomeOf(call);
+    }
+    if (outcome.kind === "value") return outcome.value;
+    if (outcome.kind === "error") throw outcome.error;
+    throw new OnceWithinItselfError(name);
+  };
+}
+
+function outcomeOf(fn: () => unknown): Outcome {
+  try {
+    const value = fn();
+    const shared = typeof value === "object" && value !== null && isGenerator(value);
+    return { kind: "value", value: shared ? share(value as Steps<unknown>) : value };
+  } catch (error) {
+    return { kind: "error", error };
+  }
+}
+
+/**
+ * Returns an operation that runs `body` once, however many goroutines perform it, and gives all of them its
+ * outcome.
+ */
+function share(body: Steps<unknown>): Operation<unknown> {
+  const once = new Once();
+  let outcome: Outcome = { kind: "running" };
+  function* run(): Steps<void> {
+    try {
+      outcome = { kind: "value", value: yield* body };
+    } catch (error) {
+      outcome = { kind: "error", error };
+    }
+  }
+  return steps(function* () {
+    yield* once[DOING](run);
+    if (outcome.kind === "error") throw outcome.error;
+    return outcome.kind === "value" ? outcome.value : undefined;
+  });
 }

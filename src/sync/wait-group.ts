@@ -16,10 +16,10 @@ import { type Operation, operation, type Parked } from "../runtime/operation.ts"
 import { GOEXIT } from "../runtime/panic.ts";
 import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
+import { steps } from "./call.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 import { DeltaError, NegativeCounterError, WaitGroupReusedError } from "./errors.ts";
 import { WAITING } from "./operations.ts";
-import { steps } from "./steps.ts";
 
 /** Waits for a number of goroutines, or other events, to finish. */
 export class WaitGroup implements WaitedOn {

@@ -10,7 +10,7 @@ import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
-import { callAsync, callSteps } from "./call.ts";
+import { callAsync, callSteps, steps } from "./call.ts";
 import { NotALockerError } from "./errors.ts";
 import {
   ACQUIRING,
@@ -21,7 +21,6 @@ import {
   type Lockable,
   lock,
 } from "./operations.ts";
-import { steps } from "./steps.ts";
 
 /** The options of `withLock`. A context serves as options. */
 export interface LockOptions {

@@ -6,7 +6,6 @@ export { activeCount, currentThread, enumerate, getIdent, mainThread } from "./c
 export * from "./errors.ts";
 export { Event } from "./event.ts";
 export { type ExceptHook, type ExceptHookArgs, excepthook, setExcepthook } from "./excepthook.ts";
-export { asCompleted } from "./futures/as-completed.ts";
 export {
   Executor,
   type Iterables,
@@ -17,6 +16,7 @@ export { Future } from "./futures/future.ts";
 export { ThreadPoolExecutor, type ThreadPoolOptions } from "./futures/thread-pool-executor.ts";
 export {
   ALL_COMPLETED,
+  asCompleted,
   type DoneAndNotDone,
   FIRST_COMPLETED,
   FIRST_EXCEPTION,
@@ -28,12 +28,10 @@ export { local } from "./local.ts";
 export { Lock } from "./lock.ts";
 export { type Held, type Lockable, withLock } from "./lockable.ts";
 export { main } from "./main.ts";
-export { LifoQueue } from "./queue/lifo-queue.ts";
 export { type Compare, naturalOrder, PriorityQueue } from "./queue/priority-queue.ts";
-export { Queue } from "./queue/queue.ts";
+export { LifoQueue, Queue } from "./queue/queue.ts";
 export { SimpleQueue } from "./queue/simple-queue.ts";
 export { RLock } from "./rlock.ts";
 export { BoundedSemaphore, Semaphore } from "./semaphore.ts";
 export { Thread, type ThreadOptions } from "./thread.ts";
-export { monotonic, sleep } from "./time.ts";
-export { Timer } from "./timer.ts";
+export { monotonic, sleep, Timer } from "./time.ts";

@@ -47,7 +47,7 @@ export function main(fn: () => unknown): void {
   });
   enlist(mainActivity); // so that the report shows what it waits for
   mainActivity
-    .stretch(() => runToTheEnd(fn))
+    .runAsThread(() => runToTheEnd(fn))
     .then(
       (status) => {
         stopWatching();

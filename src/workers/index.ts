@@ -16,9 +16,9 @@ export {
   type SharedCase,
 } from "./channel/select.ts";
 export {
-  disposeChannel,
   freeBuffer,
   makeChannel,
+  reviveChannelsAs,
   SharedChannel,
   type SharedReceived,
 } from "./channel/shared-channel.ts";
@@ -33,12 +33,6 @@ export {
 } from "./memory/handles.ts";
 export { makeHeap } from "./memory/heap.ts";
 export { KIND, type Kind } from "./memory/object-head.ts";
-export {
-  describeThrown,
-  type PackedError,
-  packError,
-  unpackError,
-} from "./packed-error.ts";
 export { cores } from "./platform/cores.ts";
 export { endThread, type HostEnd } from "./platform/host.ts";
 export { KeepAlive, laterIfAlive, onLoopEmpty } from "./platform/keep-alive.ts";
@@ -57,7 +51,6 @@ export { BlockingOp, type Limits } from "./sync/blocking-op.ts";
 export * as condition from "./sync/condition.ts";
 export * as counter from "./sync/counter.ts";
 export { freeHolders, joinHolders } from "./sync/holders.ts";
-export { ImmediateOp } from "./sync/immediate-op.ts";
 export { amountOf, attempt, begin, DONE, type Step, WAITS, withdraw } from "./sync/monitor.ts";
 export * as mutex from "./sync/mutex.ts";
 export * as once from "./sync/once.ts";
@@ -65,9 +58,22 @@ export * as queue from "./sync/queue.ts";
 export * as rLock from "./sync/r-lock.ts";
 export * as rwMutex from "./sync/rw-mutex.ts";
 export * as semaphore from "./sync/semaphore.ts";
-export { type Plan, registerShared, SharedObject, Site, siteOf } from "./sync/shared-object.ts";
+export {
+  ImmediateOp,
+  type Plan,
+  registerShared,
+  SharedObject,
+  Site,
+  siteOf,
+} from "./sync/shared-object.ts";
 export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
-export { registerSentinel } from "./wire/error-parts.ts";
+export { transfer } from "./wire/attachments.ts";
+export {
+  describeThrown,
+  type PackedError,
+  packError,
+  registerSentinel,
+  unpackError,
+} from "./wire/error-parts.ts";
 export { registerThreadLocal } from "./wire/refusal.ts";
 export { copySlot, newSlot } from "./wire/slot.ts";
-export { transfer } from "./wire/transfer.ts";

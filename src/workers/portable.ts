@@ -20,7 +20,7 @@ import {
   NotPortableError,
 } from "./errors.ts";
 import type { SharedHeap } from "./memory/heap.ts";
-import { publish, published } from "./memory/published.ts";
+import { publish, published } from "./memory/heap.ts";
 import { asImport, importModule, urlOf } from "./platform/modules.ts";
 import { startData, workerScriptValue } from "./platform/start-data.ts";
 

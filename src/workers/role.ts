@@ -16,10 +16,9 @@ import { enrol } from "./memory/heap.ts";
 import { markEnding, setParent } from "./memory/thread-records.ts";
 import { type Host, type HostEnd, startHost } from "./platform/host.ts";
 import { loaderOf, urlOf } from "./platform/modules.ts";
-import { node } from "./platform/node.ts";
-import { watchOtherEnd } from "./platform/ports.ts";
+import { node, watchOtherEnd } from "./platform/node.ts";
 import { startData } from "./platform/start-data.ts";
-import { recoverFromDeath } from "./waiting/recovery.ts";
+import { recoverFromDeath } from "./recovery.ts";
 
 /** A worker thread, as seen by the thread that started it. */
 export interface StartedThread {

@@ -7,6 +7,7 @@ import { sharedChan, TransferLostError, transfer } from "../../src/parallel/inde
 import { Agent, currentAgent, makeHeap, SharedChannel } from "../../src/workers/index.ts";
 import { runProgram } from "../run-program.ts";
 import { collectGarbage } from "../runtime/garbage.ts";
+import { newChannel } from "../workers/new-channel.ts";
 
 /** Collects garbage several times, because freeing an object can make others unreachable. */
 async function collect(): Promise<void> {
@@ -29,7 +30,7 @@ describe("the memory of a channel", () => {
   it("is freed with its buffer and the values in it", async () => {
     const agent = setUp();
     await repeat(() => {
-      const channel = SharedChannel.make<unknown>(agent, 64);
+      const channel = newChannel<unknown>(agent, 64);
       while (channel.trySend("a text that needs a block of its own".repeat(6)));
       expect(channel.len).toBe(64);
     });
@@ -37,9 +38,9 @@ describe("the memory of a channel", () => {
 
   it("is kept while the channel is in transit", async () => {
     const agent = setUp();
-    const carrier = SharedChannel.make<SharedChannel<number>>(agent, 1);
+    const carrier = newChannel<SharedChannel<number>>(agent, 1);
     (() => {
-      const channel = SharedChannel.make<number>(agent, 1);
+      const channel = newChannel<number>(agent, 1);
       channel.trySend(7);
       carrier.trySend(channel);
     })();
@@ -50,9 +51,9 @@ describe("the memory of a channel", () => {
   it("is freed with the channel whose buffer contains it", async () => {
     const agent = setUp();
     await repeat(() => {
-      let channel = SharedChannel.make<unknown>(agent, 1);
+      let channel = newChannel<unknown>(agent, 1);
       for (let depth = 0; depth < 200; depth++) {
-        const outer = SharedChannel.make<unknown>(agent, 1);
+        const outer = newChannel<unknown>(agent, 1);
         outer.trySend(depth % 2 === 0 ? channel : { in: [channel] });
         channel = outer;
       }
@@ -62,9 +63,9 @@ describe("the memory of a channel", () => {
 
   it("is kept while a goroutine waits on the channel", async () => {
     const agent = setUp();
-    const carrier = SharedChannel.make<SharedChannel<string>>(agent, 1);
+    const carrier = newChannel<SharedChannel<string>>(agent, 1);
     const received = (() => {
-      const channel = SharedChannel.make<string>(agent, 0);
+      const channel = newChannel<string>(agent, 0);
       carrier.trySend(channel);
       return channel.recv();
     })();
@@ -85,13 +86,13 @@ describe("the memory of a channel", () => {
   it("is freed if the only thread that refers to it has died", async () => {
     const memory = makeHeap(1 << 18);
     const agent = new Agent(memory);
-    const carrier = SharedChannel.make<unknown>(agent, 1);
+    const carrier = newChannel<unknown>(agent, 1);
     const held: unknown[] = []; // never collected, as if it belonged to another thread
     await repeat(() => {
       const dead = new Agent(memory);
       const there = new SharedChannel<unknown>(dead, carrier.address);
       for (let i = 0; i < 100; i++) {
-        carrier.trySend(SharedChannel.make(agent, 1));
+        carrier.trySend(newChannel(agent, 1));
         held.push(there.tryRecv());
       }
       agent.handles.dropAllOf(dead.thread.record);
@@ -108,7 +109,7 @@ describe("a context or signal sent to another thread", () => {
   ])("is freed once no thread can cancel it: %s", async (_kind, make) => {
     const memory = makeHeap(1 << 18);
     const [here, there] = [new Agent(memory), new Agent(memory)];
-    const carrier = SharedChannel.make<Context | AbortSignal>(here, 1);
+    const carrier = newChannel<Context | AbortSignal>(here, 1);
     const arrivals = new SharedChannel<Context | AbortSignal>(there, carrier.address);
     await repeat(() => {
       for (let i = 0; i < 100; i++) {
@@ -133,7 +134,7 @@ describe("a transferred buffer", () => {
       arrival: () => null,
       receive: lost,
     };
-    const channel = SharedChannel.make<unknown>(agent, 1);
+    const channel = newChannel<unknown>(agent, 1);
     for (let i = 0; i < 10_000; i++) {
       const buffer = new ArrayBuffer(8);
       expect(channel.trySend(transfer({ buffer }, [buffer]))).toBe(true);

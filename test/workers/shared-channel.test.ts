@@ -10,10 +10,11 @@ import {
   WorkerDiedError,
 } from "../../src/workers/index.ts";
 import { enrol } from "../../src/workers/memory/heap.ts";
-import { recoverFromDeath } from "../../src/workers/waiting/recovery.ts";
+import { recoverFromDeath } from "../../src/workers/recovery.ts";
+import { newChannel } from "./new-channel.ts";
 
 function make<T>(capacity = 0): SharedChannel<T> {
-  return SharedChannel.make<T>(new Agent(makeHeap(1 << 20)), capacity);
+  return newChannel<T>(new Agent(makeHeap(1 << 20)), capacity);
 }
 
 describe("a shared channel", () => {
@@ -139,7 +140,7 @@ describe("a cancelled wait", () => {
 it("receives the value of a thread that died after sending it, soon after another death", async () => {
   const memory = makeHeap(1 << 20);
   const [here, sender] = [new Agent(memory), new Agent(memory)];
-  const channel = SharedChannel.make<number>(here, 0);
+  const channel = newChannel<number>(here, 0);
   const received = channel.recv();
   recoverFromDeath(here, enrol(here.heap.words));
   expect(new SharedChannel<number>(sender, channel.address).trySend(7)).toBe(true);
@@ -151,7 +152,7 @@ it("recvBatchSync throws if another thread dies while it holds the channel's loc
   const agent = new Agent(makeHeap(1 << 20));
   const { thread } = agent;
   const dead = enrol(thread.words);
-  const channel = SharedChannel.make<number>(agent, 0);
+  const channel = newChannel<number>(agent, 0);
   const wait = thread.await.bind(thread);
   thread.await = (waiter) => {
     thread.words[channel.address] = dead << 1; // the dead thread holds the lock

@@ -4,11 +4,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Agent } from "../../src/workers/agent.ts";
-import { makeHeap, SharedChannel } from "../../src/workers/index.ts";
+import { makeHeap, type SharedChannel } from "../../src/workers/index.ts";
+import { newChannel } from "./new-channel.ts";
 
 /** A channel on which this thread sends to itself, with shared memory of its own. */
 function makeChannel(bytes = 1 << 20): SharedChannel<unknown> {
-  return SharedChannel.make(new Agent(makeHeap(bytes)), 1);
+  return newChannel(new Agent(makeHeap(bytes)), 1);
 }
 
 function roundTrip(channel: SharedChannel<unknown>, value: unknown): unknown {
@@ -222,14 +223,14 @@ describe("a value beyond plain data", () => {
 });
 
 it("values of each size up to 300 bytes leave their neighbours in memory intact", () => {
-  const channel = SharedChannel.make<unknown>(new Agent(makeHeap(1 << 22)), 600);
+  const channel = newChannel<unknown>(new Agent(makeHeap(1 << 22)), 600);
   const values = Array.from({ length: 600 }, (_, i) => ({ a: `${i % 7}`.repeat(i >> 1) }));
   for (const value of values) channel.trySend(value);
   expect(values.map(() => channel.tryRecv())).toEqual(values);
 });
 
 it("an enumerable property of Object.prototype is not sent", () => {
-  const channel = SharedChannel.make<object>(new Agent(makeHeap(1 << 20)), 1);
+  const channel = newChannel<object>(new Agent(makeHeap(1 << 20)), 1);
   Reflect.set(Object.prototype, "inherited", 1);
   try {
     channel.trySend({ own: 2 });
@@ -241,7 +242,7 @@ it("an enumerable property of Object.prototype is not sent", () => {
 
 it("a getter can send another value while its object is being sent", () => {
   const agent = new Agent(makeHeap(1 << 20));
-  const [outer, inner] = [0, 1].map(() => SharedChannel.make<unknown>(agent, 1));
+  const [outer, inner] = [0, 1].map(() => newChannel<unknown>(agent, 1));
   const value = {
     before: "before",
     get sends() {
@@ -257,8 +258,8 @@ it("a getter can send another value while its object is being sent", () => {
 describe("a shared channel in a value", () => {
   it("arrives as the same channel, at any depth", () => {
     const agent = new Agent(makeHeap(1 << 20));
-    const carrier = SharedChannel.make<unknown>(agent, 1);
-    const channel = SharedChannel.make<number>(agent, 1);
+    const carrier = newChannel<unknown>(agent, 1);
+    const channel = newChannel<number>(agent, 1);
     expect(roundTrip(carrier, channel)).toBe(channel);
     expect(roundTrip(carrier, { a: [channel] })).toEqual({ a: [channel] });
     const received = roundTrip(carrier, new Map([[channel, [channel]]]));

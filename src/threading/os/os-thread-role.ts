@@ -22,7 +22,7 @@ import {
   type Start,
 } from "../../workers/index.ts";
 import { Thread } from "../thread.ts";
-import { findAtStart } from "./bootstrapping.ts";
+import { findAtStart } from "./portable.ts";
 import "./shared-objects.ts";
 
 /** The argument passed to the worker. */

@@ -36,8 +36,8 @@ import {
 import { RuntimeError, SystemExit } from "../errors.ts";
 import { callExcepthook } from "../excepthook.ts";
 import { Thread, type ThreadOptions } from "../thread.ts";
-import { checkBootstrapped } from "./bootstrapping.ts";
 import { startOsThread } from "./os-thread-role.ts";
+import { checkBootstrapped } from "./portable.ts";
 import { SharedEvent } from "./shared-event.ts";
 
 /** The options of an OsThread. */

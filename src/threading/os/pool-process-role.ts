@@ -18,7 +18,7 @@ import {
   role,
   type Start,
 } from "../../workers/index.ts";
-import { findAtStart } from "./bootstrapping.ts";
+import { findAtStart } from "./portable.ts";
 import "./shared-objects.ts";
 
 /** The call number of the initializer. */

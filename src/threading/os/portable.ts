@@ -2,12 +2,16 @@
  * Functions that an OsThread or a ProcessPoolExecutor can run. Like the functions of Python's
  * multiprocessing, they must be importable by the other side.
  *
- * Invariant: a module marks the same functions in the same order on every thread. So it marks them while it
- * is evaluated, and under no condition that could differ between threads.
+ * Invariants:
+ * - A module marks the same functions in the same order on every thread. So it marks them while it is evaluated, and under
+ *   no condition that could differ between threads.
+ * - No thread can be started while a module is being imported to find a function in it. Otherwise each new thread would
+ *   start more, without end. Python refuses this too when it spawns processes.
  */
 
 import type { CheckedWith } from "../../workers/crossable.ts";
-import { declare } from "../../workers/index.ts";
+import { declare, find, type Place, type PortableFunction } from "../../workers/index.ts";
+import { RuntimeError } from "../errors.ts";
 
 /**
  * Marks a function of a module as one that other threads can run, and returns it unchanged:
@@ -34,4 +38,24 @@ export function portable<A extends unknown[], R>(
 ): (...args: A) => R {
   declare(module, fn);
   return fn;
+}
+
+let imports = 0;
+
+/** Imports the module of `place` and returns its function. */
+export async function findAtStart(place: Place): Promise<PortableFunction> {
+  imports++;
+  try {
+    return await find(place);
+  } finally {
+    imports--;
+  }
+}
+
+/** @throws {RuntimeError} if a module is being imported to find a function in it. */
+export function checkBootstrapped(what: string): void {
+  if (imports === 0) return;
+  throw new RuntimeError(
+    `An attempt has been made to start ${what} before the current thread has finished its bootstrapping phase: it is still importing the module of its function. Start threads in main(...), or under if (isMainThread)`,
+  );
 }

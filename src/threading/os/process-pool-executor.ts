@@ -27,8 +27,8 @@ import { atExit, notAtExit } from "../exit.ts";
 import { Executor, type ShutdownOptions } from "../futures/executor.ts";
 import { Future } from "../futures/future.ts";
 import { Thread } from "../thread.ts";
-import { checkBootstrapped } from "./bootstrapping.ts";
 import { type Call, type Initializer, type PoolListener, PoolProcess } from "./pool-process.ts";
+import { checkBootstrapped } from "./portable.ts";
 
 /** The options of a ProcessPoolExecutor. */
 export interface ProcessPoolOptions<I extends readonly unknown[] = readonly []> {

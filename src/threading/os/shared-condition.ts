@@ -57,7 +57,8 @@ export class SharedCondition extends SharedObject {
     });
     const { agent, address } = siteOf(this);
     const of = agent.heap.words[address + LOCK] as number;
-    agent.handles.refer(of); // for this condition where it was made, else for the handle that comes
+    // A new condition keeps this reference to its lock. For a received one, `arrive` takes it over.
+    agent.handles.refer(of);
     this.#lock = lock instanceof Site ? (agent.handles.arrive(of) as SharedLockable) : lock;
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("Condition.wait", this), {
       step: condition.waitForNotify,

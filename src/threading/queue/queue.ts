@@ -1,5 +1,5 @@
 /**
- * Python's `queue.Queue`, and what LifoQueue and PriorityQueue share with it.
+ * Python's `queue.Queue` and `queue.LifoQueue`, and what PriorityQueue shares with them.
  *
  * Invariants:
  * - If a thread waits to get, the queue is empty. If a thread waits to put, it is full.
@@ -266,5 +266,22 @@ export class Queue<T> implements WaitedOn {
 
   describe(): string {
     return this.toString();
+  }
+}
+
+/** A last-in, first-out queue between threads. */
+export class LifoQueue<T> extends Queue<T> {
+  readonly #stack: T[] = [];
+
+  protected override stored(): number {
+    return this.#stack.length;
+  }
+
+  protected override insert(value: T): void {
+    this.#stack.push(value);
+  }
+
+  protected override remove(): T {
+    return this.#stack.pop() as T;
   }
 }

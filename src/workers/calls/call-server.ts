@@ -16,8 +16,8 @@ import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { isIdle, READY as SETTLED } from "../../runtime/scheduler.ts";
 import type { Agent } from "../agent.ts";
 import { mayBlock } from "../memory/futex.ts";
-import { describeThrown, type PackedError, packError } from "../packed-error.ts";
 import { type Place, type PortableFunction, placeAt } from "../portable.ts";
+import { describeThrown, type PackedError, packError } from "../wire/error-parts.ts";
 import { newSlot } from "../wire/slot.ts";
 import { listen, Outbox } from "./mailbox.ts";
 import {

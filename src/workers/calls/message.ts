@@ -10,7 +10,7 @@
  */
 
 import type { Agent } from "../agent.ts";
-import { type PackedError, unpackError } from "../packed-error.ts";
+import { type PackedError, unpackError } from "../wire/error-parts.ts";
 import { copySlot, newSlot, SLOT_WORDS } from "../wire/slot.ts";
 
 /** Runs a function and returns its result. The body has the arguments; see `bodyOf`. */
@@ -21,7 +21,7 @@ export const RUN_NO_RESULT = 2;
 export const ENDED = 3;
 /** Answers RUN: the function has returned. The body has the result; see `bodyOf`. */
 export const RETURNED = 4;
-/** The function has thrown. The body is the thrown value, packed by packed-error.ts. */
+/** The function has thrown. The body is the thrown value, packed by wire/error-parts.ts. */
 export const THREW = 5;
 /** From a worker: an error has escaped one of its goroutines. The body is a Panic. */
 export const PANICKED = 6;

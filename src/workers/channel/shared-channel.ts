@@ -74,7 +74,7 @@ export function makeChannel({ heap, handles }: Agent, capacity: number, slots = 
 }
 
 /** Frees the channel at `address`, which has no references left, with the values in its buffer. */
-export function disposeChannel(agent: Agent, address: number): void {
+function disposeChannel(agent: Agent, address: number): void {
   const { handles, slots, thread } = agent;
   const { words } = thread;
   const waiter = thread.waiter();
@@ -202,17 +202,6 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
 
   #receives<R>(rules: OpRules<unknown>): BlockingOp<R> {
     return new BlockingOp(this.agent, this.address, this.recvq, rules as OpRules<R>);
-  }
-
-  /**
-   * Makes a channel.
-   *
-   * @throws {CapacityError} if `capacity` is not a whole number from 0 to 1,048,576.
-   * @throws {SharedMemoryError} if shared memory has no room for the buffer.
-   */
-  static make<T>(agent: Agent, capacity: number): SharedChannel<T> {
-    const address = makeChannel(agent, capacity);
-    return agent.handles.hold(new SharedChannel<T>(agent, address), address);
   }
 
   [ADDRESS](): number {
@@ -393,7 +382,14 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   }
 }
 
+let Revived: new (agent: Agent, address: number) => object = SharedChannel;
+
+/** Makes the channels that this thread receives instances of a subclass. */
+export function reviveChannelsAs(subclass: typeof Revived): void {
+  Revived = subclass;
+}
+
 registerKind<Agent>(KIND.channel, {
-  revive: (agent, address) => new SharedChannel(agent, address),
+  revive: (agent, address) => new Revived(agent, address),
   dispose: disposeChannel,
 });

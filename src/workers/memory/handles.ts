@@ -63,6 +63,7 @@ const rules = new Map<number, Rules<Joined>>();
 
 /** Registers the rules for a kind of object. Called once per thread and kind. */
 export function registerKind<A extends Joined>(kind: Kind, of: Rules<A>): void {
+  if (rules.has(kind)) throw new Error(`the kind ${kind} of shared objects is registered twice`);
   rules.set(kind, of);
 }
 

@@ -10,6 +10,7 @@
  * - A free block is either in the stock of a thread or free in its segment (segments.ts), which is protected
  *   by LOCK. Stocks are consistent after each step. If a thread dies, its stocks are returned, and at most
  *   the one block that it was moving is lost.
+ * - A published string is in a block that is never freed, so only a few small ones are published.
  * - The last two segments are reserves: one for waits, and one for notices. So a thread can still wait when
  *   memory is full, and learns of a death however many goroutines wait.
  */
@@ -280,4 +281,24 @@ function describeHeld(words: Int32Array, record: number): string {
   }
   const most = [...counts].sort(([, a], [, b]) => b - a).slice(0, MAX_LISTED);
   return most.map(([name, count]) => `${count} of kind ${name}`).join(", ");
+}
+
+/**
+ * Publishes `text` and returns its address.
+ *
+ * @throws {SharedMemoryError} if shared memory is full.
+ */
+export function publish(heap: SharedHeap, text: string): number {
+  const bytes = new TextEncoder().encode(text);
+  const address = heap.allocate(1 + ((bytes.length + 3) >> 2));
+  heap.words[address] = bytes.length;
+  heap.bytes.set(bytes, (address + 1) * 4);
+  return address;
+}
+
+/** Returns the string published at `address`. */
+export function published(heap: SharedHeap, address: number): string {
+  const start = (address + 1) * 4;
+  // TextDecoder does not accept shared memory, so decode a copy.
+  return new TextDecoder().decode(heap.bytes.slice(start, start + (heap.words[address] as number)));
 }

@@ -1,7 +1,7 @@
 /** The values that a worker thread finds in place when it starts. */
 
 import { rawStartData } from "../../runtime/start-data.ts";
-import type { Port } from "./ports.ts";
+import type { Port } from "./node.ts";
 
 /**
  * The initial data of a worker thread, in place before any module is evaluated there; see runtime/start-data.ts.

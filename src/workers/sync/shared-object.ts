@@ -1,13 +1,17 @@
 /**
  * The base class of shared locks and similar objects. Its constructor either makes a new object in the memory
- * of the process or, on a thread that receives one, a handle of an existing object; see handles.ts.
+ * of the process or, on a thread that receives one, a handle of an existing object; see handles.ts. Also their
+ * operations that never wait: unlock, release, add, notify and the like.
  */
 
 import type { WaitedOn } from "../../runtime/waiter.ts";
 import type { Agent } from "../agent.ts";
 import { currentAgent } from "../current-agent.ts";
+import { diedError } from "../errors.ts";
 import { ADDRESS, type Handle, registerKind } from "../memory/handles.ts";
 import type { Kind } from "../memory/object-head.ts";
+import { DIED, entryOf } from "../waiting/shared-waiter.ts";
+import { attempt, type Step, setRequest } from "./monitor.ts";
 
 /** The address of a shared object, with the agent of a thread that has a handle of it. */
 export class Site {
@@ -84,4 +88,32 @@ export function registerShared(
       agent.handles.free(address, words);
     },
   });
+}
+
+export class ImmediateOp {
+  readonly #agent: Agent;
+  readonly #monitor: number;
+  readonly #step: Step;
+
+  /** @param monitor the address of the monitor. */
+  constructor(agent: Agent, monitor: number, step: Step) {
+    this.#agent = agent;
+    this.#monitor = monitor;
+    this.#step = step;
+  }
+
+  /**
+   * Takes the step. Returns DONE or a refusal.
+   *
+   * @throws {WorkerDiedError} if the death of a thread has broken the monitor.
+   */
+  take(owner = 0, amount = 0): number {
+    const { thread } = this.#agent;
+    const waiter = thread.waiter();
+    setRequest(thread.words, entryOf(waiter), owner, amount);
+    const outcome = attempt(thread, this.#monitor, this.#step, entryOf(waiter));
+    thread.putBack(waiter);
+    if (outcome === DIED) throw diedError();
+    return outcome;
+  }
 }

@@ -22,9 +22,10 @@ import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform/event-
 import { threadReport } from "../../runtime/report.ts";
 import type { Agent } from "../agent.ts";
 import { SharedMemoryError } from "../errors.ts";
-import { publish, published } from "../memory/published.ts";
+import { publish, published } from "../memory/heap.ts";
 import { isAnyDying, livingThreads, recordOf } from "../memory/thread-records.ts";
 import { hasEmptyLoopEvent, KeepAlive, laterIfAlive, onLoopEmpty } from "../platform/keep-alive.ts";
+import { notify } from "../recovery.ts";
 import type { LoopSleeper } from "./event-loop.ts";
 import {
   answer,
@@ -41,7 +42,6 @@ import {
   takeQuestion,
 } from "./idle.ts";
 import { isAsleep } from "./parker.ts";
-import { notify } from "./recovery.ts";
 import type { Sleeper } from "./thread.ts";
 
 /** The time for which all threads must have slept before one checks whether it is idle. */

@@ -10,9 +10,9 @@
  */
 
 import { CannotCrossError } from "../errors.ts";
+import { isNodeBuffer } from "../platform/bytes.ts";
 import type { Attachments } from "./attachments.ts";
 import { kindOf, partsOf, Thrown } from "./error-parts.ts";
-import { isNodeBuffer } from "./node-buffer.ts";
 import { categoryOf, isThreadLocal, refuse } from "./refusal.ts";
 import { TAG, VIEWS } from "./tags.ts";
 import { Writer } from "./writer.ts";

@@ -13,12 +13,18 @@
 
 import { NoTransportError } from "../errors.ts";
 import type { SharedHeap } from "../memory/heap.ts";
-import { Attachments, type SharedObjects, type Transport } from "./attachments.ts";
+import { asNodeBuffer, isNodeBuffer } from "../platform/bytes.ts";
+import {
+  Attachments,
+  areSmallBuffers,
+  detach,
+  type SharedObjects,
+  type Transport,
+  transferOf,
+} from "./attachments.ts";
 import { GraphPacker } from "./graph-packer.ts";
-import { asNodeBuffer, isNodeBuffer } from "./node-buffer.ts";
 import { isBytes, NOT_PLAIN, Packer } from "./packer.ts";
 import { INTEGER, putNumber, putScalar, takeScalar } from "./scalars.ts";
-import { areSmallBuffers, detach, transferOf } from "./transfer.ts";
 import { unpack } from "./unpacker.ts";
 import type { Memory, Writer } from "./writer.ts";
 

@@ -18,8 +18,8 @@ import { childHasEnded, recoverChildren } from "../memory/children.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { recordOf } from "../memory/thread-records.ts";
 import { Hold } from "../platform/keep-alive.ts";
-import { canTakeMessages, type Port, takeMessage } from "../platform/ports.ts";
-import { notify } from "../waiting/recovery.ts";
+import { canTakeMessages, type Port, takeMessage } from "../platform/node.ts";
+import { notify } from "../recovery.ts";
 import type { Transport } from "./attachments.ts";
 
 /**

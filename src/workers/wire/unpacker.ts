@@ -7,9 +7,8 @@
  * - Any bytes give a value or a DamagedValueError, in time and memory proportional to their number.
  */
 
-import { stringOf } from "../platform/latin1.ts";
+import { asNodeBuffer, stringOf } from "../platform/bytes.ts";
 import { makeError, sentinelOf, setPart } from "./error-parts.ts";
-import { asNodeBuffer } from "./node-buffer.ts";
 import { ERRORS, TAG as IMPORTED_TAG, VIEWS } from "./tags.ts";
 import { ALIGNED } from "./writer.ts";
 

@@ -8,7 +8,7 @@
  *   if both ends are aligned, and otherwise by single bytes, which takes longer than hashing them.
  */
 
-import { writeString } from "../platform/latin1.ts";
+import { writeString } from "../platform/bytes.ts";
 import * as tags from "./tags.ts";
 
 // A local constant for speed; see "Hot paths" in docs/how-it-works.md.

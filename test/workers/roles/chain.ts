@@ -1,10 +1,11 @@
 // Uses a channel whose lock is held by a thread that waits for another lock, whose owner was just terminated.
 
-import { currentAgent, SharedChannel } from "../../../src/workers/index.ts";
+import { currentAgent, type SharedChannel } from "../../../src/workers/index.ts";
+import { newChannel } from "../new-channel.ts";
 import { startHolder } from "./holder.ts";
 
 const [first, second, ready] = [0, 1, 1].map((capacity) =>
-  SharedChannel.make<boolean>(currentAgent(), capacity),
+  newChannel<boolean>(currentAgent(), capacity),
 ) as [SharedChannel<boolean>, SharedChannel<boolean>, SharedChannel<boolean>];
 const dying = startHolder({ locked: second.address, ready: ready.address }, "dying", () => {});
 await ready.recv();

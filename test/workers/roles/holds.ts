@@ -1,9 +1,10 @@
 // Uses a channel whose lock is held by a thread that was just terminated. The main thread has not heard of its end.
 
-import { currentAgent, SharedChannel, WorkerDiedError } from "../../../src/workers/index.ts";
+import { currentAgent, type SharedChannel, WorkerDiedError } from "../../../src/workers/index.ts";
+import { newChannel } from "../new-channel.ts";
 import { startHolder } from "./holder.ts";
 
-const [locked, ready] = [0, 1].map(() => SharedChannel.make<boolean>(currentAgent(), 1)) as [
+const [locked, ready] = [0, 1].map(() => newChannel<boolean>(currentAgent(), 1)) as [
   SharedChannel<boolean>,
   SharedChannel<boolean>,
 ];

@@ -10,15 +10,15 @@ import {
   NotPortableError,
   type Place,
   placeOf,
-  SharedChannel,
 } from "../../../src/workers/index.ts";
-import { watchOtherEnd } from "../../../src/workers/platform/ports.ts";
+import { watchOtherEnd } from "../../../src/workers/platform/node.ts";
 import { runProgram } from "../../run-program.ts";
+import { newChannel } from "../new-channel.ts";
 import { double, doublePlace, startEcho } from "./echo.ts";
 
 /** Starts a thread in the role of echo.ts. Returns its answer and how it ended. */
 async function ask(place: Place, value: number): Promise<{ answer: unknown; end: HostEnd }> {
-  const answers = SharedChannel.make<unknown>(currentAgent(), 1);
+  const answers = newChannel<unknown>(currentAgent(), 1);
   let onEnd: (end: HostEnd) => void = () => {};
   const ended = new Promise<HostEnd>((resolve) => {
     onEnd = resolve;

@@ -2,7 +2,12 @@
 // unless its sender or receiver was killed or a killed thread broke the channel. No thread may hang.
 
 import { setImmediate as turn } from "node:timers/promises";
-import { currentAgent, SharedChannel, type StartedThread } from "../../../src/workers/index.ts";
+import {
+  currentAgent,
+  type SharedChannel,
+  type StartedThread,
+} from "../../../src/workers/index.ts";
+import { newChannel } from "../new-channel.ts";
 import {
   BROKEN,
   type History,
@@ -58,7 +63,7 @@ class Soak {
 
   constructor(options: SoakOptions) {
     this.#options = options;
-    this.#channel = SharedChannel.make<number>(currentAgent(), options.capacity);
+    this.#channel = newChannel<number>(currentAgent(), options.capacity);
   }
 
   async run(): Promise<SoakReport> {

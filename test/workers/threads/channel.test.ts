@@ -4,8 +4,9 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { RECEIVERS, SENDERS } from "../../../src/workers/channel/channel.ts";
-import { Agent, makeHeap, SharedChannel } from "../../../src/workers/index.ts";
+import { Agent, makeHeap, type SharedChannel } from "../../../src/workers/index.ts";
 import { runProgram } from "../../run-program.ts";
+import { newChannel } from "../new-channel.ts";
 import type { Mode } from "./functions.ts";
 import { isLinearizable, type Operation } from "./history.ts";
 import { onThread } from "./start.ts";
@@ -20,7 +21,7 @@ interface Setup {
 
 function setUp(capacity: number): Setup {
   const memory = makeHeap(MEMORY_BYTES);
-  const channel = SharedChannel.make<unknown>(new Agent(memory), capacity);
+  const channel = newChannel<unknown>(new Agent(memory), capacity);
   return { memory, clock: new SharedArrayBuffer(4), channel };
 }
 
@@ -116,8 +117,8 @@ describe("between threads", () => {
   it.each<Mode>(["blocking", "async"])("two threads exchange values in turn (%s)", async (mode) => {
     const memory = makeHeap(MEMORY_BYTES);
     const agent = new Agent(memory);
-    const pings = SharedChannel.make<number>(agent, 0);
-    const pongs = SharedChannel.make<number>(agent, 0);
+    const pings = newChannel<number>(agent, 0);
+    const pongs = newChannel<number>(agent, 0);
     const peer = onThread("echo", memory, pings.address, pongs.address, mode, 500);
     for (let round = 0; round < 500; round++) {
       await pings.send(round);
@@ -130,7 +131,7 @@ describe("between threads", () => {
     const memory = makeHeap(MEMORY_BYTES);
     const clock = new SharedArrayBuffer(4);
     const agent = new Agent(memory);
-    const channels = [0, 1, 8].map((capacity) => SharedChannel.make<number>(agent, capacity));
+    const channels = [0, 1, 8].map((capacity) => newChannel<number>(agent, capacity));
     const addresses = channels.map((channel) => channel.address);
     const selecting = [1, 2].map(() => onThread("selectAll", memory, addresses));
     const produced = addresses.map((address, i) =>
@@ -149,8 +150,8 @@ describe("between threads", () => {
   it("the event loop keeps turning while a goroutine uses a shared channel", async () => {
     const memory = makeHeap(MEMORY_BYTES);
     const agent = new Agent(memory);
-    const pings = SharedChannel.make<number>(agent, 8);
-    const pongs = SharedChannel.make<number>(agent, 8);
+    const pings = newChannel<number>(agent, 8);
+    const pongs = newChannel<number>(agent, 8);
     let turns = 0;
     let busy = true;
     const count = () => {

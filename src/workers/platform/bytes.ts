@@ -1,4 +1,7 @@
-/** Conversions between strings and bytes, by the fastest way that the platform has. */
+/**
+ * Conversions between strings and bytes, by the fastest way that the platform has, and the Buffer of Node, Bun and Deno.
+ * That arrives as a Buffer if the receiving platform has one, else as a Uint8Array.
+ */
 
 /** Methods of Node's Buffer, which Bun and Deno have too. */
 interface Latin1 {
@@ -31,4 +34,21 @@ export function writeString(text: string, bytes: Uint8Array, at: number): void {
     return;
   }
   for (let i = 0; i < text.length; i++) bytes[at + i] = text.charCodeAt(i);
+}
+
+interface BufferClass {
+  readonly prototype: Uint8Array;
+  from(buffer: ArrayBuffer, byteOffset: number, length: number): Uint8Array;
+}
+
+const nodeBuffer: BufferClass | undefined = (globalThis as { Buffer?: BufferClass }).Buffer;
+
+/** Reports whether `value` is a Buffer. */
+export function isNodeBuffer(value: object): boolean {
+  return nodeBuffer !== undefined && Object.getPrototypeOf(value) === nodeBuffer.prototype;
+}
+
+/** Returns a Buffer of the same memory, or `bytes` itself if there is no Buffer. */
+export function asNodeBuffer(bytes: Uint8Array<ArrayBuffer>): Uint8Array {
+  return nodeBuffer?.from(bytes.buffer, bytes.byteOffset, bytes.length) ?? bytes;
 }

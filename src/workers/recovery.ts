@@ -8,29 +8,29 @@
  * - The threads started by a dead thread have died with it.
  */
 
-import type { Agent } from "../agent.ts";
-import * as channel from "../channel/channel.ts";
-import { heldBy, KIND } from "../memory/object-head.ts";
+import type { Agent } from "./agent.ts";
+import * as channel from "./channel/channel.ts";
+import { heldBy, KIND } from "./memory/object-head.ts";
 import {
   livingThreads,
   markDead,
   markRecovered,
   recordOf,
   startedBy,
-} from "../memory/thread-records.ts";
-import * as barrier from "../sync/barrier.ts";
-import * as condition from "../sync/condition.ts";
-import * as counter from "../sync/counter.ts";
-import { attempt, DONE } from "../sync/monitor.ts";
-import * as mutex from "../sync/mutex.ts";
-import * as once from "../sync/once.ts";
-import * as queue from "../sync/queue.ts";
-import * as rLock from "../sync/r-lock.ts";
-import * as rw from "../sync/rw-mutex.ts";
-import * as semaphore from "../sync/semaphore.ts";
-import { deliverNotice } from "./parker.ts";
-import { makeNotice, VALUE, waiterWords } from "./shared-waiter.ts";
-import { removeAllOf } from "./wait-queue.ts";
+} from "./memory/thread-records.ts";
+import * as barrier from "./sync/barrier.ts";
+import * as condition from "./sync/condition.ts";
+import * as counter from "./sync/counter.ts";
+import { attempt, DONE } from "./sync/monitor.ts";
+import * as mutex from "./sync/mutex.ts";
+import * as once from "./sync/once.ts";
+import * as queue from "./sync/queue.ts";
+import * as rLock from "./sync/r-lock.ts";
+import * as rw from "./sync/rw-mutex.ts";
+import * as semaphore from "./sync/semaphore.ts";
+import { deliverNotice } from "./waiting/parker.ts";
+import { makeNotice, VALUE, waiterWords } from "./waiting/shared-waiter.ts";
+import { removeAllOf } from "./waiting/wait-queue.ts";
 
 /** The recovery of one kind of monitor. */
 interface Rule {
