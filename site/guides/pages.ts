@@ -23,6 +23,7 @@ const ORDER: readonly string[] = [
   "go-to-typescript",
   "python-to-typescript",
   "cancellation",
+  "services",
   "common-mistakes",
   "generators",
   "pipelines",

@@ -126,7 +126,7 @@ export class RateLimiter {
    * generator goroutine: `yield* wait(limiter, n, ctx)` of `goroutine-kit/gen`. At a rate of 0 it waits for a higher one.
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the events are returned to the
-   * limiter, unless a later `reserve` has fixed its time behind them.
+   * limiter, unless `reserve` has been called since, whose time is fixed.
    * @throws {BurstError} (like all, as a rejection) if `n` is more than `burst`.
    * @throws {RateDeadlineError} at once, if `cancel` is a context whose deadline comes before the events are allowed.
    * @throws {EventsError} if `n` is not a whole number from 0.

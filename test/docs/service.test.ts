@@ -1,0 +1,197 @@
+// The service of docs/services.md, run as it is printed there, with the packed package and real clients on loopback.
+
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { Agent, createServer, get } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { runCommand } from "../../scripts/command.ts";
+import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+
+const REQUESTS = 100_000;
+const ROUNDS = 10;
+const CLIENTS = 200;
+
+const page = await readFile(join(root, "docs/services.md"), "utf8");
+const source = /^```ts.*\n([\s\S]*?)^```$/m.exec(page)?.[1] ?? "";
+
+/** Loaded before the service. Answers each message with the state of the process once its work has ended. */
+const PROBE = `
+  import { setTimeout as delay } from "node:timers/promises";
+  import { NumGoroutine } from "goroutine-kit";
+  process.on("message", async () => {
+    for (let n = 0; n < 500 && NumGoroutine() > 1; n++) await delay(10);
+    for (let n = 0; n < 3; n++) await delay(10).then(() => gc());
+    process.send({ goroutines: NumGoroutine(), heapBytes: process.memoryUsage().heapUsed });
+  });`;
+
+const project = await mkdtemp(join(tmpdir(), "goroutine-kit-service-"));
+
+/** Answers 2 for "EUR", an error for "XXX", and never for anything else. */
+const rates = createServer(({ url }, response) => {
+  if (url?.endsWith("EUR")) response.end("2");
+  else if (url?.endsWith("XXX")) response.writeHead(500).end();
+});
+
+// Packs a copy, since packing rebuilds the folder dist, which other tests may be using.
+beforeAll(async () => {
+  const copy = join(project, "copy");
+  const configs = ["base", "build", "examples"].map((name) => `tsconfig.${name}.json`);
+  for (const path of ["src", "scripts", "examples", "package.json", "tsconfig.json", ...configs])
+    await cp(join(root, path), join(copy, path), { recursive: true });
+  await symlink(join(root, "node_modules"), join(copy, "node_modules"), "junction");
+  const packed = await runCommand(["npm", "pack"], copy);
+  const tarball = /\S+\.tgz/.exec(packed.output)?.[0];
+  if (!packed.passed || tarball === undefined) throw new Error(packed.output);
+  const installed = join(project, "node_modules/goroutine-kit");
+  await mkdir(installed, { recursive: true });
+  await promisify(execFile)("tar", ["-xzf", join(copy, tarball), "--strip-components=1"], {
+    cwd: installed,
+  });
+  await writeFile(join(project, "package.json"), '{ "type": "module" }');
+  await writeFile(join(project, "probe.js"), PROBE);
+  writeProgram(join(project, "service.ts"), source);
+  await once(rates.listen(0, "127.0.0.1"), "listening");
+}, 300_000);
+
+afterAll(async () => {
+  rates.close();
+  rates.closeAllConnections();
+  await rm(project, { recursive: true });
+});
+
+interface Ask {
+  readonly path: string;
+  readonly timeoutMs?: number;
+  /** Resets the connection once the request is sent, or once the answer has begun. */
+  readonly reset?: "sent" | "answering";
+  readonly onAnswer?: () => void;
+}
+
+async function startService(env: Record<string, string> = {}) {
+  const RATES_URL = `http://127.0.0.1:${(rates.address() as AddressInfo).port}`;
+  const child = spawn(process.execPath, ["--expose-gc", "--import", "./probe.js", "service.js"], {
+    cwd: project,
+    env: { ...process.env, PORT: "0", RATES_URL, ...env },
+    stdio: ["pipe", "pipe", "pipe", "ipc"],
+  }) as ChildProcessWithoutNullStreams;
+  const agent = new Agent({ keepAlive: true });
+  onTestFinished(() => {
+    agent.destroy();
+    child.kill("SIGKILL");
+  });
+  let stderr = "";
+  child.stderr.on("data", (text) => (stderr += text));
+  const ended = once(child, "close").then(([status]) => ({ status, stderr }));
+  const port = Number(/\d+/.exec(String(await once(child.stdout, "data"))));
+
+  /** Returns the status and the body, or "broken" if the connection ends before the answer does. */
+  const ask = ({ path, timeoutMs, reset, onAnswer }: Ask) =>
+    new Promise<string>((resolve) => {
+      const headers = timeoutMs === undefined ? {} : { "x-timeout-ms": timeoutMs };
+      const request = get({ host: "127.0.0.1", port, path, headers, agent }, (response) => {
+        let body = "";
+        response.on("data", (text) => (body += text));
+        response.on("end", () => resolve(`${response.statusCode} ${body}`.trim()));
+        response.on("error", () => resolve("broken"));
+        if (reset === "answering") request.socket?.resetAndDestroy();
+        onAnswer?.();
+      });
+      request.on("error", () => resolve("broken"));
+      if (reset === "sent")
+        request.on("finish", () => setImmediate(() => request.socket?.resetAndDestroy()));
+    });
+
+  const inspect = async () => {
+    child.send("inspect");
+    return (await once(child, "message"))[0] as { goroutines: number; heapBytes: number };
+  };
+  return { child, ended, ask, inspect };
+}
+
+const TEA = '{"item":"tea","cents":300}';
+const MILK = '{"item":"milk","cents":400}';
+
+/** Each kind of request, with its share of 120 and its outcome. The last five, a third, are reset or time out. */
+const KINDS: [count: number, ask: Ask, outcome: string][] = [
+  [60, { path: "/prices?item=tea" }, `200 [${TEA}]`],
+  [8, { path: "/prices?item=tea&item=milk" }, `200 [${TEA},${MILK}]`],
+  [8, { path: "/stream?item=tea&item=milk" }, `200 ${TEA}\n${MILK}`],
+  [2, { path: "/prices?item=tea&currency=EUR" }, '200 [{"item":"tea","cents":600}]'],
+  [2, { path: "/prices?item=slow&item=unknown" }, "404"],
+  [28, { path: "/prices?item=slow", timeoutMs: 10 }, "504"],
+  [1, { path: "/prices?item=tea&currency=never", timeoutMs: 10 }, "504"],
+  [1, { path: "/stream?item=slow", timeoutMs: 10 }, "504"],
+  [5, { path: "/prices?item=slow", reset: "sent" }, "broken"],
+  [5, { path: "/stream?item=tea&item=slow", reset: "answering" }, "broken"],
+];
+const MIX = KINDS.flatMap(([count, ask, outcome]) =>
+  Array.from({ length: count }, () => ({ ask, outcome })),
+);
+
+it("compiles", async () => {
+  const folder = programFolder();
+  onTestFinished(() => rm(folder, { recursive: true }));
+  writeProgram(join(folder, "service.ts"), source);
+  expect([source.includes("createServer"), await typeErrors(folder)]).toEqual([true, ""]);
+});
+
+it("serves many clients, of which a third go away or time out, in flat memory", {
+  timeout: 900_000,
+}, async () => {
+  const { child, ended, ask, inspect } = await startService();
+  const wrong = new Set<string>();
+  const heaps: number[] = [];
+  let sent = 0;
+  for (let round = 1; round <= ROUNDS; round++) {
+    const client = async () => {
+      while (sent < (round * REQUESTS) / ROUNDS) {
+        // A stride without a factor in common with the length mixes the kinds.
+        const kind = MIX[(sent++ * 7) % MIX.length] as (typeof MIX)[number];
+        const outcome = await ask(kind.ask);
+        if (outcome !== kind.outcome) wrong.add(`${JSON.stringify(kind.ask)}: ${outcome}`);
+      }
+    };
+    await Promise.all(Array.from({ length: CLIENTS }, client));
+    const { goroutines, heapBytes } = await inspect();
+    expect({ round, wrong: [...wrong], goroutines }).toEqual({ round, wrong: [], goroutines: 1 });
+    heaps.push(heapBytes);
+  }
+  // The lowest of three rounds each, since the number of open connections varies.
+  const grownBytes = Math.min(...heaps.slice(-3)) - Math.min(...heaps.slice(2, 5));
+  expect(grownBytes / (REQUESTS / 2)).toBeLessThan(20);
+  child.kill("SIGTERM");
+  expect(await ended).toEqual({ status: 0, stderr: "" });
+});
+
+it("answers 500 and logs the error if the rates service keeps failing", async () => {
+  const { child, ended, ask } = await startService();
+  expect(await ask({ path: "/prices?item=tea&currency=XXX" })).toBe("500");
+  child.kill("SIGTERM");
+  expect(await ended).toEqual({ status: 0, stderr: expect.stringContaining("answers 500") });
+});
+
+it("lets requests finish after SIGTERM, and cancels those that outlast the grace period", async () => {
+  const { child, ended, ask } = await startService({ GRACE_MS: "2000" });
+  const arrival = async () => (await once(rates, "request"))[1];
+  const finishing = ask({ path: "/prices?item=tea&currency=later" });
+  const rate = await arrival();
+  const waiting = ask({ path: "/prices?item=tea&currency=never" });
+  await arrival();
+  const streaming = ask({
+    path: "/stream?item=tea&item=slow",
+    onAnswer: () => child.kill("SIGTERM"),
+  });
+  await once(child.stdout, "data");
+  rate.end("1");
+  expect(await Promise.all([finishing, waiting, streaming])).toEqual([
+    `200 [${TEA}]`,
+    "503",
+    "broken",
+  ]);
+  expect(await ended).toEqual({ status: 0, stderr: "" });
+});
