@@ -2,7 +2,7 @@
 
 import { hasOtherThreads } from "../other-threads.ts";
 import { isMainThread, rawStartData } from "../start-data.ts";
-import { isolatesRequests, node } from "./host.ts";
+import { isolatesRequests, node, signalNumbers } from "./host.ts";
 import { flushOutput } from "./output.ts";
 import { afterMicrotasks, macrotask } from "./tasks.ts";
 
@@ -111,7 +111,7 @@ export function listenForSignals(
   signals: readonly string[],
   listener: (signal: string) => void,
 ): () => void {
-  const known = node?.getBuiltinModule?.("node:os")?.constants.signals;
+  const known = signalNumbers();
   for (const name of signals) {
     const isKnown = known === undefined || Object.hasOwn(known, name);
     if (typeof name === "string" && isKnown && name !== "SIGKILL" && name !== "SIGSTOP") continue;

@@ -19,6 +19,11 @@ export const node: NodeProcess | undefined =
 const events = node?.getBuiltinModule?.("node:events");
 export const asyncHooks = node?.getBuiltinModule?.("node:async_hooks");
 
+/** Returns the numbers of the system's signals by their names, if the platform has signals. */
+export function signalNumbers(): object | undefined {
+  return node?.getBuiltinModule?.("node:os")?.constants.signals;
+}
+
 /** Returns the file system, if the platform has one. */
 export function fileSystem(): { writeFileSync(path: string, text: string): void } | undefined {
   return node?.getBuiltinModule?.("node:fs");
