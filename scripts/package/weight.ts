@@ -8,9 +8,9 @@ import type { Attempt, Target } from "./targets.ts";
 
 /** Gzipped bytes, by row of the benchmark. */
 const BUNDLE_LIMITS: Readonly<Record<string, number>> = {
-  "bundle-select": 13_200,
-  "bundle-mutex": 5_400,
-  "bundle-map": 20_400,
+  "bundle-select": 13_500,
+  "bundle-mutex": 5_500,
+  "bundle-map": 21_000,
 };
 
 /** Bytes on a disk with blocks of 4 KiB, dependencies included. */

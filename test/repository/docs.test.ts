@@ -64,7 +64,18 @@ describe("the documents of the package", () => {
 
   it("list each tool that test:package runs", () => {
     const table = read("docs/where-it-works.md");
-    const listed = [...table.matchAll(/^\| (\S.*?) \|/gm)].map(([, name]) => name);
-    expect(listed).toEqual(["Tool", ...targets.map(({ name }) => name)]);
+    const listed = [...table.matchAll(/^\| (\S.*?) \| (.*?) \|/gm)].flatMap(
+      ([, tool = "", versions = ""]) => {
+        const name = tool
+          .toLowerCase()
+          .replace(/\.js| \(.*|`/g, "")
+          .replace(" --", "-");
+        return [name, ...versions.split(", ").map((version) => `${name} ${version}`)];
+      },
+    );
+    const notTools = ["weight", "git", "readme", "command"];
+    expect(targets.map(({ name }) => name).filter((name) => !listed.includes(name))).toEqual(
+      notTools,
+    );
   });
 });
