@@ -1,6 +1,6 @@
 /** Delivered values, until they are acknowledged or returned. */
 
-import type { Msg } from "@nats-io/transport-node";
+import { headers, type Msg, type MsgHdrs } from "@nats-io/transport-node";
 import type { Cancel } from "../runtime/cancel.ts";
 
 /** The receiver, as used by its deliveries. */
@@ -17,6 +17,13 @@ export interface Owner {
 const ACK = new TextEncoder().encode("+ACK");
 const NAK = "-NAK";
 const IN_PROGRESS = "+WPI";
+
+/** The headers of a value that was stored again: its first sequence number, and the attempts that it had used. */
+const sequenceHeader = "Goroutine-Kit-Sequence";
+const attemptsHeader = "Goroutine-Kit-Attempts";
+
+/** Stores a value at the end of its queue, once for each id. */
+export type StoreAgain = (data: Uint8Array, headers: MsgHdrs, id: string) => Promise<unknown>;
 
 /**
  * A delivered value. It belongs to this receiver until one of its methods settles it. Only the first of these calls
@@ -39,7 +46,10 @@ export class Delivery<T> implements Disposable {
   constructor(message: Msg, owner: Owner) {
     this.#message = message;
     this.#owner = owner;
-    [this.attempt, this.sequence, this.storedAs] = readReply(message.reply ?? "");
+    const [attempt, sequence, storedAs] = readReply(message.reply ?? "");
+    this.attempt = attempt + countIn(message, attemptsHeader);
+    this.sequence = countIn(message, sequenceHeader) || sequence;
+    this.storedAs = storedAs;
   }
 
   /** The value, as returned by the queue's codec and schema. */
@@ -98,6 +108,20 @@ export class Delivery<T> implements Disposable {
     }
   }
 
+  /**
+   * @internal Returns a value that no handler has seen, so that this delivery does not count. The server counts every
+   * one, so a copy takes the place of the value. If that cannot be stored, this delivery stays unsettled.
+   */
+  async giveBack(storeAgain: StoreAgain): Promise<void> {
+    const own = headers();
+    for (const [name, values] of this.#message.headers ?? [])
+      if (!name.startsWith("Nats-")) for (const value of values) own.append(name, value);
+    own.set(sequenceHeader, `${this.sequence}`);
+    own.set(attemptsHeader, `${this.attempt - 1}`);
+    await storeAgain(this.#message.data, own, `again-${this.storedAs}`);
+    this.ack();
+  }
+
   /** @internal Reads the value; `decode` may refuse it. */
   async open(decode: (data: Uint8Array) => Promise<T>): Promise<void> {
     this.#value = await decode(this.#message.data);
@@ -114,6 +138,12 @@ export class Delivery<T> implements Disposable {
     this.#owner.release(this);
     return true;
   }
+}
+
+/** Returns the number in a header; 0 if there is none. */
+function countIn(message: Msg, header: string): number {
+  const count = Number(message.headers?.get(header) ?? 0);
+  return Number.isSafeInteger(count) && count > 0 ? count : 0;
 }
 
 /**

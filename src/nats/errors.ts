@@ -101,3 +101,13 @@ export class LeaseLostError extends Error {
     super(`lease ${lease}: ${reason}`, { cause });
   }
 }
+
+/** The server could give one lease to several machines. */
+export class UnsafeServerError extends Error {
+  override readonly name = "UnsafeServerError";
+  constructor(bucket: string, version: string, replicas: number) {
+    super(
+      `bucket ${bucket}: with ${replicas} replicas, nats-server ${version} accepts two conditional writes at once, so several machines could hold one lease; upgrade all servers to 2.9.21 or later, or use a bucket with one replica`,
+    );
+  }
+}

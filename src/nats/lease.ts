@@ -4,15 +4,15 @@
  *
  * Invariants:
  * - A record is written only if its previous revision is the one that the writer has read. So only one of two
- *   machines gets a lease.
+ *   machines gets a lease. A server that does not guarantee this is refused.
  * - A holder measures the time of its lease from before it requested the renewal, all others from when they saw the
  *   renewal. The holder also uses only nine tenths of the time, since clocks may run at different speeds. So a lease
  *   is lost before another machine can take it. Only durations are measured, never the time of day.
  * - The token is the revision with which the lease was taken, so each later holder has a greater one.
  */
 
-import { JetStreamApiCodes } from "@nats-io/jetstream";
-import { type KV, Kvm, KvWatchInclude } from "@nats-io/kv";
+import { AckPolicy, DeliverPolicy, JetStreamApiCodes, jetstream } from "@nats-io/jetstream";
+import { type KV, Kvm } from "@nats-io/kv";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { background, type Context, withCancelCause, withTimeout } from "../context/index.ts";
 import { chan } from "../csp/chan.ts";
@@ -22,13 +22,14 @@ import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { afterFunc, newTimer, now, sleep } from "../time/index.ts";
-import { ConnectionClosedError, LeaseLostError } from "./errors.ts";
-import { checkCount, checkName } from "./options.ts";
-import { Requests } from "./waiting.ts";
+import { ConnectionClosedError, LeaseLostError, UnsafeServerError } from "./errors.ts";
+import { checkCount, checkName, nanos } from "./options.ts";
+import { isClosed, isRace, isUnserved, passes } from "./refusals.ts";
+import { clientForAttempt, Requests } from "./waiting.ts";
 
 /** The options of a bucket. */
 export interface LeaseBucketOptions {
-  /** The number of servers of a cluster that store the leases: 1 (the default), 3 or 5. */
+  /** The number of servers of a cluster that store the leases: 1 (the default), or from nats-server 2.9.21 on, 3 or 5. */
   readonly replicas?: 1 | 3 | 5 | undefined;
 }
 
@@ -56,21 +57,63 @@ const nobody: Entry = { holder: null, ttlMs: 0, revision: 0 };
 /** The longest wait between two reads. A watch does not report a closed connection or a deleted bucket. */
 const rereadMs = 1000;
 
+/** The attempts to open a bucket, which take about 20 seconds if no server answers. */
+const maxOpenAttempts = 6;
+
+/** An open bucket. */
+interface Bucket {
+  readonly connection: NatsConnection;
+  readonly name: string;
+  readonly replicas: number;
+  readonly keys: KV;
+}
+
+/** Throws UnsafeServerError if the connected server checks a condition only before it replicates the write. */
+function requireSafe({ connection, name, replicas }: Omit<Bucket, "keys">): void {
+  const version = connection.info?.version;
+  if (replicas === 1 || version === undefined) return;
+  if (version.localeCompare("2.9.21", "en", { numeric: true }) < 0)
+    throw new UnsafeServerError(name, version, replicas);
+}
+
+/** Creates the bucket if it does not exist, and returns the number of replicas that it has. */
+async function establishBucket({
+  connection,
+  name,
+  replicas,
+}: Omit<Bucket, "keys">): Promise<number> {
+  for (let attempt = 0; ; attempt++)
+    try {
+      const kvm = new Kvm(clientForAttempt(connection, attempt));
+      const bucket = await kvm.create(name, { replicas, allow_direct: false });
+      for (let polls = 0; ; polls++) {
+        const { config, cluster } = (await bucket.status()).streamInfo;
+        // A new stream ignores requests until it has a leader, which would cost the first one its whole timeout.
+        if (config.num_replicas === 1 || cluster?.leader || polls === 40)
+          return config.num_replicas;
+        await sleep(50);
+      }
+    } catch (error) {
+      if (attempt + 1 === maxOpenAttempts || isUnserved(error) || !(passes(error) || isRace(error)))
+        throw error;
+      await sleep(50 * 2 ** attempt);
+    }
+}
+
 /** A bucket of named leases. */
 export class NatsLeases {
-  readonly #connection: NatsConnection;
-  readonly #bucket: KV;
+  readonly #bucket: Bucket;
 
-  private constructor(connection: NatsConnection, bucket: KV) {
-    this.#connection = connection;
+  private constructor(bucket: Bucket) {
     this.#bucket = bucket;
   }
 
   /**
-   * Opens the bucket `name`; creates it if it does not exist.
+   * Opens the bucket `name`; creates it if it does not exist. Gives up if no server has answered for about 20 seconds.
    *
    * @throws {NameError} if `name` is not valid.
    * @throws {OptionError} if an option is out of range.
+   * @throws {UnsafeServerError} if the bucket has several replicas and the server is older than 2.9.21.
    */
   static async open(
     connection: NatsConnection,
@@ -79,11 +122,16 @@ export class NatsLeases {
   ): Promise<NatsLeases> {
     checkName("bucket", name);
     checkCount("replicas", replicas, 1, 5);
-    // Without direct access the leader answers reads; the answer of another server may be outdated.
-    const bucket = await new Requests(connection, `bucket ${name}`).once(() =>
-      new Kvm(connection).create(name, { replicas, allow_direct: false }),
-    );
-    return new NatsLeases(connection, bucket);
+    requireSafe({ connection, name, replicas });
+    const bucket = await new Requests(connection, `bucket ${name}`).once(async () => ({
+      connection,
+      name,
+      replicas: await establishBucket({ connection, name, replicas }),
+      // Without direct access the leader answers reads; the answer of another server may be outdated.
+      keys: await new Kvm(connection).open(name, { allow_direct: false }),
+    }));
+    requireSafe(bucket);
+    return new NatsLeases(bucket);
   }
 
   /**
@@ -95,8 +143,8 @@ export class NatsLeases {
    * @throws {ConnectionClosedError} if the connection is closed, before or during the wait.
    */
   async acquire(name: string, cancel?: Cancel, options: LeaseOptions = {}): Promise<Lease> {
-    const key = new LeaseKey(this.#connection, this.#bucket, name, options);
-    using changes = await key.watch(cancel);
+    const key = new LeaseKey(this.#bucket, name, options);
+    using changes = new Changes(this.#bucket, name);
     let seen = nobody;
     let seenMs = 0;
     for (;;) {
@@ -105,7 +153,7 @@ export class NatsLeases {
       const leftMs = entry.holder === null ? 0 : seenMs + entry.ttlMs - now();
       if (leftMs > 0) {
         using timer = newTimer(Math.min(leftMs, rereadMs));
-        await select({ change: recv(changes.channel), expiry: recv(timer.c) }, cancel);
+        await select({ change: recv(changes.watch()), expiry: recv(timer.c) }, cancel);
         continue;
       }
       const lease = await key.take(entry.revision, cancel);
@@ -115,7 +163,7 @@ export class NatsLeases {
 
   /** Takes the lease `name` if it was released or never held. Returns undefined if another machine may hold it. */
   async tryAcquire(name: string, options: LeaseOptions = {}): Promise<Lease | undefined> {
-    const key = new LeaseKey(this.#connection, this.#bucket, name, options);
+    const key = new LeaseKey(this.#bucket, name, options);
     const entry = await key.read();
     return entry.holder === null ? key.take(entry.revision) : undefined;
   }
@@ -195,25 +243,20 @@ class LeaseKey {
   readonly name: string;
   readonly ttlMs: number;
   readonly #requests: Requests;
-  readonly #bucket: KV;
+  readonly #bucket: Bucket;
   readonly #id = crypto.randomUUID();
 
-  constructor(
-    connection: NatsConnection,
-    bucket: KV,
-    name: string,
-    { ttlMs = 10_000 }: LeaseOptions,
-  ) {
+  constructor(bucket: Bucket, name: string, { ttlMs = 10_000 }: LeaseOptions) {
     checkName("lease", name);
     checkCount("ttlMs", ttlMs, 1000, 3_600_000);
     this.name = name;
     this.ttlMs = ttlMs;
-    this.#requests = new Requests(connection, `lease ${name}`);
+    this.#requests = new Requests(bucket.connection, `lease ${name}`);
     this.#bucket = bucket;
   }
 
   async read(cancel?: Cancel): Promise<Entry> {
-    const entry = await this.#withRetries(() => this.#bucket.get(this.name), cancel);
+    const entry = await this.#withRetries(() => this.#bucket.keys.get(this.name), cancel);
     if (entry === null) return nobody;
     // A deleted key is a free lease.
     const record = entry.operation === "PUT" ? entry.json<Record>() : nobody;
@@ -228,7 +271,7 @@ class LeaseKey {
     const data = JSON.stringify({ holder: held ? this.#id : null, ttlMs: this.ttlMs });
     for (let previousSeq = previous; ; ) {
       const put = () =>
-        this.#bucket.put(this.name, data, { previousSeq }).catch((error: unknown) => {
+        this.#bucket.keys.put(this.name, data, { previousSeq }).catch((error: unknown) => {
           if (isWrongSequence(error)) return undefined;
           throw error;
         });
@@ -237,13 +280,17 @@ class LeaseKey {
       // This machine may have written it, in a request whose answer was lost.
       const entry = await this.read(cancel);
       if (entry.holder !== this.#id) return undefined;
-      if (held) return entry.revision;
-      previousSeq = entry.revision;
+      // A replica that is behind refuses a correct revision too. Others have then seen no renewal.
+      if (entry.revision <= previousSeq) await sleep(50, cancel);
+      else if (held) return entry.revision;
+      else previousSeq = entry.revision;
     }
   }
 
   /** Takes the lease if the present revision is `previous`; returns undefined otherwise. */
   async take(previous: number, cancel?: Cancel): Promise<Lease | undefined> {
+    // The client may have reconnected to an older server.
+    requireSafe(this.#bucket);
     let revision: number | undefined = previous;
     try {
       for (;;) {
@@ -271,32 +318,67 @@ class LeaseKey {
     });
   }
 
-  /** Returns a channel that receives a value after changes of the lease. */
-  async watch(cancel: Cancel | undefined): Promise<Changes> {
-    let last: ReturnType<KV["watch"]> | undefined;
-    const watching = () => {
-      last = this.#bucket.watch({ key: this.name, include: KvWatchInclude.UpdatesOnly });
-      return last;
-    };
-    const entries = await this.#withRetries(watching, cancel).catch((error: unknown) => {
-      // The client cannot be told to stop before it has begun.
-      last?.then((late) => late.stop()).catch(() => {});
-      throw error;
-    });
-    const channel = chan<true>(1);
-    go(async function forwardChanges() {
-      for await (const _ of entries) channel.trySend(true);
-    });
-    return { channel, [Symbol.dispose]: () => entries.stop() };
-  }
-
   #withRetries<T>(attempt: () => Promise<T>, cancel: Cancel | undefined): Promise<T> {
-    return this.#requests.persevere(attempt, cancel, () => this.#bucket.status());
+    return this.#requests.persevere(attempt, cancel, () => this.#bucket.keys.status());
   }
 }
 
-interface Changes extends Disposable {
-  readonly channel: RecvChan<true>;
+/**
+ * The changes of a lease that a machine waits for. They only shorten its wait, so it does without them if the server
+ * refuses another consumer. (The client's own watch leaves its consumer on the server.)
+ */
+class Changes implements Disposable {
+  readonly #bucket: Bucket;
+  readonly #lease: string;
+  readonly #channel = chan<true>(1);
+  #stop: (() => void) | null = null;
+
+  constructor(bucket: Bucket, lease: string) {
+    this.#bucket = bucket;
+    this.#lease = lease;
+  }
+
+  /** Returns a channel that receives a value after changes. The first call creates the consumer. */
+  watch(): RecvChan<true> {
+    this.#stop ??= this.#start();
+    return this.#channel;
+  }
+
+  #start(): () => void {
+    const { connection, name: bucket } = this.#bucket;
+    const client = jetstream(connection);
+    const [stream, name] = [`KV_${bucket}`, crypto.randomUUID()];
+    const inbox = `${client.getOptions().watcherPrefix || "_INBOX"}.${name}`;
+    const changed = (): void => {
+      this.#channel.trySend(true);
+    };
+    if (isClosed(connection)) throw new ConnectionClosedError(`lease ${this.#lease}`);
+    const subscription = connection.subscribe(inbox, { callback: changed });
+    const created = client.jetstreamManager(false).then(async ({ consumers }) => {
+      await consumers.add(stream, {
+        name,
+        deliver_subject: inbox,
+        filter_subject: `$KV.${bucket}.${this.#lease}`,
+        deliver_policy: DeliverPolicy.New,
+        ack_policy: AckPolicy.None,
+        mem_storage: true,
+        num_replicas: 1,
+        // For a process that ends before it has deleted the consumer.
+        inactive_threshold: nanos(5000),
+      });
+      return consumers;
+    });
+    // The lease may have changed before the consumer began.
+    created.then(changed, () => {});
+    return () => {
+      subscription.unsubscribe();
+      created.then((consumers) => consumers.delete(stream, name)).catch(() => {});
+    };
+  }
+
+  [Symbol.dispose](): void {
+    this.#stop?.();
+  }
 }
 
 function isWrongSequence(error: unknown): boolean {

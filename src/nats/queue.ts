@@ -36,7 +36,7 @@ import { checkCount, checkName, headerOfId } from "./options.ts";
 import { Receiver, type ReceiverOptions } from "./receiver.ts";
 import { isClosed, isNotFound, isUnserved } from "./refusals.ts";
 import { checkStream, consumerName, establish, type Fixed, subjectOf } from "./stream.ts";
-import { Requests } from "./waiting.ts";
+import { clientForAttempt, Requests } from "./waiting.ts";
 
 /** The options of a queue. Those marked "fixed" are stored on the server by the first `open`. */
 export interface QueueOptions<In, Out = In> {
@@ -49,7 +49,10 @@ export interface QueueOptions<In, Out = In> {
    * exceeded by the values that other senders have in transit.
    */
   readonly capacity?: number | undefined;
-  /** The number of deliveries after which a value is moved to the failed ones; no limit by default. */
+  /**
+   * The number of deliveries after which a value is moved to the failed ones; no limit by default. A delivery does not
+   * count if its receiver was closed before a handler took it.
+   */
   readonly maxAttempts?: number | undefined;
   /**
    * Fixed. The time after the last sign of life from its receiver when a value is delivered again, in milliseconds:
@@ -73,9 +76,12 @@ export interface SendOptions {
 
 /** The result of `status`. */
 export interface QueueStatus {
-  /** The number of stored values that wait for their first or next delivery. */
+  /** The number of stored values that wait for their first delivery. */
   readonly waiting: number;
-  /** The number of values that were delivered and not acknowledged yet. */
+  /**
+   * The number of values that were delivered and are not acknowledged yet: those that receivers hold, and those that
+   * wait for another delivery. The server does not count the two apart.
+   */
   readonly delivered: number;
 }
 
@@ -154,8 +160,13 @@ export class NatsQueue<In, Out = In> {
     const client = jetstream(connection);
     const manager = await client.jetstreamManager(false);
     // A server without JetStream is reported at once: it is a mistake far more often than a server that stops.
-    const attempt = () =>
-      establish(manager, name, options).catch((error: Error) => {
+    let attempts = 0;
+    const attempt = async () =>
+      establish(
+        await clientForAttempt(connection, attempts++).jetstreamManager(false),
+        name,
+        options,
+      ).catch((error: Error) => {
         if (isUnserved(error)) return error;
         throw error;
       });
@@ -270,6 +281,8 @@ export class NatsQueue<In, Out = In> {
           const value = this.#codec.decode(data);
           return schema === undefined ? (value as Out) : validate(schema, value);
         },
+        storeAgain: (data, headers, msgID) =>
+          this.#client.publish(subjectOf(this.name), data, { headers, msgID }),
         moveToFailed: ({ attempt, storedAs }, data, reason) => {
           const attempts = Math.min(attempt, maxAttempts ?? attempt);
           return this.#moveToFailed({ error: textOf(reason), attempts, data }, storedAs);
@@ -297,17 +310,19 @@ export class NatsQueue<In, Out = In> {
    * and at least as many replicas as this one. It is created if it does not exist.
    */
   failed(): Promise<NatsQueue<FailedValue>> {
+    let attempts = 0;
     this.#openingFailed ??= this.#requests
-      .persevere(() => this.#openFailed())
+      .persevere(() => this.#openFailed(attempts++))
       .finally(() => {
         this.#openingFailed = null;
       });
     return this.#openingFailed;
   }
 
-  async #openFailed(): Promise<NatsQueue<FailedValue>> {
+  async #openFailed(attempt: number): Promise<NatsQueue<FailedValue>> {
     const name = `${this.name}-failed`;
-    const fixed = await establish(this.#manager, name, {}, this.#fixed.replicas);
+    const manager = await clientForAttempt(this.#connection, attempt).jetstreamManager(false);
+    const fixed = await establish(manager, name, {}, this.#fixed.replicas);
     this.#failed ??= new NatsQueue<FailedValue>(
       name,
       this.#connection,

@@ -9,6 +9,7 @@
  * - One request is open at a time. A request that ended in any other way than by delivering its values is not reused:
  *   its subscription is drained, so that the server sends nothing more for it.
  * - Every delivery that is not settled is kept alive, even after the receiver was closed.
+ * - A value that no handler has seen costs no attempt when the receiver ends, provided that it can be stored again.
  * - No error escapes from work in the background. It ends the receiver, which reports it by `err` and `close`.
  */
 
@@ -22,9 +23,10 @@ import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { newTicker, now, sleep } from "../time/index.ts";
-import { Delivery, type Owner } from "./delivery.ts";
+import { Delivery, type Owner, type StoreAgain } from "./delivery.ts";
 import { AttemptsError, ConnectionClosedError, PullRefusedError } from "./errors.ts";
 import { checkCount, nanos } from "./options.ts";
+import { PullSize } from "./pull-size.ts";
 import { isClosed, onDenial, pullPasses, reasonOf } from "./refusals.ts";
 import { awaitUntil } from "./waiting.ts";
 
@@ -48,6 +50,7 @@ export interface Origin<T> {
   readonly maxAttempts: number;
   decode(data: Uint8Array): Promise<T>;
   moveToFailed(delivery: Delivery<unknown>, data: Uint8Array, error: unknown): Promise<void>;
+  readonly storeAgain: StoreAgain;
   /** Waits until the server confirms that the queue exists. Rejects with the reason if it never will. */
   untilServed(cancel: Cancel): Promise<unknown>;
 }
@@ -66,6 +69,8 @@ const heartbeatMs = 1000;
 const silenceMs = 2.5 * heartbeatMs;
 /** The time after which a receiver is closed even if the server cannot be reached. */
 const closeMs = 5000;
+/** The number of unseen values that are stored again at a time. */
+const givenBackAtOnce = 32;
 
 /** Receives the values of a queue by a channel. */
 export class Receiver<T> implements AsyncDisposable {
@@ -74,6 +79,14 @@ export class Receiver<T> implements AsyncDisposable {
   readonly #window: number;
   readonly #channel: Chan<Delivery<T>>;
   readonly #held = new Set<Delivery<unknown>>();
+  readonly #size: PullSize;
+  /** The held values that no handler will get. */
+  readonly #unseen: Delivery<T>[] = [];
+  /** The values that are being decoded. */
+  readonly #opening = new Set<Delivery<T>>();
+  /** Resolves once the values that were unseen when the receiver ended are back in the queue. */
+  #returning: Promise<void> = Promise.resolve();
+  #isReturned = false;
   readonly #stopped = withCancel(background());
   #request: Request;
   /** The time of the last message from the server. */
@@ -100,6 +113,7 @@ export class Receiver<T> implements AsyncDisposable {
       moveToFailed: (delivery, data, error) => origin.moveToFailed(delivery, data, error),
     };
     this.#request = this.#subscribe();
+    this.#size = new PullSize(origin.connection);
     const stopListening = onDenial(origin.connection, (subject, error) => {
       if (this.#publishesTo(subject)) this.#fail(error);
     });
@@ -131,12 +145,8 @@ export class Receiver<T> implements AsyncDisposable {
    * @throws {Error} the error of `err()`, so that a loop that ended early is not mistaken for a complete one.
    */
   async close(): Promise<void> {
-    if (!this.#closed) {
-      this.#end();
-      const [deadline, cancel] = withTimeout(background(), closeMs);
-      using _ = cancel;
-      await awaitUntil(this.#request.subscription.drain(), deadline).catch(() => {});
-    }
+    if (!this.#closed) this.#end();
+    await this.#returning;
     if (this.#error !== undefined) throw this.#error;
   }
 
@@ -146,18 +156,48 @@ export class Receiver<T> implements AsyncDisposable {
 
   #end(): void {
     this.#closed = true;
-    for (let d = this.#channel.tryRecv(); d !== undefined; d = this.#channel.tryRecv()) {
-      d[Symbol.dispose]();
-    }
+    this.#size.end();
+    for (let d = this.#channel.tryRecv(); d !== undefined; d = this.#channel.tryRecv())
+      this.#unseen.push(d);
+    for (const delivery of this.#opening) this.#unseen.push(delivery);
+    this.#opening.clear();
     this.#channel.close();
+    this.#returning = this.#returnUnseen();
     this.#stopWatch();
+  }
+
+  /** Ends the open request first, since it would get the returned values again. */
+  async #returnUnseen(): Promise<void> {
+    const [deadline, cancel] = withTimeout(background(), closeMs);
+    using _ = cancel;
+    const { subscription } = this.#request;
+    await awaitUntil(subscription.drain(), deadline).catch(() => subscription.unsubscribe());
+    const isReachable = deadline.err() === undefined;
+    this.#isReturned = true;
+    await this.#giveBack(this.#unseen.splice(0), isReachable);
+  }
+
+  /** Returns values to the queue. Without a limit on attempts, a `nack` is enough, and keeps their place. Never rejects. */
+  async #giveBack(deliveries: readonly Delivery<T>[], isReachable = true): Promise<void> {
+    const { maxAttempts, storeAgain, connection } = this.#origin;
+    let storesAgain = isReachable && Number.isFinite(maxAttempts);
+    for (let at = 0; storesAgain && at < deliveries.length; at += givenBackAtOnce) {
+      const some = deliveries.slice(at, at + givenBackAtOnce);
+      const outcomes = await Promise.allSettled(some.map((each) => each.giveBack(storeAgain)));
+      storesAgain = outcomes.every(({ status }) => status === "fulfilled");
+    }
+    for (const delivery of deliveries) delivery[Symbol.dispose]();
+    if (deliveries.length === 0 || !isReachable) return;
+    // The caller of `close` may end the process next, and a copy whose original is not acknowledged is a duplicate.
+    const [deadline, cancel] = withTimeout(background(), closeMs);
+    using _ = cancel;
+    await awaitUntil(connection.flush(), deadline).catch(() => {});
   }
 
   #fail(error: unknown): void {
     if (this.#closed) return;
     this.#error = this.#reasonOf(error);
     this.#end();
-    this.#request.subscription.unsubscribe();
   }
 
   #reasonOf(error: unknown): Error {
@@ -200,9 +240,10 @@ export class Receiver<T> implements AsyncDisposable {
     if (this.#closed || this.#request.left > 0 || free < Math.max(1, this.#window >> 2)) return;
     const { connection } = this.#origin;
     if (isClosed(connection)) return; // `#watch` reports it
-    this.#request.left = free;
+    const limits = this.#size.next(free);
+    this.#request.left = limits.batch;
     const terms = {
-      batch: free,
+      ...limits,
       expires: nanos(requestMs),
       idle_heartbeat: nanos(heartbeatMs),
     };
@@ -216,6 +257,7 @@ export class Receiver<T> implements AsyncDisposable {
     if (request === this.#request) this.#lastMessageMs = now();
     if (message.subject !== request.inbox) {
       request.left--;
+      this.#size.received(message.data.length);
       const delivery = new Delivery<T>(message, this.#owner);
       this.#held.add(delivery);
       this.#take(delivery).catch((error: Error) => this.#fail(error));
@@ -224,7 +266,9 @@ export class Receiver<T> implements AsyncDisposable {
     }
     const { code, description = "" } = message.headers ?? {};
     if (request !== this.#request || code === 100) return;
-    if (code === 408) {
+    // Newer servers send this after the last value of a request, when the next one may be open already.
+    if (/batch completed/i.test(description)) return;
+    if (code === 408 || (code === 409 && this.#size.adapt(description))) {
       request.left = 0;
       this.#pull();
     } else if (pullPasses(code, description)) this.#inBackground(() => this.#renewRequest());
@@ -255,15 +299,22 @@ export class Receiver<T> implements AsyncDisposable {
 
   async #take(delivery: Delivery<T>): Promise<void> {
     const { maxAttempts } = this.#origin;
-    if (this.#closed) return delivery[Symbol.dispose]();
+    if (this.#closed && !this.#isReturned) {
+      this.#unseen.push(delivery);
+      return;
+    }
+    if (this.#closed) return this.#giveBack([delivery]);
+    this.#opening.add(delivery);
     try {
       if (delivery.attempt > maxAttempts) throw new AttemptsError(maxAttempts);
       await delivery.open((data) => this.#origin.decode(data));
     } catch (error) {
       // If the move is refused, the receiver ends. It would only get the same value again and again.
-      return delivery.fail(error);
+      if (this.#opening.delete(delivery)) await delivery.fail(error);
+      return;
     }
-    if (this.#closed || !this.#channel.trySend(delivery)) delivery[Symbol.dispose]();
+    if (this.#opening.delete(delivery) && !this.#channel.trySend(delivery))
+      await this.#giveBack([delivery]);
   }
 
   #release(delivery: Delivery<unknown>): void {

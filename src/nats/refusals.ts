@@ -40,6 +40,12 @@ export function isNotFound(error: unknown): boolean {
   return rootOf(error).status === 404;
 }
 
+/** True if the creation of a stream or consumer may have failed because another machine creates it too. */
+export function isRace(error: unknown): boolean {
+  // The name of the stream is in use, that of the consumer is, and a work queue already has a consumer.
+  return isNotFound(error) || [10058, 10013, 10148, 10099].includes(rootOf(error).code ?? 0);
+}
+
 /** True if nothing listens on the subject: the stream has no leader or is deleted, or JetStream is off. */
 export function isUnserved(error: unknown): boolean {
   return rootOf(error).name === "NoResponders";
@@ -59,7 +65,7 @@ export function passes(error: unknown): boolean {
 
 /** True if a pull request that has ended with this status may be made again, provided that the queue exists. */
 export function pullPasses(code: number | undefined, description: string): boolean {
-  const reasons = /leadership change|server shutdown|consumer deleted|maxwaiting|batch completed/i;
+  const reasons = /leadership change|server shutdown|consumer deleted|maxwaiting/i;
   return code === 503 || (code === 409 && reasons.test(description));
 }
 

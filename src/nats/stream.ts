@@ -7,9 +7,10 @@ import {
   StorageType,
   type StreamConfig,
 } from "@nats-io/jetstream";
+import { sleep } from "../time/index.ts";
 import { QueueMismatchError } from "./errors.ts";
 import { nanos } from "./options.ts";
-import { isDenied, isNotFound } from "./refusals.ts";
+import { isDenied, isNotFound, isRace } from "./refusals.ts";
 
 /** The one consumer that all receivers of a queue share. */
 export const consumerName = "workers";
@@ -41,14 +42,16 @@ export async function establish(
   { ackWaitMs, replicas }: { readonly [Name in keyof Fixed]?: number | undefined },
   minReplicas = 1,
 ): Promise<Fixed> {
-  const { config } = await orElse(manager.streams.info(name), () =>
-    manager.streams.add({
-      name,
-      subjects: [subjectOf(name)],
-      retention: RetentionPolicy.Workqueue,
-      storage: StorageType.File,
-      num_replicas: replicas ?? minReplicas,
-    }),
+  const { config } = await orElse(
+    () => manager.streams.info(name),
+    () =>
+      manager.streams.add({
+        name,
+        subjects: [subjectOf(name)],
+        retention: RetentionPolicy.Workqueue,
+        storage: StorageType.File,
+        num_replicas: replicas ?? minReplicas,
+      }),
   );
   checkStream(config);
   if (config.num_replicas < minReplicas)
@@ -60,13 +63,15 @@ export async function establish(
     throw new QueueMismatchError(name, `replicas is ${config.num_replicas}, not ${replicas}`);
   }
 
-  const consumer = await orElse(manager.consumers.info(name, consumerName), () =>
-    manager.consumers.add(name, {
-      durable_name: consumerName,
-      ack_policy: AckPolicy.Explicit,
-      ack_wait: nanos(ackWaitMs ?? 30_000),
-      max_ack_pending: -1,
-    }),
+  const consumer = await orElse(
+    () => manager.consumers.info(name, consumerName),
+    () =>
+      manager.consumers.add(name, {
+        durable_name: consumerName,
+        ack_policy: AckPolicy.Explicit,
+        ack_wait: nanos(ackWaitMs ?? 30_000),
+        max_ack_pending: -1,
+      }),
   );
   const actualMs = (consumer.config.ack_wait ?? nanos(30_000)) / nanos(1);
   if (ackWaitMs !== undefined && actualMs !== ackWaitMs) {
@@ -75,12 +80,19 @@ export async function establish(
   return { ackWaitMs: actualMs, replicas: Math.max(config.num_replicas, minReplicas) };
 }
 
-/** Returns the result of `found`, or of `create` if the server answers that there is none. */
-async function orElse<T>(found: Promise<T>, create: () => Promise<T>): Promise<T> {
-  try {
-    return await found;
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-    return create();
+/** Returns the result of `find`, or of `create` if the server answers that there is none. */
+async function orElse<T>(find: () => Promise<T>, create: () => Promise<T>): Promise<T> {
+  for (let races = 0; ; races++) {
+    try {
+      return await find();
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+    }
+    try {
+      return await create();
+    } catch (error) {
+      if (races === 3 || !isRace(error)) throw error;
+    }
+    await sleep(50 * 2 ** races);
   }
 }

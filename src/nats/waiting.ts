@@ -1,5 +1,6 @@
 /** Waits for a NATS server that may be unreachable for a while. */
 
+import { type JetStreamClient, jetstream } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { chan } from "../csp/chan.ts";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
@@ -19,6 +20,17 @@ export async function awaitUntil<T>(promise: Promise<T>, cancel: Cancel | undefi
   promise.then(settle, settle);
   await settled.recv(cancel);
   return promise;
+}
+
+/** The client's own timeout for a request. */
+const usualTimeoutMs = 5000;
+
+/**
+ * Returns a client for attempt number `attempt`, from 0, to create a stream. A cluster may not answer one of several
+ * requests that create the same stream or consumer, so the first attempts are short.
+ */
+export function clientForAttempt(connection: NatsConnection, attempt: number): JetStreamClient {
+  return jetstream(connection, { timeout: Math.min(500 * 2 ** attempt, usualTimeoutMs) });
 }
 
 /** A server that stops turns JetStream off first. One that still has none after about ten seconds is not stopping. */

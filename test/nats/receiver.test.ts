@@ -43,6 +43,7 @@ class SlowServer {
         maxAttempts: 1,
         decode: () => Promise.resolve(1),
         moveToFailed: () => Promise.resolve(),
+        storeAgain: () => Promise.resolve(),
         inboxPrefix: "_INBOX",
         untilServed: (cancel) => sleep(5000, cancel),
       },

@@ -79,7 +79,12 @@ describe.skipIf(natsServer === null)("on NATS", () => {
   it("queues and leases use only the inboxPrefix of their connection", async () => {
     const [connection] = await startWith({ subscribe: ["own.>"] }, { inboxPrefix: "own" });
     using subscribe = vi.spyOn(connection, "subscribe");
-    await using _ = await (await NatsLeases.open(connection)).acquire("a");
+    const leases = await NatsLeases.open(connection);
+    const held = await leases.acquire("a");
+    const waiting = leases.acquire("a");
+    await expect.poll(() => subscribe.mock.calls.length).toBe(1);
+    await held.release();
+    await using _ = await waiting;
     const queue = await NatsQueue.open(connection, "jobs");
     await queue.send(1);
     expect(await next(queue)).toBe(1);
@@ -231,9 +236,5 @@ describe.skipIf(natsServer === null)("on NATS", () => {
     expect((await onceElected(() => manager.streams.info("jobs-failed"))).config.num_replicas).toBe(
       3,
     );
-    const leases = await onceElected(() => NatsLeases.open(connection, "leases", { replicas: 3 }));
-    const taken = await Promise.all([1, 2, 3].map(() => leases.tryAcquire("a")));
-    expect(taken.filter(Boolean).length).toBe(1);
-    for (const lease of taken) await lease?.release();
   });
 });

@@ -1,5 +1,6 @@
 // A nats-server for tests: a child process with its own port and folder. `natsServer` is null if the program is not
 // installed; the suites are then skipped. NATS_SERVER names another program than the one on the PATH.
+// NATS_SERVER_CURRENT names a second, current one, for what an old server cannot do.
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -10,13 +11,25 @@ import { join } from "node:path";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { freePorts } from "../free-ports.ts";
 
-const program = process.env["NATS_SERVER"] ?? "nats-server";
+const usualProgram = process.env["NATS_SERVER"] ?? "nats-server";
 
-/** The version of the installed server, or null. */
-export const natsServer: string | null = (() => {
+function versionOf(program: string): string | null {
   const { stdout, error } = spawnSync(program, ["--version"], { encoding: "utf8" });
   return error === undefined ? stdout.trim() : null;
-})();
+}
+
+/** The version of the installed server, or null. */
+export const natsServer: string | null = versionOf(usualProgram);
+
+/** The installed servers, and whether each can keep leases with replicas. */
+export const programs = [usualProgram, process.env["NATS_SERVER_CURRENT"] ?? []]
+  .flat()
+  .flatMap((program) => {
+    const version = versionOf(program);
+    return version === null
+      ? []
+      : [{ program, version, isSafe: !/v2\.([0-8]\.|9\.(1?\d|20)$)/.test(version) }];
+  });
 
 const children = new Set<ChildProcess>();
 process.on("exit", () => {
@@ -27,17 +40,23 @@ process.on("exit", () => {
 export class Server implements AsyncDisposable {
   readonly port: number;
   readonly #folder = mkdtempSync(join(tmpdir(), "goroutine-kit-nats-"));
+  readonly #program: string;
   readonly #flags: readonly string[];
   #child: ChildProcess | null = null;
   readonly #connections: NatsConnection[] = [];
 
-  private constructor(port: number, flags: readonly string[]) {
+  private constructor(port: number, program: string, flags: readonly string[]) {
+    this.#program = program;
     this.port = port;
     this.#flags = flags;
   }
 
-  static async start(...flags: readonly string[]): Promise<Server> {
-    const server = new Server((await freePorts(1))[0] as number, flags);
+  static start(...flags: readonly string[]): Promise<Server> {
+    return Server.startProgram(usualProgram, ...flags);
+  }
+
+  static async startProgram(program: string, ...flags: readonly string[]): Promise<Server> {
+    const server = new Server((await freePorts(1))[0] as number, program, flags);
     await server.restart();
     return server;
   }
@@ -45,7 +64,7 @@ export class Server implements AsyncDisposable {
   /** Starts the server on its port and folder. Resolves once it accepts connections. */
   async restart(...more: readonly string[]): Promise<void> {
     const args = ["-a", "127.0.0.1", "-p", `${this.port}`, "-js", "-sd", this.#folder];
-    const child = spawn(program, [...args, ...this.#flags, ...more], { stdio: "ignore" });
+    const child = spawn(this.#program, [...args, ...this.#flags, ...more], { stdio: "ignore" });
     children.add(child);
     child.once("exit", () => children.delete(child));
     this.#child = child;
@@ -101,13 +120,17 @@ export function connectTo(ports: readonly number[]): Promise<NatsConnection> {
 }
 
 /** Starts `size` servers, which form a cluster if there are several. */
-export async function startServers(size: number): Promise<readonly Server[]> {
-  if (size === 1) return [await Server.start()];
+export async function startServers(
+  size: number,
+  program: string = usualProgram,
+): Promise<readonly Server[]> {
+  if (size === 1) return [await Server.startProgram(program)];
   const ports = await freePorts(size);
   const routes = ports.map((port) => `nats://127.0.0.1:${port}`);
   return Promise.all(
     routes.map((route, i) =>
-      Server.start(
+      Server.startProgram(
+        program,
         "-n",
         `n${i}`,
         "--cluster_name",

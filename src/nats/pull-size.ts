@@ -1,0 +1,71 @@
+/**
+ * The size of a receiver's requests. A server closes a connection for which it has buffered more than `max_pending`,
+ * 64 MB by default, and a process that computes reads nothing meanwhile.
+ *
+ * Invariants:
+ * - The receivers of a connection ask for about `bytesOfConnection` together, and each for at least one value.
+ * - A request asks for no more values than would fit if they were as large as the last ones. So it rarely reaches its
+ *   limit in bytes, at which servers before 2.10.16 count a delivery that they have not made.
+ */
+
+import type { NatsConnection } from "@nats-io/transport-node";
+
+const bytesOfConnection = 8 << 20;
+/** More than the subjects and headers of a delivery. */
+const overheadBytes = 1024;
+
+const receivers: WeakMap<NatsConnection, { count: number }> = new WeakMap();
+
+export class PullSize {
+  readonly #connection: NatsConnection;
+  readonly #sharers: { count: number };
+  /** The largest value of the last request that had any, and of the present one; null if there was none. */
+  #lastBytes: number | null = null;
+  #presentBytes: number | null = null;
+  #minBytes = 0;
+  #maxBytes = Number.POSITIVE_INFINITY;
+  #askedBytes = 0;
+
+  constructor(connection: NatsConnection) {
+    this.#connection = connection;
+    this.#sharers = receivers.get(connection) ?? { count: 0 };
+    receivers.set(connection, this.#sharers);
+    this.#sharers.count++;
+  }
+
+  /** Returns the limits of a request for at most `free` values. */
+  next(free: number): { readonly batch: number; readonly max_bytes: number } {
+    const maxPayload = this.#connection.info?.max_payload ?? 1 << 20;
+    this.#lastBytes = this.#presentBytes ?? this.#lastBytes;
+    this.#presentBytes = null;
+    const share = Math.floor(bytesOfConnection / this.#sharers.count);
+    this.#askedBytes = Math.min(
+      this.#maxBytes,
+      Math.max(share, maxPayload + overheadBytes, this.#minBytes),
+    );
+    const fitting = Math.floor(
+      this.#askedBytes / ((this.#lastBytes ?? maxPayload) + overheadBytes),
+    );
+    return { batch: Math.max(1, Math.min(free, fitting)), max_bytes: this.#askedBytes };
+  }
+
+  received(bytes: number): void {
+    this.#presentBytes = Math.max(this.#presentBytes ?? 0, bytes);
+  }
+
+  /** Adapts to the status with which the server has ended a request. Returns true if another can follow at once. */
+  adapt(description: string): boolean {
+    const limit = /exceeded maxrequestmaxbytes of (\d+)/i.exec(description)?.[1];
+    if (limit !== undefined) this.#maxBytes = Number(limit);
+    if (!/message size exceeds maxbytes/i.test(description)) return limit !== undefined;
+    if (this.#presentBytes !== null) return true;
+    // The first value did not fit: it was stored while `max_payload` was larger.
+    this.#minBytes = 2 * this.#askedBytes;
+    return this.#askedBytes < this.#maxBytes;
+  }
+
+  /** Leaves this receiver's share to the others. */
+  end(): void {
+    this.#sharers.count--;
+  }
+}

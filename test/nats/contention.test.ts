@@ -1,0 +1,183 @@
+// Machines that contend in a cluster of three, and receivers that close or get large values, on each installed server.
+
+import { jetstreamManager } from "@nats-io/jetstream";
+import { Kvm } from "@nats-io/kv";
+import { headers, type NatsConnection } from "@nats-io/transport-node";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import {
+  bytes,
+  type Delivery,
+  NatsLeases,
+  NatsQueue,
+  type Receiver,
+  UnsafeServerError,
+} from "../../src/nats/index.ts";
+import { programs, type Server, startServers } from "./server.ts";
+
+if (!programs.some(({ isSafe }) => isSafe))
+  console.log(
+    "not run: leases with replicas, since NATS_SERVER_CURRENT names no nats-server from 2.9.21 on",
+  );
+
+const take = async <T>(receiver: Receiver<T>) => (await receiver.channel.recv()) as Delivery<T>;
+
+describe.each(programs)("a cluster of $version", ({ program, isSafe }) => {
+  let servers: readonly Server[];
+  let machines: NatsConnection[];
+  let connection: NatsConnection;
+
+  beforeAll(async () => {
+    servers = await startServers(3, program);
+    machines = await Promise.all(servers.map((server) => server.connect()));
+    connection = machines[0] as NatsConnection;
+    for (const machine of machines)
+      await vi.waitFor(() => NatsQueue.open(machine, "first", { replicas: 3 }), {
+        timeout: 50_000,
+        interval: 200,
+      });
+  }, 60_000);
+  afterAll(async () => {
+    for (const server of servers) await server[Symbol.asyncDispose]();
+  });
+
+  const replicas = isSafe ? 3 : 1;
+
+  it(`gives a lease with ${replicas} replicas to one machine in each round`, async () => {
+    const buckets = await Promise.all(
+      machines.map((each) => NatsLeases.open(each, "rounds", { replicas })),
+    );
+    for (let round = 0; round < 50; round++) {
+      const held = await Promise.all(buckets.map((leases) => leases.tryAcquire("leader")));
+      expect(held.filter(Boolean)).toHaveLength(1);
+      for (const lease of held) await lease?.release();
+    }
+  });
+
+  it(`${isSafe ? "opens" : "refuses"} a bucket with replicas, also one that exists already`, async () => {
+    await new Kvm(connection).create("existing", { replicas: 3 });
+    const outcomes = await Promise.allSettled([
+      NatsLeases.open(connection, "existing"),
+      NatsLeases.open(connection, "new", { replicas: 3 }),
+    ]);
+    for (const outcome of outcomes)
+      expect(outcome).toMatchObject(
+        isSafe ? { status: "fulfilled" } : { reason: expect.any(UnsafeServerError) },
+      );
+  });
+
+  it("lets several machines open the same new bucket and queue at once", async () => {
+    const opens = [1, 2, 3, 4].flatMap((round) =>
+      [...machines, ...machines].flatMap((each) => [
+        NatsLeases.open(each, `b${round}`, { replicas }),
+        NatsQueue.open(each, `q${round}`, { replicas: 3 }),
+      ]),
+    );
+    expect((await Promise.allSettled(opens)).filter(({ status }) => status === "rejected")).toEqual(
+      [],
+    );
+  });
+
+  it("keeps no consumer of a machine that has waited for a lease", async () => {
+    const leases = await NatsLeases.open(connection, "tidy");
+    const manager = await jetstreamManager(connection);
+    const consumers = async () => (await manager.streams.info("KV_tidy")).state.consumer_count;
+    const held = await leases.acquire("a");
+    expect(await consumers()).toBe(0);
+    const waiting = leases.acquire("a");
+    await expect.poll(consumers, { timeout: 4_000 }).toBe(1);
+    await held.release();
+    await (await waiting).release();
+    await expect.poll(consumers, { timeout: 4_000 }).toBe(0);
+  });
+
+  it("does not take a refused renewal for a stored one", async () => {
+    const machine = await (servers[0] as Server).connect();
+    const lease = await (await NatsLeases.open(machine, "refused")).acquire("a", undefined, {
+      ttlMs: 1_000,
+    });
+    const request = machine.request.bind(machine);
+    vi.spyOn(machine, "request").mockImplementation((subject, data, options) => {
+      options?.headers?.set("Nats-Expected-Last-Subject-Sequence", "999");
+      return request(subject, data, options);
+    });
+    await using _ = await (await NatsLeases.open(connection, "refused")).acquire("a");
+    expect(lease.context.err()).toBeDefined();
+  });
+
+  it("spends no attempt on values that a closed receiver had not handed out", async () => {
+    const queue = await NatsQueue.open<number>(connection, "deployed", {
+      maxAttempts: 2,
+      replicas: 3,
+    });
+    const own = headers();
+    own.set("Trace", "kept");
+    for (let value = 1; value <= 40; value++)
+      await connection.request("queue.deployed", `${value}`, { headers: own, timeout: 5_000 });
+    const handled: Delivery<number>[] = [];
+    for (let deployment = 0; deployment < 4; deployment++) {
+      const worker = await queue.receiver({ window: 64 });
+      const job = await take(worker);
+      await expect.poll(async () => (await queue.status()).waiting, { timeout: 5_000 }).toBe(0);
+      await worker.close();
+      await job.doubleAck();
+      handled.push(job);
+    }
+    await expect
+      .poll(() => queue.status(), { timeout: 5_000 })
+      .toEqual({ waiting: 36, delivered: 0 });
+    const last = await (await jetstreamManager(connection)).streams.getMessage("deployed", {
+      last_by_subj: "queue.deployed",
+    });
+    expect(last?.header.get("Trace")).toBe("kept");
+    await using worker = await queue.receiver({ window: 64 });
+    while (handled.length < 40) handled.push(await take(worker));
+    for (const job of handled) {
+      expect([job.attempt, job.sequence]).toEqual([1, job.value]);
+      job.ack();
+    }
+    expect(new Set(handled.map(({ value }) => value)).size).toBe(40);
+  });
+
+  it("keeps the attempts of a value that a handler has returned", async () => {
+    const queue = await NatsQueue.open<number>(connection, "returned", { maxAttempts: 2 });
+    await queue.send(1);
+    const first = await queue.receiver();
+    (await take(first)).nack();
+    await expect.poll(() => first.channel.len, { timeout: 5_000 }).toBe(1);
+    await first.close();
+    await using second = await queue.receiver();
+    const job = await take(second);
+    expect(job.attempt).toBe(2);
+    job.nack(60_000);
+    await expect.poll(() => queue.status()).toEqual({ waiting: 0, delivered: 1 });
+  });
+
+  it.each([undefined, 1_500_000])(
+    "asks for few bytes at a time, when values grow and the consumer's limit is %s",
+    async (limit) => {
+      const name = `large-${limit}`;
+      const queue = await NatsQueue.open<Uint8Array>(connection, name, { codec: bytes });
+      if (limit !== undefined)
+        await (await jetstreamManager(connection)).consumers.update(name, "workers", {
+          max_bytes: limit,
+        });
+      for (let at = 0; at < 30; at++) await queue.send(new Uint8Array(at < 10 ? 1 : 900_000));
+      const publish = vi.spyOn(connection, "publish");
+      onTestFinished(() => publish.mockRestore());
+      await using worker = await queue.receiver({ window: 256 });
+      for (let at = 0; at < 30; at++) {
+        const job = await take(worker);
+        expect(job.attempt).toBe(1);
+        job.ack();
+      }
+      const pulls = publish.mock.calls.filter(([subject]) => subject.includes(".MSG.NEXT."));
+      expect(pulls.length).toBeGreaterThan(2);
+      for (const [, terms] of pulls)
+        expect(JSON.parse(terms as string).max_bytes).toBeLessThan(9e6);
+    },
+  );
+});
+
+it.skipIf(programs.length === 0)("the version of each server is known", () => {
+  for (const { version } of programs) expect(version).toMatch(/v\d+\.\d+\.\d+/);
+});
