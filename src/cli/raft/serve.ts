@@ -35,7 +35,7 @@ Runs one node of a replicated key-value store. A write is acknowledged once it i
   --data DIR              the directory for its log and snapshots; created if it does not exist
   --peers 1=HOST:PORT,..  the addresses of all nodes, including this one
   --listen HOST:PORT      the address to listen on, if it differs from the one in --peers
-  --http HOST:PORT        serve HTTP on this address: /kv/KEY, /watch, /status, /health, /metrics, and a page at /
+  --http HOST:PORT        serve HTTP on this address: /kv/KEY, /watch, /status, /ready, /metrics, and a page at /
   --join                  wait to be added to an existing cluster, by PUT /members/N on one of its nodes
   --cluster NAME          refuse nodes and clients of any other cluster (default goroutine-kit)
 
