@@ -11,7 +11,13 @@
  * - The token is the revision with which the lease was taken, so each later holder has a greater one.
  */
 
-import { AckPolicy, DeliverPolicy, JetStreamApiCodes, jetstream } from "@nats-io/jetstream";
+import {
+  AckPolicy,
+  DeliverPolicy,
+  JetStreamApiCodes,
+  type JetStreamClient,
+  jetstream,
+} from "@nats-io/jetstream";
 import { type KV, Kvm } from "@nats-io/kv";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { background, type Context, withCancelCause, withTimeout } from "../context/index.ts";
@@ -24,8 +30,8 @@ import type { Cancel } from "../runtime/cancel.ts";
 import { afterFunc, newTimer, now, sleep } from "../time/index.ts";
 import { ConnectionClosedError, LeaseLostError, UnsafeServerError } from "./errors.ts";
 import { checkCount, checkName, nanos } from "./options.ts";
-import { isClosed, isRace, isUnserved, passes } from "./refusals.ts";
-import { clientForAttempt, Requests } from "./waiting.ts";
+import { isClosed, isRace } from "./refusals.ts";
+import { Requests } from "./waiting.ts";
 
 /** The options of a bucket. */
 export interface LeaseBucketOptions {
@@ -77,27 +83,18 @@ function requireSafe({ connection, name, replicas }: Omit<Bucket, "keys">): void
 }
 
 /** Creates the bucket if it does not exist, and returns the number of replicas that it has. */
-async function establishBucket({
-  connection,
-  name,
-  replicas,
-}: Omit<Bucket, "keys">): Promise<number> {
-  for (let attempt = 0; ; attempt++)
-    try {
-      const kvm = new Kvm(clientForAttempt(connection, attempt));
-      const bucket = await kvm.create(name, { replicas, allow_direct: false });
-      for (let polls = 0; ; polls++) {
-        const { config, cluster } = (await bucket.status()).streamInfo;
-        // A new stream ignores requests until it has a leader, which would cost the first one its whole timeout.
-        if (config.num_replicas === 1 || cluster?.leader || polls === 40)
-          return config.num_replicas;
-        await sleep(50);
-      }
-    } catch (error) {
-      if (attempt + 1 === maxOpenAttempts || isUnserved(error) || !(passes(error) || isRace(error)))
-        throw error;
-      await sleep(50 * 2 ** attempt);
-    }
+async function establishBucket(
+  client: JetStreamClient,
+  name: string,
+  replicas: number,
+): Promise<number> {
+  const bucket = await new Kvm(client).create(name, { replicas, allow_direct: false });
+  for (let polls = 0; ; polls++) {
+    const { config, cluster } = (await bucket.status()).streamInfo;
+    // A new stream ignores requests until it has a leader, which would cost the first one its whole timeout.
+    if (config.num_replicas === 1 || cluster?.leader || polls === 40) return config.num_replicas;
+    await sleep(50);
+  }
 }
 
 /** A bucket of named leases. */
@@ -123,13 +120,18 @@ export class NatsLeases {
     checkName("bucket", name);
     checkCount("replicas", replicas, 1, 5);
     requireSafe({ connection, name, replicas });
-    const bucket = await new Requests(connection, `bucket ${name}`).once(async () => ({
+    const requests = new Requests(connection, `bucket ${name}`);
+    const bucket = {
       connection,
       name,
-      replicas: await establishBucket({ connection, name, replicas }),
+      replicas: await requests.briefly(
+        maxOpenAttempts,
+        (client) => establishBucket(client, name, replicas),
+        isRace,
+      ),
       // Without direct access the leader answers reads; the answer of another server may be outdated.
-      keys: await new Kvm(connection).open(name, { allow_direct: false }),
-    }));
+      keys: await requests.once(() => new Kvm(connection).open(name, { allow_direct: false })),
+    };
     requireSafe(bucket);
     return new NatsLeases(bucket);
   }

@@ -337,7 +337,9 @@ export class NatsQueue<In, Out = In> {
   /** Asks the server for the number of values. It may have changed when the answer comes. */
   async status(): Promise<QueueStatus> {
     const info = await this.#requests
-      .once(() => this.#manager.consumers.info(this.name, consumerName))
+      .briefly(4, async (client) =>
+        (await client.jetstreamManager(false)).consumers.info(this.name, consumerName),
+      )
       .catch(this.#rethrow);
     return { waiting: info.num_pending, delivered: info.num_ack_pending };
   }

@@ -26,8 +26,8 @@ export async function awaitUntil<T>(promise: Promise<T>, cancel: Cancel | undefi
 const usualTimeoutMs = 5000;
 
 /**
- * Returns a client for attempt number `attempt`, from 0, to create a stream. A cluster may not answer one of several
- * requests that create the same stream or consumer, so the first attempts are short.
+ * Returns a client for attempt number `attempt`, from 0. While several machines create the same stream or consumer, a
+ * cluster leaves some requests about it unanswered, so the first attempts are short.
  */
 export function clientForAttempt(connection: NatsConnection, attempt: number): JetStreamClient {
   return jetstream(connection, { timeout: Math.min(500 * 2 ** attempt, usualTimeoutMs) });
@@ -52,6 +52,29 @@ export class Requests {
       return await attempt();
     } catch (error) {
       throw reasonOf(this.#connection, this.#subject, error);
+    }
+  }
+
+  /**
+   * Makes up to `attempts` attempts, each with the client of `clientForAttempt`. A server without JetStream is
+   * reported at once.
+   *
+   * @param alsoPasses tells further failures after which to try again.
+   */
+  async briefly<T>(
+    attempts: number,
+    attempt: (client: JetStreamClient) => Promise<T>,
+    alsoPasses: (error: unknown) => boolean = () => false,
+  ): Promise<T> {
+    for (let number = 0; ; number++) {
+      try {
+        return await attempt(clientForAttempt(this.#connection, number));
+      } catch (error) {
+        const mayPass = !isUnserved(error) && (passes(error) || alsoPasses(error));
+        if (!mayPass || number + 1 === attempts || isClosed(this.#connection))
+          throw reasonOf(this.#connection, this.#subject, error);
+      }
+      await sleep(50 * 2 ** number);
     }
   }
 
