@@ -35,8 +35,8 @@ export {
 } from "./context/index.ts";
 export * from "./csp/index.ts";
 export { type Cancel, NotACancelError } from "./runtime/cancel.ts";
-export type { ChannelIterator } from "./runtime/channel-iterator.ts";
 export { YieldError } from "./runtime/goroutine.ts";
+export type { ChannelIterator } from "./runtime/iterators.ts";
 export {
   AwaitedOperationError,
   NotInGeneratorError,

@@ -15,7 +15,7 @@ import { type ClockTimer, skewMs, startTimer } from "../runtime/clock.ts";
 import { startDateTimer, untilDate } from "../runtime/date-timer.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { listenForSignals } from "../runtime/platform/exit.ts";
-import { isMainThread } from "../runtime/start-data.ts";
+import { isMainThread } from "../runtime/threads.ts";
 import { checkDuration } from "../time/duration.ts";
 import { now } from "../time/now.ts";
 import { CancelContext, causeOf } from "./cancel-context.ts";

@@ -12,9 +12,9 @@
  */
 
 import { type Cancel, parkCancellable, rejected } from "../runtime/cancel.ts";
-import { type ChannelIterator, iterateUntil } from "../runtime/channel-iterator.ts";
 import { MAKER, type Maker, nameForCopies, thisCopy } from "../runtime/copies.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
+import { type ChannelIterator, iterateUntil } from "../runtime/iterators.ts";
 import { Pace } from "../runtime/late.ts";
 import * as observers from "../runtime/observer.ts";
 import type { Parked } from "../runtime/operation.ts";

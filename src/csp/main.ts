@@ -16,7 +16,7 @@ import { exit, exitStatus } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";
 import { deadlockReport, dumpOfAll } from "../runtime/report.ts";
 import { type GoroutineFunction } from "../runtime/runqueue.ts";
-import { isMainThread } from "../runtime/start-data.ts";
+import { isMainThread } from "../runtime/threads.ts";
 import { NotAFunctionError } from "./errors.ts";
 import type { GoroutineBody } from "./go.ts";
 

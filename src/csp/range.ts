@@ -1,6 +1,6 @@
 /** `for await` over a channel, Go's `range`. */
 
-import type { ChannelIterator } from "../runtime/channel-iterator.ts";
+import type { ChannelIterator } from "../runtime/iterators.ts";
 import * as scheduler from "../runtime/scheduler.ts";
 import type { Waiter, WaitQueue } from "../runtime/waiter.ts";
 import * as waiters from "../runtime/waiter.ts";

@@ -18,8 +18,8 @@ import { chan } from "../csp/chan.ts";
 import type { Chan, RecvChan } from "../csp/directions.ts";
 import { go } from "../csp/go.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
+import { streamOpener } from "../runtime/iterators.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
-import { streamOpener } from "../runtime/stream-iterator.ts";
 import {
   type Failure,
   noteFailure,

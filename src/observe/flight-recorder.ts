@@ -13,12 +13,11 @@ import { now } from "../runtime/clock.ts";
 import { identityOf } from "../runtime/diagnostics.ts";
 import { liveCount } from "../runtime/live.ts";
 import { type GoroutineInfo, type Observer, observe, type WaitInfo } from "../runtime/observer.ts";
-import { followOwners } from "../runtime/owner.ts";
 import { textOf } from "../runtime/panic.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
 import { onSignal } from "../runtime/platform/event-loop.ts";
 import { writeFile, writeReport } from "../runtime/platform/output.ts";
-import { sched } from "../runtime/sched.ts";
+import { followOwners, sched } from "../runtime/sched.ts";
 import type { Owner, WaitedOn } from "../runtime/waiter.ts";
 import { type FlightEvent, traceOf } from "./trace-events.ts";
 

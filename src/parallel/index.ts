@@ -1,6 +1,6 @@
 /** Goroutines on worker threads, and objects that threads share. */
 
-export { isMainThread } from "../runtime/start-data.ts";
+export { isMainThread } from "../runtime/threads.ts";
 export {
   BatchSizeError,
   CannotCrossError,

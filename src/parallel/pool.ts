@@ -16,7 +16,7 @@ import { describe } from "../runtime/describe.ts";
 import { PanicError } from "../runtime/panic.ts";
 import { throwUncaught } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";
-import { isMainThread } from "../runtime/start-data.ts";
+import { isMainThread } from "../runtime/threads.ts";
 import {
   type Agent,
   CANCEL,

@@ -14,7 +14,7 @@ import { background, Canceled, type Context } from "../context/index.ts";
 import { asContext, isContext, propagate } from "../context/parents.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
 import { type ClockTimer, skewMs, wallTime } from "../runtime/clock.ts";
-import { isMainThread } from "../runtime/start-data.ts";
+import { isMainThread } from "../runtime/threads.ts";
 
 class LooseContext extends CancelContext {
   override get isLoose(): boolean {

@@ -1,5 +1,6 @@
 /**
- * The list of this thread's live goroutines.
+ * The list of this thread's live goroutines, and the count of the aged ones (aging.ts): how many are alive, and
+ * how many were garbage-collected because nothing could wake them.
  *
  * Invariants:
  * - A goroutine is listed from the call of `go` until it ends.
@@ -8,16 +9,124 @@
  * - Ids increase in list order and are never reused within a world.
  * - A simulation has a world of its own, with its own list and ids. Goroutines that outlive it are in no list
  *   and no longer affect anything outside.
+ * - For each Kind, `alive` is the number of its goroutines at the last count, minus those that have ended since.
+ *   Any that disappear without ending were collected.
  */
 
-import { AGED, Aged } from "./aged.ts";
-import { afterCollection, BATCH, countCollections, HELD, mayAge } from "./aging.ts";
-import { ends, identityOf, starts } from "./diagnostics.ts";
+import { afterCollection, BATCH, collections, countCollections, HELD, mayAge } from "./aging.ts";
+import { ends, identityOf, leaks, starts } from "./diagnostics.ts";
 import { type GoroutineLeak, observed } from "./observer.ts";
-import type { Live } from "./owner.ts";
 import { startStack } from "./panic.ts";
 import { type GoroutineFunction, runQueueLength } from "./runqueue.ts";
+import type { Live } from "./sched.ts";
 import { type Owner, recentQueues } from "./waiter.ts";
+
+/** The id of every Kind. */
+const AGED = -1;
+
+/** Goroutines with the same name, start location and wait reason. */
+class Kind implements Live {
+  readonly id: number = AGED;
+  older = null;
+  newer = null;
+  readonly name: string;
+  readonly reason: string | undefined;
+  readonly started: string | undefined;
+  alive = 0;
+  found = 0;
+  collected = 0;
+
+  constructor(name: string, reason: string | undefined, started: string | undefined) {
+    this.name = name;
+    this.reason = reason;
+    this.started = started;
+  }
+}
+
+/** The aged goroutines of a world. */
+class Aged {
+  readonly #refs: WeakRef<Live>[] = [];
+  readonly #kinds: Map<string, Kind> = new Map();
+  #alive = 0;
+  #countedIn = 0;
+
+  /** Records `g` as aged; it has already left the list of live goroutines. */
+  add(g: Live, reason: string | undefined, started: string | undefined): void {
+    const key = `${g.name}\n${reason}\n${started}`;
+    let kind = this.#kinds.get(key);
+    if (kind === undefined) {
+      kind = new Kind(g.name, reason, started);
+      this.#kinds.set(key, kind);
+    }
+    g.newer = kind;
+    kind.alive++;
+    this.#alive++;
+    this.#refs.push(new WeakRef(g));
+  }
+
+  /** Replaces the record `g` with `next`. */
+  replace(g: Live, next: Live): void {
+    next.newer = g.newer;
+    g.newer = null;
+    this.#refs.push(new WeakRef(next));
+  }
+
+  /** Records the end of `g`. */
+  end(g: Live): void {
+    (g.newer as Kind).alive--;
+    g.newer = null;
+    this.#alive--;
+  }
+
+  /** The number of aged goroutines that are alive. */
+  get alive(): number {
+    this.count();
+    return this.#alive;
+  }
+
+  /** The aged goroutines that are alive. */
+  list(): Live[] {
+    return this.#refs
+      .map((ref) => ref.deref())
+      .filter((g) => g !== undefined && g.newer !== null) as Live[];
+  }
+
+  /** The collected goroutines, most frequent kind first. */
+  leaks(): GoroutineLeak[] {
+    this.count();
+    return [...this.#kinds.values()]
+      .filter(({ collected }) => collected > 0)
+      .map(({ name, reason, started, collected }) => ({ count: collected, name, reason, started }))
+      .sort((a, b) => b.count - a.count);
+  }
+
+  /** Updates the counts if a garbage collection has run since the last call. */
+  count(): void {
+    if (this.#refs.length === 0 || this.#countedIn === collections) return;
+    this.#countedIn = collections;
+    let kept = 0;
+    for (const ref of this.#refs) {
+      const g = ref.deref();
+      if (g === undefined || g.newer === null) continue;
+      this.#refs[kept++] = ref;
+      (g.newer as Kind).found++;
+    }
+    this.#refs.length = kept;
+    this.#alive = kept;
+    for (const [key, kind] of this.#kinds) {
+      const { name, reason, started } = kind;
+      const count = kind.alive - kind.found;
+      kind.alive = kind.found;
+      kind.found = 0;
+      kind.collected += count;
+      if (count > 0) {
+        const leak: GoroutineLeak = { count, name, reason, started };
+        observed.watch?.leaked(leak);
+        if (leaks.hasSubscribers) leaks.publish(leak);
+      } else if (kind.alive === 0 && kind.collected === 0) this.#kinds.delete(key);
+    }
+  }
+}
 
 // The head of the list; its `older` is the newest record. It keeps the `newer` of every listed record
 // non-null.

@@ -7,8 +7,8 @@
  * - Observers are called synchronously, while the event takes place.
  */
 
-import { currentOwner } from "./owner.ts";
 import { failLater, throwUncaught } from "./platform/exit.ts";
+import { currentOwner } from "./sched.ts";
 import type { Owner, WaitedOn, Waiter } from "./waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "./waiter.ts";
 

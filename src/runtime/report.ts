@@ -11,9 +11,9 @@
 import { coarseSecond } from "./clock.ts";
 import { Goroutine } from "./goroutine.ts";
 import { goroutineLeaks, liveGoroutines } from "./live.ts";
-import { otherThreads } from "./other-threads.ts";
 import { startStack } from "./panic.ts";
 import { selectOf } from "./selecting.ts";
+import { otherThreads } from "./threads.ts";
 import { tracing, waitStack } from "./trace.ts";
 import { type Owner, occupiedQueues, type Waiter } from "./waiter.ts";
 

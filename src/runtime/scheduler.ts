@@ -14,7 +14,6 @@
 
 import { coarseSecond, second } from "./clock.ts";
 import * as observers from "./observer.ts";
-import * as owners from "./owner.ts";
 import { isolatesRequests } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
 import type { Runnable } from "./runqueue.ts";
@@ -36,7 +35,7 @@ import {
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const observed = observers.observed;
 const sched = state.sched;
-const currentOwner = owners.currentOwner;
+const currentOwner = state.currentOwner;
 const spend = turns.spend;
 const enqueue = runQueue.enqueue;
 const promiseResolved = runQueue.promiseResolved;

@@ -4,11 +4,10 @@
  */
 
 import { observe, type Wait } from "./observer.ts";
-import { followOwners } from "./owner.ts";
 import { callerStack, recordStarts } from "./panic.ts";
 import { asyncLocal } from "./platform/async-context.ts";
 import { environment } from "./platform/host.ts";
-import { sched } from "./sched.ts";
+import { followOwners, sched } from "./sched.ts";
 import type { Owner, Waiter } from "./waiter.ts";
 
 let waitStacks: WeakMap<Waiter, string> | null = null;

@@ -19,9 +19,8 @@
 
 import { Goroutine } from "../runtime/goroutine.ts";
 import { liveGoroutines } from "../runtime/live.ts";
-import { currentOwner, followOwners } from "../runtime/owner.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
-import { sched } from "../runtime/sched.ts";
+import { currentOwner, followOwners, sched } from "../runtime/sched.ts";
 import type { Owner, Waiter } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
 import { ThreadIdentityError } from "./errors.ts";

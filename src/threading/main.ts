@@ -9,12 +9,11 @@
  */
 
 import { enlist } from "../runtime/live.ts";
-import { otherThreads } from "../runtime/other-threads.ts";
 import { onEventLoopEmpty } from "../runtime/platform/event-loop.ts";
 import { exit, exitStatus } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";
 import { type GoroutineState, type ParkedWait, snapshot } from "../runtime/report.ts";
-import { isMainThread } from "../runtime/start-data.ts";
+import { isMainThread, otherThreads } from "../runtime/threads.ts";
 import { tracing } from "../runtime/trace.ts";
 import { enumerate, mainThread } from "./current.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";

@@ -11,9 +11,9 @@
 
 import { enlist, nextId, nextNumber } from "../runtime/live.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
-import { currentOwner } from "../runtime/owner.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
 import { captureScope } from "../runtime/platform/async-context.ts";
+import { currentOwner } from "../runtime/sched.ts";
 import { completed, makeRunnable } from "../runtime/scheduler.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";

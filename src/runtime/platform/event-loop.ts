@@ -1,6 +1,6 @@
 /** The empty event loop, which means a deadlock unless a signal or a timeout may still wake the program. */
 
-import { otherThreads } from "../other-threads.ts";
+import { otherThreads } from "../threads.ts";
 import { node } from "./host.ts";
 
 const EVENT_WATCH_MS = 1000;

@@ -1,7 +1,6 @@
 /** The end of the process: its status, and the errors that must be raised before it. */
 
-import { hasOtherThreads } from "../other-threads.ts";
-import { isMainThread, rawStartData } from "../start-data.ts";
+import { hasOtherThreads, isMainThread, rawStartData } from "../threads.ts";
 import { isolatesRequests, node, signalNumbers } from "./host.ts";
 import { flushOutput } from "./output.ts";
 import { afterMicrotasks, macrotask } from "./tasks.ts";

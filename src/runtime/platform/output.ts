@@ -1,7 +1,6 @@
 /** Reports, files, and the standard streams of all threads. */
 
-import { hasOtherThreads } from "../other-threads.ts";
-import { isMainThread } from "../start-data.ts";
+import { hasOtherThreads, isMainThread } from "../threads.ts";
 import { fileSystem, type NodeProcess, node } from "./host.ts";
 import { macrotask } from "./tasks.ts";
 

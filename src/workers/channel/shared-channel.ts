@@ -14,11 +14,7 @@ import {
   CloseOfClosedError,
   SendOnClosedError,
 } from "../../runtime/channel-errors.ts";
-import {
-  type ChannelIterator,
-  channelIterator,
-  iterateUntil,
-} from "../../runtime/channel-iterator.ts";
+import { type ChannelIterator, channelIterator, iterateUntil } from "../../runtime/iterators.ts";
 import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import type { Agent } from "../agent.ts";
 import { diedError } from "../errors.ts";

@@ -1,7 +1,7 @@
 /** The start and end of threads: in Node, in a browser, or by the program's own worker script. */
 
 import { workerEnds, workerStarts } from "../../runtime/diagnostics.ts";
-import { START_DATA } from "../../runtime/start-data.ts";
+import { START_DATA } from "../../runtime/threads.ts";
 import type { StartWorker } from "../../worker.ts";
 import { loaderOf, missingLoaderAdvice } from "./modules.ts";
 import type { Port } from "./node.ts";

@@ -1,6 +1,6 @@
 /** The lifetime of this thread's event loop. */
 
-import { isMainThread } from "../../runtime/start-data.ts";
+import { isMainThread } from "../../runtime/threads.ts";
 import { node } from "./node.ts";
 
 /** Keeps the process alive while it is held, until the platform has delivered something. */

@@ -1,10 +1,10 @@
 /** The values that a worker thread finds in place when it starts. */
 
-import { rawStartData } from "../../runtime/start-data.ts";
+import { rawStartData } from "../../runtime/threads.ts";
 import type { Port } from "./node.ts";
 
 /**
- * The initial data of a worker thread, in place before any module is evaluated there; see runtime/start-data.ts.
+ * The initial data of a worker thread, in place before any module is evaluated there; see runtime/threads.ts.
  */
 export interface StartData {
   /** The shared memory of the process. */

@@ -17,9 +17,9 @@
  *   gets no event for an empty loop waits without blocking.
  */
 
-import { setOtherThreads } from "../../runtime/other-threads.ts";
 import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform/event-loop.ts";
 import { threadReport } from "../../runtime/report.ts";
+import { setOtherThreads } from "../../runtime/threads.ts";
 import type { Agent } from "../agent.ts";
 import { SharedMemoryError } from "../errors.ts";
 import { publish, published } from "../memory/heap.ts";
