@@ -6,6 +6,7 @@ package main
 import (
 	"fmt"
 	"math/rand"
+	"runtime"
 	"sort"
 	"sync/atomic"
 	"time"
@@ -18,8 +19,7 @@ const (
 	retry         = 10 * time.Millisecond
 	maxEntries    = 16 // in one message
 	inboxSize     = 1024
-	noOp          = ""
-	nobody        = -1
+	noOp, nobody  = "", -1
 )
 
 type entry struct {
@@ -40,7 +40,6 @@ type message struct {
 }
 
 type requestVote struct{ lastIndex, lastTerm int }
-
 type voteReply struct{ granted bool }
 
 type appendEntries struct {
@@ -61,9 +60,7 @@ type proposal struct {
 	committed chan bool
 }
 
-type role int
-
-const follower, candidate, leader role = 0, 1, 2
+const follower, candidate, leader = 0, 1, 2
 
 func electionTimeout() time.Duration {
 	return minTimeout + time.Duration(rand.Int63n(int64(minTimeout)))
@@ -78,25 +75,20 @@ type node struct {
 
 	// Only the node's goroutine touches these.
 	*disk
-	peers       map[int]*peer
-	votes       map[int]bool
-	waiting     map[int]chan bool // clients by log index
-	timer       *time.Timer
-	timeout     time.Duration
-	role        role
-	commitIndex int
+	peers             map[int]*peer
+	votes             map[int]bool
+	waiting           map[int]chan bool // clients by log index
+	timer             *time.Timer
+	timeout           time.Duration
+	role, commitIndex int
 }
 
 func newNode(id int, d *disk, c *cluster) *node {
 	n := &node{
-		id: id, disk: d, cluster: c,
-		inbox:     make(chan message, inboxSize),
-		proposals: make(chan proposal),
-		stopping:  make(chan struct{}),
-		stopped:   make(chan struct{}),
-		peers:     map[int]*peer{},
-		waiting:   map[int]chan bool{},
-		timeout:   electionTimeout(),
+		id: id, disk: d, cluster: c, timeout: electionTimeout(),
+		inbox: make(chan message, inboxSize), proposals: make(chan proposal),
+		stopping: make(chan struct{}), stopped: make(chan struct{}),
+		peers: map[int]*peer{}, waiting: map[int]chan bool{},
 	}
 	n.timer = time.NewTimer(n.timeout)
 	for other := range c.disks {
@@ -111,10 +103,12 @@ func (n *node) stop() {
 	<-n.stopped
 }
 
-func (n *node) deliver(m message) {
+func (n *node) deliver(m message) bool {
 	select {
 	case n.inbox <- m:
-	default: // lost if the inbox is full
+		return true
+	default:
+		return false // lost if the inbox is full
 	}
 }
 
@@ -133,6 +127,7 @@ func (n *node) run() {
 			n.becomeFollower()
 			return
 		}
+		runtime.Gosched() // or on one core, two nodes starve the third
 	}
 }
 
@@ -209,7 +204,7 @@ func (n *node) refuse(from int, body any) {
 	case requestVote:
 		n.send(from, voteReply{false})
 	case appendEntries:
-		n.send(from, appendReply{false, n.commitIndex})
+		n.send(from, appendReply{false, n.lastIndex()})
 	}
 }
 
@@ -225,8 +220,7 @@ func (n *node) becomeFollower() {
 }
 
 func (n *node) becomeCandidate() {
-	n.role = candidate
-	n.term, n.votedFor = n.term+1, n.id
+	n.role, n.term, n.votedFor = candidate, n.term+1, n.id
 	n.timeout = electionTimeout() // a new draw breaks a tie
 	n.resetTimer(n.timeout)
 	for id := range n.peers {
@@ -252,8 +246,7 @@ func (n *node) onRequestVote(from int, request requestVote) voteReply {
 	lastTerm := n.termAt(n.lastIndex())
 	upToDate := request.lastTerm > lastTerm ||
 		request.lastTerm == lastTerm && request.lastIndex >= n.lastIndex()
-	free := n.votedFor == nobody || n.votedFor == from
-	granted := free && upToDate
+	granted := (n.votedFor == nobody || n.votedFor == from) && upToDate
 	if granted {
 		n.votedFor = from
 		n.resetTimer(n.timeout)
@@ -297,8 +290,8 @@ func (n *node) onAppendEntries(request appendEntries) appendReply {
 		return appendReply{false, n.lastIndex()}
 	}
 	if n.termAt(index) != request.prevTerm {
-		// Logs that differ still share all committed entries.
-		return appendReply{false, n.commitIndex}
+		// Go back by one message. Committed entries never differ.
+		return appendReply{false, index - min(maxEntries, index-n.commitIndex)}
 	}
 	for _, e := range request.entries {
 		index++
@@ -317,7 +310,7 @@ func (n *node) onAppendReply(from int, reply appendReply) {
 	}
 	p := n.peers[from]
 	if !reply.success {
-		p.nextIndex = reply.index + 1
+		p.nextIndex = min(reply.index, n.lastIndex()) + 1
 	} else if reply.index > p.matchIndex {
 		p.matchIndex = reply.index
 		n.advanceCommit()
@@ -375,13 +368,15 @@ type cluster struct {
 	majority int
 	apply    applyFunc
 	nodes    []atomic.Pointer[node]
+	running  []atomic.Bool
 	network  func(message) // replace it to lose, delay or repeat messages
 	leader   atomic.Int64  // a guess
 }
 
 func newCluster(size int, apply applyFunc) *cluster {
 	c := &cluster{majority: size/2 + 1, apply: apply}
-	c.nodes, c.network = make([]atomic.Pointer[node], size), c.deliver
+	c.nodes, c.running = make([]atomic.Pointer[node], size), make([]atomic.Bool, size)
+	c.network = func(m message) { c.deliver(m) }
 	for range c.nodes {
 		c.disks = append(c.disks, &disk{votedFor: nobody, log: []entry{{}}})
 	}
@@ -389,17 +384,22 @@ func newCluster(size int, apply applyFunc) *cluster {
 }
 
 func (c *cluster) start(id int) {
-	n := newNode(id, c.disks[id], c)
-	c.nodes[id].Store(n)
-	go n.run()
+	if !c.running[id].Load() {
+		c.nodes[id].Store(newNode(id, c.disks[id], c))
+		c.running[id].Store(true)
+		go c.nodes[id].Load().run()
+	}
 }
 
-func (c *cluster) stop(id int) { c.nodes[id].Load().stop() }
-
-func (c *cluster) deliver(m message) {
-	if n := c.nodes[m.to].Load(); n != nil {
-		n.deliver(m)
+func (c *cluster) stop(id int) {
+	if c.running[id].Swap(false) {
+		c.nodes[id].Load().stop()
 	}
+}
+
+// Returns false if the message is lost.
+func (c *cluster) deliver(m message) bool {
+	return c.running[m.to].Load() && c.nodes[m.to].Load().deliver(m)
 }
 
 // Tries node after node, and returns the one that commits

@@ -122,11 +122,12 @@ class Node:
         for thread in self.threads:
             thread.join()
 
-    def deliver(self, message: Message) -> None:
+    def deliver(self, message: Message) -> bool:
         # The sender holds its own lock. If it took this node's
         # too, two nodes could wait for each other forever.
-        if self.inbox.qsize() < INBOX_SIZE:
+        if fits := self.inbox.qsize() < INBOX_SIZE:
             self.inbox.put(message)
+        return fits
 
     def receive(self) -> None:
         while True:
@@ -197,7 +198,7 @@ class Node:
         if isinstance(body, RequestVote):
             self.send(sender, VoteReply(False))
         elif isinstance(body, AppendEntries):
-            self.send(sender, AppendReply(False, self.commit_index))
+            self.send(sender, AppendReply(False, self.last_index()))
 
     def become_follower(self) -> None:
         if self.role == "leader":
@@ -268,8 +269,8 @@ class Node:
         if index > self.last_index():
             return AppendReply(False, self.last_index())
         if self.term_at(index) != request.prev_term:
-            # Logs that differ still share all committed entries.
-            return AppendReply(False, self.commit_index)
+            # Go back by one message. Committed entries never differ.
+            return AppendReply(False, max(index - MAX_ENTRIES, self.commit_index))
         for entry in request.entries:
             index += 1
             # Only a conflict cuts the log; a late copy must not (§5.3).
@@ -283,7 +284,7 @@ class Node:
             return
         peer = self.peers[sender]
         if not reply.success:
-            peer.next_index = reply.index + 1
+            peer.next_index = min(reply.index, self.last_index()) + 1
         elif reply.index > peer.match_index:
             peer.match_index = reply.index
             self.advance_commit()
@@ -327,19 +328,24 @@ class Cluster:
         self.apply = apply
         self.nodes: dict[int, Node] = {}
         # Replace this to lose, delay or repeat messages.
-        self.network: Callable[[Message], None] = self.deliver
+        self.network: Callable[[Message], object] = self.deliver
+        self.running: set[int] = set()
         self.leader = 0  # a guess
 
     def start(self, id: int) -> None:
-        self.nodes[id] = Node(id, self.disks[id], self)
-        self.nodes[id].start()
+        if id not in self.running:
+            self.nodes[id] = Node(id, self.disks[id], self)
+            self.running.add(id)
+            self.nodes[id].start()
 
     def stop(self, id: int) -> None:
-        self.nodes[id].stop()
+        if id in self.running:
+            self.running.remove(id)
+            self.nodes[id].stop()
 
-    def deliver(self, message: Message) -> None:
-        if node := self.nodes.get(message.to):
-            node.deliver(message)
+    def deliver(self, message: Message) -> bool:
+        """Returns False if the message is lost."""
+        return message.to in self.running and self.nodes[message.to].deliver(message)
 
     def update(self, command: str) -> int:
         """Tries node after node, and returns the one that commits

@@ -124,16 +124,22 @@ class Node {
 
   // The sender holds its own lock. If it took this node's
   // too, two nodes could wait for each other forever.
-  deliver(message: Message) {
-    if (this.#inbox.qsize() < INBOX_SIZE) this.#inbox.put(message);
+  deliver(message: Message): boolean {
+    const fits = this.#inbox.qsize() < INBOX_SIZE;
+    if (fits) this.#inbox.put(message);
+    return fits;
   }
 
   async #receive() {
     for (;;) {
       const message = await this.#inbox.get();
-      using _held = await this.#lock.acquire();
-      if (message === null || this.#stopping) return;
-      this.#onMessage(message);
+      await this.#lock.acquire();
+      try {
+        if (message === null || this.#stopping) return;
+        this.#onMessage(message);
+      } finally {
+        this.#lock.release(); // `using` would cost more
+      }
     }
   }
 
@@ -156,17 +162,21 @@ class Node {
   // Waits for the command to commit. After false, it may
   // still commit later, or never.
   async propose(command: string): Promise<boolean> {
-    using _held = await this.#lock.acquire();
-    if (this.#role !== "leader") return false;
-    const index = this.#lastIndex() + 1;
-    const term = this.#disk.term;
-    const settled = new Condition(this.#lock);
-    this.#waiting.set(index, settled);
-    this.#append(command);
+    await this.#lock.acquire();
+    try {
+      if (this.#role !== "leader") return false;
+      const index = this.#lastIndex() + 1;
+      const term = this.#disk.term;
+      const settled = new Condition(this.#lock);
+      this.#waiting.set(index, settled);
+      this.#append(command);
 
-    await settled.waitFor(() => !this.#waiting.has(index), CLIENT_TIMEOUT_MS);
-    // Another leader may have filled the index meanwhile.
-    return this.#commitIndex >= index && this.#termAt(index) === term;
+      await settled.waitFor(() => !this.#waiting.has(index), CLIENT_TIMEOUT_MS);
+      // Another leader may have filled the index meanwhile.
+      return this.#commitIndex >= index && this.#termAt(index) === term;
+    } finally {
+      this.#lock.release();
+    }
   }
 
   // All methods from here on run with the lock held.
@@ -200,7 +210,7 @@ class Node {
   #refuse(from: number, { kind }: Message["body"]) {
     if (kind === "RequestVote") this.#send(from, { kind: "VoteReply", granted: false });
     if (kind === "AppendEntries") {
-      this.#send(from, { kind: "AppendReply", success: false, index: this.#commitIndex });
+      this.#send(from, { kind: "AppendReply", success: false, index: this.#lastIndex() });
     }
   }
 
@@ -287,8 +297,9 @@ class Node {
       return { kind: "AppendReply", success: false, index: this.#lastIndex() };
     }
     if (this.#termAt(index) !== request.prevTerm) {
-      // Logs that differ still share all committed entries.
-      return { kind: "AppendReply", success: false, index: this.#commitIndex };
+      // Go back by one message. Committed entries never differ.
+      index = Math.max(index - MAX_ENTRIES, this.#commitIndex);
+      return { kind: "AppendReply", success: false, index };
     }
     for (const entry of request.entries) {
       index++;
@@ -306,7 +317,7 @@ class Node {
     if (this.#role !== "leader") return;
     const peer = this.#peers.get(from) as Peer;
     if (!reply.success) {
-      peer.nextIndex = reply.index + 1;
+      peer.nextIndex = Math.min(reply.index, this.#lastIndex()) + 1;
     } else if (reply.index > peer.matchIndex) {
       peer.matchIndex = reply.index;
       this.#advanceCommit();
@@ -356,7 +367,8 @@ export class Cluster {
   readonly apply: Apply;
   readonly nodes: Node[] = [];
   // Replace this to lose, delay or repeat messages.
-  network = (message: Message) => this.deliver(message);
+  network: (message: Message) => void = (message) => this.deliver(message);
+  readonly #running = new Set<number>();
   #leader = 0; // a guess
 
   constructor(size: number, apply: Apply) {
@@ -366,17 +378,20 @@ export class Cluster {
   }
 
   start(id: number) {
+    if (this.#running.has(id)) return;
+    this.#running.add(id);
     const node = new Node(id, this.disks[id] as Disk, this);
     this.nodes[id] = node;
     node.start();
   }
 
   async stop(id: number) {
-    await this.nodes[id]?.stop();
+    if (this.#running.delete(id)) await this.nodes[id]?.stop();
   }
 
-  deliver(message: Message) {
-    this.nodes[message.to]?.deliver(message);
+  // Returns false if the message is lost.
+  deliver(message: Message): boolean {
+    return this.#running.has(message.to) && (this.nodes[message.to] as Node).deliver(message);
   }
 
   // Tries node after node, and returns the one that commits

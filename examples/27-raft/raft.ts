@@ -105,8 +105,8 @@ class Node {
     await this.#stopped.recv();
   }
 
-  deliver(message: Message) {
-    this.#inbox.trySend(message); // lost if the inbox is full
+  deliver(message: Message): boolean {
+    return this.#inbox.trySend(message); // lost if the inbox is full
   }
 
   async run() {
@@ -141,11 +141,12 @@ class Node {
     });
     if (offer.case === "stopped") return false;
 
-    using timeout = newTimer(CLIENT_TIMEOUT_MS);
+    const timeout = newTimer(CLIENT_TIMEOUT_MS);
     const answer = await select({
       committed: recv(committed),
       timeout: recv(timeout.c),
     });
+    timeout.stop();
     return answer.value === true;
   }
 
@@ -187,7 +188,7 @@ class Node {
   #refuse(from: number, { kind }: Message["body"]) {
     if (kind === "RequestVote") this.#send(from, { kind: "VoteReply", granted: false });
     if (kind === "AppendEntries") {
-      this.#send(from, { kind: "AppendReply", success: false, index: this.#commitIndex });
+      this.#send(from, { kind: "AppendReply", success: false, index: this.#lastIndex() });
     }
   }
 
@@ -274,8 +275,9 @@ class Node {
       return { kind: "AppendReply", success: false, index: this.#lastIndex() };
     }
     if (this.#termAt(index) !== request.prevTerm) {
-      // Logs that differ still share all committed entries.
-      return { kind: "AppendReply", success: false, index: this.#commitIndex };
+      // Go back by one message. Committed entries never differ.
+      index = Math.max(index - MAX_ENTRIES, this.#commitIndex);
+      return { kind: "AppendReply", success: false, index };
     }
     for (const entry of request.entries) {
       index++;
@@ -293,7 +295,7 @@ class Node {
     if (this.#role !== "leader") return;
     const peer = this.#peers.get(from) as Peer;
     if (!reply.success) {
-      peer.nextIndex = reply.index + 1;
+      peer.nextIndex = Math.min(reply.index, this.#lastIndex()) + 1;
     } else if (reply.index > peer.matchIndex) {
       peer.matchIndex = reply.index;
       this.#advanceCommit();
@@ -343,7 +345,8 @@ export class Cluster {
   readonly apply: Apply;
   readonly nodes: Node[] = [];
   // Replace this to lose, delay or repeat messages.
-  network = (message: Message) => this.deliver(message);
+  network: (message: Message) => void = (message) => this.deliver(message);
+  readonly #running = new Set<number>();
   #leader = 0; // a guess
 
   constructor(size: number, apply: Apply) {
@@ -353,17 +356,20 @@ export class Cluster {
   }
 
   start(id: number) {
+    if (this.#running.has(id)) return;
+    this.#running.add(id);
     const node = new Node(id, this.disks[id] as Disk, this);
     this.nodes[id] = node;
     go(() => node.run());
   }
 
   async stop(id: number) {
-    await this.nodes[id]?.stop();
+    if (this.#running.delete(id)) await this.nodes[id]?.stop();
   }
 
-  deliver(message: Message) {
-    this.nodes[message.to]?.deliver(message);
+  // Returns false if the message is lost.
+  deliver(message: Message): boolean {
+    return this.#running.has(message.to) && (this.nodes[message.to] as Node).deliver(message);
   }
 
   // Tries node after node, and returns the one that commits

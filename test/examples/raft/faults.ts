@@ -89,7 +89,7 @@ class Trial {
   }
 
   #carry(message: Message): void {
-    const deliver = () => this.#cluster.deliver(message);
+    const deliver = (): void => void this.#cluster.deliver(message);
     if (this.#calm) return deliver();
     if (this.#cutOff.has(message.from) !== this.#cutOff.has(message.to) || chance(0.1)) return;
     afterFunc(randomBelow(chance(0.1) ? 400 : 30), deliver);
