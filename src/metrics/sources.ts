@@ -28,7 +28,7 @@ export interface SourceGroup {
   readonly kind: "example" | "twins" | "folder";
   readonly title: string;
   readonly rows: readonly SourceRow[];
-  /** Set for an example if one language has its subject in a library and another does not, as its README says. */
+  /** Set for an example that a library solves in one of its languages, which makes that program shorter. */
   readonly librariesDiffer?: true;
 }
 
@@ -113,16 +113,15 @@ function exampleGroup(folder: string, paths: readonly string[]): SourceGroup {
     kind: "example",
     title: folder,
     rows: rows.filter((row) => row.paths.length > 0),
-    ...(librariesDiffer(folder) ? { librariesDiffer: true } : {}),
+    ...(paths.some(usesReadyMade) ? { librariesDiffer: true } : {}),
   };
 }
 
-/** The beginning of a note in the README of such an example. */
-const LIBRARIES_DIFFER = /^The libraries differ\./m;
+/** The libraries that start and collect concurrent work: Python's executors, Go's errgroup, and our pipelines. */
+const READY_MADE = /\bconcurrent\.futures\b|PoolExecutor\b|\berrgroup\b|goroutine-kit\/pipeline/;
 
-function librariesDiffer(folder: string): boolean {
-  const readme = join(folder, "README.md");
-  return existsSync(readme) && LIBRARIES_DIFFER.test(readFileSync(readme, "utf8"));
+function usesReadyMade(path: string): boolean {
+  return READY_MADE.test(readFileSync(path, "utf8"));
 }
 
 function folderGroup(folder: string, paths: readonly string[]): SourceGroup {

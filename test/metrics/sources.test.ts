@@ -77,12 +77,12 @@ describe("all examples", () => {
     });
   });
 
-  it("are left out of the sum if their README says that the libraries differ", async () => {
+  it("are left out of the sum if a library solves one of their programs", async () => {
     root = folderWith({
       ...example("01-one"),
       ...example("02-two"),
       ...example("03-three"),
-      "03-three/README.md": "# Three\n\nThe libraries differ. Go has none.\n",
+      "03-three/pool.py": "from concurrent.futures import ThreadPoolExecutor\n",
     });
     const comparisons = await compare(groupsUnder([root]), measurer);
     expect(allExamples(comparisons)?.title).toBe("all 2 complete examples");
