@@ -109,6 +109,33 @@ export async function findPython(file: string): Promise<Toolchain | Unavailable>
   return Number(minor) >= 9 ? { command: [name, "-B", file], version } : NO_PYTHON;
 }
 
+/** Names the free-threaded Python to use. */
+const FREE_THREADED = "FREE_THREADED_PYTHON";
+
+export const NO_FREE_PYTHON: Unavailable = {
+  kind: "not installed",
+  what: `free-threaded Python (python3.14t on the PATH, or in ${FREE_THREADED})`,
+  debian: "",
+};
+
+/** Prints the version of a Python that runs without the GIL, and nothing for any other. */
+const VERSION_IF_FREE = "import sys; sys._is_gil_enabled() or print(sys.version.split()[0])";
+
+/** Like `findPython`, for a Python without the GIL: the one that the environment names, else the newest on the PATH. */
+export async function findFreePython(file: string): Promise<Toolchain | Unavailable> {
+  const asked = process.env[FREE_THREADED];
+  const versions = Array.from({ length: 8 }, (_, i) => `python3.${20 - i}t`);
+  for (const name of asked ? [asked] : [...versions, "python3t", "python3"]) {
+    const version = await outputOf(name, ["-c", VERSION_IF_FREE]);
+    if (version) return { command: [name, "-B", file], version };
+  }
+  if (!asked) return NO_FREE_PYTHON;
+  return {
+    kind: "failed",
+    reason: `${FREE_THREADED} is ${asked}, which is no Python without the GIL`,
+  };
+}
+
 /** Returns the output of a short command; undefined if it is missing, fails or hangs. */
 export function outputOf(command: string, args: readonly string[]): Promise<string | undefined> {
   return run(command, args, { timeout: 10_000 }).then(

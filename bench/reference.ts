@@ -1,44 +1,62 @@
-/** `npm run reference`: replaces the published figures with those of a complete run of `npm start`. */
+/** `npm run reference`: replaces the published figures with those of a new run. */
 
 import { execFileSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { terminalOf } from "../src/cli/terminal.ts";
+import { runCommand, runIfMain } from "../src/cli/command-line.ts";
+import type { Output } from "../src/measure/display.ts";
 import type { ResultSet } from "../src/measure/results.ts";
 import { ROOT } from "../src/tools/root.ts";
-import { readValues, runCommand } from "./harness/command-line.ts";
 import { objectionsTo, withFigures } from "./report/figures.ts";
+import { withHeadlines } from "./report/readme.ts";
 import { start } from "./start.ts";
 import { SUITES } from "./suites.ts";
 
-const USAGE = `usage: npm run reference -- [--from FILE]
+const HELP = `usage: npm run reference -- [--from FILE]
 
-Runs npm start, then writes site/reference-run.json and the figures in docs/benchmarks.md. Use an idle machine.
+Runs npm start -- --reference, then writes site/reference-run.json and the figures in README.md and
+docs/benchmarks.md. Use an idle machine.
 
-  --from  take the results.json of an earlier run instead of measuring
-  --help  show this help`;
+  --from  take the results.json of an earlier such run instead of measuring
+  --help  show this help
+`;
 
-await runCommand(USAGE, async () => {
-  const { from } = readValues({ from: { type: "string" } }, USAGE);
+async function publish(from: string | undefined, output: Output): Promise<number> {
   const folder = join(ROOT, "report");
-  if (from === undefined) process.exitCode = await start(["--out", folder], terminalOf(process));
-  if (process.exitCode) return console.error("Nothing was published.");
+  const status = from === undefined ? await start(["--reference", "--out", folder], output) : 0;
+  if (status !== 0) {
+    output.err("Nothing was published.\n");
+    return status;
+  }
   const json = await readFile(from ?? join(folder, "results.json"), "utf8");
   const results = JSON.parse(json) as ResultSet;
-  const needed = SUITES.flatMap(({ name, brief }) =>
-    Object.keys(brief).map((row) => `${name}/${row}`),
+  const needed = SUITES.flatMap(({ name, brief, reference = [] }) =>
+    [...Object.keys(brief), ...reference].map((row) => `${name}/${row}`),
   );
   const objections = objectionsTo(results, needed);
   if (objections.length > 0) {
-    process.exitCode = 1;
-    return console.error(`The run was not published: ${objections.join("; ")}.`);
+    output.err(`The run was not published: ${objections.join("; ")}.\n`);
+    return 1;
   }
-  const page = join(ROOT, "docs", "benchmarks.md");
-  await writeFile(page, withFigures(await readFile(page, "utf8"), results));
+  for (const [path, rewrite] of [
+    ["docs/benchmarks.md", withFigures],
+    ["README.md", withHeadlines],
+  ] as const)
+    await writeFile(join(ROOT, path), rewrite(await readFile(join(ROOT, path), "utf8"), results));
   const file = join(ROOT, "site", "reference-run.json");
   await writeFile(file, json);
   const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
   execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
-  console.log("Wrote site/reference-run.json and docs/benchmarks.md.");
-});
+  output.out("Wrote site/reference-run.json, docs/benchmarks.md and README.md.\n");
+  return 0;
+}
+
+await runIfMain(import.meta.url, (args, terminal) =>
+  runCommand(
+    { name: "reference", help: HELP, options: { from: "string" } },
+    args,
+    terminal,
+    ({ from }) => publish(from, terminal),
+  ),
+);

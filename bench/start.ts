@@ -6,96 +6,85 @@
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
-import { gatherMaterial } from "../site/material.ts";
-import { Facts } from "../site/paper/facts.ts";
-import { writeReport } from "../site/report.ts";
-import { isUsageError, openFolder, RUN_OPTIONS, readRun } from "../src/cli/run-options.ts";
-import { terminalOf } from "../src/cli/terminal.ts";
-import { runComparison } from "../src/measure/comparison.ts";
+import { runCommand, runIfMain, UsageError, type Values } from "../src/cli/command-line.ts";
+import { openFolder, RUN_OPTIONS, readRun } from "../src/cli/run-options.ts";
+import { type ComparisonRequest, runComparison } from "../src/measure/comparison.ts";
 import { Display, type Output } from "../src/measure/display.ts";
-import type { ResultSet } from "../src/measure/results.ts";
+import { rowIn } from "../src/measure/text/answers.ts";
+import { columns } from "../src/measure/text/blocks.ts";
 import { headlinesOf } from "./headlines.ts";
-import { columns } from "./report/columns.ts";
-import { TWO_BY_TWO, twoByTwo } from "./report/two-by-two.ts";
 import { BUDGET_MS, LIMIT_MS, SUITES } from "./suites.ts";
 
-const HELP = `usage: npm start -- [--quick | --full] [--all] [--only NAME,...] [--rounds N] [--out FOLDER] [--json]
+const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--only NAME,...] [--rounds N]
+                   [--out FOLDER] [--json]
 
-Compares Raft with goroutines and Raft with threads, then goroutine-kit with other libraries, Go and Python.
-Prints each answer when it is decided, and writes a report: JSON, charts and the paper (paper.html, paper.md).
-Takes at most five minutes. After Ctrl-C, the report has the results so far.
+Compares Raft with goroutines and Raft with threads, then Go and Python, then goroutine-kit's channels.
+Prints each answer when it is measured, and writes a report: JSON, charts and the paper (paper.html, paper.md).
+Takes at most four minutes. After Ctrl-C, the report has the results so far.
 
-  --quick   run every program once on a small input to check its answer; takes half a minute, compares nothing
-  --full    measure everything at full size; takes an hour or more
-  --all     include every program and variant in each row, with no time limit
-  --only    measure only these suites or rows, for example channels,raft/commit-latency
-  --rounds  measure exactly this many rounds, with no time limit
-  --out     the folder of the report; "report" by default
-  --json    print the results as JSON to standard output, and everything else to standard error
-  --help    show this help
+  --quick      run every program once on a small input to check its answer; compares nothing
+  --reference  measure the published figures, with more rows, peers and rounds; takes a quarter of an hour
+  --full       measure everything at full size; takes hours
+  --all        include every program and variant in each row, with no time limit
+  --only       measure only these suites or rows, for example channels,raft/commit-latency
+  --rounds     measure exactly this many rounds, with no time limit
+  --out        the folder of the report; "report" by default
+  --json       print the results as JSON to standard output, and everything else to standard error
+  --help       show this help
+
+A Python without the GIL takes part if python3.14t or its like is on the PATH, or FREE_THREADED_PYTHON names it.
 `;
 
+const OPTIONS = { ...RUN_OPTIONS, all: "boolean", reference: "boolean" } as const;
+
 /** Runs the command and returns its exit status. Rejects only on an internal error. */
-export async function start(args: readonly string[], output: Output): Promise<number> {
-  try {
-    return await run(args, output);
-  } catch (error) {
-    if (!isUsageError(error)) throw error;
-    output.err(`compare: ${error.message}\n\n${HELP}`);
-    return 2;
-  }
+export function start(args: readonly string[], output: Output): Promise<number> {
+  const command = { name: "compare", help: HELP, options: OPTIONS };
+  return runCommand(command, args, output, (values) => run(values, output));
 }
 
-async function run(args: readonly string[], output: Output): Promise<number> {
-  const options = { ...RUN_OPTIONS, all: { type: "boolean", default: false } } as const;
-  const { values } = parseArgs({ args: [...args], options });
-  if (values.help) {
-    output.out(HELP);
-    return 0;
-  }
+function requestOf(values: Values<typeof OPTIONS>): Omit<ComparisonRequest, "signal"> {
   const request = readRun(values, SUITES);
+  const { effort, only, rounds } = request;
+  const styles = values.all ? "all" : "usual";
+  if (values.reference) {
+    if (effort !== "brief") throw new UsageError(`--reference and --${effort} cannot be combined`);
+    return { ...request, styles, only: only ?? SUITES.map(({ name }) => name) };
+  }
+  if (effort !== "brief" || values.all) return { ...request, styles };
+  return {
+    ...request,
+    styles: only === null ? "main" : styles,
+    budgetMs: BUDGET_MS,
+    limitMs: rounds === null ? LIMIT_MS : undefined,
+  };
+}
+
+async function run(values: Values<typeof OPTIONS>, output: Output): Promise<number> {
+  const request = requestOf(values);
   const folder = openFolder(values.out ?? "report");
-  const isLimited = request.effort === "brief" && request.rounds === null && !values.all;
   const display = new Display(output, { effort: request.effort, json: values.json });
   const results = await runComparison(
-    {
-      ...request,
-      styles: values.all ? "all" : "usual",
-      signal: output.interrupted,
-      budgetMs: BUDGET_MS,
-      limitMs: isLimited ? LIMIT_MS : undefined,
-      headlinesOf,
-    },
+    { ...request, signal: output.interrupted, headlinesOf },
     SUITES,
     display,
   );
   // First of all, so that the figures survive an error in the report.
   await writeFile(join(folder, "results.json"), `${JSON.stringify(results, null, 2)}\n`);
+  // Loaded only now, since the first answer would wait for them.
+  const { gatherMaterial } = await import("../site/material.ts");
+  const { TWO_BY_TWO, twoByTwo } = await import("../site/paper/two-by-two.ts");
+  const { writeReport } = await import("../site/report.ts");
   const material = await gatherMaterial(results);
-  if (hasAnswers(results, "small-raft")) {
-    const { head, lines } = twoByTwo(results, material.comparisons);
+  if (rowIn(results.suites, "small-raft/commit-throughput")?.answers.length) {
     for (const text of ["== Idiom and language", TWO_BY_TWO]) display.paragraph(text);
-    display.block(columns(head, lines).join("\n"));
+    display.block(columns(twoByTwo(material)));
   }
-  const status = display.conclude(
-    results,
-    hasAnswers(results, "raft") ? [new Facts(material).setting()] : [],
-  );
+  const status = display.conclude(results);
   await writeReport(folder, material);
   display.block(`Report: ${pathToFileURL(join(folder, "paper.html")).href}`);
   return status;
 }
 
-function hasAnswers({ suites }: ResultSet, suite: string): boolean {
-  return suites.some(
-    ({ name, rows }) => name === suite && rows.some(({ answers }) => answers.length > 0),
-  );
-}
-
-const program = process.argv[1];
-if (program !== undefined && import.meta.url === pathToFileURL(program).href) {
-  process.exitCode = await start(process.argv.slice(2), terminalOf(process));
-}
+await runIfMain(import.meta.url, start);

@@ -1,6 +1,6 @@
 /**
- * Writes the report of a run into a folder: the charts, and the paper as HTML and Markdown. All
- * of it works offline.
+ * Writes the report of a run into a folder: the charts, the paper as HTML and Markdown, and the
+ * examples that it links to. All of it works offline.
  *
  * Invariant: charts of an earlier run are removed.
  */
@@ -8,11 +8,15 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
+import { readExamples } from "../src/cli/examples/catalogue.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { clustersScript, wholeStyle } from "./build/assets.ts";
 import { standalone } from "./charts/draw.ts";
 import { chartsOf } from "./document/document.ts";
 import { toMarkdown } from "./document/markdown.ts";
+import { examplePage } from "./examples/page.ts";
+import { stepsOf } from "./examples/steps.ts";
+import { layout } from "./layout/layout.ts";
 import type { Material } from "./material.ts";
 import { standalonePaper } from "./paper/page.ts";
 import { paperOf } from "./paper/paper.ts";
@@ -27,10 +31,10 @@ export async function writeReport(folder: string, material: Material): Promise<v
     await writeFile(join(chartFolder, `${chart.name}.svg`), standalone(chart));
   }
   const script = await clustersScript(ROOT, material.source);
-  await writeFile(
-    join(folder, "paper.html"),
-    standalonePaper(paper, await wholeStyle(ROOT), script),
-  );
+  const style = await wholeStyle(ROOT);
+  const html = standalonePaper(paper, style, script);
+  await writeFile(join(folder, "paper.html"), html);
+  await writeLinkedExamples(folder, html, style);
   await writeFile(
     join(folder, "paper.md"),
     linkedToSources(
@@ -40,7 +44,30 @@ export async function writeReport(folder: string, material: Material): Promise<v
   );
 }
 
-/** A report has no pages of examples, so its links to them lead to their folders in the clone. */
+/** Writes the page of each example that `html` links to. Its only way on leads back to the paper. */
+async function writeLinkedExamples(folder: string, html: string, style: string): Promise<void> {
+  await mkdir(join(folder, "examples"), { recursive: true });
+  for (const example of readExamples()) {
+    if (!html.includes(`href="examples/${example.folder}.html"`)) continue;
+    const steps = stepsOf(ROOT, example);
+    const page = examplePage({
+      example,
+      steps,
+      run: undefined,
+      previous: undefined,
+      next: undefined,
+    });
+    const body = page.body
+      .replace(/<a href="index\.html">.*?<\/a>/, '<a href="../paper.html">The paper</a>')
+      .replace(/<a href="\.\.\/playground[^"]*">.*?<\/a>/g, "");
+    await writeFile(
+      join(folder, page.file),
+      layout({ ...page, body, inlined: { style, script: "" } }),
+    );
+  }
+}
+
+/** In Markdown, the links to examples lead to their folders in the clone. */
 function linkedToSources(markdown: string, folder: string): string {
   return markdown.replace(/\]\(examples\/([\w-]+)\.html\)/g, (_link, example: string) => {
     const path = relative(folder, join(ROOT, "examples", example));

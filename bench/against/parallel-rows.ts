@@ -13,7 +13,12 @@ function rowsOf(group: string, { programs }: Peer): [string, Row][] {
     if ("cannot" in program) return [];
     const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
     const operations = unit === "ns" ? size : null;
-    const row = timed(program, { size, operations, expected: workload.expected(size) });
+    const row = timed(program, {
+      size,
+      operations,
+      expected: workload.expected(size),
+      clockMs: () => performance.now(),
+    });
     return [[`parallel/${group}/${name}`, { ...row, repeats: name !== "start" }]];
   });
 }

@@ -1,8 +1,7 @@
 /** A row of `bench:against`, and the ways to measure one. Invariant: every run's answer is checked. */
 
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
-import { BRIEF_PACE, measureMemory, measureWake } from "../harness/measure.ts";
+import { processorMs } from "../../src/measure/processes/turn.ts";
+import { BRIEF_PACE, collector, HERE, measureMemory, measureWake } from "../harness/measure.ts";
 import type { ParkProgram, Program } from "../harness/program.ts";
 import { sumBelow } from "../harness/size.ts";
 
@@ -24,6 +23,8 @@ interface Job {
   /** The number of operations in a run; null to measure the whole run, in milliseconds. */
   readonly operations: number | null;
   readonly expected: number;
+  /** The clock, in milliseconds. Default: processor time. */
+  readonly clockMs?: () => number;
 }
 
 function check(answer: number, expected: number): void {
@@ -31,18 +32,21 @@ function check(answer: number, expected: number): void {
 }
 
 /** The time of an operation. */
-export function timed(program: Program, { size, operations, expected }: Job): Row {
+export function timed(
+  program: Program,
+  { size, operations, expected, clockMs = processorMs }: Job,
+): Row {
   return {
     unit: operations === null ? "ms" : "ns",
     repeats: true,
     async measure(durationMs) {
-      const beganMs = performance.now();
+      const [beganMs, beforeMs] = [performance.now(), clockMs()];
       let runs = 0;
       do {
         check(await program(size), expected);
         runs++;
       } while (performance.now() - beganMs < durationMs);
-      const runMs = (performance.now() - beganMs) / runs;
+      const runMs = (clockMs() - beforeMs) / runs;
       return operations === null ? runMs : (runMs * 1e6) / operations;
     },
   };
@@ -59,8 +63,7 @@ export function waking(park: ParkProgram, count: number): Row {
     unit: "ns",
     repeats: false,
     async measure() {
-      const clockNs = (): number => performance.now() * 1e6;
-      const { answer, value } = await measureWake(park, count, "enough", clockNs, BRIEF_PACE);
+      const { answer, value } = await measureWake(park, count, "enough", HERE.clock, BRIEF_PACE);
       check(answer, sumBelow(count));
       return value;
     },
@@ -73,10 +76,8 @@ export function heap(park: ParkProgram, count: number): Row {
     unit: "B",
     repeats: false,
     async measure() {
-      setFlagsFromString("--expose-gc");
-      const collect = runInNewContext("gc") as () => void;
       const heapBytes = (): number => process.memoryUsage().heapUsed;
-      const { answer, value } = await measureMemory(park, count, collect, heapBytes);
+      const { answer, value } = await measureMemory(park, count, collector(), heapBytes);
       check(answer, sumBelow(count));
       return value;
     },

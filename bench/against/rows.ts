@@ -1,10 +1,9 @@
 /** The rows of `bench:against` that have one thread: our programs of two suites, and uses.ts. */
 
-import type { Peer } from "../suites/channels/peer.ts";
+import { type Peer, programOf } from "../suites/channels/peer.ts";
 import { peer as awaits } from "../suites/channels/peers/ours-async.ts";
 import { peer as generators } from "../suites/channels/peers/ours-generator.ts";
-import type { Workload } from "../suites/channels/workload.ts";
-import { WORKLOADS } from "../suites/channels/workloads/all.ts";
+import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "../suites/channels/workload.ts";
 import { OPERATIONS, parkThreads, startAndJoin } from "../suites/threading/subjects.ts";
 import { heap, type Row, type Rows, SIZE, summing, timed, waking } from "./row.ts";
 import { STORE_ROWS } from "./store-rows.ts";
@@ -13,22 +12,22 @@ import { USES } from "./uses.ts";
 const THREADS = 10_000;
 
 /** Returns null for the latencies, which are the length of a turn in every commit. */
-function channelRow(peer: Peer, workload: Workload): Row | null {
-  const { measure } = workload;
+function channelRow(peer: Peer, name: WorkloadName): Row | null {
+  const workload = WORKLOADS[name];
   const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
-  if (measure.kind === "speed" || measure.kind === "use") {
-    const program = { ...peer.programs, ...peer.uses }[measure.name];
+  if (workload.kind === "speed" || workload.kind === "use") {
+    const program = programOf(peer, name);
     if (program === undefined || "cannot" in program) return null;
     const [operations, expected] = [workload.operations(size), workload.expected(size)];
     return timed(program, { size, operations, expected });
   }
-  if (measure.kind !== "parked" || "cannot" in peer.park) return null;
-  return (measure.name === "memory" ? heap : waking)(peer.park, size);
+  if (workload.kind !== "parked" || "cannot" in peer.park) return null;
+  return (name === "memory" ? heap : waking)(peer.park, size);
 }
 
 function channelRows(group: string, peer: Peer): [string, Row][] {
-  return Object.entries(WORKLOADS).flatMap(([name, workload]): [string, Row][] => {
-    const row = channelRow(peer, workload);
+  return WORKLOAD_NAMES.flatMap((name): [string, Row][] => {
+    const row = channelRow(peer, name);
     return row === null ? [] : [[`${group}/${name}`, row]];
   });
 }

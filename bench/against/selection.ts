@@ -1,6 +1,6 @@
 /** The option `--only` of `bench:against`. */
 
-import { readChoice } from "../harness/command-line.ts";
+import { readChoice } from "../../src/cli/run-options.ts";
 
 /** Returns the groups of a row, and the row: a, a/b and a/b/c. */
 function namesOf(row: string): string[] {

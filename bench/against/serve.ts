@@ -1,34 +1,27 @@
-/** The measured side of `bench:against`. Measures its row for as long as each message says, and answers with the figure. */
+/** The measured process of `bench:against`. It warms up, measures its row in turns, and prints the mean. */
 
-import { stayOnOneCore } from "../../src/measure/processes/cores.ts";
-import { warmUp } from "../../src/measure/processes/warm-up.ts";
+import { printResult, turn, warmUp } from "../../src/measure/processes/turn.ts";
 import type { Row, Rows } from "./row.ts";
 
-/** A duration in milliseconds, or the request to run until V8 has compiled the program. */
-export type Request = number | "warm up";
+const WARM_UP_PART_MS = 200;
+const BATCH_MS = 10;
+const BATCHES = 30;
 
-const WARM_UP_PART_MS = 150;
-
-async function answer(row: Row, request: Request): Promise<number> {
-  if (request !== "warm up") return row.measure(request);
-  await warmUp(() => row.measure(WARM_UP_PART_MS));
-  stayOnOneCore();
-  return 0;
+async function measure(row: Row, repeats: boolean): Promise<number> {
+  if (repeats) await warmUp(() => row.measure(WARM_UP_PART_MS));
+  const batches = repeats ? BATCHES : 1;
+  let sum = 0;
+  for (let i = 0; i < batches; i++) {
+    await turn();
+    sum += await row.measure(repeats ? BATCH_MS : 0);
+  }
+  return sum / batches;
 }
 
-/** Serves the row that the command line names. Its first message tells that it has loaded. */
-export function serve(rows: Rows): void {
-  const [name = ""] = process.argv.slice(2);
+/** Measures the row that the command line names, and exits. After the name, "once" asks for a single run. */
+export async function serve(rows: Rows): Promise<never> {
+  const [name = "", once] = process.argv.slice(2);
   const row = rows.get(name) as Row;
-  process.on("disconnect", () => process.exit());
-  process.on("message", (request: Request) => {
-    answer(row, request).then(
-      (figure) => process.send?.(figure),
-      (error: unknown) => {
-        console.error(`${name}: ${String(error)}`);
-        process.exit(1);
-      },
-    );
-  });
-  process.send?.(0);
+  await printResult({ value: await measure(row, row.repeats && once === undefined) });
+  process.exit(0);
 }

@@ -11,6 +11,7 @@
 import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { printResult } from "../../src/measure/processes/turn.ts";
 import type { Effort } from "../../src/measure/suite.ts";
 import { readAsked } from "./asked.ts";
 
@@ -39,14 +40,7 @@ export async function runChild<Peer, Name extends string>(
   for (const argument of positionals) {
     const { name, size } = readAsked(argument, names);
     const measured = await measure(peer, name, size, values.effort as Effort);
-    await print({ workload: name, ...measured });
+    await printResult({ workload: name, ...measured });
   }
   process.exit(0);
-}
-
-/** Resolves once the line is written, since exiting discards data that a pipe has not accepted yet. */
-function print(line: object): Promise<void> {
-  return new Promise((resolve) => {
-    process.stdout.write(`${JSON.stringify(line)}\n`, () => resolve());
-  });
 }

@@ -1,16 +1,27 @@
 /** The programs of a suite in other languages, built or located before a run. */
 
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Unavailable } from "../../src/measure/suite.ts";
-import { buildGo, buildPrograms, findPython, NO_GO, NO_PYTHON, type Toolchain } from "../build.ts";
+import {
+  buildGo,
+  buildPrograms,
+  findPython,
+  NO_FREE_PYTHON,
+  NO_GO,
+  NO_PYTHON,
+  type Toolchain,
+} from "../build.ts";
 
 export interface Languages {
   readonly go: Toolchain | Unavailable;
   readonly python: Toolchain | Unavailable;
+  /** Python without the GIL. Only the rows about two cores look for it. */
+  readonly freePython: Toolchain | Unavailable;
 }
 
-export const NO_LANGUAGES: Languages = { go: NO_GO, python: NO_PYTHON };
+export const NO_LANGUAGES: Languages = { go: NO_GO, python: NO_PYTHON, freePython: NO_FREE_PYTHON };
 
 /**
  * Runs Node for single-threaded measurements. A hundred thousand parked goroutines of a memory-hungry library
@@ -23,15 +34,21 @@ export async function prepareLanguages(suite: string, signal: AbortSignal): Prom
   await buildPrograms();
   const folder = fileURLToPath(new URL(`../suites/${suite}`, import.meta.url));
   return {
-    go: await buildGo(join(folder, "go"), suite, signal),
+    go: existsSync(join(folder, "go")) ? await buildGo(join(folder, "go"), suite, signal) : NO_GO,
     python: await findPython(join(folder, "python", "main.py")),
+    freePython: NO_FREE_PYTHON,
   };
 }
 
 /** The versions of the installed languages. */
-export function languageVersions({ go, python }: Languages): Readonly<Record<string, string>> {
+export function languageVersions({
+  go,
+  python,
+  freePython,
+}: Languages): Readonly<Record<string, string>> {
   return {
     ...("kind" in go ? {} : { Go: go.version }),
     ...("kind" in python ? {} : { Python: python.version }),
+    ...("kind" in freePython ? {} : { "free-threaded Python": freePython.version }),
   };
 }

@@ -1,5 +1,7 @@
 """Measures the Python programs; the limits are those of bench/harness/measure.ts and latency.ts."""
 
+from __future__ import annotations
+
 import gc
 import math
 import mmap
@@ -68,24 +70,36 @@ def speed(program, size: int, scale: Scale) -> dict:
     pace = scale.pace
     if scale.calibrated:
         size = calibrate(program, size)
+    began_ns = time.process_time_ns()
     runs, answer = batch(program, size, pace.warm_ns)
     answers = {answer}
     # Python has no JIT compiler to warm up, so a warm-up longer than all batches counts as a measurement.
     batches = [runs] if runs[0] >= pace.enough_ns else []
+    if not batches:
+        began_ns = time.process_time_ns()
     while len(batches) < pace.batches and sum(map(sum, batches)) < pace.enough_ns:
         turn()
         runs, answer = batch(program, size, pace.batch_ns)
         answers.add(answer)
         batches.append(runs)
+    spent_ns = (time.process_time_ns() - began_ns) / sum(map(len, batches)) / scale.operations(size)
     values = [sum(runs) / len(runs) / scale.operations(size) for runs in batches]
-    return {"size": size, "answer": only(answers), "value": geometric_mean(values), "batches": values}
+    value = geometric_mean(values)
+    return {"size": size, "answer": only(answers), "value": value, "batches": values, "processorValue": spent_ns}
 
 
-def turn() -> None:
-    """Waits until the others are idle, as src/measure/processes/turn.ts does."""
-    if "IN_TURN" in os.environ:
-        print("turn", flush=True)
-        sys.stdin.readline()
+def is_alone() -> bool:
+    """True if this process was started by hand."""
+    return "IN_TURN" not in os.environ
+
+
+def turn() -> str | None:
+    """Waits until the others are idle, as src/measure/processes/turn.ts does. Returns the order for this turn, or None
+    if there are no more turns."""
+    if is_alone():
+        return ""
+    print("turn", flush=True)
+    return sys.stdin.readline() or None
 
 
 def batch(program, size: int, length_ns: float) -> tuple[list[int], int]:

@@ -6,7 +6,9 @@
  * answer, otherwise an error is thrown at once.
  */
 
-import { STEADY_PARTS, warmUp } from "../../src/measure/processes/warm-up.ts";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { processorMs, STEADY_PARTS, turn, warmUp } from "../../src/measure/processes/turn.ts";
 import { geometricMean, median } from "../../src/measure/statistics.ts";
 import type { ParkProgram, Program } from "./program.ts";
 import { SIZE_STEP, type Size } from "./size.ts";
@@ -29,12 +31,14 @@ export interface Measurement {
   readonly value: number;
   /** The value of each batch; for latencies, the quantiles at LATENCY_SHARES. */
   readonly batches: readonly number[];
+  /** The value by processor time, over all batches and the time between them; missing if there was a single run. */
+  readonly processorValue?: number;
 }
 
 export type ClockNs = () => number;
 
 /** Resolves when this process may measure because the compared processes are idle. */
-export type Turn = () => Promise<void>;
+export type Turn = () => Promise<unknown>;
 
 /** The durations of a measurement. Go and Python warm up for less time. */
 export interface Pace {
@@ -64,7 +68,7 @@ export const FULL_PACE: Pace = {
 export const BRIEF_PACE: Pace = {
   runNs: 2e6,
   batchNs: 5e6,
-  warmNs: 300e6,
+  warmNs: 360e6,
   batches: 20,
   enoughNs: 240e6,
 };
@@ -98,7 +102,21 @@ export async function measureOnce(
 /** The environment of a measurement. */
 export interface Surroundings {
   readonly clock: ClockNs;
+  readonly processorClock: ClockNs;
   readonly turn: Turn;
+}
+
+/** The surroundings of this process. */
+export const HERE: Surroundings = {
+  clock: () => Number(process.hrtime.bigint()),
+  processorClock: () => processorMs() * 1e6,
+  turn,
+};
+
+/** Returns the garbage collector. Sets its flag here, so that only processes that measure memory have it. */
+export function collector(): () => void {
+  setFlagsFromString("--expose-gc");
+  return runInNewContext("gc") as () => void;
 }
 
 /** Finds the size, warms up and measures batches. */
@@ -107,7 +125,7 @@ export async function measureSpeed(
   workload: Measured,
   firstSize: number,
   pace: Pace,
-  { clock, turn }: Surroundings,
+  { clock, processorClock, turn }: Surroundings,
 ): Promise<Measurement> {
   const run = (size: number) => timed(program, size, clock);
   const isFixed = workload.size.kind !== "calibrated";
@@ -120,15 +138,19 @@ export async function measureSpeed(
   const size = isFixed ? firstSize : await calibrate(run, first, pace);
   const batches: number[] = [];
   let answer: number | undefined;
+  let runs = 0;
+  const beganNs = processorClock();
   for (let totalNs = 0; batches.length < pace.batches && totalNs < pace.enoughNs; ) {
     await turn();
     const batch = await batchOf(run, size, pace.batchNs);
     answer ??= batch.answer;
     refuseChangedAnswer(answer, batch.answer, size);
     totalNs += batch.elapsedNs;
+    runs += batch.runs;
     batches.push(batch.elapsedNs / batch.runs / workload.operations(size));
   }
-  return { size, answer: answer as number, value: geometricMean(batches), batches };
+  const processorValue = (processorClock() - beganNs) / runs / workload.operations(size);
+  return { size, answer: answer as number, value: geometricMean(batches), batches, processorValue };
 }
 
 type RunOnce = (size: number) => Promise<Run>;

@@ -6,7 +6,7 @@
  * quick run has one per subject.
  */
 
-import type { Start } from "../../src/measure/processes/cores.ts";
+import { onOneCore, type Start } from "../../src/measure/processes/cores.ts";
 import { type Ended, runInTurn } from "../../src/measure/processes/group.ts";
 import type {
   Effort,
@@ -15,17 +15,11 @@ import type {
   SubjectPlan,
   Unavailable,
 } from "../../src/measure/suite.ts";
+import { clockOf } from "../../src/measure/suite.ts";
 import { argumentOf, sizeFault } from "./asked.ts";
 import type { Measurement } from "./measure.ts";
 import { LATENCY_SHARES } from "./measure.ts";
-import { askedOf, count, type Size, workOfSize } from "./size.ts";
-
-/** The part of a workload needed to check an answer. */
-export interface JudgedWorkload {
-  readonly size: Size;
-  /** The right answer. */
-  expected(size: number): number;
-}
+import { askedOf, count, type Workload, workOfSize } from "./size.ts";
 
 /** The line that a program prints for each workload. */
 export type Line<Name extends string> = { readonly workload: Name } & (
@@ -34,9 +28,7 @@ export type Line<Name extends string> = { readonly workload: Name } & (
 );
 
 export interface Programs<Name extends string> {
-  readonly workloads: Readonly<Record<Name, JudgedWorkload>>;
-  /** Workloads measured as a distribution of latencies. */
-  readonly latencies: readonly Name[];
+  readonly workloads: Readonly<Record<Name, Workload>>;
   /** The command that starts a subject's program, or the missing language. */
   startOf(subject: SubjectPlan): Start | Unavailable;
   /** False if the subject has no program for a workload, and so is not in its row. */
@@ -58,18 +50,24 @@ export function measureBy<Name extends string>(
   effort: Effort,
 ): MeasureRound {
   if (effort === "quick") return measureAllAtOnce(programs);
-  return async ({ name }, subjects, signal) => {
+  return async ({ name }, subjects, signal, lane) => {
     const workload = name as Name;
     const plans = subjects.map(
       (subject) =>
         refusalOf(programs, subject, workload, effort) ??
-        startFor(programs, subject, [workload], effort),
+        startFor(programs, subject, [workload], effort, lane),
     );
     const starts = plans.filter(isStart);
     const ended = await runInTurn<Line<Name>>(starts, TIMEOUT_MS[effort], signal);
-    return plans.map((plan) =>
+    return plans.map((plan, i) =>
       isStart(plan)
-        ? judgeEnded(ended[starts.indexOf(plan)] as Ended<Line<Name>>, workload, programs, effort)
+        ? judgeEnded(
+            ended[starts.indexOf(plan)] as Ended<Line<Name>>,
+            workload,
+            programs,
+            effort,
+            subjects[i] as SubjectPlan,
+          )
         : plan,
     );
   };
@@ -87,10 +85,10 @@ function measureAllAtOnce<Name extends string>(programs: Programs<Name>): Measur
     );
     const process =
       processes.get(subject.name) ??
-      runInTurn([startFor(programs, subject, asked, "quick")], TIMEOUT_MS.quick, signal);
+      runInTurn([startFor(programs, subject, asked, "quick", 0)], TIMEOUT_MS.quick, signal);
     processes.set(subject.name, process);
     const [ended] = await process;
-    return judgeEnded(ended as Ended<Line<Name>>, name, programs, "quick");
+    return judgeEnded(ended as Ended<Line<Name>>, name, programs, "quick", subject);
   };
   return async ({ name }, subjects, signal) => {
     const outcomes: Outcome[] = [];
@@ -127,12 +125,14 @@ function startFor<Name extends string>(
   subject: SubjectPlan,
   names: readonly Name[],
   effort: Effort,
+  lane: number,
 ): Start {
   const { command, env } = programs.startOf(subject) as Start;
   const sizes = names.map((name) =>
     argumentOf(askedOf(name, programs.workloads[name].size, effort)),
   );
-  return { command: [...command, "--effort", effort, ...sizes], env };
+  const start = { command: [...command, "--effort", effort, ...sizes], env };
+  return subject.hasManyCores ? start : onOneCore(start, lane);
 }
 
 function judgeEnded<Name extends string>(
@@ -140,21 +140,22 @@ function judgeEnded<Name extends string>(
   name: Name,
   programs: Programs<Name>,
   effort: Effort,
+  subject: SubjectPlan,
 ): Outcome {
   const line = lines.find(({ workload }) => workload === name);
   if (line === undefined) return { kind: "failed", reason: trouble || "printed no result" };
-  return judge(line, programs, effort);
+  return judge(line, programs.workloads[name], effort, subject);
 }
 
 /** Checks the answer and the size of a printed line. */
 export function judge<Name extends string>(
   line: Line<Name>,
-  { workloads, latencies }: Pick<Programs<Name>, "workloads" | "latencies">,
+  workload: Workload,
   effort: Effort,
+  subject: Pick<SubjectPlan, "hasManyCores"> = {},
 ): Outcome {
   if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
-  const { workload: name, size, answer, value, batches } = line;
-  const workload = workloads[name];
+  const { workload: name, size, answer, value, processorValue = value, batches } = line;
   const fault = sizeFault(askedOf(name, workload.size, effort), size);
   if (fault !== null) return { kind: "failed", reason: fault };
   const expected = workload.expected(size);
@@ -165,8 +166,8 @@ export function judge<Name extends string>(
   const distribution = LATENCY_SHARES.map((share, i) => ({ share, value: batches[i] as number }));
   return {
     kind: "measured",
-    samples: [value],
+    samples: [clockOf(workload, subject) === "processor" ? processorValue : value],
     work: workOfSize(workload.size, size),
-    ...(latencies.includes(name) ? { distribution } : {}),
+    ...(workload.isDistribution && { distribution }),
   };
 }

@@ -1,6 +1,6 @@
-/** The sizes of workloads. Invariant: a calibrated size is always a multiple of SIZE_STEP. */
+/** Workloads and their sizes. Invariant: a calibrated size is always a multiple of SIZE_STEP. */
 
-import type { Effort, Figure } from "../../src/measure/suite.ts";
+import type { Effort, Figure, RowPlan } from "../../src/measure/suite.ts";
 import { ONE_OPERATION, workOf } from "../../src/measure/work.ts";
 import type { Asked } from "./asked.ts";
 
@@ -20,6 +20,16 @@ export type Size =
       /** The unit of the size: "parked", "primes found". */
       readonly of: string;
     };
+
+/** A row of a suite that runs programs. The runner checks its answer for all languages, so a wrong program cannot win. */
+export interface Workload
+  extends Pick<RowPlan, "title" | "operation" | "unit" | "clock" | "scale"> {
+  readonly size: Size;
+  /** Set if it is measured as a distribution of latencies. */
+  readonly isDistribution?: true;
+  /** The right answer. */
+  expected(size: number): number;
+}
 
 /** 0 + 1 + ... + (count - 1), the answer of every workload that sends the numbers below its size. */
 export function sumBelow(count: number): number {

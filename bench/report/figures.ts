@@ -1,13 +1,11 @@
 /** The figures of a run as the last section of docs/benchmarks.md. */
 
-import { EVALUATED_AFTER } from "../../src/measure/answer.ts";
 import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
-import { amount, digits } from "../../src/measure/text/amount.ts";
-import { capitalized } from "../../src/measure/text/blocks.ts";
+import { LEAST_ROUNDS } from "../../src/measure/rounds.ts";
+import { besideInWords, clockInWords } from "../../src/measure/text/blocks.ts";
 import { renderMissing } from "../../src/measure/text/summary.ts";
-import { headlinesOf } from "../headlines.ts";
+import { amount, capitalized, digits } from "../../src/measure/text/words.ts";
 
-const [LEAST_ROUNDS] = EVALUATED_AFTER;
 const HEADING = "## Reference run";
 
 /** Returns the page with these results in place of everything from HEADING on. */
@@ -19,28 +17,16 @@ export function withFigures(page: string, results: ResultSet): string {
     originOf(results),
     ...results.notices,
     renderMissing(results),
-    "### Summary",
-    headlinesOf(results.suites)
-      .map((line) => `- ${line}`)
-      .join("\n"),
     ...results.suites.flatMap(sectionOf),
   ];
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
-function originOf({
-  effort,
-  suites,
-  machine,
-  versions,
-  commit,
-  startedAt,
-  lastedMs,
-}: ResultSet): string {
+function originOf({ machine, versions, commit, startedAt, lastedMs }: ResultSet): string {
   const { cores, cpu, memoryBytes, platform, arch } = machine;
   const at = commit === null ? "" : ` at commit ${commit.slice(0, 7)}`;
   return [
-    `- Command: \`npm start${flagsOf(effort, suites)}\`${at}, on ${startedAt.slice(0, 10)}, in ${Math.round(lastedMs / 1_000)} s`,
+    `- Command: \`npm run reference\`${at}, on ${startedAt.slice(0, 10)}, in ${Math.round(lastedMs / 1_000)} s`,
     `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
     `- Versions: ${Object.entries(versions)
       .map((entry) => entry.join(" "))
@@ -50,20 +36,34 @@ function originOf({
 
 function sectionOf({ title, setting = "", rows }: AnsweredSuite): readonly string[] {
   const head = ["| Row | Program | Median | Rounds | Answer |", "|---|---|---:|---:|---|"];
-  return [`### ${capitalized(title)}`, setting, [...head, ...rows.flatMap(linesOf)].join("\n")];
+  const notes = rows.flatMap(({ title: row, note }) =>
+    note === undefined ? [] : `${capitalized(row)}: ${note}`,
+  );
+  return [
+    `### ${capitalized(title)}`,
+    setting,
+    [...head, ...rows.flatMap(linesOf)].join("\n"),
+    ...notes,
+  ];
 }
 
-function linesOf({ title, unit, subjects, answers }: AnsweredRow): readonly string[] {
+function linesOf(row: AnsweredRow): readonly string[] {
+  const { title, unit, subjects, answers } = row;
+  const clock = clockInWords(row);
   return subjects
-    .flatMap(({ name, title: program, outcome, summary }) => {
+    .flatMap((subject) => {
+      const { name, title: program, outcome, summary } = subject;
       if (outcome.kind === "cannot") return [[program, "", "", outcome.reason]];
       if (outcome.kind !== "measured" || summary === undefined) return [];
       const words = answers.flatMap((answer) => (answer.one === name ? answer.words : []));
-      return [
-        [program, amount(summary.median, unit), `${outcome.samples.length}`, words.join("; ")],
-      ];
+      const beside = besideInWords(subject);
+      const figures = `${amount(summary.median, unit)}${beside === "" ? "" : ` (${beside})`}`;
+      return [[program, figures, `${outcome.samples.length}`, words.join("; ")]];
     })
-    .map((cells, i) => `| ${[i === 0 ? title : "", ...cells].join(" | ")} |`);
+    .map(
+      (cells, i) =>
+        `| ${[i > 0 ? "" : `${title}${clock === "" ? "" : ` (${clock})`}`, ...cells].join(" | ")} |`,
+    );
 }
 
 /** Returns the reasons why a run must not be published, given the names (`suite/row`) of the rows it needs. */
@@ -85,14 +85,4 @@ export function objectionsTo(
       .filter(([, { subjects }]) => !subjects.every(isSound))
       .map(([name]) => `${name} has a failure or fewer than ${LEAST_ROUNDS} rounds`),
   ];
-}
-
-/** Returns the options of the run. Only `--rounds` gives every program the same number of further rounds. */
-function flagsOf(effort: ResultSet["effort"], suites: ResultSet["suites"]): string {
-  if (effort === "full") return " -- --full";
-  const subjects = suites.flatMap(({ rows }) => rows.flatMap((row) => row.subjects));
-  const [rounds = 0, ...others] = new Set(
-    subjects.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome.samples.length : [])),
-  );
-  return others.length === 0 && rounds > LEAST_ROUNDS ? ` -- --rounds ${rounds}` : "";
 }

@@ -1,40 +1,62 @@
 /**
- * The command of a single suite, `npm run bench:...`: measures the suite, prints a table for each row, and
+ * The command of a single suite, `npm run bench:...`: measures the suite, prints each row and our targets, and
  * writes the results. Exits with 1 if an answer was wrong or a process failed.
  */
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { readArguments, type Values, wholeNumber } from "../../src/cli/command-line.ts";
+import { readChoice } from "../../src/cli/run-options.ts";
 import { terminalOf } from "../../src/cli/terminal.ts";
 import { type ComparisonRequest, runComparison } from "../../src/measure/comparison.ts";
 import { Display } from "../../src/measure/display.ts";
 import type { Effort, Row, Suite } from "../../src/measure/suite.ts";
 import { ROOT } from "../../src/tools/root.ts";
-import { readChoice, readRounds, readValues, runCommand } from "../harness/command-line.ts";
-import { rowTable } from "./table.ts";
+import { type Aim, aimsTable } from "./aims.ts";
 
 export interface SuiteCommand {
   readonly suite: Suite;
-  /** The subject that ratios refer to; null for none. */
-  readonly reference: string | null;
-  /** Returns the text to print after all rows, or "". */
-  readonly conclusion: (rows: readonly Row[]) => string;
+  readonly aims?: readonly Aim[];
   /** The subjects that other names in `--peers` stand for. */
   readonly aliases?: Readonly<Record<string, string>>;
 }
 
-interface Options {
-  readonly request: ComparisonRequest;
-  readonly jsonFile: string;
+const OPTIONS = {
+  rounds: "string",
+  only: "string",
+  peers: "string",
+  json: "string",
+  brief: "boolean",
+  quick: "boolean",
+  smoke: "boolean",
+} as const;
+
+/** Runs the benchmark with the command line of this process. Returns the rows that may be compared. */
+export async function runSuiteCommand(command: SuiteCommand): Promise<readonly Row[]> {
+  const { suite, aims = [] } = command;
+  const { request, json } = await readArguments(
+    { name: `bench:${suite.name}`, help: helpOf(suite), options: OPTIONS },
+    (values) => ({ request: requestOf(command, values), json: values.json }),
+  );
+  const { effort } = request;
+  const terminal = terminalOf(process);
+  const display = new Display(terminal, { effort, json: false });
+  const results = await runComparison(
+    { ...request, signal: terminal.interrupted },
+    [suite],
+    display,
+  );
+  const rows = effort === "quick" ? [] : results.suites.flatMap((found) => found.rows);
+  display.block(aimsTable(aims, rows));
+  process.exitCode = display.conclude(results);
+  const file = json ?? join(ROOT, "bench", "results", `${suite.name}-${effort}.json`);
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, `${JSON.stringify(results, null, 2)}\n`);
+  console.log(`Results: ${file}`);
+  return rows;
 }
 
-/** Runs the benchmark with the command line of this process. */
-export async function runSuiteCommand(command: SuiteCommand): Promise<void> {
-  const usage = usageOf(command.suite);
-  await runCommand(usage, () => benchmark(command, usage));
-}
-
-function usageOf(suite: Suite): string {
+function helpOf(suite: Suite): string {
   const name = `npm run bench:${suite.name}`;
   return `usage: ${name} -- [--brief] [--rounds N] [--only ROW,...] [--peers PEER,...] [--json FILE]
        ${name} -- --smoke
@@ -48,7 +70,8 @@ ${listed(peersOf(suite))}
   --json    the file for the results; by default in bench/results
   --smoke   run everything once on a small input to check the answers; compares nothing
   --quick   the same as --smoke
-  --help    show this help`;
+  --help    show this help
+`;
 }
 
 function listed(names: readonly string[]): string {
@@ -60,60 +83,21 @@ function peersOf(suite: Suite): readonly string[] {
   return [...new Set(subjects.map(({ name }) => name))];
 }
 
-function readOptions(
+function requestOf(
   { suite, aliases = {} }: SuiteCommand,
-  usage: string,
-  signal: AbortSignal,
-): Options {
-  const values = readValues(
-    {
-      rounds: { type: "string", default: "5" },
-      only: { type: "string" },
-      peers: { type: "string" },
-      json: { type: "string" },
-      brief: { type: "boolean", default: false },
-      quick: { type: "boolean", default: false },
-      smoke: { type: "boolean", default: false },
-    },
-    usage,
-  );
-  const rounds = readRounds(values.rounds);
+  values: Values<typeof OPTIONS>,
+): Omit<ComparisonRequest, "signal"> {
+  const rounds = wholeNumber("--rounds", values.rounds ?? "5");
   const isQuick = values.smoke || values.quick;
   const effort: Effort = isQuick ? "quick" : values.brief ? "brief" : "full";
   const rows = suite.plan(effort, "all").map(({ name }) => name);
   const only = readChoice("--only", values.only, rows);
+  const peers = values.peers?.replace(/[^,]+/g, (name) => aliases[name] ?? name);
   return {
-    request: {
-      effort,
-      styles: "all",
-      rounds: isQuick ? 1 : rounds,
-      only: values.only === undefined ? null : only.map((row) => `${suite.name}/${row}`),
-      peers: readChoice(
-        "--peers",
-        values.peers?.replace(/[^,]+/g, (name) => aliases[name] ?? name),
-        peersOf(suite),
-      ),
-      signal,
-    },
-    jsonFile: values.json ?? join(ROOT, "bench", "results", `${suite.name}-${effort}.json`),
-  };
-}
-
-async function benchmark(command: SuiteCommand, usage: string): Promise<void> {
-  const { suite, reference, conclusion } = command;
-  const terminal = terminalOf(process);
-  const { request, jsonFile } = readOptions(command, usage, terminal.interrupted);
-  const { effort } = request;
-  const display = new Display(terminal, {
     effort,
-    json: false,
-    render: (row) => rowTable(row, reference),
-  });
-  const results = await runComparison(request, [suite], display);
-  const rows = results.suites.flatMap((found) => found.rows);
-  if (effort !== "quick") display.block(conclusion(rows));
-  process.exitCode = display.conclude(results);
-  await mkdir(dirname(jsonFile), { recursive: true });
-  await writeFile(jsonFile, `${JSON.stringify(results, null, 2)}\n`);
-  console.log(`Results: ${jsonFile}`);
+    styles: "all",
+    rounds: isQuick ? 1 : rounds,
+    only: values.only === undefined ? [suite.name] : only.map((row) => `${suite.name}/${row}`),
+    peers: readChoice("--peers", peers, peersOf(suite)),
+  };
 }

@@ -6,9 +6,8 @@
 import * as Plot from "@observablehq/plot";
 import type { AnsweredRow as Row, SummedSubject as Subject } from "../../src/measure/results.ts";
 import type { Measured } from "../../src/measure/suite.ts";
-import { amount } from "../../src/measure/text/amount.ts";
+import { amount } from "../../src/measure/text/words.ts";
 import { type Chart, draw } from "./draw.ts";
-import { powers } from "./ranges.ts";
 import { MARK_DY, rowLabels, rowLayout } from "./rows.ts";
 import { colourOf } from "./subjects.ts";
 
@@ -110,4 +109,16 @@ function quantileAt(distribution: Distribution, share: number): number {
   if (above.share === below.share) return below.value;
   const part = (share - below.share) / (above.share - below.share);
   return below.value + part * (above.value - below.value);
+}
+
+/** A log scale with a grid line at each power of ten. */
+function powers(least: number, most: number): Plot.ScaleOptions {
+  const [first, last] = [Math.floor(Math.log10(least)), Math.ceil(Math.log10(most))];
+  const all = Array.from({ length: last - first + 1 }, (_, i) => 10 ** (first + i));
+  const every = Math.ceil(all.length / 5);
+  return {
+    type: "log",
+    domain: [all[0], all.at(-1)],
+    ticks: all.filter((_, i) => i % every === 0),
+  };
 }

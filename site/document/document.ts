@@ -35,26 +35,12 @@ export type Block =
   | { readonly kind: "table"; readonly table: Table }
   /** Side by side if there is room. */
   | { readonly kind: "charts"; readonly charts: readonly Chart[]; readonly caption: string }
-  /** The conclusion of the page, with its key figures. */
-  | {
-      readonly kind: "verdict";
-      readonly answers: readonly string[];
-      readonly figures: readonly KeyFigure[];
-    }
+  /** The question of the page, and its answer. */
+  | { readonly kind: "answer"; readonly question: string; readonly sentences: readonly string[] }
   /** The live clusters, and the blocks that replace them without JavaScript or in Markdown. */
   | { readonly kind: "clusters"; readonly instead: readonly Block[] }
   /** Details that most readers skip. */
   | { readonly kind: "folded"; readonly summary: string; readonly blocks: readonly Block[] };
-
-/** The source of a statement. */
-export type Basis = "counted" | "measured" | "read in the code";
-
-export interface KeyFigure {
-  /** Short, for example "12 % less". */
-  readonly value: string;
-  readonly text: string;
-  readonly basis: Basis;
-}
 
 export interface Document {
   readonly title: string;
@@ -97,6 +83,14 @@ export function charts(caption: string, drawn: readonly (Chart | undefined)[]): 
 /** Escapes all Markdown in `text`. */
 export function escaped(text: string): string {
   return text.replace(/[\\`*_[\]<>&|]/g, (sign) => `\\${sign}`);
+}
+
+/** Splits the blocks of a document before its first chapter, where the list of chapters stands. */
+export function splitAtChapters(
+  blocks: readonly Block[],
+): readonly [readonly Block[], readonly Block[]] {
+  const first = blocks.findIndex((block) => block.kind === "heading" && block.level === 2);
+  return first === -1 ? [blocks, []] : [blocks.slice(0, first), blocks.slice(first)];
 }
 
 /** The charts of a document, without duplicates. */

@@ -11,16 +11,18 @@ import {
   anchorOf,
   type Block,
   type Document,
-  type KeyFigure,
   type Listing,
+  splitAtChapters,
   type Table,
 } from "./document.ts";
 import { highlighted } from "./highlight.ts";
 
 /** The content of the page, without the layout around it. */
 export function toHtml({ title, byline, blocks }: Document): string {
-  return `<div class="title"><h1>${escapeHtml(title)}</h1><p>${inline(byline)}</p>${chaptersOf(blocks)}</div>
-${blocks.map(htmlOf).join("\n")}`;
+  const [opening, chapters] = splitAtChapters(blocks).map((part) => part.map(htmlOf).join("\n"));
+  return `<div class="opening"><h1>${escapeHtml(title)}</h1>${opening}</div>
+<div class="title"><p>${inline(byline)}</p>${chaptersOf(blocks)}</div>
+${chapters}`;
 }
 
 function chaptersOf(blocks: readonly Block[]): string {
@@ -52,21 +54,13 @@ function htmlOf(block: Block): string {
       return tableOf(block.table);
     case "charts":
       return `<figure><div class="charts">${block.charts.map(chartOf).join("")}</div><figcaption>${inline(block.caption)}</figcaption></figure>`;
-    case "verdict":
-      return verdictOf(block.answers, block.figures);
+    case "answer":
+      return `<p class="question">${inline(block.question)}</p><ul class="answer">${block.sentences.map((sentence) => `<li>${inline(sentence)}</li>`).join("")}</ul>`;
     case "clusters":
       return `${clusters()}\n<noscript>${block.instead.map(htmlOf).join("")}</noscript>`;
     case "folded":
       return `<details><summary>${inline(block.summary)}</summary>${block.blocks.map(htmlOf).join("\n")}</details>`;
   }
-}
-
-function verdictOf(answers: readonly string[], figures: readonly KeyFigure[]): string {
-  const items = figures.map(
-    ({ value, text, basis }) =>
-      `<div><dt>${inline(value)}</dt><dd>${inline(text)} <small>${basis}</small></dd></div>`,
-  );
-  return `<div class="verdict">${answers.map((answer) => `<p>${inline(answer)}</p>`).join("")}<dl>${items.join("")}</dl></div>`;
 }
 
 function listingOf({ title, language, source }: Listing): string {

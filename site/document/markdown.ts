@@ -1,6 +1,13 @@
 /** Renders a document as Markdown; charts are linked files. */
 
-import { anchorOf, type Block, type Document, type Listing, type Table } from "./document.ts";
+import {
+  anchorOf,
+  type Block,
+  type Document,
+  type Listing,
+  splitAtChapters,
+  type Table,
+} from "./document.ts";
 
 /** `chartFile` gives the path of a chart, relative to the Markdown file. */
 export function toMarkdown(
@@ -12,12 +19,10 @@ export function toMarkdown(
       ? [`- [${block.text}](#${anchorOf(block.text)})`]
       : [],
   );
-  const parts = [
-    `# ${title}`,
-    byline,
-    contents.join("\n"),
-    ...blocks.map((block) => markdownOf(block, chartFile)),
-  ];
+  const [opening = [], chapters = []] = splitAtChapters(blocks).map((part) =>
+    part.map((block) => markdownOf(block, chartFile)),
+  );
+  const parts = [`# ${title}`, ...opening, byline, contents.join("\n"), ...chapters];
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
@@ -44,12 +49,8 @@ function markdownOf(block: Block, chartFile: (name: string) => string): string {
       );
       return [...images, `*${block.caption}*`].join("\n\n");
     }
-    case "verdict": {
-      const figures = block.figures.map(
-        ({ value, text, basis }) => `- **${value}**: ${text} (${basis})`,
-      );
-      return [...block.answers.map((answer) => `**${answer}**`), figures.join("\n")].join("\n\n");
-    }
+    case "answer":
+      return `${block.question}\n\n${block.sentences.map((sentence) => `- **${sentence}**`).join("\n")}`;
     case "clusters":
       return block.instead.map((each) => markdownOf(each, chartFile)).join("\n\n");
     case "folded":

@@ -41,7 +41,7 @@ npx tsx site/front/first.ts</code></pre>
 </section>
 <nav class="ways" aria-label="Where to go on">
 ${way("examples/index.html", "Learn by example", "From a first goroutine to a leader election, in TypeScript, Go and Python side by side.")}
-${way("paper.html", "Goroutines or threads?", "One Raft cluster written both ways, compared by length, complexity and speed.")}
+${way("paper.html", "Go or Python, goroutines or threads?", "One Raft cluster in three languages and both idioms, compared by length, complexity and speed.")}
 ${way("clusters.html", "Watch it work", "Two Raft clusters run in your browser, one with goroutines, one with threads. Kill a leader.")}
 ${way("api/index.html", "API", "Every export of the package, by import path, with search.")}
 </nav>

@@ -6,25 +6,24 @@
  */
 
 import { basename } from "node:path";
-import { USUAL } from "../../src/measure/raft/rows.ts";
-import { settingOf } from "../../src/measure/raft/twins.ts";
-import type { Answer, AnsweredRow as Row } from "../../src/measure/results.ts";
+import type { Answer, AnsweredSuite, AnsweredRow as Row } from "../../src/measure/results.ts";
 import type { SubjectPlan } from "../../src/measure/suite.ts";
-import { amount } from "../../src/measure/text/amount.ts";
-import { answerBetween } from "../../src/measure/text/answers.ts";
+import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
+import { amount } from "../../src/measure/text/words.ts";
 import type { Comparison } from "../../src/metrics/comparison.ts";
 import { type Totals, totalsOf } from "../../src/metrics/measure.ts";
 import { IDIOM_LABELS } from "../../src/metrics/sources.ts";
 import type { Pair } from "../charts/complexity.ts";
+import { nodeCode } from "../live/node-code.ts";
 import type { Material } from "../material.ts";
 
-export type Idiom = NonNullable<SubjectPlan["idiom"]>;
+type Idiom = NonNullable<SubjectPlan["idiom"]>;
 
 /** `suite/row`, as `--only` has it. */
 export type RowId = `${string}/${string}`;
 
 /** The code metrics by which two idioms are compared. */
-export type CodeFigure = "lines" | "tokens" | "functions" | "cyclomatic" | "cognitive" | "nesting";
+type CodeFigure = "lines" | "tokens" | "functions" | "cyclomatic" | "cognitive" | "nesting";
 
 const CODE: Readonly<Record<CodeFigure, (totals: Totals) => number>> = {
   lines: ({ lines }) => lines.source,
@@ -50,14 +49,12 @@ export class Facts {
     this.#material = material;
   }
 
-  row(id: RowId): Row | undefined {
-    const [suiteName, rowName] = id.split("/");
-    const suite = this.#material.results.suites.find(({ name }) => name === suiteName);
-    return suite?.rows.find(({ name }) => name === rowName);
+  get suites(): readonly AnsweredSuite[] {
+    return this.#material.results.suites;
   }
 
-  rows(): readonly Row[] {
-    return this.#material.results.suites.flatMap(({ rows }) => rows);
+  row(id: RowId): Row | undefined {
+    return rowIn(this.suites, id);
   }
 
   #median(id: RowId, name: string): number | undefined {
@@ -71,11 +68,17 @@ export class Facts {
     return row && answerBetween(row, one, other);
   }
 
-  /** The conditions under which the two Rafts are compared, with the share of their common code. */
-  setting(): string {
-    const { sharedLines } = this.#material;
+  /** The share of a full node's lines that belong to its idiom. The rest are its rules and the parts that do not wait. */
+  ownPercent(): number {
     const own = ((this.code("lines", "go") ?? 0) + (this.code("lines", "threads") ?? 0)) / 2;
-    return settingOf(USUAL, `${Math.round((100 * sharedLines) / (sharedLines + own))} %`);
+    return Math.round((100 * own) / (this.#material.sharedLines + own));
+  }
+
+  /** The number of goroutines and of threads in a full node. */
+  places(): { readonly goroutines: number; readonly threads: number } {
+    const { goroutines, threads } = nodeCode(this.#material.source);
+    // The list of goroutines lacks the owner of the state.
+    return { goroutines: goroutines.length + 1, threads: threads.length };
   }
 
   /** A code metric of all TypeScript examples in one idiom. */
@@ -128,7 +131,11 @@ export class Facts {
 /** Sentences that compare a metric of goroutines with that of threads, in a Raft node and over the examples. */
 export function comparedCode(facts: Facts, figure: CodeFigure, what: string): string[] {
   const scopes = [
-    ["a node has", facts.code(figure, "go"), facts.code(figure, "threads")],
+    [
+      "the idiom’s own part of a full node has",
+      facts.code(figure, "go"),
+      facts.code(figure, "threads"),
+    ],
     ["the examples have", facts.examples(figure, "go"), facts.examples(figure, "threads")],
   ] as const;
   return scopes.flatMap(([scope, goroutines, threads]) => {
@@ -141,7 +148,7 @@ export function comparedCode(facts: Facts, figure: CodeFigure, what: string): st
 }
 
 /** For example "14 % less", "28 % more" or "as much". */
-export function difference(one: number, other: number): string {
+function difference(one: number, other: number): string {
   const percent = Math.round((one / other - 1) * 100);
   return percent === 0 ? "as much" : `${Math.abs(percent)} % ${percent > 0 ? "more" : "less"}`;
 }

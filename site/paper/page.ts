@@ -9,17 +9,17 @@ export function paperPage(paper: Document): Page {
     file: "paper.html",
     title: paper.title,
     description:
-      "When to use channels and when locks: one Raft cluster written twice, compared in length, complexity and speed.",
+      "One Raft cluster in Go, Python and TypeScript, with goroutines and with threads, compared in length, complexity and speed.",
     kind: "paper live",
     scripts: ["clusters.js"],
     body: toHtml(paper),
   };
 }
 
-/** The paper in one file, with its style and script inlined and without links to other pages of the site. */
+/** The paper in one file, with its style and script inlined. It links to no page of the site but the examples. */
 export function standalonePaper(paper: Document, style: string, script: string): string {
   return layout({ ...paperPage(paper), scripts: [], inlined: { style, script } }).replace(
-    /<a href="(?:examples\/|clusters)[^"]*">(.*?)<\/a>/g,
+    /<a href="clusters[^"]*">(.*?)<\/a>/g,
     "$1",
   );
 }

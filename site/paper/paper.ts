@@ -1,17 +1,18 @@
 /** Builds the paper as a document from the material of one run. */
 
-import { headlinesOf } from "../../bench/headlines.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { marked } from "../charts/draw.ts";
-import { type Block, type Document, escaped, notice, paragraph } from "../document/document.ts";
+import { type Block, type Document, escaped, notice } from "../document/document.ts";
 import type { Material } from "../material.ts";
+import { appendix } from "./chapters/appendix.ts";
 import { conclusion } from "./chapters/conclusion.ts";
+import { cores } from "./chapters/cores.ts";
 import { implementation } from "./chapters/implementation.ts";
-import { method } from "./chapters/method.ts";
+import { method, SOURCES } from "./chapters/method.ts";
 import { motivation } from "./chapters/motivation.ts";
+import { opening } from "./chapters/opening.ts";
 import { parallel } from "./chapters/parallel.ts";
 import { raft } from "./chapters/raft.ts";
-import { verdict } from "./chapters/verdict.ts";
 import { Facts } from "./facts.ts";
 
 const QUICK_MARK = "a quick run, which ranks nothing";
@@ -24,20 +25,22 @@ export function paperOf(material: Material): Document {
   const { results } = material;
   const facts = new Facts(material);
   return {
-    title: "Goroutines or threads?",
+    title: "Go or Python, goroutines or threads?",
     byline: escaped(
       `Measured on ${results.startedAt.slice(0, 10)}, on ${results.machine.cores} cores of ${results.machine.cpu}, with Node ${results.versions["Node"] ?? "?"}.`,
     ),
     blocks: markedIn(results, [
       ...(results.effort === "quick" ? [QUICK_NOTICE] : []),
-      verdict(material, facts),
-      paragraph(escaped(facts.setting())),
+      ...opening(material),
       ...motivation(),
       ...raft(material),
       ...parallel(material),
       ...implementation(material),
-      ...conclusion(facts, headlinesOf(results.suites), notices(results)),
+      ...cores(facts),
+      ...conclusion(material, facts, notices(results)),
       ...method(results),
+      ...appendix(facts),
+      ...SOURCES,
     ]),
   };
 }

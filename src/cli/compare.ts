@@ -7,21 +7,20 @@ import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
 import { namesOf, runComparison } from "../measure/comparison.ts";
 import { Display, type Output } from "../measure/display.ts";
 import { USUAL } from "../measure/raft/rows.ts";
 import { twinsSuite } from "../measure/raft/suite.ts";
-import { TWINS } from "../measure/raft/twins.ts";
-import { standingsOf } from "../measure/text/standings.ts";
+import { twinsInWords } from "../measure/raft/twins.ts";
 import { ROOT } from "../tools/root.ts";
-import { isUsageError, openFolder, RUN_OPTIONS, readCount, readRun } from "./run-options.ts";
+import { runCommand, type Values, wholeNumber } from "./command-line.ts";
+import { openFolder, RUN_OPTIONS, readRun } from "./run-options.ts";
 
 const MAX_NODES = 101;
 const MAX_CLIENTS = 10_000;
 
 /** The time that a run plans for, and the time at which it is stopped. */
-const BUDGET_MS = 48_000;
+const BUDGET_MS = 53_000;
 const LIMIT_MS = 58_000;
 
 const HELP = `usage: goroutine-kit compare [--nodes N] [--clients N] [--disk] [--json] [--out FOLDER]
@@ -44,32 +43,21 @@ latency and failover, each as a ratio with its 95 % interval. Takes less than a 
 To compare channels, other libraries, Go and Python, and to get the paper, run npm start in a clone.
 `;
 
-const OPTIONS = {
-  ...RUN_OPTIONS,
-  nodes: { type: "string", default: `${USUAL.nodes}` },
-  clients: { type: "string", default: `${USUAL.clients}` },
-  disk: { type: "boolean", default: false },
-} as const;
+const OPTIONS = { ...RUN_OPTIONS, nodes: "string", clients: "string", disk: "boolean" } as const;
 
 /** Runs the command and returns its exit status. */
-export async function compare(args: readonly string[], output: Output): Promise<number> {
-  try {
-    return await run(args, output);
-  } catch (error) {
-    if (!isUsageError(error)) throw error;
-    output.err(`compare: ${error.message}\n\n${HELP}`);
-    return 2;
-  }
+export function compare(args: readonly string[], output: Output): Promise<number> {
+  const command = { name: "compare", help: HELP, options: OPTIONS };
+  return runCommand(command, args, output, (values) => run(values, args, output));
 }
 
-async function run(args: readonly string[], output: Output): Promise<number> {
-  const { values } = parseArgs({ args: [...args], options: OPTIONS });
-  if (values.help) {
-    output.out(HELP);
-    return 0;
-  }
-  const nodes = readCount("--nodes", values.nodes, MAX_NODES);
-  const clients = readCount("--clients", values.clients, MAX_CLIENTS);
+async function run(
+  values: Values<typeof OPTIONS>,
+  args: readonly string[],
+  output: Output,
+): Promise<number> {
+  const nodes = wholeNumber("--nodes", values.nodes ?? `${USUAL.nodes}`, 1, MAX_NODES);
+  const clients = wholeNumber("--clients", values.clients ?? `${USUAL.clients}`, 1, MAX_CLIENTS);
   const suites = [
     twinsSuite({ nodes, clients, storage: values.disk ? "disk" : "memory" }, process.cwd()),
   ];
@@ -86,7 +74,7 @@ async function run(args: readonly string[], output: Output): Promise<number> {
       signal: output.interrupted,
       budgetMs: BUDGET_MS,
       limitMs: request.effort === "brief" && request.rounds === null ? LIMIT_MS : undefined,
-      headlinesOf: (answered) => standingsOf([TWINS], answered),
+      headlinesOf: (answered) => twinsInWords(answered.flatMap(({ rows }) => rows)),
     },
     suites,
     display,

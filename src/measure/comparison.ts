@@ -7,37 +7,45 @@
  * - A quick run answers no questions.
  */
 
-import { EVALUATED_AFTER, MAX_ROUNDS } from "./answer.ts";
-import { Budget } from "./budget.ts";
-import { commit, machine, packageVersion } from "./machine.ts";
-import { noticesOf } from "./noise.ts";
-import type { AnsweredRow, AnsweredSuite, ResultSet } from "./results.ts";
-import { measureRow, type Outcomes, type Rounds } from "./rounds.ts";
-import type { Cost, Effort, MeasureRound, RowPlan, Styles, Suite } from "./suite.ts";
+import { LANES } from "./processes/cores.ts";
+import {
+  type AnsweredRow,
+  type AnsweredSuite,
+  commit,
+  machine,
+  packageVersion,
+  type ResultSet,
+} from "./results.ts";
+import { LEAST_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
+import { median } from "./statistics.ts";
+import type { Cost, Effort, MeasureRound, Outcome, Row, RowPlan, Styles, Suite } from "./suite.ts";
+import { WITH_ANOTHER } from "./suite.ts";
 import { answeredRow } from "./text/answers.ts";
 
 /** Explains the answers to readers of the results. */
 const RULE =
   "The ratio of two programs is the geometric mean of their ratios in each round, with its 95 % confidence " +
-  "interval in brackets. A program counts as faster if the whole interval is on its side of 1; there is no " +
-  "difference if the whole interval is between 0.9 and 1.1. Undecided questions get more rounds while there is " +
-  "time. Programs that did different amounts of work are not compared; two implementations of Raft are, with " +
-  "their message counts beside the ratio.";
+  "interval in brackets. One is faster if the whole interval is on its side of 1. There is no difference if the " +
+  "interval contains 1 and lies within 10 % of it. Otherwise the question is undecided. The number of rounds does " +
+  "not depend on their results. Programs that did different work are not compared, unless they are two " +
+  "implementations of one job; then the difference stands beside the ratio.";
 
 export interface ComparisonRequest {
   readonly effort: Effort;
   readonly styles: Styles;
-  /** The number of rounds; null for as many as the questions need. */
+  /** The number of rounds; null for as many as there is time for. */
   readonly rounds: number | null;
   /** Names of suites, or `suite/row`; null for all. */
   readonly only: readonly string[] | null;
   /** Names of subjects; null for all. */
   readonly peers: readonly string[] | null;
   readonly signal: AbortSignal;
-  /** The time that a brief run plans for. Default: no limit. */
+  /** The time that a brief run plans for. Without one, every row gets many rounds. */
   readonly budgetMs?: number;
   /** The time at which the run is stopped, even within the first rounds of a row. Default: never. */
   readonly limitMs?: number | undefined;
+  /** The number of rounds that may run at once. Default: one on each core, up to four. */
+  readonly lanes?: number;
   readonly headlinesOf?: (suites: readonly AnsweredSuite[]) => readonly string[];
 }
 
@@ -66,17 +74,23 @@ export function namesOf(effort: Effort, suites: readonly Suite[]): readonly stri
   ]);
 }
 
-const [FEW_ROUNDS, FULL_ROUNDS] = EVALUATED_AFTER;
-
-/** The rounds of a run without an explicit number. */
-const ROUNDS: Readonly<Record<Effort, Rounds>> = {
-  quick: { first: 1, most: 1 },
-  brief: { first: FEW_ROUNDS, most: MAX_ROUNDS },
-  full: { first: FULL_ROUNDS, most: MAX_ROUNDS },
-};
-
 /** The cost of a row that a brief run measures only on request. */
-const UNPLANNED: Cost = { roundMs: 5_000, weight: 1 };
+const UNPLANNED: Cost = { ms: 20_000, rounds: 6 };
+
+/** A row that an earlier one measures costs nothing. Without that one, it takes its place. */
+function costOf({ name, sameAs }: RowPlan, rows: readonly RowPlan[], { brief }: Suite): Cost {
+  if (rows.some((row) => row.name === sameAs?.name)) return WITH_ANOTHER;
+  return brief[sameAs?.name ?? name] ?? UNPLANNED;
+}
+
+/** Returns the rounds of a row. Large differences need few; close pairs get what the row's cost allows. */
+function roundsOf({ effort, rounds, budgetMs }: ComparisonRequest, cost: Cost): Rounds {
+  const fixed = rounds ?? (effort === "quick" ? 1 : null);
+  if (fixed !== null) return { least: fixed, all: fixed, most: fixed };
+  if (effort === "brief" && budgetMs !== undefined)
+    return { least: LEAST_ROUNDS, all: 4, most: cost.rounds };
+  return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
+}
 
 /** The requested rows of each suite that has any. */
 type Plan = readonly { readonly suite: Suite; readonly rows: readonly RowPlan[] }[];
@@ -100,8 +114,8 @@ export async function runComparison(
     ...(limit.aborted
       ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
       : []),
-    ...(rounds !== null && rounds < FEW_ROUNDS
-      ? [`The figures have fewer than ${FEW_ROUNDS} rounds. Do not quote them.`]
+    ...(rounds !== null && rounds < LEAST_ROUNDS
+      ? [`The figures have fewer than ${LEAST_ROUNDS} rounds. Do not quote them.`]
       : []),
     ...noticesOf(suites.flatMap(({ rows }) => rows)),
   ];
@@ -133,20 +147,19 @@ async function measureAll(
 ): Promise<readonly AnsweredSuite[]> {
   const { effort, signal, budgetMs } = request;
   const startedMs = clock();
-  const rounds =
-    request.rounds === null ? ROUNDS[effort] : { first: request.rounds, most: request.rounds };
   const order = plan.flatMap(({ rows }) => rows);
-  const costs = plan.flatMap(({ suite, rows }) =>
-    rows.map(({ name }) => suite.brief[name] ?? UNPLANNED),
-  );
-  const budget = effort === "brief" && budgetMs !== undefined ? new Budget(budgetMs, costs) : null;
+  const costs = plan.flatMap(({ suite, rows }) => rows.map((row) => costOf(row, rows, suite)));
   const outcomesOf = (row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
     const index = order.indexOf(row);
-    const spareMs = (tookMs: number): number =>
-      budget?.spareMs(index, tookMs, clock() - startedMs) ?? Number.POSITIVE_INFINITY;
+    const rounds = roundsOf(request, costs[index] as Cost);
+    const timeMs =
+      effort === "brief" && budgetMs !== undefined
+        ? shareMs(budgetMs, clock() - startedMs, costs, index)
+        : Number.POSITIVE_INFINITY;
     const onRound = (round: number): void =>
       listener.round?.({ title: row.title, round, row: index + 1, rows: order.length });
-    return measureRow(row, { rounds, spareMs, signal, onRound, clock }, measure);
+    const lanes = request.lanes ?? LANES;
+    return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, measure);
   };
   const suites: AnsweredSuite[] = [];
   for (const { suite, rows } of plan) {
@@ -160,7 +173,7 @@ async function measureAll(
       found.set(row.name, outcomes);
       const result = rowWith(row, outcomes, effort);
       answered.push(result);
-      if (reused === undefined) listener.row?.(result);
+      listener.row?.(result);
     }
     const { name, title, setting } = suite;
     suites.push({ name, title, ...(setting === undefined ? {} : { setting }), rows: answered });
@@ -177,7 +190,7 @@ async function prepared(
   try {
     signal.throwIfAborted();
     await suite.prepare(rows, signal);
-    return suite.measure(effort);
+    return suite.measure(effort, rows);
   } catch (error) {
     return () => Promise.reject(error);
   }
@@ -190,6 +203,7 @@ function wantedRows(
   const isWhole = only?.includes(suite.name) ?? true;
   const isWanted = ({ name }: RowPlan): boolean =>
     (isWhole && (effort !== "brief" || name in suite.brief)) ||
+    (isWhole && only !== null && suite.reference?.includes(name) === true) ||
     only?.includes(`${suite.name}/${name}`) === true;
   return suite
     .plan(effort, styles)
@@ -200,11 +214,38 @@ function wantedRows(
     }));
 }
 
+function outcomeIn(row: string, found: Outcome = { kind: "not reached" }): Outcome {
+  if (found.kind !== "measured") return found;
+  const { also, ...own } = found;
+  return also?.[row] ?? own;
+}
+
 function rowWith(plan: RowPlan, outcomes: Outcomes, effort: Effort): AnsweredRow {
   const { pairs, sameAs: _, ...row } = plan;
   const subjects = row.subjects.map((subject) => ({
     ...subject,
-    outcome: outcomes.get(subject.name) ?? ({ kind: "not reached" } as const),
+    outcome: outcomeIn(row.name, outcomes.get(subject.name)),
   }));
   return answeredRow({ ...row, subjects }, effort === "quick" ? [] : pairs);
+}
+
+/** On an idle machine, the samples of a program differ by less than this factor between rounds. */
+const BUSY = 1.25;
+
+/** Returns warnings for the top of a report; none if the machine was idle. */
+function noticesOf(rows: readonly Row[]): readonly string[] {
+  const drifts = rows.flatMap(({ subjects }) =>
+    subjects.flatMap(({ outcome }) => {
+      if (outcome.kind !== "measured" || outcome.samples.length < 2) return [];
+      const [first, last] = [outcome.samples[0] as number, outcome.samples.at(-1) as number];
+      return first > 0 && last > 0 ? [Math.max(first, last) / Math.min(first, last)] : [];
+    }),
+  );
+  if (drifts.length === 0) return [];
+  const drift = median(drifts);
+  if (drift < BUSY) return [];
+  return [
+    `The machine was busy during the run: a typical program differs by a factor of ${drift.toFixed(1)} between its ` +
+      "first and last rounds. A quiet machine answers more questions.",
+  ];
 }

@@ -4,8 +4,9 @@ import { wrapText } from "../tools/wrap.ts";
 import type { Listener, Progress } from "./comparison.ts";
 import type { AnsweredRow, ResultSet } from "./results.ts";
 import type { Effort, Suite } from "./suite.ts";
-import { capitalized, MAX_CELLS, renderRow } from "./text/blocks.ts";
-import { renderFailures, renderSummary } from "./text/summary.ts";
+import { MAX_CELLS, renderRow } from "./text/blocks.ts";
+import { renderFailures, renderSummary, renderWarnings } from "./text/summary.ts";
+import { capitalized } from "./text/words.ts";
 
 /** The terminal, and the signal that ends the run early. */
 export interface Output {
@@ -21,8 +22,6 @@ export interface DisplayOptions {
   readonly effort: Effort;
   /** True to print the results as JSON, and all text to standard error. */
   readonly json: boolean;
-  /** Formats a row. Default: a block with bars. */
-  readonly render?: (row: AnsweredRow, width: number) => string;
 }
 
 const ERASE_LINE = "\r\u001b[K";
@@ -48,8 +47,7 @@ export class Display implements Listener {
   }
 
   row(row: AnsweredRow): void {
-    const { effort, render = renderRow } = this.#options;
-    if (effort !== "quick") this.block(render(row, this.#output.width));
+    if (this.#options.effort !== "quick") this.block(renderRow(row, this.#output.width));
   }
 
   /** Prints text as it is, unless it is empty. */
@@ -59,15 +57,20 @@ export class Display implements Listener {
   }
 
   paragraph(text: string): void {
-    this.block(wrapText(text, Math.min(this.#output.width, MAX_CELLS)));
+    this.block(this.#wrapped(text));
   }
 
-  /** Prints the summary after the paragraphs of `preface`, the failures and the JSON. Returns the exit status. */
-  conclude(results: ResultSet, preface: readonly string[] = []): number {
+  #wrapped(text: string): string {
+    return wrapText(text, Math.min(this.#output.width, MAX_CELLS));
+  }
+
+  /** Prints the warnings, the summary, the failures and the JSON. Returns the exit status. */
+  conclude(results: ResultSet): number {
     const { out, err, interrupted } = this.#output;
     const summary = renderSummary(results);
-    if (summary.length > 0)
-      for (const text of ["== Summary", ...preface, ...summary]) this.paragraph(text);
+    for (const warning of renderWarnings(results)) this.paragraph(warning);
+    if (summary.length > 0) this.paragraph("== Summary");
+    this.block(summary.map((text) => this.#wrapped(text)).join("\n"));
     const failures = renderFailures(results);
     for (const line of failures) err(`${line}\n`);
     if (this.#options.json) out(`${JSON.stringify(results, null, 2)}\n`);

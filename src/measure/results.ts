@@ -1,7 +1,11 @@
-/** The JSON results of a run, from which `npm start` writes the charts and the paper. */
+/** The JSON results of a run, from which `npm start` writes the charts and the paper, and their origin. */
 
-import type { Ratio, Verdict } from "./answer.ts";
-import type { Machine } from "./machine.ts";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { cpus, totalmem } from "node:os";
+import { join } from "node:path";
+import { ROOT } from "../tools/root.ts";
+import type { Ratio, Verdict } from "./statistics.ts";
 import type { Effort, Pair, Row, Subject } from "./suite.ts";
 
 /** A summary of a subject's samples, in the row's unit. */
@@ -52,4 +56,47 @@ export interface ResultSet {
   readonly commit: string | null;
   readonly versions: Readonly<Record<string, string>>;
   readonly suites: readonly AnsweredSuite[];
+}
+
+export interface Machine {
+  readonly cpu: string;
+  readonly cores: number;
+  readonly memoryBytes: number;
+  readonly platform: string;
+  readonly arch: string;
+}
+
+export function machine(): Machine {
+  const [cpu] = cpus();
+  return {
+    cpu: cpu?.model ?? "unknown",
+    cores: cpus().length,
+    memoryBytes: totalmem(),
+    platform: process.platform,
+    arch: process.arch,
+  };
+}
+
+/** The version of an installed package; this package's for "goroutine-kit". */
+export function packageVersion(name: string): string {
+  const folder = name === "goroutine-kit" ? ROOT : join(ROOT, "node_modules", name);
+  const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as {
+    version: string;
+  };
+  return manifest.version;
+}
+
+/** The measured commit; null outside a repository. */
+export function commit(): string | null {
+  // An installed package may lie within the repository of its user.
+  if (!existsSync(join(ROOT, ".git"))) return null;
+  try {
+    return execFileSync("git", ["rev-parse", "HEAD"], {
+      cwd: ROOT,
+      encoding: "utf8",
+      stdio: ["ignore", "pipe", "ignore"],
+    }).trim();
+  } catch {
+    return null;
+  }
 }

@@ -1,37 +1,44 @@
 /**
- * The rounds of a row. In each, the subjects are measured together (processes/measured-process.ts), since only their
- * ratio matters. After the first rounds, only subjects of undecided questions get more, while there is time.
+ * The rounds of a row, and its share of a run's time. In a round, the subjects are measured together, each in a fresh
+ * process (processes/group.ts). Where they need only one core, each core has a round of its own.
  *
  * Invariants:
- * - A figure has all the first rounds; a subject that was stopped before has none.
+ * - Time decides the number of rounds, and their results never do.
  * - The samples of a pair come from the same rounds.
+ * - A subject has the least number of rounds, or no figure.
  * - A subject that is unsupported, not installed or failed is not measured again.
  * - Each round starts with a different subject.
  */
 
-import { EVALUATED_AFTER, ratioOf, verdictOf } from "./answer.ts";
+import { sum } from "./statistics.ts";
 import type {
+  Cost,
   Figure,
   Measured,
   MeasureRound,
   Outcome,
-  Pair,
   RowPlan,
   SubjectPlan,
 } from "./suite.ts";
-import { differenceInWork } from "./work.ts";
+
+/** The fewest rounds whose figures may be quoted. */
+export const LEAST_ROUNDS = 3;
 
 export interface Rounds {
+  /** The rounds that are measured even if the time is up. */
+  readonly least: number;
   /** The rounds of every subject. */
-  readonly first: number;
-  /** The maximum for subjects of an undecided pair. */
+  readonly all: number;
+  /** The rounds of the subjects of close pairs. */
   readonly most: number;
 }
 
 export interface RowRequest {
   readonly rounds: Rounds;
-  /** Returns the time for further rounds, given the duration of the first ones. */
-  readonly spareMs: (tookMs: number) => number;
+  /** The time for the row. A round does not start if it is expected to end later. */
+  readonly timeMs: number;
+  /** The number of rounds that may run at once. */
+  readonly lanes: number;
   /** Ends the row early, with the results so far. */
   readonly signal: AbortSignal;
   readonly onRound: (round: number) => void;
@@ -45,32 +52,49 @@ export type Outcomes = ReadonlyMap<string, Outcome>;
 /** Measures a row. Subjects that were not reached have no outcome. If `measure` throws, its subjects have failed. */
 export async function measureRow(
   row: RowPlan,
-  { rounds, spareMs, signal, onRound, clock }: RowRequest,
+  { rounds, timeMs, lanes, signal, onRound, clock }: RowRequest,
   measure: MeasureRound,
 ): Promise<Outcomes> {
-  const outcomes = new Map<string, Outcome>();
-  const startedMs = clock();
-  let untilMs = Number.POSITIVE_INFINITY;
-  let eachMs = 0;
-  for (let round = 1; round <= rounds.most && !signal.aborted; round++) {
-    const due = round <= rounds.first ? running(row, outcomes) : undecided(row, outcomes);
-    const beganMs = clock();
-    if (due.length === 0 || beganMs + due.length * eachMs > untilMs) break;
-    onRound(round);
-    const subjects = rotated(due, round - 1);
-    const found = await measure(row, subjects, signal).catch((error: unknown) =>
-      subjects.map(() => failureOf(error)),
-    );
-    // The output of a process that is being stopped is ignored.
-    if (signal.aborted) break;
-    for (const [i, { name }] of subjects.entries())
-      outcomes.set(name, joined(outcomes.get(name), found[i] as Outcome));
-    eachMs = (clock() - beganMs) / due.length;
-    if (round === rounds.first) untilMs = clock() + spareMs(clock() - startedMs);
-  }
+  const untilMs = clock() + timeMs;
+  /** The outcomes of each round that has started. */
+  const found: Map<string, Outcome>[] = [];
+  const runLane = async (lane: number): Promise<void> => {
+    for (let lastMs = 0; found.length < rounds.most && !signal.aborted; ) {
+      const [index, beganMs] = [found.length, clock()];
+      const due = dueIn(row, index < rounds.all, joined(found));
+      if (due.length === 0 || (index >= rounds.least && beganMs + lastMs > untilMs)) return;
+      const outcomes = new Map<string, Outcome>();
+      onRound(found.push(outcomes));
+      const subjects = rotated(due, index);
+      const measured = await measure(row, subjects, signal, lane).catch((error: unknown) =>
+        subjects.map(() => failureOf(error)),
+      );
+      // The output of a process that is being stopped is ignored.
+      if (signal.aborted) return;
+      for (const [i, { name }] of subjects.entries()) outcomes.set(name, measured[i] as Outcome);
+      lastMs = clock() - beganMs;
+    }
+  };
+  const isAlone = row.needsWholeMachine || row.subjects.some(({ hasManyCores }) => hasManyCores);
+  await Promise.all(Array.from({ length: isAlone ? 1 : lanes }, (_, lane) => runLane(lane)));
   const isWhole = (outcome: Outcome): boolean =>
-    outcome.kind !== "measured" || outcome.samples.length >= rounds.first;
-  return new Map([...outcomes].filter(([, outcome]) => isWhole(outcome)));
+    outcome.kind !== "measured" || outcome.samples.length >= rounds.least;
+  return new Map([...joined(found)].filter(([, outcome]) => isWhole(outcome)));
+}
+
+/** The first row ends by this time, so that a reader soon has an answer. */
+const FIRST_ANSWER_MS = 40_000;
+
+/** Returns the time for the row at `index`: its part of what is left, by the planned costs of all rows. */
+export function shareMs(
+  totalMs: number,
+  elapsedMs: number,
+  costs: readonly Cost[],
+  index: number,
+): number {
+  const [ownMs = 0, ...laterMs] = costs.slice(index).map(({ ms }) => ms);
+  const partMs = ((totalMs - elapsedMs) * ownMs) / (ownMs + sum(laterMs) || 1);
+  return index === 0 ? Math.min(partMs, FIRST_ANSWER_MS - elapsedMs) : partMs;
 }
 
 /** Returns the outcome of a program whose build or measurement threw this error. */
@@ -78,46 +102,55 @@ export function failureOf(error: unknown): Extract<Outcome, { kind: "failed" }> 
   return { kind: "failed", reason: error instanceof Error ? error.message : String(error) };
 }
 
-function running({ subjects }: RowPlan, outcomes: Outcomes): readonly SubjectPlan[] {
-  return subjects.filter(({ name }) => (outcomes.get(name)?.kind ?? "measured") === "measured");
-}
-
-function undecided(row: RowPlan, outcomes: Outcomes): readonly SubjectPlan[] {
-  const open = row.pairs.filter((pair) => isOpen(row, pair, outcomes));
-  return row.subjects.filter(({ name }) =>
-    open.some(({ one, other }) => one === name || other === name),
+function dueIn(
+  { subjects, pairs }: RowPlan,
+  isForAll: boolean,
+  outcomes: Outcomes,
+): readonly SubjectPlan[] {
+  const running = subjects.filter(
+    ({ name }) => (outcomes.get(name)?.kind ?? "measured") === "measured",
   );
-}
-
-/** True if the pair can be compared, and was undecided when it was last evaluated. */
-function isOpen({ better }: RowPlan, pair: Pair, outcomes: Outcomes): boolean {
-  const [one, other] = [outcomes.get(pair.one), outcomes.get(pair.other)];
-  if (one?.kind !== "measured" || other?.kind !== "measured") return false;
-  if (!pair.isSameJob && differenceInWork(one, other) !== null) return false;
-  const rounds = Math.min(one.samples.length, other.samples.length);
-  const evaluated = EVALUATED_AFTER.findLast((after) => after <= rounds) ?? 0;
-  const ratio = ratioOf(one.samples.slice(0, evaluated), other.samples, better);
-  return ratio !== undefined && verdictOf(ratio) === "noisy";
+  const close = pairs
+    .filter(({ isClose }) => isClose)
+    .map(({ one, other }) => [one, other])
+    .filter((names) => running.filter(({ name }) => names.includes(name)).length === 2)
+    .flat();
+  return isForAll ? running : running.filter(({ name }) => close.includes(name));
 }
 
 function rotated<T>(all: readonly T[], by: number): readonly T[] {
-  const first = by % Math.max(1, all.length);
+  const first = by % all.length;
   return [...all.slice(first), ...all.slice(0, first)];
 }
 
-function joined(before: Outcome | undefined, now: Outcome): Outcome {
-  if (before?.kind !== "measured" || now.kind !== "measured") return now;
+/** Joins the outcomes of rounds, in their order. A subject that has no figure in one of them has none at all. */
+function joined(rounds: readonly Outcomes[]): Outcomes {
+  const all = new Map<string, Outcome>();
+  for (const [name, now] of rounds.flatMap((round) => [...round])) {
+    const before = all.get(name);
+    if (before === undefined || now.kind !== "measured") all.set(name, now);
+    else if (before.kind === "measured") all.set(name, measuredJoined(before, now));
+  }
+  return all;
+}
+
+function measuredJoined(before: Measured | undefined, now: Measured): Measured {
+  const also = Object.entries(now.also ?? {}).map(([row, outcome]) => [
+    row,
+    measuredJoined(before?.also?.[row], outcome),
+  ]);
   return {
     ...now,
-    samples: [...before.samples, ...now.samples],
-    work: figuresJoined(before.work, now.work),
-    ...(now.beside === undefined ? {} : { beside: figuresJoined(before.beside, now.beside) }),
+    samples: [...(before?.samples ?? []), ...now.samples],
+    work: figuresJoined(before?.work ?? [], now.work),
+    ...(now.beside && { beside: figuresJoined(before?.beside ?? [], now.beside) }),
+    ...(now.also && { also: Object.fromEntries(also) }),
   };
 }
 
-function figuresJoined(before: Measured["beside"], now: readonly Figure[]): readonly Figure[] {
+function figuresJoined(before: readonly Figure[], now: readonly Figure[]): readonly Figure[] {
   return now.map((figure, i) => ({
     ...figure,
-    samples: [...(before?.[i]?.samples ?? []), ...figure.samples],
+    samples: [...(before[i]?.samples ?? []), ...figure.samples],
   }));
 }

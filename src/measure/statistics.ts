@@ -1,8 +1,9 @@
 /**
- * Medians, spreads and ratios of samples.
+ * The statistics of the benchmarks: the median of one program's samples, and the ratio of two programs.
  *
- * A ratio is taken within each round, where both sides ran under the same conditions, and then the median of
- * these ratios. The ratio of two medians would mix rounds.
+ * The ratio is taken within each round, where both ran under the same conditions. The answer is the geometric mean of
+ * these ratios, with Student's 95 % interval on their logarithms. The interval holds because the number of rounds never
+ * depends on their results (rounds.ts).
  */
 
 export class EmptySampleError extends Error {
@@ -30,27 +31,69 @@ export function median(sample: readonly number[]): number {
 
 /** Returns the geometric mean of positive numbers. */
 export function geometricMean(sample: readonly number[]): number {
-  return Math.exp(sample.reduce((sum, value) => sum + Math.log(value), 0) / sample.length);
+  return Math.exp(sum(sample.map(Math.log)) / sample.length);
 }
 
-/** Returns the interquartile range relative to the median; 0 if all values are equal. */
-export function spread(sample: readonly number[]): number {
-  const distance = quantile(sample, 0.75) - quantile(sample, 0.25);
-  return distance === 0 ? 0 : distance / median(sample);
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, each) => total + each, 0);
+}
+
+/** The factor by which the first program is better; below 1 if it is worse. */
+export interface Ratio {
+  readonly mean: number;
+  /** The lower end of the interval that contains the true ratio. */
+  readonly low: number;
+  readonly high: number;
+  /** The number of rounds behind the ratio. */
+  readonly rounds: number;
 }
 
 /**
- * Returns the median of the ratios over the rounds in which both have a value; undefined if there are none.
- * Round i of one corresponds to round i of the other.
+ * Returns the ratio of two subjects over the rounds that both have; round i of one corresponds to round i of
+ * the other. Undefined if there are fewer than two rounds or a sample is not positive.
  */
-export function medianRatio(
-  values: readonly (number | undefined)[],
-  reference: readonly (number | undefined)[],
-): number | undefined {
-  const ratios: number[] = [];
-  values.forEach((value, round) => {
-    const base = reference[round];
-    if (value !== undefined && base !== undefined && base !== 0) ratios.push(value / base);
+export function ratioOf(
+  one: readonly number[],
+  other: readonly number[],
+  better: "lower" | "higher",
+): Ratio | undefined {
+  const rounds = Math.min(one.length, other.length);
+  const logs = one.slice(0, rounds).map((sample, round) => {
+    const ratio = sample / (other[round] as number);
+    return better === "lower" ? -Math.log(ratio) : Math.log(ratio);
   });
-  return ratios.length === 0 ? undefined : median(ratios);
+  if (rounds < 2 || !logs.every(Number.isFinite)) return undefined;
+  const mean = sum(logs) / rounds;
+  const variance = sum(logs.map((log) => (log - mean) ** 2)) / (rounds - 1);
+  const margin = criticalT(rounds - 1) * Math.sqrt(variance / rounds);
+  return {
+    mean: Math.exp(mean),
+    low: Math.exp(mean - margin),
+    high: Math.exp(mean + margin),
+    rounds,
+  };
+}
+
+/** The two-sided critical value of Student's t at 5 %: exact up to 5 degrees of freedom, then a series within 0.1 %. */
+function criticalT(degrees: number): number {
+  const exact = [12.706, 4.303, 3.182, 2.776, 2.571][degrees - 1];
+  return exact ?? 1.96 + 2.372 / degrees + 2.823 / degrees ** 2 + 2.556 / degrees ** 3;
+}
+
+/** Returns the ratio as seen from the other program. */
+export function inverseOf({ mean, low, high, rounds }: Ratio): Ratio {
+  return { mean: 1 / mean, low: 1 / high, high: 1 / low, rounds };
+}
+
+/** In text, "same" is "no difference" and "noisy" is "undecided". */
+export type Verdict = "better" | "worse" | "same" | "noisy";
+
+/** An interval that contains 1 shows that there is no difference if it lies within this factor of 1. */
+const SAME = 1.1;
+
+/** Returns the verdict for an interval. A difference counts however small it is. */
+export function verdictOf({ low, high }: Pick<Ratio, "low" | "high">): Verdict {
+  if (low > 1) return "better";
+  if (high < 1) return "worse";
+  return low >= 1 / SAME && high <= SAME ? "same" : "noisy";
 }

@@ -26,13 +26,33 @@ export interface RowPlan {
   readonly operation: string;
   readonly unit: Unit;
   readonly better: "lower" | "higher";
+  /** The clock of a time or a rate; see `clockOf`. Default: "wall". */
+  readonly clock?: Clock;
+  /** Set if rounds on different cores would disturb each other, as those that share a disk do. */
+  readonly needsWholeMachine?: true;
+  /** A sentence that a reader needs beside the figures. */
+  readonly note?: string;
   /** Groups rows that differ in one number, which becomes the axis of a chart. */
   readonly scale?: Scale;
   readonly subjects: readonly SubjectPlan[];
-  /** The questions of this row. Their subjects get more rounds until they are decided. */
+  /** The questions of this row. */
   readonly pairs: readonly Pair[];
-  /** Another row with identical measurements, whose outcomes are reused. */
+  /**
+   * An earlier row whose processes measure this one too, since starting and warming them takes most of a round. Its
+   * outcomes are reused, or what they have for this row under `also`. If it is not in the run, this row has its own.
+   */
   readonly sameAs?: RowPlan;
+}
+
+/** Processor time counts all threads of a process, and no waiting. Wall time is that of a clock on the wall. */
+export type Clock = "processor" | "wall";
+
+/** Returns the clock of a subject's figure. Processor time would hide what a program gains from a second core. */
+export function clockOf(
+  { clock = "wall" }: Pick<RowPlan, "clock">,
+  { hasManyCores }: Pick<SubjectPlan, "hasManyCores">,
+): Clock {
+  return hasManyCores ? "wall" : clock;
 }
 
 /** Two subjects of a row, by name: how many times better is the first? */
@@ -41,6 +61,8 @@ export interface Pair {
   readonly other: string;
   /** Set for two implementations of one job. They get a ratio even if they send different messages. */
   readonly isSameJob?: true;
+  /** Set if the two are expected to be close. They get more rounds than the other subjects of their row. */
+  readonly isClose?: true;
 }
 
 export interface Scale {
@@ -64,6 +86,8 @@ export interface SubjectPlan {
    * both.
    */
   readonly substrate?: "event loop" | "worker threads" | "goroutines" | "OS threads" | "processes";
+  /** Set if it runs on more than one core. */
+  readonly hasManyCores?: true;
 }
 
 /** The outcome of a subject in a row. */
@@ -77,7 +101,7 @@ export type Outcome =
 
 /** The outcome of a program that should have had a figure. */
 export type Unavailable =
-  /** The missing language or program, and its package on Debian and Ubuntu. */
+  /** The missing language or program, and its package on Debian and Ubuntu, which is empty if there is none. */
   | { readonly kind: "not installed"; readonly what: string; readonly debian: string }
   /** A failed build, a wrong answer, a crash or a timeout. */
   | { readonly kind: "failed"; readonly reason: string };
@@ -95,6 +119,8 @@ export interface Measured {
   readonly distribution?: readonly { readonly share: number; readonly value: number }[];
   /** Additional figures, such as latencies next to a throughput. */
   readonly beside?: readonly Figure[];
+  /** The outcomes of other rows from the same processes, by their names. It is not in the results. */
+  readonly also?: Readonly<Record<string, Measured>>;
 }
 
 export interface Figure {
@@ -112,24 +138,28 @@ export type Row = Omit<RowPlan, "subjects" | "pairs" | "sameAs"> & {
 
 /**
  * Measures subjects of a row once, taking turns if possible. Returns an outcome for each, with one sample.
- * May reject after the signal is aborted.
+ * May reject after the signal is aborted. Rounds that run at the same time have different lanes (processes/cores.ts).
  */
 export type MeasureRound = (
   row: RowPlan,
   subjects: readonly SubjectPlan[],
   signal: AbortSignal,
+  lane: number,
 ) => Promise<readonly Outcome[]>;
 
-/** The variants of each program to include. */
-export type Styles = "usual" | "all";
+/** The programs of a row: those of the default run, each library as most people use it, or every variant. */
+export type Styles = "main" | "usual" | "all";
 
-/** The place of a row in the time of a brief run (budget.ts). */
+/** The place of a row in the time of a brief run (rounds.ts). */
 export interface Cost {
-  /** The planned duration of a round of all its subjects, on two idle cores. */
-  readonly roundMs: number;
-  /** Its claim on spare time, relative to the other rows, if its questions need more rounds. */
-  readonly weight: number;
+  /** The planned duration of all its rounds, on two idle cores. */
+  readonly ms: number;
+  /** The number of rounds after which it ends, even if it has time left. */
+  readonly rounds: number;
 }
+
+/** The cost of a row that has `sameAs`. */
+export const WITH_ANOTHER: Cost = { ms: 0, rounds: 0 };
 
 export interface Suite {
   /** The name of its folder. */
@@ -139,14 +169,16 @@ export interface Suite {
   readonly setting?: string;
   /** The rows of a brief run, unless others are asked for, by name. */
   readonly brief: Readonly<Record<string, Cost>>;
+  /** The rows that a brief run has besides if it names the suite, as the reference run does. */
+  readonly reference?: readonly string[];
   /** The names of its rows at any effort. */
   readonly rows: readonly string[];
   /** Builds the programs for these rows, and checks what is installed. */
   prepare(rows: readonly RowPlan[], signal: AbortSignal): Promise<void>;
   /** The rows that can be measured with this effort. */
   plan(effort: Effort, styles: Styles): readonly RowPlan[];
-  /** Measures each subject in its own process. */
-  measure(effort: Effort): MeasureRound;
+  /** Measures each subject in its own process. `rows` are all those of the run. */
+  measure(effort: Effort, rows: readonly RowPlan[]): MeasureRound;
   /** The versions of everything installed that takes part, by name. */
   versions(): Readonly<Record<string, string>>;
 }

@@ -3,19 +3,25 @@
 import { median } from "./statistics.ts";
 import type { Figure, Measured } from "./suite.ts";
 
-/** The factor by which amounts of the same work may differ. */
-const TOLERANCE = 1.1;
-
-/**
- * Smaller differences are ignored. If a message carries fifty commits, a few more messages cost nothing.
- */
-const NEGLIGIBLE = 0.05;
-
 /** The work behind a sample that is the cost of one operation, whatever the number of operations. */
 export const ONE_OPERATION: readonly Figure[] = [workOf("operation", 1)];
 
-/** The name of the work that is shown beside the ratio of two implementations of Raft. */
 export const MESSAGES = "messages a commit";
+export const BYTES = "bytes a commit";
+/** Messages that found an inbox full. */
+export const DROPS = "drops a commit";
+/**
+ * The median latency times the rate. By Little's law it is near the number of clients if they wait side by side, and
+ * near 1 if one client is served while the others starve.
+ */
+export const IN_FLIGHT = "clients in flight";
+
+/** The factor by which two amounts of the same work may differ. */
+const TOLERANCE = 1.05;
+/** The same for clients in flight, which pauses of the garbage collector make fewer. */
+const IN_FLIGHT_TOLERANCE = 2;
+/** Drops count only if they are more than this share of the messages. */
+const FEW_DROPS = 0.001;
 
 /** The amount of work behind a sample. */
 export function workOf(what: string, amount: number, unit: Figure["unit"] = ""): Figure {
@@ -29,28 +35,28 @@ export interface WorkDifference {
   readonly other: number | undefined;
 }
 
-/** Returns the first difference in work, or null if there is none. */
-export function differenceInWork(
+/** Returns the kinds of work in which two subjects differ. Work that nobody counted may differ too. */
+export function differencesInWork(
   one: Pick<Measured, "work">,
   other: Pick<Measured, "work">,
-): WorkDifference | null {
+): readonly WorkDifference[] {
   const names = new Set([...one.work, ...other.work].map(({ what }) => what));
-  if (names.size === 0) return { what: "amount of work", one: undefined, other: undefined };
-  for (const what of names) {
-    const [first, second] = [one, other].map(({ work }) => sizeOf(work, what));
-    const agree = first !== undefined && second !== undefined && within(first, second);
-    if (!agree) return { what, one: first, other: second };
-  }
-  return null;
+  if (names.size === 0) return [{ what: "amount of work", one: undefined, other: undefined }];
+  return [...names]
+    .map((what) => ({ what, one: amountOf(one.work, what), other: amountOf(other.work, what) }))
+    .filter((amounts) => !agree(amounts));
 }
 
 /** The median amount of one kind of work; undefined if it was not counted. */
-export function sizeOf(work: readonly Figure[], what: string): number | undefined {
+function amountOf(work: readonly Figure[], what: string): number | undefined {
   const found = work.find((figure) => figure.what === what);
-  return found === undefined ? undefined : median(found.samples);
+  if (found === undefined) return undefined;
+  const amount = median(found.samples);
+  return what === DROPS && amount <= FEW_DROPS * (amountOf(work, MESSAGES) ?? 0) ? 0 : amount;
 }
 
-function within(one: number, other: number): boolean {
-  const [less, more] = one < other ? [one, other] : [other, one];
-  return more <= less * TOLERANCE || more - less <= NEGLIGIBLE;
+function agree({ what, one, other }: WorkDifference): boolean {
+  if (one === undefined || other === undefined) return false;
+  const tolerance = what === IN_FLIGHT ? IN_FLIGHT_TOLERANCE : TOLERANCE;
+  return Math.max(one, other) <= tolerance * Math.min(one, other);
 }

@@ -18,7 +18,7 @@ function bench(name: string, ...args: string[]): Promise<{ status: number; text:
 describe.each(["channels", "micro", "threading", "raft"])("bench:%s", (name) => {
   it("names an unknown option, prints its usage and exits with status 2", async () => {
     const { status, text } = await bench(name, "--nope");
-    expect(text).toMatch(/^Unknown option '--nope'/);
+    expect(text).toContain(`bench:${name}: Unknown option '--nope'`);
     expect(text).toContain(`usage: npm run bench:${name}`);
     expect(status).toBe(2);
   });
@@ -32,13 +32,13 @@ describe.each(["channels", "micro", "threading", "raft"])("bench:%s", (name) => 
 
 describe("bench:channels", () => {
   it.each([
-    [["--rounds", "0"], "--rounds is 0; it must be a whole number of at least 1"],
+    [["--rounds", "0"], '--rounds is "0"; it must be a whole number of at least 1'],
     [["--only", "pingpong"], "--only: unknown name pingpong; choose from ping-pong, "],
     [["--quick", "--only", "seive"], "--only: unknown name seive; choose from ping-pong, "],
     [["--peers", "rust"], "--peers: unknown name rust; choose from "],
   ])("refuses %j", async (args, message) => {
     const { status, text } = await bench("channels", ...args);
-    expect(text.startsWith(message), text).toBe(true);
+    expect(text.startsWith(`bench:channels: ${message}`), text).toBe(true);
     expect(status).toBe(2);
   });
 });

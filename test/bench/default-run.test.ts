@@ -1,4 +1,4 @@
-/** The plan of `npm start`, followed on a virtual clock, with programs too noisy for any question to be decided. */
+/** The plan of `npm start`, followed on a virtual clock, with made-up samples. */
 
 import { describe, expect, it } from "vitest";
 import { BUDGET_MS, LIMIT_MS, SUITES } from "../../bench/suites.ts";
@@ -16,9 +16,8 @@ async function runAt(slowness: number) {
       // The first build compiles the package, and etcd's raft without a cache.
       prepare: async () => void (nowMs += i === 0 ? 15_000 : 1_000),
       measure: () => async (row, subjects) => {
-        nowMs +=
-          (slowness * (suite.brief[row.name]?.roundMs ?? Number.NaN) * subjects.length) /
-          row.subjects.length;
+        const { ms = Number.NaN, rounds = 1 } = suite.brief[row.name] ?? {};
+        nowMs += (slowness * ms) / rounds;
         return subjects.map(() => ({
           kind: "measured",
           samples: [1 + (((turn++) ** 2 * 37) % 101)],
@@ -30,7 +29,8 @@ async function runAt(slowness: number) {
   const { signal } = new AbortController();
   const request = {
     effort: "brief",
-    styles: "usual",
+    styles: "main",
+    lanes: 1,
     rounds: null,
     only: null,
     peers: null,
@@ -50,25 +50,25 @@ async function runAt(slowness: number) {
 }
 
 describe("the default run", () => {
-  it.each([0.7, 1, 1.25])(
-    "answers within a minute and ends in time, at %d times the planned cost",
+  it.each([0.7, 1, 1.5])(
+    "answers within 45 s and ends in time, at %d times the planned cost",
     async (slowness) => {
       const { rows, shownMs } = await runAt(slowness);
-      expect(shownMs[0]).toBeLessThan(60_000);
+      expect(shownMs[0]).toBeLessThan(45_000);
       expect(shownMs.at(-1)).toBeLessThan(LIMIT_MS);
       const rounds = rows.flatMap(({ subjects }) =>
         subjects.map(({ outcome }) => (outcome.kind === "measured" ? outcome.samples.length : 0)),
       );
-      expect(Math.min(...rounds)).toBe(3);
+      expect(Math.min(...rounds)).toBeGreaterThanOrEqual(3);
     },
   );
 
-  it("has every planned row, and gives spare time to the first", async () => {
+  it("has every planned row, and many rounds in the first", async () => {
     const { rows } = await runAt(1);
     expect(rows.map(({ id }) => id)).toEqual(
       SUITES.flatMap(({ name, brief }) => Object.keys(brief).map((row) => `${name}/${row}`)),
     );
-    expect(rows[0]?.answers[0]?.ratio?.rounds).toBeGreaterThanOrEqual(6);
+    expect(rows[0]?.answers[0]?.ratio?.rounds).toBeGreaterThanOrEqual(10);
   });
 
   it.each([
@@ -84,21 +84,33 @@ describe("the default run", () => {
     });
   });
 
-  it.each(["raft/commit-throughput-disk", "small-raft/commit-throughput"])(
-    "gives a ratio in %s, where timing decides the number of messages",
-    async (name) => {
-      const answers = (await runAt(1)).rows.find(({ id }) => id === name)?.answers;
-      expect(new Set(answers?.map(({ isSameJob }) => isSameJob))).toEqual(new Set([true]));
-    },
-  );
-
-  it("has ts-chan in each row of channels, and compares a library that tries first with ours that does", async () => {
-    const rows = (await runAt(1)).rows.filter(({ id }) => id.startsWith("channels/"));
-    for (const { subjects } of rows)
-      expect(subjects.map(({ name }) => name)).toContain("ts-chan-unsafe");
-    const trying = rows
-      .flatMap(({ answers }) => answers)
-      .filter(({ one }) => one === "thi-ng-csp-try");
-    expect(trying).toMatchObject([{ other: "ours-async-try" }]);
+  it.each([
+    ["raft/commit-throughput-disk", true],
+    ["raft/commit-throughput", undefined],
+    ["small-raft/commit-throughput", undefined],
+  ])("in %s, gives a ratio in spite of different work: %s", async (name, isSameJob) => {
+    const answers = (await runAt(1)).rows.find(({ id }) => id === name)?.answers;
+    expect(new Set(answers?.map((answer) => answer.isSameJob))).toEqual(new Set([isSameJob]));
   });
+
+  it("has a curve from 1 to 4,096 clients, and says which rows wait", async () => {
+    const { rows } = await runAt(1);
+    const curve = rows.filter(({ scale }) => scale?.axis === "clients");
+    expect(curve.map(({ scale, clock }) => [scale?.at, clock])).toEqual(
+      [256, 1, 16, 4_096].map((at) => [at, "processor"]),
+    );
+    expect(rows.find(({ id }) => id === "raft/commit-throughput-disk")?.clock).toBe("wall");
+  });
+
+  it("has ts-chan in each row of channels", async () => {
+    for (const { subjects } of (await runAt(1)).rows.filter(({ id }) => id.startsWith("channels/")))
+      expect(subjects.map(({ name }) => name)).toContain("ts-chan-unsafe");
+  });
+});
+
+it("the reference run compares a library that tries first with our program that does", () => {
+  const pairs = SUITES.flatMap(({ plan }) => plan("brief", "usual")).flatMap((row) => row.pairs);
+  expect(pairs.filter(({ one }) => one === "thi-ng-csp-try")).toMatchObject([
+    { other: "ours-async-try" },
+  ]);
 });

@@ -1,83 +1,82 @@
-/** The summary of a run, for results in which we win, tie and lose, and the page of figures that repeats it. */
+/** The summary of a run, for results in which Go wins, ties and loses, and the pages that publish the reference run. */
 
-import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { headlinesOf } from "../../bench/headlines.ts";
 import { objectionsTo, withFigures } from "../../bench/report/figures.ts";
+import { withHeadlines } from "../../bench/report/readme.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
+import { renderAnswered, renderSummary } from "../../src/measure/text/summary.ts";
+import { ROOT, readText } from "../../src/tools/root.ts";
+import { wrapText } from "../../src/tools/wrap.ts";
 import { resultsOf } from "../measure/results.ts";
 
+const read = (path: string) => readText(join(ROOT, path));
+const reference = JSON.parse(read("site/reference-run.json")) as ResultSet;
 const against = (ours: readonly number[], go: number) => ({ "ours-generator": ours, "go-1": [go] });
 
 describe("the headlines", () => {
-  it("name every win, loss, tie and open question", async () => {
+  it.each([
+    [
+      { go: [1], python: [8], csp: [11], threads: [10] },
+      /8 times as fast.*10 % slower.*the runtime makes/,
+    ],
+    [
+      { go: [3], python: [1], csp: [10], threads: [10] },
+      /3 times as slow.*are as fast as.*the runtime makes/,
+    ],
+    [
+      { go: [1], python: [4], csp: [1], threads: [3] },
+      /4 times as fast.*3 times as fast.*the idiom makes/,
+    ],
+    [{ go: [1, 5, 20], python: [5], csp: [1, 2, 4], threads: [2] }, /not decide.*not decide/],
+  ])("follow from the times %j", async (times, says) => {
+    const { headlines } = await resultsOf({ "small-raft/commit-throughput": times });
+    expect(headlines.join(" ")).toMatch(says);
+  });
+
+  it("say what a comparison of the languages lacks", async () => {
+    const go = { kind: "not installed", what: "Go", debian: "golang" } as const;
     const { headlines } = await resultsOf({
-      "channels/spawn": against([10], 30),
-      "channels/ping-pong": against([30], 20),
-      "channels/stream": against([40], 10),
-      "channels/select": against([10], 10),
-      "channels/sieve": against([9, 10, 11], 10),
+      "small-raft/commit-throughput": { go, python: [8], csp: [2], threads: [1] },
     });
     expect(headlines).toEqual([
-      "Generators against Go on one core. Faster: spawn (3 x). Slower: ping-pong (1.5 x); stream (4 x). " +
-        "No difference: select (1.00 to 1.00). Undecided: sieve (0.64 to 1.6).",
+      expect.stringContaining("installed"),
+      expect.not.stringContaining("runtime"),
     ]);
   });
 
-  it.each([
-    [1, "Less memory: parked (4 x)."],
-    [8, "More memory: parked (2 x)."],
-  ])("never count memory as speed: %i bytes against 4", async (bytes, says) => {
-    const { headlines } = await resultsOf(
-      { "channels/parked": against([bytes], 4) },
-      { unit: "B" },
-    );
-    expect(headlines).toEqual([`Generators against Go on one core. ${says}`]);
+  it("fill at most twelve lines of a terminal, with their heading and the count of answers", () => {
+    const summary = renderSummary({ ...reference, headlines: headlinesOf(reference.suites) });
+    expect(summary[0]).toMatch(/Go .* Python/);
+    expect(summary.at(-1)).toBe(renderAnswered(reference));
+    expect(
+      1 + summary.flatMap((text) => wrapText(text, 80).split("\n")).length,
+    ).toBeLessThanOrEqual(12);
+  });
+});
+
+describe("the README's figures", () => {
+  it("are those of the reference run", () => {
+    expect(read("README.md")).toBe(withHeadlines(read("README.md"), reference));
   });
 
-  it("compare with the best library of each row", async () => {
-    const { headlines } = await resultsOf({
+  it("have a column for each verdict, and compare with the best library of each row", async () => {
+    const results = await resultsOf({
       "channels/a": { "lib-1": [90], "lib-2": [5], "ours-async": [10] },
       "channels/b": { "lib-1": [30], "lib-2": [50], "ours-async": [10] },
+      "channels/c": { "lib-1": [10], "ours-async": [10] },
+      "channels/d": { "lib-1": [10], "ours-async": [5, 10, 20] },
     });
-    expect(headlines).toEqual([
-      "Async functions against the best other library. Faster: b (lib-1, 3 x). Slower: a (lib-2, 2 x).",
-    ]);
+    expect(withHeadlines(read("README.md"), results)).toContain(
+      "library | b (lib-1, 3 x) | c (lib-1) | d (lib-1) | a (lib-2, 2 x) |",
+    );
   });
-
-  it("give the win to the better figure, in whichever order the question was asked", () =>
-    fc.assert(
-      fc.asyncProperty(
-        fc.integer({ min: 2, max: 50 }),
-        fc.boolean(),
-        fc.boolean(),
-        fc.boolean(),
-        async (factor, isLarger, isRate, isFirst) => {
-          const entries = Object.entries({
-            "csp-event-loop": [isLarger ? factor : 1],
-            "threads-event-loop": [isLarger ? 1 : factor],
-          });
-          const row = Object.fromEntries(isFirst ? entries : entries.toReversed());
-          const { headlines } = await resultsOf(
-            { "raft/a": row },
-            isRate ? { unit: "1/s", better: "higher" } : {},
-          );
-          expect(headlines[0]).toContain(
-            `${isLarger === isRate ? "Faster" : "Slower"}: a (${factor} x).`,
-          );
-        },
-      ),
-      { seed: 1, numRuns: 30 },
-    ));
 });
 
 describe("the page of figures", () => {
-  const read = (path: string) =>
-    readFileSync(new URL(`../../${path}`, import.meta.url), "utf8").replaceAll("\r\n", "\n");
-
   it("shows the reference run", () => {
-    const page = read("docs/benchmarks.md");
-    expect(page).toBe(withFigures(page, JSON.parse(read("site/reference-run.json")) as ResultSet));
+    expect(read("docs/benchmarks.md")).toBe(withFigures(read("docs/benchmarks.md"), reference));
   });
 
   it("keeps its text and replaces its figures", async () => {
@@ -87,9 +86,9 @@ describe("the page of figures", () => {
       await resultsOf({ "channels/a": against([6], 2) }),
     );
     expect(lost).toMatch(
-      /^# Text\n\n## Reference run\n\n- Command: `npm start`.*\n- Hardware: .*\n- Versions: Node/,
+      /^# Text\n\n## Reference run\n\n- Command: .*\n- Hardware: .*\n- Versions: Node/,
     );
-    expect(lost).toContain("| a | ours-generator | 6 ns | 3 | 3 x as slow as go-1 (3 to 3) |");
+    expect(lost).toContain("| ours-generator | 6 ns | 3 | 3 x as slow as go-1 (3 to 3) |");
     expect(lost).not.toMatch(/fast/i);
   });
 

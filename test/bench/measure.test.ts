@@ -9,8 +9,9 @@ import {
   measureWake,
   type Surroundings,
 } from "../../bench/harness/measure.ts";
-import { pingPong } from "../../bench/suites/channels/workloads/ping-pong.ts";
-import { spawn } from "../../bench/suites/channels/workloads/spawn.ts";
+import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
+
+const { "ping-pong": pingPong, spawn } = WORKLOADS;
 
 /** A program that takes `nsPerOperation`, and records the sizes it ran. */
 function programTaking(nsPerOperation: number) {
@@ -24,12 +25,16 @@ function programTaking(nsPerOperation: number) {
   return { program, sizes, clock: () => now };
 }
 
-const surroundings = (clock: () => number): Surroundings => ({ clock, turn: async () => {} });
+const surroundings = (clock: () => number): Surroundings => ({
+  clock,
+  processorClock: () => clock() / 2,
+  turn: async () => {},
+});
 
 describe("a calibrated program", () => {
   it("is measured in nanoseconds per operation", async () => {
     const { program, clock } = programTaking(250);
-    const { value, batches } = await measureSpeed(
+    const { value, processorValue, batches } = await measureSpeed(
       program,
       pingPong,
       80,
@@ -37,6 +42,7 @@ describe("a calibrated program", () => {
       surroundings(clock),
     );
     expect(value).toBeCloseTo(250);
+    expect(processorValue).toBeCloseTo(125);
     expect(batches).toHaveLength(10);
   });
 

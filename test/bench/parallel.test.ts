@@ -1,7 +1,7 @@
 /** The worker-thread benchmark: its payloads, expected answers, peers and aims. */
 
 import { describe, expect, it } from "vitest";
-import { type Aim, reached } from "../../bench/suites/parallel/aims.ts";
+import { type Aim, reached } from "../../bench/report/aims.ts";
 import { KINDS, PAYLOADS, weightOf } from "../../bench/suites/parallel/payload.ts";
 import { type Abilities, peerOf } from "../../bench/suites/parallel/peer.ts";
 import { countPrimes } from "../../bench/suites/parallel/primes.ts";
@@ -65,11 +65,11 @@ describe("an aim", () => {
       outcome: { kind: "measured", samples: values, work: ONE_OPERATION },
     })),
   });
-  const aim: Aim = { ours: "a", row: "call", beside: "b", besideRow: "start", times: 2 };
+  const aim: Aim = { ours: "a", row: "call", beside: "b", besideRow: "start", most: 2 };
 
-  it("is compared with the median ratio of all rounds", () => {
-    const rows = [row("call", { a: [1, 2, 4] }), row("start", { b: [3, 4, 40] })];
-    expect(reached(aim, rows)).toBe(3);
+  it("is compared with the ratio over all rounds", () => {
+    const rows = [row("call", { a: [1, 2, 4] }), row("start", { b: [2, 8, 32] })];
+    expect(reached(aim, rows)).toBeCloseTo(1 / 4);
   });
 
   it("has no result if one of the two was not measured", () => {

@@ -3,11 +3,11 @@
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { LATENCY_AIMS_MS, OUR_PEERS, RATIO_AIMS } from "../../bench/suites/channels/aims.ts";
-import { REFERENCE, ROSTER } from "../../bench/suites/channels/roster.ts";
-import { WORKLOADS } from "../../bench/suites/channels/workloads/all.ts";
+import { REFERENCE, ROSTER, VARIANTS } from "../../bench/suites/channels/roster.ts";
+import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
 
 const libraries = ROSTER.flatMap(({ subject: { name }, runtime }) =>
-  runtime.kind === "node" ? [{ name, file: runtime.module.replace(/\.js$/, ".ts") }] : [],
+  runtime.kind === "node" ? [{ name, file: `peers/${name}.ts` }] : [],
 );
 
 describe("the roster", () => {
@@ -27,7 +27,7 @@ describe("the roster", () => {
   });
 
   it("has limits only for workloads of a fixed size, and only below that of a full run", () => {
-    const limits = ROSTER.flatMap((entry) => Object.entries(entry.limits));
+    const limits = ROSTER.flatMap((entry) => Object.entries(entry.limits ?? {}));
     expect(limits.length).toBeGreaterThan(0);
     for (const [name, limit] of limits) {
       const { size } = WORKLOADS[name as keyof typeof WORKLOADS];
@@ -37,7 +37,7 @@ describe("the roster", () => {
 
   it("contains our async and our generator programs in their usual style", () => {
     const usual = ROSTER.filter(
-      ({ subject, style }) => subject.side === "ours" && style === "usual",
+      ({ subject }) => subject.side === "ours" && !VARIANTS.includes(subject.name),
     );
     expect(usual.map(({ subject }) => subject.name)).toEqual(["ours-async", "ours-generator"]);
   });

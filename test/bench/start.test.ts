@@ -23,14 +23,15 @@ describe("npm start", () => {
     { args: ["--quick", "--full"], says: "--quick and --full cannot be combined" },
     {
       args: ["--only", "chanels"],
-      says: "--only: unknown name chanels; choose from raft, small-raft, channels",
+      says: "--only: unknown name chanels; choose from raft, small-raft, cores, channels",
     },
     { args: ["--only", "channels/ping"], says: "--only: unknown name channels/ping" },
     {
       args: ["--quick", "--only", "raft/memory-a-node"],
       says: "--only: a quick run does not measure raft/memory-a-node; use --full",
     },
-    { args: ["--rounds", "0"], says: "--rounds is 0" },
+    { args: ["--rounds", "0"], says: '--rounds is "0"' },
+    { args: ["--reference", "--full"], says: "--reference and --full cannot be combined" },
     { args: ["extra"], says: "extra" },
   ])("refuses $args and says why", async ({ args, says }) => {
     const { status, out, err } = await run(args);
@@ -62,6 +63,14 @@ describe("a quick run", () => {
     expect(
       links.map(([, target = ""]) => target).filter((target) => !existsSync(new URL(target, base))),
     ).toEqual([]);
+    const pages = [
+      ...readFileSync(join(out, "paper.html"), "utf8").matchAll(/<a href="((?!https:|#).+?)"/g),
+    ];
+    expect(pages.map(([, target]) => target)).toContain("examples/27-raft.html");
+    for (const [, target = ""] of pages)
+      expect(
+        readFileSync(join(out, target), "utf8").match(/<a [^>]*href="(?!https:)[^"]*"/g),
+      ).toEqual(['<a href="../paper.html"']);
     expect(existsSync(join(out, "charts", "timeline-election.svg"))).toBe(true);
   }, 60_000);
 

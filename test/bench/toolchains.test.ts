@@ -3,7 +3,14 @@
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { builtWithGo, findPython, NO_GO, NO_PYTHON } from "../../bench/build.ts";
+import {
+  builtWithGo,
+  findFreePython,
+  findPython,
+  NO_FREE_PYTHON,
+  NO_GO,
+  NO_PYTHON,
+} from "../../bench/build.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -29,6 +36,24 @@ describe.skipIf(process.platform === "win32")("a toolchain", () => {
     install(scripts);
     expect(await findPython("a.py")).toEqual(expected);
   });
+
+  it.each([
+    [{ python3: "exit 1" }, "", NO_FREE_PYTHON],
+    [{ "python3.13t": "echo 3.13.2", "python3.14t": "echo 3.14.0" }, "", { version: "3.14.0" }],
+    [
+      { own: "echo 3.15.0", "python3.14t": "echo 3.14.0" },
+      "own",
+      { command: ["own", "-B", "a.py"] },
+    ],
+    [{ own: "true" }, "own", { kind: "failed", reason: expect.stringContaining("is own") }],
+  ])(
+    "of free-threaded Python with %j and the setting %j is %j",
+    async (scripts, setting, expected) => {
+      install(scripts);
+      vi.stubEnv("FREE_THREADED_PYTHON", setting);
+      expect(await findFreePython("a.py")).toMatchObject(expected);
+    },
+  );
 
   it.each([
     [{}, NO_GO],

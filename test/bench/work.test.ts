@@ -2,40 +2,61 @@
 
 import { describe, expect, it } from "vitest";
 import { argumentOf, readAsked, sizeFault } from "../../bench/harness/asked.ts";
-import { type JudgedWorkload, judge, type Line } from "../../bench/harness/programs.ts";
-import { WORKLOADS as CHANNELS } from "../../bench/suites/channels/workloads/all.ts";
+import { judge, type Line } from "../../bench/harness/programs.ts";
+import type { Workload } from "../../bench/harness/size.ts";
+import { WORKLOADS as CHANNELS } from "../../bench/suites/channels/workload.ts";
 import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
+import { ofCommits } from "../../src/measure/raft/ask.ts";
 import type { Effort } from "../../src/measure/suite.ts";
 import { differenceInWords } from "../../src/measure/text/words.ts";
-import { differenceInWork, ONE_OPERATION, workOf } from "../../src/measure/work.ts";
+import { differencesInWork, ONE_OPERATION, workOf } from "../../src/measure/work.ts";
 
 const messages = (each: number) => ({ work: [workOf("messages a commit", each)] });
 
+/** The work of a Raft with 16 clients and 100,000 commits in a second. */
+function raft({ messages = 400_000, drops = 0, medianUs = 150 } = {}) {
+  const line = {
+    clients: 16,
+    commits: 100_000,
+    commitsASecond: 100_000,
+    processorMs: 1_000,
+    messages,
+    drops,
+  };
+  return ofCommits(
+    { ...line, latencyUs: new Array<number>(10).fill(medianUs) },
+    "1/s",
+    "processor",
+  );
+}
+
 describe("the work of two subjects", () => {
   it.each([
-    { says: "the cost of one operation each", one: ONE_OPERATION, other: ONE_OPERATION },
-    { says: "within 10 %", one: messages(4).work, other: messages(4.39).work },
-    { says: "close to zero", one: messages(0.02).work, other: messages(0.03).work },
+    {
+      says: "the cost of one operation each",
+      one: { work: ONE_OPERATION },
+      other: { work: ONE_OPERATION },
+    },
+    { says: "within 5 %", one: messages(4), other: messages(4.19) },
+    {
+      says: "the same but for a few drops and pauses",
+      one: raft(),
+      other: raft({ drops: 9, medianUs: 100 }),
+    },
   ])("is the same if it is $says", ({ one, other }) => {
-    expect(differenceInWork({ work: one }, { work: other })).toBeNull();
+    expect(differencesInWork(one, other)).toEqual([]);
   });
 
   it.each([
-    { says: "more than 10 % apart", one: messages(4), other: messages(4.5) },
-    { says: "of another kind", one: messages(4), other: { work: ONE_OPERATION } },
-    { says: "unknown for one", one: messages(4), other: { work: [] } },
-    { says: "unknown for both", one: { work: [] }, other: { work: [] } },
-  ])("is different if it is $says", ({ one, other }) => {
-    expect(differenceInWork(one, other)).not.toBeNull();
-  });
-
-  it("is described if it prevents a comparison", () => {
-    const difference = differenceInWork(messages(2.07), messages(7.7));
-    const threads = { name: "b", title: "threads, event loop", side: "ours" } as const;
-    expect(difference && differenceInWords(difference, threads)).toBe(
-      "not compared with threads: 2.07 messages a commit, threads 7.7",
-    );
+    [raft({ messages: 370_000 }), raft(), "3.7 messages a commit against 4"],
+    [messages(0.016), messages(0.008), "0.016 messages a commit against 0.008"],
+    [raft({ drops: 2_000 }), raft(), "0.02 drops a commit against 0"],
+    [raft({ medianUs: 10 }), raft(), "1 clients in flight against 15"],
+    [messages(4), { work: [] }, "messages a commit unknown"],
+    [{ work: [] }, { work: [] }, "amount of work unknown"],
+  ])("is different: %#", (one, other, says) => {
+    expect(differencesInWork(one, other).map(differenceInWords)).toEqual([says]);
   });
 });
 
@@ -71,16 +92,16 @@ describe.each([
   );
 
   it.each(fixed)("fails for $name, $effort, if it ran another size", (asked) => {
-    const programs = { workloads: workloads as Record<string, JudgedWorkload>, latencies: [] };
+    const workload = (workloads as Record<string, Workload>)[asked.name] as Workload;
     const line = (size: number): Line<string> => {
-      const answer = programs.workloads[asked.name]?.expected(size) ?? Number.NaN;
+      const answer = workload.expected(size);
       return { workload: asked.name, size, answer, value: 1, batches: [1] };
     };
-    expect(judge(line(asked.size), programs, asked.effort)).toMatchObject({
+    expect(judge(line(asked.size), workload, asked.effort)).toMatchObject({
       kind: "measured",
       work: [{ samples: [asked.size] }],
     });
-    const less = judge(line(asked.size - 1), programs, asked.effort);
+    const less = judge(line(asked.size - 1), workload, asked.effort);
     expect(less).toMatchObject({ kind: "failed" });
   });
 });

@@ -3,9 +3,12 @@
 import { describe, expect, it } from "vitest";
 import { judge as judgeLine, type Line } from "../../bench/harness/programs.ts";
 import { SIZE_STEP, sizeFor, sumBelow } from "../../bench/harness/size.ts";
-import { WORKLOAD_NAMES, type WorkloadName } from "../../bench/suites/channels/workload.ts";
-import { WORKLOADS } from "../../bench/suites/channels/workloads/all.ts";
-import { firstPrimes } from "../../bench/suites/channels/workloads/sieve.ts";
+import { firstPrimes } from "../../bench/suites/channels/sieve.ts";
+import {
+  WORKLOAD_NAMES,
+  WORKLOADS,
+  type WorkloadName,
+} from "../../bench/suites/channels/workload.ts";
 import type { Outcome } from "../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 
@@ -14,7 +17,7 @@ function line(workload: WorkloadName, size: number, answer: number): Line<Worklo
 }
 
 function judge(found: Line<WorkloadName>): Outcome {
-  return judgeLine(found, { workloads: WORKLOADS, latencies: [] }, "quick");
+  return judgeLine(found, WORKLOADS[found.workload], "quick");
 }
 
 describe("judge", () => {
@@ -42,6 +45,14 @@ describe("judge", () => {
     },
   );
 
+  it("takes the processor time of a program on one core, and the wall time of one on two", () => {
+    const found = { ...line("stream-0", 80, sumBelow(80)), processorValue: 20 };
+    expect(judge(found)).toMatchObject({ samples: [20] });
+    expect(judgeLine(found, WORKLOADS["stream-0"], "quick", { hasManyCores: true })).toMatchObject({
+      samples: [12],
+    });
+  });
+
   it("passes on the reason why a peer cannot run a workload", () => {
     const reason = "it has no select";
     expect(judge({ workload: "select-2", cannot: reason })).toEqual({ kind: "cannot", reason });
@@ -49,10 +60,6 @@ describe("judge", () => {
 });
 
 describe("a workload", () => {
-  it.each(WORKLOAD_NAMES)("%s is listed under its own name", (name) => {
-    expect(WORKLOADS[name].measure.name).toBe(name);
-  });
-
   it.each(WORKLOAD_NAMES)("%s starts calibration from a size that divides evenly", (name) => {
     const { size } = WORKLOADS[name];
     const first = sizeFor(size, "full");

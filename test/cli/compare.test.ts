@@ -2,8 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { compare } from "../../src/cli/compare.ts";
-import { commandOf, Ledger } from "../../src/measure/raft/ledger.ts";
-import { settled } from "../../src/measure/raft/load.ts";
+import { commandOf, Ledger, settled } from "../../src/measure/raft/ledger.ts";
 import { runCaptured } from "../run-captured.ts";
 
 function run(args: readonly string[], interrupted = new AbortController().signal) {
@@ -14,10 +13,10 @@ function run(args: readonly string[], interrupted = new AbortController().signal
 
 describe("compare", () => {
   it.each([
-    [["--nodes", "0"], "--nodes is 0; it must be a whole number from 1 to 101"],
-    [["--nodes", "102"], "--nodes is 102"],
-    [["--clients", "many"], "--clients is many; it must be a whole number from 1 to 10000"],
-    [["--rounds", "1.5"], "--rounds is 1.5"],
+    [["--nodes", "0"], '--nodes is "0"; it must be a whole number from 1 to 101'],
+    [["--nodes", "102"], '--nodes is "102"'],
+    [["--clients", "many"], '--clients is "many"; it must be a whole number from 1 to 10000'],
+    [["--rounds", "1.5"], '--rounds is "1.5"'],
     [["--quick", "--full"], "--quick and --full cannot be combined"],
     [["--out", import.meta.filename], "--out: cannot write to"],
   ])("refuses %j", async (args, says) => {

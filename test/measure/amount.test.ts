@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { amount, digits } from "../../src/measure/text/amount.ts";
+import { amount, digits } from "../../src/measure/text/words.ts";
 
 describe("amount", () => {
   it.each([

@@ -18,21 +18,15 @@ function renderBlocks({ suites }: ResultSet, width: number): string {
 }
 
 describe("the block of a row", () => {
-  it("prints a line for each subject: its result, a bar and all its answers", async () => {
-    const results = await resultsOf({
-      "channels/ping-pong": {
-        "ours-generator": [146, 146, 146],
-        "go-1": [280, 280, 280],
-        python: [46_300, 46_300, 46_300],
-      },
-    });
-    expect(renderBlocks(results, wide).split("\n")).toEqual([
-      "Ping-pong (lower is better)",
-      "  ours-generator   146 ns  #             1.9 x as fast as go-1 (1.9 to 1.9); 320 x as fast as python",
-      "                                         (320 to 320)",
-      "  go-1             280 ns  ##            170 x as fast as python (170 to 170)",
-      "  python          46.3 µs  ############",
-    ]);
+  it("has the clock, and for each subject its median, its p99 and all its answers", async () => {
+    const beside = [{ what: "p99 latency", unit: "us", samples: [70] }] as const;
+    const results = await resultsOf(
+      { "channels/ping-pong": { ours: [100], "go-1": [300], python: [46_300] } },
+      { measured: { beside } },
+    );
+    expect(renderBlocks(results, wide)).toMatch(
+      /wall time.*\n +ours +100 ns +p99 70 µs\n +3 x .* go-1.*\n +460 x .* python.*\n +go-1 +300 ns/,
+    );
   });
 
   it("prints the size of the work in the heading", async () => {
@@ -41,7 +35,7 @@ describe("the block of a row", () => {
       { "channels/sieve": { ours: [1, 1, 1] } },
       { measured: { work } },
     );
-    expect(renderBlocks(results, wide)).toMatch(/^Sieve, 2,000 primes found \(lower is better\)\n/);
+    expect(renderBlocks(results, wide)).toMatch(/^Sieve, 2,000 primes found \(/);
   });
 
   it("wraps long lines at the width of the terminal, but at 100 columns at most", async () => {

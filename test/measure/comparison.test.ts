@@ -6,7 +6,7 @@ import { headlinesOf } from "../../bench/headlines.ts";
 import { type ComparisonRequest, namesOf, runComparison } from "../../src/measure/comparison.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import type { Outcome, RowPlan, Suite } from "../../src/measure/suite.ts";
-import { renderSummary } from "../../src/measure/text/summary.ts";
+import { renderWarnings } from "../../src/measure/text/summary.ts";
 import { workOf } from "../../src/measure/work.ts";
 import { type Outcomes, suitesOf } from "./suites.ts";
 
@@ -16,6 +16,7 @@ const request: ComparisonRequest = {
   rounds: 3,
   only: null,
   peers: null,
+  lanes: 1,
   signal: new AbortController().signal,
 };
 
@@ -59,7 +60,7 @@ describe("a comparison", () => {
         one: "ours",
         other: "theirs",
         verdict: "different work",
-        words: "not compared with theirs: 2 messages a commit, theirs 7",
+        words: "not compared with theirs: 2 messages a commit against 7",
       },
     ]);
   });
@@ -114,6 +115,25 @@ describe("a comparison", () => {
     };
     expect(await medianOf(null)).toBe(1);
     expect(await medianOf(["raft/same"])).toBe(5);
+  });
+
+  it("takes a row from the processes of another, and keeps it out of that one's results", async () => {
+    const [suite] = suitesOf({ "raft/main": { ours: [1] }, "raft/few": { ours: [1] } }) as [Suite];
+    const [main, few] = suite.plan("brief", "usual") as [RowPlan, RowPlan];
+    let round = 0;
+    const sampled = (sample: number) =>
+      ({ kind: "measured", samples: [sample], work: [] }) as const;
+    const { suites } = await runComparison(request, [
+      {
+        ...suite,
+        plan: () => [main, { ...few, sameAs: main }],
+        measure: () => async () => [{ ...sampled(++round), also: { few: sampled(10 * round) } }],
+      },
+    ]);
+    expect(suites[0]?.rows.map(({ subjects }) => subjects[0]?.outcome)).toEqual([
+      { kind: "measured", samples: [1, 2, 3], work: [] },
+      { kind: "measured", samples: [10, 20, 30], work: [] },
+    ]);
   });
 
   it("draws no conclusions from a quick run", async () => {
@@ -181,7 +201,7 @@ describe("the results of a run", () => {
     };
     const results = await runComparison({ ...request, limitMs: 1 }, [first, stuck]);
     expect(outcomesOf(results)).toMatchObject([{ kind: "measured" }, { kind: "not reached" }]);
-    expect(renderSummary(results).join(" ")).toMatch(
+    expect(renderWarnings(results).join(" ")).toMatch(
       /Not measured: channels\/b\. The machine was too slow/,
     );
   });
@@ -200,22 +220,26 @@ describe("the results of a run", () => {
     ]);
   });
 
-  it("have a ratio and both message counts for two implementations of one job", async () => {
-    const [suite] = two();
-    const pairs = [{ one: "ours", other: "etcd", isSameJob: true }] as const;
-    const counted: Suite = {
-      ...suite,
-      plan: (...args) => suite.plan(...args).map((row) => ({ ...row, pairs })),
-      measure: () => async (_row, subjects) =>
-        subjects.map(({ name }) => ({
-          kind: "measured",
-          samples: [name === "ours" ? 3 : 1],
-          work: [workOf("messages a commit", name === "ours" ? 4 : 8)],
-        })),
-    };
-    const { suites } = await runComparison(request, [counted]);
-    expect(suites[0]?.rows[0]?.answers[0]?.words).toBe(
-      "3 x as slow as etcd (3 to 3), with 4 messages a commit against 8",
-    );
-  });
+  it.each([
+    [8, ", with 4 messages a commit against 8"],
+    [4.1, ""],
+  ])(
+    "have a ratio for two implementations of one job, and their messages if they differ: %d",
+    async (theirs, says) => {
+      const [suite] = two();
+      const pairs = [{ one: "ours", other: "etcd", isSameJob: true }] as const;
+      const counted: Suite = {
+        ...suite,
+        plan: (...args) => suite.plan(...args).map((row) => ({ ...row, pairs })),
+        measure: () => async (_row, subjects) =>
+          subjects.map(({ name }) => ({
+            kind: "measured",
+            samples: [name === "ours" ? 3 : 1],
+            work: [workOf("messages a commit", name === "ours" ? 4 : theirs)],
+          })),
+      };
+      const { suites } = await runComparison(request, [counted]);
+      expect(suites[0]?.rows[0]?.answers[0]?.words).toBe(`3 x as slow as etcd (3 to 3)${says}`);
+    },
+  );
 });

@@ -1,31 +1,43 @@
-/** Pinning single-threaded programs to one core. */
+/** Pinning programs to the cores of their lanes. */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { expect, it } from "vitest";
-import { onOneCore, onOneCoreOnceWarm } from "../../src/measure/processes/cores.ts";
+import { describe, expect, it } from "vitest";
+import { LANES, onOneCore, onTwoCores, type Start } from "../../src/measure/processes/cores.ts";
 
-const coresOf = `/^Cpus_allowed_list:\\s*(.*)$/m.exec(readFileSync("/proc/self/status", "utf8"))[1]`;
+function node(script: string, ...flags: string[]): Start {
+  return {
+    command: [process.execPath, ...flags, "--input-type=module", "--eval", script],
+    env: {},
+  };
+}
 
-it.runIf(process.platform === "linux")(
-  "a Node process is pinned to one core after it has warmed up",
-  () => {
-    const module = join(import.meta.dirname, "../../src/measure/processes/cores.ts");
-    const script = `
-    import { readFileSync } from "node:fs";
-    import { stayOnOneCore } from ${JSON.stringify(module)};
-    const cores = () => ${coresOf};
-    const before = cores();
-    stayOnOneCore();
-    console.log(before + " " + cores());
-  `;
-    const node = [process.execPath, "--import", "tsx", "--input-type=module", "--eval", script];
-    const run = ({ command: [program = "", ...args], env }: ReturnType<typeof onOneCore>) =>
-      execFileSync(program, args, { env: { ...process.env, ...env }, encoding: "utf8" }).trim();
-    const start = { command: node, env: {} };
-    const [all, core] = run(onOneCoreOnceWarm(start)).split(" ");
-    expect(core).toMatch(/^\d+$/);
-    expect(run(onOneCore(start))).toBe(`${core} ${core}`);
-    expect(run(start)).toBe(`${all} ${all}`);
-  },
-);
+function run({ command: [program = "", ...args], env }: Start): string {
+  return execFileSync(program, args, { env: { ...process.env, ...env }, encoding: "utf8" }).trim();
+}
+
+describe.runIf(process.platform === "linux")("a measured process", () => {
+  const printCores = node(`import { readFileSync } from "node:fs";
+    console.log(/^Cpus_allowed_list:\\s*(.*)$/m.exec(readFileSync("/proc/self/status", "utf8"))[1]);`);
+
+  it("has one core, and each lane another", () => {
+    const cores = Array.from({ length: LANES }, (_, lane) => run(onOneCore(printCores, lane)));
+    for (const core of cores) expect(core).toMatch(/^\d+$/);
+    expect(new Set(cores).size).toBe(LANES);
+    expect(run(onTwoCores(printCores)).split(/[,-]/).sort()).toEqual(cores.slice(0, 2).sort());
+  });
+
+  it("is started as it is where nothing can pin it", () => {
+    const module = JSON.stringify(
+      join(import.meta.dirname, "../../src/measure/processes/cores.ts"),
+    );
+    const script = `import { canPin, onOneCore } from ${module};
+      console.log(canPin(), onOneCore({ command: ["a"], env: {} }, 0).command.join());`;
+    expect(
+      run({
+        ...node(script, "--import", "tsx"),
+        env: { PATH: "", NO_COLOR: "1", FORCE_COLOR: "0" },
+      }),
+    ).toBe("false a");
+  });
+});

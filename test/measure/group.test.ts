@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { Start } from "../../src/measure/processes/cores.ts";
-import { runInTurn } from "../../src/measure/processes/group.ts";
+import { runInTurn, type Script } from "../../src/measure/processes/group.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-turns-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -51,6 +51,35 @@ describe("processes that are measured together", () => {
       ...["a warm", "b warm", "c warm"],
       ...turns.flatMap((name) => [`${name} begins`, `${name} ends`]),
     ]);
+  });
+
+  it("follow the orders of a script, skip a turn without one, and report after the last", async () => {
+    const following = node(`
+      import { createInterface } from "node:readline";
+      const orders = [];
+      console.log("turn");
+      for await (const order of createInterface({ input: process.stdin })) {
+        orders.push(order);
+        console.log("turn");
+      }
+      console.log(JSON.stringify({ orders }));
+    `);
+    const durations: (readonly number[])[] = [];
+    function* script(): Script {
+      durations.push(yield ["a", "b"]);
+      durations.push(yield [null, "c"]);
+    }
+    const ended = await runInTurn(
+      [following, following],
+      TIMEOUT_MS,
+      new AbortController().signal,
+      script(),
+    );
+    expect(ended.map(({ lines }) => lines)).toEqual([
+      [{ orders: ["a"] }],
+      [{ orders: ["b", "c"] }],
+    ]);
+    expect(durations.flat().map(Math.sign)).toEqual([1, 1, 0, 1]);
   });
 
   it("continue if one of them exits or cannot be started", async () => {

@@ -18,7 +18,7 @@ const row: RowPlan = {
   unit: "ns",
   better: "lower",
   subjects,
-  pairs: [{ one: "ours", other: "other" }],
+  pairs: [{ one: "ours", other: "other", isClose: true }],
 };
 const alone: RowPlan = { ...row, subjects: subjects.slice(0, 1), pairs: [] };
 
@@ -30,8 +30,9 @@ const measured = (sample: number): Measured => ({
 
 async function run(plan: RowPlan, measure: MeasureOne, changes: Partial<RowRequest> = {}) {
   const request: RowRequest = {
-    rounds: { first: 3, most: 20 },
-    spareMs: () => Number.POSITIVE_INFINITY,
+    rounds: { least: 3, all: 3, most: 20 },
+    lanes: 1,
+    timeMs: Number.POSITIVE_INFINITY,
     signal: new AbortController().signal,
     onRound: () => {},
     clock: () => 0,
@@ -61,7 +62,7 @@ describe("the rounds of a row", () => {
       turns.push(name);
       return measured(1);
     });
-    expect(turns.join(" ")).toBe("ours other third other third ours third ours other");
+    expect(turns.slice(0, 9).join(" ")).toBe("ours other third other third ours third ours other");
   });
 
   it("collect a sample each, and the additional figures", async () => {
@@ -98,43 +99,53 @@ describe("the rounds of a row", () => {
     ]);
   });
 
-  it.each([
-    [20, 3],
-    [3, 6],
-    [1, 20],
-  ])(
-    "are, for a difference of %i, %i for the pair and 3 for the others",
-    async (factor, rounds) => {
-      expect(await samplesOf(row, noisy(factor))).toEqual([rounds, rounds, 3]);
+  it.each([20, 3, 1])(
+    "are as many for a close pair, whatever its difference: %i",
+    async (factor) => {
+      expect(await samplesOf(row, noisy(factor))).toEqual([20, 20, 3]);
     },
   );
 
-  it("end if the two do different work, unless they do the same job", async () => {
-    const measure = noisy(1);
-    const different: MeasureOne = async (at, who, signal) => ({
-      ...((await measure(at, who, signal)) as Measured),
-      work: [workOf("messages", who.name === "ours" ? 2 : 7)],
-    });
-    expect(await samplesOf(row, different)).toEqual([3, 3, 3]);
-    const pairs = [{ one: "ours", other: "other", isSameJob: true }] as const;
-    expect(await samplesOf({ ...row, pairs }, different)).toEqual([20, 20, 3]);
+  it("run on all lanes at once, and keep the samples of a round together in whichever order they end", async () => {
+    const request = { rounds: { least: 3, all: 4, most: 8 }, timeMs: 1, lanes: 2, clock: () => 0 };
+    const lanesOf = async (plan: RowPlan) => {
+      const [lanes, { signal }] = [new Set<number>(), new AbortController()];
+      let round = 0;
+      const found = await measureRow(
+        plan,
+        { ...request, signal, onRound() {} },
+        async (_, due, _signal, lane) => {
+          const own = ++round;
+          lanes.add(lane);
+          for (let i = 0; i < (lane === 0 ? 20 : 1); i++) await Promise.resolve();
+          return due.map(() => measured(own));
+        },
+      );
+      expect([...found.values()].map((outcome) => (outcome as Measured).samples.join(""))).toEqual([
+        "12345678",
+        "12345678",
+        "1234",
+      ]);
+      return lanes.size;
+    };
+    expect(await lanesOf(row)).toBe(2);
+    expect(await lanesOf({ ...row, needsWholeMachine: true })).toBe(1);
+    expect(
+      await lanesOf({ ...row, subjects: subjects.map((one) => ({ ...one, hasManyCores: true })) }),
+    ).toBe(1);
   });
 
   it.each([
     [-5, 3],
-    [115, 8],
-  ])("are, with %i ms to spare, %i for both", async (spareMs, rounds) => {
+    [205, 8],
+  ])("are, with %i ms of time, %i for both", async (timeMs, rounds) => {
     let nowMs = 0;
     const measure = noisy(1);
     const slow: MeasureOne = (...args) => {
       nowMs += 10;
       return measure(...args);
     };
-    expect(await samplesOf(row, slow, { spareMs: () => spareMs, clock: () => nowMs })).toEqual([
-      rounds,
-      rounds,
-      3,
-    ]);
+    expect(await samplesOf(row, slow, { timeMs, clock: () => nowMs })).toEqual([rounds, rounds, 3]);
   });
 
   it.each([

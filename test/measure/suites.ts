@@ -50,7 +50,7 @@ export function suitesOf(outcomes: Outcomes, options: SuiteOptions = {}): readon
       name,
       title: name,
       rows: rows.map((row) => row.name),
-      brief: Object.fromEntries(rows.map((row) => [row.name, { roundMs: 1_000, weight: 1 }])),
+      brief: Object.fromEntries(rows.map((row) => [row.name, { ms: 3_000, rounds: 3 }])),
       prepare: async () => {},
       plan: () => rows,
       measure() {

@@ -1,20 +1,14 @@
 /** The end of a warm-up. */
 
 import { expect, it } from "vitest";
-import { warmUp } from "../../src/measure/processes/warm-up.ts";
+import { warmUp } from "../../src/measure/processes/turn.ts";
 
 it.each([
-  [0, 3],
-  [5, 7],
-  [Number.POSITIVE_INFINITY, 15],
-])(
-  "a warm-up with a plateau of four parts, and early for %d, has %i parts",
-  async (early, expected) => {
-    let parts = 0;
-    await warmUp(
-      async () => (++parts <= 4 ? 100 : 10),
-      () => parts < early,
-    );
-    expect(parts).toBe(expected);
-  },
-);
+  ["is steady at once", () => 100, 3],
+  ["gets faster four times", (part: number) => 100 / 2 ** Math.min(part, 4), 7],
+  ["never stops getting faster", (part: number) => 100 / 2 ** part, 15],
+])("a program that %s", async (_name, timeOf, expected) => {
+  let parts = 0;
+  await warmUp(async () => timeOf(parts++));
+  expect(parts).toBe(expected);
+});

@@ -1,55 +1,57 @@
 /** Answers and ratios in words. */
 
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { verdictOf } from "../../src/measure/answer.ts";
-import type { RowPlan, SubjectPlan } from "../../src/measure/suite.ts";
+import type { RowPlan } from "../../src/measure/suite.ts";
 import { answerInWords, figure } from "../../src/measure/text/words.ts";
 
-const go: SubjectPlan = { name: "go-1", title: "Go, one core", side: "language" };
+type Row = Pick<RowPlan, "unit" | "better" | "clock">;
 
-function wordsOf(
-  mean: number,
-  low: number,
-  high: number,
-  row: Pick<RowPlan, "unit" | "better"> = { unit: "ns", better: "lower" },
-): string {
-  return answerInWords(row, go, verdictOf({ low, high }), { mean, low, high, rounds: 4 });
+const computes: Row = { unit: "ns", better: "lower", clock: "processor" };
+const memory: Row = { unit: "B", better: "lower" };
+
+function wordsOf([mean = 0, low = 0, high = 0]: readonly number[], row = computes): string {
+  return answerInWords(row, { title: "Go, one core" }, { mean, low, high, rounds: 4 });
 }
 
 describe("answerInWords", () => {
   it.each([
-    { says: "1.5 x as fast as Go (1.3 to 1.8)", ratio: [1.5, 1.3, 1.8] },
-    { says: "2 x as slow as Go (1.6 to 2.5)", ratio: [0.5, 0.4, 0.625] },
-    { says: "no difference from Go (0.95 to 1.08)", ratio: [1.01, 0.95, 1.08] },
-    { says: "no clear difference from Go (0.85 to 1.2)", ratio: [1, 0.85, 1.2] },
-    { says: "too noisy to compare with Go (0.7 to 1.9)", ratio: [1.2, 0.7, 1.9] },
-    { says: "too noisy to compare with Go", ratio: [1.2, 0.001, 1_900] },
-  ] as const)("says: $says", ({ says, ratio: [mean, low, high] }) => {
-    expect(wordsOf(mean, low, high)).toBe(says);
+    [[1.5, 1.3, 1.8], computes, "1.50 x as fast as Go (1.30 to 1.80)"],
+    [[0.5, 0.4, 0.625], computes, "2 x as slow as Go (1.60 to 2.5)"],
+    [[1 / 1.04, 1 / 1.06, 1 / 1.004], computes, "4 % more CPU than Go (0.4 to 6 %)"],
+    [
+      [1 / 0.9, 1 / 0.95, 1 / 0.85],
+      { unit: "1/s", better: "higher" },
+      "10 % less time than Go (5 to 15 %)",
+    ],
+    [[1.01, 0.95, 1.08], computes, "no difference from Go (0.95 to 1.08)"],
+    [[1, 0.85, 1.2], computes, "undecided against Go (0.85 to 1.20)"],
+    [[1.2, 0.001, 1_900], computes, "undecided against Go"],
+    [[4, 3.2, 5], memory, "0.25 x the bytes of Go (0.20 to 0.31)"],
+    [[2, 0.8, 5], memory, "undecided against Go (0.20 to 1.25)"],
+    [[2, 1.6, 2.5], { unit: "", better: "higher" }, "2 x the size of Go (1.60 to 2.5)"],
+  ] as const)("says of %j in %j: %s", (ratio, row, says) => {
+    expect(wordsOf(ratio, row)).toBe(says);
   });
 
-  it("compares memory by its size", () => {
-    const memory = { unit: "B", better: "lower" } as const;
-    expect(wordsOf(2, 0.8, 5, memory)).toBe("too noisy to compare with Go (0.2 to 1.3)");
-    expect(wordsOf(4, 3.2, 5, memory)).toBe("0.25 x the memory of Go (0.2 to 0.31)");
-    expect(wordsOf(0.5, 0.4, 0.625, memory)).toBe("2 x the memory of Go (1.6 to 2.5)");
-  });
-
-  it("compares plain numbers by their size", () => {
-    const nodes = { unit: "", better: "higher" } as const;
-    expect(wordsOf(2, 1.6, 2.5, nodes)).toBe("2 x the size of Go (1.6 to 2.5)");
+  it("says no difference only beside an interval that contains 1 and lies within 0.9 to 1.1", () => {
+    const end = fc.double({ min: 0.85, max: 1.15, noNaN: true });
+    fc.assert(
+      fc.property(end, end, fc.constantFrom(computes, memory), (a, b, row) => {
+        const words = wordsOf([Math.sqrt(a * b), Math.min(a, b), Math.max(a, b)], row);
+        const [, low = "1", high = "1"] = /^no difference .*\((\S+) to (\S+)\)/.exec(words) ?? [];
+        expect([0.9 <= +low && +low <= 1, 1 <= +high && +high <= 1.1]).toEqual([true, true]);
+      }),
+      { seed: 1, numRuns: 1_000 },
+    );
   });
 });
 
-describe("figure", () => {
-  it.each([
-    [0.949, "0.95"],
-    [1.04, "1.04"],
-    [1.14, "1.14"],
-    [1.23, "1.2"],
-    [12.3, "12"],
-    [168, "170"],
-  ])("shows a ratio of %d as %s", (ratio, shown) => {
-    expect(figure(ratio)).toBe(shown);
-  });
+it.each([
+  [0.949, "0.95"],
+  [1.04, "1.04"],
+  [12.3, "12"],
+  [168, "170"],
+])("a ratio of %d is shown as %s", (ratio, shown) => {
+  expect(figure(ratio)).toBe(shown);
 });

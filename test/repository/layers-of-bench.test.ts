@@ -1,4 +1,4 @@
-// Imports in bench go one way: from the commands to the suites, the reporting and the harness.
+// Imports in bench go one way: from the commands to the suites, the reporting, the harness and the site.
 
 import { dirname, join } from "node:path/posix";
 import { expect, it } from "vitest";
@@ -8,6 +8,7 @@ import { imports, root, sourceFiles } from "./sources.ts";
 /** From the lowest layer up. Everything else is above them. */
 const LAYERS = [
   /^(src|examples)\//,
+  /^site\//,
   /^bench\/(harness\/|build\.ts)/,
   /^bench\/(report\/|headlines\.ts)/,
   /^bench\/suites\/[\w-]+\//,
@@ -20,12 +21,13 @@ function layerOf(path: string): number {
 
 function wrongImports(base: string): string[] {
   const suiteOf = (path: string) => LAYERS.at(-1)?.exec(path)?.[0];
-  return sourceFiles(base, ["bench"]).flatMap((file) =>
+  return sourceFiles(base, ["bench", "site"]).flatMap((file) =>
     imports(file)
       .filter((specifier) => specifier.startsWith("."))
       .map((specifier) => join(dirname(file.path), specifier))
       // The NATS suite starts its server as the tests do.
       .filter((target) => target !== "test/nats/server.ts")
+      .filter((target) => !file.path.startsWith("site/") || target.startsWith("bench/"))
       .filter((target) => {
         const rise = layerOf(target) - layerOf(file.path);
         return rise > 0 || (rise === 0 && suiteOf(target) !== suiteOf(file.path));
@@ -39,9 +41,11 @@ it("bench imports only downwards, and no suite imports another", () => {
   const base = folderWith({
     "bench/harness/a.ts": `import "../suites/one/b.ts";`,
     "bench/suites/one/b.ts": `import "../two/c.ts"; import "../../harness/a.ts"; import "./d.ts";`,
+    "site/paper.ts": `import "../bench/headlines.ts";`,
   });
   expect(wrongImports(base)).toEqual([
     "bench/harness/a.ts imports bench/suites/one/b.ts",
     "bench/suites/one/b.ts imports bench/suites/two/c.ts",
+    "site/paper.ts imports bench/headlines.ts",
   ]);
 });

@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from "vitest";
 import { complexityChart } from "../../site/charts/complexity.ts";
+import { curveChart } from "../../site/charts/curve.ts";
 import { distributionsChart } from "../../site/charts/distributions.ts";
 import type { Chart } from "../../site/charts/draw.ts";
 import { standalone } from "../../site/charts/draw.ts";
 import { PALETTE } from "../../site/charts/palette.ts";
-import { rangesChart } from "../../site/charts/ranges.ts";
-import { scalingChart } from "../../site/charts/scaling.ts";
+import { ratioScale, ratiosChart } from "../../site/charts/ratios.ts";
 import { chartsOf } from "../../site/document/document.ts";
 import { paperOf } from "../../site/paper/paper.ts";
 import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../measure/results.ts";
@@ -25,25 +25,42 @@ async function rowOf(subjects: Outcomes[string], options: RunOptions = {}) {
 
 const quantiles = [0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 1];
 
-describe("rangesChart", () => {
-  it("lists the fastest subject first, with medians", async () => {
-    const row = await rowOf({ ours: [200, 210, 220], "go-1": [100, 101, 102] });
-    const chart = rangesChart("a", row);
-    expect(chart?.description).toBe("ping-pong: go-1 101 ns, ours 210 ns.");
-    expect(chart?.svg.indexOf(">go-1<")).toBeLessThan(chart?.svg.indexOf(">ours<") ?? 0);
+const ratioOf = (low: number, high: number) => ({
+  mean: Math.sqrt(low * high),
+  low,
+  high,
+  rounds: 5,
+});
+
+describe("a chart of ratios", () => {
+  it("describes each ratio with its interval, and is not drawn without one", () => {
+    const chart = ratiosChart("a", "Commits", [
+      { label: "Go", colour: "go", ratio: ratioOf(2, 8) },
+    ]);
+    expect(chart?.description).toBe("Commits: Go 4 (2 to 8).");
+    expect(ratiosChart("a", "Commits", [])).toBeUndefined();
   });
 
-  it("lists the highest value first if higher is better", async () => {
-    const row = await rowOf({ ours: [2, 2, 2], "go-1": [1, 1, 1] }, { better: "higher" });
-    expect(rangesChart("a", row)?.description).toMatch(/^ping-pong: ours/);
+  it.each([
+    [0.98, 1.03],
+    [4, 9],
+    [0.02, 0.05],
+    [1e-9, 1e9],
+  ])("has a tick at 1, and room for %d to %d", (low, high) => {
+    const { ticks, domain } = ratioScale([ratioOf(low, high)]) as {
+      ticks: number[];
+      domain: [number, number];
+    };
+    expect(ticks).toContain(1);
+    expect([domain[0] <= low, domain[1] >= high, ticks.length <= 6]).toEqual([true, true, true]);
   });
 
-  it("draws nothing if only one subject has a result", async () => {
-    const row = await rowOf({
-      ours: [1],
-      "go-1": { kind: "not installed", what: "Go", debian: "golang" },
-    });
-    expect(rangesChart("a", row)).toBeUndefined();
+  it("is a curve if there are two points", () => {
+    const points = [3, 7].map((at) => ({ at, ratio: ratioOf(at, at) }));
+    expect(curveChart("a", "Commits", "nodes", points)?.description).toBe(
+      "Commits: 3 (3 to 3) at 3, 7 (7 to 7) at 7.",
+    );
+    expect(curveChart("a", "Commits", "nodes", points.slice(1))).toBeUndefined();
   });
 });
 
@@ -62,31 +79,6 @@ describe("distributionsChart", () => {
   });
 });
 
-describe("scalingChart", () => {
-  it("connects the results of a subject for all cluster sizes", async () => {
-    const rows = await rowsOf({
-      "raft/commits-7-nodes": { ours: [30, 30, 30] },
-      "raft/commits-3-nodes": { ours: [10, 10, 10] },
-    });
-    expect(scalingChart("a", rows)?.description).toBe("commits: ours 10 ns at 3, 30 ns at 7.");
-  });
-
-  it("gives lines of the same colour different dashes", async () => {
-    const rows = await rowsOf({
-      "raft/commits-7-nodes": { ours: [30, 30, 30], "ours-generator": [40, 40, 40] },
-      "raft/commits-3-nodes": { ours: [10, 10, 10], "ours-generator": [20, 20, 20] },
-    });
-    const svg = scalingChart("a", rows)?.svg ?? "";
-    expect(svg.match(/stroke-dasharray/g)).toHaveLength(1);
-    expect(svg.match(/━━|╍╍/g)).toEqual(["━━", "╍╍"]);
-  });
-
-  it("draws nothing for a single cluster size", async () => {
-    const rows = await rowsOf({ "raft/commits-3-nodes": { ours: [10, 10, 10] } });
-    expect(scalingChart("a", rows)).toBeUndefined();
-  });
-});
-
 describe("complexityChart", () => {
   it("draws nothing without comparisons", () => {
     expect(complexityChart("a", "Tokens", [], ({ tokens }) => tokens)).toBeUndefined();
@@ -99,8 +91,9 @@ describe("the paper's charts", async () => {
     {
       "channels/ping-pong": { "ours-generator": [1, 2, 3], "go-1": [100, 200, 300] },
       "channels/timer-latency": { "ours-generator": [1, 2, 3], "go-1": [1, 2, 3] },
-      "raft/commits-3-nodes": { "csp-event-loop": [1, 2, 3] },
-      "raft/commits-5-nodes": { "csp-event-loop": [1, 2, 3] },
+      "raft/Commits by nodes-3-nodes": { "csp-event-loop": [1, 2, 3], "threads-event-loop": [2] },
+      "raft/Commits by nodes-5-nodes": { "csp-event-loop": [1, 2, 3], "threads-event-loop": [2] },
+      "cores/computation": { go: [2], "go-2": [1] },
     },
     { measured: { distribution } },
   );
@@ -114,7 +107,8 @@ describe("the paper's charts", async () => {
     expect(names).toContain("timeline-failover");
     expect(names).toContain("channels-ping-pong");
     expect(names).toContain("channels-timer-latency");
-    expect(names).toContain("scale-commits-3-nodes");
+    expect(names).toContain("raft-nodes");
+    expect(names).toContain("cores-computation");
     expect(names).toContain("complexity-cognitive");
   });
 

@@ -22,6 +22,8 @@ type Line struct {
 	Answer   int       `json:"answer"`
 	Value    float64   `json:"value"`
 	Batches  []float64 `json:"batches"`
+	// The value by processor time, over all batches.
+	ProcessorValue float64 `json:"processorValue,omitempty"`
 }
 
 // A Pace is the durations of a measurement.
@@ -52,26 +54,33 @@ func Speed(p Program, a Asked, operations func(size int) int, pace Pace) Line {
 	}
 	_, _, answer := batch(p, size, pace.Warm)
 	result := Line{Workload: a.Name, Size: size, Answer: answer}
+	processorBefore, total := ProcessorTime(), 0
 	for begun := time.Duration(0); len(result.Batches) < pace.Batches && begun < pace.Enough; {
 		Turn()
 		runs, elapsed, answer := batch(p, size, pace.Batch)
 		refuseChangedAnswer(size, result.Answer, answer)
-		begun += elapsed
+		begun, total = begun+elapsed, total+runs*operations(size)
 		result.Batches = append(result.Batches, perOperation(elapsed, runs*operations(size)))
 	}
 	result.Value = geometricMean(result.Batches)
+	result.ProcessorValue = perOperation(ProcessorTime()-processorBefore, total)
 	return result
 }
 
 var input = bufio.NewReader(os.Stdin)
 
-// Turn waits until the others are idle, as src/measure/processes/turn.ts does.
-func Turn() {
-	if os.Getenv("IN_TURN") == "" {
-		return
+// isAlone reports whether this process was started by hand.
+func isAlone() bool { return os.Getenv("IN_TURN") == "" }
+
+// Turn waits until the others are idle, as src/measure/processes/turn.ts does. It returns the order for this turn, and
+// false if there are no more turns.
+func Turn() (order string, more bool) {
+	if isAlone() {
+		return "", true
 	}
 	fmt.Println("turn")
-	_, _ = input.ReadString('\n')
+	order, err := input.ReadString('\n')
+	return order, err == nil
 }
 
 // batch repeats p for at least the given length, and returns the number of runs, their duration and their answer.

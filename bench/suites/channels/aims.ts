@@ -3,10 +3,7 @@
  * event-loop latencies in milliseconds.
  */
 
-import { median, medianRatio } from "../../../src/measure/statistics.ts";
-import type { Row } from "../../../src/measure/suite.ts";
-import { amount, columns } from "../../report/columns.ts";
-import { samplesOf } from "../../report/table.ts";
+import type { Aim } from "../../report/aims.ts";
 import { REFERENCE } from "./roster.ts";
 import type { WorkloadName } from "./workload.ts";
 
@@ -17,7 +14,7 @@ export const OUR_PEERS = [
   "ours-async-try",
 ] as const;
 
-export type OurPeer = (typeof OUR_PEERS)[number];
+type OurPeer = (typeof OUR_PEERS)[number];
 
 type Aims = Readonly<Partial<Record<OurPeer, number>>>;
 
@@ -50,43 +47,13 @@ export const LATENCY_AIMS_MS: Readonly<Partial<Record<WorkloadName, Aims>>> = {
   "stat-latency": { "ours-generator": 5, "ours-async": 5 },
 };
 
-/** A table of goroutine-kit in each row, with its target in brackets, and the best of the other libraries. */
-export function aimsTable(rows: readonly Row[]): string {
-  const lines = rows.map((row) => [
-    row.title,
-    ...OUR_PEERS.map((peer) => againstAim(row, peer)),
-    bestLibrary(row),
-  ]);
-  const heads = ["", "generators", "try first", "await", "try first", "best other library"];
-  return [
-    "goroutine-kit: time relative to Go, or ms for latencies (with the target; ! means missed)",
-    ...columns(heads, lines),
-  ].join("\n");
+function listed(table: typeof RATIO_AIMS, differs: Pick<Aim, "beside">): Aim[] {
+  return Object.entries(table).flatMap(([row, aims]) =>
+    Object.entries(aims).map(([ours, most]) => ({ row, ours, most, ...differs })),
+  );
 }
 
-/** The figure that a target applies to: a time for latencies, otherwise the ratio to Go. */
-function figureOf(row: Row, subject: string): number | undefined {
-  const samples = samplesOf([row], row.name, subject);
-  if (samples.length === 0) return undefined;
-  if (row.unit === "ms") return median(samples);
-  return medianRatio(samples, samplesOf([row], row.name, REFERENCE));
-}
-
-function againstAim(row: Row, peer: OurPeer): string {
-  const value = figureOf(row, peer);
-  if (value === undefined) return "";
-  const aims = row.unit === "ms" ? LATENCY_AIMS_MS : RATIO_AIMS;
-  const aim = aims[row.name as WorkloadName]?.[peer];
-  if (aim === undefined) return amount(value);
-  return `${amount(value)} (${aim})${value <= aim ? "" : " !"}`;
-}
-
-function bestLibrary(row: Row): string {
-  const [best] = row.subjects
-    .flatMap(({ name, title, side }) => {
-      const value = side === "library" ? figureOf(row, name) : undefined;
-      return value === undefined ? [] : [{ title, value }];
-    })
-    .sort((a, b) => a.value - b.value);
-  return best === undefined ? "" : `${amount(best.value)} ${best.title}`;
-}
+export const AIMS: readonly Aim[] = [
+  ...listed(RATIO_AIMS, { beside: REFERENCE }),
+  ...listed(LATENCY_AIMS_MS, {}),
+];

@@ -6,7 +6,7 @@
  */
 
 import { type Cannot, cannot, type ParkProgram, type Program } from "../../harness/program.ts";
-import type { SpeedName, UseName } from "./workload.ts";
+import type { SpeedName, UseName, WorkloadName } from "./workload.ts";
 
 /**
  * Shared by the goroutines of a prime sieve, which end with the search. If they went on sending numbers, they would
@@ -27,6 +27,15 @@ export interface Peer {
   readonly uses?: Readonly<Record<UseName, Program | Cannot>>;
   readonly park: ParkProgram | Cannot;
   readonly pingPongUntil: EndlessProgram | Cannot;
+}
+
+/** Returns the program of a peer for a workload that is measured by time. */
+export function programOf(
+  { programs, uses }: Peer,
+  name: WorkloadName,
+): Program | Cannot | undefined {
+  const all: Partial<Record<WorkloadName, Program | Cannot>> = { ...programs, ...uses };
+  return all[name];
 }
 
 /** Returns the peer of a library with locks but no channels. */

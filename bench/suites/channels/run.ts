@@ -4,8 +4,7 @@
  */
 
 import { runSuiteCommand } from "../../report/suite-command.ts";
-import { aimsTable } from "./aims.ts";
-import { REFERENCE } from "./roster.ts";
+import { AIMS } from "./aims.ts";
 import { channelsSuite } from "./suite.ts";
 
-await runSuiteCommand({ suite: channelsSuite, reference: REFERENCE, conclusion: aimsTable });
+await runSuiteCommand({ suite: channelsSuite, aims: AIMS });

@@ -1,75 +1,177 @@
 /**
- * A workload: its name, its operation, its size for each effort, and the right answer. The runner checks the
- * answers of all languages here, so a fast but wrong program cannot win.
+ * The workloads of the channel suite, in the order of the report. bench/README.md has the details of each.
  *
  * Invariant: `expected` and `operations` are pure.
  */
 
-import type { Size } from "../../harness/size.ts";
+import { type Workload as Judged, oneEach, type Size, sumBelow } from "../../harness/size.ts";
+import { firstPrimes, handOvers } from "./sieve.ts";
 
-/** Workloads measured by time. Each is a function of a peer that takes a size. */
-export type SpeedName =
-  | "ping-pong"
-  | "stream-0"
-  | "stream-128"
-  | "select-2"
-  | "select-16"
-  | "select-2-one-sender"
-  | "select-16-one-sender"
-  | "spawn"
-  | "sieve"
-  | "mutex"
-  | "mutex-contended";
+/**
+ * A peer has a program for each workload of the kind "speed", and only some peers for those of the kind "use". The others
+ * park goroutines first, or watch the event loop while two goroutines ping-pong.
+ */
+type Kind = "speed" | "use" | "parked" | "latency";
 
-/** Workloads measured by time that only goroutine-kit, Go and ts-chan run. */
-export const USE_NAMES = ["ping-pong-context", "ping-pong-signal", "request"] as const;
-
-export type UseName = (typeof USE_NAMES)[number];
-
-/** Workloads that park goroutines before they measure. */
-export type ParkedName = "memory" | "wake-1000" | "wake-100000";
-
-/** Workloads that measure the event loop while two goroutines ping-pong. */
-export type LatencyName = "timer-latency" | "stat-latency";
-
-export type WorkloadName = SpeedName | UseName | ParkedName | LatencyName;
-
-export const WORKLOAD_NAMES = [
-  "ping-pong",
-  ...USE_NAMES,
-  "stream-0",
-  "stream-128",
-  "select-2",
-  "select-16",
-  "select-2-one-sender",
-  "select-16-one-sender",
-  "spawn",
-  "sieve",
-  "mutex",
-  "mutex-contended",
-  "memory",
-  "wake-1000",
-  "wake-100000",
-  "timer-latency",
-  "stat-latency",
-] as const satisfies readonly WorkloadName[];
-
-/** The kind of measurement, and the unit of its value. */
-export type Measure =
-  | { readonly kind: "speed"; readonly name: SpeedName; readonly unit: "ns" }
-  | { readonly kind: "use"; readonly name: UseName; readonly unit: "ns" }
-  | { readonly kind: "parked"; readonly name: "memory"; readonly unit: "B" }
-  | { readonly kind: "parked"; readonly name: "wake-1000" | "wake-100000"; readonly unit: "ns" }
-  | { readonly kind: "latency"; readonly name: LatencyName; readonly unit: "ms" };
-
-export interface Workload {
-  readonly measure: Measure;
-  readonly title: string;
-  /** One operation, in a phrase; bench/README.md has the details. */
-  readonly operation: string;
-  readonly size: Size;
+export interface Workload<K extends Kind = Kind> extends Judged {
+  readonly kind: K;
   /** The number of operations in a run of the given size. */
   operations(size: number): number;
-  /** The right answer. For latencies, it is the number of wrong replies, which must be 0. */
-  expected(size: number): number;
 }
+
+/** The number of goroutines that contend for a mutex. */
+export const CONTENDERS = 10;
+
+/** By default, a workload sends the numbers below its size, and finds that size itself. */
+function workload<K extends Kind>(
+  kind: K,
+  title: string,
+  operation: string,
+  differs: Partial<Omit<Workload, "kind">> = {},
+): Workload<K> {
+  const size: Size = { kind: "calibrated", quick: 80 };
+  const clock = kind === "speed" || kind === "use" ? "processor" : "wall";
+  return {
+    kind,
+    title,
+    operation,
+    unit: "ns",
+    clock,
+    size,
+    operations: oneEach,
+    expected: sumBelow,
+    ...differs,
+  };
+}
+
+function fixed(full: number, brief: number, quick: number, of: string): Size {
+  return { kind: "fixed", full, brief, quick, of };
+}
+
+const plusOneEach = { expected: (size: number): number => sumBelow(size) + size };
+
+/** The size is the duration of the ping-pong, and the answer is the number of wrong replies. */
+const watched = {
+  unit: "ms",
+  size: fixed(1_500, 200, 25, "ms watched"),
+  operations: (): number => 1,
+  expected: (): number => 0,
+  isDistribution: true,
+} as const;
+
+export const WORKLOADS = {
+  "ping-pong": workload(
+    "speed",
+    "ping-pong",
+    "a number goes to the other goroutine and back: two hand-overs",
+    plusOneEach,
+  ),
+  "ping-pong-context": workload(
+    "use",
+    "ping-pong with a context",
+    "two hand-overs, in which a context can cancel every wait",
+    plusOneEach,
+  ),
+  "ping-pong-signal": workload(
+    "use",
+    "ping-pong with a signal",
+    "two hand-overs, in which an AbortSignal can cancel every wait; a context in Go",
+    plusOneEach,
+  ),
+  request: workload(
+    "use",
+    "request with a reply channel",
+    "a number goes to a server with a new channel of capacity 1, over which it comes back",
+    plusOneEach,
+  ),
+  "stream-0": workload("speed", "stream, unbuffered", "a number is handed from sender to receiver"),
+  "stream-128": workload(
+    "speed",
+    "stream, buffer of 128",
+    "a number goes from sender to receiver through a buffer of 128",
+    { size: { kind: "calibrated", quick: 480 } },
+  ),
+  "select-2": workload(
+    "speed",
+    "select over 2",
+    "a select receives a number from one of 2 channels, each with its own sender",
+  ),
+  "select-16": workload(
+    "speed",
+    "select over 16",
+    "a select receives a number from one of 16 channels, each with its own sender",
+  ),
+  "select-2-one-sender": workload(
+    "speed",
+    "select over 2, one sender",
+    "a select receives a number from one of 2 channels that one sender visits in turn",
+  ),
+  "select-16-one-sender": workload(
+    "speed",
+    "select over 16, one sender",
+    "a select receives a number from one of 16 channels that one sender visits in turn",
+  ),
+  // The size is fixed, since the cost of a goroutine in Go grows with the number alive.
+  spawn: workload(
+    "speed",
+    "spawn + WaitGroup",
+    "start a goroutine that adds a number, and wait for it",
+    { size: fixed(100_000, 10_000, 80, "at once") },
+  ),
+  sieve: workload("speed", "prime sieve", "a number is handed to the next filter", {
+    size: fixed(2_000, 200, 20, "primes found"),
+    operations: handOvers,
+    expected: (size) => firstPrimes(size).reduce((sum, prime) => sum + prime, 0),
+  }),
+  mutex: workload("speed", "mutex, uncontended", "one goroutine locks, adds one and unlocks", {
+    expected: oneEach,
+  }),
+  "mutex-contended": workload(
+    "speed",
+    "mutex, contended",
+    `one of ${CONTENDERS} goroutines locks, reads, yields once, writes and unlocks`,
+    { expected: oneEach },
+  ),
+  memory: workload(
+    "parked",
+    "memory per parked goroutine",
+    "resident bytes per goroutine parked in a receive, after a garbage collection",
+    { unit: "B", size: fixed(100_000, 20_000, 100, "parked") },
+  ),
+  "wake-1000": workload(
+    "parked",
+    "wake one of 1,000 goroutines",
+    "a number is sent to one of 1,000 goroutines parked on one channel",
+    { size: fixed(1_000, 1_000, 100, "waiting") },
+  ),
+  "wake-100000": workload(
+    "parked",
+    "wake one of 100,000 goroutines",
+    "a number is sent to one of 100,000 goroutines parked on one channel",
+    { size: fixed(100_000, 100_000, 200, "waiting") },
+  ),
+  "timer-latency": workload(
+    "latency",
+    "timer latency, p99",
+    "delay of a 1 ms timer while two goroutines ping-pong",
+    watched,
+  ),
+  "stat-latency": workload(
+    "latency",
+    "file stat latency, p99",
+    "duration of a file stat while two goroutines ping-pong",
+    watched,
+  ),
+} as const;
+
+export type WorkloadName = keyof typeof WORKLOADS;
+
+export const WORKLOAD_NAMES = Object.keys(WORKLOADS) as readonly WorkloadName[];
+
+type NameOf<K extends Kind> = {
+  [Name in WorkloadName]: (typeof WORKLOADS)[Name]["kind"] extends K ? Name : never;
+}[WorkloadName];
+
+export type SpeedName = NameOf<"speed">;
+export type UseName = NameOf<"use">;
+export type LatencyName = NameOf<"latency">;

@@ -7,21 +7,23 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import { readArguments } from "../../../src/cli/command-line.ts";
 import { BUILT_SUITES, buildPrograms } from "../../build.ts";
-import { readValues, runCommand } from "../../harness/command-line.ts";
 
-const USAGE = `usage: npm run bench:micro -- [--smoke]
+const HELP = `usage: npm run bench:micro -- [--smoke]
 
   --smoke  run each case once and check its number of operations
-  --help   show this help`;
+  --help   show this help
+`;
 
-await runCommand(USAGE, async () => {
-  const { smoke } = readValues({ smoke: { type: "boolean", default: false } }, USAGE);
-  await buildPrograms();
-  const program = join(BUILT_SUITES, "micro", "child.js");
-  const child = spawn(process.execPath, smoke ? [program, "--smoke"] : [program], {
-    stdio: "inherit",
-  });
-  const [status] = (await once(child, "close")) as [number | null];
-  process.exitCode = status ?? 1;
+const { smoke } = await readArguments(
+  { name: "bench:micro", help: HELP, options: { smoke: "boolean" } },
+  (values) => values,
+);
+await buildPrograms();
+const program = join(BUILT_SUITES, "micro", "child.js");
+const child = spawn(process.execPath, smoke ? [program, "--smoke"] : [program], {
+  stdio: "inherit",
 });
+const [status] = (await once(child, "close")) as [number | null];
+process.exitCode = status ?? 1;

@@ -12,17 +12,12 @@
 import { AckPolicy, jetstream, jetstreamManager, RetentionPolicy } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { WaitGroup } from "../../../src/index.ts";
-import { median, medianRatio } from "../../../src/measure/statistics.ts";
+import type { Measured, RowPlan, Suite } from "../../../src/measure/suite.ts";
+import { ONE_OPERATION } from "../../../src/measure/work.ts";
 import { bytes, NatsQueue } from "../../../src/nats/index.ts";
 import { natsServer, Server } from "../../../test/nats/server.ts";
-import { readRounds, readValues, runCommand } from "../../harness/command-line.ts";
-
-const USAGE = `usage: npm run bench:nats -- [--rounds N]
-       npm run bench:nats -- --smoke
-
-  --rounds  the number of rounds, 5 by default
-  --smoke   run everything once on a small input to check the answers
-  --help    show this help`;
+import { type Aim, reached } from "../../report/aims.ts";
+import { runSuiteCommand } from "../../report/suite-command.ts";
 
 const UNDER_WAY = 256;
 const LIMIT = 1.3;
@@ -123,45 +118,70 @@ const TITLES: Readonly<Record<keyof Times, string>> = {
   one: "send one at a time",
 };
 
-await runCommand(USAGE, async () => {
-  const values = readValues(
-    {
-      rounds: { type: "string", default: "5" },
-      smoke: { type: "boolean", default: false },
-    },
-    USAGE,
-  );
-  const rounds = values.smoke ? 1 : readRounds(values.rounds);
-  if (natsServer === null) {
-    console.log(
-      "not run: the comparison with the plain client, because nats-server is not installed",
-    );
-    return;
-  }
-  await using server = await Server.start();
-  const connection = await server.connect();
-  const sides = { ours: await ours(connection), plain: await plain(connection) };
-  const times: Record<keyof typeof sides, Times[]> = { ours: [], plain: [] };
-  const count = values.smoke ? 500 : 20_000;
-  for (let round = 0; round < rounds; round++) {
-    const order = round % 2 === 0 ? (["ours", "plain"] as const) : (["plain", "ours"] as const);
-    for (const side of order) times[side].push(await measure(sides[side], count));
-  }
-
-  console.log(`${natsServer}, ${rounds} rounds, microseconds per value\n`);
-  console.log(`${"".padEnd(28)}     ours    plain client    ratio`);
-  for (const name of Object.keys(TITLES) as (keyof Times)[]) {
-    const [mine, theirs] = [times.ours, times.plain].map((all) => all.map((one) => one[name]));
-    const ratio = medianRatio(mine ?? [], theirs ?? []) ?? Number.NaN;
-    const cells = [
-      median(mine ?? [])
-        .toFixed(1)
-        .padStart(9),
-      median(theirs ?? [])
-        .toFixed(1)
-        .padStart(16),
-    ];
-    console.log(`${TITLES[name].padEnd(28)}${cells.join("")}${ratio.toFixed(2).padStart(9)}`);
-    if (!values.smoke && ratio > LIMIT) process.exitCode = 1;
-  }
+const rowOf = (name: keyof Times): RowPlan => ({
+  name,
+  title: TITLES[name],
+  operation: "a value of 16 bytes",
+  unit: "us",
+  better: "lower",
+  needsWholeMachine: true,
+  subjects: [
+    { name: "ours", title: "goroutine-kit", side: "ours" },
+    { name: "plain", title: "the plain client", side: "library" },
+  ],
+  pairs: [{ one: "ours", other: "plain" }],
 });
+
+const first = rowOf("send");
+const ROWS = [first, ...[rowOf("receive"), rowOf("one")].map((row) => ({ ...row, sameAs: first }))];
+const AIMS = ROWS.map(
+  ({ name }): Aim => ({ row: name, ours: "ours", beside: "plain", most: LIMIT }),
+);
+
+function outcomeOf(times: Times, row: string): Measured {
+  const of = (name: string): Measured => ({
+    kind: "measured",
+    samples: [times[name as keyof Times]],
+    work: ONE_OPERATION,
+  });
+  return { ...of(row), also: Object.fromEntries(ROWS.map(({ name }) => [name, of(name)])) };
+}
+
+let server: Server | undefined;
+const sides = new Map<string, Side>();
+
+const suite: Suite = {
+  name: "nats",
+  title: "a work queue on NATS",
+  brief: {},
+  reference: ROWS.map(({ name }) => name),
+  rows: ROWS.map(({ name }) => name),
+  async prepare() {
+    server = await Server.start();
+    const connection = await server.connect();
+    sides.set("ours", await ours(connection)).set("plain", await plain(connection));
+  },
+  plan: () => ROWS,
+  measure: (effort) => async (row, subjects) => {
+    const outcomes: Measured[] = [];
+    for (const { name } of subjects) {
+      const times = await measure(sides.get(name) as Side, effort === "quick" ? 500 : 20_000);
+      outcomes.push(outcomeOf(times, row.name));
+    }
+    return outcomes;
+  },
+  versions: () => ({ "nats-server": natsServer ?? "" }),
+};
+
+if (natsServer === null) {
+  console.log(
+    "not run: the comparison with the plain client, because nats-server is not installed",
+  );
+} else {
+  try {
+    const rows = await runSuiteCommand({ suite, aims: AIMS });
+    if (AIMS.some((aim) => (reached(aim, rows) ?? 0) > LIMIT)) process.exitCode = 1;
+  } finally {
+    await server?.[Symbol.asyncDispose]();
+  }
+}

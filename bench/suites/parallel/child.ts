@@ -1,9 +1,9 @@
 /** The measured process for Node peers of the thread benchmark. */
 
-import { turn } from "../../../src/measure/processes/turn.ts";
 import type { Effort } from "../../../src/measure/suite.ts";
 import { runChild } from "../../harness/child.ts";
 import {
+  HERE,
   type Measured,
   type Measurement,
   measureOnce,
@@ -39,8 +39,6 @@ const FULL_PACE: Pace = {
   batches: 8,
 };
 
-const clockNs = () => Number(process.hrtime.bigint());
-
 /**
  * Selects the divisor of a duration: operations for nanoseconds each, or a constant for the whole job in
  * milliseconds.
@@ -60,10 +58,10 @@ async function measure(
   if ("cannot" in program) return program;
   // A process has only one first call.
   if (effort === "quick" || name === "start") {
-    return measureOnce(program, measured(workload), size, clockNs);
+    return measureOnce(program, measured(workload), size, HERE.clock);
   }
   const pace = effort === "brief" ? BRIEF_PACE : FULL_PACE;
-  return measureSpeed(program, measured(workload), size, pace, { clock: clockNs, turn });
+  return measureSpeed(program, measured(workload), size, pace, HERE);
 }
 
 await runChild(WORKLOAD_NAMES, measure);

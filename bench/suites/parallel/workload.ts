@@ -6,7 +6,7 @@
  * incomplete.
  */
 
-import { SIZE_STEP, type Size } from "../../harness/size.ts";
+import { type Workload as Judged, SIZE_STEP, type Size } from "../../harness/size.ts";
 import { PAYLOADS, type Payload, weightOf } from "./payload.ts";
 
 /** A stream of one kind of payload, unbuffered or through a buffer of 128. */
@@ -27,15 +27,8 @@ export type WorkloadName =
   | "call-64"
   | "start";
 
-export interface Workload {
+export interface Workload extends Judged {
   readonly name: WorkloadName;
-  readonly title: string;
-  /** One operation, in a phrase. */
-  readonly operation: string;
-  readonly unit: "ns" | "ms";
-  readonly size: Size;
-  /** The right answer. */
-  expected(size: number): number;
 }
 
 /** The number of values per batch, and of concurrent calls. */
@@ -102,14 +95,15 @@ const all: readonly Workload[] = [
     `a number goes from one thread to another in a batch of ${BATCH}, through a buffer of ${BATCHES} batches`,
     sumBelow,
   ),
-  ...([2, 4] as const).map((workers) =>
-    speed(
+  ...([2, 4] as const).map((workers) => ({
+    scale: { series: "fan-out", axis: "workers", at: workers },
+    ...speed(
       `fan-out-${workers}`,
       `fan-out to ${workers} threads`,
       `a number goes to any of ${workers} threads through a buffer of 128`,
       sumBelow,
     ),
-  ),
+  })),
   speed(
     "select-4-0",
     "select over 4 between threads, unbuffered",
@@ -129,6 +123,7 @@ const all: readonly Workload[] = [
       operation: `count primes by trial division, in ${CPU_PARTS} parts, on ${workers} worker${workers === 1 ? "" : "s"}`,
       unit: "ms",
       size: { kind: "fixed", full: 4_000_000, brief: 1_000_000, quick: 10_000, of: "numbers" },
+      scale: { series: "a CPU-bound job", axis: "workers", at: workers },
       expected: primesBelow,
     }),
   ),

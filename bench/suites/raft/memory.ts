@@ -1,8 +1,7 @@
 /** Measures the resident memory of an idle node by starting many clusters and waiting for their elections. */
 
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { awaitLeader, type Cluster } from "../../../src/measure/raft/cluster.ts";
+import { collector } from "../../harness/measure.ts";
 
 export interface MemoryLine {
   readonly bytesANode: number;
@@ -12,8 +11,7 @@ const CLUSTERS = 100;
 
 /** Starts many clusters, after a first one that warms up the process. */
 export async function measureMemory(newCluster: () => Cluster): Promise<MemoryLine> {
-  setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as () => void;
+  const collect = collector();
   const first = newCluster();
   await first.start();
   await awaitLeader(first);

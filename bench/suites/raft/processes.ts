@@ -10,16 +10,19 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { KvClient } from "goroutine-kit/raft/kv";
-import type { Cluster, ClusterSettings } from "../../../src/measure/raft/cluster.ts";
-import { sequenceOf, type Tally } from "../../../src/measure/raft/ledger.ts";
-import { Clients, type Loaded } from "../../../src/measure/raft/load.ts";
-import { NO_TRAFFIC, type Traffic } from "../../../src/measure/raft/traffic.ts";
+import {
+  type Cluster,
+  type ClusterSettings,
+  NO_TRAFFIC,
+  type WeighedTraffic,
+} from "../../../src/measure/raft/cluster.ts";
+import { commandOf, sequenceOf, type Tally } from "../../../src/measure/raft/ledger.ts";
+import { Clients, type Loaded, type Order } from "../../../src/measure/raft/load.ts";
 
 const MANIFEST = fileURLToPath(import.meta.resolve("goroutine-kit/package.json"));
 
 export class ProcessesCluster implements Cluster {
   readonly settings: ClusterSettings;
-  readonly engines: number = 0;
   readonly #clients: Clients;
   #processes: ChildProcess[] = [];
   /** Has one client once the cluster has started. */
@@ -27,7 +30,7 @@ export class ProcessesCluster implements Cluster {
 
   constructor(settings: ClusterSettings) {
     this.settings = settings;
-    this.#clients = Clients.of(settings.clients);
+    this.#clients = new Clients(settings.clients);
   }
 
   async start(): Promise<void> {
@@ -56,8 +59,10 @@ export class ProcessesCluster implements Cluster {
     return this.#connected().set(`client-${low + high * 256}`, command);
   }
 
-  load(durationMs: number): Promise<Loaded> {
-    return this.#clients.run((command) => this.propose(command), durationMs);
+  load(order: Order): Promise<Loaded> {
+    return this.#clients.run(order, (client, sequence) =>
+      this.propose(commandOf(client, sequence)),
+    );
   }
 
   stopLeader(): void {
@@ -75,7 +80,7 @@ export class ProcessesCluster implements Cluster {
     // The traffic between the processes is not measured.
   }
 
-  async traffic(): Promise<Traffic> {
+  async traffic(): Promise<WeighedTraffic> {
     return NO_TRAFFIC;
   }
 

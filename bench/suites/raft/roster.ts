@@ -6,8 +6,8 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { onOneCore, onOneCoreOnceWarm, type Start } from "../../../src/measure/processes/cores.ts";
-import { type Flags, warmSooner, withFlags } from "../../../src/measure/raft/ask.ts";
+import type { Start } from "../../../src/measure/processes/cores.ts";
+import { type ClusterStart, type Flags, withFlags } from "../../../src/measure/raft/ask.ts";
 import type { Idiom, Substrate } from "../../../src/measure/raft/cluster.ts";
 import type { Question } from "../../../src/measure/raft/rows.ts";
 import { twin } from "../../../src/measure/raft/twins.ts";
@@ -15,7 +15,7 @@ import type { Outcome, SubjectPlan, Unavailable } from "../../../src/measure/sui
 import { BUILT_SUITES, buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { NODE } from "../../harness/languages.ts";
 
-export interface RosterEntry extends Required<SubjectPlan> {
+export interface RosterEntry extends SubjectPlan {
   /** Returns why the subject does not support a measurement, or null if it does. */
   cannot(question: Question): string | null;
   /** The library that must be built for it, if any. */
@@ -27,23 +27,22 @@ export interface RosterEntry extends Required<SubjectPlan> {
 const CHILD = join(BUILT_SUITES, "raft", "child.js");
 
 const OTHER_PLACE = "measured in other rows";
+const NO_DELAY = "its network has no delay";
 
 function ours(idiom: Idiom, substrate: Substrate): RosterEntry {
   const args = ["--idiom", idiom, "--substrate", substrate];
   return {
     ...twin(idiom, substrate),
-    cannot({ measure, where }) {
+    cannot({ measure, where, nodes, delayMs }) {
       if ((where === "processes") !== (substrate === "processes")) return OTHER_PLACE;
-      // A worker thread takes megabytes, so these measurements would need more memory than any machine has.
-      const manyNodes = measure === "memory" || measure === "stable";
+      if (delayMs > 0 && substrate !== "event-loop") return NO_DELAY;
+      // A worker thread takes megabytes, and a core to be of use.
+      const manyNodes = measure === "memory" || measure === "stable" || nodes > 7;
       return manyNodes && substrate === "worker-threads"
         ? "needs a worker thread for each node"
         : null;
     },
-    start() {
-      const start = { command: [...NODE, CHILD, ...args], env: {} };
-      return substrate === "event-loop" ? onOneCoreOnceWarm(start) : start;
-    },
+    start: () => ({ command: [...NODE, CHILD, ...args], env: {} }),
   };
 }
 
@@ -82,9 +81,11 @@ function library(go: GoLibrary, threads: number): RosterEntry {
     side: "library",
     idiom: "go",
     substrate: "goroutines",
+    ...(threads > 1 && { hasManyCores: true }),
     needs: go,
-    cannot({ measure, storage, batching, where }) {
+    cannot({ measure, storage, batching, where, delayMs }) {
       if (where === "processes") return OTHER_PLACE;
+      if (delayMs > 0) return NO_DELAY;
       if (storage === "disk") return "has no storage on disk of its own";
       if (measure !== "commits" && measure !== "failover") return "not measured";
       return go === HASHICORP && batching === "off"
@@ -94,8 +95,7 @@ function library(go: GoLibrary, threads: number): RosterEntry {
     start() {
       const program = programs.get(go) ?? NO_GO;
       if ("kind" in program) return program;
-      const start = { command: program.command, env: { GOMAXPROCS: `${threads}` } };
-      return threads === 1 ? onOneCore(start) : start;
+      return { command: program.command, env: { GOMAXPROCS: `${threads}` } };
     },
   };
 }
@@ -114,6 +114,7 @@ const etcdServer: RosterEntry = {
   side: "library",
   idiom: "go",
   substrate: "processes",
+  hasManyCores: true,
   needs: ETCD_SERVER,
   cannot: ({ where }) => (where === "processes" ? null : OTHER_PLACE),
   start() {
@@ -143,15 +144,20 @@ export const ROSTER: readonly RosterEntry[] = [
 ];
 
 /** Returns the command of a subject, or the reason why it has none. */
-export function startOf({ name }: SubjectPlan, flags: Flags, question: Question): Start | Outcome {
+export function startOf(
+  { name }: SubjectPlan,
+  flags: Flags,
+  question: Question,
+): ClusterStart | Outcome {
   const entry = ROSTER.find((each) => each.name === name) as RosterEntry;
   const reason = entry.cannot(question);
   if (reason !== null) return { kind: "cannot", reason };
   const start = entry.start();
   if ("kind" in start) return start;
   // The others have one kind of storage, and draw their own timeouts.
-  const { storage: _storage, folder: _folder, seed: _seed, ...common } = flags;
-  return withFlags(start, entry.side === "ours" ? flags : warmSooner(common));
+  const { storage: _storage, folder: _folder, seed: _seed, "delay-ms": _delay, ...common } = flags;
+  if (entry.side === "ours") return withFlags(start, flags);
+  return { ...withFlags(start, common), compiles: false };
 }
 
 /** Builds the programs of those subjects whose libraries are installed. */

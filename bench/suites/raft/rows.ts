@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Batching, StorageKind } from "../../../src/measure/raft/cluster.ts";
 import {
+  beside,
   failover,
   latency,
   type RaftRow,
@@ -14,15 +15,15 @@ import {
   throughput,
   USUAL,
 } from "../../../src/measure/raft/rows.ts";
-import { TWIN_PAIRS } from "../../../src/measure/raft/twins.ts";
+import { FAILOVER_NOTE, TWIN_PAIRS } from "../../../src/measure/raft/twins.ts";
 import type { Effort, Pair, Styles, SubjectPlan } from "../../../src/measure/suite.ts";
 import { ROSTER } from "./roster.ts";
 
 /** Compares the idioms on each substrate, and both with the best-known Raft in Go. */
 const PAIRS: readonly Pair[] = [
   ...TWIN_PAIRS,
-  { one: "etcd-raft", other: "csp-event-loop", isSameJob: true },
-  { one: "etcd-raft", other: "threads-event-loop", isSameJob: true },
+  { one: "etcd-raft", other: "csp-event-loop", isSameJob: true, isClose: true },
+  { one: "etcd-raft", other: "threads-event-loop", isSameJob: true, isClose: true },
   { one: "etcd-server", other: "csp-processes", isSameJob: true },
 ];
 
@@ -48,7 +49,35 @@ const largest: Topic = {
   question: { ...USUAL, measure: "stable", clients: 1 },
 };
 
-const main: Topic = throughput({ name: "commit-throughput", title: "commits, 256 clients" });
+/** A point of the curve over the number of clients. */
+function point(name: string, clients: number): Topic {
+  const title = `commits, ${clients.toLocaleString("en-US")} client${clients === 1 ? "" : "s"}`;
+  const scale = { series: "Commits by clients", axis: "clients", at: clients };
+  return throughput({ name, title, scale }, { clients });
+}
+
+const main: Topic = point("commit-throughput", 256);
+const oneClient: Topic = point("throughput-1-clients", 1);
+const fewClients: Topic = point("commit-throughput-few", 16);
+const manyClients: Topic = point("throughput-4096-clients", 4_096);
+const oneLatency: Topic = latency();
+
+const delayed: readonly Topic[] = [256, 1].map((clients) =>
+  throughput(
+    {
+      name: `throughput-${clients}-clients-delayed`,
+      title: `commits, ${clients} client${clients === 1 ? "" : "s"}, messages that take 1 ms`,
+    },
+    { clients, delayMs: 1 },
+  ),
+);
+
+/** The rows that the processes of an earlier row measure too. */
+const HOSTS: ReadonlyMap<Topic, Topic> = new Map([
+  [oneLatency, main],
+  [oneClient, main],
+  [manyClients, fewClients],
+]);
 
 const unbatched: Topic = throughput(
   { name: "commit-throughput-unbatched", title: "commits, 256 clients, without batching" },
@@ -58,11 +87,6 @@ const unbatched: Topic = throughput(
 const durable: Topic = throughput(
   { name: "commit-throughput-disk", title: "commits, 256 clients, logs on disk" },
   { storage: "disk" },
-);
-
-const fewClients: Topic = throughput(
-  { name: "commit-throughput-few", title: "commits, 16 clients" },
-  { clients: 16 },
 );
 
 const processes: readonly Topic[] = [1, 16, 256].map((clients) =>
@@ -80,7 +104,8 @@ const processes: readonly Topic[] = [1, 16, 256].map((clients) =>
 function series(storage: StorageKind, batching: Batching): Topic[] {
   const where = `${storage === "disk" ? ", on disk" : ""}${batching === "off" ? ", without batching" : ""}`;
   const mark = `${storage === "disk" ? "-disk" : ""}${batching === "off" ? "-unbatched" : ""}`;
-  const clients = [1, 16, 256].map((count) =>
+  const isUsual = mark === "";
+  const clients = (isUsual ? [16, 256] : [1, 16, 256]).map((count) =>
     throughput(
       {
         name: `throughput-${count}-clients${mark}`,
@@ -90,7 +115,7 @@ function series(storage: StorageKind, batching: Batching): Topic[] {
       { storage, batching, clients: count },
     ),
   );
-  const nodes = [3, 5, 7].map((count) =>
+  const nodes = (isUsual ? [3, 5, 7, 15, 51] : [3, 5, 7]).map((count) =>
     throughput(
       {
         name: `throughput-${count}-nodes${mark}`,
@@ -108,15 +133,18 @@ const workers: Topic = throughput({
   title: "commits, 256 clients, a worker thread for each node",
 });
 
-const leaderStopped: Topic = failover();
+const leaderStopped: Topic = failover(FAILOVER_NOTE);
 
 const TOPICS: readonly Topic[] = [
   main,
+  oneLatency,
+  oneClient,
   fewClients,
+  manyClients,
   durable,
   workers,
-  latency(),
   leaderStopped,
+  ...delayed,
   unbatched,
   ...processes,
   memory,
@@ -130,17 +158,20 @@ const TOPICS: readonly Topic[] = [
 /** The rows for this effort. A row that measures the same as an earlier one reuses its measurements. */
 export function rowsOf(effort: Effort, styles: Styles): readonly RaftRow[] {
   const topics = effort === "quick" ? [main, durable, leaderStopped] : TOPICS;
-  const isShort = effort === "brief" && styles === "usual";
-  const rows = topics.map((topic) =>
+  const isShort = effort === "brief" && styles !== "all";
+  const rowFor = (topic: Topic): RaftRow =>
     rowOf(
       topic,
-      subjectsOf(topic).filter((subject) => !isShort || isUsual(subject, topic)),
+      subjectsOf(topic).filter((subject) => !isShort || isUsual(subject, topic, styles)),
       PAIRS,
-    ),
-  );
+    );
+  const rows = topics.map((topic) => {
+    const host = HOSTS.get(topic);
+    return host === undefined ? rowFor(topic) : beside(rowFor(host), rowFor(topic));
+  });
   return rows.map((row) => {
     const first = rows.find((other) => isSame(other, row)) ?? row;
-    return first === row ? row : { ...row, plan: { ...row.plan, pairs: [], sameAs: first.plan } };
+    return first === row ? row : beside(first, row);
   });
 }
 
@@ -152,12 +183,13 @@ function subjectsOf(topic: Topic): readonly SubjectPlan[] {
       cannot(question) === null || (question.batching === "off" && name === "hashicorp-raft"),
   )
     .filter(({ substrate }) => topic !== workers || substrate === "worker threads")
-    .map(({ name, title, side, idiom, substrate }) => ({ name, title, side, idiom, substrate }));
+    .map(({ cannot: _cannot, start: _start, needs: _needs, ...subject }) => subject);
 }
 
-/** The default run has the twins on one substrate in each row, and etcd's raft on one core in the rows of commits. */
-function isUsual({ name, substrate }: SubjectPlan, topic: Topic): boolean {
-  if (substrate === "goroutines") return name === "etcd-raft" && topic !== leaderStopped;
+/** A brief run has the twins on one substrate in each row. All but the default run have etcd's raft on the curve of clients. */
+function isUsual({ name, substrate }: SubjectPlan, topic: Topic, styles: Styles): boolean {
+  const isOnCurve = topic.question.nodes === USUAL.nodes && topic !== leaderStopped;
+  if (substrate === "goroutines") return name === "etcd-raft" && isOnCurve && styles !== "main";
   return substrate !== "worker threads" || topic === workers;
 }
 

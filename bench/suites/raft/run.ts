@@ -8,7 +8,5 @@ import { raftSuite } from "./suite.ts";
 
 await runSuiteCommand({
   suite: raftSuite,
-  reference: null,
-  conclusion: () => "",
   aliases: { "generators-event-loop": "csp-event-loop" },
 });

@@ -2,8 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { awaitLeader, type Cluster, heartbeatMsOf } from "../../../src/measure/raft/cluster.ts";
-import { commandOf } from "../../../src/measure/raft/ledger.ts";
-import { settled } from "../../../src/measure/raft/load.ts";
+import { commandOf, settled } from "../../../src/measure/raft/ledger.ts";
 
 /** A leader counts as stable after this many heartbeats. */
 const STABLE_HEARTBEATS = 40;

@@ -6,7 +6,13 @@
 import { ask, type Clusters, measureClusters } from "../../../src/measure/raft/ask.ts";
 import { type RaftRow, USUAL } from "../../../src/measure/raft/rows.ts";
 import { settingOf } from "../../../src/measure/raft/twins.ts";
-import type { MeasureRound, Outcome, Suite } from "../../../src/measure/suite.ts";
+import {
+  type MeasureRound,
+  type Outcome,
+  type RowPlan,
+  type Suite,
+  WITH_ANOTHER,
+} from "../../../src/measure/suite.ts";
 import { ONE_OPERATION, workOf } from "../../../src/measure/work.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import type { MemoryLine } from "./memory.ts";
@@ -20,12 +26,19 @@ export const raftSuite: Suite = {
   title: "Raft, with goroutines and with threads",
   setting: settingOf(USUAL),
   brief: {
-    "commit-throughput": { roundMs: 5_400, weight: 16 },
-    "commit-throughput-disk": { roundMs: 4_600, weight: 4 },
-    "commit-throughput-workers": { roundMs: 7_100, weight: 5 },
-    "commit-latency": { roundMs: 5_400, weight: 5 },
-    failover: { roundMs: 1_300, weight: 1 },
+    "commit-throughput": { ms: 36_000, rounds: 16 },
+    "commit-latency": WITH_ANOTHER,
+    "throughput-1-clients": WITH_ANOTHER,
+    "commit-throughput-few": { ms: 30_000, rounds: 12 },
+    "throughput-4096-clients": WITH_ANOTHER,
+    "commit-throughput-disk": { ms: 20_000, rounds: 10 },
+    "commit-throughput-workers": { ms: 36_000, rounds: 10 },
+    failover: { ms: 3_000, rounds: 4 },
   },
+  reference: [
+    ...[256, 1].map((clients) => `throughput-${clients}-clients-delayed`),
+    ...[3, 7, 15, 51].map((nodes) => `throughput-${nodes}-nodes`),
+  ],
   rows: ROWS.map(({ plan }) => plan.name),
   async prepare(rows, signal) {
     await buildPrograms();
@@ -35,13 +48,14 @@ export const raftSuite: Suite = {
     );
   },
   plan: (effort, styles) => rowsOf(effort, styles).map(({ plan }) => plan),
-  measure: (effort) => measure({ effort, scratch: BENCH_DIST, startOf }),
+  measure: (effort, wanted) => measure(wanted, { effort, scratch: BENCH_DIST, startOf }),
   versions,
 };
 
-function measure(clusters: Clusters): MeasureRound {
-  return async (row, subjects, signal) => {
+function measure(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
+  return async (row, subjects, signal, lane) => {
     const { question } = ROWS.find(({ plan }) => plan.name === row.name) as RaftRow;
+    const asking = { question, loads: [question.clients], subjects, lane, signal };
     const sampled = (sample: number): Outcome => ({
       kind: "measured",
       samples: [sample],
@@ -49,21 +63,18 @@ function measure(clusters: Clusters): MeasureRound {
     });
     if (question.measure === "memory")
       return ask(
-        question,
-        subjects,
-        ({ bytesANode }: MemoryLine) => sampled(bytesANode),
+        { ...asking, judge: ([line]) => sampled((line as MemoryLine).bytesANode) },
         clusters,
-        signal,
       );
     if (question.measure !== "stable")
-      return measureClusters(ROWS, clusters)(row, subjects, signal);
+      return measureClusters(ROWS, wanted, clusters)(row, subjects, signal, lane);
+    const judge = ([line]: readonly object[]): Outcome =>
+      sampled((line as { stable: boolean }).stable ? 1 : 0);
     const outcomes: Outcome[] = [];
     for (const subject of subjects) {
       const isStable = async (nodes: number): Promise<Outcome> => {
-        const judge = ({ stable }: { stable: boolean }): Outcome => sampled(stable ? 1 : 0);
-        return (
-          await ask({ ...question, nodes }, [subject], judge, clusters, signal)
-        )[0] as Outcome;
+        const alone = { ...asking, question: { ...question, nodes }, subjects: [subject], judge };
+        return (await ask(alone, clusters))[0] as Outcome;
       };
       outcomes.push(await largestStable(isStable));
     }

@@ -7,15 +7,15 @@ import type { RecvChan, SendChan } from "goroutine-kit";
 import { parallel, type SharedChan } from "goroutine-kit/parallel";
 import { WorkerTransport } from "goroutine-kit/raft/transport";
 import type { ClusterSettings } from "../../../src/measure/raft/cluster.ts";
-import { LeaderLostError, leaderLost } from "../../../src/measure/raft/leader-lost.ts";
-import { Clients } from "../../../src/measure/raft/load.ts";
+import { LeaderLostError, leaderLost } from "../../../src/measure/raft/cluster.ts";
+import { commandOf } from "../../../src/measure/raft/ledger.ts";
+import { Clients, type Order } from "../../../src/measure/raft/load.ts";
 import { newMember } from "../../../src/measure/raft/member.ts";
 
 export type Request =
-  | { readonly ask: "start" | "status" | "tally" | "traffic" | "stop" }
+  | { readonly ask: "start" | "status" | "tally" | "traffic" | "weigh" | "stop" }
   | { readonly ask: "propose"; readonly command: Uint8Array }
-  | { readonly ask: "load"; readonly sequences: readonly number[]; readonly durationMs: number }
-  | { readonly ask: "weigh"; readonly how: "each" | "none" };
+  | { readonly ask: "load"; readonly order: Order };
 
 /** The result, or the error. */
 export type Answer =
@@ -35,6 +35,7 @@ export const runNode = parallel(
     const transport = new WorkerTransport(id, new Map(inboxes.map((inbox, i) => [i + 1, inbox])));
     const member = await newMember(settings, id, transport);
     const { node, ledger } = member;
+    const clients = new Clients(settings.clients);
     const carryOut = async (request: Request): Promise<unknown> => {
       switch (request.ask) {
         case "start":
@@ -45,17 +46,16 @@ export const runNode = parallel(
         }
         case "propose":
           return node.propose(request.command);
-        case "load": {
-          const clients = new Clients([...request.sequences]);
-          const loaded = await clients.run((command) => node.propose(command), request.durationMs);
-          return { loaded, sequences: clients.sequences };
-        }
+        case "load":
+          return clients.run(request.order, (client, sequence) =>
+            node.propose(commandOf(client, sequence)),
+          );
         case "tally":
           return ledger.tally;
         case "traffic":
           return member.transport.traffic;
         case "weigh":
-          member.transport.weighing = request.how;
+          member.transport.isWeighing = true;
           return null;
         case "stop":
           return node.stop();

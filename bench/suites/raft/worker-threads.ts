@@ -2,11 +2,16 @@
 
 import { go } from "goroutine-kit";
 import { GOMAXPROCS, type SharedChan, sharedChan } from "goroutine-kit/parallel";
-import type { Cluster, ClusterSettings } from "../../../src/measure/raft/cluster.ts";
-import { LeaderLostError } from "../../../src/measure/raft/leader-lost.ts";
+import {
+  addTraffic,
+  type Cluster,
+  type ClusterSettings,
+  LeaderLostError,
+  NO_TRAFFIC,
+  type WeighedTraffic,
+} from "../../../src/measure/raft/cluster.ts";
 import type { Tally } from "../../../src/measure/raft/ledger.ts";
-import type { Loaded } from "../../../src/measure/raft/load.ts";
-import { addTraffic, NO_TRAFFIC, type Traffic } from "../../../src/measure/raft/traffic.ts";
+import type { Loaded, Order } from "../../../src/measure/raft/load.ts";
 import { type Answer, type Request, runNode } from "./worker-node.ts";
 
 /** The capacity of an inbox, in messages. */
@@ -36,15 +41,11 @@ class RemoteNode {
 
 export class WorkerThreadsCluster implements Cluster {
   readonly settings: ClusterSettings;
-  readonly engines: number;
-  #sequences: readonly number[];
   #nodes: RemoteNode[] = [];
   #leader: RemoteNode | null = null;
 
   constructor(settings: ClusterSettings) {
     this.settings = settings;
-    this.engines = settings.nodes;
-    this.#sequences = new Array<number>(settings.clients).fill(0);
   }
 
   async start(): Promise<void> {
@@ -71,14 +72,8 @@ export class WorkerThreadsCluster implements Cluster {
     return this.#leading().ask<number>({ ask: "propose", command });
   }
 
-  async load(durationMs: number): Promise<Loaded> {
-    const request: Request = { ask: "load", sequences: this.#sequences, durationMs };
-    const { loaded, sequences } = await this.#leading().ask<{
-      loaded: Loaded;
-      sequences: readonly number[];
-    }>(request);
-    this.#sequences = sequences;
-    return loaded;
+  load(order: Order): Promise<Loaded> {
+    return this.#leading().ask<Loaded>({ ask: "load", order });
   }
 
   stopLeader(): void {
@@ -92,12 +87,12 @@ export class WorkerThreadsCluster implements Cluster {
     return this.#askAll<Tally>({ ask: "tally" });
   }
 
-  async weigh(how: "each" | "none"): Promise<void> {
-    await this.#askAll({ ask: "weigh", how });
+  async weigh(): Promise<void> {
+    await this.#askAll({ ask: "weigh" });
   }
 
-  async traffic(): Promise<Traffic> {
-    return (await this.#askAll<Traffic>({ ask: "traffic" })).reduce(addTraffic, NO_TRAFFIC);
+  async traffic(): Promise<WeighedTraffic> {
+    return (await this.#askAll<WeighedTraffic>({ ask: "traffic" })).reduce(addTraffic, NO_TRAFFIC);
   }
 
   async stop(): Promise<void> {

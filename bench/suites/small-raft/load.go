@@ -7,24 +7,21 @@ package main
 import (
 	"encoding/json"
 	"flag"
-	"fmt"
 	"log"
 	"math/rand"
 	"os"
 	"reflect"
-	"sort"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"goroutine-kit/bench/harness/measure"
 )
 
-const turns = 10
-
 var (
-	shares    = []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1}
-	measure   = flag.String("measure", "commits", "commits or failover")
+	what      = flag.String("measure", "commits", "commits or failover")
 	nodeCount = flag.Int("nodes", 3, "the number of nodes")
 	clients   = flag.Int("clients", 16, "the number of clients")
 	warmMs    = flag.Float64("warm-ms", 250, "the duration of the warm-up")
@@ -35,11 +32,11 @@ type result map[string]any
 
 type driver struct {
 	*cluster
-	applied  [][]string // by node, the commands between "first" and "last"
-	ended    []bool
-	caughtUp sync.WaitGroup
-	sent     []int // by client
-	messages atomic.Int64
+	applied         [][]string // by node, the commands between "first" and "last"
+	ended           []bool
+	caughtUp        sync.WaitGroup
+	sent            []int // by client
+	messages, drops atomic.Uint64
 }
 
 func (d *driver) record(id, _ int, command string) {
@@ -55,53 +52,23 @@ func (d *driver) record(id, _ int, command string) {
 	}
 }
 
-// load runs all clients for the duration, and returns the latency of each command by client.
-func (d *driver) load(durationMs float64) [][]float64 {
-	end := time.Now().Add(time.Duration(durationMs * 1e6))
-	latencies := make([][]float64, *clients)
-	var running sync.WaitGroup
-	for client := range d.sent {
-		running.Add(1)
-		go func(client int) {
-			defer running.Done()
-			for now := time.Now(); latencies[client] == nil || now.Before(end); d.sent[client]++ {
-				begun := now
-				d.update(strconv.Itoa(client) + " " + strconv.Itoa(d.sent[client]))
-				now = time.Now()
-				latencies[client] = append(latencies[client], now.Sub(begun).Seconds()*1e6)
-			}
-		}(client)
-	}
-	running.Wait()
-	return latencies
-}
-
 func msSince(begun time.Time) float64 { return time.Since(begun).Seconds() * 1000 }
 
-func (d *driver) measureCommits() result {
-	d.load(*warmMs)
-	var latencies, latencyUs []float64
-	ms, counted := 0.0, int64(0)
-	for i := 0; i < turns; i++ {
-		if os.Getenv("IN_TURN") != "" {
-			fmt.Println("turn")
-			fmt.Scanln(new(string))
-		}
-		before, begun := d.messages.Load(), time.Now()
-		byClient := d.load(*runMs / turns)
-		ms += msSince(begun)
-		counted += d.messages.Load() - before
-		for _, own := range byClient {
-			latencies = append(latencies, own...)
-		}
+func (d *driver) measureCommits() (lines []any) {
+	loaded := measure.Cluster{
+		Sequences: d.sent,
+		Propose: func(client, sequence int) error {
+			d.update(strconv.Itoa(client) + " " + strconv.Itoa(sequence))
+			return nil
+		},
+		Traffic: func() (uint64, uint64) { return d.messages.Load(), d.drops.Load() },
 	}
+	loads, _ := loaded.FollowOrders(time.Duration(*warmMs*1e6), time.Duration(*runMs*1e6))
 	d.update("last")
-	commits := float64(len(latencies))
-	sort.Float64s(latencies)
-	for _, share := range shares {
-		latencyUs = append(latencyUs, latencies[int(share*(commits-1))])
+	for _, load := range loads {
+		lines = append(lines, load)
 	}
-	return result{"commits": commits, "commitsASecond": commits / ms * 1000, "latencyUs": latencyUs, "messages": counted}
+	return lines
 }
 
 func (d *driver) measureFailover(first int, electMs float64) result {
@@ -144,23 +111,27 @@ func TestMain(*testing.M) {
 	d.cluster = newCluster(*nodeCount, d.record)
 	d.network = func(m message) {
 		d.messages.Add(1)
-		d.deliver(m)
+		if !d.deliver(m) {
+			d.drops.Add(1)
+		}
 	}
 	started := time.Now()
 	for id := range d.nodes {
 		d.start(id)
 	}
-	var line result
-	switch first := d.update("first"); *measure {
+	var lines []any
+	switch first := d.update("first"); *what {
 	case "commits":
-		line = d.measureCommits()
+		lines = d.measureCommits()
 	case "failover":
-		line = d.measureFailover(first, msSince(started))
+		lines = []any{d.measureFailover(first, msSince(started))}
 	default:
-		log.Fatalf("no measure %s: commits or failover", *measure)
+		log.Fatalf("no measure %s: commits or failover", *what)
 	}
-	if d.finish() && *measure == "commits" {
-		line = result{"interrupted": "the leader changed"}
+	if d.finish() && *what == "commits" {
+		lines = append(lines, result{"interrupted": "the leader changed"})
 	}
-	json.NewEncoder(os.Stdout).Encode(line)
+	for _, line := range lines {
+		json.NewEncoder(os.Stdout).Encode(line)
+	}
 }

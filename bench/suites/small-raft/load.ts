@@ -3,22 +3,19 @@
  * has the options and the method.
  */
 
+import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { WaitGroup } from "../../../src/index.ts";
-import { turn } from "../../../src/measure/processes/turn.ts";
-import { cpuStopwatch, STEADY_PARTS, warmUp } from "../../../src/measure/processes/warm-up.ts";
-import { quantilesOf } from "../../../src/measure/raft/load.ts";
+import { printResult } from "../../../src/measure/processes/turn.ts";
+import { Clients, followOrders, type RunAll } from "../../../src/measure/raft/load.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
-import { compileCluster, sourceOf } from "./program.ts";
-
-const TURNS = 10;
-/** The least processor time of a warm-up, in which V8 can compile the program. */
-const WARM_CPU_MS = 800;
+import { linkCluster, sourceOf, translate } from "./program.ts";
 
 const { values } = parseArgs({
   options: {
     idiom: { type: "string", default: "csp" },
     root: { type: "string" },
+    translated: { type: "string" },
     measure: { type: "string", default: "commits" },
     nodes: { type: "string", default: "3" },
     clients: { type: "string", default: "16" },
@@ -32,39 +29,31 @@ if (measure !== "commits" && measure !== "failover") {
   throw new Error(`no measure ${measure}: commits or failover`);
 }
 
-const Cluster = compileCluster(sourceOf(idiom, values.root));
+const Cluster = linkCluster(
+  values.translated === undefined
+    ? translate(sourceOf(idiom, values.root))
+    : readFileSync(values.translated, "utf8"),
+);
 const applied = Array.from({ length: Number(values.nodes) }, (): string[] => []);
 const cluster = new Cluster(applied.length, (id, _index, command) => applied[id]?.push(command));
-let messages = 0;
+let [messages, drops] = [0, 0];
 cluster.network = (message) => {
   messages++;
-  cluster.deliver(message);
+  if (!cluster.deliver(message)) drops++;
 };
-/** The number of commands of each client so far. */
-const sent = Array.from({ length: Number(values.clients) }, () => 0);
+const clients = new Clients(Number(values.clients));
 
-/** Runs all clients for `durationMs`, and adds the latency of each command to `latencies`. */
-async function load(durationMs: number, latencies: number[]): Promise<void> {
-  const end = performance.now() + durationMs;
-  const clients = sent.map((count, client) => async () => {
-    let now = performance.now();
-    do {
-      const begun = now;
-      await cluster.update(`${client} ${count++}`);
-      now = performance.now();
-      latencies.push((now - begun) * 1000);
-    } while (now < end);
-    sent[client] = count;
-  });
+/** Runs the clients as goroutines or as threads. */
+const runAll: RunAll = async (all) => {
   if (idiom === "csp") {
     const running = new WaitGroup();
-    for (const client of clients) running.go(client);
+    for (const client of all) running.go(client);
     return running.wait();
   }
-  const threads = clients.map((target) => new Thread({ target }));
+  const threads = all.map((target) => new Thread({ target }));
   for (const thread of threads) thread.start();
   for (const thread of threads) await thread.join();
-}
+};
 
 async function timeMs(work: () => Promise<unknown>): Promise<number> {
   const begun = performance.now();
@@ -72,30 +61,22 @@ async function timeMs(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - begun;
 }
 
-async function measureCommits(): Promise<object> {
-  const cpuMs = cpuStopwatch();
-  await warmUp(
-    async () => {
-      const taken: number[] = [];
-      return (
-        (await timeMs(() => load(Number(values["warm-ms"]) / (STEADY_PARTS + 1), taken))) /
-        taken.length
-      );
+async function measureCommits(): Promise<object[]> {
+  const propose = (client: number, sequence: number): Promise<number> =>
+    cluster.update(`${client} ${sequence}`);
+  const lines = await followOrders(
+    {
+      load: (order) => clients.run(order, propose, runAll),
+      traffic: async () => ({ messages, drops }),
     },
-    () => cpuMs() < WARM_CPU_MS,
+    {
+      clients: Number(values.clients),
+      warmMs: Number(values["warm-ms"]),
+      runMs: Number(values["run-ms"]),
+    },
   );
-  const latencies: number[] = [];
-  let [ms, counted] = [0, 0];
-  for (let i = 0; i < TURNS; i++) {
-    await turn();
-    const before = messages;
-    ms += await timeMs(() => load(Number(values["run-ms"]) / TURNS, latencies));
-    counted += messages - before;
-  }
   await cluster.update("last");
-  const commits = latencies.length;
-  const latencyUs = quantilesOf(latencies);
-  return { commits, commitsASecond: (commits / ms) * 1000, latencyUs, messages: counted };
+  return lines;
 }
 
 async function measureFailover(leader: number, electMs: number): Promise<object> {
@@ -111,11 +92,14 @@ async function finish(): Promise<string[]> {
   while (!applied.every((log) => log.includes("last"))) await sleep(10);
   for (const id of applied.keys()) await cluster.stop(id);
   const logs = applied.map((log) => log.slice(log.lastIndexOf("first") + 1, log.indexOf("last")));
-  if (new Set(logs.map(String)).size !== 1) throw new Error("the nodes applied different commands");
-  const distinct = new Set(logs[0]?.filter((command) => command !== "")).size;
-  const expected = sent.reduce((sum, count) => sum + count);
+  const [first = []] = logs;
+  const differs = (log: string[]): boolean =>
+    log.length !== first.length || log.some((command, i) => command !== first[i]);
+  if (logs.some(differs)) throw new Error("the nodes applied different commands");
+  const distinct = new Set(first.filter((command) => command !== "")).size;
+  const expected = clients.sequences.reduce((sum, count) => sum + count);
   if (distinct !== expected) throw new Error(`${distinct} commands were applied, not ${expected}`);
-  return logs[0] ?? [];
+  return first;
 }
 
 const started = performance.now();
@@ -126,6 +110,6 @@ const result = await (measure === "commits"
   : measureFailover(first, performance.now() - started));
 // Each new leader appends an empty command.
 const interrupted = (await finish()).includes("") && measure === "commits";
-const line = JSON.stringify(interrupted ? { interrupted: "the leader changed" } : result);
-// The input, on which turns arrive, would keep the process alive.
-process.stdout.write(`${line}\n`, () => process.exit(0));
+for (const line of [result].flat()) await printResult(line);
+if (interrupted) await printResult({ interrupted: "the leader changed" });
+process.exit(0);

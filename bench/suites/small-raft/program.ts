@@ -4,9 +4,9 @@
  */
 
 import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { compileFunction } from "node:vm";
-import { transformSync } from "esbuild";
 import type { Cluster as Example } from "../../../examples/27-raft/raft.ts";
 import * as kit from "../../../src/index.ts";
 import * as threading from "../../../src/threading/index.ts";
@@ -28,7 +28,16 @@ export function sourceOf(idiom: Idiom, root: string = ROOT): string {
 }
 
 export function compileCluster(source: string): ClusterClass {
-  const { code } = transformSync(source, { loader: "ts", format: "cjs", target: "es2022" });
+  return linkCluster(translate(source));
+}
+
+/** Returns the program as CommonJS. esbuild is loaded only here, since a measured process needs none. */
+export function translate(source: string): string {
+  const { transformSync } = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
+  return transformSync(source, { loader: "ts", format: "cjs", target: "es2022" }).code;
+}
+
+export function linkCluster(code: string): ClusterClass {
   const module = { exports: {} as { Cluster: ClusterClass } };
   const link = (name: string) => ({ ...MODULES[name], main() {} });
   compileFunction(code, ["module", "require"])(module, link);

@@ -1,73 +1,111 @@
 /**
  * The small Raft suite: the four programs of examples/27-raft. Two differ only in their idiom, and two pairs only in
- * their language.
+ * their language. One row gives Go and Python a second core.
  */
 
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { onOneCore, onOneCoreOnceWarm, type Start } from "../../../src/measure/processes/cores.ts";
+import { canPin, onTwoCores } from "../../../src/measure/processes/cores.ts";
 import {
+  type ClusterStart,
   type Flags,
   measureClusters,
-  warmSooner,
   withFlags,
 } from "../../../src/measure/raft/ask.ts";
 import {
+  beside,
   failover,
   latency,
   type RaftRow,
   rowOf,
   throughput,
 } from "../../../src/measure/raft/rows.ts";
-import type { Pair, SubjectPlan, Suite, Unavailable } from "../../../src/measure/suite.ts";
-import { ROOT } from "../../../src/tools/root.ts";
-import { BENCH_DIST, BUILT_SUITES, buildPrograms, builtWithGo, findPython } from "../../build.ts";
+import type { Pace } from "../../../src/measure/raft/slices.ts";
+import {
+  type Outcome,
+  type Pair,
+  type SubjectPlan,
+  type Suite,
+  WITH_ANOTHER,
+} from "../../../src/measure/suite.ts";
+import {
+  BENCH_DIST,
+  BUILT_SUITES,
+  buildPrograms,
+  builtWithGo,
+  findFreePython,
+  findPython,
+} from "../../build.ts";
 import { type Languages, languageVersions, NO_LANGUAGES, NODE } from "../../harness/languages.ts";
 import { buildGoDriver } from "./go.ts";
+import { type Idiom, sourceOf, translate } from "./program.ts";
+
+const ours = { side: "ours", substrate: "event loop" } as const;
+const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;
+const python = { side: "language", idiom: "threads", substrate: "OS threads" } as const;
 
 const SUBJECTS: readonly SubjectPlan[] = [
-  {
-    name: "csp",
-    title: "TypeScript goroutines",
-    side: "ours",
-    idiom: "go",
-    substrate: "event loop",
-  },
-  {
-    name: "threads",
-    title: "TypeScript threads",
-    side: "ours",
-    idiom: "threads",
-    substrate: "event loop",
-  },
-  { name: "go", title: "Go, one core", side: "language", idiom: "go", substrate: "goroutines" },
-  {
-    name: "python",
-    title: "Python, one core",
-    side: "language",
-    idiom: "threads",
-    substrate: "OS threads",
-  },
+  { ...ours, name: "csp", title: "TypeScript goroutines", idiom: "go" },
+  { ...ours, name: "threads", title: "TypeScript threads", idiom: "threads" },
+  { ...go, name: "go", title: "Go, one core" },
+  { ...python, name: "python", title: "Python, one core" },
 ];
 
-/** A scheduler may let one follower fall behind and catch up in batches, which changes the number of messages. */
 const PAIRS: readonly Pair[] = [
-  { one: "csp", other: "threads", isSameJob: true },
-  { one: "go", other: "csp", isSameJob: true },
-  { one: "python", other: "threads", isSameJob: true },
+  { one: "csp", other: "threads", isClose: true },
+  { one: "go", other: "python" },
+  { one: "go", other: "csp" },
+  { one: "python", other: "threads" },
 ];
+
+/** The languages that can spread a cluster over cores. */
+const SPREAD: readonly SubjectPlan[] = [
+  { ...go, name: "go", title: "Go" },
+  { ...python, name: "python", title: "Python" },
+  { ...python, name: "free-python", title: "free-threaded Python" },
+];
+
+const commits = rowOf(
+  throughput({ name: "commit-throughput", title: "commits, 16 clients" }, { clients: 16 }),
+  SUBJECTS,
+  PAIRS,
+);
+
+const spread = throughput(
+  { name: "two-cores", title: "commits, 16 clients, by cores" },
+  { clients: 16 },
+);
 
 const ROWS: readonly RaftRow[] = [
+  commits,
+  beside(commits, rowOf(latency(), SUBJECTS, PAIRS)),
   rowOf(
-    throughput({ name: "commit-throughput", title: "commits, 16 clients" }, { clients: 16 }),
-    SUBJECTS,
-    PAIRS,
+    { ...spread, plan: { ...spread.plan, clock: "wall" } },
+    SPREAD.flatMap((subject): SubjectPlan[] => [
+      { ...subject, title: `${subject.title} on one core` },
+      {
+        ...subject,
+        name: `${subject.name}-2`,
+        title: `${subject.title} on two cores`,
+        hasManyCores: true,
+      },
+    ]),
+    SPREAD.map(({ name }) => ({ one: `${name}-2`, other: name, isSameJob: true, isClose: true })),
   ),
-  rowOf(latency(), SUBJECTS, PAIRS),
-  rowOf(failover(), SUBJECTS, []),
+  rowOf(
+    failover(
+      "It is mostly a random timeout of 150 to 300 ms, which each program draws by itself, so it has no winner.",
+    ),
+    SUBJECTS,
+    [],
+  ),
 ];
 
-const FLAGS: readonly string[] = ["measure", "nodes", "clients", "warm-ms", "run-ms"];
+const FLAGS: readonly string[] = ["measure", "nodes", "clients"];
+
+/** Python's slices are this much smaller, or the others would be measured only for a moment. */
+const PYTHON_SHARE = 1 / 6;
 
 let languages: Languages = NO_LANGUAGES;
 
@@ -75,36 +113,57 @@ export const smallRaftSuite: Suite = {
   name: "small-raft",
   title: "a small Raft, in two idioms and three languages",
   setting:
-    "The four programs of examples/27-raft: three nodes in one process, with no disk, network or batching. " +
-    "Failover is mostly a random timeout of 150 to 300 ms, which each program draws by itself, so it has no winner.",
+    "The four programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
   brief: {
-    "commit-throughput": { roundMs: 5_700, weight: 3 },
-    "commit-latency": { roundMs: 5_700, weight: 2 },
-    failover: { roundMs: 2_200, weight: 1 },
+    "commit-throughput": { ms: 36_000, rounds: 16 },
+    "commit-latency": WITH_ANOTHER,
+    "two-cores": { ms: 9_000, rounds: 6 },
   },
+  reference: ["failover"],
   rows: ROWS.map(({ plan }) => plan.name),
   async prepare() {
     await buildPrograms();
+    for (const idiom of ["csp", "threads"] as const)
+      await writeFile(translated(idiom), translate(sourceOf(idiom)));
+    const driver = fileURLToPath(new URL("load.py", import.meta.url));
     languages = {
       go: await builtWithGo(() => buildGoDriver(join(BENCH_DIST, "go", "small-raft"))),
-      python: await findPython(fileURLToPath(new URL("load.py", import.meta.url))),
+      python: await findPython(driver),
+      freePython: await findFreePython(driver),
     };
   },
   plan: () => ROWS.map(({ plan }) => plan),
-  measure: (effort) => measureClusters(ROWS, { effort, scratch: BENCH_DIST, startOf }),
+  measure: (effort, wanted) =>
+    measureClusters(ROWS, wanted, { effort, scratch: BENCH_DIST, startOf, paceOf }),
   versions: () => languageVersions(languages),
 };
 
-function startOf({ name }: SubjectPlan, all: Flags): Start | Unavailable {
+function translated(idiom: Idiom): string {
+  return join(BUILT_SUITES, "small-raft", `${idiom}.cjs`);
+}
+
+/** The differences between cores are large, and nothing is compiled, so their row needs less time. */
+function paceOf(pace: Pace, subjects: readonly SubjectPlan[]): Pace {
+  if (subjects.some(({ side }) => side === "ours")) return pace;
+  return { ...pace, warmMs: pace.warmMs / 3, runMs: pace.runMs / 2 };
+}
+
+function startOf({ name, hasManyCores }: SubjectPlan, all: Flags): ClusterStart | Outcome {
   const flags = Object.fromEntries(Object.entries(all).filter(([flag]) => FLAGS.includes(flag)));
-  if (name === "go" || name === "python") {
-    const program = languages[name];
-    if ("kind" in program) return program;
-    return withFlags(
-      onOneCore({ command: program.command, env: { GOMAXPROCS: "1" } }),
-      warmSooner(flags),
-    );
+  if (name === "csp" || name === "threads") {
+    const command = [...NODE, join(BUILT_SUITES, "small-raft", "load.js")];
+    return withFlags({ command, env: {} }, { ...flags, idiom: name, translated: translated(name) });
   }
-  const command = [...NODE, join(BUILT_SUITES, "small-raft", "load.js")];
-  return withFlags(onOneCoreOnceWarm({ command, env: {} }), { ...flags, idiom: name, root: ROOT });
+  const language = name.startsWith("go") ? "go" : name.startsWith("free") ? "freePython" : "python";
+  const program = languages[language];
+  if ("kind" in program) return program;
+  if (hasManyCores && language !== "go" && !canPin())
+    return { kind: "cannot", reason: "only Linux can keep Python to one core, to compare with" };
+  const env = {
+    GOMAXPROCS: hasManyCores ? "2" : "1",
+    PYTHON_GIL: language === "freePython" ? "0" : "1",
+  };
+  const start = withFlags({ command: program.command, env }, flags);
+  const share = language === "go" ? 1 : PYTHON_SHARE;
+  return { ...(hasManyCores ? onTwoCores(start) : start), compiles: false, share };
 }

@@ -9,6 +9,7 @@ import { Condition, Lock, Queue, Thread } from "goroutine-kit/threading";
 import type { ParkProgram, Program } from "../../harness/program.ts";
 import { sumBelow } from "../../harness/size.ts";
 import { allStarted } from "../../harness/started.ts";
+import type { WorkloadName } from "./workload.ts";
 
 /** An operation that is repeated `size` times. */
 export interface Operation {
@@ -89,7 +90,8 @@ export const OPERATIONS = {
   condition: { program: conditionRepeatedly, expected: (size: number) => size },
 } as const satisfies Readonly<Record<string, Operation>>;
 
-export type OperationName = keyof typeof OPERATIONS;
+/** The operations of an idiom, by workload. */
+export type Peer = Readonly<Partial<Record<WorkloadName, Operation>>>;
 
 /** Starts and joins `count` threads that each add their number to a sum. */
 export const startAndJoin: Program = async (count) => {

@@ -1,145 +1,84 @@
-/**
- * The conclusion: code length, code complexity and speed of the two idioms, with a chart for each claim. The summary
- * is that of the terminal, and all answers are in one folded table.
- */
+/** The conclusion: code length, code complexity, speed, and when to choose which idiom. */
 
-import type { AnsweredRow as Row } from "../../../src/measure/results.ts";
 import type { Totals } from "../../../src/metrics/measure.ts";
 import { complexityChart } from "../../charts/complexity.ts";
-import { distributionOf, distributionsChart } from "../../charts/distributions.ts";
-import { scalingChart } from "../../charts/scaling.ts";
 import {
   type Block,
   charts,
-  escaped,
   folded,
   heading,
   list,
   paragraph,
   table,
 } from "../../document/document.ts";
-import { claims, type Question } from "../claims.ts";
+import type { Material } from "../../material.ts";
+import { decided, SMALL_RAFT } from "../answer.ts";
 import { comparedCode, type Facts } from "../facts.ts";
+import { smallRafts } from "../two-by-two.ts";
+import { lengthInWords } from "./opening.ts";
+import { speed } from "./speed.ts";
 
 /** `notices` are warnings about the run, shown before its figures. */
 export function conclusion(
+  material: Material,
   facts: Facts,
-  headlines: readonly string[],
   notices: readonly Block[],
 ): readonly Block[] {
   return [
     heading(2, "Conclusion"),
     ...notices,
-    ...codeLength(facts),
-    ...codeComplexity(facts),
-    ...summary(headlines),
-    ...claims(QUESTIONS, facts),
-    ...timers(facts),
-    ...everything(facts),
+    ...codeLength(material, facts),
+    ...codeComplexity(material, facts),
+    ...speed(facts),
+    ...choice(facts),
   ];
 }
 
-function summary(headlines: readonly string[]): readonly Block[] {
-  if (headlines.length === 0) return [];
-  return [
-    heading(3, "Speed and memory: wins, ties and losses"),
-    paragraph(
-      "A win or a loss has its factor in brackets, any other answer the 95 % interval of its ratio. (Measured.)",
-    ),
-    list(...headlines.map((line) => escaped(line).replace(/^.*?\.(?= )/, "**$&**"))),
-  ];
+/** Lists a metric of the four small Rafts. */
+function inSmallRafts(material: Material, count: (totals: Totals) => number): string {
+  const [go, csp, threads, python] = smallRafts(material).map((totals) =>
+    count(totals).toLocaleString("en"),
+  );
+  return `${go} in Go and ${python} in Python; in TypeScript, ${csp} with goroutines and ${threads} with threads`;
 }
 
-function twins(row: string, topic: string, substrate = "event-loop"): Question {
-  const [one, other] = [`csp-${substrate}`, `threads-${substrate}`];
-  return { row: `raft/${row}`, one, other, topic, oneTitle: "goroutines", otherTitle: "threads" };
-}
-
-const QUESTIONS: readonly Question[] = [
-  twins("commit-throughput", "Commits in memory"),
-  twins("commit-throughput-few", "Commits with few clients"),
-  twins("commit-throughput-disk", "Commits on disk"),
-  twins("commit-throughput-workers", "Commits on worker threads", "worker-threads"),
-  twins("commit-latency", "A single client"),
-  twins("failover", "Failover"),
-  {
-    row: "channels/ping-pong",
-    one: "ours-generator",
-    other: "go-1",
-    topic: "Ping-pong over two channels",
-    oneTitle: "goroutine-kit’s generators",
-    otherTitle: "Go on one core",
-    because:
-      "The scheduler resumes a generator directly, without a promise. An async function resumes through the engine’s promise jobs, which costs more.",
-  },
-  {
-    row: "channels/stream-128",
-    one: "ours-generator",
-    other: "go-1",
-    topic: "A stream through a buffer",
-    oneTitle: "goroutine-kit’s generators",
-    otherTitle: "Go on one core",
-  },
-  {
-    row: "channels/select-2",
-    one: "ours-generator",
-    other: "go-1",
-    topic: "A select over two channels",
-    oneTitle: "goroutine-kit’s generators",
-    otherTitle: "Go on one core",
-    because:
-      "Go has to lock both channels first, since another core may be using them; on an event loop nothing else can run in the meantime.",
-  },
-  {
-    row: "threading/queue",
-    one: "ours-thread",
-    other: "ours-async",
-    topic: "A value through a queue or a channel",
-    oneTitle: "the thread’s `Queue`",
-    otherTitle: "the goroutine’s channel",
-  },
-  {
-    row: "threading/start",
-    one: "ours-thread",
-    other: "python",
-    topic: "Starting and joining a thread",
-    oneTitle: "goroutine-kit’s",
-    otherTitle: "Python’s",
-    because:
-      "Python starts a thread of the operating system; goroutine-kit schedules its threads on the event loop.",
-  },
-];
-
-function codeLength(facts: Facts): readonly Block[] {
+function codeLength(material: Material, facts: Facts): readonly Block[] {
   const { files, whole } = facts.codePairs();
   if (whole === undefined) return [];
   return [
     heading(3, "Code length"),
-    ...[
-      ...comparedCode(facts, "lines", "lines of code"),
-      ...comparedCode(facts, "tokens", "tokens"),
-    ].map((sentence) => paragraph(`${sentence} (Counted.)`)),
-    ...charts("Tokens in each file of a node; rules, storage and network are shared.", [
-      complexityChart("complexity-tokens", "Tokens", files, (of) => of.tokens),
-    ]),
+    paragraph(
+      `${lengthInWords(material)} Tokens, the words and signs of the code, do not depend on its layout. The small Raft ` +
+        `has ${inSmallRafts(material, ({ tokens }) => tokens)}. (Counted.)`,
+    ),
+    paragraph(
+      `The two full Rafts share most of a node, and only ${facts.ownPercent()} % of its lines are written in an idiom. ` +
+        `${comparedCode(facts, "tokens", "tokens").join(" ")} Examples that a library solves are left out. (Counted.)`,
+    ),
+    ...charts(
+      `Tokens in the files that each full Raft has for itself: ${facts.ownPercent()} % of a node.`,
+      [complexityChart("complexity-tokens", "Tokens", files, (of) => of.tokens)],
+    ),
   ];
 }
 
-function codeComplexity(facts: Facts): readonly Block[] {
+function codeComplexity(material: Material, facts: Facts): readonly Block[] {
   const { files, whole } = facts.codePairs();
   const examples = facts.allExamples();
   if (whole === undefined) return [];
   return [
     heading(3, "Code complexity"),
-    ...comparedCode(facts, "cognitive", "points of cognitive complexity").map((sentence) =>
-      paragraph(`${sentence} (Counted.)`),
+    paragraph(
+      "Cognitive complexity counts each branch, and nested branches more. That of the small Raft is " +
+        `${inSmallRafts(material, ({ cognitive }) => cognitive)}. ` +
+        `${comparedCode(facts, "cognitive", "points").join(" ")} (Counted.)`,
     ),
     paragraph(
-      "Cognitive complexity counts a whole `switch` once, which favours one large `select`. Cyclomatic complexity " +
+      "It counts a whole `switch` once, which favours one large `select`. Cyclomatic complexity " +
         `counts every case and every function. ${comparedCode(facts, "cyclomatic", "points of it").join(" ")} (Counted.)`,
     ),
     ...charts(
-      "Cognitive complexity of each file, by SonarSource’s rules: each branch counts, and nested branches count more.",
+      `Cognitive complexity, by SonarSource’s rules, of the same ${facts.ownPercent()} % of a node.`,
       [
         complexityChart(
           "complexity-cognitive",
@@ -157,7 +96,7 @@ function codeComplexity(facts: Facts): readonly Block[] {
     ),
     folded(
       "All code metrics",
-      codeTable("A node’s concurrency in both idioms.", [
+      codeTable("The part of a full node that differs between the idioms.", [
         { label: "goroutines", totals: whole.go },
         { label: "threads", totals: whole.threads },
       ]),
@@ -184,63 +123,30 @@ function codeTable(
   );
 }
 
-/** The latency of timers while goroutines are busy. */
-function timers(facts: Facts): readonly Block[] {
-  const row = facts.row("channels/timer-latency");
-  const chart = row && distributionsChart("channels-timer-latency", row);
-  if (row === undefined || chart === undefined) return [];
-  const starved = row.subjects
-    .filter((subject) => subject.side === "library" && isStarved(distributionOf(subject)))
-    .map(({ title }) => title);
+function choice(facts: Facts): readonly Block[] {
+  const idiom = decided(facts.suites, SMALL_RAFT, "csp", "threads")?.ratio.mean;
+  const language = decided(facts.suites, SMALL_RAFT, "go", "python")?.ratio.mean;
+  const isRuntimeFirst =
+    idiom !== undefined &&
+    language !== undefined &&
+    Math.abs(Math.log(idiom)) < Math.abs(Math.log(language)) / 2;
+  const { goroutines, threads } = facts.places();
   return [
-    heading(
-      3,
-      starved.length === 0
-        ? "Timers fire while goroutines are busy"
-        : `Timers fire while goroutines are busy; with ${starved.length} other libraries they do not`,
-    ),
-    paragraph(
-      "Two goroutines send each other values without pause while a timer of one millisecond is set again and again: how " +
-        `late does it fire?${starved.length === 0 ? "" : ` With ${escaped(starved.join(", "))}, never: promise jobs run before timers, and these libraries never yield to the event loop.`} (Measured.)`,
-    ),
-    ...charts(
-      "Thin line: 90 % of all timers. Thick line: the middle half. Dot: the median. Tick: the 99th percentile.",
-      [chart],
-    ),
-  ];
-}
-
-/** True if there was a single wait that lasted for the whole measurement. */
-function isStarved(distribution: ReturnType<typeof distributionOf>): boolean {
-  const [least, most] = [distribution[0]?.value ?? 0, distribution.at(-1)?.value ?? 0];
-  return most > 100 && least > most * 0.9;
-}
-
-/** All answers of the run, and charts over the number of nodes, clients or workers. */
-function everything(facts: Facts): readonly Block[] {
-  const rows = facts.rows();
-  const answers = rows.flatMap(({ title, subjects, answers: own }) =>
-    own.map(({ one, words }) => {
-      const subject = subjects.find(({ name }) => name === one);
-      return [escaped(title), escaped(subject?.title ?? one), escaped(words)];
-    }),
-  );
-  const series = new Map<string, Row[]>();
-  for (const row of rows)
-    if (row.scale !== undefined)
-      series.set(row.scale.series, [...(series.get(row.scale.series) ?? []), row]);
-  const drawn = [...series.values()].map((of) => scalingChart(`scale-${of[0]?.name}`, of));
-  if (answers.length === 0 && drawn.every((chart) => chart === undefined)) return [];
-  return [
-    folded(
-      "All answers of the run",
-      table(
-        "Each ratio has its 95 % interval in brackets.",
-        "words",
-        ["Benchmark", "Program", "Answer"],
-        answers,
-      ),
-      ...charts("Lines are medians, bands range from the best to the worst round.", drawn),
+    heading(3, "When to choose which"),
+    list(
+      ...(isRuntimeFirst
+        ? [
+            "**For speed, choose the runtime.** The idiom changes the speed of a Raft far less than the language " +
+              "does. (Measured.)",
+          ]
+        : []),
+      "**Choose goroutines and channels when one component waits for many things.** A new kind of event is one more " +
+        `case of a \`select\`, and one goroutine owns the state. A full node has ${goroutines} goroutines, or ${threads} ` +
+        "threads that share a lock. (Read in the code.)",
+      "**Choose threads and locks when callers share a little state.** A caller takes the lock and does the work " +
+        "itself. It needs no request, no reply channel and no second goroutine. (Read in the code.)",
+      "**For work that computes, choose what can use the cores:** Go, worker threads in TypeScript, and in Python " +
+        "processes or the free-threaded build.",
     ),
   ];
 }

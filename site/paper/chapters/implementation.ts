@@ -1,15 +1,6 @@
 /** The chapter on the implementation: the small Raft in Go and in Python, and the differences. */
 
-import { TWO_BY_TWO, twoByTwo } from "../../../bench/report/two-by-two.ts";
-import {
-  type Block,
-  escaped,
-  heading,
-  type Listing,
-  pair,
-  paragraph,
-  table,
-} from "../../document/document.ts";
+import { type Block, heading, type Listing, pair, paragraph } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
 import { linesListing } from "../listings.ts";
 
@@ -26,7 +17,6 @@ type Quote = (ending: keyof typeof PROGRAMS, from: string, until: string) => Lis
 export function implementation(material: Material): readonly Block[] {
   const quote: Quote = (ending, from, until) =>
     linesListing(material, `examples/27-raft/raft.${ending}`, PROGRAMS[ending], from, until);
-  const { head, lines } = twoByTwo(material.results, material.comparisons);
   return [
     heading(2, "The Raft cluster implemented"),
     paragraph(
@@ -39,16 +29,6 @@ export function implementation(material: Material): readonly Block[] {
     ...inGo(quote),
     ...inPython(quote),
     heading(3, "Differences"),
-    paragraph(
-      "Go against Python mixes two questions, which the table takes apart. Speeds are medians, on one core, of the " +
-        "very files quoted here. Failover is mostly a random timeout of 150 to 300 ms, so it has no winner.",
-    ),
-    table(
-      TWO_BY_TWO,
-      "figures",
-      head,
-      lines.map((cells) => cells.map(escaped)),
-    ),
     ...differences(quote),
     ...atFullSize(material),
   ];
@@ -83,8 +63,8 @@ function inPython(quote: Quote): readonly Block[] {
         "while it handles an event.",
     ),
     pair(
-      quote("py", "def receive(", "def reset_timer("),
-      quote("threads.ts", "async #receive()", "#resetTimer(durationMs"),
+      quote("py", "def receive(", "def keep_time("),
+      quote("threads.ts", "async #receive()", "async #keepTime()"),
     ),
     paragraph(
       "A client takes the lock and appends its command itself. It waits on a condition, and must then check what " +
@@ -107,7 +87,7 @@ function differences(quote: Quote): readonly Block[] {
     ),
     pair(
       quote("go", "func (n *node) resetTimer", "// Waits for the command"),
-      quote("py", "def reset_timer(", "def propose("),
+      quote("py", "def keep_time(", "def propose("),
     ),
     paragraph(
       "**Shutdown.** Closing a channel wakes whoever waits on it. Threads have to be woken, each in the place where " +

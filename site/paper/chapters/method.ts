@@ -1,7 +1,9 @@
 /** The last chapters: method, machine, missing results and sources. */
 
+import { USUAL } from "../../../src/measure/raft/rows.ts";
+import { settingOf } from "../../../src/measure/raft/twins.ts";
 import type { ResultSet, SummedSubject as Subject } from "../../../src/measure/results.ts";
-import { digits } from "../../../src/measure/text/amount.ts";
+import { digits } from "../../../src/measure/text/words.ts";
 import {
   type Block,
   escaped,
@@ -14,7 +16,7 @@ import {
 
 const EFFORTS = {
   quick: "quick: every program once on a small input",
-  brief: "brief: about five minutes",
+  brief: "brief",
   full: "full",
 } as const;
 
@@ -23,14 +25,15 @@ export function method(results: ResultSet): readonly Block[] {
   return [
     heading(2, "How it was measured"),
     paragraph(
-      "Every program runs in a process of its own, so that none is affected by compiled code or garbage that another " +
-        "left behind. In a round, the programs of a row take short turns, so a busy moment of the machine slows all " +
-        "of them. Each round has new processes and starts with a different one. Each program's answer is checked; a " +
-        "wrong answer gets no figure.",
+      "In a round, each program gets a fresh process, and all of them share one core. They take turns of about 10 ms, " +
+        "so a busy moment of the machine slows all alike. The Rafts commit the same number of commands in each turn; " +
+        "only Python gets fewer. Where a program only computes, its processor time counts. Where it waits for a disk or " +
+        "a network, or uses several cores, the wall time does. Each answer is checked, and a wrong one gets no figure.",
     ),
+    paragraph(escaped(settingOf(USUAL))),
     paragraph(escaped(rule)),
     paragraph(
-      "To repeat the run in a clone of the repository: `npm install && npm start`. It takes five minutes.",
+      "To repeat the run in a clone of the repository: `npm install && npm start`. It takes four minutes; `npm start -- --reference` has more rows and rounds.",
     ),
     folded(
       "The machine and the run",
@@ -52,19 +55,23 @@ export function method(results: ResultSet): readonly Block[] {
       ),
     ),
     ...leftOut(results),
-    heading(2, "Sources"),
-    list(
-      "Diego Ongaro, John Ousterhout: *In Search of an Understandable Consensus Algorithm*, 2014",
-      "Diego Ongaro: *Consensus: Bridging Theory and Practice*, Stanford, 2014",
-      "Michael Fischer, Nancy Lynch, Michael Paterson: *Impossibility of Distributed Consensus with One Faulty Process*, 1985",
-      "C. A. R. Hoare: *Communicating Sequential Processes*, 1978; *Monitors: An Operating System Structuring Concept*, 1974",
-      "G. Ann Campbell: *Cognitive Complexity*, SonarSource, 2018",
-      "[Lukas Kiederle: Compare Go Parallel Programming with Python](https://github.com/LukasKiederle/seminar-compare-go), whose chapters this page follows",
-      "[Multithreading in Go](https://pragmacoders.com/blog/multithreading-in-go-a-tutorial)",
-      "[Multithreading in Python: synchronization](https://www.geeksforgeeks.org/multithreading-in-python-set-2-synchronization/)",
-    ),
   ];
 }
+
+export const SOURCES: readonly Block[] = [
+  heading(2, "Sources"),
+  list(
+    "Diego Ongaro, John Ousterhout: *In Search of an Understandable Consensus Algorithm*, 2014",
+    "Diego Ongaro: *Consensus: Bridging Theory and Practice*, Stanford, 2014",
+    "Michael Fischer, Nancy Lynch, Michael Paterson: *Impossibility of Distributed Consensus with One Faulty Process*, 1985",
+    "C. A. R. Hoare: *Communicating Sequential Processes*, 1978; *Monitors: An Operating System Structuring Concept*, 1974",
+    "G. Ann Campbell: *Cognitive Complexity*, SonarSource, 2018",
+    "[Lukas Kiederle: Compare Go Parallel Programming with Python](https://github.com/LukasKiederle/seminar-compare-go), whose chapters this page follows",
+    "[Multithreading in Go](https://pragmacoders.com/blog/multithreading-in-go-a-tutorial)",
+    "[Multithreading in Python: synchronization](https://www.geeksforgeeks.org/multithreading-in-python-set-2-synchronization/)",
+    "[Python support for free threading](https://docs.python.org/howto/free-threading-python.html)",
+  ),
+];
 
 /** Every missing result with its reason. */
 function leftOut({ suites }: ResultSet): readonly Block[] {

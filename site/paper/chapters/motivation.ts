@@ -11,12 +11,13 @@ export function motivation(): readonly Block[] {
         "headings without text; this page keeps the headings and adds the text.",
     ),
     paragraph(
-      "Two languages differ in much more than their concurrency: compilers, libraries, programmers. So one Raft " +
-        "cluster is written twice here in one language, TypeScript: once with goroutines, channels and `select` as in " +
-        "Go, once with threads, locks and conditions as in Python. Both versions share the Raft rules, the storage and " +
-        "the network; only the concurrency differs. A small Raft in Go, in Python and in both idioms of TypeScript " +
-        "then separates the idiom from the language. Each " +
-        "figure says where it comes from: *counted* in the code, *measured* in the run described below, or *read in " +
+      "Two languages differ in much more than their concurrency: compilers, libraries, programmers. So the **small " +
+        "Raft**, a whole cluster in one file, is written four times: in Go, in Python, and in TypeScript in both idioms. " +
+        "One idiom is Go's, with goroutines, channels and `select`. The other is Python's, with threads, locks and " +
+        "conditions. The **full Raft** adds disks, snapshots and changes of members. It is written twice, in TypeScript.",
+    ),
+    paragraph(
+      "Each figure says where it comes from: *counted* in the code, *measured* in the run described below, or *read in " +
         "the code* that is quoted.",
     ),
   ];

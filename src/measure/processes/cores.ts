@@ -1,13 +1,13 @@
 /**
- * Runs all single-threaded programs on the same core, since one core of a shared machine may be half as fast
- * as the next. Linux only; elsewhere the system chooses.
+ * The cores of measured processes. A lane is one core on which rounds follow each other. All programs of a round run on its
+ * core, since one core of a shared machine may be half as fast as the next.
  *
- * V8 compiles on separate threads. On the same core, they would slow down the warm-up: a Raft cluster would take
- * seconds to reach its speed. So a Node process moves to the core after its warm-up.
+ * Only Linux can pin a process. Elsewhere the system chooses the cores, which adds noise but favours no program.
  */
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 
 /** The command and environment of a process. */
 export interface Start {
@@ -15,44 +15,48 @@ export interface Start {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Names the core to a Node process. */
-const CORE = "MEASURED_ON_CORE";
+/** More rounds at once would compete for the caches and the memory. */
+export const LANES: number = Math.min(availableParallelism(), 4);
 
-let found: string | null | undefined;
-
-/** Runs a process on the last core available to this one. */
-export function onOneCore({ command, env }: Start): Start {
-  const core = coreToUse();
-  return { command: core === null ? command : ["taskset", "--cpu-list", core, ...command], env };
+/** Runs a process on the core of a lane. */
+export function onOneCore(start: Start, lane: number): Start {
+  return pinned(start, pinnableCores().slice(lane, lane + 1));
 }
 
-/** Like `onOneCore`, for a Node process that calls `stayOnOneCore`. */
-export function onOneCoreOnceWarm({ command, env }: Start): Start {
-  const core = coreToUse();
-  return { command, env: core === null ? env : { ...env, [CORE]: core } };
+export function onTwoCores(start: Start): Start {
+  return pinned(start, pinnableCores().slice(0, 2));
 }
 
-/** Moves this process to its core, if it was started by `onOneCoreOnceWarm` and has not moved yet. */
-export function stayOnOneCore(): void {
-  const core = process.env[CORE];
-  if (core === undefined) return;
-  delete process.env[CORE];
-  const args = ["--all-tasks", "--cpu-list", "--pid", core, `${process.pid}`];
-  execFileSync("taskset", args, { stdio: "ignore" });
+export function canPin(): boolean {
+  return pinnableCores().length > 0;
 }
 
-function coreToUse(): string | null {
-  if (found === undefined) found = findCore();
+function pinned({ command, env }: Start, cores: readonly number[]): Start {
+  const prefix = cores.length === 0 ? [] : ["taskset", "--cpu-list", cores.join(",")];
+  return { command: [...prefix, ...command], env };
+}
+
+let found: readonly number[] | undefined;
+
+/** The cores that this process may use, the last first, since the first handles most interrupts. */
+function pinnableCores(): readonly number[] {
+  found ??= findCores();
   return found;
 }
 
-function findCore(): string | null {
+function findCores(): readonly number[] {
   try {
-    const allowed = /^Cpus_allowed_list:\s*(?:.*[,-])?(\d+)$/m;
-    const [, core = ""] = allowed.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
-    execFileSync("taskset", ["--cpu-list", core, "true"], { stdio: "ignore" });
-    return core;
+    const status = readFileSync("/proc/self/status", "utf8");
+    const [, list = ""] = /^Cpus_allowed_list:\s*(\S+)$/m.exec(status) ?? [];
+    execFileSync("taskset", ["--cpu-list", list, "true"], { stdio: "ignore" });
+    return list.split(",").flatMap(coresIn).reverse();
   } catch {
-    return null;
+    return [];
   }
+}
+
+/** Returns 2, 3, 4 for "2-4". */
+function coresIn(range: string): number[] {
+  const [first = 0, last = first] = range.split("-").map(Number);
+  return Array.from({ length: last - first + 1 }, (_, i) => first + i);
 }

@@ -1,8 +1,8 @@
 /**
- * Runs measured processes one at a time (turn.ts) and reads their results as lines of JSON.
+ * A group: one fresh process for each subject of a round. They take turns (turn.ts), so that a change in the machine's
+ * speed affects all of them, and print their results as lines of JSON.
  *
- * Invariants: a process that crashes or hangs gets a one-line reason; the lines it printed before still
- * count.
+ * Invariants: a process that crashes or hangs gets a one-line reason; the lines it printed before still count.
  */
 
 import { type ChildProcessByStdio, spawn } from "node:child_process";
@@ -20,38 +20,62 @@ export interface Ended<Line> {
 }
 
 /**
- * Runs processes until they exit. Each starts once the previous one is warm; then they take turns, in a
- * different order each time. A process that exceeds `timeoutMs` for a turn is killed. Aborting the signal
- * kills all of them, and rejects if some had not started.
+ * The orders of a group. It yields a line for each process, or null for one that skips the turn, and is resumed with the
+ * milliseconds that each took.
+ */
+export type Script = Generator<readonly (string | null)[], void, readonly number[]>;
+
+/**
+ * Runs processes until they exit. They take turns, in a different order each time. With a script, they start together and
+ * follow its orders. Without one, each warms up by itself, so the next starts only then. A process that exceeds
+ * `timeoutMs` for a turn is killed. Aborting the signal kills all of them, and rejects if some had not started.
  */
 export async function runInTurn<Line>(
   starts: readonly Start[],
   timeoutMs: number,
   signal: AbortSignal,
+  script?: Script,
 ): Promise<readonly Ended<Line>[]> {
   // Every process adds a listener, and there may be more than Node's warning limit.
-  setMaxListeners(starts.length + 1, signal);
+  setMaxListeners(0, signal);
   const processes: MeasuredProcess<Line>[] = [];
-  let waiting: MeasuredProcess<Line>[] = [];
   for (const start of starts) {
     signal.throwIfAborted();
     const process = new MeasuredProcess<Line>(start, timeoutMs, signal);
     processes.push(process);
-    if (await process.asksForTurn()) waiting.push(process);
+    if (script === undefined) await process.isWaiting;
   }
-  while (waiting.length > 0) {
-    const still: MeasuredProcess<Line>[] = [];
-    for (const process of waiting) {
-      process.giveTurn();
-      if (await process.asksForTurn()) still.push(process);
+  await Promise.all(processes.map(({ isWaiting }) => isWaiting));
+  await takeTurns(processes, script ?? emptyOrders(processes.length));
+  return Promise.all(processes.map((process) => process.finish()));
+}
+
+function* emptyOrders(count: number): Script {
+  for (;;) yield new Array<string>(count).fill("");
+}
+
+async function takeTurns<Line>(
+  processes: readonly MeasuredProcess<Line>[],
+  script: Script,
+): Promise<void> {
+  let tookMs: number[] = [];
+  for (let first = 0; ; first++) {
+    const waiting = await Promise.all(processes.map(({ isWaiting }) => isWaiting));
+    const orders = script.next(tookMs);
+    if (orders.done === true || !waiting.includes(true)) return;
+    tookMs = processes.map(() => 0);
+    for (const offset of processes.keys()) {
+      const i = (first + offset) % processes.length;
+      const order = orders.value[i] ?? null;
+      if (order !== null && waiting[i]) tookMs[i] = (await processes[i]?.giveTurn(order)) ?? 0;
     }
-    waiting = [...still.slice(1), ...still.slice(0, 1)];
   }
-  return Promise.all(processes.map(({ ended }) => ended));
 }
 
 class MeasuredProcess<Line> {
-  readonly ended: Promise<Ended<Line>>;
+  /** Resolves with true when the process asks for a turn, and with false when it has ended. */
+  isWaiting: Promise<boolean>;
+  readonly #ended: Promise<Ended<Line>>;
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
   readonly #output: AsyncIterator<string>;
   readonly #timeoutMs: number;
@@ -82,17 +106,31 @@ class MeasuredProcess<Line> {
     this.#child.on("error", (error) => {
       this.#fault ??= error.message;
     });
-    this.ended = new Promise((resolve) => {
+    this.#ended = new Promise((resolve) => {
       this.#child.on("close", (status) => {
         resolve({ lines: this.#lines, trouble: this.#fault ?? explain(status, stderr) });
       });
     });
+    this.isWaiting = this.#readUntilTurn();
   }
 
-  /**
-   * Reads the output. Resolves with true when the process asks for a turn, and with false when it has ended.
-   */
-  async asksForTurn(): Promise<boolean> {
+  /** Resolves with the duration of the turn, in milliseconds. */
+  async giveTurn(order: string): Promise<number> {
+    const beganMs = performance.now();
+    this.#child.stdin.write(`${order}\n`);
+    this.isWaiting = this.#readUntilTurn();
+    await this.isWaiting;
+    return performance.now() - beganMs;
+  }
+
+  /** Tells the process that there are no more turns, and waits for its end. */
+  async finish(): Promise<Ended<Line>> {
+    this.#child.stdin.end();
+    while (await this.isWaiting) this.isWaiting = this.#readUntilTurn();
+    return this.#ended;
+  }
+
+  async #readUntilTurn(): Promise<boolean> {
     const timer = setTimeout(() => {
       this.#fault = `timed out after ${this.#timeoutMs} ms`;
       this.#child.kill("SIGKILL");
@@ -115,10 +153,6 @@ class MeasuredProcess<Line> {
     } catch {
       this.#fault ??= `printed a line that is not JSON: ${line}`;
     }
-  }
-
-  giveTurn(): void {
-    this.#child.stdin.write("\n");
   }
 }
 

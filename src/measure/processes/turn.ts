@@ -1,14 +1,11 @@
 /**
- * Turns for compared processes. They start together, and each measures a short batch while the others are
- * idle, so all run under the same conditions.
+ * The side of a measured process in its group (group.ts): turns, processor time and warm-up.
  *
- * A process that is warm asks for a turn before each measurement. If IN_TURN is set in its environment, it
- * prints the line `turn`, and gets its turn with the next line of its input. Otherwise it runs alone and
- * continues at once. Go and Python do the same.
+ * If IN_TURN is set in its environment, a process asks for a turn by printing the line `turn`. The next line of its input
+ * gives it the turn, and may hold an order. The end of its input ends the measurement. Go and Python do the same.
  */
 
 import { createInterface } from "node:readline";
-import { stayOnOneCore } from "./cores.ts";
 
 /** The environment of a process that takes turns with others. */
 export const IN_TURN: Readonly<Record<string, string>> = { IN_TURN: "1" };
@@ -16,13 +13,50 @@ export const IN_TURN: Readonly<Record<string, string>> = { IN_TURN: "1" };
 /** The line by which a process asks for a turn. */
 export const TURN = "turn";
 
+/** True if this process was started by hand, for example under a profiler. */
+export function isAlone(): boolean {
+  return process.env["IN_TURN"] === undefined;
+}
+
 let input: AsyncIterator<string> | undefined;
 
-/** Resolves when this process gets its turn. */
-export async function turn(): Promise<void> {
-  stayOnOneCore();
-  if (process.env["IN_TURN"] === undefined) return;
+/** Waits for the turn of this process. Resolves with its order, or with null if there are no more turns. */
+export async function turn(): Promise<string | null> {
+  if (isAlone()) return "";
   input ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
   process.stdout.write(`${TURN}\n`);
-  await input.next();
+  const { done, value } = await input.next();
+  return done === true ? null : value;
+}
+
+/** Prints a result, and resolves once it is written: an exit discards what a pipe has not yet accepted. */
+export function printResult(line: object): Promise<void> {
+  return new Promise((resolve) => {
+    process.stdout.write(`${JSON.stringify(line)}\n`, () => resolve());
+  });
+}
+
+/** The processor time of all threads of this process so far, those of the collector and the compiler too. */
+export function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+}
+
+/** The warm-up ends after this many parts that brought no progress. */
+export const STEADY_PARTS = 2;
+/** It ends after this many parts in any case. */
+const MAX_PARTS = 15;
+
+/** A part brought progress if it took less than this share of the best time so far. */
+const PROGRESS = 0.9;
+
+/** Repeats a part of the warm-up, which returns its time per operation, until V8 no longer makes it faster. */
+export async function warmUp(part: () => Promise<number>): Promise<void> {
+  let best = Number.POSITIVE_INFINITY;
+  let steady = 0;
+  for (let parts = 0; parts < MAX_PARTS && steady < STEADY_PARTS; parts++) {
+    const time = await part();
+    steady = time < best * PROGRESS ? 0 : steady + 1;
+    best = Math.min(best, time);
+  }
 }

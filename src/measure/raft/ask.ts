@@ -7,28 +7,42 @@
 import { randomInt } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { Start } from "../processes/cores.ts";
+import { onOneCore, type Start } from "../processes/cores.ts";
 import { type Ended, runInTurn } from "../processes/group.ts";
-import type { Effort, Figure, MeasureRound, Outcome, SubjectPlan, Unit } from "../suite.ts";
-import { MESSAGES, workOf } from "../work.ts";
-import { LATENCY_SHARES } from "./load.ts";
-import type { CommitsLine, FailoverLine } from "./measure.ts";
-import type { Question, RaftRow } from "./rows.ts";
+import { sum } from "../statistics.ts";
+import {
+  type Clock,
+  clockOf,
+  type Effort,
+  type Figure,
+  type Measured,
+  type MeasureRound,
+  type Outcome,
+  type RowPlan,
+  type SubjectPlan,
+  type Unit,
+} from "../suite.ts";
+import { BYTES, DROPS, IN_FLIGHT, MESSAGES, workOf } from "../work.ts";
+import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
+import type { FailoverLine } from "./process.ts";
+import { type Question, type RaftRow, waits } from "./rows.ts";
+import { type Pace, type Part, slicesOf } from "./slices.ts";
 
 /** Durations by effort. */
-const TIMES: Readonly<Record<Effort, { electionMs: number; warmMs: number; runMs: number }>> = {
-  // Short, although a slow machine may then elect twice.
-  quick: { electionMs: 200, warmMs: 20, runMs: 50 },
-  // Long enough that load causes no new elections.
-  brief: { electionMs: 200, warmMs: 400, runMs: 600 },
-  full: { electionMs: 400, warmMs: 1_000, runMs: 2_000 },
+const PACES: Readonly<Record<Effort, Pace>> = {
+  quick: { compileCommits: [0, 0], compileMs: 0, warmMs: 10, runMs: 30 },
+  brief: JSON.parse(
+    process.env["PACE"] ??
+      '{ "compileCommits": [12000, 10000], "compileMs": 2000, "warmMs": 200, "runMs": 700 }',
+  ),
+  full: { compileCommits: [30_000, 30_000], compileMs: 4_000, warmMs: 500, runMs: 2_000 },
 };
 
-/**
- * Servers that commit a thousand commands a second take several seconds until V8 has compiled them. The warm-up ends
- * after two thirds of this time without progress.
- */
+/** Servers that commit a thousand commands a second take this much longer until V8 has compiled them. */
 const PROCESSES_WARM_MS = 3_000;
+
+/** Long enough that the usual load causes no new elections. */
+const ELECTION_MS = 200;
 
 /** The same for all efforts, since it determines the duration of a failover. */
 const FAILOVER_ELECTION_MS = 150;
@@ -45,13 +59,18 @@ type Line = object | { readonly interrupted: string };
 /** The flags of a process, without their dashes. */
 export type Flags = Readonly<Record<string, string | number>>;
 
+/** A process of a group. By default, it is Node, with whole slices and no planted work. */
+export type ClusterStart = Start & Partial<Part>;
+
 /** The programs of a suite. */
 export interface Clusters {
   readonly effort: Effort;
   /** The parent of the nodes' files. The folder for temporary files may be in memory, where a sync costs nothing. */
   readonly scratch: string;
+  /** The durations of the phases, if its programs need others than the twins. */
+  paceOf?(usual: Pace, subjects: readonly SubjectPlan[]): Pace;
   /** Returns the command of a subject, with those of the flags that it takes, or the reason why it has none. */
-  startOf(subject: SubjectPlan, flags: Flags, question: Question): Start | Outcome;
+  startOf(subject: SubjectPlan, flags: Flags, question: Question): ClusterStart | Outcome;
 }
 
 /** Returns `start` with these flags appended. */
@@ -60,29 +79,51 @@ export function withFlags({ command, env }: Start, flags: Flags): Start {
   return { command: [...command, ...args], env };
 }
 
-/** Returns the flags for a program in Go or Python, which compiles nothing as it runs and is warm sooner. */
-export function warmSooner(flags: Flags): Flags {
-  return { ...flags, "warm-ms": Math.ceil(Number(flags["warm-ms"]) / 3) };
-}
-
-/** Measures these rows of commits, latency or failover. */
-export function measureClusters(rows: readonly RaftRow[], clusters: Clusters): MeasureRound {
-  return ({ name, unit }, subjects, signal) => {
-    const { question } = rows.find(({ plan }) => plan.name === name) as RaftRow;
-    const judge = (line: never): Outcome =>
-      question.measure === "failover" ? ofFailover(line, question) : ofCommits(unit, line);
-    return ask(question, subjects, judge, clusters, signal);
+/** Measures these rows of commits, latency or failover. A row also measures the wanted ones that are the same as it. */
+export function measureClusters(
+  rows: readonly RaftRow[],
+  wanted: readonly RowPlan[],
+  clusters: Clusters,
+): MeasureRound {
+  const questionOf = ({ name }: RowPlan): Question =>
+    (rows.find(({ plan }) => plan.name === name) as RaftRow).question;
+  return (row, subjects, signal, lane) => {
+    const question = questionOf(row);
+    const others = wanted.filter(({ sameAs }) => sameAs?.name === row.name);
+    const loads = [...new Set([row, ...others].map((each) => questionOf(each).clients))];
+    const judge: Judge = (lines, subject) => {
+      if (question.measure === "failover") return ofFailover(lines[0] as FailoverLine, question);
+      const outcomeIn = (each: RowPlan): Measured => {
+        const line = (lines as CommitsLine[]).find(
+          ({ clients }) => clients === questionOf(each).clients,
+        );
+        return ofCommits(line as CommitsLine, each.unit, clockOf(each, subject));
+      };
+      const also = Object.fromEntries(others.map((other) => [other.name, outcomeIn(other)]));
+      return { ...outcomeIn(row), also };
+    };
+    loads.sort((a, b) => a - b);
+    return ask({ question, loads, subjects, judge, lane, signal }, clusters);
   };
 }
 
+/** Returns the outcome for the lines of a process that has ended well. */
+type Judge = (lines: readonly object[], subject: SubjectPlan) => Outcome;
+
+/** One round. */
+export interface Asking {
+  readonly question: Question;
+  /** The numbers of clients to measure, in order. */
+  readonly loads: readonly number[];
+  readonly subjects: readonly SubjectPlan[];
+  readonly judge: Judge;
+  readonly lane: number;
+  readonly signal: AbortSignal;
+}
+
 /** Measures all subjects in turn. If one of them lost its leader, all are measured again. */
-export async function ask(
-  question: Question,
-  subjects: readonly SubjectPlan[],
-  judge: (line: never) => Outcome,
-  clusters: Clusters,
-  signal: AbortSignal,
-): Promise<readonly Outcome[]> {
+export async function ask(asking: Asking, clusters: Clusters): Promise<readonly Outcome[]> {
+  const { question, loads, subjects, judge, signal } = asking;
   const folder =
     question.storage === "disk"
       ? await mkdtemp(join(clusters.scratch, "goroutine-kit-logs-"))
@@ -90,73 +131,109 @@ export async function ask(
   try {
     for (let attempt = 1; ; attempt++) {
       const flags = {
-        ...flagsOf(question, clusters.effort, attempt),
+        ...flagsOf({ ...question, clients: Math.max(...loads) }, attempt),
         ...(folder === null ? {} : { folder }),
       };
-      const plans = subjects.map((subject) => clusters.startOf(subject, flags, question));
+      const plans = subjects.map((subject) => placed(subject, flags, asking, clusters));
       const starts = plans.filter((plan) => "command" in plan);
-      const ended = await runInTurn<Line>(starts, TIMEOUT_MS, signal);
-      const wasInterrupted = ended.some(({ lines: [line] }) => line && "interrupted" in line);
-      if (wasInterrupted && attempt < ATTEMPTS) continue;
-      return plans.map((plan) =>
-        "command" in plan ? outcomeOf(ended[starts.indexOf(plan)] as Ended<Line>, judge) : plan,
-      );
+      const parts = starts.map((start) => ({ compiles: true, share: 1, planted: 0, ...start }));
+      const script =
+        question.measure === "commits"
+          ? slicesOf(parts, loads, paceOf(asking, clusters))
+          : undefined;
+      const ended = await runInTurn<Line>(starts, TIMEOUT_MS, signal, script);
+      const failures = ended.map((each) => failureIn(each, clusters.effort));
+      if (failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
+      return plans.map((plan, i) => {
+        if ("kind" in plan) return plan;
+        const at = starts.indexOf(plan);
+        const reason = failures[at]?.reason;
+        if (reason !== undefined) return { kind: "failed", reason };
+        return judge((ended[at] as Ended<Line>).lines, subjects[i] as SubjectPlan);
+      });
     }
   } finally {
     if (folder !== null) await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
-function outcomeOf(
-  { lines: [line], trouble }: Ended<Line>,
-  judge: (line: never) => Outcome,
-): Outcome {
-  if (line === undefined) return { kind: "failed", reason: trouble || "printed no result" };
-  if (!("interrupted" in line)) return judge(line as never);
+/** Returns the start of a subject on its core. A cluster with a disk has threads that write, and keeps all cores. */
+function placed(
+  subject: SubjectPlan,
+  flags: Flags,
+  { question, lane }: Asking,
+  clusters: Clusters,
+): ClusterStart | Outcome {
+  const start = clusters.startOf(subject, flags, question);
+  if ("kind" in start || subject.hasManyCores || question.storage === "disk") return start;
+  return { ...start, ...onOneCore(start, lane) };
+}
+
+function paceOf({ question, subjects }: Asking, clusters: Clusters): Pace {
+  const pace = clusters.paceOf?.(PACES[clusters.effort], subjects) ?? PACES[clusters.effort];
+  if (!waits(question)) return pace;
+  // A single client would spend its warm-up waiting.
+  const compileCommits = [sum(pace.compileCommits) * 3, 0] as const;
+  const moreMs = question.where === "processes" ? PROCESSES_WARM_MS : 0;
+  return { ...pace, compileCommits, compileMs: pace.compileMs + moreMs };
+}
+
+/** Returns why a process has no figures. A quick run only checks answers, so it takes them even after an election. */
+function failureIn(
+  { lines, trouble }: Ended<Line>,
+  effort: Effort,
+): { readonly reason: string; readonly isVoid: boolean } | null {
+  const last = lines.at(-1);
+  if (last === undefined || trouble !== "")
+    return { reason: trouble || "printed no result", isVoid: false };
+  if (!("interrupted" in last) || (effort === "quick" && lines.length > 1)) return null;
   return {
-    kind: "failed",
-    reason: `no leader lasted in any of ${ATTEMPTS} attempts: ${line.interrupted}`,
+    reason: `no leader lasted in any of ${ATTEMPTS} attempts: ${last.interrupted}`,
+    isVoid: true,
   };
 }
 
-function flagsOf({ where, ...question }: Question, effort: Effort, attempt: number): Flags {
-  const { electionMs, warmMs, runMs } = TIMES[effort];
+function flagsOf({ where: _where, delayMs, ...question }: Question, attempt: number): Flags {
+  // A turn of a node takes longer with each command in it and each node to send it to.
+  const size = Math.max(1, (question.nodes * question.clients) / 6_000);
+  const electionMs = Math.round(ELECTION_MS * size) * 2 ** (attempt - 1);
   return {
     ...question,
-    "election-ms":
-      question.measure === "failover" ? FAILOVER_ELECTION_MS : electionMs * 2 ** (attempt - 1),
-    "warm-ms": where === "processes" ? PROCESSES_WARM_MS : warmMs,
-    "run-ms": runMs,
+    "delay-ms": delayMs,
+    "election-ms": question.measure === "failover" ? FAILOVER_ELECTION_MS : electionMs,
     // A failover is mostly a random timeout, which would hide any difference unless both twins drew the same.
     seed: randomInt(2 ** 31),
   };
 }
 
-const median = LATENCY_SHARES.indexOf(0.5);
-const ninetyNinth = LATENCY_SHARES.indexOf(0.99);
-
-function ofCommits(unit: Unit, line: CommitsLine): Outcome {
-  const { commits, commitsASecond, messages, bytes, latencyUs } = line;
-  const us = (at: number) => latencyUs[at] as number;
-  // Messages between processes are not counted, so their work is unknown.
-  const work =
-    messages === 0
-      ? []
-      : [
-          workOf(MESSAGES, messages / commits),
-          ...(bytes === undefined ? [] : [workOf("bytes a commit", bytes / commits, "B")]),
-        ];
-  if (unit === "1/s") {
-    const latency = (what: string, at: number): Figure => ({ what, unit: "us", samples: [us(at)] });
+/** Returns the outcome in a row of commits a second, or in one of the median latency. */
+export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured {
+  const { commits, commitsASecond, processorMs, messages, drops, bytes, latencyUs } = line;
+  const usAt = (share: number): number => latencyUs[LATENCY_SHARES.indexOf(share)] as number;
+  const latency = (what: string, share: number): Figure => workOf(what, usAt(share), "us");
+  const rate = clock === "wall" ? commitsASecond : (1_000 * commits) / processorMs;
+  const work = [
+    // Messages between processes are not counted.
+    ...(messages === 0 ? [] : [workOf(MESSAGES, messages / commits)]),
+    ...(bytes === undefined || messages === 0 ? [] : [workOf(BYTES, bytes / commits, "B")]),
+    ...(drops === undefined ? [] : [workOf(DROPS, drops / commits)]),
+    ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * rate) / 1e6)]),
+  ];
+  const p99 = latency("p99 latency", 0.99);
+  if (unit === "1/s")
     return {
       kind: "measured",
-      samples: [commitsASecond],
+      samples: [rate],
       work,
-      beside: [latency("median latency", median), latency("p99 latency", ninetyNinth)],
+      beside: [latency("median latency", 0.5), p99],
     };
-  }
-  const distribution = LATENCY_SHARES.map((share, at) => ({ share, value: us(at) / 1_000 }));
-  return { kind: "measured", samples: [us(median) / 1_000], work, distribution };
+  return {
+    kind: "measured",
+    samples: [usAt(0.5) / 1_000],
+    work,
+    distribution: LATENCY_SHARES.map((share) => ({ share, value: usAt(share) / 1_000 })),
+    beside: [p99],
+  };
 }
 
 function ofFailover({ electMs, failoverMs }: FailoverLine, { nodes }: Question): Outcome {

@@ -4,10 +4,9 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { LeaderLostError } from "./leader-lost.ts";
+import { NotLeaderError, NotRunningError, OutcomeUnknownError } from "../../raft/node/index.ts";
 import type { Tally } from "./ledger.ts";
-import type { Loaded } from "./load.ts";
-import type { Traffic } from "./traffic.ts";
+import type { Loadable, Loaded, Order, Traffic } from "./load.ts";
 
 export type Idiom = "csp" | "threads";
 export type Substrate = "event-loop" | "worker-threads" | "processes";
@@ -21,6 +20,8 @@ export interface ClusterSettings {
   readonly nodes: number;
   readonly clients: number;
   readonly batching: Batching;
+  /** The time that a message takes, on an event loop. */
+  readonly delayMs: number;
   readonly electionTimeoutMs: number;
   /** The seed of the election timeouts. Clusters with the same seed draw the same ones. */
   readonly seed: number;
@@ -39,24 +40,31 @@ export const UNBATCHED = {
   limits: { maxAppendEntries: 1 },
 } as const;
 
-export interface Cluster {
+/** Traffic with its size over TCP, which counts only after `weigh`. */
+export type WeighedTraffic = Traffic & { readonly bytes: number };
+
+export const NO_TRAFFIC: WeighedTraffic = { messages: 0, bytes: 0 };
+
+export function addTraffic(one: WeighedTraffic, other: WeighedTraffic): WeighedTraffic {
+  return { messages: one.messages + other.messages, bytes: one.bytes + other.bytes };
+}
+
+export interface Cluster extends Loadable {
   readonly settings: ClusterSettings;
-  /** The number of threads of this process that run nodes, each of which compiles its own code. */
-  readonly engines: number;
   start(): Promise<void>;
   /** The leader among the running nodes; null if there is none. */
   leader(): Promise<number | null>;
   /** Proposes a command to the leader, and resolves once it is applied. */
   propose(command: Uint8Array): Promise<number>;
-  /** Runs the clients for this long, on the leader's thread. */
-  load(durationMs: number): Promise<Loaded>;
+  /** Runs the clients on the leader's thread. */
+  load(order: Order): Promise<Loaded>;
   /** Stops the leader without waiting for it. */
   stopLeader(): void;
   /** The ledgers of the running nodes. */
   tallies(): Promise<readonly Tally[]>;
-  /** Switches the weighing of messages, which takes time. */
-  weigh(how: "each" | "none"): Promise<void>;
-  traffic(): Promise<Traffic>;
+  /** Starts the weighing of messages, which takes time. */
+  weigh(): Promise<void>;
+  traffic(): Promise<WeighedTraffic>;
   stop(): Promise<void>;
 }
 
@@ -69,4 +77,21 @@ export async function awaitLeader(cluster: Cluster): Promise<number> {
     if (id !== null) return id;
   }
   throw new LeaderLostError(`no leader within ${PATIENCE_MS} ms`);
+}
+
+/** The cluster elected no leader, or lost it under load, so the measurement is void. */
+export class LeaderLostError extends Error {
+  override readonly name = "LeaderLostError";
+}
+
+/**
+ * Converts errors that mean the node is no longer the leader to LeaderLostError, and returns others
+ * unchanged.
+ */
+export function leaderLost(error: unknown): unknown {
+  const gone =
+    error instanceof NotLeaderError ||
+    error instanceof OutcomeUnknownError ||
+    error instanceof NotRunningError;
+  return gone ? new LeaderLostError(error.message) : error;
 }

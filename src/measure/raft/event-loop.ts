@@ -1,16 +1,20 @@
 /** A cluster whose nodes share one event loop and communicate in memory. */
 
-import { MemoryNetwork } from "../../raft/transport/index.ts";
-import type { Cluster, ClusterSettings } from "./cluster.ts";
-import type { Tally } from "./ledger.ts";
-import { Clients, type Loaded } from "./load.ts";
+import { MemoryNetwork, reliableNetwork } from "../../raft/transport/index.ts";
+import {
+  addTraffic,
+  type Cluster,
+  type ClusterSettings,
+  NO_TRAFFIC,
+  type WeighedTraffic,
+} from "./cluster.ts";
+import { commandOf, type Tally } from "./ledger.ts";
+import { Clients, type Loaded, type Order } from "./load.ts";
 import { type Member, newMember } from "./member.ts";
-import { addTraffic, NO_TRAFFIC, type Traffic } from "./traffic.ts";
 
 export class EventLoopCluster implements Cluster {
   readonly settings: ClusterSettings;
-  readonly engines: number = 1;
-  readonly #network: MemoryNetwork = new MemoryNetwork();
+  readonly #network: MemoryNetwork;
   readonly #clients: Clients;
   #members: Member[] = [];
   #leader: Member | null = null;
@@ -18,7 +22,13 @@ export class EventLoopCluster implements Cluster {
 
   constructor(settings: ClusterSettings) {
     this.settings = settings;
-    this.#clients = Clients.of(settings.clients);
+    const { clients, delayMs } = settings;
+    this.#clients = new Clients(clients);
+    this.#network = new MemoryNetwork({
+      ...reliableNetwork,
+      minDelayMs: delayMs,
+      maxDelayMs: delayMs,
+    });
   }
 
   async start(): Promise<void> {
@@ -42,9 +52,11 @@ export class EventLoopCluster implements Cluster {
     return this.#leading().node.propose(command);
   }
 
-  load(durationMs: number): Promise<Loaded> {
+  load(order: Order): Promise<Loaded> {
     const { node } = this.#leading();
-    return this.#clients.run((command) => node.propose(command), durationMs);
+    return this.#clients.run(order, (client, sequence) =>
+      node.propose(commandOf(client, sequence)),
+    );
   }
 
   stopLeader(): void {
@@ -58,11 +70,11 @@ export class EventLoopCluster implements Cluster {
     return this.#members.map(({ ledger }) => ledger.tally);
   }
 
-  async weigh(how: "each" | "none"): Promise<void> {
-    for (const { transport } of this.#members) transport.weighing = how;
+  async weigh(): Promise<void> {
+    for (const { transport } of this.#members) transport.isWeighing = true;
   }
 
-  async traffic(): Promise<Traffic> {
+  async traffic(): Promise<WeighedTraffic> {
     return this.#members.map(({ transport }) => transport.traffic).reduce(addTraffic, NO_TRAFFIC);
   }
 

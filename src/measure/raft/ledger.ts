@@ -4,6 +4,7 @@
  * the same commands in the same order. `ledger` in bench/suites/raft/go/load.go does the same.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { StateMachine } from "../../raft/node/index.ts";
 
 /** The length of a command. Its first eight bytes are the client and the sequence number. */
@@ -81,4 +82,31 @@ function putWord(bytes: Uint8Array, at: number, word: number): void {
   bytes[at + 1] = word >>> 8;
   bytes[at + 2] = word >>> 16;
   bytes[at + 3] = word >>> 24;
+}
+
+/** A ledger does not contain the confirmed commands, or differs from the others. */
+class LedgerError extends Error {
+  override readonly name = "LedgerError";
+}
+
+const PATIENCE_MS = 20_000;
+
+/** Waits until all ledgers have `expected` commands, and compares them. Throws LedgerError if they differ. */
+export async function settled(
+  tallies: () => Promise<readonly Tally[]>,
+  expected: number,
+): Promise<void> {
+  const endMs = performance.now() + PATIENCE_MS;
+  let found = await tallies();
+  while (found.some(({ count }) => count < expected) && performance.now() < endMs) {
+    await sleep(1);
+    found = await tallies();
+  }
+  const [first] = found;
+  for (const { count, disorder, sum } of found)
+    if (count !== expected || disorder > 0 || sum !== first?.sum)
+      throw new LedgerError(
+        `a ledger of ${count}, ${disorder} out of order, of sum ${sum}, ` +
+          `where ${expected} and sum ${first?.sum} are right`,
+      );
 }

@@ -1,22 +1,57 @@
 /**
- * The load on a cluster: each client proposes a command, waits for its result and proposes the next.
- * bench/suites/raft/go/load.go puts the same load on the others.
+ * The load on a cluster, in its own process: each client proposes a command, waits for its result and proposes the next.
+ * The parent orders the load of each turn (slices.ts). bench/harness has the same for Go and Python.
  *
- * Invariant: the returned count includes every confirmed command, so the ledgers can be checked against it.
+ * Invariant: the processor time of a load runs from its first measured turn to its report, so it includes what a cluster
+ * and its garbage collector do between turns.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
-import { leaderLost } from "./leader-lost.ts";
-import { commandOf, type Tally } from "./ledger.ts";
+import { isAlone, processorMs, turn } from "../processes/turn.ts";
 
-/** Proposes a command. Resolves once it is applied, with the number of commands in the leader's ledger. */
-export type Propose = (command: Uint8Array) => Promise<number>;
+/** The load of a turn. As a line it is `warm 256 10` or `run 256 10`. */
+export interface Order {
+  readonly isMeasured: boolean;
+  readonly clients: number;
+  /** The number of commands of each client. */
+  readonly each: number;
+}
+
+/** The order that ends the measurement of a load. */
+export const REPORT = "report";
+
+export function lineOf({ isMeasured, clients, each }: Order): string {
+  return `${isMeasured ? "run" : "warm"} ${clients} ${each}`;
+}
 
 export interface Loaded {
-  readonly commits: number;
-  readonly commitsASecond: number;
-  /** Latencies in milliseconds of an evenly drawn sample of the commands. */
+  readonly wallMs: number;
+  /** The latencies of an evenly drawn sample of the commands. */
   readonly latenciesMs: readonly number[];
+}
+
+/** The messages that the nodes of a cluster have sent to each other. */
+export interface Traffic {
+  readonly messages: number;
+  /** Those that found an inbox full; missing if the cluster does not tell. */
+  readonly drops?: number;
+}
+
+export interface Loadable {
+  load(order: Order): Promise<Loaded>;
+  traffic(): Promise<Traffic>;
+}
+
+/** The line that a process prints for each load. */
+export interface CommitsLine extends Traffic {
+  readonly clients: number;
+  readonly commits: number;
+  /** By the wall time of the measured turns. */
+  readonly commitsASecond: number;
+  readonly processorMs: number;
+  /** The size of the messages over TCP; missing if they have no encoding. */
+  readonly bytes?: number;
+  /** At each of LATENCY_SHARES. */
+  readonly latencyUs: readonly number[];
 }
 
 /** The reported quantiles of the latencies. */
@@ -24,90 +59,118 @@ export const LATENCY_SHARES: readonly number[] = [
   0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1,
 ];
 
-/**
- * With several clients, one command in this many has its latency measured, since reading the clock takes
- * time.
- */
-const SAMPLED_EVERY = 16;
+/** One command in this many has its latency measured. It is a prime, so that the sample favours no client. */
+const SAMPLED_EVERY = 17;
 
-/** Clients that continue their sequence numbers from run to run. */
+/** Proposes the command number `sequence` of a client, and resolves once it is applied. */
+export type Propose = (client: number, sequence: number) => Promise<unknown>;
+
+/** Runs the clients of an order side by side. */
+export type RunAll = (clients: readonly (() => Promise<void>)[]) => Promise<unknown>;
+
+const asPromises: RunAll = (clients) => Promise.all(clients.map((client) => client()));
+
+/** Clients that continue their sequence numbers from turn to turn. */
 export class Clients {
   /** The number of commands that each client has proposed. */
   readonly sequences: number[];
+  #proposed = 0;
 
-  constructor(sequences: number[]) {
-    this.sequences = sequences;
+  constructor(count: number) {
+    this.sequences = new Array<number>(count).fill(0);
   }
 
-  /** Returns `count` new clients. */
-  static of(count: number): Clients {
-    return new Clients(new Array<number>(count).fill(0));
-  }
-
-  /** Runs all clients for `durationMs`. */
-  async run(propose: Propose, durationMs: number): Promise<Loaded> {
+  async run({ clients, each }: Order, propose: Propose, runAll = asPromises): Promise<Loaded> {
+    const { sequences } = this;
     const latenciesMs: number[] = [];
-    const every = this.sequences.length === 1 ? 1 : SAMPLED_EVERY;
-    let commits = 0;
-    let stopped = false;
-    const client = async (number: number) => {
-      let sequence = this.sequences[number] as number;
-      const first = sequence;
-      try {
-        while (!stopped) {
-          sequence++;
-          const beganMs = (sequence - first - 1) % every === 0 ? performance.now() : 0;
-          await propose(commandOf(number, sequence));
-          commits++;
-          if (beganMs > 0) latenciesMs.push(performance.now() - beganMs);
-        }
-      } catch (error) {
-        throw leaderLost(error);
-      } finally {
-        stopped = true;
-        this.sequences[number] = sequence;
+    const all = Array.from({ length: clients }, (_, client) => async (): Promise<void> => {
+      for (let i = 0; i < each; i++) {
+        const beganMs = this.#proposed++ % SAMPLED_EVERY === 0 ? performance.now() : 0;
+        await propose(client, ++(sequences[client] as number));
+        if (beganMs > 0) latenciesMs.push(performance.now() - beganMs);
       }
+    });
+    const beganMs = performance.now();
+    await runAll(all);
+    return { wallMs: performance.now() - beganMs, latenciesMs };
+  }
+}
+
+/** The load of a process that was started by hand. */
+export interface LoadAlone {
+  readonly clients: number;
+  readonly warmMs: number;
+  readonly runMs: number;
+}
+
+/** Carries out the order of each turn until there are no more. Returns a line for each report. */
+export async function followOrders(cluster: Loadable, alone: LoadAlone): Promise<CommitsLine[]> {
+  const lines: CommitsLine[] = [];
+  let window: Window | null = null;
+  for await (const order of isAlone() ? ownOrders(alone) : parentsOrders()) {
+    if (order === REPORT) {
+      if (window !== null) lines.push(window.close(processorMs(), await cluster.traffic()));
+      window = null;
+      continue;
+    }
+    if (order.isMeasured) window ??= new Window(await cluster.traffic(), processorMs());
+    const loaded = await cluster.load(order);
+    if (order.isMeasured) window?.add(order, loaded);
+  }
+  return lines;
+}
+
+/** The measured turns of one load. */
+class Window {
+  readonly #before: Traffic;
+  readonly #beganMs: number;
+  readonly #turns: Loaded[] = [];
+  #clients = 0;
+  #commits = 0;
+
+  constructor(before: Traffic, beganMs: number) {
+    this.#before = before;
+    this.#beganMs = beganMs;
+  }
+
+  add({ clients, each }: Order, loaded: Loaded): void {
+    this.#turns.push(loaded);
+    this.#clients = clients;
+    this.#commits += clients * each;
+  }
+
+  close(endedMs: number, { messages, drops }: Traffic): CommitsLine {
+    const wallMs = this.#turns.reduce((sum, turn) => sum + turn.wallMs, 0);
+    const sorted = Float64Array.from(this.#turns.flatMap((turn) => turn.latenciesMs)).sort();
+    return {
+      clients: this.#clients,
+      commits: this.#commits,
+      commitsASecond: (1_000 * this.#commits) / wallMs,
+      processorMs: endedMs - this.#beganMs,
+      messages: messages - this.#before.messages,
+      ...(drops !== undefined && { drops: drops - (this.#before.drops ?? 0) }),
+      latencyUs: LATENCY_SHARES.map(
+        (share) => 1_000 * (sorted[Math.floor(share * (sorted.length - 1))] ?? 0),
+      ),
     };
-    const startMs = performance.now();
-    const timer = setTimeout(() => {
-      stopped = true;
-    }, durationMs);
-    await Promise.all(this.sequences.map((_, number) => client(number)));
-    clearTimeout(timer);
-    const elapsedMs = performance.now() - startMs;
-    return { commits, commitsASecond: (commits / elapsedMs) * 1_000, latenciesMs };
   }
 }
 
-/** Returns the latency at each of LATENCY_SHARES. */
-export function quantilesOf(latenciesMs: readonly number[]): number[] {
-  const sorted = [...latenciesMs].sort((a, b) => a - b);
-  return LATENCY_SHARES.map((share) => sorted[Math.floor(share * (sorted.length - 1))] ?? 0);
-}
-
-/** A ledger does not contain the confirmed commands, or differs from the others. */
-class LedgerError extends Error {
-  override readonly name = "LedgerError";
-}
-
-const PATIENCE_MS = 20_000;
-
-/** Waits until all ledgers have `expected` commands, and compares them. Throws LedgerError if they differ. */
-export async function settled(
-  tallies: () => Promise<readonly Tally[]>,
-  expected: number,
-): Promise<void> {
-  const endMs = performance.now() + PATIENCE_MS;
-  let found = await tallies();
-  while (found.some(({ count }) => count < expected) && performance.now() < endMs) {
-    await sleep(1);
-    found = await tallies();
+async function* parentsOrders(): AsyncGenerator<Order | typeof REPORT> {
+  for (let line = await turn(); line !== null; line = await turn()) {
+    const [kind, clients, each] = line.split(" ");
+    yield kind === REPORT
+      ? REPORT
+      : { isMeasured: kind === "run", clients: Number(clients), each: Number(each) };
   }
-  const [first] = found;
-  for (const { count, disorder, sum } of found)
-    if (count !== expected || disorder > 0 || sum !== first?.sum)
-      throw new LedgerError(
-        `a ledger of ${count}, ${disorder} out of order, of sum ${sum}, ` +
-          `where ${expected} and sum ${first?.sum} are right`,
-      );
+}
+
+function* ownOrders({ clients, warmMs, runMs }: LoadAlone): Generator<Order | typeof REPORT> {
+  const each = Math.ceil(1_000 / clients);
+  for (const isMeasured of [false, true]) {
+    const endMs = performance.now() + (isMeasured ? runMs : warmMs);
+    do yield { isMeasured, clients, each };
+    while (performance.now() < endMs);
+  }
+  yield REPORT;
 }

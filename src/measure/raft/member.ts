@@ -1,4 +1,4 @@
-/** A node of a measured cluster with its ledger, on any thread. */
+/** A node of a measured cluster with its ledger and its count of messages, on any thread. */
 
 import { createHash } from "node:crypto";
 import { join } from "node:path";
@@ -10,10 +10,15 @@ import {
   nodeDirectory,
   type Storage,
 } from "../../raft/storage/index.ts";
-import type { Transport } from "../../raft/transport/index.ts";
-import { type ClusterSettings, heartbeatMsOf, type Idiom, UNBATCHED } from "./cluster.ts";
+import { type Receiver, type Transport, weightOf } from "../../raft/transport/index.ts";
+import {
+  type ClusterSettings,
+  heartbeatMsOf,
+  type Idiom,
+  UNBATCHED,
+  type WeighedTraffic,
+} from "./cluster.ts";
 import { Ledger } from "./ledger.ts";
-import { CountedTransport } from "./traffic.ts";
 
 export interface Member {
   readonly node: RaftNode<number>;
@@ -63,4 +68,37 @@ async function newNodeOf(idiom: Idiom): Promise<NewNode> {
 function storageOf({ storage, folder }: ClusterSettings, id: number): Storage {
   if (storage === "memory") return new MemoryStorage(new MemoryDisk());
   return new DiskStorage(nodeDirectory(join(folder, `node-${id}`)));
+}
+
+type Message = Parameters<Transport["send"]>[0];
+
+/** A transport that counts its messages. */
+class CountedTransport implements Transport {
+  readonly #transport: Transport;
+  #messages = 0;
+  #bytes = 0;
+  /** Whether to weigh the messages, which requires encoding each one. */
+  isWeighing = false;
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  get traffic(): WeighedTraffic {
+    return { messages: this.#messages, bytes: this.#bytes };
+  }
+
+  open(receiver: Receiver): Promise<void> {
+    return this.#transport.open(receiver);
+  }
+
+  send(message: Message): void {
+    this.#messages++;
+    if (this.isWeighing) this.#bytes += weightOf(message);
+    this.#transport.send(message);
+  }
+
+  close(): Promise<void> {
+    return this.#transport.close();
+  }
 }

@@ -1,5 +1,6 @@
 /**
- * The body of a measured process: takes one measurement of one cluster, prints a line of JSON and exits.
+ * The body of a measured process: takes one measurement of one cluster, prints its lines of JSON and exits. A measurement is
+ * valid only if all state machines have applied all commands in the same order.
  *
  *     node child.js --measure commits --idiom csp --nodes 3 --clients 256 --warm-ms 500 --run-ms 1000
  *     node child.js --measure failover --idiom threads --storage disk --folder scratch
@@ -7,16 +8,20 @@
 
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import type {
-  Batching,
-  Cluster,
-  ClusterSettings,
-  Idiom,
-  StorageKind,
-  Substrate,
+import { printResult, turn } from "../processes/turn.ts";
+import {
+  awaitLeader,
+  type Batching,
+  type Cluster,
+  type ClusterSettings,
+  type Idiom,
+  LeaderLostError,
+  leaderLost,
+  type StorageKind,
+  type Substrate,
 } from "./cluster.ts";
-import { LeaderLostError } from "./leader-lost.ts";
-import { measureCommits, measureFailover } from "./measure.ts";
+import { commandOf, settled } from "./ledger.ts";
+import { type CommitsLine, followOrders, type LoadAlone, type Order } from "./load.ts";
 
 export type NewCluster = (settings: ClusterSettings) => Cluster;
 
@@ -36,6 +41,7 @@ export async function measureAndExit(
       nodes: { type: "string", default: "3" },
       clients: { type: "string", default: "256" },
       batching: { type: "string", default: "on" },
+      "delay-ms": { type: "string", default: "0" },
       "election-ms": { type: "string", default: "400" },
       "warm-ms": { type: "string", default: "500" },
       "run-ms": { type: "string", default: "1000" },
@@ -49,14 +55,15 @@ export async function measureAndExit(
     nodes: Number(values.nodes),
     clients: Number(values.clients),
     batching: values.batching as Batching,
+    delayMs: Number(values["delay-ms"]),
     electionTimeoutMs: Number(values["election-ms"]),
     seed: Number(values.seed),
     folder: join(values.folder, `raft-${process.pid}`),
   };
+  const [warmMs, runMs] = [Number(values["warm-ms"]), Number(values["run-ms"])];
   const newCluster = await clusterOn(values.substrate as Substrate);
   const measures: Measures = {
-    commits: (cluster) =>
-      measureCommits(cluster(), Number(values["warm-ms"]), Number(values["run-ms"])),
+    commits: (cluster) => measureCommits(cluster(), { clients: settings.clients, warmMs, runMs }),
     failover: (cluster) => measureFailover(cluster()),
     ...more,
   };
@@ -65,9 +72,63 @@ export async function measureAndExit(
     throw new RangeError(
       `no measure ${values.measure}; there are ${Object.keys(measures).join(", ")}`,
     );
-  const line = await measure(() => newCluster(settings)).catch((error: unknown) => {
-    if (error instanceof LeaderLostError) return { interrupted: error.message };
+  const lines = await measure(() => newCluster(settings)).catch((error: unknown) => {
+    if (leaderLost(error) instanceof LeaderLostError) return { interrupted: String(error) };
     throw error;
   });
-  process.stdout.write(`${JSON.stringify(line)}\n`, () => process.exit(0));
+  for (const line of [lines].flat()) await printResult(line);
+  process.exit(0);
+}
+
+async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<CommitsLine[]> {
+  await cluster.start();
+  await awaitLeader(cluster);
+  let proposed = 0;
+  const load = (order: Order): ReturnType<Cluster["load"]> => {
+    proposed += order.clients * order.each;
+    return cluster.load(order);
+  };
+  const lines = await followOrders({ load, traffic: () => cluster.traffic() }, alone);
+  // Encoding the messages takes time, so they are weighed afterwards.
+  await cluster.weigh();
+  const weighed: CommitsLine[] = [];
+  for (const line of lines) {
+    const { clients, commits } = line;
+    const before = await cluster.traffic();
+    const each = Math.ceil(WEIGHED_COMMITS / clients);
+    await load({ isMeasured: false, clients, each });
+    const bytes = (await cluster.traffic()).bytes - before.bytes;
+    weighed.push({ ...line, bytes: Math.round((bytes * commits) / (clients * each)) });
+  }
+  await settled(() => cluster.tallies(), proposed);
+  await cluster.stop();
+  return weighed;
+}
+
+/** The least number of commands whose messages are weighed. A heartbeat among them hardly counts. */
+const WEIGHED_COMMITS = 200;
+
+export interface FailoverLine {
+  /** From the start of the nodes to the first leader. */
+  readonly electMs: number;
+  /** From the stop of the leader to the first command committed by another. */
+  readonly failoverMs: number;
+}
+
+/** Starts the cluster, stops its leader, and waits until another has committed a command. */
+async function measureFailover(cluster: Cluster): Promise<FailoverLine> {
+  await turn();
+  const begunMs = performance.now();
+  await cluster.start();
+  await awaitLeader(cluster);
+  const electMs = performance.now() - begunMs;
+  await cluster.propose(commandOf(0, 1));
+  const stoppedMs = performance.now();
+  cluster.stopLeader();
+  await awaitLeader(cluster);
+  await cluster.propose(commandOf(0, 2));
+  const failoverMs = performance.now() - stoppedMs;
+  await settled(() => cluster.tallies(), 2);
+  await cluster.stop();
+  return { electMs, failoverMs };
 }

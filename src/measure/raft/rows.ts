@@ -10,6 +10,8 @@ export interface Question {
   readonly nodes: number;
   readonly clients: number;
   readonly batching: Batching;
+  /** The time that a message takes. */
+  readonly delayMs: number;
   /** One process for the whole cluster, or one for each node. */
   readonly where: "one process" | "processes";
 }
@@ -27,6 +29,7 @@ export const USUAL: Question = {
   nodes: 3,
   clients: 256,
   batching: "on",
+  delayMs: 0,
   where: "one process",
 };
 
@@ -36,19 +39,31 @@ export interface Topic {
   readonly question: Question;
 }
 
+/** True if a cluster waits for a disk or a network, and so is measured by wall time. */
+export function waits({ storage, delayMs }: Question): boolean {
+  return storage === "disk" || delayMs > 0;
+}
+
 export function throughput(
   words: Pick<RowPlan, "name" | "title" | "scale">,
   differs: Partial<Question> = {},
 ): Topic {
   const operation = "a command from a client, committed and applied by the leader";
+  const question = { ...USUAL, ...differs };
   return {
-    plan: { ...words, operation, unit: "1/s", better: "higher" },
-    question: { ...USUAL, ...differs },
+    plan: {
+      ...words,
+      operation,
+      unit: "1/s",
+      better: "higher",
+      clock: waits(question) ? "wall" : "processor",
+    },
+    question,
   };
 }
 
 export function latency(differs: Partial<Question> = {}): Topic {
-  const operation = "time from proposing a command to its result, with a single client";
+  const operation = "median time from proposing a command to its result, with a single client";
   return {
     plan: {
       name: "commit-latency",
@@ -61,10 +76,10 @@ export function latency(differs: Partial<Question> = {}): Topic {
   };
 }
 
-export function failover(differs: Partial<Question> = {}): Topic {
+export function failover(note: string, differs: Partial<Question> = {}): Topic {
   const operation = "time from stopping the leader until another node commits a command";
   return {
-    plan: { name: "failover", title: "failover", operation, unit: "ms", better: "lower" },
+    plan: { name: "failover", title: "failover", operation, unit: "ms", better: "lower", note },
     question: { ...USUAL, ...differs, measure: "failover", clients: 1 },
   };
 }
@@ -78,7 +93,16 @@ export function rowOf(
   const names = subjects.map(({ name }) => name);
   const asked = pairs
     .filter(({ one, other }) => names.includes(one) && names.includes(other))
-    // The timing of a disk decides the size of a batch, and so the number of messages.
-    .map((pair): Pair => (question.storage === "disk" ? { ...pair, isSameJob: true } : pair));
-  return { plan: { ...plan, subjects, pairs: asked }, question };
+    // The timing of a disk or a network decides the size of a batch, and so the number of messages.
+    .map((pair): Pair => (waits(question) ? { ...pair, isSameJob: true } : pair));
+  const shared = question.storage === "disk" || question.measure === "stable";
+  return {
+    plan: { ...plan, ...(shared && { needsWholeMachine: true }), subjects, pairs: asked },
+    question,
+  };
+}
+
+/** Returns `row` as one that the processes of `host` measure too. The two differ only in their clients, or not at all. */
+export function beside(host: RaftRow, row: RaftRow): RaftRow {
+  return { ...row, plan: { ...row.plan, sameAs: host.plan } };
 }

@@ -1,11 +1,20 @@
 /** The suite of `goroutine-kit compare`: the two Rafts on an event loop, with Node alone. */
 
 import { fileURLToPath } from "node:url";
-import { onOneCoreOnceWarm, type Start } from "../processes/cores.ts";
-import type { Outcome, SubjectPlan, Suite } from "../suite.ts";
+import type { Start } from "../processes/cores.ts";
+import { type Outcome, type SubjectPlan, type Suite, WITH_ANOTHER } from "../suite.ts";
 import { type Flags, measureClusters, withFlags } from "./ask.ts";
-import { failover, latency, type Question, rowOf, throughput } from "./rows.ts";
-import { settingOf, TWIN_PAIRS, twin } from "./twins.ts";
+import {
+  beside,
+  failover,
+  latency,
+  type Question,
+  type RaftRow,
+  rowOf,
+  type Topic,
+  throughput,
+} from "./rows.ts";
+import { FAILOVER_NOTE, settingOf, TWIN_PAIRS, twin } from "./twins.ts";
 
 /** The smallest cluster that has a majority without its leader. */
 const FAILOVER_NODES = 3;
@@ -17,24 +26,26 @@ export function twinsSuite(
 ): Suite {
   const title = `commits, ${cluster.clients} client${cluster.clients === 1 ? "" : "s"}`;
   const subjects = [twin("csp", "event-loop"), twin("threads", "event-loop")];
+  const of = (topic: Topic): RaftRow => rowOf(topic, subjects, TWIN_PAIRS);
+  const commits = of(throughput({ name: "commit-throughput", title }, cluster));
   const rows = [
-    throughput({ name: "commit-throughput", title }, cluster),
-    latency(cluster),
-    failover(cluster),
-  ].map((topic) => rowOf(topic, subjects, TWIN_PAIRS));
+    commits,
+    beside(commits, of(latency(cluster))),
+    of(failover(FAILOVER_NOTE, cluster)),
+  ];
   return {
     name: "raft",
     title: "Raft, with goroutines and with threads",
     setting: settingOf(cluster),
     brief: {
-      "commit-throughput": { roundMs: 4_400, weight: 6 },
-      "commit-latency": { roundMs: 4_400, weight: 4 },
-      failover: { roundMs: 1_300, weight: 1 },
+      "commit-throughput": { ms: 48_000, rounds: 24 },
+      "commit-latency": WITH_ANOTHER,
+      failover: { ms: 3_000, rounds: 4 },
     },
     rows: rows.map(({ plan }) => plan.name),
     prepare: async () => {},
     plan: () => rows.map(({ plan }) => plan),
-    measure: (effort) => measureClusters(rows, { effort, scratch, startOf }),
+    measure: (effort, wanted) => measureClusters(rows, wanted, { effort, scratch, startOf }),
     versions: () => ({}),
   };
 }
@@ -46,7 +57,7 @@ function startOf(
 ): Start | Outcome {
   if (measure === "failover" && nodes < FAILOVER_NODES)
     return { kind: "cannot", reason: `a failover needs ${FAILOVER_NODES} nodes` };
-  const start = onOneCoreOnceWarm({ command: childCommand(), env: {} });
+  const start = { command: childCommand(), env: {} };
   return withFlags(start, { ...flags, idiom: idiom === "go" ? "csp" : "threads" });
 }
 

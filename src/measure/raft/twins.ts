@@ -1,7 +1,7 @@
 /** The two Rafts as subjects of a comparison, and the conditions under which they are compared. */
 
+import type { AnsweredRow } from "../results.ts";
 import type { Pair, SubjectPlan } from "../suite.ts";
-import type { Contest } from "../text/standings.ts";
 import type { Idiom, Substrate } from "./cluster.ts";
 import type { Question } from "./rows.ts";
 
@@ -11,49 +11,43 @@ const SUBSTRATES = {
   processes: "processes",
 } as const satisfies Readonly<Record<Substrate, SubjectPlan["substrate"]>>;
 
-export function twin(idiom: Idiom, substrate: Substrate): Required<SubjectPlan> {
+export function twin(idiom: Idiom, substrate: Substrate): SubjectPlan {
   return {
     name: `${idiom}-${substrate}`,
     title: `${idiom === "csp" ? "goroutines" : "threads"}, ${SUBSTRATES[substrate]}`,
     side: "ours",
     idiom: idiom === "csp" ? "go" : "threads",
     substrate: SUBSTRATES[substrate],
+    ...(substrate !== "event-loop" && { hasManyCores: true }),
   };
 }
 
 /** On one event loop and in memory, the twins must send the same messages. Elsewhere timing decides the size of a batch. */
 export const TWIN_PAIRS: readonly Pair[] = [
-  { one: "csp-event-loop", other: "threads-event-loop" },
-  { one: "csp-worker-threads", other: "threads-worker-threads", isSameJob: true },
-  { one: "csp-processes", other: "threads-processes", isSameJob: true },
+  { one: "csp-event-loop", other: "threads-event-loop", isClose: true },
+  { one: "csp-worker-threads", other: "threads-worker-threads", isSameJob: true, isClose: true },
+  { one: "csp-processes", other: "threads-processes", isSameJob: true, isClose: true },
 ];
 
-export const TWINS: Contest = {
-  title: "Raft with goroutines against Raft with threads",
-  suite: "raft",
-  ours: TWIN_PAIRS.map(({ one }) => one),
-  theirs: TWIN_PAIRS.map(({ other }) => other),
-};
+export const FAILOVER_NOTE =
+  "Both Rafts draw the same election timeouts, so a tie shows only that neither adds to them.";
 
-/** Returns the conditions that belong beside any verdict on the twins. `shared` is the share of their common code. */
-export function settingOf(
-  { nodes, storage }: Pick<Question, "nodes" | "storage">,
-  shared = "most",
-): string {
+/** Returns a line for each answer about the twins: "Goroutines, commits, 256 clients: 4 % more CPU than threads". */
+export function twinsInWords(rows: readonly AnsweredRow[]): readonly string[] {
+  return rows.flatMap(({ title, answers }) =>
+    answers
+      .filter(({ one }) => TWIN_PAIRS.some((pair) => pair.one === one))
+      .map(({ words }) => `Goroutines, ${title}: ${words}.`),
+  );
+}
+
+/** Returns the conditions that belong beside any verdict on the twins. */
+export function settingOf({ nodes, storage }: Pick<Question, "nodes" | "storage">): string {
   const cluster = nodes === 1 ? "1 node runs" : `${nodes} nodes run`;
-  const [disk, bypass] =
-    storage === "disk"
-      ? [
-          "a log on disk for each and no network",
-          "Small batches are applied at once, which bypasses the applier.",
-        ]
-      : [
-          "no disk or network",
-          "Storage in memory is synchronous and small batches are applied at once, which bypasses the writer and the applier.",
-        ];
+  const disk = storage === "disk" ? "a log on disk for each and no network" : "no disk or network";
   return (
     `Unless a row says otherwise, ${cluster} on one event loop of one process, with ${disk}. ` +
     "A Thread is cooperative, like a goroutine: it is not a thread of the operating system. " +
-    `The two Rafts share ${shared} of a node's code. ${bypass}`
+    "The two Rafts share most of their code, and differ only in how they wait."
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Benchmark results for the terminal: a block for each row, with a line for each subject that has its figure, a bar
- * on a log scale, and the answer in words.
+ * Benchmark results for the terminal: a block for each row, with a line for each subject that has its median, its
+ * additional figures and its answers.
  *
  * Invariants: no line is wider than the terminal or than MAX_CELLS; every figure has its unit; every
  * answer of a row is shown.
@@ -8,19 +8,18 @@
 
 import { wrapLine } from "../../tools/wrap.ts";
 import type { AnsweredRow as Row, SummedSubject as Subject } from "../results.ts";
-import { amount, digits } from "./amount.ts";
+import { median } from "../statistics.ts";
+import { clockOf } from "../suite.ts";
+import { amount, capitalized, digits, isSpeed } from "./words.ts";
 
 /** Longer lines are hard to read, even on a wide terminal. */
 export const MAX_CELLS = 100;
 
-/** With fewer cells than this beside a figure, its words go below it. */
-const LEAST_WORDS = 24;
-
 interface Line {
   readonly label: string;
   readonly figure: string;
-  readonly value: number | null;
-  readonly words: string;
+  /** The first stands beside the figure if there is room, the others below it. */
+  readonly remarks: readonly string[];
 }
 
 /** Returns the block of a row; empty if none of its subjects was reached. */
@@ -30,56 +29,69 @@ export function renderRow(row: Row, width: number): string {
   const cells = Math.min(width, MAX_CELLS);
   const labels = Math.max(...lines.map(({ label }) => label.length));
   const figures = Math.max(...lines.map(({ figure }) => figure.length));
-  const bars = cells < MAX_CELLS ? 6 : 12;
-  const values = lines.flatMap(({ value }) => value ?? []);
-  const text = lines.flatMap(({ label, figure, value, words }) => {
-    const bar = value === null ? "" : barOf(value, values, bars);
-    const start = `  ${label.padEnd(labels)}  ${figure.padStart(figures)}  ${bar.padEnd(bars)}  `;
-    if (cells - start.length < LEAST_WORDS)
-      return [start, `    ${words}`].flatMap((line) =>
-        line.trim() === "" ? [] : wrapLine(line.trimEnd(), cells, "    "),
-      );
-    const [first, ...more] = wrapLine(words, cells - start.length, "");
-    return [`${start}${first}`.trimEnd(), ...more.map((rest) => " ".repeat(start.length) + rest)];
+  const text = lines.flatMap(({ label, figure, remarks }) => {
+    const start = `  ${label.padEnd(labels)}  ${figure.padStart(figures)}`;
+    const [first = "", ...more] = remarks;
+    const fits = start.length + 2 + first.length <= cells;
+    const below = (fits ? more : remarks).map((remark) => `    ${remark}`);
+    return [fits ? `${start}  ${first}` : start, ...below];
   });
-  return [...wrapLine(headingOf(row), cells, ""), ...text].join("\n");
+  return [headingOf(row), ...text, ...(row.note === undefined ? [] : [`  ${row.note}`])]
+    .flatMap((line) => wrapLine(line.trimEnd(), cells, /^ */.exec(line)?.[0] ?? ""))
+    .join("\n");
 }
 
-/** For example "Prime sieve, 200 primes found (lower is better)". */
-function headingOf({ title, better, subjects }: Row): string {
-  const size = sizeOf(subjects);
-  return `${capitalized(title)}${size === "" ? "" : `, ${size}`} (${better} is better)`;
+/** For example "Prime sieve, 200 primes found (processor time, lower is better)". */
+function headingOf(row: Row): string {
+  const size = sizeOf(row.subjects);
+  const how = [clockInWords(row), `${row.better} is better`].filter((part) => part !== "");
+  return `${capitalized(row.title)}${size === "" ? "" : `, ${size}`} (${how.join(", ")})`;
 }
 
-/** The size of the work, if it is the same whole number for all subjects. */
+/** Names the clock of a row's figures; empty if they are no times. */
+export function clockInWords(row: Row): string {
+  if (!isSpeed(row.unit)) return "";
+  const clocks = new Set(row.subjects.map((subject) => clockOf(row, subject)));
+  return clocks.size > 1 ? "processor time on one core, else wall time" : `${[...clocks][0]} time`;
+}
+
+/** The size of the work, if it is the same whole number in all rounds. */
 function sizeOf(subjects: readonly Subject[]): string {
   const [figure] = subjects.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? outcome.work : [],
   );
   const [size = 0] = figure?.samples ?? [];
-  const isTold = Number.isInteger(size) && size > 1 && new Set(figure?.samples).size === 1;
-  return figure === undefined || !isTold ? "" : `${digits(size)} ${figure.what}`;
+  const isFixed = Number.isInteger(size) && size > 1 && new Set(figure?.samples).size === 1;
+  return figure === undefined || !isFixed ? "" : `${digits(size)} ${figure.what}`;
 }
 
 /** Subjects that are not installed or were not reached are left to the summary. */
-function lineOf(row: Row, { name, title: label, outcome, summary }: Subject): readonly Line[] {
-  if (outcome.kind === "failed") return [{ label, figure: "FAILED", value: null, words: "" }];
-  if (outcome.kind === "cannot") return [{ label, figure: "", value: null, words: outcome.reason }];
+function lineOf(row: Row, subject: Subject): readonly Line[] {
+  const { name, title: label, outcome, summary } = subject;
+  if (outcome.kind === "failed") return [{ label, figure: "FAILED", remarks: [] }];
+  if (outcome.kind === "cannot") return [{ label, figure: "", remarks: [outcome.reason] }];
   if (summary === undefined) return [];
-  const words = row.answers
-    .flatMap((answer) => (answer.one === name ? answer.words : []))
-    .join("; ");
-  return [{ label, figure: amount(summary.median, row.unit), value: summary.median, words }];
+  const answers = row.answers.flatMap((answer) => (answer.one === name ? answer.words : []));
+  const remarks = [besideInWords(subject), ...answers].filter((remark) => remark !== "");
+  return [{ label, figure: amount(summary.median, row.unit), remarks }];
 }
 
-/** The shortest bar has one cell; each further cell stands for the same factor, at least 1.25. */
-function barOf(value: number, values: readonly number[], cells: number): string {
-  const [least, most] = [Math.min(...values), Math.max(...values)];
-  if (!(least > 0)) return "";
-  const factor = Math.max(1.25, (most / least) ** (1 / (cells - 1)));
-  return "#".repeat(1 + Math.round(Math.log(value / least) / Math.log(factor)));
+/** The additional times of a subject, for example "median 610 µs, p99 1.2 ms". */
+export function besideInWords({ outcome }: Subject): string {
+  const figures = outcome.kind === "measured" ? (outcome.beside ?? []) : [];
+  return figures
+    .map(
+      ({ what, unit, samples }) =>
+        `${what.replace(/ latency$/, "")} ${amount(median(samples), unit)}`,
+    )
+    .join(", ");
 }
 
-export function capitalized(text: string): string {
-  return text.slice(0, 1).toUpperCase() + text.slice(1);
+/** Aligns lines in columns: the first to the left, the others to the right. */
+export function columns(lines: readonly (readonly string[])[]): string {
+  const widthOf = (column: number): number =>
+    Math.max(...lines.map((line) => line[column]?.length ?? 0));
+  const aligned = (cell: string, column: number): string =>
+    column === 0 ? cell.padEnd(widthOf(0)) : cell.padStart(widthOf(column));
+  return lines.map((line) => `  ${line.map(aligned).join("  ")}`.trimEnd()).join("\n");
 }

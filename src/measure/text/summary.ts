@@ -2,15 +2,15 @@
 
 import type { Answer, ResultSet } from "../results.ts";
 
-/** Returns the paragraphs that follow the last row. */
+/** Returns the warnings that precede the summary. */
+export function renderWarnings(results: ResultSet): readonly string[] {
+  return [renderMissing(results), renderUnreached(results), ...results.notices].filter(Boolean);
+}
+
+/** Returns the sentences of the summary: the answer first. */
 export function renderSummary(results: ResultSet): readonly string[] {
-  return [
-    ...results.headlines,
-    results.effort === "quick" ? renderRight(results) : renderAnswered(results),
-    renderMissing(results),
-    renderUnreached(results),
-    ...results.notices,
-  ].filter((paragraph) => paragraph !== "");
+  const tally = results.effort === "quick" ? renderRight(results) : renderAnswered(results);
+  return [...results.headlines, tally].filter(Boolean);
 }
 
 /** The rows that a run ended without; empty if it is complete. */
@@ -73,6 +73,7 @@ export function renderMissing({ suites }: ResultSet): string {
   if (outcomes.length === 0) return "";
   const distinct = (names: readonly string[]) => [...new Set(names)];
   const names = distinct(outcomes.map(({ what }) => what)).join(", ");
-  const packages = distinct(outcomes.map(({ debian }) => debian)).join(" ");
-  return `Left out because not installed: ${names}. On Debian and Ubuntu: apt install ${packages}`;
+  const packages = distinct(outcomes.map(({ debian }) => debian).filter(Boolean)).join(" ");
+  const advice = packages === "" ? "" : ` On Debian and Ubuntu: apt install ${packages}`;
+  return `Left out because not installed: ${names}.${advice}`;
 }

@@ -1,63 +1,67 @@
-/** Formats answers in words: "1.9 x as fast as Go (1.6 to 2.2)". */
+/**
+ * Figures and answers in words: "173 ns", "1.90 x as fast as Go (1.62 to 2.2)", "4 % more CPU than threads (2 to 6 %)".
+ *
+ * Invariants: an amount is shown to within a percent; each verdict has one name.
+ */
 
-import type { Ratio, Verdict } from "../answer.ts";
-import type { Measured, RowPlan, SubjectPlan, Unit } from "../suite.ts";
-import { MESSAGES, sizeOf, type WorkDifference } from "../work.ts";
+import { inverseOf, type Ratio, type Verdict, verdictOf } from "../statistics.ts";
+import { clockOf, type RowPlan, type SubjectPlan, type Unit } from "../suite.ts";
+import type { WorkDifference } from "../work.ts";
 
-/** If the ends of an interval are further apart than this factor, the interval is not shown. */
-const TELLING = 20;
+/** An interval whose ends are further apart than this factor says nothing, and is not shown. */
+const WIDEST_INTERVAL = 20;
 
-/** An undecided interval within this factor of 1 still shows that the two are close. */
-const CLOSE = 1.25;
+/** A difference in speed below this factor is stated in percent. */
+export const SMALL_DIFFERENCE = 1.2;
+
+/** The names of the verdicts that have no winner. */
+export const NO_WINNER = { same: "no difference", noisy: "undecided" } as const satisfies Partial<
+  Record<Verdict, string>
+>;
 
 /** Compares a pair in words that follow the name and figure of the first. */
 export function answerInWords(
-  { unit, better }: Pick<RowPlan, "unit" | "better">,
-  other: SubjectPlan,
-  verdict: Verdict,
+  row: Pick<RowPlan, "unit" | "better" | "clock">,
+  other: Pick<SubjectPlan, "title" | "hasManyCores">,
   ratio: Ratio,
 ): string {
-  const name = shortTitle(other);
-  const range = (from: number, to: number) => `(${figure(from)} to ${figure(to)})`;
+  const [name, verdict] = [shortTitle(other), verdictOf(ratio)];
   // Sizes are compared as they are, and times as speeds.
-  const isInverse = !isSpeed(unit) && better === "lower";
-  const interval = isInverse ? range(1 / ratio.high, 1 / ratio.low) : range(ratio.low, ratio.high);
+  const shown = !isSpeed(row.unit) && row.better === "lower" ? inverseOf(ratio) : ratio;
+  if (verdict === "same") return `${NO_WINNER.same} from ${name} ${intervalOf(shown)}`;
   if (verdict === "noisy") {
-    if (ratio.low >= 1 / CLOSE && ratio.high <= CLOSE)
-      return `no clear difference from ${name} ${interval}`;
-    const isTold = ratio.high / ratio.low < TELLING;
-    return `too noisy to compare with ${name}${isTold ? ` ${interval}` : ""}`;
+    const interval = ratio.high / ratio.low < WIDEST_INTERVAL ? ` ${intervalOf(shown)}` : "";
+    return `${NO_WINNER.noisy} against ${name}${interval}`;
   }
-  if (verdict === "same") return `no difference from ${name} ${interval}`;
-  if (isSpeed(unit)) {
-    return verdict === "better"
-      ? `${figure(ratio.mean)} x as fast as ${name} ${interval}`
-      : `${figure(1 / ratio.mean)} x as slow as ${name} ${range(1 / ratio.high, 1 / ratio.low)}`;
-  }
-  const what = unit === "B" ? "memory" : "size";
-  return `${figure(isInverse ? 1 / ratio.mean : ratio.mean)} x the ${what} of ${name} ${interval}`;
+  if (!isSpeed(row.unit))
+    return `${figure(shown.mean)} x the ${row.unit === "B" ? "bytes" : "size"} of ${name} ${intervalOf(shown)}`;
+  const factor = verdict === "better" ? ratio : inverseOf(ratio);
+  if (factor.mean >= SMALL_DIFFERENCE)
+    return `${figure(factor.mean)} x as ${verdict === "better" ? "fast" : "slow"} as ${name} ${intervalOf(factor)}`;
+  const cost = inverseOf(ratio);
+  const [near, far] = verdict === "better" ? [cost.high, cost.low] : [cost.low, cost.high];
+  const what = clockOf(row, other) === "processor" ? "CPU" : "time";
+  return `${percent(cost.mean)} % ${verdict === "better" ? "less" : "more"} ${what} than ${name} (${percent(near)} to ${percent(far)} %)`;
 }
 
-/** Explains why two subjects are not compared. */
-export function differenceInWords(
-  { what, one, other }: WorkDifference,
-  { title }: SubjectPlan,
-): string {
-  const name = shortTitle({ title });
-  if (one === undefined && other === undefined) return `not compared with ${name}: ${what} unknown`;
-  const size = (amount: number | undefined) =>
-    amount === undefined ? "unknown" : amount.toLocaleString("en-US", { maximumFractionDigits: 2 });
-  return `not compared with ${name}: ${size(one)} ${what}, ${name} ${size(other)}`;
+/** For example "(0.95 to 1.08)". */
+export function intervalOf({ low, high }: Ratio): string {
+  return `(${figure(low)} to ${figure(high)})`;
 }
 
-/** For example ", with 4 messages a commit against 8"; empty unless both were counted. */
-export function messagesInWords(one: Measured, other: Measured): string {
-  const [own, others] = [one, other].map(({ work }) =>
-    sizeOf(work, MESSAGES)?.toLocaleString("en-US", { maximumSignificantDigits: 2 }),
+/** The distance of a ratio from 1, in percent. Below one percent it has a decimal. */
+export function percent(ratio: number): string {
+  const distance = Math.abs(ratio - 1) * 100;
+  return distance.toFixed(distance < 0.95 ? 1 : 0);
+}
+
+/** For example "4 messages a commit against 8". */
+export function differenceInWords({ what, one, other }: WorkDifference): string {
+  if (one === undefined || other === undefined) return `${what} unknown`;
+  const [own, others] = [one, other].map((size) =>
+    size.toLocaleString("en-US", { maximumSignificantDigits: size < 1 ? 2 : 3 }),
   );
-  return own === undefined || others === undefined
-    ? ""
-    : `, with ${own} ${MESSAGES} against ${others}`;
+  return `${own} ${what} against ${others}`;
 }
 
 /** "Go" for "Go, one core", and "our threads" for "goroutine-kit, threads". */
@@ -70,8 +74,59 @@ export function isSpeed(unit: Unit): boolean {
   return unit !== "B" && unit !== "";
 }
 
-/** Formats with two significant digits, or two decimals near 1 to show the side: 0.95, 1.08, 1.9, 12, 170. */
+/** Formats a ratio with two decimals near 1, else with two significant digits: 0.054, 0.95, 1.38, 2.4, 170. */
 export function figure(ratio: number): string {
-  if (ratio >= 0.9 && ratio < 1.2) return ratio.toFixed(2);
+  if (ratio >= 0.1 && ratio < 2) return ratio.toFixed(2);
   return ratio.toLocaleString("en-US", { maximumSignificantDigits: 2 });
+}
+
+export function capitalized(text: string): string {
+  return text.slice(0, 1).toUpperCase() + text.slice(1);
+}
+
+interface Step {
+  readonly from: number;
+  readonly suffix: string;
+}
+
+const TIME: readonly Step[] = [
+  { from: 1e9, suffix: " s" },
+  { from: 1e6, suffix: " ms" },
+  { from: 1e3, suffix: " µs" },
+  { from: 1, suffix: " ns" },
+];
+
+const BYTES: readonly Step[] = [
+  { from: 1e9, suffix: " GB" },
+  { from: 1e6, suffix: " MB" },
+  { from: 1e3, suffix: " kB" },
+  { from: 1, suffix: " B" },
+];
+
+/** Each unit in the smallest unit of its kind. */
+const FACTORS: Readonly<Record<Unit, number>> = {
+  ns: 1,
+  us: 1e3,
+  ms: 1e6,
+  s: 1e9,
+  B: 1,
+  "1/s": 1,
+  "": 1,
+};
+
+/** For example `173 ns`, `26.1 µs`, `15.7 kB`, `48,200/s`, `1.15 M/s`. */
+export function amount(value: number, unit: Unit): string {
+  if (unit === "") return digits(value);
+  if (unit === "1/s") return value < 1e6 ? `${digits(value)}/s` : `${digits(value / 1e6)} M/s`;
+  const steps = unit === "B" ? BYTES : TIME;
+  const inSmallest = value * FACTORS[unit];
+  const step = steps.find(({ from }) => Math.abs(inSmallest) >= from) ?? steps.at(-1);
+  return step === undefined ? digits(value) : `${digits(inSmallest / step.from)}${step.suffix}`;
+}
+
+/** Three significant digits with thousands separators: 0.123, 1.23, 12.3, 123, 1,230. */
+export function digits(value: number): string {
+  return value.toLocaleString("en-US", {
+    maximumSignificantDigits: Math.abs(value) >= 1_000 ? 4 : 3,
+  });
 }

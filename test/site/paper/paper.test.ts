@@ -32,8 +32,10 @@ describe("the paper", () => {
       "The Raft cluster",
       "Parallel processing",
       "The Raft cluster implemented",
+      "Two cores",
       "Conclusion",
       "How it was measured",
+      "Appendix: the libraries",
       "Sources",
     ]);
     for (const [i, block] of document.blocks.entries()) {
@@ -52,38 +54,6 @@ describe("the paper", () => {
     expect(text).not.toMatch(/ (x|times) as (fast|slow)|undefined|NaN/);
   });
 
-  it("states in a heading which subject was faster", async () => {
-    const won = textOf(await paper(figures));
-    expect(won).toContain(
-      "### Ping-pong over two channels: goroutine-kit’s generators 2 times as fast as Go on one core",
-    );
-    const lost = textOf(
-      await paper({
-        "channels/ping-pong": { "ours-generator": [300, 300, 300], "go-1": [200, 200, 200] },
-      }),
-    );
-    expect(lost).toContain("Go on one core 1.5 times as fast as goroutine-kit’s generators");
-  });
-
-  it("names no winner if the results are too noisy, but lists the comparison", async () => {
-    const text = textOf(
-      await paper({
-        "channels/ping-pong": { "ours-generator": [90, 100, 210], "go-1": [100, 100, 100] },
-      }),
-    );
-    expect(text).toContain("### Ping-pong over two channels: undecided between");
-    expect(text).toMatch(/\| ping-pong \| ours-generator \| too noisy to compare with go-1/);
-  });
-
-  it("explains a difference only if the results show it", async () => {
-    const row = "channels/select-2";
-    const why = "Go has to lock both channels";
-    const ours = { "ours-generator": [100, 100, 100] };
-    expect(textOf(await paper({ [row]: { ...ours, "go-1": [300, 300, 300] } }))).toContain(why);
-    expect(textOf(await paper({ [row]: { ...ours, "go-1": [50, 50, 50] } }))).not.toContain(why);
-    expect(textOf(await paper({ [row]: { ...ours, "go-1": [90, 100, 110] } }))).not.toContain(why);
-  });
-
   it("quotes at most 18 lines of source at a time", async () => {
     const document = await paper({});
     const listings = document.blocks.flatMap((block) =>
@@ -96,45 +66,56 @@ describe("the paper", () => {
   });
 
   it.each([
-    [[50], "goroutines 2 times as fast"],
-    [[100], "the same speed"],
-    [[300], "threads 3 times as fast"],
-    [[50, 100, 200], "speed: undecided"],
-  ])("begins with the verdict and its conditions: %j against 100 is %s", async (samples, says) => {
-    const document = await paper({
-      "raft/commit-throughput": { "csp-event-loop": samples, "threads-event-loop": [100] },
-    });
-    const text = textOf({ ...document, blocks: document.blocks.slice(0, 2) });
-    expect(text).toContain(`- **${says}**`);
-    expect(text).toMatch(
-      /(more|less|as much) complexity in Raft, .*(more|less|as much) in the examples/,
-    );
-    expect(text).toContain("6 goroutines, or 9 threads");
-    expect(text).toMatch(
-      /3 nodes .* one process, with no disk or network.*cooperative.* \d\d % of a node.*bypasses the writer/,
+    [8, /Go is 8 times as fast/],
+    [0.5, /Go is 2 times as slow/],
+  ])(
+    "answers before its first chapter, from the results: Python takes %d times as long",
+    async (python, says) => {
+      const document = await paper({
+        "small-raft/commit-throughput": { go: [1], python: [python], csp: [2], threads: [2] },
+        "cores/computation": { go: [19], "go-2": [10], python: [8], "python-2": [10] },
+      });
+      const [first = ""] = textOf(document).split(/^## /m);
+      expect(first).toMatch(says);
+      expect(first).toMatch(
+        /TypeScript.*1\.9 in Go and 0\.8 in Python.*GIL.*\d{3} to \d{3} lines.*\| commits \|/s,
+      );
+    },
+  );
+
+  it("advises on speed only if the results bear it out", async () => {
+    const textWith = async (threads: number) =>
+      textOf(
+        await paper({
+          "small-raft/commit-throughput": { go: [1], python: [8], csp: [1], threads: [threads] },
+        }),
+      );
+    expect(await textWith(1.1)).toContain("choose the runtime");
+    expect(await textWith(7)).not.toContain("choose the runtime");
+  });
+
+  it("says how small a part of a node its figures about the full Rafts describe", async () => {
+    expect(textOf(await paper({}))).toMatch(
+      /only \d\d % of its lines.*6 goroutines, or 9 threads/s,
     );
   });
 
-  it("shows a loss that has no chart outside of the folded parts", async () => {
-    const document = await paper({
-      "parallel/call-64": { "message-port": [1], "ours-async": [3] },
-    });
-    const blocks = document.blocks.filter(({ kind }) => kind !== "folded");
-    expect(textOf({ ...document, blocks })).toContain(
-      "**Worker threads against MessagePort.** Slower: call-64 (3 x).",
-    );
+  it("shows a loss against a library outside of the folded parts", async () => {
+    const { blocks } = await paper({ "parallel/call-64": { "lib-port": [1], "ours-async": [4] } });
+    const drawn = chartsOf({ blocks: blocks.filter(({ kind }) => kind !== "folded") });
+    expect(drawn.at(-1)?.description).toBe("Call-64: ours-async / lib-port 0.25 (0.25 to 0.25).");
   });
 
   it("has the small Raft by idiom and language, even without Go", async () => {
     const go = { kind: "not installed", what: "Go", debian: "golang" } as const;
     const text = textOf(
-      await paper({ "small-raft/latency": { csp: [1], threads: [2], go, python: [4] } }),
+      await paper({ "small-raft/commit-latency": { csp: [1], threads: [2], go, python: [4] } }),
     );
-    expect(text).toContain("| language | Go | TypeScript | TypeScript | Python |");
+    expect(text).toContain("|  | Go | TypeScript | TypeScript | Python |");
     expect(text).toContain(
       "| idiom | goroutines | goroutines | threads | threads |\n| latency | not installed | 1 ns | 2 ns | 4 ns |",
     );
-    expect(text).toMatch(/\| lines of code( \| \d{3}){4} \|/);
+    expect(text).toMatch(/\| lines( \| \d{3}){4} \|/);
   });
 
   it("lists missing results and the reasons", async () => {

@@ -31,9 +31,17 @@ function codeFacts(go: number, threads: number): Facts {
 
 describe("comparedCode", () => {
   it.each([
-    [900, 1_200, "With threads, a node has 1,200 tokens; with goroutines, 900 (25 % less)."],
-    [150, 100, "With threads, a node has 100 tokens; with goroutines, 150 (50 % more)."],
-    [100, 100, "In both idioms a node has 100 tokens."],
+    [
+      900,
+      1_200,
+      "With threads, the idiom’s own part of a full node has 1,200 tokens; with goroutines, 900 (25 % less).",
+    ],
+    [
+      150,
+      100,
+      "With threads, the idiom’s own part of a full node has 100 tokens; with goroutines, 150 (50 % more).",
+    ],
+    [100, 100, "In both idioms the idiom’s own part of a full node has 100 tokens."],
   ])("says which idiom has less code: %d and %d tokens", (go, threads, sentence) => {
     expect(comparedCode(codeFacts(go, threads), "tokens", "tokens")).toEqual([sentence]);
   });

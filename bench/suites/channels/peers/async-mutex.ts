@@ -3,7 +3,7 @@
 import { Mutex } from "async-mutex";
 import { type Program } from "../../../harness/program.ts";
 import { locksOnly, type Peer } from "../peer.ts";
-import { CONTENDERS } from "../workloads/mutex.ts";
+import { CONTENDERS } from "../workload.ts";
 
 /** Yields once when awaited. */
 const turn = Promise.resolve();

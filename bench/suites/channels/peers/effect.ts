@@ -7,7 +7,7 @@ import { Effect, Fiber, Queue, Semaphore } from "effect";
 import type { ParkProgram, Program } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
-import { CONTENDERS } from "../workloads/mutex.ts";
+import { CONTENDERS } from "../workload.ts";
 
 const pingPong: Program = (size) =>
   Effect.gen(function* () {

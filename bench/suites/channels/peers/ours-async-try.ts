@@ -8,7 +8,7 @@ import { cannot, type Program } from "../../../harness/program.ts";
 import { open } from "../open.ts";
 import { type EndlessProgram, type Peer, type Search } from "../peer.ts";
 import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
-import { CONTENDERS } from "../workloads/mutex.ts";
+import { CONTENDERS } from "../workload.ts";
 import { run } from "./ours-async.ts";
 
 const pingPong: Program = (size) =>

@@ -7,7 +7,7 @@ import { withContext } from "../context.ts";
 import { open } from "../open.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
 import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
-import { CONTENDERS } from "../workloads/mutex.ts";
+import { CONTENDERS } from "../workload.ts";
 
 /** Runs the main goroutine of a program to its end. */
 export function run(program: () => Promise<number>): Promise<number> {

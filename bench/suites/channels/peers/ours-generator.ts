@@ -8,7 +8,7 @@ import { withContext } from "../context.ts";
 import { open } from "../open.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
 import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
-import { CONTENDERS } from "../workloads/mutex.ts";
+import { CONTENDERS } from "../workload.ts";
 
 export type Goroutine<Result> = Generator<Parked, Result, unknown>;
 

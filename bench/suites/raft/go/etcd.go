@@ -242,6 +242,7 @@ func (n *etcdNode) send(message raftpb.Message) {
 	select {
 	case n.cluster.nodes[message.To-1].inbox <- message:
 	default:
+		atomic.AddUint64(&n.cluster.counted.drops, 1)
 		n.raw.ReportUnreachable(message.To)
 	}
 }

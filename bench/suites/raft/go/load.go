@@ -1,14 +1,13 @@
 package main
 
 import (
-	"bufio"
 	"encoding/binary"
 	"fmt"
-	"os"
-	"sort"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"../../../harness/measure"
 )
 
 // A ledger is the state machine. It counts the commands, detects any that arrive out of their client's
@@ -83,11 +82,11 @@ func sequenceOf(command []byte) uint32 { return binary.LittleEndian.Uint32(comma
 
 func clientOf(command []byte) int { return int(binary.LittleEndian.Uint32(command)) }
 
-// traffic counts the messages between nodes. Their bytes are counted only during the warm-up, since
+// traffic counts the messages between nodes. Their bytes are counted only after the measurement, since
 // messages are not encoded otherwise.
 type traffic struct {
-	messages, bytes uint64
-	weighing        atomic.Bool
+	messages, drops, bytes uint64
+	weighing               atomic.Bool
 }
 
 func (t *traffic) add(size func() int) {
@@ -98,129 +97,35 @@ func (t *traffic) add(size func() int) {
 	atomic.AddUint64(&t.bytes, uint64(size()))
 }
 
-type commits struct {
-	Commits        uint64  `json:"commits"`
-	CommitsASecond float64 `json:"commitsASecond"`
-	Messages       uint64  `json:"messages"`
-	Bytes          uint64  `json:"bytes"`
-	// Microseconds at each of `shares`.
-	LatencyUs []float64 `json:"latencyUs"`
-}
+// The least number of commands whose messages are weighed.
+const weighedCommits = 200
 
-// The reported quantiles of the latencies.
-var shares = []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1}
-
-// With several clients, one command in this many has its latency measured.
-const sampledEvery = 16
-
-// The number of parts of a measurement, one per turn.
-const turns = 20
-
-var input = bufio.NewReader(os.Stdin)
-
-// turn waits until the others are idle, as src/measure/processes/turn.ts does.
-func turn() {
-	if os.Getenv("IN_TURN") == "" {
-		return
-	}
-	fmt.Println("turn")
-	_, _ = input.ReadString('\n')
-}
-
-func measureCommits(c cluster, clients, warmMs, runMs int) (*commits, error) {
-	sequences := make([]uint32, clients)
+func measureCommits(c cluster, clients int, warm, run time.Duration) ([]measure.Commits, error) {
 	traffic := c.traffic()
-	traffic.weighing.Store(true)
-	warm, _, _, err := load(c, sequences, time.Duration(warmMs)*time.Millisecond)
+	loaded := measure.Cluster{
+		Sequences: make([]int, clients),
+		Propose: func(client, sequence int) error {
+			_, err := c.propose(client, commandOf(client, uint32(sequence)))
+			return err
+		},
+		Traffic: func() (uint64, uint64) {
+			return atomic.LoadUint64(&traffic.messages), atomic.LoadUint64(&traffic.drops)
+		},
+	}
+	lines, err := loaded.FollowOrders(warm, run)
 	if err != nil {
 		return nil, err
 	}
-	traffic.weighing.Store(false)
-	weight := 0.0
-	if warm > 0 {
-		weight = float64(traffic.bytes) / float64(warm)
-	}
-	var measured, messages uint64
-	var sample []time.Duration
-	perSecond := 0.0
-	for i := 0; i < turns; i++ {
-		turn()
-		before := atomic.LoadUint64(&traffic.messages)
-		commits, rate, latencies, err := load(c, sequences, time.Duration(runMs)*time.Millisecond/turns)
-		if err != nil {
+	traffic.weighing.Store(true)
+	for i, line := range lines {
+		atomic.StoreUint64(&traffic.bytes, 0)
+		each := (weighedCommits + line.Clients - 1) / line.Clients
+		if _, _, err := loaded.Load(line.Clients, each); err != nil {
 			return nil, err
 		}
-		measured += commits
-		messages += atomic.LoadUint64(&traffic.messages) - before
-		sample = append(sample, latencies...)
-		perSecond += rate / turns
+		lines[i].Bytes = atomic.LoadUint64(&traffic.bytes) * uint64(line.Commits) / uint64(line.Clients*each)
 	}
-	if err := settled(c.ledgers(), warm+measured); err != nil {
-		return nil, err
-	}
-	return &commits{
-		Commits:        measured,
-		CommitsASecond: perSecond,
-		Messages:       messages,
-		Bytes:          uint64(weight * float64(measured)),
-		LatencyUs:      quantiles(sample),
-	}, nil
-}
-
-// load runs all clients for the given time, each proposing one command after another. It returns the number of
-// confirmed commands, their rate per second, and the latencies of some of them.
-func load(c cluster, sequences []uint32, duration time.Duration) (uint64, float64, []time.Duration, error) {
-	var total uint64
-	var stopped atomic.Bool
-	var failure atomic.Value
-	var group sync.WaitGroup
-	samples := make([][]time.Duration, len(sequences))
-	start := time.Now()
-	for client := range sequences {
-		group.Add(1)
-		go func(client int) {
-			defer group.Done()
-			for count := 0; !stopped.Load(); count++ {
-				sequences[client]++
-				sampled := len(sequences) == 1 || count%sampledEvery == 0
-				var begun time.Time
-				if sampled {
-					begun = time.Now()
-				}
-				if _, err := c.propose(client, commandOf(client, sequences[client])); err != nil {
-					failure.Store(err)
-					stopped.Store(true)
-					return
-				}
-				atomic.AddUint64(&total, 1)
-				if sampled {
-					samples[client] = append(samples[client], time.Since(begun))
-				}
-			}
-		}(client)
-	}
-	timer := time.AfterFunc(duration, func() { stopped.Store(true) })
-	group.Wait()
-	timer.Stop()
-	elapsed := time.Since(start)
-	if err, ok := failure.Load().(error); ok {
-		return 0, 0, nil, err
-	}
-	var all []time.Duration
-	for _, sample := range samples {
-		all = append(all, sample...)
-	}
-	return total, float64(total) / elapsed.Seconds(), all, nil
-}
-
-func quantiles(sample []time.Duration) []float64 {
-	sort.Slice(sample, func(i, j int) bool { return sample[i] < sample[j] })
-	found := make([]float64, len(shares))
-	for i, share := range shares {
-		at := int(share * float64(len(sample)-1))
-		found[i] = float64(sample[at]) / float64(time.Microsecond)
-	}
-	return found
+	return lines, settled(c.ledgers(), uint64(loaded.Proposed()))
 }
 
 // settled waits until every ledger has all confirmed commands, and compares them.

@@ -1,4 +1,4 @@
-// Command raft measures a cluster of another Raft library like bench/suites/raft/child.ts, and prints the same line
+// Command raft measures a cluster of another Raft library like bench/suites/raft/child.ts, and prints the same lines
 // of JSON. The build tag selects the library: etcd, etcdserver or hashicorp.
 //
 //	raft -measure commits -nodes 3 -clients 256 -batching on -warm-ms 500 -run-ms 1000
@@ -45,7 +45,7 @@ type settings struct {
 var newCluster func(settings) cluster
 
 func main() {
-	measure := flag.String("measure", "commits", "commits or failover")
+	what := flag.String("measure", "commits", "commits or failover")
 	nodes := flag.Int("nodes", 3, "the number of nodes")
 	clients := flag.Int("clients", 256, "the number of clients, each with one pending command")
 	batching := flag.String("batching", "on", "on or off")
@@ -60,35 +60,42 @@ func main() {
 		batching:        *batching == "on",
 		electionTimeout: time.Duration(*electionMs) * time.Millisecond,
 	})
-	line, err := run(c, *measure, *clients, *warmMs, *runMs)
+	lines, err := run(c, *what, *clients, *warmMs, *runMs)
 	if errors.Is(err, errLeaderLost) {
-		line, err = interruption{err.Error()}, nil
+		lines, err = []any{interruption{err.Error()}}, nil
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	if err := json.NewEncoder(os.Stdout).Encode(line); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+	for _, line := range lines {
+		if err := json.NewEncoder(os.Stdout).Encode(line); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
 	}
 	os.Exit(0)
 }
 
-func run(c cluster, measure string, clients, warmMs, runMs int) (any, error) {
+func run(c cluster, what string, clients, warmMs, runMs int) ([]any, error) {
 	begun := time.Now()
 	if err := c.start(); err != nil {
 		return nil, err
 	}
 	electMs := milliseconds(time.Since(begun))
-	switch measure {
+	switch what {
 	case "commits":
-		return measureCommits(c, clients, warmMs, runMs)
+		loads, err := measureCommits(c, clients, time.Duration(warmMs)*time.Millisecond, time.Duration(runMs)*time.Millisecond)
+		lines := make([]any, len(loads))
+		for i, load := range loads {
+			lines[i] = load
+		}
+		return lines, err
 	case "failover":
 		failoverMs, err := measureFailover(c)
-		return failover{electMs, failoverMs}, err
+		return []any{failover{electMs, failoverMs}}, err
 	}
-	return nil, fmt.Errorf("no measure %s; there are commits and failover", measure)
+	return nil, fmt.Errorf("no measure %s; there are commits and failover", what)
 }
 
 // The cluster lost its leader under load, so the measurement is void.

@@ -1,0 +1,89 @@
+"""The load that the parent orders for each turn of a cluster, as in src/measure/raft/load.ts."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from time import perf_counter, process_time
+
+from measure import is_alone, turn
+
+LATENCY_SHARES = (0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1)
+SAMPLED_EVERY = 17
+
+
+@dataclass
+class Window:
+    """The measured turns of one load."""
+
+    clients: int
+    traffic: tuple[int, int]
+    began: float
+    commits: int = 0
+    wall: float = 0
+    latencies_us: list[float] = field(default_factory=list)
+
+    def close(self, ended: float, traffic: tuple[int, int]) -> dict[str, object]:
+        ordered = sorted(self.latencies_us) or [0.0]
+        return {
+            "clients": self.clients,
+            "commits": self.commits,
+            "commitsASecond": self.commits / self.wall,
+            "processorMs": (ended - self.began) * 1000,
+            "messages": traffic[0] - self.traffic[0],
+            "drops": traffic[1] - self.traffic[1],
+            "latencyUs": [ordered[int(share * (len(ordered) - 1))] for share in LATENCY_SHARES],
+        }
+
+
+class Clients:
+    """Clients that keep their threads and their sequence numbers from turn to turn."""
+
+    def __init__(self, count: int, propose: Callable[[int, int], object]) -> None:
+        self.sequences = [0] * count
+        self.propose = propose
+        self.threads = ThreadPoolExecutor(count)
+
+    def follow_orders(
+        self, traffic: Callable[[], tuple[int, int]], warm_ms: float, run_ms: float
+    ) -> list[dict[str, object]]:
+        """Returns a line for each report. `traffic` tells the messages so far, and how many were dropped."""
+        lines, window = [], None
+        for order in self.own_orders(warm_ms, run_ms) if is_alone() else iter(turn, None):
+            kind, *numbers = order.split()
+            if kind == "report" and window:
+                lines.append(window.close(process_time(), traffic()))
+                window = None
+                continue
+            clients, each = map(int, numbers)
+            if kind == "run":
+                window = window or Window(clients, traffic(), process_time())
+            began = perf_counter()
+            latencies_us = list(self.threads.map(self.run, range(clients), [each] * clients))
+            if kind == "run" and window:
+                window.wall += perf_counter() - began
+                window.commits += clients * each
+                window.latencies_us += [latency for own in latencies_us for latency in own]
+        return lines
+
+    def run(self, client: int, each: int) -> list[float]:
+        latencies_us = []
+        for _ in range(each):
+            self.sequences[client] += 1
+            sequence = self.sequences[client]
+            began = perf_counter() if (client + sequence) % SAMPLED_EVERY == 0 else 0
+            self.propose(client, sequence)
+            if began:
+                latencies_us.append((perf_counter() - began) * 1e6)
+        return latencies_us
+
+    def own_orders(self, warm_ms: float, run_ms: float) -> Iterator[str]:
+        clients = len(self.sequences)
+        for kind, length_ms in (("warm", warm_ms), ("run", run_ms)):
+            end = perf_counter() + length_ms / 1000
+            while True:
+                yield f"{kind} {clients} {1 + 1000 // clients}"
+                if perf_counter() >= end:
+                    break
+        yield "report"

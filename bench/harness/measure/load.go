@@ -1,0 +1,150 @@
+package measure
+
+import (
+	"fmt"
+	"sort"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A Cluster takes the load that the parent orders for each turn, as in src/measure/raft/load.ts.
+type Cluster struct {
+	// Propose returns once the client's command with this number is applied.
+	Propose func(client, sequence int) error
+	// Traffic returns the messages so far, and how many of them found an inbox full.
+	Traffic func() (messages, drops uint64)
+	// Sequences has the number of commands of each client so far.
+	Sequences []int
+}
+
+// Commits is the line that a process prints for each load.
+type Commits struct {
+	Clients        int       `json:"clients"`
+	Commits        int       `json:"commits"`
+	CommitsASecond float64   `json:"commitsASecond"`
+	ProcessorMs    float64   `json:"processorMs"`
+	Messages       uint64    `json:"messages"`
+	Drops          uint64    `json:"drops"`
+	Bytes          uint64    `json:"bytes,omitempty"`
+	LatencyUs      []float64 `json:"latencyUs"`
+}
+
+var latencyShares = []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1}
+
+// One command in this many has its latency measured.
+const sampledEvery = 17
+
+// FollowOrders carries out the order of each turn until there are no more, and returns a line for each report.
+// A process that was started by hand warms up and runs for the given times instead.
+func (c *Cluster) FollowOrders(warm, run time.Duration) ([]Commits, error) {
+	next := Turn
+	if isAlone() {
+		next = ownOrders(len(c.Sequences), warm, run)
+	}
+	var lines []Commits
+	var w *window
+	for order, more := next(); more; order, more = next() {
+		var kind string
+		var clients, each int
+		_, _ = fmt.Sscan(order, &kind, &clients, &each)
+		if kind == "report" {
+			lines, w = append(lines, w.close(c)), nil
+			continue
+		}
+		if kind == "run" && w == nil {
+			w = &window{clients: clients, began: ProcessorTime()}
+			w.messages, w.drops = c.Traffic()
+		}
+		wall, latenciesUs, err := c.Load(clients, each)
+		if err != nil {
+			return nil, err
+		}
+		if kind == "run" {
+			w.commits, w.wall = w.commits+clients*each, w.wall+wall
+			w.latenciesUs = append(w.latenciesUs, latenciesUs...)
+		}
+	}
+	return lines, nil
+}
+
+// Load lets each client propose so many commands, and returns the wall time and some latencies.
+func (c *Cluster) Load(clients, each int) (wall time.Duration, latenciesUs []float64, err error) {
+	var running sync.WaitGroup
+	var mutex sync.Mutex
+	var failed atomic.Bool
+	began := time.Now()
+	running.Add(clients)
+	for client := 0; client < clients; client++ {
+		go func(client int) {
+			defer running.Done()
+			for i := 0; i < each && !failed.Load(); i++ {
+				c.Sequences[client]++
+				var at time.Time
+				if (client+c.Sequences[client])%sampledEvery == 0 {
+					at = time.Now()
+				}
+				if failure := c.Propose(client, c.Sequences[client]); failure != nil {
+					if !failed.Swap(true) {
+						err = failure
+					}
+				} else if !at.IsZero() {
+					mutex.Lock()
+					latenciesUs = append(latenciesUs, time.Since(at).Seconds()*1e6)
+					mutex.Unlock()
+				}
+			}
+		}(client)
+	}
+	running.Wait()
+	return time.Since(began), latenciesUs, err
+}
+
+// Proposed returns the number of commands of all clients so far.
+func (c *Cluster) Proposed() (total int) {
+	for _, count := range c.Sequences {
+		total += count
+	}
+	return total
+}
+
+// A window is the measured turns of one load.
+type window struct {
+	clients, commits int
+	began, wall      time.Duration
+	messages, drops  uint64
+	latenciesUs      []float64
+}
+
+func (w *window) close(c *Cluster) Commits {
+	spent := ProcessorTime() - w.began
+	messages, drops := c.Traffic()
+	sort.Float64s(w.latenciesUs)
+	quantiles := make([]float64, len(latencyShares))
+	for i, share := range latencyShares {
+		if len(w.latenciesUs) > 0 {
+			quantiles[i] = w.latenciesUs[int(share*float64(len(w.latenciesUs)-1))]
+		}
+	}
+	return Commits{
+		Clients: w.clients, Commits: w.commits, CommitsASecond: float64(w.commits) / w.wall.Seconds(),
+		ProcessorMs: spent.Seconds() * 1000, Messages: messages - w.messages, Drops: drops - w.drops, LatencyUs: quantiles,
+	}
+}
+
+func ownOrders(clients int, warm, run time.Duration) func() (string, bool) {
+	began, last := time.Now(), ""
+	return func() (string, bool) {
+		switch elapsed := time.Since(began); {
+		case last == "report":
+			return "", false
+		case elapsed < warm:
+			last = "warm"
+		case elapsed < warm+run || last != "run":
+			last = "run"
+		default:
+			last = "report"
+		}
+		return fmt.Sprintln(last, clients, 1+1000/clients), true
+	}
+}

@@ -1,0 +1,141 @@
+/**
+ * The shape of a suite whose programs run workloads: channels, parallel and threading. Its folder has `child.ts` and
+ * `peers/` for Node, and may have `go/` and `python/main.py`.
+ *
+ * Invariant: a roster imports no peer. Loading a library changes the memory and the start of a process, so each process
+ * loads only its own.
+ */
+
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Start } from "../../src/measure/processes/cores.ts";
+import { packageVersion } from "../../src/measure/results.ts";
+import type {
+  Effort,
+  Pair,
+  RowPlan,
+  Styles,
+  SubjectPlan,
+  Suite,
+  Unavailable,
+} from "../../src/measure/suite.ts";
+import { BUILT_SUITES } from "../build.ts";
+import {
+  type Languages,
+  languageVersions,
+  NO_LANGUAGES,
+  NODE,
+  prepareLanguages,
+} from "./languages.ts";
+import { measureBy, type Programs } from "./programs.ts";
+import { operationOf, type Workload } from "./size.ts";
+
+/** The runtime of a peer's programs. In Node, they are in `peers/<name>.ts`. */
+export type Runtime =
+  | {
+      readonly kind: "node";
+      readonly packageName: string | null;
+      /** A module of the suite to load first. */
+      readonly preload?: string;
+    }
+  | { readonly kind: "go"; readonly maxProcs: number; readonly flags?: readonly string[] }
+  | { readonly kind: "python"; readonly flags?: readonly string[] };
+
+export interface RosterEntry<Name extends string = string> {
+  readonly subject: SubjectPlan;
+  readonly runtime: Runtime;
+  /** The largest sizes that it can run in reasonable time and memory. Larger workloads leave it out. */
+  readonly limits?: Readonly<Partial<Record<Name, number>>>;
+}
+
+export interface ProgramSuite<Name extends string>
+  extends Pick<Suite, "name" | "title" | "setting" | "brief" | "reference"> {
+  readonly workloads: Readonly<Record<Name, Workload>>;
+  readonly roster: readonly RosterEntry<NoInfer<Name>>[];
+  /** False if the peer has no program for a workload, and so is not in its row. */
+  takesPart(peer: string, name: Name): boolean;
+  /** False if the peer is in a row only if all variants are asked for. By default, all are usual. */
+  isUsual?(peer: string, name: Name, effort: Effort, styles: Styles): boolean;
+  /** The questions of a row. Those about a subject that is not in it are dropped. */
+  pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[];
+}
+
+export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Suite {
+  const { workloads, roster, takesPart, isUsual: _isUsual, pairsOf: _pairsOf, ...suite } = spec;
+  const names = Object.keys(workloads) as Name[];
+  let languages: Languages = NO_LANGUAGES;
+  const entryOf = ({ name }: SubjectPlan): RosterEntry<Name> =>
+    roster.find(({ subject }) => subject.name === name) as RosterEntry<Name>;
+  const programs: Programs<Name> = {
+    workloads,
+    startOf: (subject) => startOf(suite.name, entryOf(subject), languages),
+    takesPart: (subject, name) => takesPart(subject.name, name),
+    limitOf: (subject, name) => entryOf(subject).limits?.[name],
+  };
+  return {
+    ...suite,
+    rows: names,
+    async prepare(_rows, signal) {
+      languages = await prepareLanguages(suite.name, signal);
+    },
+    plan: (effort, styles) => names.map((name) => rowOf(spec, name, effort, styles)),
+    measure: (effort) => measureBy(programs, effort),
+    versions: () => ({ ...languageVersions(languages), ...packageVersions(roster) }),
+  };
+}
+
+function rowOf<Name extends string>(
+  spec: ProgramSuite<Name>,
+  name: Name,
+  effort: Effort,
+  styles: Styles,
+): RowPlan {
+  const workload = spec.workloads[name];
+  const { title, unit, clock, scale } = workload;
+  const subjects = spec.roster
+    .map(({ subject }) => subject)
+    .filter(({ name: peer }) => spec.takesPart(peer, name))
+    .filter(
+      ({ name: peer }) => styles === "all" || (spec.isUsual?.(peer, name, effort, styles) ?? true),
+    );
+  const has = (peer: string): boolean => subjects.some((subject) => subject.name === peer);
+  return {
+    name,
+    title,
+    operation: operationOf(workload, effort),
+    unit,
+    better: "lower",
+    ...(clock && { clock }),
+    ...(scale && { scale }),
+    ...(workload.isDistribution && { needsWholeMachine: true }),
+    subjects,
+    pairs: spec.pairsOf(subjects).filter(({ one, other }) => has(one) && has(other)),
+  };
+}
+
+function startOf(
+  suite: string,
+  { subject, runtime }: Pick<RosterEntry, "subject" | "runtime">,
+  languages: Languages,
+): Start | Unavailable {
+  if (runtime.kind === "node") {
+    const at = (file: string): string => join(BUILT_SUITES, suite, file);
+    const preload =
+      runtime.preload === undefined ? [] : ["--import", pathToFileURL(at(runtime.preload)).href];
+    return {
+      command: [...NODE, ...preload, at("child.js"), "--module", `./peers/${subject.name}.js`],
+      env: {},
+    };
+  }
+  const program = languages[runtime.kind];
+  if ("kind" in program) return program;
+  const env = runtime.kind === "go" ? { GOMAXPROCS: `${runtime.maxProcs}` } : {};
+  return { command: [...program.command, ...(runtime.flags ?? [])], env };
+}
+
+function packageVersions(roster: readonly Pick<RosterEntry, "runtime">[]): Record<string, string> {
+  const names = roster.flatMap(({ runtime }) =>
+    runtime.kind === "node" ? (runtime.packageName ?? []) : [],
+  );
+  return Object.fromEntries(names.map((name) => [name, packageVersion(name)]));
+}

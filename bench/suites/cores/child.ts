@@ -1,0 +1,34 @@
+/**
+ * The measured process for TypeScript: `child.js event-loop` or `child.js workers`. An order is `LIMIT PARTS MS`: count
+ * the primes in so many goroutines, again and again for so long. It prints a line for each order.
+ */
+
+import { WaitGroup } from "goroutine-kit";
+import { GOMAXPROCS } from "goroutine-kit/parallel";
+import { printResult, turn } from "../../../src/measure/processes/turn.ts";
+import { countOnWorker, countPrimes } from "./primes.ts";
+
+const count = process.argv[2] === "workers" ? countOnWorker : countPrimes;
+GOMAXPROCS(2);
+
+async function countInParts(limit: number, parts: number): Promise<number> {
+  const running = new WaitGroup();
+  let total = 0;
+  for (let part = 0; part < parts; part++)
+    running.go(async () => {
+      const found = await count(limit, part, parts);
+      total += found;
+    });
+  await running.wait();
+  return total;
+}
+
+for (let order = await turn(); order; order = await turn()) {
+  const [limit = 0, parts = 0, lengthMs = 0] = order.split(" ").map(Number);
+  const beganMs = performance.now();
+  let [runs, sum] = [0, 0];
+  for (; runs === 0 || performance.now() - beganMs < lengthMs; runs++)
+    sum += await countInParts(limit, parts);
+  await printResult({ parts, ms: (performance.now() - beganMs) / runs, answer: sum / runs });
+}
+process.exit(0);

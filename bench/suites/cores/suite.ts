@@ -1,0 +1,141 @@
+/**
+ * The suite about cores: what does a computation gain if it is split in two? One process measures both ways in turn, so
+ * each process gives the figures of two subjects.
+ */
+
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { onTwoCores, type Start } from "../../../src/measure/processes/cores.ts";
+import { type Ended, runInTurn, type Script } from "../../../src/measure/processes/group.ts";
+import { geometricMean } from "../../../src/measure/statistics.ts";
+import type {
+  Effort,
+  MeasureRound,
+  Outcome,
+  RowPlan,
+  SubjectPlan,
+  Suite,
+  Unavailable,
+} from "../../../src/measure/suite.ts";
+import { workOf } from "../../../src/measure/work.ts";
+import { BUILT_SUITES, findFreePython } from "../../build.ts";
+import {
+  type Languages,
+  languageVersions,
+  NO_LANGUAGES,
+  NODE,
+  prepareLanguages,
+} from "../../harness/languages.ts";
+
+const LIMIT = 50_000;
+/** The number of odd primes below LIMIT. */
+const PRIMES = 5_132;
+
+const TURN_MS = 15;
+const TIMEOUT_MS = 30_000;
+
+/** The first turns are the warm-up. They start both workers, and let V8 compile on each. */
+const WARM_TURNS = 2;
+/** The measured turns of each way. */
+const TURNS: Readonly<Record<Effort, number>> = { quick: 1, brief: 4, full: 20 };
+
+/** A program, and the unit that it splits the work into. */
+const PROGRAMS = [
+  { name: "go", title: "Go", unit: "goroutine", side: "language", idiom: "go" },
+  { name: "event-loop", title: "the event loop", unit: "goroutine", side: "ours", idiom: "go" },
+  { name: "workers", title: "goroutine-kit", unit: "worker thread", side: "ours", idiom: "go" },
+  { name: "python", title: "Python", unit: "thread", side: "language", idiom: "threads" },
+  {
+    name: "free-python",
+    title: "free-threaded Python",
+    unit: "thread",
+    side: "language",
+    idiom: "threads",
+  },
+] as const;
+
+const ROW: RowPlan = {
+  name: "computation",
+  title: "counting primes",
+  operation: `count the primes below ${LIMIT.toLocaleString("en-US")} by trial division`,
+  unit: "ms",
+  better: "lower",
+  subjects: PROGRAMS.flatMap(({ name, title, unit, ...rest }): SubjectPlan[] => [
+    { ...rest, name, title: `${title} with 1 ${unit}`, hasManyCores: true },
+    { ...rest, name: `${name}-2`, title: `${title} with 2 ${unit}s`, hasManyCores: true },
+  ]),
+  pairs: PROGRAMS.map(({ name }) => ({ one: `${name}-2`, other: name, isClose: true })),
+};
+
+interface Line {
+  readonly parts: number;
+  readonly ms: number;
+  readonly answer: number;
+}
+
+let languages: Languages = NO_LANGUAGES;
+
+export const coresSuite: Suite = {
+  name: "cores",
+  title: "one computation on two cores",
+  brief: { computation: { ms: 12_000, rounds: 6 } },
+  rows: [ROW.name],
+  async prepare(_rows, signal) {
+    const freePython = await findFreePython(
+      fileURLToPath(new URL("python/main.py", import.meta.url)),
+    );
+    languages = { ...(await prepareLanguages("cores", signal)), freePython };
+  },
+  plan: () => [ROW],
+  measure,
+  versions: () => languageVersions(languages),
+};
+
+function measure(effort: Effort): MeasureRound {
+  return async (_row, subjects, signal) => {
+    const programOf = ({ name }: SubjectPlan): string => name.replace(/-2$/, "");
+    const plans = new Map(subjects.map(programOf).map((name) => [name, startOf(name)]));
+    const starts = [...plans.values()].filter((plan) => "command" in plan);
+    const ended = await runInTurn<Line>(
+      starts,
+      TIMEOUT_MS,
+      signal,
+      ordersOf(starts.length, effort),
+    );
+    return subjects.map((subject) => {
+      const plan = plans.get(programOf(subject)) as Start | Unavailable;
+      if ("kind" in plan) return plan;
+      return judge(ended[starts.indexOf(plan)] as Ended<Line>, subject.name.endsWith("-2") ? 2 : 1);
+    });
+  };
+}
+
+function* ordersOf(processes: number, effort: Effort): Script {
+  const order = (parts: number): string[] =>
+    new Array<string>(processes).fill(`${LIMIT} ${parts} ${TURN_MS}`);
+  for (let i = 0; i < WARM_TURNS; i++) yield order(2);
+  // 1 2 2 1, so that a drift favours neither.
+  for (let i = 0; i < 2 * TURNS[effort]; i++) yield order(i % 4 === 0 || i % 4 === 3 ? 1 : 2);
+}
+
+function startOf(name: string): Start | Unavailable {
+  if (name === "event-loop" || name === "workers")
+    return onTwoCores({
+      command: [...NODE, join(BUILT_SUITES, "cores", "child.js"), name],
+      env: {},
+    });
+  const program =
+    languages[name === "free-python" ? "freePython" : name === "go" ? "go" : "python"];
+  if ("kind" in program) return program;
+  const env = { GOMAXPROCS: "2", PYTHON_GIL: name === "free-python" ? "0" : "1" };
+  return onTwoCores({ command: program.command, env });
+}
+
+function judge({ lines, trouble }: Ended<Line>, parts: number): Outcome {
+  if (trouble !== "") return { kind: "failed", reason: trouble };
+  const wrong = lines.find(({ answer }) => answer !== PRIMES);
+  if (wrong !== undefined)
+    return { kind: "failed", reason: `wrong answer: ${wrong.answer} instead of ${PRIMES}` };
+  const times = lines.slice(WARM_TURNS).flatMap((line) => (line.parts === parts ? line.ms : []));
+  return { kind: "measured", samples: [geometricMean(times)], work: [workOf("numbers", LIMIT)] };
+}

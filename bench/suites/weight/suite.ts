@@ -1,0 +1,61 @@
+/** The weight suite of the comparison: import time, the first call to a worker, and bundle sizes. */
+
+import { packageVersion } from "../../../src/measure/results.ts";
+import { failureOf } from "../../../src/measure/rounds.ts";
+import type { Outcome, RowPlan, Suite } from "../../../src/measure/suite.ts";
+import { ONE_OPERATION } from "../../../src/measure/work.ts";
+import { makeProject, type Project, WEIGHT_ROWS, type WeightRow } from "./programs.ts";
+
+const OURS = "goroutine-kit";
+
+function planOf({ name, title, unit, subjects }: WeightRow): RowPlan {
+  const names = Object.keys(subjects);
+  return {
+    name,
+    title: unit === "bytes" ? `${title}, gzipped` : title,
+    operation: title,
+    unit: unit === "bytes" ? "B" : "ms",
+    better: "lower",
+    // The programs share their files, and a worker needs the second core.
+    needsWholeMachine: true,
+    subjects: names.map((name) => ({
+      name,
+      title: name,
+      side: name === OURS ? "ours" : "library",
+    })),
+    pairs: names.filter((name) => name !== OURS).map((other) => ({ one: OURS, other })),
+  };
+}
+
+let project: Project | undefined;
+
+export const weightSuite: Suite = {
+  name: "weight",
+  title: "the weight of the package",
+  brief: {},
+  reference: WEIGHT_ROWS.map(({ name }) => name),
+  rows: WEIGHT_ROWS.map(({ name }) => name),
+  async prepare() {
+    if (project !== undefined) return;
+    project = makeProject();
+    process.once("exit", () => project?.[Symbol.dispose]());
+  },
+  plan: () => WEIGHT_ROWS.map(planOf),
+  measure: () => async (row, subjects, signal) => {
+    const samples = WEIGHT_ROWS.find(({ name }) => name === row.name)?.subjects ?? {};
+    const outcomes: Outcome[] = [];
+    for (const { name } of subjects) {
+      signal.throwIfAborted();
+      const outcome = await samples[name]?.(project as Project).then(
+        (sample): Outcome => ({ kind: "measured", samples: [sample], work: ONE_OPERATION }),
+        failureOf,
+      );
+      outcomes.push(outcome as Outcome);
+    }
+    return outcomes;
+  },
+  versions: () =>
+    Object.fromEntries(
+      ["ts-chan", "p-limit", "piscina"].map((name) => [name, packageVersion(name)]),
+    ),
+};
