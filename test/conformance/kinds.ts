@@ -1,41 +1,53 @@
 // Runs each conformance case in async goroutines, in generator goroutines, and in a mixture of both.
 //
 // Invariants:
-// - A case is written twice, side by side: as an async function that awaits the methods of channels, and as a
-//   generator function that `yield*`s the operations of goroutine-kit/gen. Nothing translates one into the other.
+// - A function of a case is written once, with the operations of test/runtime/kinds.ts. It has an async version of its own
+//   only where the exact promise jobs of `await` matter, or where that uses `for await`.
 // - In the mixture, goroutines alternate between the kinds in the order in which they start. It runs twice, so
 //   that each goroutine runs as both kinds.
 // - Each kind runs in simulations first, where a deadlock ends with a dump, and then on the real schedule.
 
 import { describe, it } from "vitest";
-import * as gen from "../../src/gen.ts";
+import { dump, go } from "../../src/index.ts";
 import {
-  dump,
-  type GoroutineBody,
-  Gosched,
-  go,
-  PanicError,
-  type Parked,
-  sleep,
-} from "../../src/index.ts";
-import { swapPanicHandler } from "../../src/runtime/panic.ts";
-import { simulate } from "../../src/testing/index.ts";
+  alternating,
+  inRealTime,
+  inVirtualTime,
+  type KindOfGoroutine,
+  type NextKind,
+  op,
+  SEEDS,
+} from "../runtime/kinds.ts";
+import { drive } from "../runtime/steps.ts";
 import { waitersOf } from "./primitives.ts";
 
-/** A goroutine function, written for both kinds. */
-export interface Both<A extends unknown[], R = void> {
+type Body<A extends unknown[], R> = (...args: A) => Generator<unknown, R, unknown>;
+
+/** A goroutine function for both kinds: a generator function, which other bodies call, with its async version. */
+export type Both<A extends unknown[], R = void> = Body<A, R> & {
   readonly async: (...args: A) => Promise<R>;
-  readonly generator: (...args: A) => Generator<Parked, R, unknown>;
+};
+
+/** Makes a function for both kinds from one body. */
+export function either<A extends unknown[], R>(body: Body<A, R>): Both<A, R> {
+  return both((...args: A) => drive(body(...args)), body);
 }
 
-/** Pairs the two versions. The generator function takes the parameter types of the async one. */
+/** Pairs two versions. The generator function takes the parameter types of the async one. */
 export function both<A extends unknown[], R>(
   async: (...args: A) => Promise<R>,
-  generator: (...args: NoInfer<A>) => Generator<Parked, NoInfer<R>, unknown>,
+  generator: Body<NoInfer<A>, NoInfer<R>>,
 ): Both<A, R> {
-  const pair = { async, generator };
+  const pair = Object.assign(generator, { async });
   if (registering) pairs.push(pair as unknown as AnyBoth);
   return pair;
+}
+
+/** Returns the version of `pair` for a kind. */
+export function versionOf<A extends unknown[]>(pair: Both<A, unknown>, kind: KindOfGoroutine) {
+  return (kind === "async" ? pair.async : pair) as (
+    ...args: A
+  ) => Promise<unknown> | Generator<never, unknown, unknown>;
 }
 
 export type AnyBoth = Both<unknown[], unknown>;
@@ -74,17 +86,6 @@ export interface Case {
   readonly main: Both<[T]>;
 }
 
-export type KindOfGoroutine = keyof Both<[]>;
-/** Returns the kind of the next goroutine to start. */
-export type NextKind = () => KindOfGoroutine;
-
-function alternating(first: KindOfGoroutine, second: KindOfGoroutine): () => NextKind {
-  return () => {
-    let started = 0;
-    return () => (started++ % 2 === 0 ? first : second);
-  };
-}
-
 /** The kinds under test. Each element of `runs` starts one run of a case. */
 export const kinds: readonly {
   readonly name: string;
@@ -98,64 +99,35 @@ export const kinds: readonly {
   },
 ];
 
-const SEEDS = [1, 2, 3];
-
 /** Runs a case for each element of `runs`, in simulations and on the real schedule. */
 export async function run(main: Both<[T]>, runs: readonly (() => NextKind)[]): Promise<void> {
   for (const begin of runs) {
-    for (const seed of SEEDS) await runSimulated(seed, main, begin());
-    await runReal(main, begin());
+    for (const seed of SEEDS) {
+      const nextKind = begin();
+      await inVirtualTime(seed, () =>
+        versionOf(main, nextKind())({ go: goAs(nextKind), short: true }),
+      );
+    }
+    const nextKind = begin();
+    await runMain(main, nextKind, () => ({ go: goAs(nextKind), short: false }));
   }
 }
 
 /** Returns a function that starts goroutines of the kinds that `nextKind` returns. */
 export function goAs(nextKind: NextKind): T["go"] {
-  return (pair, ...args) => go(pair[nextKind()] as (...args: unknown[]) => GoroutineBody, ...args);
-}
-
-async function runSimulated(seed: number, main: Both<[T]>, nextKind: NextKind): Promise<void> {
-  const t: T = { go: goAs(nextKind), short: true };
-  const isAsync = nextKind() === "async";
-  try {
-    await simulate<void>(seed, isAsync ? () => main.async(t) : () => main.generator(t));
-  } catch (error) {
-    throw error instanceof PanicError ? error.cause : error;
-  }
-}
-
-function runReal(main: Both<[T]>, nextKind: NextKind): Promise<void> {
-  return runMain(main, nextKind, () => ({ go: goAs(nextKind), short: false }));
+  return (pair, ...args) => go(versionOf(pair, nextKind()), ...args);
 }
 
 /**
  * Runs the main goroutine of a case on this thread. Its argument is made by `makeT`, which gets a function that
  * fails the case.
  */
-export async function runMain(
+export function runMain(
   main: Both<[T]>,
   nextKind: NextKind,
   makeT: (fail: (error: unknown) => void) => T,
 ): Promise<void> {
-  let before: ReturnType<typeof swapPanicHandler> | undefined;
-  try {
-    await new Promise<void>((resolve, reject) => {
-      const t = makeT(reject);
-      before = swapPanicHandler((_goroutine, cause) => reject(cause));
-      if (nextKind() === "async") {
-        go(async () => {
-          await main.async(t);
-          resolve();
-        });
-      } else {
-        go(function* () {
-          yield* main.generator(t);
-          resolve();
-        });
-      }
-    });
-  } finally {
-    if (before !== undefined) swapPanicHandler(before);
-  }
+  return inRealTime((fail) => () => versionOf(main, nextKind())(makeT(fail)));
 }
 
 /** Defines a test for each case and kind. */
@@ -171,14 +143,9 @@ export function conform(cases: readonly Case[]): void {
  * Lets other goroutines run, in a loop that polls for their progress. In a simulation it sleeps, because a schedule
  * can favour a goroutine that only yields for very long.
  */
-export const letOthersRun = both(
-  async (t: T) => {
-    await (t.short ? sleep(1) : Gosched());
-  },
-  function* (t) {
-    yield* t.short ? gen.sleep(1) : gen.Gosched();
-  },
-);
+export const letOthersRun = either(function* (t: T) {
+  yield* t.short ? op.sleep(1) : op.gosched();
+});
 
 /** Returns the number of goroutines that wait on a channel. */
 function waitersOn(ch: unknown): number {
@@ -188,11 +155,6 @@ function waitersOn(ch: unknown): number {
 }
 
 /** Waits until `waiters` goroutines wait on a channel. */
-export const untilParked = both(
-  async (t: T, ch: unknown, waiters: number) => {
-    while (waitersOn(ch) < waiters) await letOthersRun.async(t);
-  },
-  function* (t, ch, waiters) {
-    while (waitersOn(ch) < waiters) yield* letOthersRun.generator(t);
-  },
-);
+export const untilParked = either(function* (t: T, ch: unknown, waiters: number) {
+  while (waitersOn(ch) < waiters) yield* letOthersRun(t);
+});

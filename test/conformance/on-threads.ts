@@ -3,8 +3,9 @@
 
 import { go } from "../../src/index.ts";
 import { parallel } from "../../src/parallel/index.ts";
+import type { KindOfGoroutine } from "../runtime/kinds.ts";
 import "./cases.ts";
-import { type AnyBoth, goAs, type KindOfGoroutine, pairAt, pairIndex, type T } from "./kinds.ts";
+import { type AnyBoth, goAs, pairAt, pairIndex, type T, versionOf } from "./kinds.ts";
 import { usePrimitives } from "./primitives.ts";
 import { sharedPrimitives } from "./shared-primitives.ts";
 
@@ -23,16 +24,12 @@ const runOnWorker = parallel(
   ) {
     const t: T = { go: goAs(() => kind), short };
     const ownArgs = args.map((arg) => (arg === T_PLACEHOLDER ? t : arg));
-    const pair = pairAt(index);
-    if (kind === "async") {
-      await pair.async(...ownArgs);
-      return;
-    }
-    await new Promise<void>((resolve, reject) => {
+    await new Promise<unknown>((resolve, reject) => {
+      const running = versionOf(pairAt(index), kind)(...ownArgs);
+      if ("then" in running) return void running.then(resolve, reject);
       go(function* () {
         try {
-          yield* pair.generator(...ownArgs);
-          resolve();
+          resolve(yield* running);
         } catch (error) {
           reject(error);
         }

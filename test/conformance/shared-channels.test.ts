@@ -4,8 +4,9 @@
 
 import { afterAll, describe, it } from "vitest";
 import { GOMAXPROCS, shutdown } from "../../src/parallel/index.ts";
+import type { NextKind } from "../runtime/kinds.ts";
 import { cases } from "./cases.ts";
-import { type AnyBoth, type Case, goAs, kinds, type NextKind, runMain, type T } from "./kinds.ts";
+import { type AnyBoth, type Case, goAs, kinds, runMain, type T } from "./kinds.ts";
 import { notOnThreads, notOverSharedChan } from "./manifest.ts";
 import { goOnWorker } from "./on-threads.ts";
 

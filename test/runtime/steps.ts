@@ -8,18 +8,35 @@ export function* awaited<T>(promise: Promise<T>): Generator<unknown, T, unknown>
   return (yield promise) as T;
 }
 
+let isInDrive = false;
+
+/** Whether the caller is a generator that `drive` runs. */
+export function isDriven(): boolean {
+  return isInDrive;
+}
+
+function driven<T>(resume: () => T): T {
+  const before = isInDrive;
+  isInDrive = true;
+  try {
+    return resume();
+  } finally {
+    isInDrive = before;
+  }
+}
+
 /** Runs a generator as an async function: awaits the promises that it yields. */
 export async function drive<T>(steps: Generator<unknown, T, unknown>): Promise<T> {
-  let step = steps.next();
+  let step = driven(() => steps.next());
   while (step.done !== true) {
     let value: unknown;
     try {
       value = await step.value;
     } catch (error) {
-      step = steps.throw(error);
+      step = driven(() => steps.throw(error));
       continue;
     }
-    step = steps.next(value);
+    step = driven(() => steps.next(value));
   }
   return step.value;
 }

@@ -1,9 +1,9 @@
 // Go's test/chancap.go: len and cap, and invalid capacities.
 
 import { expect } from "vitest";
-import { send } from "../../../src/gen.ts";
 import { CapacityError, type Chan } from "../../../src/index.ts";
-import { both, type Case } from "../kinds.ts";
+import { op } from "../../runtime/kinds.ts";
+import { type Case, either } from "../kinds.ts";
 import { chan } from "../primitives.ts";
 
 function expectSize(ch: Chan<number>, len: number, cap: number): void {
@@ -24,20 +24,11 @@ function checkCapacities(): void {
 export const chancap: Case = {
   name: "chancap",
   title: "len and cap return the channel's size, and invalid capacities throw",
-  main: both(
-    async () => {
-      checkCapacities();
-      const ch = chan<number>(10);
-      expectSize(ch, 0, 10);
-      for (let i = 0; i < 3; i++) await ch.send(i);
-      expectSize(ch, 3, 10);
-    },
-    function* () {
-      checkCapacities();
-      const ch = chan<number>(10);
-      expectSize(ch, 0, 10);
-      for (let i = 0; i < 3; i++) yield* send(ch, i);
-      expectSize(ch, 3, 10);
-    },
-  ),
+  main: either(function* () {
+    checkCapacities();
+    const ch = chan<number>(10);
+    expectSize(ch, 0, 10);
+    for (let i = 0; i < 3; i++) yield* op.send(ch, i);
+    expectSize(ch, 3, 10);
+  }),
 };

@@ -2,28 +2,24 @@
 // there. The test measures no time, but would time out if each select had to search the queue.
 
 import { expect } from "vitest";
-import { recv as gRecv, select as gSelect, send as gSend } from "../../../src/gen.ts";
-import { type RecvChan, recv, select } from "../../../src/index.ts";
-import { both, type Case } from "../kinds.ts";
+import { type RecvChan, recv } from "../../../src/index.ts";
+import { op } from "../../runtime/kinds.ts";
+import { type Case, either } from "../kinds.ts";
 import { chan } from "../primitives.ts";
 
 const N = 100_000;
 const MESSAGES = 2;
 
-const waiter = both(
-  async (common: RecvChan<boolean>, own: RecvChan<boolean>, woken: { count: number }) => {
-    for (let i = 0; i < MESSAGES; i++) {
-      const event = await select({ common: recv(common), own: recv(own) });
-      if (event.case === "own") woken.count++;
-    }
-  },
-  function* (common, own, woken) {
-    for (let i = 0; i < MESSAGES; i++) {
-      const event = yield* gSelect({ common: gRecv(common), own: gRecv(own) });
-      if (event.case === "own") woken.count++;
-    }
-  },
-);
+const waiter = either(function* (
+  common: RecvChan<boolean>,
+  own: RecvChan<boolean>,
+  woken: { count: number },
+) {
+  for (let i = 0; i < MESSAGES; i++) {
+    const event = yield* op.select({ common: recv(common), own: recv(own) });
+    if (event.case === "own") woken.count++;
+  }
+});
 
 /** Reverses every other round, so that a search would be long from either end of the queue. */
 function orderOf<V>(values: readonly V[], round: number): readonly V[] {
@@ -33,26 +29,14 @@ function orderOf<V>(values: readonly V[], round: number): readonly V[] {
 export const chanlinear: Case = {
   name: "chanlinear",
   title: "a select leaves a wait queue in constant time",
-  main: both(
-    async (t) => {
-      const common = chan<boolean>();
-      const woken = { count: 0 };
-      const all = Array.from({ length: t.short ? 100 : N }, () => chan<boolean>());
-      for (const own of all) t.go(waiter, common, own, woken);
-      for (let round = 0; round < MESSAGES; round++) {
-        for (const own of orderOf(all, round)) await own.send(true);
-      }
-      expect(woken.count).toBeGreaterThanOrEqual((MESSAGES - 1) * all.length);
-    },
-    function* (t) {
-      const common = chan<boolean>();
-      const woken = { count: 0 };
-      const all = Array.from({ length: t.short ? 100 : N }, () => chan<boolean>());
-      for (const own of all) t.go(waiter, common, own, woken);
-      for (let round = 0; round < MESSAGES; round++) {
-        for (const own of orderOf(all, round)) yield* gSend(own, true);
-      }
-      expect(woken.count).toBeGreaterThanOrEqual((MESSAGES - 1) * all.length);
-    },
-  ),
+  main: either(function* (t) {
+    const common = chan<boolean>();
+    const woken = { count: 0 };
+    const all = Array.from({ length: t.short ? 100 : N }, () => chan<boolean>());
+    for (const own of all) t.go(waiter, common, own, woken);
+    for (let round = 0; round < MESSAGES; round++) {
+      for (const own of orderOf(all, round)) yield* op.send(own, true);
+    }
+    expect(woken.count).toBeGreaterThanOrEqual((MESSAGES - 1) * all.length);
+  }),
 };

@@ -2,20 +2,20 @@
 // operation runs alone, in a select with one case, and in a select with two.
 
 import { expect } from "vitest";
-import { recv, recvOk, select, send } from "../../../src/gen.ts";
 import {
   type Chan,
   CloseOfClosedError,
   CloseOfNilError,
   close,
   type Received,
-  recv as recvCase,
+  recv,
   SendOnClosedError,
-  select as selectAsync,
-  send as sendCase,
+  send,
   trySelect,
 } from "../../../src/index.ts";
-import { type Both, both, type Case } from "../kinds.ts";
+import { op } from "../../runtime/kinds.ts";
+import { thrownBy } from "../../runtime/steps.ts";
+import { type Both, type Case, either } from "../kinds.ts";
 import { chan } from "../primitives.ts";
 
 /** One form of the operations. The non-blocking ones are the same in both kinds of goroutine. */
@@ -31,54 +31,32 @@ const dummy = chan<number>();
 
 const forms: readonly Form[] = [
   {
-    send: both(
-      async (ch, value) => ch.send(value),
-      function* (ch, value) {
-        yield* send(ch, value);
-      },
-    ),
-    recv: both(
-      async (ch) => ch.recvOk(),
-      function* (ch) {
-        return yield* recvOk(ch);
-      },
-    ),
+    send: either(function* (ch, value) {
+      yield* op.send(ch, value);
+    }),
+    recv: either(function* (ch) {
+      return yield* op.recvOk(ch);
+    }),
     trySend: (ch, value) => ch.trySend(value),
     tryRecv: (ch) => ch.tryRecvOk(),
   },
   {
-    send: both(
-      async (ch, value) => {
-        await selectAsync({ sent: sendCase(ch, value) });
-      },
-      function* (ch, value) {
-        yield* select({ sent: send(ch, value) });
-      },
-    ),
-    recv: both(
-      async (ch) => selectAsync({ got: recvCase(ch) }),
-      function* (ch) {
-        return yield* select({ got: recv(ch) });
-      },
-    ),
+    send: either(function* (ch, value) {
+      yield* op.select({ sent: send(ch, value) });
+    }),
+    recv: either(function* (ch) {
+      return yield* op.select({ got: recv(ch) });
+    }),
     trySend: (ch, value) => trySelect({ sent: send(ch, value) }) !== undefined,
     tryRecv: (ch) => trySelect({ got: recv(ch) }),
   },
   {
-    send: both(
-      async (ch, value) => {
-        await selectAsync({ sent: sendCase(ch, value), dummy: recvCase(dummy) });
-      },
-      function* (ch, value) {
-        yield* select({ sent: send(ch, value), dummy: recv(dummy) });
-      },
-    ),
-    recv: both(
-      async (ch) => selectAsync({ dummy: recvCase(dummy), got: recvCase(ch) }),
-      function* (ch) {
-        return yield* select({ dummy: recv(dummy), got: recv(ch) });
-      },
-    ),
+    send: either(function* (ch, value) {
+      yield* op.select({ sent: send(ch, value), dummy: recv(dummy) });
+    }),
+    recv: either(function* (ch) {
+      return yield* op.select({ dummy: recv(dummy), got: recv(ch) });
+    }),
     trySend: (ch, value) => trySelect({ dummy: recv(dummy), sent: send(ch, value) }) !== undefined,
     tryRecv: (ch) => trySelect({ dummy: recv(dummy), got: recv(ch) }),
   },
@@ -112,48 +90,24 @@ function checkClosing(): void {
 export const closedchan: Case = {
   name: "closedchan",
   title: "receives drain a closed channel, and sends and a second close throw",
-  main: both(
-    async () => {
-      checkClosing();
-      for (const p of forms) {
-        expect(p.tryRecv(closedWithValue())).toMatchObject(remaining);
-        const buffered = closedWithValue();
-        expect(await p.recv.async(buffered)).toMatchObject(remaining);
-        for (const closed of [buffered, closedEmpty()]) {
-          for (let i = 0; i < 3; i++) {
-            expect(await p.recv.async(closed)).toMatchObject(drained);
-            expect(p.tryRecv(closed)).toMatchObject(drained);
-          }
-          expect(() => p.trySend(closed, 2)).toThrow(SendOnClosedError);
-          await expect(p.send.async(closed, 2)).rejects.toThrow("send on closed channel");
-          // The rejected value is not in the channel.
-          expect(await p.recv.async(closed)).toMatchObject(drained);
+  main: either(function* () {
+    checkClosing();
+    for (const p of forms) {
+      expect(p.tryRecv(closedWithValue())).toMatchObject(remaining);
+      const buffered = closedWithValue();
+      expect(yield* p.recv(buffered)).toMatchObject(remaining);
+      for (const closed of [buffered, closedEmpty()]) {
+        for (let i = 0; i < 3; i++) {
+          expect(yield* p.recv(closed)).toMatchObject(drained);
+          expect(p.tryRecv(closed)).toMatchObject(drained);
         }
+        expect(() => p.trySend(closed, 2)).toThrow(SendOnClosedError);
+        const thrown = yield* thrownBy(p.send(closed, 2));
+        expect(thrown).toBeInstanceOf(SendOnClosedError);
+        expect(String(thrown)).toContain("send on closed channel");
+        // The rejected value is not in the channel.
+        expect(yield* p.recv(closed)).toMatchObject(drained);
       }
-    },
-    function* () {
-      checkClosing();
-      for (const p of forms) {
-        expect(p.tryRecv(closedWithValue())).toMatchObject(remaining);
-        const buffered = closedWithValue();
-        expect(yield* p.recv.generator(buffered)).toMatchObject(remaining);
-        for (const closed of [buffered, closedEmpty()]) {
-          for (let i = 0; i < 3; i++) {
-            expect(yield* p.recv.generator(closed)).toMatchObject(drained);
-            expect(p.tryRecv(closed)).toMatchObject(drained);
-          }
-          expect(() => p.trySend(closed, 2)).toThrow(SendOnClosedError);
-          let thrown: unknown;
-          try {
-            yield* p.send.generator(closed, 2);
-          } catch (error) {
-            thrown = error;
-          }
-          expect(thrown).toBeInstanceOf(SendOnClosedError);
-          // The rejected value is not in the channel.
-          expect(yield* p.recv.generator(closed)).toMatchObject(drained);
-        }
-      }
-    },
-  ),
+    }
+  }),
 };

@@ -2,38 +2,19 @@
 // sender offers each number to four channels in one select; if two cases were performed, the number would arrive twice.
 
 import { expect } from "vitest";
-import { recv, recvOk, select, send } from "../../../src/gen.ts";
-import {
-  type Chan,
-  type RecvChan,
-  type SendChan,
-  select as selectAsync,
-  send as sendCase,
-} from "../../../src/index.ts";
-import { both, type Case } from "../kinds.ts";
+import { type Chan, type RecvChan, type SendChan, send } from "../../../src/index.ts";
+import { op } from "../../runtime/kinds.ts";
+import { both, type Case, either } from "../kinds.ts";
 import { chan } from "../primitives.ts";
 
 type Four = readonly [Chan<number>, Chan<number>, Chan<number>, Chan<number>];
 
-const sender = both(
-  async (n: number, [c1, c2, c3, c4]: Four) => {
-    for (let i = 0; i < n; i++) {
-      await selectAsync({
-        c1: sendCase(c1, i),
-        c2: sendCase(c2, i),
-        c3: sendCase(c3, i),
-        c4: sendCase(c4, i),
-      });
-    }
-    for (const c of [c1, c2, c3, c4]) c.close();
-  },
-  function* (n, [c1, c2, c3, c4]) {
-    for (let i = 0; i < n; i++) {
-      yield* select({ c1: send(c1, i), c2: send(c2, i), c3: send(c3, i), c4: send(c4, i) });
-    }
-    for (const c of [c1, c2, c3, c4]) c.close();
-  },
-);
+const sender = either(function* (n: number, [c1, c2, c3, c4]: Four) {
+  for (let i = 0; i < n; i++) {
+    yield* op.select({ c1: send(c1, i), c2: send(c2, i), c3: send(c3, i), c4: send(c4, i) });
+  }
+  for (const c of [c1, c2, c3, c4]) c.close();
+});
 
 const mux = both(
   async (out: SendChan<number>, input: RecvChan<number>, done: SendChan<boolean>) => {
@@ -41,21 +22,16 @@ const mux = both(
     await done.send(true);
   },
   function* (out, input, done) {
-    for (let r = yield* recvOk(input); r.ok; r = yield* recvOk(input)) yield* send(out, r.value);
-    yield* send(done, true);
+    for (let r = yield* op.recvOk(input); r.ok; r = yield* op.recvOk(input))
+      yield* op.send(out, r.value);
+    yield* op.send(done, true);
   },
 );
 
-const closer = both(
-  async (done: RecvChan<boolean>, out: SendChan<number>) => {
-    for (let i = 0; i < 4; i++) await done.recv();
-    out.close();
-  },
-  function* (done, out) {
-    for (let i = 0; i < 4; i++) yield* recv(done);
-    out.close();
-  },
-);
+const closer = either(function* (done: RecvChan<boolean>, out: SendChan<number>) {
+  for (let i = 0; i < 4; i++) yield* op.recv(done);
+  out.close();
+});
 
 function four(): Four {
   return [chan(), chan(), chan(), chan()];
@@ -85,7 +61,7 @@ export const doubleselect: Case = {
       for (const c of channels) t.go(mux, out, c, done);
       t.go(closer, done, out);
       const seen = new Set<number>();
-      for (let r = yield* recvOk(out); r.ok; r = yield* recvOk(out)) {
+      for (let r = yield* op.recvOk(out); r.ok; r = yield* op.recvOk(out)) {
         if (seen.has(r.value)) expect.fail(`${r.value} arrived twice`);
         seen.add(r.value);
       }

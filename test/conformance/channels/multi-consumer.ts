@@ -2,15 +2,15 @@
 // count and the sum must be right for each capacity.
 
 import { expect } from "vitest";
-import { Gosched, recvOk, send, wait } from "../../../src/gen.ts";
 import {
   type Chan,
-  Gosched as GoschedAsync,
+  Gosched,
   type RecvChan,
   type SendChan,
   type WaitGroup,
 } from "../../../src/index.ts";
-import { both, type Case } from "../kinds.ts";
+import { op } from "../../runtime/kinds.ts";
+import { both, type Case, either } from "../kinds.ts";
 import { chan, waitGroup } from "../primitives.ts";
 
 const WORKERS = 23;
@@ -21,35 +21,27 @@ const worker = both(
   async (w: number, q: RecvChan<number>, r: SendChan<number>, wg: WaitGroup) => {
     for await (const v of q) {
       // Changes the order of the values.
-      if (primeOf(w) === v) await GoschedAsync();
+      if (primeOf(w) === v) await Gosched();
       await r.send(v);
     }
     wg.done();
   },
   function* (w, q, r, wg) {
-    for (let x = yield* recvOk(q); x.ok; x = yield* recvOk(q)) {
+    for (let x = yield* op.recvOk(q); x.ok; x = yield* op.recvOk(q)) {
       // Changes the order of the values.
-      if (primeOf(w) === x.value) yield* Gosched();
-      yield* send(r, x.value);
+      if (primeOf(w) === x.value) yield* op.gosched();
+      yield* op.send(r, x.value);
     }
     wg.done();
   },
 );
 
-const feeder = both(
-  async (n: number, q: Chan<number>, r: Chan<number>, wg: WaitGroup) => {
-    for (let i = 0; i < n; i++) await q.send(primeOf(i));
-    q.close();
-    await wg.wait();
-    r.close();
-  },
-  function* (n, q, r, wg) {
-    for (let i = 0; i < n; i++) yield* send(q, primeOf(i));
-    q.close();
-    yield* wait(wg);
-    r.close();
-  },
-);
+const feeder = either(function* (n: number, q: Chan<number>, r: Chan<number>, wg: WaitGroup) {
+  for (let i = 0; i < n; i++) yield* op.send(q, primeOf(i));
+  q.close();
+  yield* op.wait(wg);
+  r.close();
+});
 
 /** The capacity and the number of values of each run. The last is Go's. */
 const runs: readonly (readonly [capacity: number, n: number])[] = [
@@ -86,7 +78,7 @@ export const TestMultiConsumer: Case = {
         for (let w = 0; w < WORKERS; w++) t.go(worker, w, q, r, wg);
         t.go(feeder, n, q, r, wg);
         let [count, sum, expected] = [0, 0, 0];
-        for (let x = yield* recvOk(r); x.ok; x = yield* recvOk(r)) {
+        for (let x = yield* op.recvOk(r); x.ok; x = yield* op.recvOk(r)) {
           expected += primeOf(count++);
           sum += x.value;
         }

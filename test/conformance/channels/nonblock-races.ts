@@ -85,7 +85,7 @@ function selectRace(makeReady: Both<[Chan<number>]>): Case["main"] {
         const [c1, c2] = [chan<number>(1), chan<number>(1)];
         yield* send(c1, 1);
         t.go(tryEither, c1, c2, done);
-        yield* makeReady.generator(c2);
+        yield* makeReady(c2);
         c1.tryRecv();
         if (!(yield* recv(done))) expect.fail("no channel was ready");
       }

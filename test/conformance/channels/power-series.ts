@@ -4,8 +4,8 @@
 //
 // In the comments, U = u + x*UU, where u is the first coefficient of the series U.
 
-import { recv, send } from "../../../src/gen.ts";
-import { type Both, both, type T } from "../kinds.ts";
+import { op } from "../../runtime/kinds.ts";
+import { type Both, either, type T } from "../kinds.ts";
 import { emptySeries, type Series, type SeriesOperations, seriesOperations } from "./series.ts";
 
 /** Arithmetic of coefficients. */
@@ -57,76 +57,43 @@ export function powerSeries<C>(t: T, k: Coefficients<C>): PowerSeries<C> {
 
   const repeat = (c: C) =>
     filledBy(
-      both(
-        async (z) => {
-          for (;;) await put.async(c, z);
-        },
-        function* (z) {
-          for (;;) yield* put.generator(c, z);
-        },
-      ),
+      either(function* (z) {
+        for (;;) yield* put(c, z);
+      }),
     );
 
   const shift = (c: C, u: Series<C>) =>
     filledBy(
-      both(
-        async (z) => {
-          await put.async(c, z);
-          await copy.async(u, z);
-        },
-        function* (z) {
-          yield* put.generator(c, z);
-          yield* copy.generator(u, z);
-        },
-      ),
+      either(function* (z) {
+        yield* put(c, z);
+        yield* copy(u, z);
+      }),
     );
 
   const add = (u: Series<C>, v: Series<C>) =>
     filledBy(
-      both(
-        async (z) => {
-          for (;;) {
-            await z.request.recv();
-            const [a, b] = await get2.async(u, v);
-            const [endA, endB] = [k.isFinis(a), k.isFinis(b)];
-            await z.term.send(endA ? b : endB ? a : k.add(a, b));
-            if (endA || endB) return copy.async(endA ? v : u, z);
-          }
-        },
-        function* (z) {
-          for (;;) {
-            yield* recv(z.request);
-            const [a, b] = yield* get2.generator(u, v);
-            const [endA, endB] = [k.isFinis(a), k.isFinis(b)];
-            yield* send(z.term, endA ? b : endB ? a : k.add(a, b));
-            if (endA || endB) return yield* copy.generator(endA ? v : u, z);
-          }
-        },
-      ),
+      either(function* (z) {
+        for (;;) {
+          yield* op.recv(z.request);
+          const [a, b] = yield* get2(u, v);
+          const [endA, endB] = [k.isFinis(a), k.isFinis(b)];
+          yield* op.send(z.term, endA ? b : endB ? a : k.add(a, b));
+          if (endA || endB) return yield* copy(endA ? v : u, z);
+        }
+      }),
     );
 
   const scale = (c: C, u: Series<C>) =>
     filledBy(
-      both(
-        async (z) => {
-          for (;;) {
-            await z.request.recv();
-            const a = await get.async(u);
-            if (k.isFinis(a)) break;
-            await z.term.send(k.multiply(c, a));
-          }
-          await z.term.send(finis);
-        },
-        function* (z) {
-          for (;;) {
-            yield* recv(z.request);
-            const a = yield* get.generator(u);
-            if (k.isFinis(a)) break;
-            yield* send(z.term, k.multiply(c, a));
-          }
-          yield* send(z.term, finis);
-        },
-      ),
+      either(function* (z) {
+        for (;;) {
+          yield* op.recv(z.request);
+          const a = yield* get(u);
+          if (k.isFinis(a)) break;
+          yield* op.send(z.term, k.multiply(c, a));
+        }
+        yield* op.send(z.term, finis);
+      }),
     );
 
   const subtract = (u: Series<C>, v: Series<C>) => add(u, scale(k.negate(one), v));
@@ -139,82 +106,45 @@ export function powerSeries<C>(t: T, k: Coefficients<C>): PowerSeries<C> {
   }
   const multiply = (u: Series<C>, v: Series<C>): Series<C> =>
     filledBy(
-      both(
-        async (z) => {
-          await z.request.recv();
-          const [a, b] = await get2.async(u, v);
-          if (k.isFinis(a) || k.isFinis(b)) return z.term.send(finis);
-          await z.term.send(k.multiply(a, b));
-          const { cross, product } = rest(a, b, u, v);
-          await z.request.recv();
-          await z.term.send(await get.async(cross));
-          await copy.async(add(cross, product()), z);
-        },
-        function* (z) {
-          yield* recv(z.request);
-          const [a, b] = yield* get2.generator(u, v);
-          if (k.isFinis(a) || k.isFinis(b)) return yield* send(z.term, finis);
-          yield* send(z.term, k.multiply(a, b));
-          const { cross, product } = rest(a, b, u, v);
-          yield* recv(z.request);
-          yield* send(z.term, yield* get.generator(cross));
-          yield* copy.generator(add(cross, product()), z);
-        },
-      ),
+      either(function* (z) {
+        yield* op.recv(z.request);
+        const [a, b] = yield* get2(u, v);
+        if (k.isFinis(a) || k.isFinis(b)) return yield* op.send(z.term, finis);
+        yield* op.send(z.term, k.multiply(a, b));
+        const { cross, product } = rest(a, b, u, v);
+        yield* op.recv(z.request);
+        yield* op.send(z.term, yield* get(cross));
+        yield* copy(add(cross, product()), z);
+      }),
     );
 
   const differentiate = (u: Series<C>) =>
     filledBy(
-      both(
-        async (z) => {
-          await z.request.recv();
-          let a = await get.async(u);
-          for (let i = 1; !k.isFinis(a); i++) {
-            a = await get.async(u);
-            if (k.isFinis(a)) break;
-            await z.term.send(k.multiply(k.of(i), a));
-            await z.request.recv();
-          }
-          await z.term.send(finis);
-        },
-        function* (z) {
-          yield* recv(z.request);
-          let a = yield* get.generator(u);
-          for (let i = 1; !k.isFinis(a); i++) {
-            a = yield* get.generator(u);
-            if (k.isFinis(a)) break;
-            yield* send(z.term, k.multiply(k.of(i), a));
-            yield* recv(z.request);
-          }
-          yield* send(z.term, finis);
-        },
-      ),
+      either(function* (z) {
+        yield* op.recv(z.request);
+        let a = yield* get(u);
+        for (let i = 1; !k.isFinis(a); i++) {
+          a = yield* get(u);
+          if (k.isFinis(a)) break;
+          yield* op.send(z.term, k.multiply(k.of(i), a));
+          yield* op.recv(z.request);
+        }
+        yield* op.send(z.term, finis);
+      }),
     );
 
   const integrate = (constant: C, u: Series<C>) =>
     filledBy(
-      both(
-        async (z) => {
-          await put.async(constant, z);
-          for (let i = 1; ; i++) {
-            await z.request.recv();
-            const a = await get.async(u);
-            if (k.isFinis(a)) break;
-            await z.term.send(k.multiply(k.of(1, i), a));
-          }
-          await z.term.send(finis);
-        },
-        function* (z) {
-          yield* put.generator(constant, z);
-          for (let i = 1; ; i++) {
-            yield* recv(z.request);
-            const a = yield* get.generator(u);
-            if (k.isFinis(a)) break;
-            yield* send(z.term, k.multiply(k.of(1, i), a));
-          }
-          yield* send(z.term, finis);
-        },
-      ),
+      either(function* (z) {
+        yield* put(constant, z);
+        for (let i = 1; ; i++) {
+          yield* op.recv(z.request);
+          const a = yield* get(u);
+          if (k.isFinis(a)) break;
+          yield* op.send(z.term, k.multiply(k.of(1, i), a));
+        }
+        yield* op.send(z.term, finis);
+      }),
     );
 
   function* binomialTerms(c: C): Generator<C, void> {
@@ -228,14 +158,9 @@ export function powerSeries<C>(t: T, k: Coefficients<C>): PowerSeries<C> {
   }
   const binomial = (c: C) =>
     filledBy(
-      both(
-        async (z) => {
-          for (const term of binomialTerms(c)) await put.async(term, z);
-        },
-        function* (z) {
-          for (const term of binomialTerms(c)) yield* put.generator(term, z);
-        },
-      ),
+      either(function* (z) {
+        for (const term of binomialTerms(c)) yield* put(term, z);
+      }),
     );
 
   // Z = 1/U: z = 1/u, and ZZ = -UU*(z + x*ZZ)/u, which is defined in terms of itself.
@@ -246,20 +171,12 @@ export function powerSeries<C>(t: T, k: Coefficients<C>): PowerSeries<C> {
   }
   const reciprocal = (u: Series<C>) =>
     filledBy(
-      both(
-        async (z) => {
-          await z.request.recv();
-          const z0 = k.invert(await get.async(u));
-          await z.term.send(z0);
-          await copy.async(restOfReciprocal(z0, u), z);
-        },
-        function* (z) {
-          yield* recv(z.request);
-          const z0 = k.invert(yield* get.generator(u));
-          yield* send(z.term, z0);
-          yield* copy.generator(restOfReciprocal(z0, u), z);
-        },
-      ),
+      either(function* (z) {
+        yield* op.recv(z.request);
+        const z0 = k.invert(yield* get(u));
+        yield* op.send(z.term, z0);
+        yield* copy(restOfReciprocal(z0, u), z);
+      }),
     );
 
   // Z = exp(U) is the integral of Z*U', which is defined in terms of itself.
@@ -273,49 +190,28 @@ export function powerSeries<C>(t: T, k: Coefficients<C>): PowerSeries<C> {
   const substitute = (u: Series<C>, v: Series<C>): Series<C> => {
     const [head, tail] = split(v);
     return filledBy(
-      both(
-        async (z) => {
-          await z.request.recv();
-          const a = await get.async(u);
-          await z.term.send(a);
-          if (k.isFinis(a)) return;
-          if (k.isFinis(await get.async(head))) return put.async(finis, z);
-          await copy.async(multiply(head, substitute(u, tail)), z);
-        },
-        function* (z) {
-          yield* recv(z.request);
-          const a = yield* get.generator(u);
-          yield* send(z.term, a);
-          if (k.isFinis(a)) return;
-          if (k.isFinis(yield* get.generator(head))) return yield* put.generator(finis, z);
-          yield* copy.generator(multiply(head, substitute(u, tail)), z);
-        },
-      ),
+      either(function* (z) {
+        yield* op.recv(z.request);
+        const a = yield* get(u);
+        yield* op.send(z.term, a);
+        if (k.isFinis(a)) return;
+        if (k.isFinis(yield* get(head))) return yield* put(finis, z);
+        yield* copy(multiply(head, substitute(u, tail)), z);
+      }),
     );
   };
 
   const substituteMonomial = (u: Series<C>, c: C, n: number) =>
     filledBy(
-      both(
-        async (z) => {
-          for (let power = one; ; power = k.multiply(power, c)) {
-            await z.request.recv();
-            const a = await get.async(u);
-            if (k.isFinis(a)) return z.term.send(finis);
-            await z.term.send(k.multiply(a, power));
-            for (let i = 1; i < n; i++) await put.async(zero, z);
-          }
-        },
-        function* (z) {
-          for (let power = one; ; power = k.multiply(power, c)) {
-            yield* recv(z.request);
-            const a = yield* get.generator(u);
-            if (k.isFinis(a)) return yield* send(z.term, finis);
-            yield* send(z.term, k.multiply(a, power));
-            for (let i = 1; i < n; i++) yield* put.generator(zero, z);
-          }
-        },
-      ),
+      either(function* (z) {
+        for (let power = one; ; power = k.multiply(power, c)) {
+          yield* op.recv(z.request);
+          const a = yield* get(u);
+          if (k.isFinis(a)) return yield* op.send(z.term, finis);
+          yield* op.send(z.term, k.multiply(a, power));
+          for (let i = 1; i < n; i++) yield* put(zero, z);
+        }
+      }),
     );
 
   return {

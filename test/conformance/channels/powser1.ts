@@ -1,7 +1,7 @@
 // Go's test/chan/powser1.go: power series with exact rational coefficients.
 
 import { expect } from "vitest";
-import { both, type Case } from "../kinds.ts";
+import { type Case, either } from "../kinds.ts";
 import { type Coefficients, type PowerSeries, powerSeries } from "./power-series.ts";
 import type { Series } from "./series.ts";
 
@@ -67,22 +67,12 @@ function seriesToCheck(s: PowerSeries<Rational>): [Series<Rational>, string][] {
 export const powser1: Case = {
   name: "powser1",
   title: "sums, products, integrals and exponentials of power series with rational terms",
-  main: both(
-    async (t) => {
-      const s = powerSeries(t, rationals);
-      for (const [series, expected] of seriesToCheck(s)) {
-        const terms: string[] = [];
-        for (const _ of expected.split(" ")) terms.push(text(await s.get.async(series)));
-        expect(terms.join(" ")).toBe(expected);
-      }
-    },
-    function* (t) {
-      const s = powerSeries(t, rationals);
-      for (const [series, expected] of seriesToCheck(s)) {
-        const terms: string[] = [];
-        for (const _ of expected.split(" ")) terms.push(text(yield* s.get.generator(series)));
-        expect(terms.join(" ")).toBe(expected);
-      }
-    },
-  ),
+  main: either(function* (t) {
+    const s = powerSeries(t, rationals);
+    for (const [series, expected] of seriesToCheck(s)) {
+      const terms: string[] = [];
+      for (const _ of expected.split(" ")) terms.push(text(yield* s.get(series)));
+      expect(terms.join(" ")).toBe(expected);
+    }
+  }),
 };

@@ -2,7 +2,7 @@
 // of several classes. Also tests what powser1 does not: inverses, compositions and finite series.
 
 import { expect } from "vitest";
-import { both, type Case } from "../kinds.ts";
+import { type Case, either } from "../kinds.ts";
 import { type Coefficients, type PowerSeries, powerSeries } from "./power-series.ts";
 import type { Series } from "./series.ts";
 
@@ -86,22 +86,12 @@ function seriesToCheck(s: PowerSeries<Item>): [Series<Item>, string][] {
 export const powser2: Case = {
   name: "powser2",
   title: "products, inverses and compositions of power series whose terms are class instances",
-  main: both(
-    async (t) => {
-      const s = powerSeries(t, items);
-      for (const [series, expected] of seriesToCheck(s)) {
-        const terms: string[] = [];
-        for (const _ of expected.split(" ")) terms.push((await s.get.async(series)).text());
-        expect(terms.join(" ")).toBe(expected);
-      }
-    },
-    function* (t) {
-      const s = powerSeries(t, items);
-      for (const [series, expected] of seriesToCheck(s)) {
-        const terms: string[] = [];
-        for (const _ of expected.split(" ")) terms.push((yield* s.get.generator(series)).text());
-        expect(terms.join(" ")).toBe(expected);
-      }
-    },
-  ),
+  main: either(function* (t) {
+    const s = powerSeries(t, items);
+    for (const [series, expected] of seriesToCheck(s)) {
+      const terms: string[] = [];
+      for (const _ of expected.split(" ")) terms.push((yield* s.get(series)).text());
+      expect(terms.join(" ")).toBe(expected);
+    }
+  }),
 };

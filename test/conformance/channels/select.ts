@@ -2,14 +2,9 @@
 // case is not chosen or its channel is nil. A nil channel disables a case.
 
 import { expect } from "vitest";
-import { recv, select, send } from "../../../src/gen.ts";
-import {
-  type Chan,
-  select as selectAsync,
-  send as sendCase,
-  trySelect,
-} from "../../../src/index.ts";
-import { both, type Case } from "../kinds.ts";
+import { type Chan, send, trySelect } from "../../../src/index.ts";
+import { op } from "../../runtime/kinds.ts";
+import { type Case, either } from "../kinds.ts";
 import { chan } from "../primitives.ts";
 
 /** The values to send, and a log of their evaluation. Go's `counter` and `shift`. */
@@ -43,42 +38,22 @@ export const select_: Case = {
   name: "select",
   title:
     "the operands of all cases are evaluated once and in order, and a nil channel disables a case",
-  main: both(
-    async () => {
-      const values = new Values();
-      const [a, b] = [chan<number>(1), chan<number>(1)];
-      expect(sendWhilePossible(values, a, b)).toBe(2);
-      expect(((await a.recv()) ?? 0) | ((await b.recv()) ?? 0)).toBe(3);
-      expect(sendWhilePossible(values, a, null)).toBe(1);
-      expect(values.evaluated.join("")).toBe("ab".repeat(5));
+  main: either(function* () {
+    const values = new Values();
+    const [a, b] = [chan<number>(1), chan<number>(1)];
+    expect(sendWhilePossible(values, a, b)).toBe(2);
+    expect(((yield* op.recv(a)) ?? 0) | ((yield* op.recv(b)) ?? 0)).toBe(3);
+    expect(sendWhilePossible(values, a, null)).toBe(1);
+    expect(values.evaluated.join("")).toBe("ab".repeat(5));
 
-      // The same for a select without a default.
-      const free = chan<number>(1);
-      const event = await selectAsync({
-        off: sendCase(null, values.of("off")),
-        full: sendCase(a, values.of("full")),
-        free: sendCase(free, values.of("free")),
-      });
-      expect(event.case).toBe("free");
-      expect(values.evaluated.slice(10)).toEqual(["off", "full", "free"]);
-    },
-    function* () {
-      const values = new Values();
-      const [a, b] = [chan<number>(1), chan<number>(1)];
-      expect(sendWhilePossible(values, a, b)).toBe(2);
-      expect(((yield* recv(a)) ?? 0) | ((yield* recv(b)) ?? 0)).toBe(3);
-      expect(sendWhilePossible(values, a, null)).toBe(1);
-      expect(values.evaluated.join("")).toBe("ab".repeat(5));
-
-      // The same for a select without a default.
-      const free = chan<number>(1);
-      const event = yield* select({
-        off: send(null, values.of("off")),
-        full: send(a, values.of("full")),
-        free: send(free, values.of("free")),
-      });
-      expect(event.case).toBe("free");
-      expect(values.evaluated.slice(10)).toEqual(["off", "full", "free"]);
-    },
-  ),
+    // The same for a select without a default.
+    const free = chan<number>(1);
+    const event = yield* op.select({
+      off: send(null, values.of("off")),
+      full: send(a, values.of("full")),
+      free: send(free, values.of("free")),
+    });
+    expect(event.case).toBe("free");
+    expect(values.evaluated.slice(10)).toEqual(["off", "full", "free"]);
+  }),
 };

@@ -198,7 +198,7 @@ export const select5: Case = {
       expect(programs.length).toBe(436);
       for (const [n, program] of programs.entries()) {
         const s = new Scope(n);
-        yield* program.generator(s);
+        yield* program(s);
         expect(s.x).toBe(n);
       }
     },

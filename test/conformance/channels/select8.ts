@@ -2,87 +2,45 @@
 // statements leave the switch over its event.
 
 import { expect } from "vitest";
-import { recv, select, send } from "../../../src/gen.ts";
-import {
-  type Chan,
-  recv as recvCase,
-  select as selectAsync,
-  send as sendCase,
-  trySelect,
-} from "../../../src/index.ts";
-import { type Both, both, type Case } from "../kinds.ts";
+import { type Chan, recv, send, trySelect } from "../../../src/index.ts";
+import { op } from "../../runtime/kinds.ts";
+import { type Both, type Case, either } from "../kinds.ts";
 import { chan } from "../primitives.ts";
 
-const sendFives = both(
-  async (ch: Chan<number>) => {
-    for (;;) await ch.send(5);
-  },
-  function* (ch) {
-    for (;;) yield* send(ch, 5);
-  },
-);
+const sendFives = either(function* (ch: Chan<number>) {
+  for (;;) yield* op.send(ch, 5);
+});
 
 /** Leaves four selects in different ways, and returns the statements in order. */
-const leaveSelects: Both<[Chan<number>], string[]> = both(
-  async (ch) => {
-    const exits: string[] = [];
-    let got = 0;
-    loop: for (;;) {
-      const event = await selectAsync({ got: recvCase(ch), never: sendCase(null, 10) });
-      switch (event.case) {
-        case "got":
-          got++;
-          if (got === 1) break;
-          if (got === 2) {
-            exits.push("continue");
-            continue;
-          }
-          if (got === 3) break loop;
-          return expect.fail("continued after break");
-        case "never":
-          return expect.fail("fell through");
-      }
-      exits.push("break");
+const leaveSelects: Both<[Chan<number>], string[]> = either(function* (ch) {
+  const exits: string[] = [];
+  let got = 0;
+  loop: for (;;) {
+    const event = yield* op.select({ got: recv(ch), never: send(null, 10) });
+    switch (event.case) {
+      case "got":
+        got++;
+        if (got === 1) break;
+        if (got === 2) {
+          exits.push("continue");
+          continue;
+        }
+        if (got === 3) break loop;
+        return expect.fail("continued after break");
+      case "never":
+        return expect.fail("fell through");
     }
-    exits.push("break loop");
-    for (;;) {
-      switch ((await selectAsync({ got: recvCase(ch) })).case) {
-        case "got":
-          exits.push("return");
-          return exits;
-      }
+    exits.push("break");
+  }
+  exits.push("break loop");
+  for (;;) {
+    switch ((yield* op.select({ got: recv(ch) })).case) {
+      case "got":
+        exits.push("return");
+        return exits;
     }
-  },
-  function* (ch) {
-    const exits: string[] = [];
-    let got = 0;
-    loop: for (;;) {
-      const event = yield* select({ got: recv(ch), never: send(null, 10) });
-      switch (event.case) {
-        case "got":
-          got++;
-          if (got === 1) break;
-          if (got === 2) {
-            exits.push("continue");
-            continue;
-          }
-          if (got === 3) break loop;
-          return expect.fail("continued after break");
-        case "never":
-          return expect.fail("fell through");
-      }
-      exits.push("break");
-    }
-    exits.push("break loop");
-    for (;;) {
-      switch ((yield* select({ got: recv(ch) })).case) {
-        case "got":
-          exits.push("return");
-          return exits;
-      }
-    }
-  },
-);
+  }
+});
 
 /** Leaves a default case by break. */
 function leaveDefault(): string {
@@ -98,20 +56,11 @@ function leaveDefault(): string {
 export const select8: Case = {
   name: "select8",
   title: "break, continue and return leave a select",
-  main: both(
-    async (t) => {
-      const ch = chan<number>();
-      t.go(sendFives, ch);
-      const exits = await leaveSelects.async(ch);
-      expect(exits).toEqual(["break", "continue", "break loop", "return"]);
-      expect(leaveDefault()).toBe("left");
-    },
-    function* (t) {
-      const ch = chan<number>();
-      t.go(sendFives, ch);
-      const exits = yield* leaveSelects.generator(ch);
-      expect(exits).toEqual(["break", "continue", "break loop", "return"]);
-      expect(leaveDefault()).toBe("left");
-    },
-  ),
+  main: either(function* (t) {
+    const ch = chan<number>();
+    t.go(sendFives, ch);
+    const exits = yield* leaveSelects(ch);
+    expect(exits).toEqual(["break", "continue", "break loop", "return"]);
+    expect(leaveDefault()).toBe("left");
+  }),
 };

@@ -3,27 +3,15 @@
 // queue, which prevents a deadlock of the cycle.
 
 import { expect } from "vitest";
-import { recv, select, send } from "../../../src/gen.ts";
-import {
-  type Chan,
-  type RecvChan,
-  recv as recvCase,
-  type SendChan,
-  select as selectAsync,
-  send as sendCase,
-} from "../../../src/index.ts";
-import { both, type Case, type T } from "../kinds.ts";
+import { type Chan, type RecvChan, recv, type SendChan, send } from "../../../src/index.ts";
+import { op } from "../../runtime/kinds.ts";
+import { type Case, either, type T } from "../kinds.ts";
 import { chan } from "../primitives.ts";
 import { primesBelow100 } from "./sieve1.ts";
 
-const count = both(
-  async (out: SendChan<number>, from: number, step: number) => {
-    for (let n = from; ; n += step) await out.send(n);
-  },
-  function* (out, from, step) {
-    for (let n = from; ; n += step) yield* send(out, n);
-  },
-);
+const count = either(function* (out: SendChan<number>, from: number, step: number) {
+  for (let n = from; ; n += step) yield* op.send(out, n);
+});
 
 function counting(t: T, capacity: number, from: number, step: number): RecvChan<number> {
   const out = chan<number>(capacity);
@@ -32,32 +20,18 @@ function counting(t: T, capacity: number, from: number, step: number): RecvChan<
 }
 
 /** An unbounded queue: a sender never has to wait for a receiver. */
-const queue = both(
-  async (input: RecvChan<number>, out: SendChan<number>) => {
-    const waiting: number[] = [];
-    for (;;) {
-      const [first] = waiting;
-      const event = await selectAsync({
-        more: recvCase(input),
-        less: first === undefined ? null : sendCase(out, first),
-      });
-      if (event.case === "less") waiting.shift();
-      else if (event.ok) waiting.push(event.value);
-    }
-  },
-  function* (input, out) {
-    const waiting: number[] = [];
-    for (;;) {
-      const [first] = waiting;
-      const event = yield* select({
-        more: recv(input),
-        less: first === undefined ? null : send(out, first),
-      });
-      if (event.case === "less") waiting.shift();
-      else if (event.ok) waiting.push(event.value);
-    }
-  },
-);
+const queue = either(function* (input: RecvChan<number>, out: SendChan<number>) {
+  const waiting: number[] = [];
+  for (;;) {
+    const [first] = waiting;
+    const event = yield* op.select({
+      more: recv(input),
+      less: first === undefined ? null : send(out, first),
+    });
+    if (event.case === "less") waiting.shift();
+    else if (event.ok) waiting.push(event.value);
+  }
+});
 
 /** The multiples of a prime that have not been merged yet. */
 interface Multiples {
@@ -73,73 +47,41 @@ function leastOf(all: readonly Multiples[]): Multiples | undefined {
 }
 
 /** Merges the multiples of `primes`: sends each composite once, in increasing order. */
-const merge = both(
-  async (t: T, primes: RecvChan<number>, composites: SendChan<number>) => {
-    const all: Multiples[] = [];
-    for (;;) {
-      const p = (await primes.recv()) ?? 0;
-      const others = counting(t, 10, p * p, 2 * p);
-      const square = (await others.recv()) ?? 0;
-      for (let m = leastOf(all); m !== undefined && m.next <= square; m = leastOf(all)) {
-        const composite = m.next;
-        if (composite < square) await composites.send(composite);
-        for (const same of all) {
-          if (same.next === composite) same.next = (await same.others.recv()) ?? 0;
-        }
+const merge = either(function* (t: T, primes: RecvChan<number>, composites: SendChan<number>) {
+  const all: Multiples[] = [];
+  for (;;) {
+    const p = (yield* op.recv(primes)) ?? 0;
+    const others = counting(t, 10, p * p, 2 * p);
+    const square = (yield* op.recv(others)) ?? 0;
+    for (let m = leastOf(all); m !== undefined && m.next <= square; m = leastOf(all)) {
+      const composite = m.next;
+      if (composite < square) yield* op.send(composites, composite);
+      for (const same of all) {
+        if (same.next === composite) same.next = (yield* op.recv(same.others)) ?? 0;
       }
-      await composites.send(square);
-      all.push({ next: (await others.recv()) ?? 0, others });
     }
-  },
-  function* (t, primes, composites) {
-    const all: Multiples[] = [];
-    for (;;) {
-      const p = (yield* recv(primes)) ?? 0;
-      const others = counting(t, 10, p * p, 2 * p);
-      const square = (yield* recv(others)) ?? 0;
-      for (let m = leastOf(all); m !== undefined && m.next <= square; m = leastOf(all)) {
-        const composite = m.next;
-        if (composite < square) yield* send(composites, composite);
-        for (const same of all) {
-          if (same.next === composite) same.next = (yield* recv(same.others)) ?? 0;
-        }
-      }
-      yield* send(composites, square);
-      all.push({ next: (yield* recv(others)) ?? 0, others });
-    }
-  },
-);
+    yield* op.send(composites, square);
+    all.push({ next: (yield* op.recv(others)) ?? 0, others });
+  }
+});
 
 /** Sends the candidates that are not composite to `out` and back to `primes`. */
-const sift = both(
-  async (
-    candidates: RecvChan<number>,
-    composites: RecvChan<number>,
-    primes: SendChan<number>,
-    out: SendChan<number>,
-  ) => {
-    let p = (await candidates.recv()) ?? 0;
-    for (;;) {
-      const composite = (await composites.recv()) ?? 0;
-      for (; p < composite; p = (await candidates.recv()) ?? 0) {
-        await primes.send(p);
-        await out.send(p);
-      }
-      if (p === composite) p = (await candidates.recv()) ?? 0;
+const sift = either(function* (
+  candidates: RecvChan<number>,
+  composites: RecvChan<number>,
+  primes: SendChan<number>,
+  out: SendChan<number>,
+) {
+  let p = (yield* op.recv(candidates)) ?? 0;
+  for (;;) {
+    const composite = (yield* op.recv(composites)) ?? 0;
+    for (; p < composite; p = (yield* op.recv(candidates)) ?? 0) {
+      yield* op.send(primes, p);
+      yield* op.send(out, p);
     }
-  },
-  function* (candidates, composites, primes, out) {
-    let p = (yield* recv(candidates)) ?? 0;
-    for (;;) {
-      const composite = (yield* recv(composites)) ?? 0;
-      for (; p < composite; p = (yield* recv(candidates)) ?? 0) {
-        yield* send(primes, p);
-        yield* send(out, p);
-      }
-      if (p === composite) p = (yield* recv(candidates)) ?? 0;
-    }
-  },
-);
+    if (p === composite) p = (yield* op.recv(candidates)) ?? 0;
+  }
+});
 
 function sieve(t: T): Chan<number> {
   const out = chan<number>(10);
@@ -158,14 +100,8 @@ function sieve(t: T): Chan<number> {
 export const sieve2: Case = {
   name: "sieve2",
   title: "a prime sieve with a feedback loop finds the primes below 100",
-  main: both(
-    async (t) => {
-      const primes = sieve(t);
-      for (const expected of primesBelow100) expect(await primes.recv()).toBe(expected);
-    },
-    function* (t) {
-      const primes = sieve(t);
-      for (const expected of primesBelow100) expect(yield* recv(primes)).toBe(expected);
-    },
-  ),
+  main: either(function* (t) {
+    const primes = sieve(t);
+    for (const expected of primesBelow100) expect(yield* op.recv(primes)).toBe(expected);
+  }),
 };

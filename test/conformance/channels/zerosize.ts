@@ -2,21 +2,15 @@
 // undefined, which a closed channel also returns, so the test checks that `ok` distinguishes the two.
 
 import { expect } from "vitest";
-import { recv, recvOk, select, send } from "../../../src/gen.ts";
-import { recv as recvCase, type SendChan, select as selectAsync } from "../../../src/index.ts";
-import { both, type Case } from "../kinds.ts";
+import { recv, type SendChan, select } from "../../../src/index.ts";
+import { op } from "../../runtime/kinds.ts";
+import { both, type Case, either } from "../kinds.ts";
 import { chan } from "../primitives.ts";
 
-const sendThrice = both(
-  async (ch: SendChan<undefined>) => {
-    for (let i = 0; i < 3; i++) await ch.send(undefined);
-    ch.close();
-  },
-  function* (ch) {
-    for (let i = 0; i < 3; i++) yield* send(ch, undefined);
-    ch.close();
-  },
-);
+const sendThrice = either(function* (ch: SendChan<undefined>) {
+  for (let i = 0; i < 3; i++) yield* op.send(ch, undefined);
+  ch.close();
+});
 
 const sent = { value: undefined, ok: true };
 const drained = { value: undefined, ok: false };
@@ -30,10 +24,10 @@ export const zerosize: Case = {
         const ch = chan<undefined>(capacity);
         t.go(sendThrice, ch);
         expect(await ch.recvOk()).toEqual(sent);
-        expect(await selectAsync({ got: recvCase(ch) })).toMatchObject(sent);
+        expect(await select({ got: recv(ch) })).toMatchObject(sent);
         expect(await ch.recvOk()).toEqual(sent);
         expect(await ch.recvOk()).toEqual(drained);
-        expect(await selectAsync({ got: recvCase(ch) })).toMatchObject(drained);
+        expect(await select({ got: recv(ch) })).toMatchObject(drained);
         expect(ch.tryRecvOk()).toEqual(drained);
 
         const ranged = chan<undefined>(capacity);
@@ -47,17 +41,17 @@ export const zerosize: Case = {
       for (const capacity of [0, 1]) {
         const ch = chan<undefined>(capacity);
         t.go(sendThrice, ch);
-        expect(yield* recvOk(ch)).toEqual(sent);
-        expect(yield* select({ got: recv(ch) })).toMatchObject(sent);
-        expect(yield* recvOk(ch)).toEqual(sent);
-        expect(yield* recvOk(ch)).toEqual(drained);
-        expect(yield* select({ got: recv(ch) })).toMatchObject(drained);
+        expect(yield* op.recvOk(ch)).toEqual(sent);
+        expect(yield* op.select({ got: recv(ch) })).toMatchObject(sent);
+        expect(yield* op.recvOk(ch)).toEqual(sent);
+        expect(yield* op.recvOk(ch)).toEqual(drained);
+        expect(yield* op.select({ got: recv(ch) })).toMatchObject(drained);
         expect(ch.tryRecvOk()).toEqual(drained);
 
         const ranged = chan<undefined>(capacity);
         t.go(sendThrice, ranged);
         let got = 0;
-        while ((yield* recvOk(ranged)).ok) got++;
+        while ((yield* op.recvOk(ranged)).ok) got++;
         expect(got).toBe(3);
       }
     },
