@@ -2,8 +2,8 @@
  * Known bugs of Raft implementations, which test the simulator: it must catch each of them. A bug is either a wrong
  * decision or a disk that loses data; everything else in the cluster is correct.
  *
- * One bug is missing: a membership change that begins too early (4.1). A node starts a change only after it has heard
- * from a majority, which nearly always hides the bug. The tests of the rules plant it instead.
+ * The tests of the rules plant these too, and some more, such as a membership change that begins too early (4.1). A
+ * node starts a change only after it has heard from a majority, which nearly always hides that bug here.
  *
  * Invariant: with both implementations, one of the first `seeds` seeds catches the bug.
  */
@@ -28,7 +28,7 @@ export interface Bug {
   /** The wrong decisions. */
   readonly decisions?: Partial<Decisions>;
   /** Damages the disk at each restart. */
-  readonly corruptDisk?: (disk: MemoryDisk) => void;
+  readonly corruptDisk?: (disk: Pick<MemoryDisk, "hardState">) => void;
   /** Makes the conditions that expose the bug more frequent than in random profiles. */
   readonly alter?: (profile: FaultProfile) => FaultProfile;
   /** The number of seeds within which the bug must be caught. */

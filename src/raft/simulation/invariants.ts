@@ -18,7 +18,6 @@ import {
   type MembershipChange,
   type Message,
   type Raft,
-  type ReadyRead,
   termAt,
 } from "../rules/index.ts";
 
@@ -44,7 +43,7 @@ export class SafetyViolation extends Error {
 }
 
 /** A committed entry. `inTerm` is the term of the first node that knew of the commit, so it was committed by then. */
-interface Committed {
+export interface Committed {
   readonly entry: Entry;
   readonly inTerm: number;
 }
@@ -69,7 +68,7 @@ export class Safety {
   private readonly votes = new Map<string, number>();
   /** All entries that were in any log, by index and term. */
   private readonly known = new Map<string, { data: Uint8Array; prevTerm: number | undefined }>();
-  private readonly committed: (Committed | undefined)[] = [];
+  protected readonly committed: (Committed | undefined)[] = [];
   private readonly leading = new Set<Raft>();
   private readonly lives = new WeakMap<Raft, Life>();
   /** The highest commit index of any node so far. */
@@ -109,15 +108,6 @@ export class Safety {
     }
   }
 
-  /** Checks an entry that a node applies after the one at index `after` (state machine safety). */
-  checkApplied({ id }: Watched, entry: Entry, after: number): void {
-    if (entry.index !== after + 1)
-      fail(`node ${id} applies entry ${entry.index} right after entry ${after}`);
-    const other = this.committed[entry.index];
-    if (other !== undefined && !isSame(other.entry, entry))
-      fail(`node ${id} applies an entry ${entry.index} that differs from the committed one`);
-  }
-
   /** Checks a command that a state machine is about to apply. `known` has the commands that any node has applied. */
   checkCommand(
     id: number,
@@ -147,26 +137,6 @@ export class Safety {
         describeConfiguration(decodeConfiguration(known.entry.data)) === text,
     );
     if (!isCommitted) fail(`node ${id} reports configuration ${text}, which was never committed`);
-  }
-
-  /** Checks a read that is ready. `committedBefore` is the highest commit index at the time of the request. */
-  checkRead({ id }: Watched, read: ReadyRead, committedBefore: number): void {
-    if (read.readIndex < committedBefore)
-      fail(
-        `stale read: node ${id} answers read ${read.id} as of index ${read.readIndex}, ` +
-          `but ${committedBefore} was committed before the request`,
-      );
-  }
-
-  /**
-   * Checks that an election started by a timeout does not change the term of a node that is leader or has recently
-   * heard from one. `before` is the node's state before the message.
-   */
-  checkUndisturbed({ id, raft }: Watched, message: Message, before: Raft): void {
-    if (message.kind !== "vote" || message.cause !== "timeout") return;
-    const sinceMs = before.role === "leader" ? 0 : raft.nowMs - before.leaderHeardMs;
-    if (sinceMs < raft.options.electionTimeoutMs && raft.term > before.term)
-      fail(`node ${id} has a leader, but a vote request of node ${message.from} changes its term`);
   }
 
   /**
@@ -294,7 +264,7 @@ function checkOrder({ raft }: Watched): void {
     );
 }
 
-function isSame(one: Entry, other: Entry): boolean {
+export function isSame(one: Entry, other: Entry): boolean {
   return one.term === other.term && isEqual(one.data, other.data);
 }
 
@@ -304,6 +274,6 @@ function isEqual(one: Uint8Array, other: Uint8Array): boolean {
   );
 }
 
-function fail(what: string): never {
+export function fail(what: string): never {
   throw new SafetyViolation(what);
 }

@@ -1,8 +1,7 @@
-// Known bugs of Raft implementations, which test the checks. A bug is either a wrong decision or a disk that loses
-// data; everything else is correct.
+// The known bugs of the simulator, with the conditions under which the rules alone show them, and two more that only
+// these tests catch.
 
-import { decisions, majorityTally, majorityValue } from "../../../src/raft/rules/index.ts";
-import { isUpToDate } from "../../../src/raft/rules/replication/log.ts";
+import { bugs as known } from "../../../src/raft/simulation/bugs.ts";
 import type { FaultProfile } from "./chaos.ts";
 import type { Faults } from "./cluster.ts";
 
@@ -108,133 +107,38 @@ export const profiles = {
   },
 } as const satisfies Record<string, FaultProfile>;
 
+const { frequentMembershipChanges: changes } = profiles;
+
+/** By the first words of a bug's name. Any other bug is caught within 50 seeds of random profiles. */
+const conditions: Readonly<Record<string, Pick<Bug, "profile" | "seeds">>> = {
+  forgets: { profile: profiles.frequentReboots, seeds: 500 },
+  "sends its vote": { seeds: 5 },
+  acknowledges: { seeds: 5 },
+  "commits an entry": { profile: profiles.shortLeaderships, seeds: 1000 },
+  deletes: { seeds: 500 },
+  "answers reads": { seeds: 500 },
+  "relies on its lease": { profile: profiles.isolatedReaders, seeds: 200 },
+  installs: { profile: profiles.lateSnapshots, seeds: 500 },
+  "commits with a majority": { profile: changes, seeds: 1000 },
+  elects: { profile: { ...changes, weights: { ...changes.weights, partition: 12 } }, seeds: 1000 },
+};
+
 export const bugs: readonly Bug[] = [
-  {
-    name: "votes for a candidate with a shorter log (5.4.1)",
-    faults: {
-      decisions: {
-        mayVote: (votedFor, candidate) => votedFor === null || votedFor === candidate,
-        wouldVote: () => true,
-      },
-    },
+  ...known.map((bug) => ({
+    name: bug.name,
+    faults: bug,
     seeds: 50,
-  },
-  {
-    name: "votes twice in a term (5.2)",
-    faults: { decisions: { mayVote: (_vote, _candidate, ...logs) => isUpToDate(...logs) } },
-    seeds: 50,
-  },
-  {
-    name: "forgets its vote when it restarts (3.8)",
-    faults: {
-      corruptDisk: (disk) => {
-        disk.hardState = { ...disk.hardState, votedFor: null };
-      },
-    },
-    profile: profiles.frequentReboots,
-    seeds: 500,
-  },
-  {
-    name: "sends its vote before it is on disk (3.8)",
-    faults: {
-      decisions: {
-        waitsForDisk: (message) => message.kind !== "voteReply" && decisions.waitsForDisk(message),
-      },
-    },
-    seeds: 5,
-  },
-  {
-    name: "acknowledges entries before they are on disk (figure 2)",
-    faults: {
-      decisions: {
-        waitsForDisk: (message) =>
-          message.kind !== "appendAccepted" && decisions.waitsForDisk(message),
-      },
-    },
-    seeds: 5,
-  },
+    ...Object.entries(conditions).find(([words]) => bug.name.startsWith(words))?.[1],
+  })),
   {
     name: "loses its last entry when it restarts (figure 2)",
-    faults: {
-      corruptDisk: (disk) => {
-        disk.entries.pop();
-      },
-    },
+    faults: { corruptDisk: (disk) => void disk.entries.pop() },
     seeds: 50,
-  },
-  {
-    name: "commits an entry of an earlier term by counting replicas (5.4.2, figure 8)",
-    faults: { decisions: { mayCommit: (entryTerm) => entryTerm !== undefined } },
-    profile: profiles.shortLeaderships,
-    seeds: 1000,
-  },
-  {
-    name: "commits entries that only half of the voters have (5.3)",
-    faults: {
-      decisions: {
-        agreedValue: ({ voters }, valueOf) =>
-          voters.map(valueOf).sort((one, other) => other - one)[
-            Math.max(0, Math.floor(voters.length / 2) - 1)
-          ] as number,
-      },
-    },
-    seeds: 50,
-  },
-  {
-    name: "deletes entries that match the leader's log (5.3)",
-    faults: { decisions: { conflicts: () => true } },
-    seeds: 500,
-  },
-  {
-    name: "keeps entries that conflict with the leader's log (5.3)",
-    faults: { decisions: { conflicts: () => false } },
-    seeds: 50,
-  },
-  {
-    name: "does not ignore vote requests while it has a leader (4.2.3)",
-    faults: { decisions: { hasRecentLeader: () => false } },
-    seeds: 50,
-  },
-  {
-    name: "answers reads without a quorum (6.4)",
-    faults: { decisions: { confirmedRound: () => Number.POSITIVE_INFINITY } },
-    seeds: 500,
-  },
-  {
-    name: "relies on its lease for too long (6.4.1)",
-    faults: { decisions: { leaseEndMs: (sentMs, timeoutMs) => sentMs + 10 * timeoutMs } },
-    profile: profiles.isolatedReaders,
-    seeds: 200,
-  },
-  {
-    name: "installs a stale snapshot (7)",
-    faults: { decisions: { snapshotAdvances: () => true } },
-    profile: profiles.lateSnapshots,
-    seeds: 500,
-  },
-  {
-    name: "commits with a majority of only the new voters during joint consensus (6)",
-    faults: {
-      decisions: { agreedValue: ({ voters }, valueOf) => majorityValue(voters, valueOf) },
-    },
-    profile: profiles.frequentMembershipChanges,
-    seeds: 1000,
-  },
-  {
-    name: "elects a leader with a majority of only the new voters during joint consensus (6)",
-    faults: {
-      decisions: { electionTally: ({ voters }, voteOf) => majorityTally(voters, voteOf) },
-    },
-    profile: {
-      ...profiles.frequentMembershipChanges,
-      weights: { ...profiles.frequentMembershipChanges.weights, partition: 12 },
-    },
-    seeds: 1000,
   },
   {
     name: "begins a membership change before the previous one is committed (4.1)",
     faults: { decisions: { mayChangeMembership: () => true } },
-    profile: profiles.frequentMembershipChanges,
+    profile: changes,
     seeds: 1000,
   },
 ];

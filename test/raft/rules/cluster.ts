@@ -30,9 +30,9 @@ import {
   startRaft,
   takeEffects,
 } from "../../../src/raft/rules/index.ts";
-import { Safety } from "../../../src/raft/simulation/invariants.ts";
 import { Disk } from "./disk.ts";
 import { type Random, randomOf } from "./random.ts";
+import { RulesSafety } from "./safety.ts";
 
 const electionTimeoutMs = 100;
 const heartbeatMs = 20;
@@ -75,7 +75,7 @@ export interface Node {
 
 export class Cluster {
   readonly random: Random;
-  readonly safety = new Safety();
+  readonly safety = new RulesSafety();
   readonly nodes: Node[];
   readonly transcript: string[] = [];
   nowMs = 1;
