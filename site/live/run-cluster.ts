@@ -20,10 +20,10 @@ import { entryAt, lastIndex } from "../../src/raft/rules/replication/log.ts";
 import { Cluster, encodeCommand, type RegisterAnswer } from "../../src/raft/simulation/index.ts";
 import { pause, within } from "../../src/raft/simulation/waiting.ts";
 import { newNode as newThreadsNode } from "../../src/raft/threads/index.ts";
-import type { Transport } from "../../src/raft/transport/transport.ts";
 import { now } from "../../src/runtime/clock.ts";
 import { spawn } from "../../src/runtime/goroutine.ts";
 import { external, simulate } from "../../src/testing/index.ts";
+import { Recorder } from "../trace/recorder.ts";
 import { type Action, linkOf, linksAt, linksOf, NODES } from "./actions.ts";
 import { BeatRecorder } from "./beats.ts";
 import type { Chunk, Flight, Landing, LogCell, Moment, Twin } from "./recording.ts";
@@ -73,7 +73,11 @@ class ClusterRun {
   #flights: Flight[] = [];
   #landings: Landing[] = [];
   #flightCount = 0;
-  readonly #underWay: Map<Message, Flight> = new Map();
+  readonly #recorder = new Recorder<Flight>({
+    turned: (raft) => this.#note(this.#momentOf(raft)),
+    sent: (message) => this.#takeOff(message),
+    arrived: (_, { id }) => this.#landings.push({ id, ms: now(), arrived: true }),
+  });
   /** The latest state and the election timeout of each node. */
   readonly #latest: Map<number, Moment> = new Map();
   readonly #timeouts: Map<number, number> = new Map();
@@ -136,20 +140,11 @@ class ClusterRun {
         minDelayMs: NEAR_MS,
         maxDelayMs: NEAR_MS,
       },
-      makeNode: (options) => {
-        const { id, transport, observer } = options;
-        return newNode<RegisterAnswer>({
-          ...options,
-          transport: this.#watched(transport),
-          random: () => this.#drawTimeout(id, draws[id] as () => number),
-          observer: {
-            turned: (raft, effects) => {
-              observer?.turned(raft, effects);
-              this.#note(this.#momentOf(raft));
-            },
-          },
-        });
-      },
+      makeNode: (options) =>
+        newNode<RegisterAnswer>({
+          ...this.#recorder.watch(options),
+          random: () => this.#drawTimeout(options.id, draws[options.id] as () => number),
+        }),
     });
   }
 
@@ -257,27 +252,7 @@ class ClusterRun {
     this.#moments.push(moment);
   }
 
-  /** The transport, with every message recorded. */
-  #watched(transport: Transport): Transport {
-    return {
-      open: (receiver) =>
-        transport.open({
-          deliver: (message) => {
-            const flight = this.#underWay.get(message);
-            if (flight !== undefined) this.#land(message, flight, true);
-            receiver.deliver(message);
-          },
-          unreachable: (node) => receiver.unreachable(node),
-        }),
-      send: (message) => {
-        this.#takeOff(message);
-        transport.send(message);
-      },
-      close: () => transport.close(),
-    };
-  }
-
-  #takeOff(message: Message): void {
+  #takeOff(message: Message): Flight | undefined {
     const { from, to, kind } = message;
     const link = linkOf(from, to);
     const { cut, slow } = linksAt(this.#options.actions, now());
@@ -294,18 +269,17 @@ class ClusterRun {
       granted: "granted" in message ? message.granted : true,
     };
     this.#flights.push(flight);
-    if (!flight.lost) this.#underWay.set(message, flight);
-  }
-
-  #land(message: Message, { id }: Flight, arrived: boolean): void {
-    this.#underWay.delete(message);
-    this.#landings.push({ id, ms: now(), arrived });
+    return flight.lost ? undefined : flight;
   }
 
   /** Drops the messages on their way for which `isLost` is true. */
   #lose(isLost: (flight: Flight) => boolean): void {
-    for (const [message, flight] of this.#underWay)
-      if (isLost(flight)) this.#land(message, flight, false);
+    const { underWay } = this.#recorder;
+    for (const [message, flight] of underWay) {
+      if (!isLost(flight)) continue;
+      underWay.delete(message);
+      this.#landings.push({ id: flight.id, ms: now(), arrived: false });
+    }
   }
 }
 

@@ -13,9 +13,9 @@ import {
 import { Cluster } from "../../src/raft/simulation/cluster.ts";
 import { encodeCommand } from "../../src/raft/simulation/registers.ts";
 import { pause } from "../../src/raft/simulation/waiting.ts";
-import type { Transport } from "../../src/raft/transport/transport.ts";
 import { now } from "../../src/runtime/clock.ts";
 import { simulate } from "../../src/testing/index.ts";
+import { Recorder } from "./recorder.ts";
 import type { RoleSpan, Trace, TraceMark, TraceMessage } from "./trace.ts";
 
 const SEED = 4;
@@ -41,9 +41,9 @@ export interface Traces {
 }
 
 export async function recordTraces(): Promise<Traces> {
-  const recorder = new Recorder();
-  const times = await simulate(SEED, () => live(recorder));
-  const whole = { seed: SEED, nodes: NODES, ...recorder.seen(times.endMs) };
+  const timeline = new Timeline();
+  const times = await simulate(SEED, () => live(timeline));
+  const whole = { seed: SEED, nodes: NODES, ...timeline.seen(times.endMs) };
   return {
     election: { ...whole, title: "An election", fromMs: times.startMs, toMs: times.electedMs },
     failover: { ...whole, title: "A failover", fromMs: times.crashMs, toMs: times.endMs },
@@ -57,21 +57,11 @@ interface Times {
   readonly endMs: number;
 }
 
-async function live(recorder: Recorder): Promise<Times> {
+async function live(timeline: Timeline): Promise<Times> {
   const cluster = new Cluster({
     makeNode: (options) => {
-      const { observer, transport, id } = options;
-      recorder.starts(id);
-      return newNode({
-        ...options,
-        transport: recorder.watch(transport),
-        observer: {
-          turned(raft, effects) {
-            recorder.turned(id, raft.role, raft.term);
-            observer?.turned(raft, effects);
-          },
-        },
-      });
+      timeline.starts(options.id);
+      return newNode(timeline.recorder.watch(options));
     },
     voters: NODES.length,
     syncMs: [0.5, 2],
@@ -88,7 +78,7 @@ async function live(recorder: Recorder): Promise<Times> {
   await cluster.settle(NODES);
   await pause(BEFORE_MS * 4);
   const crashMs = now() - BEFORE_MS;
-  recorder.goesDown(id);
+  timeline.goesDown(id);
   await cluster.crash(id);
   const next = await cluster.leader();
   await cluster.node(next.id).propose(command);
@@ -100,11 +90,15 @@ async function live(recorder: Recorder): Promise<Times> {
 }
 
 /** Collects roles, messages and marks. */
-class Recorder {
+class Timeline {
+  readonly recorder = new Recorder<number>({
+    turned: (raft) => this.#turned(raft.options.id, raft.role, raft.term),
+    sent: now,
+    arrived: (message, sentMs) => this.#messages.push(told(message, sentMs, now())),
+  });
   readonly #ended: RoleSpan[] = [];
   readonly #present: Map<NodeId, Omit<RoleSpan, "toMs">> = new Map();
   readonly #messages: TraceMessage[] = [];
-  readonly #underWay: Map<Message, number> = new Map();
   readonly #marks: TraceMark[] = [];
 
   starts(node: NodeId): void {
@@ -116,35 +110,18 @@ class Recorder {
     this.#becomes(node, "down", 0);
   }
 
-  turned(node: NodeId, role: Role, term: number): void {
+  #turned(node: NodeId, role: Role, term: number): void {
     const present = this.#present.get(node);
     if (present?.role === "down") return;
     if (present?.role !== role || present.term !== term) this.#becomes(node, role, term);
   }
 
-  /** The transport, with every message recorded. */
-  watch(transport: Transport): Transport {
-    return {
-      open: (receiver) =>
-        transport.open({
-          deliver: (message) => {
-            this.#arrives(message);
-            receiver.deliver(message);
-          },
-          unreachable: (node) => receiver.unreachable(node),
-        }),
-      send: (message) => {
-        this.#underWay.set(message, now());
-        transport.send(message);
-      },
-      close: () => transport.close(),
-    };
-  }
-
   /** Everything recorded up to `endMs`. */
   seen(endMs: number): Pick<Trace, "roles" | "messages" | "marks"> {
     const last = [...this.#present.values()].map((span) => ({ ...span, toMs: endMs }));
-    const lost = [...this.#underWay].map(([message, sentMs]) => told(message, sentMs, null));
+    const lost = [...this.recorder.underWay].map(([message, sentMs]) =>
+      told(message, sentMs, null),
+    );
     return {
       roles: [...this.#ended, ...last],
       messages: [...this.#messages, ...lost],
@@ -156,13 +133,6 @@ class Recorder {
     const before = this.#present.get(node);
     if (before !== undefined) this.#ended.push({ ...before, toMs: now() });
     this.#present.set(node, { node, role, term, fromMs: now() });
-  }
-
-  #arrives(message: Message): void {
-    const sentMs = this.#underWay.get(message);
-    if (sentMs === undefined) return;
-    this.#underWay.delete(message);
-    this.#messages.push(told(message, sentMs, now()));
   }
 }
 
