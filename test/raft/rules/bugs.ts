@@ -111,7 +111,7 @@ const { frequentMembershipChanges: changes } = profiles;
 
 /** By the first words of a bug's name. Any other bug is caught within 50 seeds of random profiles. */
 const conditions: Readonly<Record<string, Pick<Bug, "profile" | "seeds">>> = {
-  forgets: { profile: profiles.frequentReboots, seeds: 500 },
+  "forgets its vote": { profile: profiles.frequentReboots, seeds: 500 },
   "sends its vote": { seeds: 5 },
   acknowledges: { seeds: 5 },
   "commits an entry": { profile: profiles.shortLeaderships, seeds: 1000 },
@@ -124,12 +124,15 @@ const conditions: Readonly<Record<string, Pick<Bug, "profile" | "seeds">>> = {
 };
 
 export const bugs: readonly Bug[] = [
-  ...known.map((bug) => ({
-    name: bug.name,
-    faults: bug,
-    seeds: 50,
-    ...Object.entries(conditions).find(([words]) => bug.name.startsWith(words))?.[1],
-  })),
+  // A forgotten term ends in a RangeOfStateError here, so it says nothing about the safety checks.
+  ...known
+    .filter(({ name }) => !name.startsWith("forgets its term"))
+    .map((bug) => ({
+      name: bug.name,
+      faults: bug,
+      seeds: 50,
+      ...Object.entries(conditions).find(([words]) => bug.name.startsWith(words))?.[1],
+    })),
   {
     name: "loses its last entry when it restarts (figure 2)",
     faults: { corruptDisk: (disk) => void disk.entries.pop() },
