@@ -2,19 +2,19 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Gosched, WaitGroup } from "../../src/index.ts";
+import { Gosched, go, singleflight, sleep, WaitGroup } from "../../src/index.ts";
 import { explore, exploreAll, simulate } from "../../src/testing/index.ts";
 import { CALLERS, type Plan, plans, programOf, type Script } from "./generated-programs.ts";
 
 const stub = async () => {};
 
 /** Reads a plan such as `"async: send stub, call: tick"`. */
-function planOf(text: string, isCancellable = false): Plan {
+function planOf(text: string): Plan {
   const scripts = text.split(", ").map((script) => {
     const [kind, ...actions] = script.split(/:? /);
     return { kind, actions } as Script;
   });
-  return { scripts, isCancellable };
+  return { scripts, isCancellable: false };
 }
 
 /** Returns whether the search was complete. */
@@ -50,8 +50,6 @@ describe("a complete search has the outcomes of all seeds and real runs", () => 
     ["ticks of the caller", planOf("call: laterTick, call: job")],
     ["jobs between generators", planOf("generator: abort, generator: once onceValue")],
     ["the number of goroutines", planOf("generator: count, async: laterImmediate")],
-    ["a cancelled wait for a group", planOf("async: yield, generator: yield abort", true)],
-    ["the end of a shared call", planOf("async: flight, generator: flight")],
     ["a start that overtakes a resumption", planOf("async: send, generator: job yield")],
   ])("for %s", async (_, plan) => {
     expect(await checkLaw(plan, 5000, 400)).toBe(true);
@@ -87,4 +85,54 @@ it("a turn that ends between two operations is among the runs, and replays", asy
   const from = (await exploreAll(program)).outcomes.get("abcd")?.schedule;
   const again = await exploreAll(program, { from, maxSchedules: 1 });
   expect([...again.outcomes.keys()][0]).toBe("abcd");
+});
+
+it("a resumption that awaits another's promise is tried with that one queued behind it", async () => {
+  async function program() {
+    let events = "";
+    const log = (name: string) => () => void (events += name);
+    Gosched().then(log("c"), expect.unreachable);
+    const b = Gosched();
+    b.then(log("b"), expect.unreachable);
+    const awaitB = () => void b.then(log("x"), expect.unreachable);
+    Gosched().then(() => [log("a")(), awaitB()], expect.unreachable);
+    await sleep(1);
+    return events;
+  }
+  expect((await exploreAll(program)).outcomes.has("abcx")).toBe(true);
+});
+
+describe("a goroutine may run between the last line of another and", () => {
+  it("the end of its shared call", async () => {
+    const { outcomes } = await exploreAll(async () => {
+      const flights = new singleflight.Group();
+      let [hasReturned, isShared] = [false, false];
+      go(async () => {
+        if (hasReturned) isShared = (await flights.do("key", () => "second")).value === "first";
+      });
+      flights.doChan("key", async () => {
+        hasReturned = true;
+        return "first";
+      });
+      await sleep(1);
+      return isShared;
+    });
+    expect(outcomes.has("true")).toBe(true);
+  });
+
+  it("the end of a wait for its group that can be cancelled", async () => {
+    const { outcomes } = await exploreAll(async () => {
+      const [group, controller] = [new WaitGroup(), new AbortController()];
+      let hasReturned = false;
+      go(() => hasReturned && controller.abort());
+      group.go(async () => (hasReturned = true));
+      try {
+        await group.wait(controller.signal);
+      } catch {
+        return "cancelled";
+      }
+      return "done";
+    });
+    expect(outcomes.has("cancelled")).toBe(true);
+  });
 });
