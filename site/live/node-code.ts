@@ -1,6 +1,8 @@
 /**
  * The source lines at which the goroutines and threads of a Raft node wait, extracted when the site is built.
  *
+ * A comment `// shown: name` marks each line. The cases of the select are found by their names, which the page shows.
+ *
  * Invariant: every line exists in the source; only long arguments are shortened to `…`.
  */
 
@@ -57,106 +59,55 @@ const CASES = {
 
 type Source = Material["source"];
 
+/** The goroutines and threads of a node: their names, which are also their markers, their files and their tips. */
+type Entry = readonly [name: string, file: string, tip: string];
+
+const WORKERS: readonly Entry[] = [
+  ["writer", "writer", "Writes to the disk"],
+  ["applier", "applier", "Applies committed entries to the state machine"],
+  ["snapshots", "snapshots", "Saves snapshots"],
+  ["pieces", "snapshots", "Reads pieces of a snapshot for followers that are far behind"],
+];
+
+const GOROUTINES: readonly Entry[] = [
+  ...WORKERS,
+  ["node", "node", "Waits for the other goroutines to end"],
+];
+
+const THREADS_OF_NODE: readonly Entry[] = [
+  ["inbox", "inbox", "Receives messages from the network"],
+  ["proposals", "proposals", "Receives the commands that clients propose"],
+  ["election", "election", "Waits for the election timer"],
+  ["heartbeat", "heartbeat", "Sends heartbeats while the node leads"],
+  ...WORKERS,
+  ["node", "node", "Waits for shutdown, then joins the other threads"],
+];
+
 export function nodeCode(source: Source): NodeCode {
   const owner = `${CSP}/state.ts`;
   const all = [...source(owner).matchAll(/^ +\w+: (?:recv\(|nil<)/gm)];
-  const line = (path: string, start: string) => shortened(expressionIn(source(path), path, start));
   const cases = Object.entries(CASES).map(
     ([name, tip]): SelectCase => ({ name, tip, code: caseCode(source(owner), owner, name) }),
   );
+  const lock = { "Lock.acquire": markedIn(source, `${THREADS}/writer.ts`, "lock") };
   return {
     cases,
     moreCases: all.length - cases.length,
-    goroutines: [
-      {
-        name: "writer",
-        tip: "Writes to the disk",
-        code: {
-          "": loopIn(source(`${CSP}/writer.ts`), `${CSP}/writer.ts`, "batches"),
-          pause: line(`${CSP}/writer.ts`, "await storage.write("),
-        },
-      },
-      {
-        name: "applier",
-        tip: "Applies committed entries to the state machine",
-        code: { "": loopIn(source(`${CSP}/applier.ts`), `${CSP}/applier.ts`, "works") },
-      },
-      {
-        name: "snapshots",
-        tip: "Saves snapshots",
-        code: { "": loopIn(source(`${CSP}/snapshots.ts`), `${CSP}/snapshots.ts`, "snapshots") },
-      },
-      {
-        name: "pieces",
-        tip: "Reads pieces of a snapshot for followers that are far behind",
-        code: { "": loopIn(source(`${CSP}/snapshots.ts`), `${CSP}/snapshots.ts`, "requests") },
-      },
-      {
-        name: "node",
-        tip: "Waits for the other goroutines to end",
-        code: { "": line(`${CSP}/node.ts`, "await group.wait(") },
-      },
-    ],
-    threads: threadsOf(line),
+    goroutines: GOROUTINES.map((entry) => routineOf(source, CSP, entry)),
+    threads: THREADS_OF_NODE.map((entry) => routineOf(source, THREADS, entry, lock)),
   };
 }
 
-function threadsOf(line: (path: string, start: string) => string): Routine[] {
-  const lock = line(`${THREADS}/writer.ts`, "await monitor.acquire(");
-  const thread = (name: string, tip: string, file: string, waits: string, disk = ""): Routine => ({
-    name,
-    tip,
-    code: {
-      "": line(`${THREADS}/${file}.ts`, waits),
-      "Lock.acquire": lock,
-      ...(disk === "" ? {} : { pause: line(`${THREADS}/${file}.ts`, disk) }),
-    },
-  });
-  return [
-    thread("inbox", "Receives messages from the network", "inbox", "await this.#queue.get("),
-    thread(
-      "proposals",
-      "Receives the commands that clients propose",
-      "proposals",
-      "await gathered.wait(",
-    ),
-    thread("election", "Waits for the election timer", "election", "await monitor.stopped.wait("),
-    {
-      name: "heartbeat",
-      tip: "Sends heartbeats while the node leads",
-      code: {
-        "": line(`${THREADS}/heartbeat.ts`, "await roleChanged.wait()"),
-        leads: line(`${THREADS}/heartbeat.ts`, "await roleChanged.wait(intervalMs"),
-        "Lock.acquire": lock,
-      },
-    },
-    thread(
-      "writer",
-      "Writes to the disk",
-      "writer",
-      "await toWrite.waitFor(",
-      "await storage.write(",
-    ),
-    thread(
-      "applier",
-      "Applies committed entries to the state machine",
-      "applier",
-      "await toApply.waitFor(",
-    ),
-    thread("snapshots", "Saves snapshots", "snapshots", "await toSave.waitFor("),
-    thread(
-      "pieces",
-      "Reads pieces of a snapshot for followers that are far behind",
-      "snapshots",
-      "await toRead.waitFor(",
-    ),
-    thread(
-      "node",
-      "Waits for shutdown, then joins the other threads",
-      "node",
-      "await monitor.untilStopped(",
-    ),
-  ];
+function routineOf(
+  source: Source,
+  folder: string,
+  [name, file, tip]: Entry,
+  more: Routine["code"] = {},
+): Routine {
+  const line = (marker: string) => markedIn(source, `${folder}/${file}.ts`, marker);
+  const leads = name === "heartbeat" && { leads: line("leads") };
+  const writes = name === "writer" && { pause: line("disk") };
+  return { name, tip, code: { "": line(name), ...leads, ...more, ...writes } };
 }
 
 /** The active form of a case: `recv(…)` or `send(…)`. */
@@ -169,24 +120,24 @@ function caseCode(text: string, path: string, name: string): string {
   return code.replace("this.#", "").replace("ch.", "");
 }
 
-/** `for await (… of channel)`. */
-function loopIn(text: string, path: string, channel: string): string {
-  if (!new RegExp(`for await \\(.* of ${channel}\\)`).test(text))
-    throw new CodeMissingError(path, `for await (… of ${channel})`);
-  return `for await (… of ${channel})`;
-}
-
-/** The call that begins with `start`, up to its closing parenthesis. */
-function expressionIn(text: string, path: string, start: string): string {
-  const from = text.indexOf(start);
-  if (from === -1) throw new CodeMissingError(path, start);
+/** The wait in the line that has `marker`: the head of a `for await`, or an awaited call. */
+function markedIn(source: Source, path: string, marker: string): string {
+  const comment = `// shown: ${marker}`;
+  const lines = source(path).split(/\r?\n/);
+  const at = lines.findIndex((each) => each.endsWith(comment));
+  // The formatter moves a comment behind `{` to the next line.
+  const line = lines[lines[at]?.trim() === comment ? at - 1 : at] ?? "";
+  const channel = /for await \(.* of (.+)\)/.exec(line)?.[1];
+  if (channel !== undefined) return `for await (… of ${channel})`;
+  const from = line.indexOf("await ");
+  if (from === -1) throw new CodeMissingError(path, `await … ${comment}`);
   let depth = 1;
-  let end = text.indexOf("(", from) + 1;
-  for (; depth > 0 && end < text.length; end++) {
-    if (text[end] === "(") depth++;
-    if (text[end] === ")") depth--;
+  let end = line.indexOf("(", from) + 1;
+  for (; depth > 0 && end < line.length; end++) {
+    if (line[end] === "(") depth++;
+    if (line[end] === ")") depth--;
   }
-  return text.slice(from, end);
+  return shortened(line.slice(from, end));
 }
 
 /** Replaces arguments longer than one word by `…`. */

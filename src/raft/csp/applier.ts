@@ -18,6 +18,7 @@ export async function applyCommitted<Answer>(
   applied: SendChan<Applied>,
 ): Promise<void> {
   for await (const work of works) {
+    // shown: applier
     const report = await application.carryOut(work);
     if (!applied.trySend(report))
       await select({ sent: send(applied, report), stopped: recv(ctx.done()) });

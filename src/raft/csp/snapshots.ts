@@ -19,6 +19,7 @@ export async function saveSnapshots(
   reports: SendChan<SnapshotReport>,
 ): Promise<void> {
   for await (const { description, capture } of snapshots) {
+    // shown: snapshots
     await storage.saveSnapshot(description, await capture.encode());
     const report: SnapshotReport = { kind: "saved", description };
     await select({ sent: send(reports, report), stopped: recv(ctx.done()) });
@@ -33,6 +34,7 @@ export async function readPieces(
   reports: SendChan<SnapshotReport>,
 ): Promise<void> {
   for await (const { node, offset, maxBytes } of requests) {
+    // shown: pieces
     const chunk = await storage.readChunk(offset, maxBytes);
     const report: SnapshotReport = { kind: "read", node, chunk };
     await select({ sent: send(reports, report), stopped: recv(ctx.done()) });

@@ -17,9 +17,10 @@ export async function writeToDisk(
   persisted: SendChan<number>,
 ): Promise<void> {
   for await (const { writes, purgeTo } of batches) {
+    // shown: writer
     const last = writes.at(-1);
     if (last !== undefined) {
-      await storage.write(writes);
+      await storage.write(writes); // shown: disk
       if (!persisted.trySend(last.number))
         await select({ sent: send(persisted, last.number), stopped: recv(ctx.done()) });
     }

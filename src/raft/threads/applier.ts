@@ -24,7 +24,7 @@ export async function applyCommitted<Answer>(
 async function nextWork<Answer>(monitor: Monitor<Answer>): Promise<Work<Answer> | null> {
   using _ = await monitor.acquire();
   const { agenda, toApply } = monitor;
-  await toApply.waitFor(() => monitor.stopping || agenda.work !== null);
+  await toApply.waitFor(() => monitor.stopping || agenda.work !== null); // shown: applier
   if (monitor.stopping) return null;
   const { work } = agenda;
   agenda.workTaken();

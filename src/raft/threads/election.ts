@@ -10,7 +10,7 @@ export async function timeElections<Answer>(
 ): Promise<void> {
   using _ = await monitor.acquire();
   while (!monitor.stopping) {
-    if (await monitor.stopped.wait(timing.waitMs)) return;
+    if (await monitor.stopped.wait(timing.waitMs)) return; // shown: election
     timing.expired(monitor.agenda);
     monitor.conclude();
   }

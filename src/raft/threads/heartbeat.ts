@@ -21,10 +21,10 @@ export class Heartbeat {
     const intervalMs = clock.lastsMs(this.#intervalMs);
     while (!monitor.stopping) {
       if (raft.role !== "leader") {
-        await roleChanged.wait();
+        await roleChanged.wait(); // shown: heartbeat
         continue;
       }
-      if (await roleChanged.wait(intervalMs)) continue;
+      if (await roleChanged.wait(intervalMs)) continue; // shown: leads
       if (monitor.stopping) return;
       heartbeatTimeout(raft, clock.now());
       monitor.conclude();

@@ -36,7 +36,7 @@ export class Inbox implements Receiver {
   async run<Answer>(monitor: Monitor<Answer>): Promise<void> {
     try {
       for (;;) {
-        const first = await this.#queue.get();
+        const first = await this.#queue.get(); // shown: inbox
         const handle = () => this.#handle(monitor, first);
         if (!monitor.tryTurn(handle)) await monitor.turn(handle);
       }

@@ -90,7 +90,7 @@ class Node<Answer> implements RaftNode<Answer> {
       this.#startThread("snapshots", () => saveSnapshots(monitor, storage)),
       this.#startThread("pieces", () => readPieces(monitor, storage)),
     ];
-    await monitor.untilStopped();
+    await monitor.untilStopped(); // shown: node
     this.#inbox.close();
     this.#proposals.close();
     for (const thread of threads) await thread.join();

@@ -45,7 +45,8 @@ export class QueuedProposals<Answer> implements ProposalQueue<Answer> {
       gathered.clear();
       gathering.takeIn(raft, agenda.proposals, this);
     };
-    do await gathered.wait();
+    do
+      await gathered.wait(); // shown: proposals
     while (monitor.tryTurn(takeIn) || (await monitor.turn(takeIn)));
   }
 

@@ -46,7 +46,7 @@ export async function readPieces<Answer>(
 async function nextSnapshot<Answer>(monitor: Monitor<Answer>): Promise<SnapshotToSave | null> {
   using _ = await monitor.acquire();
   const { agenda, toSave } = monitor;
-  await toSave.waitFor(() => monitor.stopping || agenda.snapshot !== null);
+  await toSave.waitFor(() => monitor.stopping || agenda.snapshot !== null); // shown: snapshots
   if (monitor.stopping) return null;
   const { snapshot } = agenda;
   agenda.snapshotTaken();
@@ -56,7 +56,7 @@ async function nextSnapshot<Answer>(monitor: Monitor<Answer>): Promise<SnapshotT
 async function nextRequest<Answer>(monitor: Monitor<Answer>): Promise<ChunkRequest | null> {
   using _ = await monitor.acquire();
   const { agenda, toRead } = monitor;
-  await toRead.waitFor(() => monitor.stopping || agenda.requested !== null);
+  await toRead.waitFor(() => monitor.stopping || agenda.requested !== null); // shown: pieces
   if (monitor.stopping) return null;
   const { requested } = agenda;
   agenda.requestTaken();

@@ -19,7 +19,7 @@ export async function writeToDisk<Answer>(
     if (batch === null) return;
     const last = batch.writes.at(-1);
     if (last !== undefined) {
-      await storage.write(batch.writes);
+      await storage.write(batch.writes); // shown: disk
       await monitor.turn(() => monitor.agenda.notePersisted(last.number, monitor.clock.now()));
     }
     if (batch.purgeTo > 0) await storage.purge(batch.purgeTo);
@@ -27,9 +27,9 @@ export async function writeToDisk<Answer>(
 }
 
 async function nextBatch<Answer>(monitor: Monitor<Answer>): Promise<DiskBatch | null> {
-  using _ = await monitor.acquire();
+  using _ = await monitor.acquire(); // shown: lock
   const { agenda, toWrite } = monitor;
-  await toWrite.waitFor(() => monitor.stopping || agenda.batch !== null);
+  await toWrite.waitFor(() => monitor.stopping || agenda.batch !== null); // shown: writer
   if (monitor.stopping) return null;
   const { batch } = agenda;
   agenda.batchTaken();
