@@ -133,14 +133,20 @@ export function withTimeoutCause(
   const above = asContext("withTimeout", parent);
   if (timeoutMs === Number.POSITIVE_INFINITY) return withCancel(above);
   const dueMs = now() + timeoutMs;
-  const earlier = above.deadline();
-  const isLater = earlier !== undefined && earlier < dueMs + skewMs();
+  const isLater = endsBefore(above, dueMs);
   // Two timeouts keep their order, so the later one needs no timer.
   if (isLater && above.value(MOVABLE_DEADLINE) === undefined) return withCancel(above);
   const ctx = isLater ? new CancelContext(above) : new TimeoutContext(above, dueMs);
   propagate(ctx);
   expire(ctx, timeoutMs, cause);
   return [ctx, cancelFunc(ctx)];
+}
+
+/** Reports whether the deadline of `ctx` is before `dueMs`, a time as returned by `now`. */
+function endsBefore(ctx: Context, dueMs: number): boolean {
+  if (ctx instanceof TimeoutContext) return ctx.dueMs < dueMs;
+  const deadlineMs = ctx.deadline();
+  return deadlineMs !== undefined && deadlineMs < dueMs + skewMs();
 }
 
 /** The key for which a context has a value if its deadline may move, so that later ones below it need their own timers. */
@@ -156,7 +162,8 @@ export function expire(
   const end = () => ctx.cancelTree(DeadlineExceeded, cause);
   if (delayMs <= 0) end();
   if (ctx.hasEnded) return undefined;
-  const timer = dateMs === undefined ? startTimer(delayMs, end) : startDateTimer(dateMs, end);
+  const timer =
+    dateMs === undefined ? startTimer(delayMs, end) : startDateTimer(dateMs, delayMs, end);
   ctx.atEnd(() => void timer.stop());
   if (!isMainThread) pollTimer(ctx, timer, now() + delayMs, dateMs, end);
   return timer;
@@ -197,6 +204,10 @@ class TimeoutContext extends DeadlineContext {
   constructor(parent: Context, dueMs: number) {
     super(parent);
     this.#dueMs = dueMs;
+  }
+
+  get dueMs(): number {
+    return this.#dueMs;
   }
 
   override deadline(): number {

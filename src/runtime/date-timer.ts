@@ -15,19 +15,19 @@ export function untilDate(dateMs: number): number {
   return dateMs - skewMs() - wallTime();
 }
 
-/** Calls `fire` at `dateMs`, a time as returned by `Date.now()`. */
-export function startDateTimer(dateMs: number, fire: () => void): ClockTimer {
+/** Calls `fire` at `dateMs`, a time as returned by `Date.now()`. `leftMs` is `untilDate(dateMs)`, which callers have. */
+export function startDateTimer(dateMs: number, leftMs: number, fire: () => void): ClockTimer {
   const canJump = isTimeReal() && !isolatesRequests;
-  return canJump ? new DateTimer(dateMs, fire) : startTimer(untilDate(dateMs), fire);
+  return canJump ? new DateTimer(dateMs, leftMs, fire) : startTimer(leftMs, fire);
 }
 
 const WATCH_MS = 1000;
 /** The timers that are due later than the next look at the clock. */
-const watched = new Set<DateTimer>();
+const watched: DateTimer[] = [];
 let stopWatching: (() => void) | null = null;
 
 function watch(timer: DateTimer): void {
-  watched.add(timer);
+  if (timer.place < 0) timer.place = watched.push(timer) - 1;
   if (stopWatching !== null) return;
   let seenMs = skewMs();
   stopWatching = everySecond(() => {
@@ -35,21 +35,30 @@ function watch(timer: DateTimer): void {
     const currentMs = skewMs();
     if (currentMs !== seenMs) for (const each of watched) each.restart();
     seenMs = currentMs;
-    if (watched.size > 0) return;
+    if (watched.length > 0) return;
     stopWatching?.();
     stopWatching = null;
   });
 }
 
+function unwatch(timer: DateTimer): void {
+  if (timer.place < 0) return;
+  const last = watched.pop() as DateTimer;
+  if (last !== timer) watched[(last.place = timer.place)] = last;
+  timer.place = -1;
+}
+
 class DateTimer implements ClockTimer {
+  /** Its index in `watched`, or -1. */
+  place = -1;
   readonly #dateMs: number;
   readonly #fire: () => void;
   #timer: ClockTimer;
 
-  constructor(dateMs: number, fire: () => void) {
+  constructor(dateMs: number, leftMs: number, fire: () => void) {
     this.#dateMs = dateMs;
     this.#fire = fire;
-    this.#timer = this.#start();
+    this.#timer = this.#start(leftMs);
   }
 
   get pending(): boolean {
@@ -57,25 +66,24 @@ class DateTimer implements ClockTimer {
   }
 
   stop(): boolean {
-    watched.delete(this);
+    unwatch(this);
     return this.#timer.stop();
   }
 
   /** Starts again with the time that is left now. */
   restart(): void {
     this.#timer.stop();
-    this.#timer = this.#start();
+    this.#timer = this.#start(untilDate(this.#dateMs));
   }
 
-  #start(): ClockTimer {
-    const leftMs = untilDate(this.#dateMs);
+  #start(leftMs: number): ClockTimer {
     if (leftMs > WATCH_MS) watch(this);
     return startTimer(leftMs, () => this.#elapsed());
   }
 
   #elapsed(): void {
     if (isTimeReal() && untilDate(this.#dateMs) > 0) return this.restart();
-    watched.delete(this);
+    unwatch(this);
     this.#fire();
   }
 }

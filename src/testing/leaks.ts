@@ -7,6 +7,7 @@
  *   sleeps or waits for a timer has leaked.
  */
 
+import "../runtime/dispose.ts";
 import { holdAll } from "../runtime/aging.ts";
 import { liveGoroutines } from "../runtime/live.ts";
 import { afterMicrotasks, macrotask } from "../runtime/platform/tasks.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Handle } from "./memory/handles.ts";
-import type { Port } from "./platform/node.ts";
+import type { Port } from "./platform/start-data.ts";
 
 /** Types that cross as a whole. A layer above adds its own: `More`. */
 type Whole =

@@ -7,7 +7,19 @@
  */
 
 import { FrameReader, frameOf } from "./frames.ts";
-import type { ByteStream } from "./sockets.ts";
+
+/** The ByteStream of sockets.ts, whose own declaration would need Node's types in every program that imports this. */
+interface Bytes {
+  readonly remote: string;
+  readonly bufferedBytes: number;
+  handleWith(handler: { received(bytes: Uint8Array): void; closed(reason: string): void }): void;
+  write(bytes: Uint8Array): void;
+  drained(): Promise<void>;
+  pause(): void;
+  resume(): void;
+  end(reason: string): void;
+  destroy(reason: string): void;
+}
 
 /** Receives values. If `value` throws, the stream is closed with the message of the error as the reason. */
 export interface ValueHandler {
@@ -16,7 +28,7 @@ export interface ValueHandler {
 }
 
 export class FramedStream {
-  readonly #stream: ByteStream;
+  readonly #stream: Bytes;
   readonly #reader: FrameReader;
   #handler: ValueHandler;
   #closed = false;
@@ -25,7 +37,7 @@ export class FramedStream {
   sentBytes = 0;
   receivedBytes = 0;
 
-  constructor(stream: ByteStream, maxFrameBytes: number, handler: ValueHandler) {
+  constructor(stream: Bytes, maxFrameBytes: number, handler: ValueHandler) {
     this.#stream = stream;
     this.#reader = new FrameReader(maxFrameBytes);
     this.#handler = handler;

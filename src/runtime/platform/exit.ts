@@ -17,7 +17,7 @@ export function exit(status: number): void {
   if (process === undefined) return;
   process.exitCode = status;
   const end = () => process.exit(status || exitStatus());
-  afterMicrotasks(() => macrotask(() => flushOutput(process, end)));
+  afterMicrotasks(() => macrotask(() => flushOutput(end)));
 }
 
 /** The exit status that the program has set, or 0. */
@@ -57,7 +57,7 @@ export function throwUncaught(error: unknown): void {
     const isWritten = !node.stdout?.writableLength && !node.stderr?.writableLength;
     if (isWritten && !hasOtherThreads()) return raise();
     platformSetTimeout(raise, FLUSH_BEFORE_CRASH_MS);
-    flushOutput(node, raise);
+    flushOutput(raise);
   });
 }
 

@@ -1,7 +1,7 @@
 /** Reports, files, and the standard streams of all threads. */
 
 import { hasOtherThreads, isMainThread } from "../threads.ts";
-import { fileSystem, type NodeProcess, node } from "./host.ts";
+import { fileSystem, node } from "./host.ts";
 import { macrotask } from "./tasks.ts";
 
 /** Writes a report to where the platform shows errors. */
@@ -11,7 +11,9 @@ export function writeReport(text: string): void {
 }
 
 /** Calls `done` once all that the threads of the process have printed so far is written. */
-export function flushOutput({ stdout, stderr }: NodeProcess, done: () => void): void {
+export function flushOutput(done: () => void): void {
+  if (node === undefined) return done();
+  const { stdout, stderr } = node;
   const [flushOut, flushErr] = [flusherOf(stdout), flusherOf(stderr)];
   const flush = () => flushOut(() => flushErr(done));
   if (!hasOtherThreads()) {

@@ -4,9 +4,8 @@ import { workerEnds, workerStarts } from "../../runtime/diagnostics.ts";
 import { START_DATA } from "../../runtime/threads.ts";
 import type { StartWorker } from "../../worker.ts";
 import { loaderOf, missingLoaderAdvice } from "./modules.ts";
-import type { Port } from "./node.ts";
 import { builtIn, node, WORKER_THREADS_SOURCE, type WorkerThreads, workerThreads } from "./node.ts";
-import { type StartData, workerScriptValue } from "./start-data.ts";
+import { type Port, type StartData, workerScriptValue } from "./start-data.ts";
 
 /** A thread of the platform, as seen by the thread that started it. It does not keep the process alive. */
 export interface Host {

@@ -1,8 +1,11 @@
 /**
  * Node's objects, which Bun and Deno have too and browsers lack, and its extras for MessagePorts.
  *
- * Invariant: in src/workers, only the files of this folder depend on the platform.
+ * Invariant: in src/workers, only the files of this folder depend on the platform. No public type refers to this
+ * file, whose declarations need the types of Node.
  */
+
+import type { Port } from "./start-data.ts";
 
 export type WorkerThreads = typeof import("node:worker_threads");
 
@@ -20,9 +23,6 @@ export const builtIn = {
   os: (): typeof import("node:os") | undefined => node?.getBuiltinModule?.("node:os"),
   url: (): typeof import("node:url") | undefined => node?.getBuiltinModule?.("node:url"),
 };
-
-/** A MessagePort. Node's types declare the global only as a value. */
-export type Port = InstanceType<typeof MessagePort>;
 
 /** Whether `takeMessage` works on this platform. */
 export const canTakeMessages: boolean = workerThreads !== undefined;

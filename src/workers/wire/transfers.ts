@@ -18,7 +18,8 @@ import { childHasEnded, recoverChildren } from "../memory/children.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { recordOf } from "../memory/thread-records.ts";
 import { Hold } from "../platform/keep-alive.ts";
-import { canTakeMessages, type Port, takeMessage } from "../platform/node.ts";
+import { canTakeMessages, takeMessage } from "../platform/node.ts";
+import type { Port } from "../platform/start-data.ts";
 import { notify } from "../recovery.ts";
 import type { Transport } from "./attachments.ts";
 

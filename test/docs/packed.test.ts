@@ -1,4 +1,5 @@
 // The service of docs/services.md, run as it is printed there, with the packed package and real clients on loopback.
+// The packed package also serves to check its types and `using` for a web page.
 
 import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -8,7 +9,10 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { runInNewContext } from "node:vm";
+import { buildSync } from "esbuild";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
 import { runCommand } from "../../scripts/command.ts";
 import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
 
@@ -195,3 +199,58 @@ it("lets requests finish after SIGTERM, and cancels those that outlast the grace
   ]);
   expect(await ended).toEqual({ status: 0, stderr: "" });
 });
+
+it("has types that need only the library of the DOM", async () => {
+  // The others need a package of their own, or are no modules.
+  const entries = Object.keys(manifest.exports).filter((path) => !/nats|ts-chan|\.json/.test(path));
+  const imports = entries.map(
+    (path, n) => `export * as m${n} from "goroutine-kit${path.slice(1)}";`,
+  );
+  const compilerOptions = {
+    lib: ["es2022", "dom"],
+    types: [],
+    module: "nodenext",
+    strict: true,
+    noEmit: true,
+  };
+  await writeFile(join(project, "page.ts"), imports.join("\n"));
+  await writeFile(
+    join(project, "tsconfig.json"),
+    JSON.stringify({ compilerOptions, files: ["page.ts"] }),
+  );
+  expect(await typeErrors(project)).toBe("");
+});
+
+it.each([
+  ["goroutine-kit", "Mutex", "await new Mutex().lock()"],
+  ["goroutine-kit", "newTimer", "newTimer(Infinity)"],
+  ["goroutine-kit", "background, withCancel", "withCancel(background())[1]"],
+  ["goroutine-kit/threading", "Lock", "await new Lock().acquire()"],
+])(
+  "lets a bundle of %s use %s on an engine without Symbol.dispose",
+  async (entry, names, value) => {
+    const contents = `import { ${names} } from "${entry}";
+    globalThis.result = (async () => { using _ = ${value}; return "disposed"; })();`;
+    const { outputFiles } = buildSync({
+      stdin: { contents, resolveDir: project },
+      bundle: true,
+      target: "es2022",
+      write: false,
+    });
+    const older = `{
+    const native = Symbol;
+    globalThis.Symbol = (description) => native(description);
+    for (const name of Object.getOwnPropertyNames(native)) if (!/dispose|^(name|length)$/i.test(name)) Symbol[name] = native[name];
+  }`;
+    const page = {
+      result: Promise.resolve("not run"),
+      performance,
+      queueMicrotask,
+      setTimeout,
+      setInterval,
+      clearInterval,
+    };
+    runInNewContext(`${older}${outputFiles[0]?.text}`, page);
+    expect(await page.result).toBe("disposed");
+  },
+);
