@@ -14,8 +14,8 @@ import { backup } from "../../src/cli/raft/backup.ts";
 import { durationOf, sizeOf, tokenOf } from "../../src/cli/raft/options.ts";
 import { serve } from "../../src/cli/raft/serve.ts";
 import { KvClient } from "../../src/raft/kv/index.ts";
-import { denialOf } from "../../src/raft/kv/server/admission.ts";
-import { encodeBackup } from "../../src/raft/kv/store/backup.ts";
+import { denialOf } from "../../src/raft/kv/server/http-request.ts";
+import { encodeBackup } from "../../src/raft/kv/store/image.ts";
 import { TcpTransport } from "../../src/raft/transport/index.ts";
 import { runCaptured } from "../run-captured.ts";
 

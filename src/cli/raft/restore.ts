@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import process from "node:process";
-import { decodeBackup } from "../../raft/kv/store/backup.ts";
+import { decodeBackup } from "../../raft/kv/store/image.ts";
 import { KvStore } from "../../raft/kv/store/store.ts";
 import { configurationOf } from "../../raft/rules/index.ts";
 import { DiskStorage } from "../../raft/storage/disk.ts";

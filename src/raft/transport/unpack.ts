@@ -108,3 +108,30 @@ class Reader {
     return list;
   }
 }
+
+// -------------------------------------------------------------------------------------------- fields
+//
+// Checked fields of frames. Each function throws FrameError for another type.
+
+export function listOf(value: unknown, what: string): readonly unknown[] {
+  if (!Array.isArray(value)) throw new FrameError(`the ${what} is not a list`);
+  return value;
+}
+
+export function wholeOf(value: unknown, what: string): number {
+  if (!Number.isSafeInteger(value) || (value as number) < 0)
+    throw new FrameError(`${what} is ${String(value)}, not a whole number from 0`);
+  return value as number;
+}
+
+export function textOf(value: unknown): string {
+  if (typeof value !== "string")
+    throw new FrameError(`a field is of type ${typeof value}, not a string`);
+  return value;
+}
+
+export function bytesOf(value: unknown): Uint8Array {
+  if (!(value instanceof Uint8Array))
+    throw new FrameError(`a field is of type ${typeof value}, not bytes`);
+  return value;
+}

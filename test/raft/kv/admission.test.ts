@@ -1,7 +1,11 @@
 // Admission of HTTP requests by host, origin and token, and the addresses that require a token and certificates.
 
 import { describe, expect, it } from "vitest";
-import { checkExposure, denialOf, type HttpAccess } from "../../../src/raft/kv/server/admission.ts";
+import {
+  checkExposure,
+  denialOf,
+  type HttpAccess,
+} from "../../../src/raft/kv/server/http-request.ts";
 import { parseAddress } from "../../../src/raft/transport/address.ts";
 
 const open: HttpAccess = { scheme: "http", token: undefined, hosts: new Set(["raft-1"]) };

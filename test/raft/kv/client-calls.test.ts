@@ -5,7 +5,7 @@ import { createServer, type Socket } from "node:net";
 import { afterEach, expect, it } from "vitest";
 import { KvClient } from "../../../src/raft/kv/client/client.ts";
 import { QuotaError } from "../../../src/raft/kv/errors.ts";
-import { refusalReasons } from "../../../src/raft/kv/refusals.ts";
+import { refusalReasons } from "../../../src/raft/kv/protocol.ts";
 import { FrameReader, frameOf } from "../../../src/raft/transport/frames.ts";
 
 let server = createServer();

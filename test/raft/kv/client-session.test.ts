@@ -1,8 +1,7 @@
 // Client sessions, which make each change once even if the session expires (thesis 6.3).
 
 import { describe, expect, it } from "vitest";
-import type { Call, ClientCalls } from "../../../src/raft/kv/client/calls.ts";
-import type { Pending } from "../../../src/raft/kv/client/pending.ts";
+import type { Call, ClientCalls, Pending } from "../../../src/raft/kv/client/calls.ts";
 import { ClientSession } from "../../../src/raft/kv/client/session.ts";
 import { SessionExpiredError } from "../../../src/raft/kv/errors.ts";
 import type { Response } from "../../../src/raft/kv/protocol.ts";

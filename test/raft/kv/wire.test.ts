@@ -7,12 +7,12 @@ import {
   consistencies,
   type Request,
   type Response,
+  refusalReasons,
   requestOf,
   responseOf,
   valueOfRequest,
   valueOfResponse,
 } from "../../../src/raft/kv/protocol.ts";
-import { refusalReasons } from "../../../src/raft/kv/refusals.ts";
 import {
   decodeCommand,
   encodeCommand,

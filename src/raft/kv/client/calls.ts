@@ -6,9 +6,13 @@
  * - Once a request has ended, further responses to it are ignored.
  */
 
+import { type Cancel, type CancelSignal, signalOf } from "../../../runtime/cancel.ts";
 import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
+import { randomUnit } from "../../../runtime/random.ts";
+import { type Address, describeAddress, parseAddress } from "../../transport/address.ts";
+import { Caller, type CallOptions } from "../../transport/caller.ts";
+import { AddressError } from "../../transport/errors.ts";
 import { type Request, type Response, responseOf, valueOfRequest } from "../protocol.ts";
-import { ClientLink, type LinkOptions } from "./link.ts";
 
 /** A request and the handler of its responses. */
 export interface Call {
@@ -114,5 +118,209 @@ export class ClientCalls {
       if (this.#link.open) this.#send(id, entry);
     });
     entry.retryMs = Math.min(2 * entry.retryMs, maxRetryMs);
+  }
+}
+
+// ------------------------------------------------------------------------------------ the connection
+//
+// The connection of a client to the cluster: a stream to the leader if it is known, otherwise to each node in
+// turn.
+//
+// Invariant: there is at most one stream. `wake` opens it. After it has ended, another one is opened as long
+// as `wanted` returns true, after a delay that doubles with each attempt.
+
+export interface LinkOptions extends CallOptions {
+  readonly cluster: string;
+  readonly token: string | null;
+  /** At least one. */
+  readonly nodes: readonly Address[];
+  readonly minBackoffMs: number;
+  readonly maxBackoffMs: number;
+}
+
+export interface LinkOwner {
+  /** Called when a stream has opened. All unfinished requests must be sent on it. */
+  opened(): void;
+  value(value: unknown): void;
+  /** Returns true while there are unfinished requests. */
+  wanted(): boolean;
+}
+
+/** Practically unlimited, because nodes limit the size of their responses. */
+const maxFrameBytes = 0x7fff_ffff;
+
+export class ClientLink {
+  readonly #options: LinkOptions;
+  readonly #owner: LinkOwner;
+  #caller: Caller | null = null;
+  #next = 0;
+  /** The leader according to the last node; null once it has been called. */
+  #leader: Address | null = null;
+  #backoffMs: number;
+  /** Runs until the next attempt to connect. */
+  #timer: ClockTimer | null = null;
+  #closed = false;
+  /** The reason why the last stream ended or could not be opened, for error messages. */
+  lastError = "no node was called yet";
+
+  constructor(options: LinkOptions, owner: LinkOwner) {
+    this.#options = options;
+    this.#owner = owner;
+    this.#backoffMs = options.minBackoffMs;
+    // Clients with the same list of nodes start at random positions, to distribute the load.
+    this.#next = Math.floor(randomUnit() * options.nodes.length);
+  }
+
+  get open(): boolean {
+    return this.#caller?.isWelcome ?? false;
+  }
+
+  /** Opens a stream, unless there is one or an attempt is scheduled. */
+  wake(): void {
+    if (this.#caller === null && this.#timer === null && !this.#closed) this.#call();
+  }
+
+  /** Sends a value. Must be called only while `open` is true. */
+  send(value: unknown): void {
+    this.#caller?.stream.send(value);
+  }
+
+  /** Resets the delay between attempts, because the node has answered a request. */
+  resetBackoff(): void {
+    this.#backoffMs = this.#options.minBackoffMs;
+  }
+
+  /** Leaves this node. Connects to `leader`, or to the next node if that is null. */
+  moveTo(leader: string | null, reason: string): void {
+    if (leader !== null) {
+      try {
+        this.#leader = parseAddress(leader);
+      } catch (error) {
+        if (!(error instanceof AddressError)) throw error;
+      }
+    }
+    this.#caller?.stream.destroy(reason);
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#timer?.stop();
+    this.#caller?.stream.destroy("the client was closed");
+  }
+
+  #call(): void {
+    const { nodes, cluster, token } = this.#options;
+    const address = this.#leader ?? (nodes[this.#next++ % nodes.length] as Address);
+    this.#leader = null;
+    this.#caller = new Caller(address, this.#options, maxFrameBytes, {
+      hello: () => ({ role: "client", cluster, token }),
+      welcomed: () => this.#owner.opened(),
+      value: (value) => this.#owner.value(value),
+      ended: (reason) => this.#ended(`${describeAddress(address)}: ${reason}`),
+    });
+  }
+
+  #ended(reason: string): void {
+    this.#caller = null;
+    this.lastError = reason;
+    if (this.#closed || !this.#owner.wanted()) return;
+    // The leader is called without delay, unless nodes keep naming each other and none answers a request.
+    const delayMs = this.#backoffMs * (0.5 + randomUnit() / 2);
+    const immediately = this.#leader !== null && this.#backoffMs === this.#options.minBackoffMs;
+    this.#backoffMs = Math.min(2 * this.#backoffMs, this.#options.maxBackoffMs);
+    this.#timer = startTimer(immediately ? 0 : delayMs, () => {
+      this.#timer = null;
+      this.#call();
+    });
+  }
+}
+
+// --------------------------------------------------------------------------------------- the callers
+//
+// Requests of a client that wait for an answer.
+//
+// Invariant: a request is settled once: by its answer, a refusal, its timeout, its cancellation, or the
+// closing of the client. Its timer and abort listener are removed then.
+
+export class Pending<T> {
+  readonly promise: Promise<T>;
+  /** Describes the request in error messages. */
+  readonly what: string;
+  readonly #all: Set<Pending<never>>;
+  readonly #onAbandon: () => void;
+  readonly #signal: CancelSignal | null;
+  readonly #timer: ClockTimer;
+  #resolve: (value: T) => void = () => {};
+  #reject: (error: unknown) => void = () => {};
+  #settled = false;
+
+  /**
+   * Starts waiting. `onAbandon` is called if the request times out or is cancelled. Throws the reason of
+   * `cancel` if it is already cancelled, or NotACancelError if it is not a Context or an AbortSignal.
+   */
+  constructor(
+    all: PendingRequests,
+    what: string,
+    cancel: Cancel | undefined,
+    onAbandon: () => void,
+  ) {
+    this.#signal = cancel === undefined ? null : signalOf(cancel);
+    if (this.#signal?.aborted) throw this.#signal.reason;
+    this.what = what;
+    this.#all = all.requests;
+    this.#onAbandon = onAbandon;
+    this.promise = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    this.#signal?.addEventListener("abort", this.#cancel);
+    this.#timer = startTimer(all.timeoutMs, () => this.#abandon(all.timeoutError(what)));
+    this.#all.add(this as unknown as Pending<never>);
+  }
+
+  get settled(): boolean {
+    return this.#settled;
+  }
+
+  answer(value: T): void {
+    if (this.#settle()) this.#resolve(value);
+  }
+
+  refuse(error: unknown): void {
+    if (this.#settle()) this.#reject(error);
+  }
+
+  readonly #cancel = (): void => this.#abandon(this.#signal?.reason);
+
+  #abandon(error: unknown): void {
+    if (this.#settled) return;
+    this.refuse(error);
+    this.#onAbandon();
+  }
+
+  #settle(): boolean {
+    if (this.#settled) return false;
+    this.#settled = true;
+    this.#timer.stop();
+    this.#signal?.removeEventListener("abort", this.#cancel);
+    this.#all.delete(this as unknown as Pending<never>);
+    return true;
+  }
+}
+
+/** All pending requests of a client. */
+export class PendingRequests {
+  readonly requests: Set<Pending<never>> = new Set();
+  readonly timeoutMs: number;
+  readonly timeoutError: (what: string) => Error;
+
+  constructor(timeoutMs: number, timeoutError: (what: string) => Error) {
+    this.timeoutMs = timeoutMs;
+    this.timeoutError = timeoutError;
+  }
+
+  /** Rejects all pending requests. */
+  refuseAll(errorFor: (what: string) => Error): void {
+    for (const pending of [...this.requests]) pending.refuse(errorFor(pending.what));
   }
 }

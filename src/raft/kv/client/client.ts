@@ -33,8 +33,7 @@ import {
   writtenKey,
 } from "../store/commands.ts";
 import { type KvListed, type KvPage, maxListed, sessionLimits } from "../store/store.ts";
-import { ClientCalls } from "./calls.ts";
-import { Pending, PendingRequests } from "./pending.ts";
+import { ClientCalls, Pending, PendingRequests } from "./calls.ts";
 import { ClientSession, type RequestedChange } from "./session.ts";
 import { startWatch } from "./watch.ts";
 

@@ -15,10 +15,10 @@ import {
   frameOfChange,
   type Request,
   type Response,
+  refusalOf,
   requestOf,
   valueOfResponse,
 } from "../protocol.ts";
-import { refusalOf } from "../refusals.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
 import { type KvService, maxPageBytes } from "./service.ts";
 import { sendChanges } from "./watches.ts";

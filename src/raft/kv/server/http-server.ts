@@ -34,14 +34,12 @@ import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { type Address, parseAddress } from "../../transport/address.ts";
 import { admitConnections, descriptors, drained } from "../../transport/sockets.ts";
 import type { TlsCertificates } from "../../transport/tcp-options.ts";
-import { refusalOf } from "../refusals.ts";
+import { refusalOf } from "../protocol.ts";
 import { ChangeFeed } from "../store/change-feed.ts";
-import { denialOf, type HttpAccess } from "./admission.ts";
-import { changeEvent, errorEvent } from "./event-stream.ts";
 import { errorResponse, type HttpResponse, type Leader, respondTo } from "./http.ts";
-import { Query } from "./http-query.ts";
+import { denialOf, type HttpAccess, Query } from "./http-request.ts";
 import type { KvService } from "./service.ts";
-import { sendChanges } from "./watches.ts";
+import { changeEvent, errorEvent, sendChanges } from "./watches.ts";
 
 export interface HttpOptions {
   readonly access: HttpAccess;

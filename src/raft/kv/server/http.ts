@@ -11,17 +11,15 @@
 import { NotRunningError } from "../../node/errors.ts";
 import type { NodeId } from "../../rules/index.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
-import { consistencies, type KvConsistency } from "../protocol.ts";
-import { type Refusal, refusalOf } from "../refusals.ts";
+import { consistencies, type KvConsistency, type Refusal, refusalOf } from "../protocol.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
 import { encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
 import { maxListed } from "../store/store.ts";
-import { errorEvent, eventStreamHeaders, jsonOf } from "./event-stream.ts";
-import type { Query } from "./http-query.ts";
-import { metricsText } from "./metrics.ts";
-import { changeIf, failedHeader, preconditionsOf } from "./preconditions.ts";
+import { changeIf, failedHeader, preconditionsOf, type Query } from "./http-request.ts";
 import type { KvService } from "./service.ts";
+import { metricsText } from "./status.ts";
 import { statusPage } from "./status-page.ts";
+import { errorEvent, eventStreamHeaders, jsonOf } from "./watches.ts";
 
 export interface HttpRequest {
   readonly method: string;

@@ -28,8 +28,8 @@ import type { TcpObserver, TlsCertificates } from "../../transport/tcp-options.t
 import { defaultLimits, type KvLimits } from "../limits.ts";
 import type { KvAnswer } from "../store/commands.ts";
 import { KvStore } from "../store/store.ts";
-import { checkExposure } from "./admission.ts";
 import { ClientConnection } from "./client-connection.ts";
+import { checkExposure } from "./http-request.ts";
 import { HttpServer } from "./http-server.ts";
 import { KvService } from "./service.ts";
 import { reportOn, valueOfReport } from "./status.ts";

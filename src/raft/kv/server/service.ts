@@ -25,7 +25,6 @@ import type { PeerStatus, TcpTransport } from "../../transport/tcp.ts";
 import { CommandError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";
 import { checkKey, checkOperation, type KvLimits } from "../limits.ts";
 import type { KvConsistency } from "../protocol.ts";
-import { encodeBackup } from "../store/backup.ts";
 import type { ChangeFeed, Keys } from "../store/change-feed.ts";
 import {
   changeLength,
@@ -36,9 +35,9 @@ import {
   type KvCommand,
   type KvEntry,
 } from "../store/commands.ts";
+import { encodeBackup } from "../store/image.ts";
 import { type KvListed, type KvPage, type KvStore, maxListed } from "../store/store.ts";
-import { KvMetrics } from "./metrics.ts";
-import { type KvMember, type KvStatus, readReport, reportOn } from "./status.ts";
+import { type KvMember, KvMetrics, type KvStatus, readReport, reportOn } from "./status.ts";
 import type { RoamingWatcher, Watches } from "./watches.ts";
 
 /**

@@ -23,6 +23,7 @@
 
 import type { NodeId, SessionCommand } from "../../rules/index.ts";
 import { wholeAt } from "../../storage/record.ts";
+import { bytesOf, listOf, textOf, wholeOf } from "../../transport/unpack.ts";
 import { CommandError, KvInputError } from "../errors.ts";
 
 /** A condition for a change: the key has this version, has this value, or is absent. */
@@ -68,6 +69,19 @@ export interface KvEntry {
  */
 export function entryBytes({ key, value }: Pick<KvEntry, "key" | "value">): number {
   return 256 + key.length + value.length;
+}
+
+/** Decodes a flat list of keys, values and versions from a frame. Throws FrameError if it is not one. */
+export function entriesOf(value: unknown): readonly KvEntry[] {
+  const flat = listOf(value, "list of entries");
+  const entries: KvEntry[] = [];
+  for (let at = 0; at < flat.length; at += 3)
+    entries.push({
+      key: textOf(flat[at]),
+      value: bytesOf(flat[at + 1]),
+      version: wholeOf(flat[at + 2], "version"),
+    });
+  return entries;
 }
 
 /**
