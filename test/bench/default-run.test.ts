@@ -75,7 +75,7 @@ describe("the default run", () => {
     ["commit-throughput", "event-loop"],
     ["commit-throughput-disk", "event-loop"],
     ["commit-throughput-workers", "worker-threads"],
-    ["failover", "event-loop"],
+    ["commit-latency", "event-loop"],
   ])("compares the twins in %s", async (name, substrate) => {
     const row = (await runAt(1)).rows.find(({ id }) => id === `raft/${name}`);
     expect(row?.answers[0]).toMatchObject({

@@ -33,9 +33,9 @@ export const raftSuite: Suite = {
     "throughput-4096-clients": WITH_ANOTHER,
     "commit-throughput-disk": { ms: 20_000, rounds: 10 },
     "commit-throughput-workers": { ms: 36_000, rounds: 10 },
-    failover: { ms: 3_000, rounds: 4 },
   },
   reference: [
+    "failover",
     ...[256, 1].map((clients) => `throughput-${clients}-clients-delayed`),
     ...[3, 7, 15, 51].map((nodes) => `throughput-${nodes}-nodes`),
   ],

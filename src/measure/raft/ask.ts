@@ -31,10 +31,7 @@ import { type Pace, type Part, slicesOf } from "./slices.ts";
 /** Durations by effort. */
 const PACES: Readonly<Record<Effort, Pace>> = {
   quick: { compileCommits: [0, 0], compileMs: 0, warmMs: 10, runMs: 30 },
-  brief: JSON.parse(
-    process.env["PACE"] ??
-      '{ "compileCommits": [12000, 10000], "compileMs": 2000, "warmMs": 200, "runMs": 700 }',
-  ),
+  brief: { compileCommits: [12_000, 10_000], compileMs: 2_000, warmMs: 200, runMs: 700 },
   full: { compileCommits: [30_000, 30_000], compileMs: 4_000, warmMs: 500, runMs: 2_000 },
 };
 

@@ -35,6 +35,12 @@ const SLICE_MS = 10;
 /** The fewest commands of a client in a slice. At its start and end, not all clients are in flight. */
 const LEAST_EACH = 4;
 
+/**
+ * With more clients, commands outlive V8's young generation. It then allocates all later ones in the old, which would
+ * make every smaller load dearer. For the same reason, the loads come in rising order.
+ */
+const MOST_WARM_CLIENTS = 256;
+
 /** Returns the orders for these numbers of clients, one after the other. */
 export function* slicesOf(parts: readonly Part[], loads: readonly number[], pace: Pace): Script {
   // Many clients soon reach the first snapshot, which makes V8 discard much of what it has compiled. One client then
@@ -42,7 +48,7 @@ export function* slicesOf(parts: readonly Part[], loads: readonly number[], pace
   const compiled = parts.map((part) => (part.compiles ? part : null));
   const [many, one] = pace.compileCommits;
   if (parts.some(({ compiles }) => compiles)) {
-    yield* warmUp(compiled, Math.max(...loads), pace.compileMs, many);
+    yield* warmUp(compiled, Math.min(MOST_WARM_CLIENTS, Math.max(...loads)), pace.compileMs, many);
     yield* warmUp(compiled, 1, pace.compileMs, one);
   }
   for (const clients of loads) {
