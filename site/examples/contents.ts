@@ -47,6 +47,9 @@ ${LEAD}
 \`npm run examples -- operation-done\` runs one and prints its four programs side by side. \`npm run examples --
 philosophers\` finds examples by keyword.
 
+The list is in reading order; the numbers of the folders only name them. [A work queue on NATS](nats) is apart from it, since it
+needs a server, and is written in TypeScript and Go only.
+
 ${chapters.join("\n\n")}
 `;
 }

@@ -95,7 +95,7 @@ class SignalContext extends CancelContext {
 const contexts = new WeakMap<AbortSignal, CancelContext>();
 
 /** Returns the one context that belongs to `signal`. */
-export function contextOf(signal: AbortSignal): CancelContext {
+function contextOf(signal: AbortSignal): CancelContext {
   const known = contexts.get(signal);
   if (known !== undefined) return known;
   const ctx = new SignalContext(background());

@@ -6,7 +6,7 @@
  * depends on their results (rounds.ts).
  */
 
-export class EmptySampleError extends Error {
+class EmptySampleError extends Error {
   override readonly name = "EmptySampleError";
 }
 

@@ -74,7 +74,7 @@ export function maySaveSnapshot(raft: Raft, { index }: SnapshotDescription): boo
 }
 
 /** Adds new entries to the size of the log that a transfer keeps from being purged. */
-export function countKeptLog({ log }: Raft, sending: Sending): void {
+function countKeptLog({ log }: Raft, sending: Sending): void {
   sending.logBytes += memoryAfter(log, Math.max(sending.index, sending.countedIndex));
   sending.countedIndex = lastIndex(log);
 }

@@ -116,7 +116,7 @@ function isData(value: unknown): boolean {
 }
 
 /** Appends `where` to the stack of an error that has arrived. A sentinel is restored instead. */
-export function appendToStack(error: Error, where: string): void {
+function appendToStack(error: Error, where: string): void {
   if (SENTINELS.some((kind) => error === sentinelOf(kind))) restoreSentinel?.(error);
   else setPart(error, ["stack", error.stack ? `${error.stack}\n${where}` : where, false]);
 }

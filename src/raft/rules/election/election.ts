@@ -50,7 +50,7 @@ export function electionTimeout(raft: Raft, nowMs: number): void {
 }
 
 /** Starts an election without a pre-vote: that has been won, or the leader has sent TimeoutNow. */
-export function startElection(raft: Raft, cause: Campaign): void {
+function startElection(raft: Raft, cause: Campaign): void {
   becomeCandidate(raft);
   askForVotes(raft, (to) => ({ kind: "vote", term: raft.term, to, cause, ...candidacy(raft) }));
 }
@@ -235,7 +235,7 @@ export function hasLiveMajority(raft: Raft, voters: readonly NodeId[]): boolean 
 /**
  * Reports whether the node has responded to this leader in its term, and within the last election timeout.
  */
-export function isLive(raft: Raft, node: NodeId): boolean {
+function isLive(raft: Raft, node: NodeId): boolean {
   const follower = raft.progress.get(node);
   const hasAnswered =
     follower === undefined || follower.answeredRound > 0 || follower.matchIndex > 0;

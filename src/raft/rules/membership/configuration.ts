@@ -80,7 +80,7 @@ export function membersOf(configuration: Configuration): readonly NodeId[] {
 }
 
 /** Sorts the nodes and removes duplicates. */
-export function ascending(nodes: Iterable<NodeId>): readonly NodeId[] {
+function ascending(nodes: Iterable<NodeId>): readonly NodeId[] {
   return [...new Set(nodes)].sort((one, other) => one - other);
 }
 

@@ -173,12 +173,12 @@ export interface Inflight {
   bytes: number;
 }
 
-export function newInflight(maxAppends: number, maxBytes: number): Inflight {
+function newInflight(maxAppends: number, maxBytes: number): Inflight {
   return { maxAppends, maxBytes, lastIndexes: [], weights: [], head: 0, count: 0, bytes: 0 };
 }
 
 /** Reports whether the next append must wait for an acknowledgement. */
-export function isFull(inflight: Inflight): boolean {
+function isFull(inflight: Inflight): boolean {
   return inflight.count >= inflight.maxAppends || inflight.bytes >= inflight.maxBytes;
 }
 
@@ -193,7 +193,7 @@ export function addInflight(inflight: Inflight, lastIndex: number, weight: numbe
 }
 
 /** Removes the appends that end at or before `index`, which the follower has acknowledged. */
-export function freeInflight(inflight: Inflight, index: number): void {
+function freeInflight(inflight: Inflight, index: number): void {
   while (inflight.count > 0 && (inflight.lastIndexes[inflight.head] as number) <= index) {
     inflight.bytes -= inflight.weights[inflight.head] as number;
     inflight.head = (inflight.head + 1) % inflight.lastIndexes.length;
@@ -202,7 +202,7 @@ export function freeInflight(inflight: Inflight, index: number): void {
 }
 
 /** Removes all appends; they are assumed lost. */
-export function clearInflight(inflight: Inflight): void {
+function clearInflight(inflight: Inflight): void {
   inflight.head = 0;
   inflight.count = 0;
   inflight.bytes = 0;
