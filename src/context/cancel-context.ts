@@ -23,6 +23,7 @@ import { allowManyListeners } from "../runtime/platform/host.ts";
 import { beforeAging } from "../runtime/waiter.ts";
 import { type Context, DerivedContext, innermost } from "./context.ts";
 import { removeStacksSoon, restore } from "./errors.ts";
+import { faceOf, type Innermost } from "./face.ts";
 
 /**
  * Ends a context if it is due to end, for code that never pauses and so lets no message or timer run.
@@ -239,7 +240,7 @@ export class CancelContext extends DerivedContext {
   }
 
   protected override ownValue(): unknown {
-    return this;
+    return faceOf(this);
   }
 
   protected override kindName(): string {
@@ -393,15 +394,20 @@ class ContextSignal extends CancelSignal {
   }
 }
 
-/** Returns the innermost CancelContext, of any copy of this package, that `ctx` is or is derived from. */
+/** Returns the innermost context that can be cancelled, of any copy and version, that `ctx` is or is derived from. */
+export function anyInnermostOf(ctx: Context): Innermost<CancelContext> | undefined {
+  return (ctx.value(innermost) as Innermost<CancelContext> | null | undefined) ?? undefined;
+}
+
+/** The same as a CancelContext; undefined also if it belongs to a version before 0.3. */
 export function innermostOf(ctx: Context): CancelContext | undefined {
-  return (ctx.value(innermost) as CancelContext | null | undefined) ?? undefined;
+  return ctx instanceof CancelContext ? ctx : anyInnermostOf(ctx)?.context;
 }
 
 /** The reason for which `ctx` has ended, or undefined until then. */
 export function causeOf(ctx: Context): unknown {
   const err = ctx.err();
-  return err && (innermostOf(ctx)?.endCause ?? err);
+  return err && ((ctx instanceof CancelContext ? ctx.endCause : anyInnermostOf(ctx)?.cause) ?? err);
 }
 
 /** Makes `signal` call `poll` before it answers. Code that never pauses gives its abort event no chance to run. */

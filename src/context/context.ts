@@ -135,11 +135,8 @@ export function todo(): Context {
   return theTodo;
 }
 
-/**
- * The key under which a context returns the innermost CancelContext that it is or is derived from. Its number changes with
- * the members of that class. Copies of the package with another number follow each other's contexts as they do a user's.
- */
-export const innermost: unique symbol = Symbol.for(nameForCopies("CancelContext 2"));
+/** The key under which a context returns the `Innermost` of the CancelContext that it is or is derived from. */
+export const innermost: unique symbol = Symbol.for(nameForCopies("CancelContext"));
 
 export abstract class DerivedContext implements Context {
   readonly #parent: Context;

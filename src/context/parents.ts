@@ -18,7 +18,7 @@ import { selectOperation } from "../csp/select.ts";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
 import { throwUncaught } from "../runtime/platform/exit.ts";
-import { CancelContext, causeOf, contextOfSignal, innermostOf } from "./cancel-context.ts";
+import { anyInnermostOf, CancelContext, causeOf, contextOfSignal } from "./cancel-context.ts";
 import { background, type Context, NEVER } from "./context.ts";
 import { Canceled, DeadlineExceeded, NilParentError, NotAContextError } from "./errors.ts";
 
@@ -52,9 +52,11 @@ export function propagate(child: CancelContext): void {
 }
 
 function follow(child: CancelContext, parent: Context): void {
-  const inner = innermostOf(parent);
-  if (inner !== undefined && inner.done() === parent.done()) child.endWith(inner);
+  const inner = anyInnermostOf(parent);
+  const isOurs = inner?.done() === parent.done();
+  if (isOurs && inner.context !== undefined) child.endWith(inner.context);
   else if (parent.err() !== undefined) endAs(child, parent);
+  else if (isOurs) followEarlierVersion(child, parent);
   else if (hasAfterFunc(parent)) {
     const stop = parent.afterFunc(() => endAs(child, parent));
     // Not by `atEnd`, which must not run user code.
@@ -66,6 +68,14 @@ function follow(child: CancelContext, parent: Context): void {
       }
     });
   } else go(watch, child, parent);
+}
+
+/** A context from before 0.3 cannot end a child of this version, but it can call a listener. */
+function followEarlierVersion(child: CancelContext, parent: Context): void {
+  const signal = signalOf(parent);
+  const end = (): void => endAs(child, parent);
+  signal.addEventListener("abort", end);
+  child.atEnd(() => signal.removeEventListener("abort", end));
 }
 
 function hasAfterFunc(ctx: Context): ctx is AfterFuncContext {
