@@ -78,8 +78,8 @@ const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
     imports: `import { background, main } from "goroutine-kit";
       import { retry } from "goroutine-kit/pipeline";`,
     place: "main",
-    before: `const url = "a"; const ctx = background();
-      const fetchPage = async (from: string, _: typeof ctx) => from.length;`,
+    before: `const url = "a"; const parent = background();
+      const fetchPage = async (from: string, _: typeof parent) => from.length;`,
     after: `if (page !== 1) throw new Error("the page has one letter");`,
   },
   "src/sync/errgroup.ts": {
@@ -89,6 +89,13 @@ const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
     before: `const parent = parentOf(); const urls = ["a", "b"];
       const fetchPage = async (url: string, _: Context) => url;`,
     after: `if (pages.join() !== "a,b") throw new Error("the pages come in order");`,
+  },
+  "src/context/context.ts": {
+    imports: `import { background, contextKey, main, withValue } from "goroutine-kit";
+      type User = string;`,
+    place: "main",
+    before: `const parent = background(); const alice = "Alice";`,
+    after: `if (user.get(ctx) !== alice) throw new Error("the context has the user");`,
   },
   "src/testing/leaks.ts": {
     imports: `import { main } from "goroutine-kit";

@@ -43,7 +43,7 @@ const BUGS: readonly (readonly [string, string, string, RegExp])[] = [
 describe.each(["csp", "threads"] as const)("the small Raft in the idiom %s", (idiom) => {
   const source = sourceOf(idiom, join(import.meta.dirname, "../../.."));
   // Figure 8 needs a backlog that takes several messages, which these short runs rarely have otherwise.
-  const oneByOne = edited(source, "MAX_ENTRIES = 16", "MAX_ENTRIES = 1");
+  const oneByOne = edited(source, "peer.nextIndex + MAX_ENTRIES", "peer.nextIndex + 1");
 
   it.each([
     ["as it is", SEEDS, source],
