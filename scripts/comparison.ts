@@ -1,5 +1,5 @@
 // `npm run comparison`: tests the command behind `npm start` and the pages it writes. Runs a quick comparison of all
-// programs into a temporary folder and opens the paper in headless Chromium, 400 and 1400 pixels wide, in light and
+// programs into a temporary folder and opens the paper in headless Chromium, 390 and 1400 pixels wide, in light and
 // dark mode. The page must not be wider than the screen, log anything or use the network. Without Chromium,
 // the pages are reported as not run.
 
@@ -11,7 +11,7 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { findBrowser } from "./browser.ts";
 import { runCommand } from "./command.ts";
 
-const WIDTHS = [400, 1400];
+const WIDTHS = [390, 1400];
 const SCHEMES = ["light", "dark"] as const;
 
 /** The smallest legible font size. */
@@ -98,10 +98,16 @@ async function tryPage(
   report(`the paper at ${width} pixels, ${colorScheme}, ${(await stat(file)).size} bytes`, faults);
 }
 
-/** Reports a page that is wider than the screen. */
+/** Reports a page that is wider than the screen, and a first table that has to be scrolled. */
 async function wider(page: Page, width: number): Promise<string[]> {
   const whole = await page.evaluate(() => document.documentElement.scrollWidth);
-  return whole > width ? [`the page is ${whole} pixels wide`] : [];
+  const hidden = await page
+    .locator(".opening .table")
+    .evaluate((table) => table.scrollWidth - table.clientWidth);
+  return [
+    ...(whole > width ? [`the page is ${whole} pixels wide`] : []),
+    ...(hidden > 0 ? [`${hidden} pixels of the first table are cut off`] : []),
+  ];
 }
 
 /** Reports text in charts that is too small, and colours with too little contrast. */

@@ -5,7 +5,7 @@ import type { Ratio } from "../../src/measure/statistics.ts";
 import { figure, intervalOf } from "../../src/measure/text/words.ts";
 import { type Chart, draw } from "./draw.ts";
 import { colour } from "./palette.ts";
-import { ratioScale } from "./ratios.ts";
+import { ratioScale, tickText } from "./ratios.ts";
 
 /** `points` are in the order of the axis. Undefined if there are fewer than two. */
 export function curveChart(
@@ -17,23 +17,21 @@ export function curveChart(
   if (points.length < 2) return undefined;
   const rows = points.map(({ at, ratio }) => ({ at, ...ratio }));
   const description = `${title}: ${rows.map((row) => `${figure(row.mean)} ${intervalOf(row)} at ${row.at}`).join(", ")}.`;
+  const scale = ratioScale(rows);
   const svg = draw(description, {
     height: 230,
     marginLeft: 46,
     marginRight: 16,
     marginBottom: 40,
     marginTop: 12,
-    x: {
-      type: "log",
-      inset: 22,
-      ticks: rows.map(({ at }) => at),
-      tickFormat: ",d",
-      label: axis,
-      labelAnchor: "center",
-      labelArrow: "none",
-    },
-    y: { ...ratioScale(rows), grid: true, label: null },
+    x: { type: "log", inset: 22 },
+    y: { ...scale, grid: true },
     marks: [
+      Plot.axisX(
+        rows.map(({ at }) => at),
+        { text: tickText, label: axis, labelAnchor: "center", labelArrow: "none" },
+      ),
+      Plot.axisY(scale.ticks, { text: tickText, label: null }),
       Plot.ruleY([1], { stroke: colour("ink") }),
       Plot.areaY(rows, { x: "at", y1: "low", y2: "high", fill: colour("go"), fillOpacity: 0.18 }),
       Plot.lineY(rows, { x: "at", y: "mean", stroke: colour("go"), strokeWidth: 2 }),

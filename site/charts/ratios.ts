@@ -27,12 +27,14 @@ export function ratiosChart(
     value: `${figure(ratio.mean)} ${intervalOf(ratio)}`,
   }));
   const description = `${title}: ${rows.map(({ label, value }) => `${label} ${value}`).join(", ")}.`;
+  const scale = ratioScale(rows);
   const mark = { y: "label", dy: MARK_DY } as const;
   const svg = draw(description, {
     ...rowLayout(rows.length),
-    x: { ...ratioScale(rows), grid: true, label: null },
+    x: { ...scale, grid: true },
     y: { domain: rows.map(({ label }) => label), axis: null },
     marks: [
+      Plot.axisX(scale.ticks, { text: tickText, label: null }),
       Plot.ruleX([1], { stroke: colour("ink") }),
       Plot.ruleY(rows, {
         ...mark,
@@ -55,7 +57,9 @@ const STEPS: readonly number[] = [1.1, 1.25, 1.5, 2, 3, 10, 100];
 const MAX_TICKS = 6;
 
 /** A log scale that contains 1 and all intervals, so that twice as fast and twice as slow are equally far from 1. */
-export function ratioScale(ratios: readonly Ratio[]): Plot.ScaleOptions {
+export function ratioScale(
+  ratios: readonly Ratio[],
+): Plot.ScaleOptions & { readonly ticks: number[] } {
   const least = Math.min(1 / 1.01, ...ratios.map(({ low }) => low));
   const most = Math.max(1.01, ...ratios.map(({ high }) => high));
   const ticksOf = (step: number): number[] => {
@@ -64,7 +68,12 @@ export function ratioScale(ratios: readonly Ratio[]): Plot.ScaleOptions {
     return Array.from({ length: last - first + 1 }, (_, i) => step ** (first + i));
   };
   const ticks = STEPS.map(ticksOf).find(({ length }) => length <= MAX_TICKS) ?? [least, 1, most];
-  const tickFormat = (value: number): string =>
-    value.toLocaleString("en-US", { maximumSignificantDigits: value < 1 ? 2 : 3 });
-  return { type: "log", domain: [ticks[0], ticks.at(-1)], ticks, tickFormat };
+  return { type: "log", domain: [ticks[0], ticks.at(-1)], ticks };
+}
+
+/** The label of a tick. It is given as text, since a log scale would leave some of its formatted ticks blank. */
+export function tickText(value: number): string {
+  return value.toLocaleString("en-US", {
+    maximumSignificantDigits: value < 1 ? 2 : value < 1_000 ? 3 : 4,
+  });
 }

@@ -57,18 +57,31 @@ export function languagesInWords(suites: Suites): string {
 }
 
 export function idiomsInWords(suites: Suites): string {
+  const row = rowIn(suites, SMALL_RAFT);
+  const ratio = row && answerBetween(row, "csp", "threads")?.ratio;
+  if (ratio === undefined) return "";
   const idiom = decided(suites, SMALL_RAFT, "csp", "threads");
-  if (idiom === undefined) {
-    const isAsked = rowIn(suites, SMALL_RAFT)?.answers.some(({ one }) => one === "csp");
-    return isAsked ? "In TypeScript, this run does not decide between goroutines and threads." : "";
-  }
-  const found = `With the small Raft in TypeScript, goroutines are ${relation(idiom)} threads`;
+  const how = idiom
+    ? relation(idiom)
+    : `between ${figure(ratio.low)} and ${figure(ratio.high)} times as fast as`;
+  const cause = {
+    runtime: " So the runtime makes the difference, not the idiom.",
+    idiom: " So the idiom makes most of the difference.",
+    unknown: "",
+  };
+  return `With the small Raft in TypeScript, goroutines are ${how} threads.${cause[causeOf(suites)]}`;
+}
+
+/** Returns what explains more than half of the difference between Go and Python, at both ends of the idiom's interval. */
+export function causeOf(suites: Suites): "runtime" | "idiom" | "unknown" {
+  const row = rowIn(suites, SMALL_RAFT);
+  const idiom = row && answerBetween(row, "csp", "threads")?.ratio;
   const language = decided(suites, SMALL_RAFT, "go", "python");
-  if (language === undefined || language.verdict === "same") return `${found}.`;
-  const idiomsPart = Math.log(idiom.ratio.mean) / Math.log(language.ratio.mean);
-  return idiomsPart < 0.5
-    ? `${found}. So the runtime makes the difference, not the idiom.`
-    : `${found}. So the idiom makes most of the difference.`;
+  if (idiom === undefined || language === undefined || language.verdict === "same")
+    return "unknown";
+  const parts = [idiom.low, idiom.high].map((end) => Math.log(end) / Math.log(language.ratio.mean));
+  if (parts.every((part) => part < 0.5)) return "runtime";
+  return parts.every((part) => part > 0.5) ? "idiom" : "unknown";
 }
 
 export function coresInWords(suites: Suites): string {

@@ -141,7 +141,7 @@ export function comparedCode(facts: Facts, figure: CodeFigure, what: string): st
   return scopes.flatMap(([scope, goroutines, threads]) => {
     if (goroutines === undefined || threads === undefined) return [];
     const [own, others] = [goroutines, threads].map((count) => count.toLocaleString("en"));
-    if (goroutines === threads) return `In both idioms ${scope} ${own} ${what}.`;
+    if (goroutines === threads) return `With goroutines as with threads, ${scope} ${own} ${what}.`;
     const share = threads > 0 ? ` (${difference(goroutines, threads)})` : "";
     return `With threads, ${scope} ${others} ${what}; with goroutines, ${own}${share}.`;
   });

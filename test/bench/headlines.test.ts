@@ -29,7 +29,10 @@ describe("the headlines", () => {
       { go: [1], python: [4], csp: [1], threads: [3] },
       /4 times as fast.*3 times as fast.*the idiom makes/,
     ],
-    [{ go: [1, 5, 20], python: [5], csp: [1, 2, 4], threads: [2] }, /not decide.*not decide/],
+    [
+      { go: [1, 5, 20], python: [5], csp: [1, 2, 4], threads: [2] },
+      /not decide.*between \S+ and \S+ times as fast as threads\.$/,
+    ],
   ])("follow from the times %j", async (times, says) => {
     const { headlines } = await resultsOf({ "small-raft/commit-throughput": times });
     expect(headlines.join(" ")).toMatch(says);

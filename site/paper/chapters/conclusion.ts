@@ -12,7 +12,7 @@ import {
   table,
 } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
-import { decided, SMALL_RAFT } from "../answer.ts";
+import { causeOf } from "../answer.ts";
 import { comparedCode, type Facts } from "../facts.ts";
 import { smallRafts } from "../two-by-two.ts";
 import { lengthInWords } from "./opening.ts";
@@ -124,20 +124,14 @@ function codeTable(
 }
 
 function choice(facts: Facts): readonly Block[] {
-  const idiom = decided(facts.suites, SMALL_RAFT, "csp", "threads")?.ratio.mean;
-  const language = decided(facts.suites, SMALL_RAFT, "go", "python")?.ratio.mean;
-  const isRuntimeFirst =
-    idiom !== undefined &&
-    language !== undefined &&
-    Math.abs(Math.log(idiom)) < Math.abs(Math.log(language)) / 2;
   const { goroutines, threads } = facts.places();
   return [
     heading(3, "When to choose which"),
     list(
-      ...(isRuntimeFirst
+      ...(causeOf(facts.suites) === "runtime"
         ? [
-            "**For speed, choose the runtime.** The idiom changes the speed of a Raft far less than the language " +
-              "does. (Measured.)",
+            "**For speed, choose the runtime.** It explains more of the difference between Go and Python than " +
+              "the idiom does. (Measured.)",
           ]
         : []),
       "**Choose goroutines and channels when one component waits for many things.** A new kind of event is one more " +

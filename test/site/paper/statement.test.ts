@@ -41,7 +41,11 @@ describe("comparedCode", () => {
       100,
       "With threads, the idiom’s own part of a full node has 100 tokens; with goroutines, 150 (50 % more).",
     ],
-    [100, 100, "In both idioms the idiom’s own part of a full node has 100 tokens."],
+    [
+      100,
+      100,
+      "With goroutines as with threads, the idiom’s own part of a full node has 100 tokens.",
+    ],
   ])("says which idiom has less code: %d and %d tokens", (go, threads, sentence) => {
     expect(comparedCode(codeFacts(go, threads), "tokens", "tokens")).toEqual([sentence]);
   });
