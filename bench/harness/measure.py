@@ -30,7 +30,7 @@ class Pace:
     enough_ns: float
 
 
-BRIEF_PACE = Pace(5e6, 50e6, 20, 240e6)
+BRIEF_PACE = Pace(10e6, 50e6, 20, 240e6)
 PACES = {"quick": BRIEF_PACE, "brief": BRIEF_PACE, "full": Pace(60e6, 250e6, 10, 1e9)}
 
 

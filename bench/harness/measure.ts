@@ -67,8 +67,8 @@ export const FULL_PACE: Pace = {
  */
 export const BRIEF_PACE: Pace = {
   runNs: 2e6,
-  batchNs: 5e6,
-  warmNs: 360e6,
+  batchNs: 10e6,
+  warmNs: 450e6,
   batches: 20,
   enoughNs: 240e6,
 };

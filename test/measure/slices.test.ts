@@ -52,7 +52,7 @@ describe("the slices of a group", () => {
       expect(fast).toHaveLength(loads.length);
       for (const { before, counted } of fast) {
         expect(before).toBeGreaterThan(22_000);
-        expect(counted * 5).toBeGreaterThanOrEqual(PACE.runMs * 1_000);
+        expect(counted * 5).toBeGreaterThanOrEqual(0.4 * PACE.runMs * 1_000);
       }
     },
   );

@@ -15,11 +15,10 @@ export const channelsSuite: Suite = programSuite({
   name: "channels",
   title: "channels, select, goroutines and locks",
   brief: {
-    "ping-pong": { ms: 9_000, rounds: 8 },
-    "stream-128": { ms: 6_000, rounds: 6 },
-    spawn: { ms: 5_000, rounds: 4 },
+    "ping-pong": { ms: 12_000, rounds: 8 },
+    "stream-128": { ms: 8_000, rounds: 6 },
   },
-  reference: ["select-2", "memory"],
+  reference: ["select-2", "spawn", "memory"],
   workloads: WORKLOADS,
   roster: ROSTER,
   takesPart(peer, name) {

@@ -27,9 +27,9 @@ import {
   prepareLanguages,
 } from "../../harness/languages.ts";
 
-const LIMIT = 50_000;
+const LIMIT = 20_000;
 /** The number of odd primes below LIMIT. */
-const PRIMES = 5_132;
+const PRIMES = 2_261;
 
 const TURN_MS = 15;
 const TIMEOUT_MS = 30_000;
@@ -78,7 +78,7 @@ let languages: Languages = NO_LANGUAGES;
 export const coresSuite: Suite = {
   name: "cores",
   title: "one computation on two cores",
-  brief: { computation: { ms: 12_000, rounds: 6 } },
+  brief: { computation: { ms: 12_000, rounds: 10 } },
   rows: [ROW.name],
   async prepare(_rows, signal) {
     const freePython = await findFreePython(

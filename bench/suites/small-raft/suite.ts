@@ -115,11 +115,10 @@ export const smallRaftSuite: Suite = {
   setting:
     "The four programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
   brief: {
-    "commit-throughput": { ms: 36_000, rounds: 16 },
+    "commit-throughput": { ms: 42_000, rounds: 20 },
     "commit-latency": WITH_ANOTHER,
-    "two-cores": { ms: 9_000, rounds: 6 },
   },
-  reference: ["failover"],
+  reference: ["two-cores", "failover"],
   rows: ROWS.map(({ plan }) => plan.name),
   async prepare() {
     await buildPrograms();
@@ -142,10 +141,11 @@ function translated(idiom: Idiom): string {
   return join(BUILT_SUITES, "small-raft", `${idiom}.cjs`);
 }
 
-/** The differences between cores are large, and nothing is compiled, so their row needs less time. */
+/** The small Raft is compiled sooner than the full one. Its log only grows, so its collections are long and rare. */
 function paceOf(pace: Pace, subjects: readonly SubjectPlan[]): Pace {
-  if (subjects.some(({ side }) => side === "ours")) return pace;
-  return { ...pace, warmMs: pace.warmMs / 3, runMs: pace.runMs / 2 };
+  if (subjects.every(({ side }) => side !== "ours")) return pace;
+  const [many, one] = pace.compileCommits;
+  return { ...pace, compileCommits: [many / 2, one / 2], runMs: pace.runMs * 1.2 };
 }
 
 function startOf({ name, hasManyCores }: SubjectPlan, all: Flags): ClusterStart | Outcome {

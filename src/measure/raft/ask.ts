@@ -31,7 +31,7 @@ import { type Pace, type Part, slicesOf } from "./slices.ts";
 /** Durations by effort. */
 const PACES: Readonly<Record<Effort, Pace>> = {
   quick: { compileCommits: [0, 0], compileMs: 0, warmMs: 10, runMs: 30 },
-  brief: { compileCommits: [12_000, 10_000], compileMs: 2_000, warmMs: 200, runMs: 700 },
+  brief: { compileCommits: [12_000, 10_000], compileMs: 2_000, warmMs: 200, runMs: 1_000 },
   full: { compileCommits: [30_000, 30_000], compileMs: 4_000, warmMs: 500, runMs: 2_000 },
 };
 
@@ -168,8 +168,9 @@ function placed(
 
 function paceOf({ question, subjects }: Asking, clusters: Clusters): Pace {
   const pace = clusters.paceOf?.(PACES[clusters.effort], subjects) ?? PACES[clusters.effort];
-  if (!waits(question)) return pace;
-  // A single client would spend its warm-up waiting.
+  const hasWorkers = subjects.every(({ hasManyCores }) => hasManyCores);
+  if (!waits(question) && !hasWorkers) return pace;
+  // A single client would spend its warm-up waiting for a disk, a network or another thread.
   const compileCommits = [sum(pace.compileCommits) * 3, 0] as const;
   const moreMs = question.where === "processes" ? PROCESSES_WARM_MS : 0;
   return { ...pace, compileCommits, compileMs: pace.compileMs + moreMs };

@@ -41,6 +41,9 @@ const LEAST_EACH = 4;
  */
 const MOST_WARM_CLIENTS = 256;
 
+/** One client leaves little for the garbage collector, whose rare long runs are most of the noise. It needs less time. */
+const ONE_CLIENT_SHARE = 0.4;
+
 /** Returns the orders for these numbers of clients, one after the other. */
 export function* slicesOf(parts: readonly Part[], loads: readonly number[], pace: Pace): Script {
   // Many clients soon reach the first snapshot, which makes V8 discard much of what it has compiled. One client then
@@ -54,7 +57,11 @@ export function* slicesOf(parts: readonly Part[], loads: readonly number[], pace
   for (const clients of loads) {
     // Collections and snapshots come at fixed points of a run. A window of its own for each group averages them out.
     const each = yield* warmUp(parts, clients, pace.warmMs * (0.5 + Math.random()));
-    yield* measure(parts, { isMeasured: true, clients, each }, pace.runMs);
+    yield* measure(
+      parts,
+      { isMeasured: true, clients, each },
+      pace.runMs * (clients === 1 ? ONE_CLIENT_SHARE : 1),
+    );
     yield parts.map(() => REPORT);
   }
 }

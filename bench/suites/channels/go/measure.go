@@ -24,7 +24,7 @@ var paces = map[string]measure.Pace{
 		Enough: time.Second, Batches: 10,
 	},
 	"brief": {
-		Run: 2 * time.Millisecond, Batch: 5 * time.Millisecond, Warm: 50 * time.Millisecond,
+		Run: 2 * time.Millisecond, Batch: 10 * time.Millisecond, Warm: 50 * time.Millisecond,
 		Enough: 240 * time.Millisecond, Batches: 20,
 	},
 }
