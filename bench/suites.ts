@@ -20,6 +20,6 @@ export const SUITES: readonly Suite[] = [
 ];
 
 /** The time that the default run plans for, builds included. */
-export const BUDGET_MS = 215_000;
+export const BUDGET_MS = 222_000;
 /** The time at which it is stopped on a slow machine, so that the report is written within four minutes. */
-export const LIMIT_MS = 230_000;
+export const LIMIT_MS = 233_000;

@@ -17,7 +17,7 @@ import type {
   Suite,
   Unavailable,
 } from "../../../src/measure/suite.ts";
-import { workOf } from "../../../src/measure/work.ts";
+import { ONE_OPERATION } from "../../../src/measure/work.ts";
 import { BUILT_SUITES, findFreePython } from "../../build.ts";
 import {
   type Languages,
@@ -27,11 +27,20 @@ import {
   prepareLanguages,
 } from "../../harness/languages.ts";
 
-const LIMIT = 20_000;
-/** The number of odd primes below LIMIT. */
-const PRIMES = 2_261;
+/** The limit of a job, and the number of odd primes below it. */
+interface Job {
+  readonly limit: number;
+  readonly primes: number;
+}
 
-const TURN_MS = 15;
+/** Each job takes tens of milliseconds, so that waking a thread hardly counts. */
+function jobOf(program: string): Job {
+  return program.endsWith("python")
+    ? { limit: 50_000, primes: 5_132 }
+    : { limit: 300_000, primes: 25_996 };
+}
+
+const TURN_MS = 30;
 const TIMEOUT_MS = 30_000;
 
 /** The first turns are the warm-up. They start both workers, and let V8 compile on each. */
@@ -57,7 +66,8 @@ const PROGRAMS = [
 const ROW: RowPlan = {
   name: "computation",
   title: "counting primes",
-  operation: `count the primes below ${LIMIT.toLocaleString("en-US")} by trial division`,
+  operation: "count the primes below a limit by trial division",
+  note: "The limit is 50,000 in Python and 300,000 elsewhere, so compare each program only with itself.",
   unit: "ms",
   better: "lower",
   subjects: PROGRAMS.flatMap(({ name, title, unit, ...rest }): SubjectPlan[] => [
@@ -65,6 +75,13 @@ const ROW: RowPlan = {
     { ...rest, name: `${name}-2`, title: `${title} with 2 ${unit}s`, hasManyCores: true },
   ]),
   pairs: PROGRAMS.map(({ name }) => ({ one: `${name}-2`, other: name, isClose: true })),
+};
+
+/** The default run leaves out the event loop, which has no second core to gain from. */
+const MAIN_ROW: RowPlan = {
+  ...ROW,
+  subjects: ROW.subjects.filter(({ name }) => !name.startsWith("event-loop")),
+  pairs: ROW.pairs.filter(({ other }) => other !== "event-loop"),
 };
 
 interface Line {
@@ -78,7 +95,7 @@ let languages: Languages = NO_LANGUAGES;
 export const coresSuite: Suite = {
   name: "cores",
   title: "one computation on two cores",
-  brief: { computation: { ms: 12_000, rounds: 10 } },
+  brief: { computation: { ms: 22_000, rounds: 10 } },
   rows: [ROW.name],
   async prepare(_rows, signal) {
     const freePython = await findFreePython(
@@ -86,7 +103,7 @@ export const coresSuite: Suite = {
     );
     languages = { ...(await prepareLanguages("cores", signal)), freePython };
   },
-  plan: () => [ROW],
+  plan: (_effort, styles) => [styles === "main" ? MAIN_ROW : ROW],
   measure,
   versions: () => languageVersions(languages),
 };
@@ -96,23 +113,23 @@ function measure(effort: Effort): MeasureRound {
     const programOf = ({ name }: SubjectPlan): string => name.replace(/-2$/, "");
     const plans = new Map(subjects.map(programOf).map((name) => [name, startOf(name)]));
     const starts = [...plans.values()].filter((plan) => "command" in plan);
-    const ended = await runInTurn<Line>(
-      starts,
-      TIMEOUT_MS,
-      signal,
-      ordersOf(starts.length, effort),
-    );
+    const jobs = [...plans].flatMap(([name, plan]) => ("command" in plan ? jobOf(name) : []));
+    const ended = await runInTurn<Line>(starts, TIMEOUT_MS, signal, ordersOf(jobs, effort));
     return subjects.map((subject) => {
       const plan = plans.get(programOf(subject)) as Start | Unavailable;
       if ("kind" in plan) return plan;
-      return judge(ended[starts.indexOf(plan)] as Ended<Line>, subject.name.endsWith("-2") ? 2 : 1);
+      return judge(
+        ended[starts.indexOf(plan)] as Ended<Line>,
+        subject.name.endsWith("-2") ? 2 : 1,
+        jobOf(programOf(subject)),
+      );
     });
   };
 }
 
-function* ordersOf(processes: number, effort: Effort): Script {
+function* ordersOf(jobs: readonly Job[], effort: Effort): Script {
   const order = (parts: number): string[] =>
-    new Array<string>(processes).fill(`${LIMIT} ${parts} ${TURN_MS}`);
+    jobs.map(({ limit }) => `${limit} ${parts} ${TURN_MS}`);
   for (let i = 0; i < WARM_TURNS; i++) yield order(2);
   // 1 2 2 1, so that a drift favours neither.
   for (let i = 0; i < 2 * TURNS[effort]; i++) yield order(i % 4 === 0 || i % 4 === 3 ? 1 : 2);
@@ -131,11 +148,11 @@ function startOf(name: string): Start | Unavailable {
   return onTwoCores({ command: program.command, env });
 }
 
-function judge({ lines, trouble }: Ended<Line>, parts: number): Outcome {
+function judge({ lines, trouble }: Ended<Line>, parts: number, { primes }: Job): Outcome {
   if (trouble !== "") return { kind: "failed", reason: trouble };
-  const wrong = lines.find(({ answer }) => answer !== PRIMES);
+  const wrong = lines.find(({ answer }) => answer !== primes);
   if (wrong !== undefined)
-    return { kind: "failed", reason: `wrong answer: ${wrong.answer} instead of ${PRIMES}` };
+    return { kind: "failed", reason: `wrong answer: ${wrong.answer} instead of ${primes}` };
   const times = lines.slice(WARM_TURNS).flatMap((line) => (line.parts === parts ? line.ms : []));
-  return { kind: "measured", samples: [geometricMean(times)], work: [workOf("numbers", LIMIT)] };
+  return { kind: "measured", samples: [geometricMean(times)], work: ONE_OPERATION };
 }

@@ -31,8 +31,8 @@ export const raftSuite: Suite = {
     "throughput-1-clients": WITH_ANOTHER,
     "commit-throughput-few": { ms: 30_000, rounds: 12 },
     "throughput-4096-clients": WITH_ANOTHER,
-    "commit-throughput-disk": { ms: 20_000, rounds: 10 },
-    "commit-throughput-workers": { ms: 36_000, rounds: 10 },
+    "commit-throughput-disk": { ms: 30_000, rounds: 10 },
+    "commit-throughput-workers": { ms: 32_000, rounds: 10 },
   },
   reference: [
     "failover",

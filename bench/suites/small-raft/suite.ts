@@ -115,7 +115,7 @@ export const smallRaftSuite: Suite = {
   setting:
     "The four programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
   brief: {
-    "commit-throughput": { ms: 42_000, rounds: 20 },
+    "commit-throughput": { ms: 34_000, rounds: 20 },
     "commit-latency": WITH_ANOTHER,
   },
   reference: ["two-cores", "failover"],
