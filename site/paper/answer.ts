@@ -56,14 +56,18 @@ export function languagesInWords(suites: Suites): string {
     : "This run does not decide between Go and Python.";
 }
 
+/** The relation of two subjects, or the interval that it lies in if it is undecided; empty if they have no ratio. */
+function relationIn(suites: Suites, id: string, one: string, other: string): string {
+  const answer = decided(suites, id, one, other);
+  if (answer !== undefined) return relation(answer);
+  const row = rowIn(suites, id);
+  const ratio = row && answerBetween(row, one, other)?.ratio;
+  return ratio ? `between ${figure(ratio.low)} and ${figure(ratio.high)} times as fast as` : "";
+}
+
 export function idiomsInWords(suites: Suites): string {
-  const row = rowIn(suites, SMALL_RAFT);
-  const ratio = row && answerBetween(row, "csp", "threads")?.ratio;
-  if (ratio === undefined) return "";
-  const idiom = decided(suites, SMALL_RAFT, "csp", "threads");
-  const how = idiom
-    ? relation(idiom)
-    : `between ${figure(ratio.low)} and ${figure(ratio.high)} times as fast as`;
+  const how = relationIn(suites, SMALL_RAFT, "csp", "threads");
+  if (how === "") return "";
   const cause = {
     runtime: " So the runtime makes the difference, not the idiom.",
     idiom: " So the idiom makes most of the difference.",
@@ -124,14 +128,9 @@ export function curveOf(suites: Suites, axis: "clients" | "nodes"): readonly Poi
 
 /** The full Rafts under their usual load, and at the other end of the curve. */
 export function twinsInBrief(suites: Suites): string {
-  const row = rowIn(suites, "raft/commit-throughput");
-  const main = row && answerBetween(row, "csp-event-loop", "threads-event-loop");
-  if (main?.ratio === undefined) return "";
-  const usual = decided(suites, "raft/commit-throughput", "csp-event-loop", "threads-event-loop");
-  const found =
-    usual === undefined
-      ? "In the full Raft, 256 clients leave goroutines against threads undecided"
-      : `In the full Raft with 256 clients, goroutines are ${relation(usual)} threads`;
+  const how = relationIn(suites, "raft/commit-throughput", "csp-event-loop", "threads-event-loop");
+  if (how === "") return "";
+  const found = `In the full Raft with 256 clients, goroutines are ${how} threads`;
   const points = curveOf(suites, "clients");
   if (points.length < 2) return `${found}.`;
   const means = points.map(({ ratio }) => ratio.mean);
