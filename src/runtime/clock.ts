@@ -62,7 +62,7 @@ function wallMs(): number {
   return performance.timeOrigin + performance.now() + (areTimersFaked() ? aheadMs : 0);
 }
 
-/** Whether time is the machine's own: no simulation runs, and no test has faked the timers or the date. */
+/** True if time is the machine's own: no simulation runs, and no test has faked the timers or the date. */
 export function isTimeReal(): boolean {
   return clock === realClock && !areTimersFaked() && !isFaked(globalThis.Date, PlatformDate);
 }

@@ -45,7 +45,7 @@ const nobody: OtherThreads = { keepAlive: () => false, reports: () => [] };
 
 export let otherThreads: OtherThreads = nobody;
 
-/** Whether there may be other threads. */
+/** True if there may be other threads. */
 export function hasOtherThreads(): boolean {
   return otherThreads !== nobody;
 }
