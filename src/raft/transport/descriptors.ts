@@ -20,7 +20,10 @@ export class Descriptors {
   readonly #forConnections: number;
   #used = 0;
 
-  /** @throws {Error} if `limit` leaves too few beside the `open` ones. */
+  /**
+   * @param limit is Infinity if there is none, as on Windows, or if a sandbox hides it.
+   * @throws {Error} if `limit` leaves too few beside the `open` ones.
+   */
   constructor(limit: number, open: number) {
     const needed = open + keptForFiles + minForConnections;
     if (limit < needed)
@@ -39,6 +42,7 @@ export class Descriptors {
 
   /** Returns the reason why this user may not have another connection, or null if it may. */
   refusalFor(user: keyof typeof margins): string | null {
+    if (this.#limit === Number.POSITIVE_INFINITY) return null;
     const { share, most } = margins[user];
     if (this.#used < this.#forConnections - Math.min(most, share * this.#forConnections))
       return null;

@@ -102,6 +102,13 @@ it("clients leave descriptors for forwarded requests, these for nodes, and all f
   expect(() => new Descriptors(64, 20)).toThrow("the limit on open files is 64");
 });
 
+it.each(["client", "forward", "node"] as const)(
+  "without a limit on open files, as on Windows, a %s gets a connection",
+  (user) => {
+    expect(new Descriptors(Number.POSITIVE_INFINITY, 0).refusalFor(user)).toBeNull();
+  },
+);
+
 it("a node that knows its leader is ready only once it has the log", async () => {
   const cluster = await start(3);
   const [leader, follower] = [await cluster.leader(), await cluster.follower()];
