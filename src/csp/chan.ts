@@ -55,6 +55,17 @@ const DRAINED: typeof polls.DRAINED = polls.DRAINED;
  * for a receiver.
  *
  * @throws {CapacityError} if `capacity` is not an integer from 0 to 4,294,967,295.
+ *
+ * @example
+ * ```ts
+ * const unbuffered = chan<string>();
+ * go(() => unbuffered.send("ping")); // waits for the receiver
+ * console.log(await unbuffered.recv()); // => ping
+ *
+ * const buffered = chan<number>(2);
+ * await buffered.send(1); // does not wait: there is room
+ * console.log(await buffered.recv()); // => 1
+ * ```
  */
 export function chan<T>(capacity = 0): Chan<T> {
   return new Channel<T>(capacity);
@@ -91,6 +102,65 @@ export class Channel<T> implements Chan<T>, WaitedOn {
     this.#receiverPace = capacity > 1 ? new Pace() : null;
     this.#senderPace = capacity > 1 ? new Pace() : null;
   }
+
+  send(value: T, cancel?: Cancel): Promise<void> {
+    if (this.#closed === true) return Promise.reject(new SendOnClosedError());
+    if (cancel !== undefined) return this.#sendUnless(cancel, value);
+    if (this.offer(value) === false) return parkAsync(this.sendq, VALUE, value);
+    return this.handsOver ? READY : completed();
+  }
+
+  #sendUnless(cancel: Cancel, value: T): Promise<void> {
+    const refused = rejected(cancel);
+    if (refused !== undefined) return refused;
+    if (this.offer(value) === false) return parkCancellable(this.sendq, VALUE, value, cancel);
+    return this.handsOver ? READY : completed();
+  }
+
+  recv(cancel?: Cancel): Promise<T | undefined> {
+    if (cancel !== undefined) return this.#recvUnless(cancel);
+    const polled = this.poll();
+    if (polled === EMPTY) return parkAsync(this.recvq, VALUE);
+    return completedWith(polled === DRAINED ? undefined : polled);
+  }
+
+  #recvUnless(cancel: Cancel): Promise<T | undefined> {
+    const refused = rejected(cancel);
+    if (refused !== undefined) return refused;
+    const polled = this.poll();
+    if (polled === EMPTY) return parkCancellable(this.recvq, VALUE, undefined, cancel);
+    return completedWith(polled === DRAINED ? undefined : polled);
+  }
+
+  close(): void {
+    if (this.#closed) throw new CloseOfClosedError();
+    this.#closed = true;
+    this.recvq.drain((w) => {
+      w.value = undefined;
+      w.ok = false;
+      ready(w);
+    });
+    this.sendq.drain((w) => fail(w, new SendOnClosedError()));
+  }
+
+  recvOk(cancel?: Cancel): Promise<Received<T>> {
+    const refused = cancel === undefined ? undefined : rejected(cancel);
+    if (refused !== undefined) return refused;
+    const received = this.tryRecvOk();
+    if (received !== undefined) return completedWith(received);
+    if (cancel === undefined) return parkAsync(this.recvq, VALUE_OK);
+    return parkCancellable(this.recvq, VALUE_OK, undefined, cancel);
+  }
+
+  until(cancel: Cancel): ChannelIterator<T> {
+    return iterateUntil<T>(this, cancel);
+  }
+
+  [Symbol.asyncIterator](): ChannelIterator<T> {
+    return new ChanIterator<T>(this);
+  }
+
+  // ------------------------------------------------------------------------------------ state
 
   get [CHANNEL](): true {
     return true;
@@ -232,17 +302,6 @@ export class Channel<T> implements Chan<T>, WaitedOn {
     return { value: ok ? value : undefined, ok } as Received<T>;
   }
 
-  close(): void {
-    if (this.#closed) throw new CloseOfClosedError();
-    this.#closed = true;
-    this.recvq.drain((w) => {
-      w.value = undefined;
-      w.ok = false;
-      ready(w);
-    });
-    this.sendq.drain((w) => fail(w, new SendOnClosedError()));
-  }
-
   // ------------------------------------------------------------------- for generator goroutines
 
   /** Receives for `g`. Returns true with the value in `g.value`, or false if `g` has parked. */
@@ -263,54 +322,6 @@ export class Channel<T> implements Chan<T>, WaitedOn {
     g.value = value;
     park(g, this.sendq);
     return false;
-  }
-
-  // ---------------------------------------------------------------------- for async functions
-
-  send(value: T, cancel?: Cancel): Promise<void> {
-    if (this.#closed === true) return Promise.reject(new SendOnClosedError());
-    if (cancel !== undefined) return this.#sendUnless(cancel, value);
-    if (this.offer(value) === false) return parkAsync(this.sendq, VALUE, value);
-    return this.handsOver ? READY : completed();
-  }
-
-  #sendUnless(cancel: Cancel, value: T): Promise<void> {
-    const refused = rejected(cancel);
-    if (refused !== undefined) return refused;
-    if (this.offer(value) === false) return parkCancellable(this.sendq, VALUE, value, cancel);
-    return this.handsOver ? READY : completed();
-  }
-
-  recv(cancel?: Cancel): Promise<T | undefined> {
-    if (cancel !== undefined) return this.#recvUnless(cancel);
-    const polled = this.poll();
-    if (polled === EMPTY) return parkAsync(this.recvq, VALUE);
-    return completedWith(polled === DRAINED ? undefined : polled);
-  }
-
-  #recvUnless(cancel: Cancel): Promise<T | undefined> {
-    const refused = rejected(cancel);
-    if (refused !== undefined) return refused;
-    const polled = this.poll();
-    if (polled === EMPTY) return parkCancellable(this.recvq, VALUE, undefined, cancel);
-    return completedWith(polled === DRAINED ? undefined : polled);
-  }
-
-  recvOk(cancel?: Cancel): Promise<Received<T>> {
-    const refused = cancel === undefined ? undefined : rejected(cancel);
-    if (refused !== undefined) return refused;
-    const received = this.tryRecvOk();
-    if (received !== undefined) return completedWith(received);
-    if (cancel === undefined) return parkAsync(this.recvq, VALUE_OK);
-    return parkCancellable(this.recvq, VALUE_OK, undefined, cancel);
-  }
-
-  until(cancel: Cancel): ChannelIterator<T> {
-    return iterateUntil<T>(this, cancel);
-  }
-
-  [Symbol.asyncIterator](): ChannelIterator<T> {
-    return new ChanIterator<T>(this);
   }
 }
 
