@@ -35,6 +35,19 @@ export type CancelCauseFunc = ((cause?: unknown) => void) & Disposable;
  * releases the context's resources; `using _ = cancel` does so at the end of the block.
  *
  * @throws {NilParentError} if `parent` is null or undefined.
+ *
+ * @example
+ * ```ts
+ * const [ctx, cancel] = withCancel(background());
+ * const jobs = chan<string>();
+ * const wg = new WaitGroup();
+ * wg.go(async () => {
+ *   for await (const job of jobs.until(ctx)) console.log(job); // => resize
+ * });
+ * await jobs.send("resize");
+ * cancel(); // ends the loop
+ * await wg.wait();
+ * ```
  */
 export function withCancel(parent: Context | Cancel): [ctx: Context, cancel: CancelFunc] {
   const ctx = new CancelContext(asContext("withCancel", parent));
@@ -115,6 +128,17 @@ export function withDeadlineCause(
  *
  * @throws {DurationError} if `timeoutMs` is not a number.
  * @throws {NilParentError} if `parent` is null or undefined.
+ *
+ * @example
+ * ```ts
+ * const [ctx, cancel] = withTimeout(background(), 10);
+ * using _ = cancel;
+ * try {
+ *   await chan<string>().recv(ctx); // has no sender
+ * } catch (error) {
+ *   console.log(errorIs(error, DeadlineExceeded)); // => true
+ * }
+ * ```
  */
 export function withTimeout(
   parent: Context | Cancel,

@@ -15,12 +15,26 @@ export interface SendChan<in T> {
    *
    * @param cancel ends the wait: the promise rejects with its reason, and nothing was sent.
    * @throws {SendOnClosedError} (as a rejection) if the channel is closed, now or during the wait.
+   *
+   * @example
+   * ```ts
+   * const results = chan<number>();
+   * go(async () => await results.send(6 * 7));
+   * console.log(await results.recv()); // => 42
+   * ```
    */
   send(value: T, cancel?: Cancel): Promise<void>;
   /**
    * Sends `value` if that is possible without waiting. Returns whether it was sent.
    *
    * @throws {SendOnClosedError} if the channel is closed.
+   *
+   * @example
+   * ```ts
+   * const events = chan<string>(1);
+   * console.log(events.trySend("first")); // => true
+   * console.log(events.trySend("second")); // => false
+   * ```
    */
   trySend(value: T): boolean;
   /**
@@ -28,6 +42,16 @@ export interface SendChan<in T> {
    * senders throw.
    *
    * @throws {CloseOfClosedError} if the channel is already closed.
+   *
+   * @example
+   * ```ts
+   * const numbers = chan<number>();
+   * go(async () => {
+   *   for (const n of [1, 2, 3]) await numbers.send(n);
+   *   numbers.close(); // ends the receiver's loop
+   * });
+   * for await (const n of numbers) console.log(n); // => 1, 2, 3
+   * ```
    */
   close(): void;
   /** The number of values in the buffer. */
@@ -43,6 +67,15 @@ export interface RecvChan<out T> extends AsyncIterable<T> {
    * promise, `recv` resolves to what that promise resolves to; use `recvOk` to receive the promise.
    *
    * @param cancel ends the wait: the promise rejects with its reason, and no value was taken.
+   *
+   * @example
+   * ```ts
+   * const words = chan<string>(1);
+   * await words.send("last");
+   * words.close();
+   * console.log(await words.recv()); // => last
+   * console.log(await words.recv()); // => undefined
+   * ```
    */
   recv(cancel?: Cancel): Promise<T | undefined>;
   /** Receives a value and reports whether there was one, like Go's `v, ok := <-ch`. */

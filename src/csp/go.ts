@@ -53,6 +53,16 @@ export interface RemoteFunction {
  *
  * @throws {NotAFunctionError} if `fn` is not a function.
  * @throws {CannotCrossError} if `fn` runs on a worker thread and an argument cannot be sent to one.
+ *
+ * @example
+ * ```ts
+ * const done = chan<string>();
+ * go(async (name: string) => {
+ *   await sleep(10);
+ *   await done.send(`hello ${name}`);
+ * }, "world");
+ * console.log(await done.recv()); // => hello world
+ * ```
  */
 export function go<A extends unknown[]>(fn: (...args: A) => GoroutineBody, ...args: A): void {
   if (typeof fn !== "function") throw new NotAFunctionError("go", fn);

@@ -37,6 +37,17 @@ const STATUS_DEADLOCK = 2;
  * nothing.
  *
  * @throws {NotAFunctionError} if `fn` is not a function.
+ *
+ * @example
+ * ```ts
+ * import { chan, go, main } from "goroutine-kit";
+ *
+ * main(async () => {
+ *   const messages = chan<string>();
+ *   go(() => messages.send("ping"));
+ *   console.log(await messages.recv()); // => ping
+ * });
+ * ```
  */
 export function main(fn: () => GoroutineBody): void {
   if (typeof fn !== "function") throw new NotAFunctionError("main", fn);

@@ -39,6 +39,15 @@ type Nil = null | undefined;
  * @param cancel ends the wait of a generator: its reason is thrown, and no value was taken. It has no effect
  * in a select, which has a `cancel` of its own.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
+ *
+ * @example
+ * ```ts
+ * const fast = chan<string>();
+ * const slow = chan<string>();
+ * go(() => fast.send("hello"));
+ * const event = await select({ fast: recv(fast), slow: recv(slow) });
+ * console.log(event.case, event.value); // => fast hello
+ * ```
  */
 export function recv<T>(ch: RecvChan<T> | Nil, cancel?: Cancel): RecvCase<T>;
 /**
@@ -78,6 +87,13 @@ function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
  * a select, which has a `cancel` of its own.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
  * @throws {SendOnClosedError} if the channel is closed when the send is performed or selected.
+ *
+ * @example
+ * ```ts
+ * const queue = chan<string>(); // has no receiver
+ * const event = await select({ sent: send(queue, "job"), busy: recv(after(10)) });
+ * console.log(event.case); // => busy
+ * ```
  */
 export function send<T>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase {
   return cancel === undefined && ch instanceof Channel

@@ -60,6 +60,23 @@ export interface ParallelFunction<A extends unknown[], R> {
  *   be able to cross between threads: anything that structured clone copies, shared channels and other shared
  *   objects, contexts and signals.
  * @throws {ModuleUrlError} if `module` is none of these.
+ *
+ * @example
+ * ```ts
+ * import { main } from "goroutine-kit";
+ * import { parallel } from "goroutine-kit/parallel";
+ *
+ * export const sum = parallel(import.meta.url, (from: number, to: number) => {
+ *   let total = 0;
+ *   for (let n = from; n < to; n++) total += n;
+ *   return total;
+ * });
+ *
+ * main(async () => {
+ *   const [low, high] = await Promise.all([sum(0, 500), sum(500, 1000)]);
+ *   console.log(low + high); // => 499500
+ * });
+ * ```
  */
 export function parallel<A extends unknown[], R>(
   module: string,

@@ -19,6 +19,15 @@ import { Stream } from "./stream.ts";
  * @throws {BatchSizeError} if `size` is not a whole number from 1.
  * @throws {DurationError} if `maxWaitMs` is not a number.
  * @throws {SourceError} if `source` is neither a channel nor iterable.
+ *
+ * @example
+ * ```ts
+ * import { batch } from "goroutine-kit/pipeline";
+ *
+ * for await (const rows of batch(["a", "b", "c"], 2)) {
+ *   console.log(rows.join("+")); // => a+b, c
+ * }
+ * ```
  */
 export function batch<T>(
   source: Source<T>,

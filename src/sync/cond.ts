@@ -32,7 +32,23 @@ import { NotALockerError } from "./errors.ts";
 import { isLocker, type Locker, RELOCKING } from "./locker.ts";
 import { WAITING } from "./operations.ts";
 
-/** A condition variable: a place to wait until another goroutine has changed some shared state. */
+/**
+ * A condition variable: a place to wait until another goroutine has changed some shared state.
+ *
+ * @example
+ * ```ts
+ * const cond = new Cond(new Mutex());
+ * let ready = false;
+ * go(async () => {
+ *   using _ = await cond.L.lock();
+ *   ready = true;
+ *   cond.broadcast();
+ * });
+ * using _ = await cond.L.lock();
+ * while (!ready) await cond.wait();
+ * console.log(ready); // => true
+ * ```
+ */
 export class Cond implements WaitedOn {
   /** The lock to hold when changing or reading the state, and when calling `wait`. */
   readonly L: Locker;

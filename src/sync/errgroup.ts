@@ -279,6 +279,14 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
  * the group fails, with that error as the cause, or when `wait` returns.
  *
  * @throws {NilParentError} if `parent` is null or undefined.
+ *
+ * @example
+ * ```ts
+ * const [group, ctx] = errgroup.withContext(background());
+ * await group.go(() => sleep(60_000, ctx)); // cancelled by the error below
+ * await group.go(() => Promise.reject(new Error("disk full")));
+ * await group.wait().catch((error) => console.log(error.message)); // => disk full
+ * ```
  */
 export function withContext(parent: Context | Cancel): [group: Group, ctx: Context] {
   const [ctx, cancel] = withCancelCause(parent);

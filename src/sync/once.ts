@@ -25,7 +25,21 @@ import { DOING } from "./operations.ts";
 
 type Stage = "fresh" | "running" | "done";
 
-/** Calls a function exactly once, however many goroutines ask for it. */
+/**
+ * Calls a function exactly once, however many goroutines ask for it.
+ *
+ * @example
+ * ```ts
+ * const once = new Once();
+ * let connections = 0;
+ * async function connect() {
+ *   await sleep(1);
+ *   connections++;
+ * }
+ * await Promise.all([once.do(connect), once.do(connect)]);
+ * console.log(connections); // => 1
+ * ```
+ */
 export class Once implements WaitedOn {
   readonly #id = nextWaitedOnId();
   readonly #waiters: WaitQueue = new WaitQueue("sync.Once.Do", this);

@@ -22,6 +22,17 @@ import { LOCKING, READ_LOCKING } from "./operations.ts";
 /**
  * A reader/writer mutual exclusion lock: any number of readers can hold it, or a single writer. Its `lock`
  * and `unlock` are those of the writer.
+ *
+ * @example
+ * ```ts
+ * const rw = new RWMutex();
+ * {
+ *   using _ = await rw.rLock(); // admits other readers, but no writer
+ *   console.log(rw.tryLock()); // => false
+ * }
+ * console.log(rw.tryLock()); // => true
+ * rw.unlock();
+ * ```
  */
 export class RWMutex extends Locker {
   readonly #id = nextWaitedOnId();

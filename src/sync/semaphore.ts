@@ -18,7 +18,24 @@ import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "./er
 import { Permit } from "./guard.ts";
 import { ACQUIRING } from "./operations.ts";
 
-/** A weighted semaphore, Go's semaphore.Weighted: limits how much of a resource is in use at a time. */
+/**
+ * A weighted semaphore, Go's semaphore.Weighted: limits how much of a resource is in use at a time.
+ *
+ * @example
+ * ```ts
+ * const slots = new Semaphore(2);
+ * let running = 0;
+ * let most = 0;
+ * async function download() {
+ *   using _ = await slots.acquire(); // releases at the end of the block
+ *   most = Math.max(most, ++running);
+ *   await sleep(1);
+ *   running--;
+ * }
+ * await Promise.all([download(), download(), download()]);
+ * console.log(most); // => 2
+ * ```
+ */
 export class Semaphore implements WaitedOn {
   /** The total weight that can be held at a time. */
   readonly size: number;

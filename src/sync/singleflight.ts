@@ -40,6 +40,15 @@ export type Result<V> =
 
 /**
  * A class of work in which duplicate calls are suppressed: concurrent calls with the same key run only once.
+ *
+ * @example
+ * ```ts
+ * const group = new singleflight.Group<string, number>();
+ * let queries = 0;
+ * const query = async () => ++queries;
+ * const [a, b] = await Promise.all([group.do("user:7", query), group.do("user:7", query)]);
+ * console.log(a.value, b.value, queries); // => 1 1 1
+ * ```
  */
 export class Group<K = string, V = unknown> {
   readonly #calls = new Map<K, Call<K, V>>();

@@ -21,7 +21,23 @@ import { type Completion, goWithCompletion } from "./completion.ts";
 import { DeltaError, NegativeCounterError, WaitGroupReusedError } from "./errors.ts";
 import { WAITING } from "./operations.ts";
 
-/** Waits for a number of goroutines, or other events, to finish. */
+/**
+ * Waits for a number of goroutines, or other events, to finish.
+ *
+ * @example
+ * ```ts
+ * const wg = new WaitGroup();
+ * let total = 0;
+ * for (const n of [1, 2, 3]) {
+ *   wg.go(async () => {
+ *     await sleep(n);
+ *     total += n;
+ *   });
+ * }
+ * await wg.wait();
+ * console.log(total); // => 6
+ * ```
+ */
 export class WaitGroup implements WaitedOn {
   readonly #id = nextWaitedOnId();
   readonly #waiters: WaitQueue = new WaitQueue("sync.WaitGroup.Wait", this);

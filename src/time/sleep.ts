@@ -19,6 +19,14 @@ import { checkDuration } from "./duration.ts";
  *
  * @param cancel ends the sleep: the promise rejects with the signal's reason.
  * @throws {DurationError} (as a rejection) if `durationMs` is not a number.
+ *
+ * @example
+ * ```ts
+ * await sleep(10);
+ *
+ * const signal = AbortSignal.timeout(10);
+ * await sleep(60_000, signal).catch((error) => console.log(error.name)); // => TimeoutError
+ * ```
  */
 export function sleep(durationMs: number, cancel?: Cancel): Promise<void> {
   try {

@@ -73,6 +73,15 @@ export class Ticker implements Disposable {
  * process alive until it is stopped.
  *
  * @throws {IntervalError} if `intervalMs` is not greater than 0.
+ *
+ * @example
+ * ```ts
+ * using ticker = newTicker(10); // stops at the end of the block
+ * for (const n of [1, 2, 3]) {
+ *   await ticker.c.recv();
+ *   console.log(n); // => 1, 2, 3
+ * }
+ * ```
  */
 export function newTicker(intervalMs: number): Ticker {
   return new Ticker(intervalMs);

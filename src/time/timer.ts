@@ -76,6 +76,13 @@ export function newTimer(durationMs: number): Timer {
  * does not keep the process alive.
  *
  * @throws {DurationError} if `durationMs` is not a number.
+ *
+ * @example
+ * ```ts
+ * const replies = chan<string>();
+ * const event = await select({ reply: recv(replies), timeout: recv(after(10)) });
+ * console.log(event.case); // => timeout
+ * ```
  */
 export function after(durationMs: number): RecvChan<number> {
   checkDuration("after", durationMs);

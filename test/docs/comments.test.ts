@@ -1,4 +1,4 @@
-/** Every example in a doc comment of src compiles and runs without errors. */
+/** Every example in a doc comment of src compiles, runs without errors, and prints the output that it shows. */
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -18,8 +18,8 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("the examples in doc comments", () => {
-  it("exist, and each has an entry in SURROUNDINGS", () => {
-    expect(examples.length).toBeGreaterThan(5);
+  it("exist, and each shows its output or has an entry in SURROUNDINGS", () => {
+    expect(examples.length).toBeGreaterThan(30);
     const incomplete = examples.filter(({ program }) => program === undefined);
     expect(incomplete.map(({ path, line }) => `${path}:${line}`)).toEqual([]);
   });
@@ -31,8 +31,10 @@ describe("the examples in doc comments", () => {
   it.for(examples.map(({ path, line }, index) => [`${path}:${line}`, index] as const))(
     "%s runs without errors",
     async ([, index]) => {
-      const { status, stderr } = await runNode([fileOf(index).replace(/ts$/, "js")]);
+      const { status, stdout, stderr } = await runNode([fileOf(index).replace(/ts$/, "js")]);
       expect(status, stderr).toBe(0);
+      const output = examples[index]?.output;
+      if (output !== undefined) expect(stdout.trimEnd().split("\n")).toEqual(output);
     },
   );
 });

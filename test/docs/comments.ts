@@ -1,10 +1,14 @@
 /**
- * The examples in doc comments of src. They are fragments, so this file adds the code that makes each a program: the
- * imports and variables that it uses, and checks of its results.
+ * The examples in doc comments of src, as programs.
+ *
+ * Most examples show their output in comments such as `// => 1, 2`, where a comma separates two lines. They are whole
+ * programs, or need only imports from the main entry point. The others are fragments, and SURROUNDINGS has the
+ * variables that they use and checks of their results.
  */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import * as kit from "../../src/index.ts";
 
 /** The code around an example. */
 interface Surroundings {
@@ -110,6 +114,8 @@ export interface CommentExample {
   readonly line: number;
   /** The program; undefined if SURROUNDINGS has no entry for the file. */
   readonly program: string | undefined;
+  /** The lines of output that the example shows, if any. */
+  readonly output: readonly string[] | undefined;
 }
 
 /** All examples in doc comments of `src`. */
@@ -127,8 +133,27 @@ function examplesOf(path: string, source: string): CommentExample[] {
   return [...source.matchAll(/^ *\* ```ts\n((?: *\*.*\n)*?) *\* ```$/gm)].map((match) => {
     const line = source.slice(0, match.index).split("\n").length;
     const text = (match[1] ?? "").replace(/^ *\* ?/gm, "");
+    const output = [...text.matchAll(/\/\/ => (.*)/g)].flatMap(([, lines = ""]) =>
+      lines.split(", "),
+    );
+    if (output.length > 0) return { path, line, program: withImports(text), output };
     const around = SURROUNDINGS[path];
-    return { path, line, program: around === undefined ? undefined : programOf(text, around) };
+    return { path, line, program: around && programOf(text, around), output: undefined };
+  });
+}
+
+/** Makes a program of an example that needs no surroundings. The program fails if the example leaks a goroutine. */
+function withImports(example: string): string {
+  if (example.startsWith("import ")) return example;
+  const words = new Set(example.replace(/\/\/.*|"[^"]*"|\.\w+/g, "").match(/\w+/g));
+  const names = Object.keys(kit).filter((name) => name === "main" || words.has(name));
+  const imports = `import { ${names.join(", ")} } from "goroutine-kit";
+    import { leakCheck } from "goroutine-kit/testing";`;
+  return programOf(`{\n${example}}`, {
+    imports,
+    place: "main",
+    before: "const leaks = leakCheck();",
+    after: "await leaks.verify();",
   });
 }
 
