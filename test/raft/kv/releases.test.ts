@@ -60,6 +60,8 @@ const withBackups = [
   "ed46f53/marked-data",
   "98e291a/data",
   "98e291a/restored-data",
+  "f80b6e87/data",
+  "f80b6e87/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
