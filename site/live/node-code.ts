@@ -1,7 +1,7 @@
 /**
  * The source lines at which the goroutines and threads of a Raft node wait, extracted when the site is built.
  *
- * A comment `// shown: name` marks each line. The cases of the select are found by their names, which the page shows.
+ * A comment `// site: name` marks each line. The cases of the select are found by their names, which the page shows.
  *
  * Invariant: every line exists in the source; only long arguments are shortened to `…`.
  */
@@ -47,7 +47,7 @@ const THREADS = "src/raft/threads";
 /** The cases of normal operation, in source order. */
 const CASES = {
   message: "Receives a message from another node",
-  gathered: "Receives a batch of proposed commands and appends them to the log",
+  batchReady: "Receives a batch of proposed commands and appends them to the log",
   request: "Receives any other client request: a read or a membership change",
   election: "The election timer has fired",
   heartbeat: "Time for the leader to send heartbeats",
@@ -66,7 +66,7 @@ const WORKERS: readonly Entry[] = [
   ["writer", "writer", "Writes to the disk"],
   ["applier", "applier", "Applies committed entries to the state machine"],
   ["snapshots", "snapshots", "Saves snapshots"],
-  ["pieces", "snapshots", "Reads pieces of a snapshot for followers that are far behind"],
+  ["pieces", "snapshots", "Reads chunks of a snapshot for followers that are far behind"],
 ];
 
 const GOROUTINES: readonly Entry[] = [
@@ -84,7 +84,7 @@ const THREADS_OF_NODE: readonly Entry[] = [
 ];
 
 export function nodeCode(source: Source): NodeCode {
-  const owner = `${CSP}/state.ts`;
+  const owner = `${CSP}/owner.ts`;
   const all = [...source(owner).matchAll(/^ +\w+: (?:recv\(|nil<)/gm)];
   const cases = Object.entries(CASES).map(
     ([name, tip]): SelectCase => ({ name, tip, code: caseCode(source(owner), owner, name) }),
@@ -122,7 +122,7 @@ function caseCode(text: string, path: string, name: string): string {
 
 /** The wait in the line that has `marker`: the head of a `for await`, or an awaited call. */
 function markedIn(source: Source, path: string, marker: string): string {
-  const comment = `// shown: ${marker}`;
+  const comment = `// site: ${marker}`;
   const lines = source(path).split(/\r?\n/);
   const at = lines.findIndex((each) => each.endsWith(comment));
   // The formatter moves a comment behind `{` to the next line.

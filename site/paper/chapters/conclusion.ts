@@ -90,7 +90,7 @@ function codeComplexity(material: Material, facts: Facts): readonly Block[] {
     ),
     paragraph(
       "The metrics do not show where the complexity is. With goroutines it is in one place: the `select` in " +
-        "`csp/state.ts` has a case for everything that can happen to a node. With threads each file is short, and the " +
+        "`csp/owner.ts` has a case for everything that can happen to a node. With threads each file is short, and the " +
         "difficult part is how they work together: which condition each thread waits for, who notifies it, and that every " +
         "thread checks again after it wakes. (Read in the code.)",
     ),

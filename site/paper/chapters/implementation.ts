@@ -111,8 +111,8 @@ function atFullSize(material: Material): readonly Block[] {
     pair(
       linesListing(
         material,
-        "src/raft/csp/state.ts",
-        "Goroutines: `csp/state.ts`",
+        "src/raft/csp/owner.ts",
+        "Goroutines: `csp/owner.ts`",
         "const cases = {",
         "for (;;)",
       ),

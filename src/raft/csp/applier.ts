@@ -9,16 +9,16 @@ import { type Context, type RecvChan, recv, type SendChan, select, send } from "
 import type { Application, Applied, Work } from "../node/application.ts";
 
 /**
- * Returns when `works` is closed or the context ends, but not before the current batch has been carried out.
+ * Returns when `toApply` is closed or the context ends, but not before the current batch has been carried out.
  */
 export async function applyCommitted<Answer>(
   ctx: Context,
   application: Application<Answer>,
-  works: RecvChan<Work<Answer>>,
+  toApply: RecvChan<Work<Answer>>,
   applied: SendChan<Applied>,
 ): Promise<void> {
-  for await (const work of works) {
-    // shown: applier
+  for await (const work of toApply) {
+    // site: applier
     const report = await application.carryOut(work);
     if (!applied.trySend(report))
       await select({ sent: send(applied, report), stopped: recv(ctx.done()) });

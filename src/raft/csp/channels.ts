@@ -3,18 +3,18 @@
  * of each.
  *
  * Invariants:
- * - Only the owner sends on `batches`, `works`, `snapshots` and `requested`. It closes them when it ends,
+ * - Only the owner sends on `toWrite`, `toApply`, `toSave` and `toRead`. It closes them when it ends,
  *   which also ends their receivers.
  * - The owner blocks only in its select, where it can both send and receive. So no two goroutines can block
  *   each other.
  */
 
 import { type Chan, chan } from "../../index.ts";
-import type { DiskBatch, Input, SnapshotReport, SnapshotToSave } from "../node/agenda.ts";
 import type { Applied, Work } from "../node/application.ts";
-import type { Reply } from "../node/callers.ts";
 import type { NodeStatus } from "../node/node.ts";
+import type { DiskBatch, Input, SnapshotReport, SnapshotToSave } from "../node/pending-work.ts";
 import type { Proposal } from "../node/proposals.ts";
+import type { Reply } from "../node/replies.ts";
 import type { AppliedWait, ChangeRequest, Read, Transfer } from "../node/requests.ts";
 import type { ChunkRequest } from "../rules/index.ts";
 
@@ -29,22 +29,26 @@ export type Request =
 export interface Channels<Answer> {
   /** From the network. Messages that do not fit are dropped, just as the network may drop them. */
   readonly inbox: Chan<Input>;
-  /** From callers, who wait while the buffer is full. */
+  /** From callers. It always has room; node/batcher.ts says why. */
   readonly proposals: Chan<Proposal<Answer>>;
   /** Signals that the batch of proposals is complete. */
-  readonly gathered: Chan<true>;
+  readonly batchReady: Chan<true>;
+  /** From callers, who wait while the buffer is full. */
   readonly requests: Chan<Request>;
   /** To the disk writer and back. */
-  readonly batches: Chan<DiskBatch>;
+  readonly toWrite: Chan<DiskBatch>;
   readonly persisted: Chan<number>;
   /** To the applier and back. */
-  readonly works: Chan<Work<Answer>>;
+  readonly toApply: Chan<Work<Answer>>;
   readonly applied: Chan<Applied>;
   /** Snapshots to save, chunks to read, and the reports about both. */
-  readonly snapshots: Chan<SnapshotToSave>;
-  readonly requested: Chan<ChunkRequest>;
+  readonly toSave: Chan<SnapshotToSave>;
+  readonly toRead: Chan<ChunkRequest>;
   readonly reports: Chan<SnapshotReport>;
 }
+
+/** A buffer grows on demand, and memory ends before this one is full. V8 stores larger numbers in a slower way. */
+const UNLIMITED = 2 ** 30 - 1;
 
 export function newChannels<Answer>(
   maxQueuedMessages: number,
@@ -52,15 +56,15 @@ export function newChannels<Answer>(
 ): Channels<Answer> {
   return {
     inbox: chan(maxQueuedMessages),
-    proposals: chan(maxQueuedRequests),
-    gathered: chan(1),
+    proposals: chan(UNLIMITED),
+    batchReady: chan(1),
     requests: chan(maxQueuedRequests),
-    batches: chan(),
+    toWrite: chan(),
     persisted: chan(1),
-    works: chan(),
+    toApply: chan(),
     applied: chan(1),
-    snapshots: chan(),
-    requested: chan(),
+    toSave: chan(),
+    toRead: chan(),
     reports: chan(),
   };
 }

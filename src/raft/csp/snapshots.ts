@@ -7,34 +7,34 @@
  */
 
 import { type Context, type RecvChan, recv, type SendChan, select, send } from "../../index.ts";
-import type { SnapshotReport, SnapshotToSave } from "../node/agenda.ts";
+import type { SnapshotReport, SnapshotToSave } from "../node/pending-work.ts";
 import type { ChunkRequest } from "../rules/index.ts";
 import type { Storage } from "../storage/storage.ts";
 
-/** Returns when `snapshots` is closed or the context ends. */
+/** Returns when `toSave` is closed or the context ends. */
 export async function saveSnapshots(
   ctx: Context,
   storage: Storage,
-  snapshots: RecvChan<SnapshotToSave>,
+  toSave: RecvChan<SnapshotToSave>,
   reports: SendChan<SnapshotReport>,
 ): Promise<void> {
-  for await (const { description, capture } of snapshots) {
-    // shown: snapshots
+  for await (const { description, capture } of toSave) {
+    // site: snapshots
     await storage.saveSnapshot(description, await capture.encode());
     const report: SnapshotReport = { kind: "saved", description };
     await select({ sent: send(reports, report), stopped: recv(ctx.done()) });
   }
 }
 
-/** Returns when `requests` is closed or the context ends. */
-export async function readPieces(
+/** Returns when `toRead` is closed or the context ends. */
+export async function readChunks(
   ctx: Context,
   storage: Storage,
-  requests: RecvChan<ChunkRequest>,
+  toRead: RecvChan<ChunkRequest>,
   reports: SendChan<SnapshotReport>,
 ): Promise<void> {
-  for await (const { node, offset, maxBytes } of requests) {
-    // shown: pieces
+  for await (const { node, offset, maxBytes } of toRead) {
+    // site: pieces
     const chunk = await storage.readChunk(offset, maxBytes);
     const report: SnapshotReport = { kind: "read", node, chunk };
     await select({ sent: send(reports, report), stopped: recv(ctx.done()) });

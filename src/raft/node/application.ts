@@ -17,10 +17,10 @@ import {
   statePieces,
 } from "../storage/storage.ts";
 import { WorkTurn } from "../storage/work-turn.ts";
-import { ReplyQueue } from "./callers.ts";
 import { OutcomeUnknownError } from "./errors.ts";
 import type { StateMachine } from "./node.ts";
 import type { CheckedNodeOptions } from "./options.ts";
+import { ReplyQueue } from "./reply-queue.ts";
 import type { ConfirmedRead, Read } from "./requests.ts";
 
 /** A batch of work for the applier. The restore comes before the entries. */
@@ -117,14 +117,14 @@ export class Application<Answer> {
   #apply({ index, kind, data }: Entry, replies: ReplyQueue<Answer>): void {
     const reply = replies.take(index);
     if (index <= this.#index) {
-      reply?.refuse(new OutcomeUnknownError("applied a snapshot"));
+      reply?.reject(new OutcomeUnknownError("applied a snapshot"));
       return;
     }
     this.#index = index;
     if (kind !== "command") return;
     this.#bytesSinceCapture += data.length;
     const answer = this.#stateMachine.apply(data, index);
-    reply?.answer(answer);
+    reply?.resolve(answer);
   }
 
   #answerReads(): void {
@@ -149,8 +149,8 @@ export class Application<Answer> {
 // The query belongs to the caller, so an error it throws goes to the caller.
 function answerRead({ query, reply }: Read): void {
   try {
-    reply.answer(query());
+    reply.resolve(query());
   } catch (error) {
-    reply.refuse(error);
+    reply.reject(error);
   }
 }

@@ -7,8 +7,8 @@
  */
 
 import { checkQuorum, electionTimeout, type Raft } from "../rules/index.ts";
-import type { Agenda } from "./agenda.ts";
 import type { CheckedNodeOptions } from "./options.ts";
+import type { PendingWork } from "./pending-work.ts";
 
 type TimingOptions = Pick<CheckedNodeOptions<unknown>, "electionTimeoutMs" | "clock" | "random">;
 
@@ -29,7 +29,7 @@ export class ElectionTiming {
   }
 
   /** Handles the end of a wait, which is also the time to give up overdue reads. */
-  expired<Answer>({ raft, reads }: Agenda<Answer>): void {
+  expired<Answer>({ raft, reads }: PendingWork<Answer>): void {
     const nowMs = this.#options.clock.now();
     reads.expire(raft, nowMs);
     this.#nextMs = this.#check(raft, nowMs);

@@ -47,7 +47,7 @@ export interface RaftNode<Answer> {
 
   /**
    * Replicates a command and returns the state machine's answer once it has been applied. Works only on the
-   * leader. Waits while too many bytes are uncommitted or too many requests are queued.
+   * leader. Waits while too many bytes are uncommitted.
    *
    * @throws {NotLeaderError} if this node is not the leader. Nothing has changed.
    * @throws {TransferInProgressError} during a leadership transfer. Nothing has changed.

@@ -52,7 +52,10 @@ export interface NodeOptions<Answer> {
    * Default: 128 MiB.
    */
   readonly snapshotEveryBytes?: number | undefined;
-  /** The maximum number of queued requests. Further callers wait. Default: 1,024. */
+  /**
+   * The maximum number of queued requests. Further callers wait. A command waits with its caller however many there
+   * are, and this bounds only the cancelled ones that the node keeps for a while. Default: 1,024.
+   */
   readonly maxQueuedRequests?: number | undefined;
   /** The maximum number of queued messages. Further messages are dropped. Default: 4,096. */
   readonly maxQueuedMessages?: number | undefined;

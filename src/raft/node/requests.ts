@@ -27,7 +27,6 @@ import {
   transferLeadership,
   votersAfter,
 } from "../rules/index.ts";
-import type { Reply } from "./callers.ts";
 import {
   CatchUpError,
   OutcomeUnknownError,
@@ -35,6 +34,7 @@ import {
   TransferFailedError,
 } from "./errors.ts";
 import type { ReadConsistency } from "./node.ts";
+import type { Reply } from "./replies.ts";
 
 // ------------------------------------------------------------------------------------------- reads
 
@@ -69,13 +69,13 @@ export class Reads {
 
   /** Requests a read, unless the caller has cancelled. Errors of the rules go to the caller. */
   request(raft: Raft, read: Read, nowMs: number): void {
-    if (read.reply.isOver) return;
+    if (read.reply.settled) return;
     const id = ++this.#lastId;
     const ask = read.consistency === "lease" ? requestLeaseRead : requestRead;
     try {
       ask(raft, id, nowMs);
     } catch (error) {
-      read.reply.refuse(error);
+      read.reply.reject(error);
       return;
     }
     this.#waiting.set(id, { read, sinceMs: nowMs });
@@ -88,7 +88,7 @@ export class Reads {
       if (read !== undefined) into.push({ readIndex, read });
     }
     for (const id of effects.abandonedReads)
-      this.#take(id)?.reply.refuse(new ReadAbandonedError(options.id));
+      this.#take(id)?.reply.reject(new ReadAbandonedError(options.id));
   }
 
   /** Rejects the reads that have waited for two election timeouts. */
@@ -97,7 +97,7 @@ export class Reads {
     for (const [id, { sinceMs }] of this.#waiting) {
       if (nowMs - sinceMs < 2 * electionTimeoutMs) return;
       forgetRead(raft, id);
-      this.#take(id)?.reply.refuse(new ReadAbandonedError(node));
+      this.#take(id)?.reply.reject(new ReadAbandonedError(node));
     }
   }
 
@@ -131,11 +131,11 @@ export class MembershipChanges {
 
   /** Starts a change, unless the caller has cancelled. Errors of the rules go to the caller. */
   request(raft: Raft, { changes, reply }: ChangeRequest, nowMs: number): void {
-    if (reply.isOver) return;
+    if (reply.settled) return;
     try {
       this.#waiting.push(new Change(raft, changes, reply, nowMs));
     } catch (error) {
-      reply.refuse(error);
+      reply.reject(error);
     }
   }
 
@@ -195,14 +195,14 @@ class Change {
    * change was in the log.
    */
   advance(raft: Raft): boolean {
-    if (this.#entered === null && this.#reply.isOver) return true;
+    if (this.#entered === null && this.#reply.settled) return true;
     try {
       if (this.#entered === null && this.#mayEnter(raft)) this.#entered = this.#enter(raft);
       const configuration = this.#entered === null ? null : this.#outcome(raft, this.#entered);
       if (configuration === null) return false;
-      this.#reply.answer(configuration);
+      this.#reply.resolve(configuration);
     } catch (error) {
-      this.#reply.refuse(error);
+      this.#reply.reject(error);
     }
     return true;
   }
@@ -293,11 +293,11 @@ export class Transfers {
 
   /** Starts a transfer, unless the caller has cancelled. Errors of the rules go to the caller. */
   request(raft: Raft, { target, reply }: Transfer, nowMs: number): void {
-    if (reply.isOver) return;
+    if (reply.settled) return;
     try {
       this.#waiting.push({ target: transferLeadership(raft, target, nowMs), reply });
     } catch (error) {
-      reply.refuse(error);
+      reply.reject(error);
     }
   }
 
@@ -305,8 +305,8 @@ export class Transfers {
   settle(raft: Raft): void {
     if (this.#waiting.length === 0 || isTransferring(raft)) return;
     for (const { target, reply } of this.#waiting)
-      if (raft.leader === target) reply.answer();
-      else reply.refuse(new TransferFailedError(target, raft.leader));
+      if (raft.leader === target) reply.resolve();
+      else reply.reject(new TransferFailedError(target, raft.leader));
     this.#waiting = [];
   }
 }
@@ -327,8 +327,8 @@ export class AppliedWaits {
     if (this.#waiting.length === 0) return;
     const early: AppliedWait[] = [];
     for (const wait of this.#waiting)
-      if (wait.index <= appliedIndex) wait.reply.answer();
-      else if (!wait.reply.isOver) early.push(wait);
+      if (wait.index <= appliedIndex) wait.reply.resolve();
+      else if (!wait.reply.settled) early.push(wait);
     this.#waiting = early;
   }
 }

@@ -6,7 +6,7 @@
  */
 
 import type { Application, Work } from "../node/application.ts";
-import type { Monitor } from "./state.ts";
+import type { Monitor } from "./monitor.ts";
 
 /** Runs until the node stops, but not before the current batch has been carried out. */
 export async function applyCommitted<Answer>(
@@ -17,16 +17,16 @@ export async function applyCommitted<Answer>(
     const work = await nextWork(monitor);
     if (work === null) return;
     const report = await application.carryOut(work);
-    await monitor.turn(() => monitor.agenda.noteApplied(report));
+    await monitor.turn(() => monitor.pending.noteApplied(report));
   }
 }
 
 async function nextWork<Answer>(monitor: Monitor<Answer>): Promise<Work<Answer> | null> {
   using _ = await monitor.acquire();
-  const { agenda, toApply } = monitor;
-  await toApply.waitFor(() => monitor.stopping || agenda.work !== null); // shown: applier
+  const { pending, toApply } = monitor;
+  await toApply.waitFor(() => monitor.stopping || pending.work !== null); // site: applier
   if (monitor.stopping) return null;
-  const { work } = agenda;
-  agenda.workTaken();
+  const { work } = pending;
+  pending.workTaken();
   return work;
 }

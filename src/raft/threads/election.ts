@@ -1,7 +1,7 @@
 /** The thread of the election timer. It sleeps on a condition, so that stopping the node wakes it. */
 
 import type { ElectionTiming } from "../node/election-timing.ts";
-import type { Monitor } from "./state.ts";
+import type { Monitor } from "./monitor.ts";
 
 /** Runs until the node stops. */
 export async function timeElections<Answer>(
@@ -10,8 +10,8 @@ export async function timeElections<Answer>(
 ): Promise<void> {
   using _ = await monitor.acquire();
   while (!monitor.stopping) {
-    if (await monitor.stopped.wait(timing.waitMs)) return; // shown: election
-    timing.expired(monitor.agenda);
-    monitor.conclude();
+    if (await monitor.stopped.wait(timing.waitMs)) return; // site: election
+    timing.expired(monitor.pending);
+    monitor.finishTurn();
   }
 }

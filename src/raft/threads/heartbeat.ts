@@ -5,7 +5,7 @@
  */
 
 import { heartbeatTimeout } from "../rules/index.ts";
-import type { Monitor } from "./state.ts";
+import type { Monitor } from "./monitor.ts";
 
 export class Heartbeat {
   readonly #intervalMs: number;
@@ -21,13 +21,13 @@ export class Heartbeat {
     const intervalMs = clock.lastsMs(this.#intervalMs);
     while (!monitor.stopping) {
       if (raft.role !== "leader") {
-        await roleChanged.wait(); // shown: heartbeat
+        await roleChanged.wait(); // site: heartbeat
         continue;
       }
-      if (await roleChanged.wait(intervalMs)) continue; // shown: leads
+      if (await roleChanged.wait(intervalMs)) continue; // site: leads
       if (monitor.stopping) return;
       heartbeatTimeout(raft, clock.now());
-      monitor.conclude();
+      monitor.finishTurn();
     }
   }
 }

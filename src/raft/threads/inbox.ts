@@ -8,10 +8,10 @@
  */
 
 import { Queue, ShutDown } from "../../threading/index.ts";
-import type { Input } from "../node/agenda.ts";
+import type { Input } from "../node/pending-work.ts";
 import type { Message, NodeId } from "../rules/index.ts";
 import type { Receiver } from "../transport/transport.ts";
-import type { Monitor } from "./state.ts";
+import type { Monitor } from "./monitor.ts";
 
 export class Inbox implements Receiver {
   readonly #queue: Queue<Input>;
@@ -36,7 +36,7 @@ export class Inbox implements Receiver {
   async run<Answer>(monitor: Monitor<Answer>): Promise<void> {
     try {
       for (;;) {
-        const first = await this.#queue.get(); // shown: inbox
+        const first = await this.#queue.get(); // site: inbox
         const handle = () => this.#handle(monitor, first);
         if (!monitor.tryTurn(handle)) await monitor.turn(handle);
       }
@@ -45,11 +45,11 @@ export class Inbox implements Receiver {
     }
   }
 
-  #handle<Answer>({ agenda, clock, maxTurnInputs }: Monitor<Answer>, first: Input): void {
+  #handle<Answer>({ pending, clock, maxTurnInputs }: Monitor<Answer>, first: Input): void {
     const nowMs = clock.now();
-    agenda.receive(first, nowMs);
+    pending.receive(first, nowMs);
     for (let n = 1; n < maxTurnInputs && !this.#queue.empty(); n++)
-      agenda.receive(this.#queue.getNowait(), nowMs);
+      pending.receive(this.#queue.getNowait(), nowMs);
   }
 
   /** Discards all queued messages, and any that arrive later. */

@@ -10,22 +10,21 @@
 
 import { type Cancel, signalOf } from "../../runtime/cancel.ts";
 import { Event, Future, Thread } from "../../threading/index.ts";
-import { recover } from "../node/agenda.ts";
 import type { Application } from "../node/application.ts";
-import { Callers, type Reply } from "../node/callers.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import { NotRunningError, OutcomeUnknownError, StartedTwiceError } from "../node/errors.ts";
 import { type NodeStatus, type RaftNode, type ReadConsistency, statusOf } from "../node/node.ts";
 import { type CheckedNodeOptions, checkNodeOptions, type NodeOptions } from "../node/options.ts";
-import type { Proposal } from "../node/proposals.ts";
+import { recover } from "../node/pending-work.ts";
+import { PendingReplies, type Reply } from "../node/replies.ts";
 import type { Configuration, MembershipChange, NodeId } from "../rules/index.ts";
 import { applyCommitted } from "./applier.ts";
 import { timeElections } from "./election.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { Inbox } from "./inbox.ts";
+import { Monitor } from "./monitor.ts";
 import { QueuedProposals } from "./proposals.ts";
-import { readPieces, saveSnapshots } from "./snapshots.ts";
-import { Monitor } from "./state.ts";
+import { readChunks, saveSnapshots } from "./snapshots.ts";
 import { writeToDisk } from "./writer.ts";
 
 /**
@@ -43,7 +42,9 @@ class Node<Answer> implements RaftNode<Answer> {
   readonly #options: CheckedNodeOptions<Answer>;
   readonly #inbox: Inbox;
   readonly #proposals: QueuedProposals<Answer>;
-  readonly #callers: Callers = new Callers();
+  readonly #pendingReplies: PendingReplies = new PendingReplies(() =>
+    this.#monitor?.batcher.noteCancelled(),
+  );
   readonly #ended: Event = new Event();
   #monitor: Monitor<Answer> | null = null;
   #state: "new" | "started" | "stopped" = "new";
@@ -63,11 +64,11 @@ class Node<Answer> implements RaftNode<Answer> {
     if (this.#state !== "new") throw new StartedTwiceError(this.id);
     this.#state = "started";
     try {
-      const agenda = await recover(this.#options);
-      const monitor = new Monitor(agenda, this.#options);
+      const pending = await recover(this.#options);
+      const monitor = new Monitor(pending, this.#options);
       await this.#options.transport.open(this.#inbox);
       this.#monitor = monitor;
-      this.#newThread(() => this.#run(monitor, agenda.application), "node").start();
+      this.#newThread(() => this.#run(monitor, pending.application), "node").start();
       if (this.#isStopped) await monitor.stop();
     } catch (error) {
       await this.#end({ error });
@@ -88,11 +89,11 @@ class Node<Answer> implements RaftNode<Answer> {
       this.#startThread("writer", () => writeToDisk(monitor, storage)),
       this.#startThread("applier", () => applyCommitted(monitor, application)),
       this.#startThread("snapshots", () => saveSnapshots(monitor, storage)),
-      this.#startThread("pieces", () => readPieces(monitor, storage)),
+      this.#startThread("pieces", () => readChunks(monitor, storage)),
     ];
-    await monitor.untilStopped(); // shown: node
+    await monitor.untilStopped(); // site: node
     this.#inbox.close();
-    this.#proposals.close();
+    this.#proposals.close(this.#notRunning);
     for (const thread of threads) await thread.join();
     await this.#end(monitor.failure);
   }
@@ -125,7 +126,7 @@ class Node<Answer> implements RaftNode<Answer> {
     const closed = await Promise.allSettled([transport.close(), storage.close()]);
     for (const each of closed)
       if (each.status === "rejected") this.#failure ??= { error: each.reason };
-    this.#callers.refuseAll();
+    this.#pendingReplies.rejectAll();
     this.#ended.set();
   }
 
@@ -146,36 +147,30 @@ class Node<Answer> implements RaftNode<Answer> {
     try {
       const monitor = this.#running(cancel);
       const future = new Future<Answer>();
-      const proposal = { command, reply: this.#callers.add(future, outcomeUnknown, cancel) };
-      monitor.gathering.begin();
-      if (this.#proposals.tryPut(proposal)) return future.result();
-      return this.#proposeOnceRoom(proposal, future);
+      const reply = this.#pendingReplies.add(future, outcomeUnknown, cancel);
+      this.#proposals.push({ command, reply });
+      monitor.batcher.schedule();
+      return future.result();
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
-  /** Waits for room in a full queue. A cancellation arrives as a refusal. */
-  async #proposeOnceRoom(proposal: Proposal<Answer>, future: Future<Answer>): Promise<Answer> {
-    if (!(await this.#proposals.put(proposal, future))) proposal.reply.refuse(this.#notRunning());
-    return await future.result();
-  }
-
   read<T>(query: () => T, consistency: ReadConsistency = "quorum", cancel?: Cancel): Promise<T> {
-    return this.#call(this.#notRunning, cancel, ({ raft, agenda, clock }, reply) =>
-      agenda.reads.request(raft, { query, consistency, reply }, clock.now()),
+    return this.#request(this.#notRunning, cancel, ({ raft, pending, clock }, reply) =>
+      pending.reads.request(raft, { query, consistency, reply }, clock.now()),
     );
   }
 
   changeMembership(changes: readonly MembershipChange[], cancel?: Cancel): Promise<Configuration> {
-    return this.#call(outcomeUnknown, cancel, ({ raft, agenda, clock }, reply) =>
-      agenda.membership.request(raft, { changes, reply }, clock.now()),
+    return this.#request(outcomeUnknown, cancel, ({ raft, pending, clock }, reply) =>
+      pending.membership.request(raft, { changes, reply }, clock.now()),
     );
   }
 
   transferLeadership(target: NodeId | null, cancel?: Cancel): Promise<void> {
-    return this.#call(this.#notRunning, cancel, ({ raft, agenda, clock }, reply) =>
-      agenda.transfers.request(raft, { target, reply }, clock.now()),
+    return this.#request(this.#notRunning, cancel, ({ raft, pending, clock }, reply) =>
+      pending.transfers.request(raft, { target, reply }, clock.now()),
     );
   }
 
@@ -187,21 +182,21 @@ class Node<Answer> implements RaftNode<Answer> {
   }
 
   applied(index: number, cancel?: Cancel): Promise<void> {
-    return this.#call(this.#notRunning, cancel, ({ agenda }, reply) =>
-      agenda.appliedWaits.request({ index, reply }),
+    return this.#request(this.#notRunning, cancel, ({ pending }, reply) =>
+      pending.appliedWaits.request({ index, reply }),
     );
   }
 
   /** Makes a request in a turn of its own, and waits for the reply. `orElse` is the error if the node ends first. */
-  async #call<T>(
+  async #request<T>(
     orElse: () => Error,
     cancel: Cancel | undefined,
     request: (monitor: Monitor<Answer>, reply: Reply<T>) => void,
   ): Promise<T> {
     const monitor = this.#running(cancel);
     const future = new Future<T>();
-    const reply = this.#callers.add(future, orElse, cancel);
-    if (!(await monitor.turn(() => request(monitor, reply)))) reply.refuse(this.#notRunning());
+    const reply = this.#pendingReplies.add(future, orElse, cancel);
+    if (!(await monitor.turn(() => request(monitor, reply)))) reply.reject(this.#notRunning());
     return future.result();
   }
 

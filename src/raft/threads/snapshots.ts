@@ -2,14 +2,14 @@
  * Two threads beside the rest of the node: one saves captured states as snapshots (Raft paper 7), the other
  * reads chunks of the snapshot for followers that need it.
  *
- * Invariant: neither holds the lock while it waits for the disk. They take work from the agenda and report
+ * Invariant: neither holds the lock while it waits for the disk. They take pending work and report
  * the result to it.
  */
 
-import type { SnapshotToSave } from "../node/agenda.ts";
+import type { SnapshotToSave } from "../node/pending-work.ts";
 import type { ChunkRequest } from "../rules/index.ts";
 import type { Storage } from "../storage/storage.ts";
-import type { Monitor } from "./state.ts";
+import type { Monitor } from "./monitor.ts";
 
 /** Runs until the node stops. */
 export async function saveSnapshots<Answer>(
@@ -22,13 +22,13 @@ export async function saveSnapshots<Answer>(
     const { description, capture } = snapshot;
     await storage.saveSnapshot(description, await capture.encode());
     await monitor.turn(() =>
-      monitor.agenda.noteSnapshot({ kind: "saved", description }, monitor.clock.now()),
+      monitor.pending.noteSnapshot({ kind: "saved", description }, monitor.clock.now()),
     );
   }
 }
 
 /** Runs until the node stops. */
-export async function readPieces<Answer>(
+export async function readChunks<Answer>(
   monitor: Monitor<Answer>,
   storage: Storage,
 ): Promise<void> {
@@ -38,27 +38,27 @@ export async function readPieces<Answer>(
     const { node, offset, maxBytes } = request;
     const chunk = await storage.readChunk(offset, maxBytes);
     await monitor.turn(() =>
-      monitor.agenda.noteSnapshot({ kind: "read", node, chunk }, monitor.clock.now()),
+      monitor.pending.noteSnapshot({ kind: "read", node, chunk }, monitor.clock.now()),
     );
   }
 }
 
 async function nextSnapshot<Answer>(monitor: Monitor<Answer>): Promise<SnapshotToSave | null> {
   using _ = await monitor.acquire();
-  const { agenda, toSave } = monitor;
-  await toSave.waitFor(() => monitor.stopping || agenda.snapshot !== null); // shown: snapshots
+  const { pending, toSave } = monitor;
+  await toSave.waitFor(() => monitor.stopping || pending.snapshot !== null); // site: snapshots
   if (monitor.stopping) return null;
-  const { snapshot } = agenda;
-  agenda.snapshotTaken();
+  const { snapshot } = pending;
+  pending.snapshotTaken();
   return snapshot;
 }
 
 async function nextRequest<Answer>(monitor: Monitor<Answer>): Promise<ChunkRequest | null> {
   using _ = await monitor.acquire();
-  const { agenda, toRead } = monitor;
-  await toRead.waitFor(() => monitor.stopping || agenda.requested !== null); // shown: pieces
+  const { pending, toRead } = monitor;
+  await toRead.waitFor(() => monitor.stopping || pending.requested !== null); // site: pieces
   if (monitor.stopping) return null;
-  const { requested } = agenda;
-  agenda.requestTaken();
+  const { requested } = pending;
+  pending.requestTaken();
   return requested;
 }

@@ -1,13 +1,13 @@
 /**
- * The thread that writes to storage. While it waits for the disk, further changes accumulate in the agenda
+ * The thread that writes to storage. While it waits for the disk, further changes accumulate
  * and then arrive as one batch: group commit (thesis 10.2.1).
  *
  * Invariant: batches are written and acknowledged one at a time, in order.
  */
 
-import type { DiskBatch } from "../node/agenda.ts";
+import type { DiskBatch } from "../node/pending-work.ts";
 import type { Storage } from "../storage/storage.ts";
-import type { Monitor } from "./state.ts";
+import type { Monitor } from "./monitor.ts";
 
 /** Runs until the node stops, but not before the current batch is durable. */
 export async function writeToDisk<Answer>(
@@ -19,19 +19,19 @@ export async function writeToDisk<Answer>(
     if (batch === null) return;
     const last = batch.writes.at(-1);
     if (last !== undefined) {
-      await storage.write(batch.writes); // shown: disk
-      await monitor.turn(() => monitor.agenda.notePersisted(last.number, monitor.clock.now()));
+      await storage.write(batch.writes); // site: disk
+      await monitor.turn(() => monitor.pending.notePersisted(last.number, monitor.clock.now()));
     }
     if (batch.purgeTo > 0) await storage.purge(batch.purgeTo);
   }
 }
 
 async function nextBatch<Answer>(monitor: Monitor<Answer>): Promise<DiskBatch | null> {
-  using _ = await monitor.acquire(); // shown: lock
-  const { agenda, toWrite } = monitor;
-  await toWrite.waitFor(() => monitor.stopping || agenda.batch !== null); // shown: writer
+  using _ = await monitor.acquire(); // site: lock
+  const { pending, toWrite } = monitor;
+  await toWrite.waitFor(() => monitor.stopping || pending.batch !== null); // site: writer
   if (monitor.stopping) return null;
-  const { batch } = agenda;
-  agenda.batchTaken();
+  const { batch } = pending;
+  pending.batchTaken();
   return batch;
 }

@@ -26,9 +26,9 @@ it("skips entries that a restored snapshot includes, with an OutcomeUnknownError
   for (const index of [11, 12, 13]) {
     work.entries.push(entry(index));
     const reply = {
-      isOver: false,
-      answer: (n: number) => outcomes.push(n),
-      refuse: (e: unknown) => outcomes.push(e),
+      settled: false,
+      resolve: (n: number) => outcomes.push(n),
+      reject: (e: unknown) => outcomes.push(e),
     };
     work.replies.push(index, reply);
   }

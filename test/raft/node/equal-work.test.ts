@@ -98,9 +98,9 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
     },
   );
 
-  it("lets a caller that finds the queue full wait twice: for room, and for the answer", async () => {
+  it("lets each of many callers wait once", async () => {
     const { waits } = await count(newNode, (leader) => propose(leader, 4_096, 2));
-    expect(waits / (4_096 * 2)).toBeLessThan(2.1);
+    expect(waits / (4_096 * 2)).toBeLessThan(1.1);
   });
 
   it("does not wake the callers of `applied` before their entry", async () => {

@@ -1,34 +1,129 @@
-// The line of callers in front of the thread Raft's queue of commands.
+// Commands that wait in front of the log: their order, their memory, their errors and their answers.
 
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
-import type { Proposal } from "../../../src/raft/node/proposals.ts";
-import { QueuedProposals } from "../../../src/raft/threads/proposals.ts";
-import { simulate } from "../../../src/testing/index.ts";
-import { Future } from "../../../src/threading/index.ts";
+import { newNode as withGoroutines } from "../../../src/raft/csp/index.ts";
+import { configurationOf, type NodeOptions } from "../../../src/raft/node/index.ts";
+import { pause } from "../../../src/raft/simulation/waiting.ts";
+import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
+import { newNode as withThreads } from "../../../src/raft/threads/index.ts";
+import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
+import { explore, simulate } from "../../../src/testing/index.ts";
+import { type NewNode, twins } from "../twins.ts";
 
-const [first, second, third] = [1, 2, 3].map((id) => ({ id }) as unknown as Proposal<number>) as [
-  Proposal<number>,
-  Proposal<number>,
-  Proposal<number>,
-];
+setFlagsFromString("--expose-gc");
+const collect = runInNewContext("gc") as () => void;
 
-describe("a caller that waits for room", () => {
-  it("is not overtaken by a later one", () =>
+/** Starts two nodes, whose state machines answer with the first byte of a command. The first becomes the leader. */
+async function startPair(newNode: NewNode, options: Partial<NodeOptions<number>>) {
+  const network = new MemoryNetwork();
+  const nodeOf = (id: number) =>
+    newNode<number>({
+      id,
+      bootstrap: configurationOf([1, 2]),
+      electionTimeoutMs: 1_000,
+      heartbeatMs: 400,
+      random: () => (id - 1) * 0.9,
+      storage: new MemoryStorage(new MemoryDisk()),
+      transport: network.endpoint(id),
+      stateMachine: {
+        apply: ([byte = 0]) => byte,
+        capture: () => () => new Uint8Array(),
+        restore() {},
+      },
+      ...options,
+    });
+  const [leader, follower] = [nodeOf(1), nodeOf(2)];
+  await Promise.all([leader.start(), follower.start()]);
+  await pause(1_500);
+  return { leader, follower };
+}
+
+/** A leader with room for one uncommitted command. */
+const NARROW = { maxQueuedRequests: 4, limits: { maxCommandBytes: 16, maxUncommittedBytes: 16 } };
+
+describe.each(twins)("a node in %s", (_name, newNode) => {
+  it("forgets cancelled commands while it cannot commit, even if no other command arrives", async () => {
+    const commands: WeakRef<Uint8Array>[] = [];
+    const stalled = await simulate(1, async () => {
+      const { leader, follower } = await startPair(newNode, NARROW);
+      await follower.stop();
+      const controllers = Array.from({ length: 200 }, () => new AbortController());
+      const outcomes = controllers.map(({ signal }) => {
+        const command = new Uint8Array(16);
+        commands.push(new WeakRef(command));
+        return leader.propose(command, signal).catch(String);
+      });
+      await pause(10);
+      for (const controller of controllers.slice(10)) controller.abort("cancelled");
+      await Promise.all(outcomes.slice(10));
+      await pause(10);
+      return leader;
+    });
+    await new Promise((resolve) => setImmediate(resolve));
+    collect();
+    expect([stalled.id, commands.filter((command) => command.deref()).length]).toEqual([1, 10]);
+  });
+
+  it("keeps the order of the commands between the cancelled ones", () =>
     simulate(1, async () => {
-      const queue = new QueuedProposals<number>(1);
-      queue.tryPut(first);
-      const waiting = queue.put(second, new Future());
-      expect(queue.shift()).toBe(first);
-      expect(queue.tryPut(third)).toBe(false);
-      expect([queue.shift(), await waiting]).toEqual([second, true]);
+      const { leader, follower } = await startPair(newNode, NARROW);
+      const [controller, answers] = [new AbortController(), [] as number[]];
+      const calls = Array.from({ length: 50 }, (_, n) =>
+        leader
+          .propose(Uint8Array.of(n), n % 10 === 0 ? undefined : controller.signal)
+          .then((answer) => answers.push(answer), String),
+      );
+      controller.abort();
+      await Promise.all(calls);
+      expect(answers).toEqual([0, 10, 20, 30, 40]);
+      await Promise.all([leader.stop(), follower.stop()]);
     }));
 
-  it("leaves the line as soon as it cancels", () =>
-    simulate(1, async () => {
-      const [queue, answer] = [new QueuedProposals<number>(1), new Future<number>()];
-      queue.tryPut(first);
-      const waiting = queue.put(second, answer);
-      answer.cancel();
-      expect([await waiting, queue.length]).toEqual([false, 1]);
+  it("never gives a caller the answer of another, whenever some cancel", () =>
+    explore(100, async () => {
+      const { leader, follower } = await startPair(newNode, { maxQueuedRequests: 2 });
+      const client = async (id: number) => {
+        for (let n = 0; n < 8; n++) {
+          const controller = new AbortController();
+          const answer = leader
+            .propose(Uint8Array.of(10 * id + n), controller.signal)
+            .catch(String);
+          if ((id + n) % 3 === 0) {
+            await pause((n % 4) / 100);
+            controller.abort("cancelled");
+          }
+          expect(await answer).toBeOneOf(
+            controller.signal.aborted ? [10 * id + n, "cancelled"] : [10 * id + n],
+          );
+        }
+      };
+      await Promise.all([0, 1, 2, 3].map(client));
+      await Promise.all([leader.stop(), follower.stop()]);
     }));
 });
+
+it.each([
+  ["goroutines", "OutcomeUnknownError", withGoroutines],
+  ["threads", "NotRunningError", withThreads],
+])(
+  "a stopped node in %s rejects the callers beyond maxQueuedRequests with %s",
+  (_name, beyond, newNode) =>
+    simulate(1, async () => {
+      const { leader, follower } = await startPair(newNode, NARROW);
+      await follower.stop();
+      const propose = () => leader.propose(new Uint8Array(16)).catch(({ name }: Error) => name);
+      const inLog = propose();
+      await pause(10);
+      const queued = Array.from({ length: 7 }, propose);
+      await pause(10);
+      await leader.stop();
+      expect(await Promise.all([inLog, ...queued])).toEqual([
+        ...new Array(5).fill("OutcomeUnknownError"),
+        beyond,
+        beyond,
+        beyond,
+      ]);
+    }),
+);

@@ -1,16 +1,16 @@
 // The queue of callers that wait for the answers to log entries.
 
 import { describe, expect, it } from "vitest";
-import { ReplyQueue } from "../../../src/raft/node/callers.ts";
+import { ReplyQueue } from "../../../src/raft/node/reply-queue.ts";
 
 /** Returns a reply that records its answers. */
 function reply() {
   const got: unknown[] = [];
   return {
     got,
-    isOver: false,
-    answer: (value: unknown) => got.push(value),
-    refuse: (e: unknown) => got.push(e),
+    settled: false,
+    resolve: (value: unknown) => got.push(value),
+    reject: (e: unknown) => got.push(e),
   };
 }
 
@@ -54,8 +54,8 @@ describe("a queue of replies", () => {
       return each;
     });
     queue.take(1);
-    queue.refuse("no");
-    queue.refuse("again");
+    queue.reject("no");
+    queue.reject("again");
     expect(replies.map(({ got }) => got)).toEqual([[], ["no"], ["no"]]);
   });
 
@@ -65,13 +65,13 @@ describe("a queue of replies", () => {
     let taken = 0;
     for (let index = 1; index <= 5_000; index++) {
       queue.push(index, {
-        isOver: false,
-        answer: (value) => answered.push(value),
-        refuse: () => undefined,
+        settled: false,
+        resolve: (value) => answered.push(value),
+        reject: () => undefined,
       });
-      if (index % 3 > 0) queue.take(++taken)?.answer(taken);
+      if (index % 3 > 0) queue.take(++taken)?.resolve(taken);
     }
-    while (taken < 5_000) queue.take(++taken)?.answer(taken);
+    while (taken < 5_000) queue.take(++taken)?.resolve(taken);
     expect(answered).toEqual(Array.from({ length: 5_000 }, (_, i) => i + 1));
   });
 });

@@ -8,12 +8,12 @@ it("a caller that has cancelled is forgotten, even if its entry is never applied
   const waits = new AppliedWaits();
   let asked = 0;
   const reply = {
-    get isOver() {
+    get settled() {
       asked++;
       return true;
     },
-    answer: () => asked++,
-    refuse: () => asked++,
+    resolve: () => asked++,
+    reject: () => asked++,
   };
   waits.request({ index: 1_000_000, reply });
   waits.settle({ appliedIndex: 1 } as Raft);

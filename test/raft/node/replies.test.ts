@@ -3,10 +3,10 @@
 import { getEventListeners } from "node:events";
 import { describe, expect, it } from "vitest";
 import { ReplyChannel } from "../../../src/raft/csp/reply.ts";
-import { Callers, type Carrier } from "../../../src/raft/node/callers.ts";
+import { PendingReplies, type ReplySink } from "../../../src/raft/node/replies.ts";
 import { Future } from "../../../src/threading/index.ts";
 
-const ways: Readonly<Record<string, () => [Carrier<unknown>, Promise<unknown>]>> = {
+const ways: Readonly<Record<string, () => [ReplySink<unknown>, Promise<unknown>]>> = {
   channel() {
     const back = new ReplyChannel();
     return [back, back.outcome()];
@@ -18,34 +18,34 @@ const ways: Readonly<Record<string, () => [Carrier<unknown>, Promise<unknown>]>>
 };
 
 describe.each(Object.entries(ways))("replies over a %s", (_name, newWay) => {
-  function call(callers: Callers, signal?: AbortSignal) {
-    const [carrier, promise] = newWay();
+  function call(callers: PendingReplies, signal?: AbortSignal) {
+    const [sink, promise] = newWay();
     const outcome = promise.then(
       (value) => ({ value }),
       (error: unknown) => ({ error }),
     );
-    return { reply: callers.add(carrier, () => new RangeError("the end"), signal), outcome };
+    return { reply: callers.add(sink, () => new RangeError("the end"), signal), outcome };
   }
 
   it.each([1, undefined])("give the caller the first answer only: %s", async (value) => {
     const { signal } = new AbortController();
-    const { reply, outcome } = call(new Callers(), signal);
-    expect(reply.isOver).toBe(false);
-    reply.answer(value);
-    reply.answer(2);
-    reply.refuse(new RangeError("too late"));
-    expect(reply.isOver).toBe(true);
+    const { reply, outcome } = call(new PendingReplies(), signal);
+    expect(reply.settled).toBe(false);
+    reply.resolve(value);
+    reply.resolve(2);
+    reply.reject(new RangeError("too late"));
+    expect(reply.settled).toBe(true);
     expect(await outcome).toStrictEqual({ value });
     await expect.poll(() => getEventListeners(signal, "abort")).toEqual([]);
   });
 
   it("are over once the caller has cancelled, even before the request", async () => {
-    const callers = new Callers();
+    const callers = new PendingReplies();
     const controller = new AbortController();
     const waiting = call(callers, controller.signal);
     controller.abort("enough");
     for (const { reply, outcome } of [waiting, call(callers, controller.signal)]) {
-      expect(reply.isOver).toBe(true);
+      expect(reply.settled).toBe(true);
       expect(await outcome).toEqual({ error: "enough" });
     }
     expect(await call(callers, {} as AbortSignal).outcome).toEqual({
@@ -56,10 +56,10 @@ describe.each(Object.entries(ways))("replies over a %s", (_name, newWay) => {
   it.each([0, 1, 2])(
     "are refused when the node ends, but for number %i, which was answered",
     async (at) => {
-      const callers = new Callers();
+      const callers = new PendingReplies();
       const calls = [call(callers), call(callers), call(callers)];
-      calls[at]?.reply.answer("in time");
-      callers.refuseAll();
+      calls[at]?.reply.resolve("in time");
+      callers.rejectAll();
       const outcomes = await Promise.all(calls.map(({ outcome }) => outcome));
       expect(outcomes.splice(at, 1)).toEqual([{ value: "in time" }]);
       const errors = outcomes.flatMap((outcome) => Object.values(outcome));

@@ -4,17 +4,17 @@
  * that there is work for them.
  *
  * Invariants:
- * - Only the thread that holds the lock touches the Raft state, the agenda and the fields below.
+ * - Only the thread that holds the lock touches the Raft state, the pending work and the fields below.
  * - No thread waits for the disk or the network while it holds the lock.
- * - A turn that has changed the state calls `conclude` before it releases the lock.
+ * - A turn that has changed the state calls `finishTurn` before it releases the lock.
  * - Once `stopping` is true, it stays true, all waiting threads have been woken, and no further turn begins.
  * - `failure` is the first error that stopped the node.
  */
 
 import { Condition, Event, type Held, Lock } from "../../threading/index.ts";
-import type { Agenda } from "../node/agenda.ts";
+import { ProposalBatcher } from "../node/batcher.ts";
 import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
-import { Gathering } from "../node/proposals.ts";
+import type { PendingWork } from "../node/pending-work.ts";
 import type { Raft } from "../rules/index.ts";
 
 /** The error that a node has failed with. A record, because any value can be thrown, even undefined. */
@@ -24,7 +24,7 @@ export interface Failure {
 
 export class Monitor<Answer> {
   readonly raft: Raft;
-  readonly agenda: Agenda<Answer>;
+  readonly pending: PendingWork<Answer>;
   readonly clock: NodeClock;
   /** See NodeOptions. */
   readonly maxTurnInputs: number;
@@ -39,17 +39,17 @@ export class Monitor<Answer> {
   /** The node is stopping. The election thread waits here with a timeout, as its timer. */
   readonly stopped: Condition = new Condition(this.#lock);
   /** Signals that the batch of proposals is complete. */
-  readonly gathered: Event = new Event();
-  readonly gathering: Gathering<Answer>;
+  readonly batchReady: Event = new Event();
+  readonly batcher: ProposalBatcher<Answer>;
   stopping = false;
   failure: Failure | null = null;
 
-  constructor(agenda: Agenda<Answer>, options: CheckedNodeOptions<Answer>) {
-    this.raft = agenda.raft;
-    this.agenda = agenda;
+  constructor(pending: PendingWork<Answer>, options: CheckedNodeOptions<Answer>) {
+    this.raft = pending.raft;
+    this.pending = pending;
     this.clock = options.clock;
     this.maxTurnInputs = options.maxTurnInputs;
-    this.gathering = new Gathering(options.maxTurnInputs, () => this.gathered.set());
+    this.batcher = new ProposalBatcher(options, () => this.batchReady.set());
   }
 
   /** Acquires the lock. */
@@ -76,7 +76,7 @@ export class Monitor<Answer> {
     try {
       if (this.stopping) return false;
       change();
-      this.conclude();
+      this.finishTurn();
       return true;
     } finally {
       this.#lock.release();
@@ -84,9 +84,9 @@ export class Monitor<Answer> {
   }
 
   /** Ends a turn by carrying out its effects. The caller must hold the lock. An error stops the node. */
-  conclude(): void {
+  finishTurn(): void {
     try {
-      const roleChange = this.agenda.conclude();
+      const roleChange = this.pending.finishTurn();
       if (roleChange !== null) this.roleChanged.notifyAll();
     } catch (error) {
       this.#stop({ error });
@@ -96,12 +96,12 @@ export class Monitor<Answer> {
   }
 
   #announce(): void {
-    const { batch, work, snapshot, requested } = this.agenda;
+    const { batch, work, snapshot, requested } = this.pending;
     if (batch !== null) this.toWrite.notify();
     if (work !== null) this.toApply.notify();
     if (snapshot !== null) this.toSave.notify();
     if (requested !== null) this.toRead.notify();
-    this.gathering.endTurn(this.raft);
+    this.batcher.endTurn(this.raft);
   }
 
   /** Waits until the node is stopping. */
@@ -122,7 +122,7 @@ export class Monitor<Answer> {
     this.failure = failure;
     const { toWrite, toApply, toSave, toRead, roleChanged } = this;
     for (const waited of [toWrite, toApply, toSave, toRead, roleChanged]) waited.notifyAll();
-    this.gathered.set();
+    this.batchReady.set();
     this.stopped.notifyAll();
   }
 }

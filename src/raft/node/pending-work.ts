@@ -6,7 +6,7 @@
  * that has come in meanwhile (group commit, thesis 10.2.1).
  *
  * Invariants:
- * - The agenda and everything in it belong to the owner of the Raft state.
+ * - All of it belongs to the owner of the Raft state.
  * - Each piece of work is taken once, in the order in which it arose.
  * - While a worker has not reported its work, later work of the same kind is neither done nor offered.
  */
@@ -72,12 +72,15 @@ export type SnapshotReport =
   | { readonly kind: "saved"; readonly description: SnapshotDescription }
   | { readonly kind: "read"; readonly node: NodeId; readonly chunk: Chunk | null };
 
-type AgendaOptions<Answer> = Pick<CheckedNodeOptions<Answer>, "transport" | "storage" | "observer">;
+type PendingWorkOptions<Answer> = Pick<
+  CheckedNodeOptions<Answer>,
+  "transport" | "storage" | "observer"
+>;
 
 /** The maximum number of entries applied within a turn, so that a long catch-up does not delay heartbeats. */
 const MAX_APPLIED_AT_ONCE = 256;
 
-export class Agenda<Answer> {
+export class PendingWork<Answer> {
   readonly proposals: Proposals<Answer> = new Proposals();
   readonly reads: Reads = new Reads();
   readonly membership: MembershipChanges = new MembershipChanges();
@@ -85,7 +88,7 @@ export class Agenda<Answer> {
   readonly appliedWaits: AppliedWaits = new AppliedWaits();
   readonly raft: Raft;
   readonly application: Application<Answer>;
-  readonly #options: AgendaOptions<Answer>;
+  readonly #options: PendingWorkOptions<Answer>;
   #isWriting = false;
   #isApplying = false;
   #batch: DiskBatch = emptyBatch();
@@ -93,7 +96,7 @@ export class Agenda<Answer> {
   #snapshot: SnapshotToSave | null = null;
   readonly #requested: ChunkRequest[] = [];
 
-  constructor(raft: Raft, application: Application<Answer>, options: AgendaOptions<Answer>) {
+  constructor(raft: Raft, application: Application<Answer>, options: PendingWorkOptions<Answer>) {
     this.raft = raft;
     this.application = application;
     this.#options = options;
@@ -164,7 +167,7 @@ export class Agenda<Answer> {
    * Ends a turn: carries out its effects, or leaves them to the workers. Returns the role, term and leader if
    * any has changed, or else null.
    */
-  conclude(): RoleChange | null {
+  finishTurn(): RoleChange | null {
     let { roleChange } = this.#takeEffects();
     let room = MAX_APPLIED_AT_ONCE;
     for (;;) {
@@ -271,7 +274,7 @@ export class Agenda<Answer> {
 /** Recovers a node from its storage. */
 export async function recover<Answer>(
   options: CheckedNodeOptions<Answer>,
-): Promise<Agenda<Answer>> {
+): Promise<PendingWork<Answer>> {
   const { id, bootstrap, electionTimeoutMs, limits, storage, stateMachine, clock } = options;
   const application = new Application(stateMachine, storage, options);
   const reader = randomBelow(0x8000_0000);
@@ -279,7 +282,7 @@ export async function recover<Answer>(
   await application.restore();
   const raftOptions = { ...limits, id, bootstrap, electionTimeoutMs, reader };
   const raft = startRaft(raftOptions, recovered, clock.now(), options.decisions);
-  return new Agenda(raft, application, options);
+  return new PendingWork(raft, application, options);
 }
 
 function emptyBatch(): DiskBatch {

@@ -1,8 +1,8 @@
 // The work that results from a turn of a node, which is done within the turn or left to the workers.
 
 import { describe, expect, it } from "vitest";
-import { Agenda } from "../../../src/raft/node/agenda.ts";
 import { Application } from "../../../src/raft/node/application.ts";
+import { PendingWork } from "../../../src/raft/node/pending-work.ts";
 import {
   configurationOf,
   type Entry,
@@ -21,7 +21,7 @@ class Follower {
     0,
   );
   readonly sent: Message[] = [];
-  readonly agenda: Agenda<number>;
+  readonly pending: PendingWork<number>;
   applied = 0;
 
   constructor(sync: (() => Promise<void>) | null) {
@@ -40,7 +40,7 @@ class Follower {
       snapshotEveryEntries: 1,
       snapshotEveryBytes: 1_000_000,
     });
-    this.agenda = new Agenda(this.raft, application, { transport, storage });
+    this.pending = new PendingWork(this.raft, application, { transport, storage });
   }
 
   /** Receives `count` entries that are already committed. */
@@ -61,70 +61,70 @@ class Follower {
       entries,
     } as const;
     receive(this.raft, { ...message, commit }, 0);
-    this.agenda.conclude();
+    this.pending.finishTurn();
   }
 }
 
 const noBytes = new Uint8Array();
 
-describe("the agenda of a node", () => {
+describe("the pending work of a node", () => {
   it("writes, acknowledges and applies entries within the turn if the storage does not block", () => {
     const follower = new Follower(null);
     follower.get(3);
     expect(follower.sent).toMatchObject([{ kind: "appendAccepted", matchIndex: 3 }]);
     expect(follower.applied).toBe(3);
-    expect([follower.agenda.batch, follower.agenda.work]).toEqual([null, null]);
+    expect([follower.pending.batch, follower.pending.work]).toEqual([null, null]);
   });
 
   it("keeps a write for a storage that blocks, and acknowledges its entries once they are durable", () => {
     const follower = new Follower(async () => {});
-    const { agenda, sent } = follower;
+    const { pending, sent } = follower;
     follower.get(1);
-    const write = agenda.batch?.writes[0]?.number as number;
-    agenda.batchTaken();
-    expect([agenda.batch, sent]).toEqual([null, []]);
-    agenda.notePersisted(write, 0);
-    agenda.conclude();
+    const write = pending.batch?.writes[0]?.number as number;
+    pending.batchTaken();
+    expect([pending.batch, sent]).toEqual([null, []]);
+    pending.notePersisted(write, 0);
+    pending.finishTurn();
     expect(sent).toMatchObject([{ kind: "appendAccepted", matchIndex: 1 }]);
   });
 
   it("offers the next write only once the previous one is reported", () => {
     const follower = new Follower(async () => {});
-    const { agenda } = follower;
+    const { pending } = follower;
     follower.get(1);
-    const write = agenda.batch?.writes[0]?.number as number;
-    agenda.batchTaken();
+    const write = pending.batch?.writes[0]?.number as number;
+    pending.batchTaken();
     follower.get(1);
-    expect(agenda.batch).toBeNull();
-    agenda.notePersisted(write, 0);
-    agenda.conclude();
-    expect(agenda.batch?.writes).toMatchObject([{ entries: [{ index: 2 }] }]);
+    expect(pending.batch).toBeNull();
+    pending.notePersisted(write, 0);
+    pending.finishTurn();
+    expect(pending.batch?.writes).toMatchObject([{ entries: [{ index: 2 }] }]);
   });
 
   it("leaves a large number of entries to the applier, and all later ones while it is busy", () => {
     const follower = new Follower(null);
-    const { agenda } = follower;
+    const { pending } = follower;
     follower.get(300);
-    expect([follower.applied, agenda.work?.entries.length]).toEqual([0, 300]);
-    agenda.workTaken();
+    expect([follower.applied, pending.work?.entries.length]).toEqual([0, 300]);
+    pending.workTaken();
     follower.get(1);
-    expect([follower.applied, agenda.work]).toEqual([0, null]);
-    agenda.noteApplied({ index: 300, capture: null });
-    agenda.conclude();
-    expect([follower.applied, agenda.work]).toEqual([1, null]);
+    expect([follower.applied, pending.work]).toEqual([0, null]);
+    pending.noteApplied({ index: 300, capture: null });
+    pending.finishTurn();
+    expect([follower.applied, pending.work]).toEqual([1, null]);
   });
 
   it("holds a snapshot back until the log on disk reaches its index", () => {
     const follower = new Follower(async () => {});
-    const { agenda } = follower;
+    const { pending } = follower;
     follower.get(1);
-    const write = agenda.batch?.writes[0]?.number as number;
-    agenda.batchTaken();
+    const write = pending.batch?.writes[0]?.number as number;
+    pending.batchTaken();
     // The entry is applied because other nodes have it on disk. This one does not yet.
-    expect([follower.applied, agenda.snapshot]).toEqual([1, null]);
-    agenda.notePersisted(write, 0);
-    expect(agenda.snapshot?.description).toMatchObject({ index: 1, term: 1 });
-    agenda.snapshotTaken();
-    expect(agenda.snapshot).toBeNull();
+    expect([follower.applied, pending.snapshot]).toEqual([1, null]);
+    pending.notePersisted(write, 0);
+    expect(pending.snapshot?.description).toMatchObject({ index: 1, term: 1 });
+    pending.snapshotTaken();
+    expect(pending.snapshot).toBeNull();
   });
 });

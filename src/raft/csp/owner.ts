@@ -5,9 +5,9 @@
  * Invariants:
  * - Only this goroutine touches the Raft state and the pending requests.
  * - A turn handles one event, and all messages that have arrived by then, which share appends and writes.
- *   Proposals enter the log in batches (node/proposals.ts).
- * - Work goes to its worker at once if that is ready to receive. Otherwise it stays in the agenda, and a case
- *   of the select offers it. That case is nil if there is no work, so the owner never blocks on a single
+ *   Proposals enter the log in batches (node/batcher.ts).
+ * - Work goes to its worker at once if that is ready to receive. Otherwise it stays pending, and a case of the
+ *   select offers it. That case is nil if there is no work, so the owner never blocks on a single
  *   goroutine.
  * - A case that cannot fire is nil too, since a select parks on every other case and pays for each.
  */
@@ -22,12 +22,13 @@ import {
   send,
   type Timer,
 } from "../../index.ts";
-import type { Agenda, SnapshotReport } from "../node/agenda.ts";
 import type { Applied } from "../node/application.ts";
+import type { ProposalBatcher, ProposalQueue } from "../node/batcher.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import { statusOf } from "../node/node.ts";
 import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
-import type { Gathering, Proposal, ProposalQueue } from "../node/proposals.ts";
+import type { PendingWork, SnapshotReport } from "../node/pending-work.ts";
+import type { Proposal } from "../node/proposals.ts";
 import type { Raft } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
 import { Heartbeat } from "./heartbeat.ts";
@@ -43,31 +44,32 @@ export class Owner<Answer> {
   readonly #timing: ElectionTiming;
   readonly #election: Timer;
   readonly #heartbeat: Heartbeat;
-  readonly #agenda: Agenda<Answer>;
-  readonly #gathering: Gathering<Answer>;
+  readonly #pending: PendingWork<Answer>;
+  readonly #batcher: ProposalBatcher<Answer>;
   readonly #proposals: ProposalQueue<Answer>;
   /** The number of snapshots to save and chunks to read that have been handed over, but not reported. */
   #reportsDue = 0;
 
   constructor(
-    agenda: Agenda<Answer>,
+    pending: PendingWork<Answer>,
     options: CheckedNodeOptions<Answer>,
     channels: Channels<Answer>,
-    gathering: Gathering<Answer>,
+    batcher: ProposalBatcher<Answer>,
   ) {
-    this.#gathering = gathering;
+    this.#batcher = batcher;
     const { proposals } = channels;
     this.#proposals = {
       get length() {
         return proposals.len;
       },
       shift: () => proposals.tryRecv() as Proposal<Answer>,
+      push: (proposal) => void proposals.trySend(proposal),
     };
-    this.#raft = agenda.raft;
+    this.#raft = pending.raft;
     this.#channels = channels;
     this.#maxTurnInputs = options.maxTurnInputs;
     this.#clock = options.clock;
-    this.#agenda = agenda;
+    this.#pending = pending;
     this.#timing = new ElectionTiming(options);
     this.#election = newTimer(this.#timing.waitMs);
     this.#heartbeat = new Heartbeat(options.heartbeatMs, options.clock);
@@ -83,11 +85,11 @@ export class Owner<Answer> {
   }
 
   async #loop(ctx: Context): Promise<void> {
-    const [raft, agenda, ch] = [this.#raft, this.#agenda, this.#channels];
+    const [raft, pending, ch] = [this.#raft, this.#pending, this.#channels];
     const cases = {
       stopped: recv(ctx.done()),
       message: recv(ch.inbox),
-      gathered: recv(ch.gathered),
+      batchReady: recv(ch.batchReady),
       request: recv(ch.requests),
       election: recv(this.#election.c),
       heartbeat: nil<RecvCase<number>>(),
@@ -100,59 +102,59 @@ export class Owner<Answer> {
       read: nil<SendCase>(),
     };
     for (;;) {
-      const { batch, work, snapshot, requested } = agenda;
+      const { batch, work, snapshot, requested } = pending;
       cases.heartbeat = raft.role === "leader" ? recv(this.#heartbeat.c) : null;
-      cases.persisted = agenda.isWriting ? recv(ch.persisted) : null;
-      cases.applied = agenda.isApplying ? recv(ch.applied) : null;
+      cases.persisted = pending.isWriting ? recv(ch.persisted) : null;
+      cases.applied = pending.isApplying ? recv(ch.applied) : null;
       cases.report = this.#reportsDue > 0 ? recv(ch.reports) : null;
-      cases.write = batch && send(ch.batches, batch);
-      cases.apply = work && send(ch.works, work);
-      cases.save = snapshot && send(ch.snapshots, snapshot);
-      cases.read = requested && send(ch.requested, requested);
+      cases.write = batch && send(ch.toWrite, batch);
+      cases.apply = work && send(ch.toApply, work);
+      cases.save = snapshot && send(ch.toSave, snapshot);
+      cases.read = requested && send(ch.toRead, requested);
       const event = await select(cases);
       const nowMs = this.#clock.now();
       switch (event.case) {
         case "stopped":
           return;
         case "message":
-          agenda.receive(received(event), nowMs);
+          pending.receive(received(event), nowMs);
           break;
-        case "gathered":
-          this.#gathering.takeIn(raft, agenda.proposals, this.#proposals);
+        case "batchReady":
+          this.#batcher.flush(raft, pending.proposals, this.#proposals);
           break;
         case "request":
           this.#begin(received(event), nowMs);
           break;
         case "election":
-          this.#timing.expired(agenda);
+          this.#timing.expired(pending);
           this.#election.reset(this.#timing.waitMs);
           break;
         case "heartbeat":
           this.#heartbeat.fired(raft);
           break;
         case "persisted":
-          agenda.notePersisted(received(event), nowMs);
+          pending.notePersisted(received(event), nowMs);
           break;
         case "applied":
-          agenda.noteApplied(received(event));
+          pending.noteApplied(received(event));
           break;
         case "report":
           this.#reportsDue--;
-          agenda.noteSnapshot(received(event), nowMs);
+          pending.noteSnapshot(received(event), nowMs);
           break;
         case "write":
-          agenda.batchTaken();
+          pending.batchTaken();
           break;
         case "apply":
-          agenda.workTaken();
+          pending.workTaken();
           break;
         case "save":
           this.#reportsDue++;
-          agenda.snapshotTaken();
+          pending.snapshotTaken();
           break;
         case "read":
           this.#reportsDue++;
-          agenda.requestTaken();
+          pending.requestTaken();
       }
       this.#takeMore(nowMs);
       this.#dispatchEffects();
@@ -165,53 +167,54 @@ export class Owner<Answer> {
     for (let n = 1; n < this.#maxTurnInputs; n++) {
       const message = ch.inbox.tryRecv();
       if (message === undefined) break;
-      this.#agenda.receive(message, nowMs);
+      this.#pending.receive(message, nowMs);
     }
-    const written = this.#agenda.isWriting ? ch.persisted.tryRecv() : undefined;
-    if (written !== undefined) this.#agenda.notePersisted(written, nowMs);
-    const applied = this.#agenda.isApplying ? ch.applied.tryRecv() : undefined;
-    if (applied !== undefined) this.#agenda.noteApplied(applied);
+    const written = this.#pending.isWriting ? ch.persisted.tryRecv() : undefined;
+    if (written !== undefined) this.#pending.notePersisted(written, nowMs);
+    const applied = this.#pending.isApplying ? ch.applied.tryRecv() : undefined;
+    if (applied !== undefined) this.#pending.noteApplied(applied);
   }
 
   #begin(request: Request, nowMs: number): void {
     const raft = this.#raft;
     switch (request.kind) {
       case "read":
-        this.#agenda.reads.request(raft, request, nowMs);
+        this.#pending.reads.request(raft, request, nowMs);
         break;
       case "change":
-        this.#agenda.membership.request(raft, request, nowMs);
+        this.#pending.membership.request(raft, request, nowMs);
         break;
       case "transfer":
-        this.#agenda.transfers.request(raft, request, nowMs);
+        this.#pending.transfers.request(raft, request, nowMs);
         break;
       case "applied":
-        this.#agenda.appliedWaits.request(request);
+        this.#pending.appliedWaits.request(request);
         break;
       case "status":
-        request.reply.answer(statusOf(raft));
+        request.reply.resolve(statusOf(raft));
     }
   }
 
   #dispatchEffects(): void {
-    const roleChange = this.#agenda.conclude();
+    const roleChange = this.#pending.finishTurn();
     if (roleChange !== null) this.#heartbeat.follow(roleChange);
     this.#handOver();
-    this.#gathering.endTurn(this.#raft);
+    this.#batcher.endTurn(this.#raft);
   }
 
   #handOver(): void {
-    const { batches, works } = this.#channels;
-    const { batch, work } = this.#agenda;
-    if (batch !== null && batches.trySend(batch)) this.#agenda.batchTaken();
-    if (work !== null && works.trySend(work)) this.#agenda.workTaken();
+    const { toWrite, toApply } = this.#channels;
+    const { batch, work } = this.#pending;
+    if (batch !== null && toWrite.trySend(batch)) this.#pending.batchTaken();
+    if (work !== null && toApply.trySend(work)) this.#pending.workTaken();
   }
 
   #end(): void {
-    const { batches, works, snapshots, requested } = this.#channels;
+    const { toWrite, toApply, toSave, toRead } = this.#channels;
     this.#election.stop();
     this.#heartbeat.stop();
-    for (const channel of [batches, works, snapshots, requested]) channel.close();
+    while (this.#proposals.length > 0) this.#proposals.shift();
+    for (const channel of [toWrite, toApply, toSave, toRead]) channel.close();
   }
 }
 
