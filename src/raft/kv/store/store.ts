@@ -21,6 +21,7 @@ import {
   type SessionCommand,
   type Sessions,
 } from "../../rules/index.ts";
+import { wholeState } from "../../storage/memory.ts";
 import { CommandError, HistoryGoneError } from "../errors.ts";
 import type { ChangeFeed, Keys } from "./change-feed.ts";
 import { Changes } from "./changes.ts";
@@ -100,6 +101,8 @@ export class KvStore implements StateMachine<KvAnswer> {
   #clusterId: string | null = null;
   #version = 0;
   #undone: readonly Undone[] = [];
+  /** True while `restoreFrom` runs the `restore` of a subclass, which may call it again. */
+  #isInSubclass = false;
 
   constructor(options: KvStoreOptions = {}) {
     warnOfUnknown("KvStore", options, optionNames);
@@ -352,8 +355,26 @@ export class KvStore implements StateMachine<KvAnswer> {
     return this.restoreFrom([state]);
   }
 
-  /** Like `restore`, for a snapshot in pieces, which may be larger than any one array. */
+  /**
+   * Like `restore`, for a snapshot in pieces, which may be larger than any one array. A node calls this method. If a
+   * subclass overrides only `restore`, the node's pieces are joined and passed to that.
+   */
   async restoreFrom(pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
+    const base = KvStore.prototype;
+    const overridesOnlyRestore =
+      this.restore !== base.restore && this.restoreFrom === base.restoreFrom;
+    if (!overridesOnlyRestore || this.#isInSubclass || !(Symbol.asyncIterator in pieces))
+      return this.#load(pieces);
+    const state = await wholeState(pieces);
+    this.#isInSubclass = true;
+    try {
+      await this.restore(state);
+    } finally {
+      this.#isInSubclass = false;
+    }
+  }
+
+  async #load(pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
     const entries = new OrderedMap();
     const { version, bytes, members, sessions, history, undone } = await decodeImage(
       pieces,
