@@ -135,3 +135,16 @@ it("the start of a watch, and a change among many watches, look at few keys", ()
     expect(looksOf(() => changes.follow({ prefix: `b/${n}` }, n))).toBeLessThan(2_500);
   expect(looksOf(() => changes.add(counted(65_537)))).toBeLessThan(10);
 });
+
+it.each([
+  { limit: "number", count: 4_200, bytes: 1 },
+  { limit: "size", count: 34, bytes: 1 << 20 },
+])("a watch whose queue exceeds its $limit skips no change", async ({ count, bytes }) => {
+  const store = new KvStore({ maxKeptBytes: 1 << 30 });
+  const feed = store.watch({ key: "a" });
+  // The second time, the feed has caught up before.
+  for (const first of [1, count + 1]) {
+    for (let n = 0; n < count; n++) set(store, "a", bytes);
+    for (let n = 0; n < count; n++) expect((await feed.next()).value.version).toBe(first + n);
+  }
+});

@@ -39,3 +39,24 @@ it("skips entries that a restored snapshot includes, with an OutcomeUnknownError
   expect(applied).toEqual([Number.NaN, 13]);
   expect(outcomes).toEqual([expect.any(OutcomeUnknownError), expect.any(OutcomeUnknownError), 2]);
 });
+
+it.each(["restore", "restoreFrom"])("%s never goes back to an older snapshot", async (method) => {
+  const disk = new MemoryDisk();
+  const calls: unknown[] = [];
+  const machine = {
+    apply: (_command: Uint8Array, index: number) => calls.push(index),
+    capture: () => () => new Uint8Array(),
+    restore: () => {},
+    [method]: async () => void calls.push("restored"),
+  };
+  const limits = { snapshotEveryEntries: 1_000, snapshotEveryBytes: 1_000_000 };
+  const application = new Application(machine, new MemoryStorage(disk), limits);
+  const configuration = configurationOf([1]);
+  disk.save({ index: 2, term: 1, configuration, configurationIndex: 0 }, new Uint8Array());
+  const restoreAndApply = (entries: Entry[]) =>
+    application.carryOut({ ...emptyWork<number>(), restore: true, entries });
+  await restoreAndApply([]);
+  await restoreAndApply([entry(3)]);
+  expect(await restoreAndApply([])).toEqual({ index: 3, capture: null });
+  expect(calls).toEqual(["restored", 3]);
+});
