@@ -77,6 +77,7 @@ it("the client resumes the watch from the last version that it received", () => 
   const fake = {
     begin: (call: (typeof calls)[0]) => calls.push(call),
     end: () => {},
+    lift: () => {},
     notify: () => {},
   };
   const feed = startWatch(fake as unknown as ClientCalls, { key: "quiet" }, null, 10_000, () => {});

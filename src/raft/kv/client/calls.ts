@@ -4,6 +4,7 @@
  * Invariants:
  * - A request is sent once on each stream, and again after a refusal that is temporary.
  * - Once a request has ended, further responses to it are ignored.
+ * - A request is not sent while an earlier one is a barrier, unless it may overtake. Held requests keep their order.
  */
 
 import { type Cancel, type CancelSignal, signalOf } from "../../../runtime/cancel.ts";
@@ -12,16 +13,27 @@ import { randomUnit } from "../../../runtime/random.ts";
 import { type Address, describeAddress, parseAddress } from "../../transport/address.ts";
 import { Caller, type CallOptions } from "../../transport/caller.ts";
 import { AddressError } from "../../transport/errors.ts";
-import { type Request, type Response, responseOf, valueOfRequest } from "../protocol.ts";
+import {
+  type Refusal,
+  type Request,
+  type Response,
+  responseOf,
+  valueOfRequest,
+} from "../protocol.ts";
 
 /** A request and the handler of its responses. */
 export interface Call {
+  /**
+   * "barrier": later requests are held until `lift` or `end` is called for this one. Neither a barrier nor a request
+   * that "overtakes" is ever held.
+   */
+  readonly order?: "barrier" | "overtakes" | undefined;
   /** Returns the request. Called each time it is sent. */
   request(id: number): Request;
   /** Handles a response, unless it is a temporary refusal. Returns true if the request has ended. */
   answered(response: Response): boolean;
   /** Called after a temporary refusal. The request is sent again unless this ends it. */
-  deferred?(message: string): void;
+  deferred?(message: string, reason: Refusal["reason"]): void;
 }
 
 /** The delay before a refused request is sent again. It doubles with each refusal. */
@@ -40,12 +52,15 @@ interface Entry {
 export class ClientCalls {
   readonly #link: ClientLink;
   readonly #calls: Map<number, Entry> = new Map();
+  /** The ids of the barriers, and of the requests that they hold, in ascending order. */
+  readonly #barriers: Set<number> = new Set();
+  readonly #held: Set<number> = new Set();
   #lastId = 0;
 
   constructor(options: LinkOptions) {
     this.#link = new ClientLink(options, {
       opened: () => {
-        for (const [id, entry] of this.#calls) this.#send(id, entry);
+        for (const [id, entry] of this.#calls) if (!this.#held.has(id)) this.#send(id, entry);
       },
       value: (value) => this.#onValue(responseOf(value)),
       wanted: () => this.#calls.size > 0,
@@ -62,15 +77,30 @@ export class ClientCalls {
     const id = ++this.#lastId;
     const entry = { call, openAttempts: 0, retryMs: minRetryMs, timer: null };
     this.#calls.set(id, entry);
-    if (this.#link.open) this.#send(id, entry);
+    if (call.order === "barrier") this.#barriers.add(id);
+    if (call.order === undefined && this.#barriers.size > 0) this.#held.add(id);
+    else if (this.#link.open) this.#send(id, entry);
     else this.#link.wake();
     return id;
+  }
+
+  /** Lifts a barrier, and sends the requests that no other barrier holds. */
+  lift(barrier: number): void {
+    if (!this.#barriers.delete(barrier)) return;
+    const [next = Number.POSITIVE_INFINITY] = this.#barriers;
+    for (const id of this.#held) {
+      if (id > next) return;
+      this.#held.delete(id);
+      if (this.#link.open) this.#send(id, this.#calls.get(id) as Entry);
+    }
   }
 
   /** Ends a request. Further responses are ignored. */
   end(id: number): void {
     this.#calls.get(id)?.timer?.stop();
     this.#calls.delete(id);
+    this.#held.delete(id);
+    this.lift(id);
   }
 
   /** Sends a request that has no response. Does nothing if there is no stream. */
@@ -79,6 +109,7 @@ export class ClientCalls {
   }
 
   close(): void {
+    this.#held.clear();
     for (const id of this.#calls.keys()) this.end(id);
     this.#link.close();
   }
@@ -91,7 +122,7 @@ export class ClientCalls {
       if (reason !== "unknown") entry.openAttempts--;
       if (reason === "notLeader" || reason === "unavailable") {
         this.#link.moveTo(leader, message);
-        entry.call.deferred?.(message);
+        entry.call.deferred?.(message, reason);
         return;
       }
       // The store may be full because an earlier attempt has succeeded.
@@ -99,7 +130,7 @@ export class ClientCalls {
       if (reason === "busy" || reason === "unknown" || isUnclear) {
         this.#retry(response.id, entry);
         this.#link.lastError = message;
-        entry.call.deferred?.(message);
+        entry.call.deferred?.(message, reason);
         return;
       }
     } else this.#link.resetBackoff();

@@ -153,7 +153,7 @@ export class KvClient {
     checkKey(key, largestSent);
     checkConsistency(consistency);
     const request = (id: number): Request => ({ id, kind: "get", key, consistency });
-    return (await this.#read(`get ${key}`, request, cancel)).entries[0] ?? null;
+    return (await this.#read(`get ${key}`, request, consistency, cancel)).entries[0] ?? null;
   }
 
   /** Like `get`, but returns only the value, decoded from UTF-8. Bytes that are not UTF-8 become U+FFFD. */
@@ -202,7 +202,7 @@ export class KvClient {
         consistency,
         inPages: true,
       });
-      const answer: Page = await this.#read(`list ${prefix}`, request, cancel);
+      const answer: Page = await this.#read(`list ${prefix}`, request, consistency, cancel);
       found.push(...answer.entries);
       // Nodes of version 0.1 send none. An earlier version misses nothing either.
       version ??= answer.version ?? Math.max(0, ...answer.entries.map((entry) => entry.version));
@@ -276,17 +276,54 @@ export class KvClient {
    * it returned, and WatchLaggedError if the loop is too slow. It throws KvTimeoutError if the watch has not
    * started after `timeoutMs`, or if for that long the client reaches only nodes that are cut off from the majority.
    *
-   * @param after returns the changes after this version. By default, only future changes.
+   * @param after returns the changes after this version. By default, only future changes: these include all that
+   * this client requests after the call. To be sure of another client's changes too, await `openWatch`.
    * @throws {KvInputError} if an argument is invalid.
    * @throws {ClientClosedError} if the client is closed.
    */
   watch(keys: Keys, after: number | null = null): AsyncIterableIterator<Change> {
+    return this.#watch(keys, after);
+  }
+
+  /**
+   * Like `watch`, but resolves once the watch has started. It then returns every later change, whoever makes it.
+   *
+   * @param cancel cancels the wait for the start, but not a watch that has started.
+   * @throws {KvInputError} if an argument is invalid.
+   * @throws {HistoryGoneError} if the changes after the version are no longer kept.
+   * @throws {KvTimeoutError} if the watch has not started after `timeoutMs`.
+   * @throws {ClientClosedError} if the client is closed.
+   */
+  async openWatch(
+    keys: Keys,
+    after: number | null = null,
+    cancel?: Cancel,
+  ): Promise<AsyncIterableIterator<Change>> {
+    const start: Pending<ChangeFeed> = new Pending(this.#pending, "watch", cancel, () =>
+      feed.end(),
+    );
+    let feed: ChangeFeed;
+    try {
+      feed = this.#watch(keys, after, start);
+    } catch (error) {
+      start.refuse(error);
+    }
+    return start.promise;
+  }
+
+  /** Starts a watch. Settles `start` when it has started, or failed before that. */
+  #watch(keys: Keys, after: number | null, start?: Pending<ChangeFeed>): ChangeFeed {
     if ("key" in keys) checkKey(keys.key, largestSent);
     else checkPrefix("the prefix", keys.prefix, largestSent);
     if (after !== null) checkVersion(after);
     if (this.#closed) throw new ClientClosedError("watch");
-    const feed = startWatch(this.#calls, { ...keys }, after, this.#pending.timeoutMs, () =>
-      this.#feeds.delete(feed),
+    const onEnd = (): void => {
+      this.#feeds.delete(feed);
+      if (start?.settled === false) feed.next().catch((error: unknown) => start.refuse(error));
+    };
+    const { timeoutMs } = this.#pending;
+    const feed: ChangeFeed = startWatch(this.#calls, { ...keys }, after, timeoutMs, onEnd, () =>
+      start?.answer(feed),
     );
     this.#feeds.add(feed);
     return feed;
@@ -298,14 +335,16 @@ export class KvClient {
    */
   close(): void {
     this.#closed = true;
-    for (const feed of this.#feeds) feed.end();
+    // First, since the end of a watch would send the requests that it holds.
     this.#calls.close();
+    for (const feed of this.#feeds) feed.end();
     this.#pending.refuseAll((what) => new ClientClosedError(what));
   }
 
   async #read(
     what: string,
     request: (id: number) => Request,
+    consistency: KvConsistency,
     cancel: Cancel | undefined,
   ): Promise<Page> {
     this.#requireOpen(what);
@@ -313,6 +352,8 @@ export class KvClient {
       this.#calls.end(id),
     );
     const id = this.#calls.begin({
+      // A local read must work without a majority, which a watch needs to start.
+      order: consistency === "local" ? "overtakes" : undefined,
       request,
       answered: (response) => {
         if (response.kind === "entries") pending.answer(response);

@@ -4,6 +4,8 @@
  * Invariants:
  * - On each node, it starts after the last change that it received, or after the last version up to which the
  *   previous node reported no other changes. So no change is lost or repeated.
+ * - A watch from now on holds the client's later requests until its first version is known. So it returns their
+ *   changes, and every change that their reads have not seen.
  * - It fails if it has not started after the timeout, or if nodes keep refusing it for that long. Once started, it
  *   outlasts any time in which no node can be reached, such as a restart of the whole cluster.
  */
@@ -16,29 +18,50 @@ import type { ClientCalls } from "./calls.ts";
 
 const maxQueued = 65_536;
 
-/** Starts a watch after the version `since`; null means from now on. `onEnd` is called when it ends. */
+/**
+ * Starts a watch after the version `since`; null means from now on. `onEnd` is called when it ends, and `onServed`
+ * whenever a node confirms that it serves the watch.
+ */
 export function startWatch(
   calls: ClientCalls,
   keys: Keys,
   since: number | null,
   timeoutMs: number,
   onEnd: () => void,
+  onServed?: () => void,
 ): ChangeFeed {
   let after = since;
   let clusterId: string | undefined;
   /** The time for which nodes have refused the watch since one served it, and the time of the last refusal. */
   let refused: { readonly forMs: number; readonly lastMs: number } | null = null;
+  /** The id of the request for the first version, if a busy node has refused the watch. */
+  let versionCall: number | null = null;
+  /** True while an attempt is under way that leaves the first version to the node. */
+  let isStartOpen = false;
   const timeOut = (reason: string) => feed.fail(new KvTimeoutError("watch", timeoutMs, reason));
   const starting = startTimer(timeoutMs, () => timeOut(calls.lastError));
   const feed: ChangeFeed = new ChangeFeed(keys, since ?? 0, maxQueued, () => {
     starting.stop();
+    if (versionCall !== null) calls.end(versionCall);
     calls.end(id);
     calls.notify({ id, kind: "unwatch" });
     onEnd();
   });
-  const id = calls.begin({
-    request: (number) => ({ id: number, kind: "watch", keys, after, clusterId }),
-    deferred: (message) => {
+  const id: number = calls.begin({
+    order: since === null ? "barrier" : "overtakes",
+    request: (number) => {
+      isStartOpen = after === null;
+      return { id: number, kind: "watch", keys, after, clusterId };
+    },
+    deferred: (message, reason) => {
+      isStartOpen = false;
+      // A node with too many watches still serves other requests, so these must not wait for the watch to start.
+      if (after !== null) calls.lift(id);
+      else if (reason === "busy")
+        versionCall ??= readVersion(calls, (version) => {
+          after ??= version;
+          if (!isStartOpen || after === null) calls.lift(id);
+        });
       // A long gap between two refusals is time in which the nodes were down, so only a part of it counts.
       const forMs =
         refused === null ? 0 : refused.forMs + Math.min(now() - refused.lastMs, timeoutMs / 3);
@@ -52,6 +75,8 @@ export function startWatch(
           refused = null;
           clusterId = response.clusterId ?? clusterId;
           after = Math.max(after ?? 0, response.version);
+          calls.lift(id);
+          onServed?.();
           return false;
         case "change":
           after = response.change.version;
@@ -64,6 +89,20 @@ export function startWatch(
     },
   });
   return feed;
+}
+
+/** Requests the current version of the store, which nodes of version 0.1 do not tell. Returns the id of the request. */
+function readVersion(calls: ClientCalls, onVersion: (version: number | null) => void): number {
+  // Any list has the version, and this one is almost always empty.
+  const list = { prefix: "\0", from: "", limit: 1, consistency: "quorum", inPages: true } as const;
+  return calls.begin({
+    order: "overtakes",
+    request: (id) => ({ id, kind: "list", ...list }),
+    answered: (response) => {
+      onVersion(response.kind === "entries" ? (response.version ?? null) : null);
+      return true;
+    },
+  });
 }
 
 function errorOf(response: Response, after: number): Error {
