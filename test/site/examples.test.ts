@@ -49,6 +49,16 @@ it("reads the same example and steps from a CRLF checkout", () => {
   expect(stepsOf(root, example)).toEqual(stepsOf(ROOT, example));
 });
 
+describe("the README of an example", () => {
+  it.each(examples.filter(({ name }) => name !== "raft"))(
+    "links its programs: $folder",
+    ({ folder, programs }) => {
+      const readme = readText(join(ROOT, "examples", folder, "README.md"));
+      for (const { file } of programs) expect(readme).toContain(`[${file}](${file})`);
+    },
+  );
+});
+
 describe("examples/README.md", () => {
   it("is up to date", async () => {
     await expect(contentsReadme(examples)).toMatchFileSnapshot(join(ROOT, "examples/README.md"));

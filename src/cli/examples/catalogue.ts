@@ -116,13 +116,14 @@ type Description = Pick<Example, "title" | "shows" | "paper" | "notes">;
 
 /**
  * Parses a README: a heading, what the example shows, `Paper: section` if it belongs to one, and any number
- * of notes.
+ * of notes. Its table of files and the targets of its links serve only readers of the folder, and are left out.
  */
 function readReadme(folder: string, text: string): Description {
   const [heading = "", shows, ...rest] = text
     .trim()
     .split(/\n{2,}/)
-    .map((paragraph) => paragraph.replace(/\n */g, " "));
+    .filter((paragraph) => !paragraph.startsWith("|"))
+    .map((paragraph) => paragraph.replace(/\n */g, " ").replace(/\[([^\]]*)\]\([^)]*\)/g, "$1"));
   if (!heading.startsWith("# ") || shows === undefined) {
     throw new ExampleIncompleteError(
       folder,

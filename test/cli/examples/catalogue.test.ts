@@ -54,6 +54,13 @@ describe("the catalogue", () => {
     );
   });
 
+  it("leaves out the table of files and the targets of links", () => {
+    const table = "| Go |\n|---|\n| [one.go](one.go) |";
+    const readme = `# One\n\nShows one.\n\n${table}\n\nPaper: [Speed](paper.md#speed)\n\nSee [two](../02).\n`;
+    const [example] = readExamples(rootWith({ "README.md": readme }));
+    expect(example).toMatchObject({ paper: "Speed", notes: ["See two."] });
+  });
+
   it("accepts an example that is not in the paper", () => {
     const [example] = readExamples(rootWith({ "README.md": "# One\n\nShows one.\n" }));
     expect(example).toMatchObject({ paper: undefined, notes: [] });
