@@ -107,7 +107,7 @@ export function chartsOf({ blocks }: Pick<Document, "blocks">): readonly Chart[]
 export function anchorOf(text: string): string {
   return text
     .toLowerCase()
-    .replace(/[^\p{Letter}\p{Number} -]/gu, "")
+    .replace(/[^\p{Letter}\p{Number} _-]/gu, "")
     .trim()
     .replaceAll(" ", "-");
 }

@@ -19,6 +19,8 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
 
 /** The order of the guides; others follow at the end. */
 const ORDER: readonly string[] = [
+  "tutorial",
+  "api",
   "from-promises",
   "go-to-typescript",
   "python-to-typescript",
