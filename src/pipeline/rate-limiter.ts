@@ -129,6 +129,7 @@ export class RateLimiter {
    * limiter, unless `reserve` has been called since, whose time is fixed.
    * @throws {BurstError} (like all, as a rejection) if `n` is more than `burst`.
    * @throws {RateDeadlineError} at once, if `cancel` is a context whose deadline comes before the events are allowed.
+   * Not at a rate of 0, since the pause may end in time.
    * @throws {EventsError} if `n` is not a whole number from 0.
    */
   wait(n = 1, cancel?: Cancel): Promise<void> {
@@ -157,6 +158,7 @@ export class RateLimiter {
     if (signal?.aborted === true) throw signal.reason;
     if (this.#reserve("wait", n, 0) !== null) return true;
     if (n > this.#burst) throw new BurstError(n, this.#burst);
+    if (this.#perSecond === 0) return false;
     const leftMs = timeLeftOf(cancel);
     if (this.#nsToEarn(n - this.tokens) > leftMs * NANOSECONDS_PER_MS)
       throw new RateDeadlineError(n, leftMs);

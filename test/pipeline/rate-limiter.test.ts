@@ -10,6 +10,8 @@ import {
   afterFunc,
   background,
   Canceled,
+  type Context,
+  DeadlineExceeded,
   now,
   sleep,
   WaitGroup,
@@ -254,6 +256,35 @@ describe("the waiters of a RateLimiter", () => {
       expect(await Promise.all(times)).toEqual(expected);
       limiter.perSecond = 1;
       expect(limiter.allow() && limiter.allow()).toBe(false);
+    }),
+  );
+
+  it.each<[string, (limiter: RateLimiter, ctx: Context) => Promise<void>]>([
+    ["an async function", (limiter, ctx) => limiter.wait(1, ctx)],
+    [
+      "a generator",
+      (limiter, ctx) =>
+        inGenerator(function* () {
+          yield* gen.wait(limiter, 1, ctx);
+        }),
+    ],
+  ])("wait through a pause until it ends or their deadline passes, in %s", (_kind, wait) =>
+    simulate(1, async () => {
+      const limiter = new RateLimiter(0, 1);
+      limiter.allow();
+      const begun = now();
+      const outcomes = [50, 60_000].map(async (timeoutMs) => {
+        const [ctx, cancel] = withTimeout(background(), timeoutMs);
+        using _ = cancel;
+        const error = await wait(limiter, ctx).catch((thrown) => thrown);
+        return [error, Math.round(now() - begun)];
+      });
+      await sleep(200);
+      limiter.perSecond = 100;
+      expect(await Promise.all(outcomes)).toEqual([
+        [DeadlineExceeded, 50],
+        [undefined, 210],
+      ]);
     }),
   );
 
