@@ -10,10 +10,11 @@
  * - A listener never blocks its emitter, and is removed when the source has ended.
  */
 
-import { describe } from "../runtime/describe.ts";
+import { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { Feed, pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 
+export { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
 export type { Source, SourceOptions } from "./source.ts";
 
 /**
@@ -32,12 +33,6 @@ export function fromAsyncIterable<T>(
 ): Source<T> {
   return pump<T>("fromAsyncIterable", options, iterable);
 }
-
-/**
- * The policy for an event that comes while the channel is full: drop it (as Go's `signal.Notify` does), drop the
- * oldest event in the buffer (or, without a buffer, the new one), or end the source with an OverflowError.
- */
-export type Overflow = "dropNewest" | "dropOldest" | "fail";
 
 export interface EventOptions extends SourceOptions {
   /** The capacity of the channel. Memory is used only for the events in it. */
@@ -138,19 +133,3 @@ const whenFull: Readonly<Record<Overflow, WhenFull>> = {
     feed.fail(new OverflowError(name, feed.channel.cap));
   },
 };
-
-/** An event came while the channel was full, and `overflow` is "fail". */
-export class OverflowError extends Error {
-  override readonly name = "OverflowError";
-  constructor(event: string | symbol, capacity: number) {
-    super(`an event ${describe(event)} came while its channel was full (capacity ${capacity})`);
-  }
-}
-
-/** The policy `overflow` is none of the three. */
-export class OverflowPolicyError extends TypeError {
-  override readonly name = "OverflowPolicyError";
-  constructor(overflow: unknown) {
-    super(`overflow: ${describe(overflow)} is not "dropNewest", "dropOldest" or "fail"`);
-  }
-}

@@ -3,7 +3,9 @@
  * return a Stream, which is a channel, and an array for those who await it.
  */
 
+export { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
 export { batch } from "./batch.ts";
+export { type Broadcast, type BroadcastOptions, broadcast } from "./broadcast.ts";
 export * from "./errors.ts";
 export { type MapOptions, type Mapper, map, mapUnordered } from "./map.ts";
 export { merge } from "./merge.ts";

@@ -14,6 +14,7 @@ import {
 import { sharedChan } from "../../src/parallel/index.ts";
 import {
   batch,
+  broadcast,
   debounce,
   map,
   mapUnordered,
@@ -75,6 +76,8 @@ const stages: Record<string, (source: Source<number>, signal?: AbortSignal) => S
   mapUnordered: (source, signal) => mapUnordered(source, (n) => n, { limit: 2 }, signal),
   batch: (source, signal) => batch(source, 1e9, 1, signal),
   merge: (source, signal) => merge([source], signal),
+  broadcast: (source, signal) => broadcast(source, { signal }).subscribe(),
+  subscribe: (source, signal) => broadcast(source).subscribe(signal),
   throttle: (source, signal) => throttle(source, 1, signal),
   debounce: (source, signal) => debounce(source, 1, signal),
 };

@@ -1,0 +1,212 @@
+/**
+ * `broadcast`: gives each of several readers every value of one source.
+ *
+ * Invariants:
+ * - One goroutine reads the source, from the first receive of any reader on.
+ * - Each value goes to all who have subscribed at that moment, in one step.
+ * - A reader has at most `capacity` values to receive, or one more while the source waits for it.
+ * - It ends once: with the source, when it is stopped or cancelled, or when its last reader has left. The source is
+ *   released then, and later readers get only the error, if there was one.
+ */
+
+import "../runtime/dispose.ts";
+import type { Context } from "../context/index.ts";
+import { CapacityError, MAX_CAPACITY } from "../csp/errors.ts";
+import { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
+import { type Cancel, signalOf } from "../runtime/cancel.ts";
+import { listenerOf } from "../runtime/cancel-signal.ts";
+import { operation, type Parked } from "../runtime/operation.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
+import { GOEXIT } from "../runtime/panic.ts";
+import { park, ready } from "../runtime/scheduler.ts";
+import type { Failure } from "../runtime/unreported-errors.ts";
+import { nextWaitedOnId, WaitQueue } from "../runtime/waiter.ts";
+import { Cancellation } from "./cancelling.ts";
+import { type Reader, readerOf, type Source } from "./source.ts";
+import { Stream } from "./stream.ts";
+import { type Publisher, Subscription } from "./subscription.ts";
+
+/** The options of `broadcast`. A context serves as options. */
+export interface BroadcastOptions {
+  /** The number of values by which each reader may fall behind; 0 by default. */
+  readonly capacity?: number | undefined;
+  /**
+   * The policy for a value that comes while a reader's buffer is full. It affects that reader only. By default the
+   * source waits for the reader.
+   */
+  readonly overflow?: Overflow | undefined;
+  /** Ends the broadcast, like the argument `cancel`. If both are given, either does. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A source that several readers share. `using` stops it at the end of the block. */
+export interface Broadcast<T> extends Disposable {
+  /**
+   * Returns a stream of every value from now on. Read it or stop it: without `overflow`, the source waits for it even
+   * before its first receive. Once the broadcast has ended, the stream has no values, and fails if the broadcast did.
+   *
+   * @param cancel ends this stream alone, which fails with the signal's reason.
+   */
+  subscribe(cancel?: Cancel): Stream<T>;
+  /** Releases the source. The streams of the readers end without an error, after the values in their buffers. */
+  stop(): void;
+}
+
+const POLICIES: readonly unknown[] = [undefined, "dropNewest", "dropOldest", "fail"];
+
+/**
+ * Shares `source` among several readers, each of which gets every value. The source starts with the first receive, so
+ * subscribe all readers before that. It is released when the last one has left. If it fails, each reader gets the error
+ * after the values before it.
+ *
+ * By default the slowest reader sets the pace. With `overflow`, the source never waits:
+ * `{ capacity: 1, overflow: "dropOldest" }` gives a slow reader the latest value.
+ *
+ * @example
+ * ```ts
+ * import { broadcast } from "goroutine-kit/pipeline";
+ *
+ * const words = broadcast(["to", "be"]);
+ * const [shown, saved] = await Promise.all([words.subscribe(), words.subscribe()]);
+ * console.log(shown.join(" ")); // => to be
+ * console.log(saved.length); // => 2
+ * ```
+ *
+ * @param cancel ends the broadcast: the streams of all readers fail with the signal's reason.
+ * @throws {CapacityError} if the capacity is not valid for a channel.
+ * @throws {OverflowPolicyError} if `overflow` is none of the three policies.
+ * @throws {SourceError} if `source` is neither a channel nor iterable.
+ */
+export function broadcast<T>(
+  source: Source<T>,
+  options: BroadcastOptions = {},
+  cancel?: Cancel,
+): Broadcast<T> {
+  const { capacity = 0, overflow } = options;
+  if (!Number.isInteger(capacity) || capacity < 0 || capacity > MAX_CAPACITY)
+    throw new CapacityError(capacity, MAX_CAPACITY);
+  if (!POLICIES.includes(overflow)) throw new OverflowPolicyError(overflow);
+  warnOfUnknown("broadcast", options, ["capacity", "overflow", "signal"]);
+  const cancellation = new Cancellation(cancel, options);
+  const hub = new Hub(readerOf("broadcast", source), capacity, overflow, cancellation);
+  const stop = (): void => hub.end(null);
+  return { subscribe: (own) => hub.subscribe(own), stop, [Symbol.dispose]: stop };
+}
+
+class Hub<T> implements Publisher<T> {
+  readonly #id = nextWaitedOnId();
+  readonly #reader: Reader<T>;
+  readonly #capacity: number;
+  readonly #overflow: Overflow | undefined;
+  readonly #subscriptions = new Set<Subscription<T>>();
+  /** Those for which the source waits. */
+  readonly #behind = new Set<Subscription<T>>();
+  readonly #waiting = new WaitQueue("broadcast", this);
+  /** Reads and releases the source. It emits nothing itself. */
+  readonly #pump: Stream<never>;
+  readonly #stopListening: () => void;
+  #hasEnded = false;
+  #failure: Failure | null = null;
+
+  constructor(
+    reader: Reader<T>,
+    capacity: number,
+    overflow: Overflow | undefined,
+    cancellation: Cancellation,
+  ) {
+    this.#reader = reader;
+    this.#capacity = capacity;
+    this.#overflow = overflow;
+    const broadcasting = (_out: unknown, ctx: Context) => this.#run(ctx);
+    this.#pump = new Stream<never>([reader], new Cancellation(), broadcasting);
+    const signal = signalOf(cancellation.context);
+    const onCancel = listenerOf(() => this.#cancel({ error: cancellation.ended?.reason }));
+    this.#stopListening = () => signal.remove(onCancel);
+    if (signal.aborted) onCancel.abort();
+    else signal.add(onCancel);
+  }
+
+  subscribe(cancel: Cancel | undefined): Stream<T> {
+    const cancellation = new Cancellation(cancel);
+    const signal = signalOf(cancellation.context);
+    const subscription = new Subscription(this, signal);
+    if (this.#hasEnded) subscription.end(this.#failure);
+    else if (!signal.aborted) this.#subscriptions.add(subscription);
+    const pump = this.#pump;
+    const close = (): Iterable<Parked> => {
+      subscription.leave();
+      if (this.#subscriptions.size > 0) return [];
+      this.end(null);
+      return pump.finish();
+    };
+    return new Stream<T>([{ close }], cancellation, function subscriber(out, ctx) {
+      if (ctx.err() === undefined) pump.check();
+      return subscription.run(out, ctx);
+    });
+  }
+
+  advanced(subscription: Subscription<T>): void {
+    if (subscription.length > this.#capacity || !this.#behind.delete(subscription)) return;
+    if (this.#behind.size === 0) this.#waiting.drain(ready);
+  }
+
+  left(subscription: Subscription<T>): void {
+    this.advanced(subscription);
+    if (this.#subscriptions.delete(subscription) && this.#subscriptions.size === 0) this.end(null);
+  }
+
+  /** Releases the source, and lets each reader finish its buffer. */
+  end(failure: Failure | null): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#failure = failure;
+    this.#stopListening();
+    for (const subscription of this.#subscriptions) subscription.end(failure);
+    this.#pump.stop();
+    this.#waiting.drain(ready);
+  }
+
+  describe(): string {
+    return `broadcast ${this.#id} (${this.#behind.size} of ${this.#subscriptions.size} readers behind)`;
+  }
+
+  #cancel(failure: Failure): void {
+    this.end(failure);
+    for (const subscription of this.#subscriptions) subscription.leave();
+  }
+
+  *#run(ctx: Context): Generator<Parked, void, unknown> {
+    const caughtUp = operation<void>((g) => {
+      if (this.#behind.size === 0 || this.#hasEnded) return true;
+      park(g, this.#waiting);
+      return false;
+    });
+    try {
+      while (yield* this.#passOn(ctx)) yield* caughtUp;
+    } catch (error) {
+      if (error !== GOEXIT) this.end({ error });
+    }
+    this.end(null);
+  }
+
+  // A generator of its own, so that nothing keeps the last value alive while the source is quiet.
+  *#passOn(ctx: Context): Generator<Parked, boolean, unknown> {
+    const next = this.#reader.tryNext(ctx) ?? (yield* this.#reader.next(ctx));
+    if (!next.ok || this.#hasEnded) return false;
+    for (const subscription of this.#subscriptions) this.#offer(subscription, next.value);
+    return true;
+  }
+
+  #offer(subscription: Subscription<T>, value: T): void {
+    if (subscription.tryHand(value)) return;
+    if (subscription.length < this.#capacity) subscription.push(value);
+    else if (this.#overflow === undefined) {
+      this.#behind.add(subscription);
+      subscription.push(value);
+    } else if (this.#overflow === "dropOldest") subscription.replaceOldest(value);
+    else if (this.#overflow === "fail") {
+      subscription.end({ error: new OverflowError(undefined, this.#capacity) });
+      this.left(subscription);
+    }
+  }
+}
