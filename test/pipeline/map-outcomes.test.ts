@@ -1,7 +1,10 @@
 // The contexts, results and errors of the calls of `map`, after success and after failure.
 
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { background, type Context, Goexit, sleep, withCancel } from "../../src/index.ts";
 import { sharedChan } from "../../src/parallel/index.ts";
 import { MapError, map, mapUnordered } from "../../src/pipeline/index.ts";
@@ -45,8 +48,13 @@ describe.each([map, mapUnordered])("%o", (start) => {
   });
 
   it("leaves a response of fetch itself readable after its loop is left", async () => {
+    // Not a data: URL. From Node 24, aborting the fetch of one throws an uncaught error.
+    const server = createServer((_, response) => response.end("page"));
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => server.close().closeAllConnections());
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
     const responses: Response[] = [];
-    for await (const response of start<string, Response>(Array(20).fill("data:,page"), fetch, {
+    for await (const response of start<string, Response>(Array(20).fill(url), fetch, {
       limit: 2,
     })) {
       if (responses.push(response) === 2) break;

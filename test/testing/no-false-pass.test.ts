@@ -2,7 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
 import { fromAsyncIterable } from "../../src/interop/events.ts";
 import {
@@ -164,6 +164,11 @@ describe("exploreAll is not complete", () => {
 });
 
 describe("a rejection", () => {
+  // Without a listener, Node warns of each handler that comes late.
+  const ignore = () => {};
+  beforeAll(() => void process.on("rejectionHandled", ignore));
+  afterAll(() => void process.off("rejectionHandled", ignore));
+
   const reason = new Error("no orders");
   const handledAfter = (wait: () => Promise<unknown>) => async () => {
     const orders = Promise.reject(reason);

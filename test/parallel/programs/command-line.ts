@@ -7,14 +7,25 @@ import { parallel } from "goroutine-kit/parallel";
 
 const atImport = process.argv.slice(2);
 const onWorker = parallel(import.meta.url, async () => {
-  if (atImport.includes("--lose")) {
-    (await import("node:v8")).setFlagsFromString("--expose-gc");
-    const gc: () => void = (await import("node:vm")).runInNewContext("gc");
-    await new errgroup.Group().go(() => Promise.reject(new Error("lost")));
-    for (let n = 0; n < 5; n++) await sleep(1).then(gc);
-  }
+  if (atImport.includes("--lose")) await loseError();
   return [atImport, process.argv];
 });
+
+/** Resolves once the error has been reported. The engine decides after how many collections that is. */
+async function loseError(): Promise<void> {
+  (await import("node:v8")).setFlagsFromString("--expose-gc");
+  const gc: () => void = (await import("node:vm")).runInNewContext("gc");
+  const write = process.stderr.write.bind(process.stderr);
+  let isReported = false;
+  process.stderr.write = (text: string) => {
+    isReported = true;
+    return write(text);
+  };
+  // In a function of its own, since a paused one may keep the group alive.
+  const fail = () => new errgroup.Group().go(() => Promise.reject(new Error("lost")));
+  await fail();
+  while (!isReported) await sleep(1).then(gc);
+}
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   console.log("started");

@@ -20,6 +20,7 @@ import {
   SharedEvent,
   SharedQueue,
 } from "../../../src/threading/os/index.ts";
+import { captureStderr } from "../capture-stderr.ts";
 import * as calls from "./calls.ts";
 import { initializeLate } from "./slow-initializer.ts";
 import { exitAbruptly } from "./targets.ts";
@@ -119,11 +120,13 @@ describe("the initializer of a ProcessPoolExecutor", () => {
   });
 
   it("test_initializer: breaks the pool if it fails", async () => {
+    const stderr = captureStderr();
     const own = new ProcessPoolExecutor({ maxWorkers: 1, initializer: calls.failToInitialize });
     const future = own.submit(calls.multiply, 1, 1);
     await expect(future.result()).rejects.toThrow(BrokenProcessPool);
     expect(() => own.submit(calls.multiply, 1, 1)).toThrow(BrokenProcessPool);
     await own.shutdown();
+    expect(stderr()).toMatch(/^Exception in initializer:.*Error: no such database/s);
   });
 });
 
