@@ -34,7 +34,11 @@ const fakes = [
   },
   {
     name: "node:test's setTimeout",
-    install: () => mock.timers.enable({ apis: ["setTimeout"] }),
+    install() {
+      // Node 20 and 22 warn that these are experimental.
+      using _ = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+      mock.timers.enable({ apis: ["setTimeout"] });
+    },
     advance: (ms: number) => mock.timers.tick(ms),
     uninstall: () => mock.timers.reset(),
   },
