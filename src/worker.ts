@@ -22,15 +22,25 @@ export type StartWorker = (options: { readonly name: string }) => ProgramWorker;
 
 interface Port {
   once(event: "message", listener: (data: unknown) => void): void;
+  postMessage(message: unknown): void;
 }
 
 interface Root {
   [key: symbol]: unknown;
   onmessage?: ((event: { readonly data: unknown }) => void) | null;
-  readonly process?: {
-    readonly argv?: string[];
-    getBuiltinModule?(name: string): { readonly parentPort: Port | null } | undefined;
+  postMessage(message: unknown): void;
+  readonly process: {
+    readonly argv: string[];
+    getBuiltinModule(name: string): { readonly parentPort: Port | null };
+    on(event: string, listener: (status: number) => void): void;
+    listenerCount(event: string): number;
   };
+}
+
+/** The part of a worker's initial data that is needed here; see workers/platform/start-data.ts. */
+interface Initial {
+  readonly argv?: readonly string[];
+  readonly isWebWorker?: boolean;
 }
 
 const root = globalThis as unknown as Root;
@@ -47,11 +57,11 @@ const root = globalThis as unknown as Root;
  * If `load` rejects, the worker ends with that error.
  */
 export function serve(load: () => Promise<unknown>): void {
+  const threads = nodeThreads();
+  const port = threads?.parentPort;
   const begin = (initial: unknown) => {
     root[Symbol.for("goroutine-kit/start-data")] = initial;
-    // The script's own name stays for now; see `asImport` in workers/platform/modules.ts.
-    const { argv = [] } = initial as { readonly argv?: readonly string[] };
-    root.process?.argv?.splice(2, Number.POSITIVE_INFINITY, ...argv.slice(2));
+    if (threads !== undefined) prepareProcess(initial as Initial, port ?? root);
     const loaded = load();
     root[Symbol.for("goroutine-kit/loaded")] = loaded;
     loaded.catch((error: unknown) => {
@@ -60,7 +70,6 @@ export function serve(load: () => Promise<unknown>): void {
       });
     });
   };
-  const port = root.process?.getBuiltinModule?.("node:worker_threads")?.parentPort;
   if (port) {
     port.once("message", begin);
     return;
@@ -69,6 +78,32 @@ export function serve(load: () => Promise<unknown>): void {
     root.onmessage = null;
     begin(data);
   };
+}
+
+function nodeThreads(): { readonly parentPort: Port | null } | undefined {
+  try {
+    return root.process.getBuiltinModule("node:worker_threads");
+  } catch {
+    return undefined; // a browser, with or without a polyfill of `process`
+  }
+}
+
+function prepareProcess(
+  { argv = [], isWebWorker }: Initial,
+  parent: Pick<Port, "postMessage">,
+): void {
+  const { process } = root;
+  // The script's own name stays for now; see `asImport` in workers/platform/modules.ts.
+  process.argv.splice(2, Number.POSITIVE_INFINITY, ...argv.slice(2));
+  if (isWebWorker !== true) return;
+  // The starter gets an event for an uncaught error, but none for `process.exit`.
+  let hasCrashed = false;
+  process.on("uncaughtExceptionMonitor", () => {
+    hasCrashed = process.listenerCount("uncaughtException") === 0;
+  });
+  process.on("exit", (status) => {
+    if (!hasCrashed) parent.postMessage({ "goroutine-kit/exit-status": status });
+  });
 }
 
 /**

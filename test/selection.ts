@@ -11,7 +11,7 @@ const long = [
   // Run each of their programs in many ways or orders.
   /^test\/(conformance|workers\/(model|soak|threads))\//,
   // Fill memory, wait for real timeouts, or start many processes.
-  /^test\/(cli|raft\/processes|workers\/program-worker)\//,
+  /^test\/(cli|raft\/processes|workers\/(hosts|program-worker))\//,
   /^test\/raft\/(kv\/(cluster|cut-off|server-stop)|simulation\/thousand-nodes)\./,
   /^test\/(parallel|threading\/os)\/(memory|lifetime|deadlock|death|process)\./,
 ];

@@ -5,8 +5,10 @@
 import { isAbsolute, relative, resolve, sep } from "node:path";
 import { type Plugin, rollup } from "rollup";
 
-/** The chunk of a module is the first that matches its path. src/runtime/panic.ts knows the name of the first. */
+/** The chunk of a module is the first that matches its path. src/runtime/panic.ts knows the name of the core. */
 const CHUNKS: readonly (readonly [name: string, paths: RegExp])[] = [
+  // On its own, so that only the entry points that need it load it, and before the libraries that they import.
+  ["text-codecs", /^runtime\/platform\/text-codecs$/],
   ["goroutine-kit-core", /^(?:runtime|csp|context|sync|time)\//],
   ["threading-os", /^threading\/os\//],
   ["raft", /^raft\/(?:rules|node|storage)\//],

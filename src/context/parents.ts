@@ -120,9 +120,9 @@ function contextOf(signal: AbortSignal): CancelContext {
 
 function errorOf(reason: unknown): Error {
   if (reason === DeadlineExceeded) return DeadlineExceeded;
-  return reason instanceof DOMException && reason.name === "TimeoutError"
-    ? DeadlineExceeded
-    : Canceled;
+  // Not `instanceof`: Jest's jsdom has another DOMException than Node's signals, and some platforms have none.
+  const isPlatformError = Object.prototype.toString.call(reason) === "[object DOMException]";
+  return isPlatformError && (reason as Error).name === "TimeoutError" ? DeadlineExceeded : Canceled;
 }
 
 /** A context that ends with a signal or with its parent. */

@@ -1,5 +1,7 @@
 /** Work queues and leases between machines, on NATS JetStream. */
 
+import "../runtime/platform/text-codecs.ts";
+
 export { bytes, type Codec, type FailedValue, json, type Schema } from "./codec.ts";
 export type { Delivery } from "./delivery.ts";
 export * from "./errors.ts";

@@ -187,7 +187,7 @@ class ReceivedContext extends CancelContext {
 }
 
 // Stops the watch for a context that has been garbage-collected.
-const forgotten = new FinalizationRegistry<() => void>((stop) => stop());
+let forgotten: FinalizationRegistry<() => void> | undefined;
 
 function revive(agent: Agent, address: number): object {
   const { words } = agent.heap;
@@ -215,6 +215,7 @@ function revive(agent: Agent, address: number): object {
   ctx.endWith(source);
   const stop = neverEnds ? () => {} : watch(agent, address, end);
   if (controller === null) {
+    forgotten ??= new FinalizationRegistry((stopWatching) => stopWatching());
     forgotten.register(ctx, stop);
     return ctx;
   }

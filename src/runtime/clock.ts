@@ -9,7 +9,7 @@
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
  */
 
-import { isolatesRequests } from "./platform/host.ts";
+import { isolatesRequests, unfaked } from "./platform/host.ts";
 import { everySecond } from "./platform/tasks.ts";
 
 /** A started timer. */
@@ -36,8 +36,8 @@ export interface Clock {
 // setTimeout takes a signed 32-bit number of milliseconds and fires immediately for larger values.
 const LONGEST_TIMEOUT_MS = 0x7fff_ffff;
 
-const platformSetTimeout = globalThis.setTimeout;
-const PlatformDate = globalThis.Date;
+const platformSetTimeout = unfaked(globalThis, "setTimeout");
+const PlatformDate = unfaked(globalThis, "Date");
 
 /** The lead of fake timers over `performance.now()`. */
 let aheadMs = 0;

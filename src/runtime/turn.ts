@@ -16,7 +16,7 @@
  *   that keeps the real order, a turn is a fixed number of operations.
  */
 
-import { isolatesRequests } from "./platform/host.ts";
+import { isolatesRequests, unfaked } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
 import { sched } from "./sched.ts";
 
@@ -30,7 +30,7 @@ const LARGEST_STRIDE = 512;
 const OPERATIONS_PER_ISOLATED_TURN = 4096;
 
 // The platform's clock, captured at import since a test may replace it: a turn is real time.
-const { performance } = globalThis;
+const performance = unfaked(globalThis, "performance");
 
 // V8 knows the types of fields, but not those of a module's variables.
 const turn = { credit: FIRST_STRIDE };

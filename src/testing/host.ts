@@ -4,14 +4,12 @@
  * Invariant: on a platform that lacks a feature, its function here does nothing.
  */
 
-import { isolatesRequests } from "../runtime/platform/host.ts";
+import { attempt, node as realProcess, realTimer, unfaked } from "../runtime/platform/host.ts";
 import { READY } from "../runtime/scheduler.ts";
 
 /** The program's `process`; undefined where the event loop turns during a run, as in a browser. */
 export const node: NodeJS.Process | undefined =
-  !isolatesRequests && typeof globalThis.process?.getBuiltinModule === "function"
-    ? globalThis.process
-    : undefined;
+  attempt(() => realProcess?.getBuiltinModule("node:timers")) && realProcess;
 
 const isNode = node !== undefined && !("bun" in node.versions || "deno" in node.versions);
 
@@ -26,7 +24,7 @@ export const timerPromises: { readonly scheduler?: object } | undefined =
 
 /** The platform's `nextTick`, captured at import since fake timers replace it. */
 export const nextTick: ((callback: () => void) => void) | undefined =
-  hostProcess?.nextTick.bind(hostProcess);
+  hostProcess && unfaked(hostProcess, "nextTick").bind(hostProcess);
 
 /** Queues a promise job that does not throw. */
 export function queueJob(job: () => void): void {
@@ -158,7 +156,8 @@ const REQUESTS = new Set([
   "Timeout",
 ]);
 
-const { setImmediate, clearImmediate } = globalThis;
+const setImmediate = realTimer("setImmediate");
+const clearImmediate = realTimer("clearImmediate");
 
 interface Queued {
   readonly _idlePrev?: (Queued & NodeJS.Immediate) | null;
@@ -169,7 +168,6 @@ interface Queued {
  * collection adds at any time.
  */
 function countImmediates(): number {
-  if (typeof setImmediate !== "function") return 0; // Jest with jsdom
   const last = setImmediate(() => {});
   let count = 0;
   for (let each = (last as Queued)._idlePrev; each; each = each._idlePrev)

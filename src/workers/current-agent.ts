@@ -8,6 +8,7 @@
 import { Agent } from "./agent.ts";
 import { NoSharedMemoryError } from "./errors.ts";
 import { makeHeap } from "./memory/heap.ts";
+import { canShareMemory, isShared } from "./platform/shared-memory.ts";
 import { startData } from "./platform/start-data.ts";
 import { detectDeadlocks } from "./waiting/deadlock.ts";
 import { Transfers } from "./wire/transfers.ts";
@@ -23,8 +24,9 @@ let transfers: Transfers | undefined;
  */
 export function currentAgent(): Agent {
   if (agent === undefined) {
-    if (typeof SharedArrayBuffer === "undefined") throw new NoSharedMemoryError();
     const initial = startData();
+    if (!canShareMemory() || (initial && !isShared(initial.memory)))
+      throw new NoSharedMemoryError();
     agent = new Agent(initial?.memory ?? makeHeap(), initial?.number);
     if (initial === undefined || initial.port !== undefined) {
       transfers = new Transfers(agent, initial?.port ?? null);

@@ -136,6 +136,9 @@ export class NotPortableError extends TypeError {
   }
 }
 
+const TWO_COPIES =
+  '. If it does, the thread has loaded two copies of goroutine-kit: in a bundle, give the function an id, "#name"; with Yarn Plug\'n\'Play, set "type": "module" in package.json';
+
 /** A thread has imported a module and not found the expected function there. */
 export class NotDeclaredError extends Error {
   override readonly name = "NotDeclaredError";
@@ -146,8 +149,9 @@ export class NotDeclaredError extends Error {
   ) {
     const wanted = `number ${place.index + 1}${place.name === "" ? "" : `, ${place.name}`}`;
     const there = found === undefined ? `only ${declared}` : `${found || "another"} in its place`;
+    const advice = declared === 0 ? TWO_COPIES : "";
     super(
-      `another thread imported ${place.module} for its parallel function ${wanted}, but found ${there}: a module must declare the same functions in the same order on every thread, while it is evaluated`,
+      `another thread imported ${place.module} for its parallel function ${wanted}, but found ${there}: a module must declare the same functions in the same order on every thread, while it is evaluated${advice}`,
     );
   }
 }

@@ -20,6 +20,9 @@ import { node, watchOtherEnd } from "./platform/node.ts";
 import { startData } from "./platform/start-data.ts";
 import { recoverFromDeath } from "./recovery.ts";
 
+const NO_PORTS =
+  "cannot start a thread: there is no MessageChannel here; in a test, use Jest's node environment instead of jsdom";
+
 /** A worker thread, as seen by the thread that started it. */
 export interface StartedThread {
   /** The thread's number in the shared memory. */
@@ -57,6 +60,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
   if (initial?.role === name) setTimeout(() => run(initial.argument as A), 0);
   return (argument, threadName, onEnd, onDeath) => {
     const { heap } = currentAgent();
+    if (typeof MessageChannel !== "function") throw new Error(NO_PORTS);
     const number = enrol(heap.words);
     setParent(heap.words, number, heap.owner);
     const memory = heap.words.buffer as SharedArrayBuffer;

@@ -3,6 +3,8 @@
  * and its state machine, which can also be used in other servers.
  */
 
+import "../../runtime/platform/text-codecs.ts";
+
 export { KvClient, type KvClientOptions, type KvValue } from "./client/client.ts";
 export * from "./errors.ts";
 export type { KvLimits } from "./limits.ts";

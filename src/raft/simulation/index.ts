@@ -3,6 +3,8 @@
  * the safety properties of Raft are checked at every step. Within `simulate`, a run can be replayed from its seed.
  */
 
+import "../../runtime/platform/text-codecs.ts";
+
 export { Cluster, type ClusterOptions, type ClusterTally, type Member } from "./cluster.ts";
 export { type Answer, type Call, History, type Operation } from "./history.ts";
 export { checkLinearizability, LinearizabilityError } from "./linearizability.ts";

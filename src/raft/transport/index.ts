@@ -1,5 +1,7 @@
 /** Transports between Raft nodes: over TCP, between worker threads, or in memory. */
 
+import "../../runtime/platform/text-codecs.ts";
+
 export { type Address, parseAddress } from "./address.ts";
 export * from "./errors.ts";
 export {

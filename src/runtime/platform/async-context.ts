@@ -1,6 +1,6 @@
 /** Async contexts, in which goroutines run and by which they are followed across awaits. */
 
-import { asyncHooks, node } from "./host.ts";
+import { asyncHooks, attempt, node } from "./host.ts";
 
 /**
  * An async context: determines what each AsyncLocalStorage of the program returns to code that runs in it.
@@ -15,13 +15,12 @@ const SCOPE_OPTIONS = { requireManualDestroy: false };
 
 /** Captures the caller's async context; null on a platform without them. */
 export const captureScope: () => AsyncScope | null =
-  asyncHooks === undefined
-    ? () => null
-    : (
-        ({ AsyncResource }) =>
-        () =>
-          new AsyncResource("goroutine", SCOPE_OPTIONS)
-      )(asyncHooks);
+  attempt(() => {
+    const { AsyncResource } = asyncHooks as NonNullable<typeof asyncHooks>;
+    const capture = () => new AsyncResource("goroutine", SCOPE_OPTIONS);
+    // Only a class that works returns the function. Imitations of Node have one that throws.
+    return capture().runInAsyncScope(() => capture);
+  }) ?? (() => null);
 
 /** Returns a function that calls `fn` in the current async context, whoever calls it. */
 export function bindScope<R>(fn: () => R): () => R {
@@ -35,8 +34,8 @@ export function bindScope<R>(fn: () => R): () => R {
 export interface AsyncLocal<T> {
   run<R>(value: T, fn: () => R): R;
   get(): T | undefined;
-  /** Sets the value for the rest of the running code and everything it awaits. */
-  enter(value: T | undefined): void;
+  /** Sets the value for the rest of the running code and everything it awaits. Returns false in workerd, which cannot. */
+  enter(value: T | undefined): boolean;
   /** Ends its cost for each promise, until the next `run`. */
   disable(): void;
 }
@@ -49,12 +48,19 @@ export const asyncLocalIsCheap: boolean = Number.parseInt(node?.versions?.node ?
 
 /** Creates an AsyncLocal with AsyncLocalStorage, if the platform has it. */
 export function asyncLocal<T>(): AsyncLocal<T> | undefined {
-  if (asyncHooks === undefined) return undefined;
-  const storage = new asyncHooks.AsyncLocalStorage<T>();
+  const storage = attempt(() => asyncHooks && new asyncHooks.AsyncLocalStorage<T>());
+  if (storage === undefined) return undefined;
   return {
     run: (value, fn) => storage.run(value, fn),
     get: () => storage.getStore(),
-    enter: (value) => storage.enterWith(value as T),
-    disable: () => storage.disable(),
+    enter(value) {
+      try {
+        storage.enterWith(value as T);
+        return true;
+      } catch {
+        return false;
+      }
+    },
+    disable: () => attempt(() => storage.disable()),
   };
 }

@@ -1,8 +1,9 @@
 /** The empty event loop, which means a deadlock unless a signal or a timeout may still wake the program. */
 
 import { otherThreads } from "../threads.ts";
-import { node } from "./host.ts";
+import { attempt, node, realTimer } from "./host.ts";
 
+const setTimeout = realTimer("setTimeout");
 const EVENT_WATCH_MS = 1000;
 const ownSignalListeners = new Set<unknown>();
 const emptyLoopListeners = new Set<() => void>();
@@ -18,10 +19,10 @@ export function onEventLoopEmpty(listener: () => void): () => void {
     if (listensForSignal()) setTimeout(() => {}, EVENT_WATCH_MS);
     else if (!otherThreads.keepAlive()) listener();
   };
-  node?.on?.("beforeExit", onEmpty);
+  node?.on("beforeExit", onEmpty);
   emptyLoopListeners.add(listener);
   return () => {
-    node?.off?.("beforeExit", onEmpty);
+    node?.off("beforeExit", onEmpty);
     emptyLoopListeners.delete(listener);
   };
 }
@@ -68,19 +69,22 @@ export function staysForTimeout(): boolean {
   return true;
 }
 
-/** Whether `signal` was made by `AbortSignal.timeout`, or by `AbortSignal.any`, whose signals may include one. */
+/**
+ * Whether `signal` may have been made by `AbortSignal.timeout`, or by `AbortSignal.any`, whose signals may include one.
+ * Deno stays alive for a timeout by itself.
+ */
 export function hasTimeout(signal: AbortSignal): boolean {
-  // Node has no public property that tells.
-  return Object.getOwnPropertySymbols(signal).some(({ description }) => {
-    return description === "kTimeout" || description === "kSourceSignals";
-  });
+  // Node has no public property that tells, and Bun none at all.
+  const marks = Object.getOwnPropertySymbols(signal);
+  if (marks.length === 0) return node?.versions["bun"] !== undefined;
+  return marks.some(
+    ({ description }) => description === "kTimeout" || description === "kSourceSignals",
+  );
 }
 
-/** Calls `listener` on SIGQUIT (control-backslash), on platforms with signals. */
+/** Calls `listener` on SIGQUIT (control-backslash), on platforms with that signal. */
 export function onQuitSignal(listener: () => void): void {
-  if (node === undefined || node.platform === "win32") return;
-  ownSignalListeners.add(listener);
-  node.on("SIGQUIT", listener);
+  if (node?.platform !== "win32") attempt(() => onSignal("SIGQUIT", listener));
 }
 
 /**
@@ -88,7 +92,7 @@ export function onQuitSignal(listener: () => void): void {
  * function that removes the listener.
  */
 export function onSignal(signal: string, listener: () => void): () => void {
-  if (node?.on === undefined) return () => {};
+  if (node === undefined) return () => {};
   ownSignalListeners.add(listener);
   node.on(signal, listener);
   return () => {

@@ -1,12 +1,11 @@
 /** The end of the process: its status, and the errors that must be raised before it. */
 
 import { hasOtherThreads, isMainThread, rawStartData } from "../threads.ts";
-import { isolatesRequests, node, signalNumbers } from "./host.ts";
-import { flushOutput } from "./output.ts";
+import { node, realTimer, signalNumbers } from "./host.ts";
+import { flushOutput, isOutputWritten } from "./output.ts";
 import { afterMicrotasks, macrotask } from "./tasks.ts";
 
-// Captured at import, since a test may replace it.
-const platformSetTimeout = globalThis.setTimeout;
+const setTimeout = realTimer("setTimeout");
 
 /**
  * Ends the process with `status` after flushing its output and that of its other threads; does nothing where there is
@@ -30,7 +29,7 @@ export function exitStatus(): number {
  * synchronous.
  */
 export function onExit(listener: () => void): void {
-  node?.on?.("exit", listener);
+  node?.on("exit", listener);
 }
 
 /** The longest time for which a slow reader of the output keeps a failed process alive. */
@@ -44,25 +43,24 @@ const unthrown = new Set<{ readonly error: unknown }>();
  */
 export function throwUncaught(error: unknown): void {
   const entry = { error };
-  if (unthrown.size === 0) node?.on?.("exit", reportUnthrown);
+  if (unthrown.size === 0) node?.on("exit", reportUnthrown);
   unthrown.add(entry);
   const raise = () => {
     if (!unthrown.delete(entry)) return;
     if (isUncaughtFatal()) unthrown.clear(); // later errors would be printed above the first
-    if (unthrown.size === 0) node?.off?.("exit", reportUnthrown);
+    if (unthrown.size === 0) node?.off("exit", reportUnthrown);
     throw error;
   };
   macrotask(() => {
-    if (node === undefined || !isMainThread || !isUncaughtFatal()) return raise();
-    const isWritten = !node.stdout?.writableLength && !node.stderr?.writableLength;
-    if (isWritten && !hasOtherThreads()) return raise();
-    platformSetTimeout(raise, FLUSH_BEFORE_CRASH_MS);
+    if (!isMainThread || !isUncaughtFatal()) return raise();
+    if (isOutputWritten() && !hasOtherThreads()) return raise();
+    setTimeout(raise, FLUSH_BEFORE_CRASH_MS);
     flushOutput(raise);
   });
 }
 
 function isUncaughtFatal(): boolean {
-  if (isolatesRequests || node?.listenerCount?.("uncaughtException") !== 0) return false;
+  if (node?.listenerCount("uncaughtException") !== 0) return false;
   return node.hasUncaughtExceptionCaptureCallback?.() !== true;
 }
 
@@ -119,8 +117,8 @@ export function listenForSignals(
     );
   }
   const listeners = signals.map((name) => [name, () => listener(name)] as const);
-  for (const [name, each] of listeners) node?.on?.(name, each);
+  for (const [name, each] of listeners) node?.on(name, each);
   return () => {
-    for (const [name, each] of listeners) node?.off?.(name, each);
+    for (const [name, each] of listeners) node?.off(name, each);
   };
 }

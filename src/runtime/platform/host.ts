@@ -5,28 +5,19 @@
  * - Outside this folder, the runtime uses neither `process`, `setImmediate` nor `MessageChannel`.
  * - Features that a platform lacks, such as an exit status or signals in a browser, have a fallback in this folder, so
  *   callers need no special cases.
+ * - A name proves no ability. Pages have polyfills of `process`, test runners fake timers, and sandboxes have functions
+ *   that throw. None of these makes an import fail; test/workers/hosts lists them.
  */
 
 export type NodeProcess = typeof globalThis.process;
 
-/** The process of Node, Bun or Deno. */
-export const node: NodeProcess | undefined =
-  typeof globalThis.process === "object" && typeof globalThis.process.nextTick === "function"
-    ? globalThis.process
-    : undefined;
-
-// Absent in browsers.
-const events = node?.getBuiltinModule?.("node:events");
-export const asyncHooks = node?.getBuiltinModule?.("node:async_hooks");
-
-/** Returns the numbers of the system's signals by their names, if the platform has signals. */
-export function signalNumbers(): object | undefined {
-  return node?.getBuiltinModule?.("node:os")?.constants.signals;
-}
-
-/** Returns the file system, if the platform has one. */
-export function fileSystem(): { writeFileSync(path: string, text: string): void } | undefined {
-  return node?.getBuiltinModule?.("node:fs");
+/** Returns what `use` returns, or undefined if the platform lacks or forbids something that it needs. */
+export function attempt<T>(use: () => T): T | undefined {
+  try {
+    return use();
+  } catch {
+    return undefined;
+  }
 }
 
 /**
@@ -34,17 +25,59 @@ export function fileSystem(): { writeFileSync(path: string, text: string): void 
  * this thread. This is so in Cloudflare's workerd. A request cannot rely on another's timers or promise jobs
  * there, and clocks do not advance while code runs.
  */
-export const isolatesRequests: boolean =
-  typeof globalThis.navigator === "object" &&
-  globalThis.navigator.userAgent === "Cloudflare-Workers";
+export const isolatesRequests: boolean = globalThis.navigator?.userAgent === "Cloudflare-Workers";
 
-/** Returns an environment variable, or undefined on platforms without an environment. */
+// Any `process`, or none. Some bundlers would add a polyfill for the bare name.
+const given = globalThis.process;
+
+/**
+ * The process of Node, Bun or Deno. Undefined where `process` is only an imitation, which can neither end nor tell
+ * when the promise jobs have run: workerd's, or a polyfill. Polyfills lack the class name.
+ */
+export const node: NodeProcess | undefined =
+  !isolatesRequests && Object.prototype.toString.call(given) === "[object process]"
+    ? given
+    : undefined;
+
+// workerd has these modules too.
+const events = attempt(() => given.getBuiltinModule("node:events"));
+const channels = attempt(() => given.getBuiltinModule("node:diagnostics_channel"));
+export const asyncHooks = attempt(() => given.getBuiltinModule("node:async_hooks"));
+
+// Jest leaves this module alone when it fakes or, for jsdom, removes the global timers.
+const timers = attempt(() => node?.getBuiltinModule("node:timers")) ?? globalThis;
+
+/** Returns `owner[name]`, or the original if the fake timers of Jest, Vitest or Sinon have replaced it. */
+export function unfaked<T, Name extends keyof T & string>(owner: T, name: Name): T[Name] {
+  const found = owner[name] as { readonly clock?: Record<string, unknown> } | undefined;
+  return (found?.clock?.[`_${name}`] ?? found) as T[Name];
+}
+
+type TimerName = `${"set" | "clear"}${"Immediate" | "Interval" | "Timeout"}`;
+
+/** Returns a timer function that runs in real time. Call this at import, before a test can replace the function. */
+export function realTimer<Name extends TimerName>(name: Name): (typeof globalThis)[Name] {
+  return unfaked(timers as typeof globalThis, name);
+}
+
+/** Returns the numbers of the system's signals by their names, if the platform has signals. */
+export function signalNumbers(): object | undefined {
+  return attempt(() => node?.getBuiltinModule("node:os").constants.signals);
+}
+
+/** Returns the file system, if the platform has one. */
+export function fileSystem(): { writeFileSync(path: string, text: string): void } | undefined {
+  return attempt(() => given.getBuiltinModule("node:fs"));
+}
+
+/** Returns Node's own text codecs, if the platform has Node's modules. */
+export function textCodecs(): { TextEncoder: unknown; TextDecoder: unknown } | undefined {
+  return attempt(() => given.getBuiltinModule("node:util"));
+}
+
+/** Returns an environment variable; undefined if there is no environment, or Deno lacks `--allow-env`. */
 export function environment(name: string): string | undefined {
-  try {
-    return node?.env?.[name];
-  } catch {
-    return undefined; // Deno without --allow-env
-  }
+  return attempt(() => given.env[name]);
 }
 
 /** A channel of node:diagnostics_channel. */
@@ -55,8 +88,7 @@ export interface DiagnosticsChannel {
 
 /** Returns the diagnostics channel of this name, or one without subscribers if the platform has none. */
 export function diagnosticsChannel(name: string): DiagnosticsChannel {
-  const channels = node?.getBuiltinModule?.("node:diagnostics_channel");
-  return channels?.channel(name) ?? { hasSubscribers: false, publish() {} };
+  return attempt(() => channels?.channel(name)) ?? { hasSubscribers: false, publish() {} };
 }
 
 /** Turns off Node's warning about many listeners on `signal`, which is meant to be shared by many calls. */

@@ -1,21 +1,36 @@
 /** Reports, files, and the standard streams of all threads. */
 
 import { hasOtherThreads, isMainThread } from "../threads.ts";
-import { fileSystem, node } from "./host.ts";
+import { attempt, fileSystem, node, realTimer } from "./host.ts";
 import { macrotask } from "./tasks.ts";
 
 /** Writes a report to where the platform shows errors. */
 export function writeReport(text: string): void {
-  if (node?.stderr?.write !== undefined) node.stderr.write(`${text}\n`);
-  else console.error(text);
+  try {
+    (node as NodeJS.Process).stderr.write(`${text}\n`);
+  } catch {
+    console.error(text);
+  }
+}
+
+/** Returns standard output and standard error, as far as they exist. Node throws if it cannot open one. */
+function standardStreams(): NodeJS.WriteStream[] {
+  return (["stdout", "stderr"] as const)
+    .map((name) => attempt(() => node?.[name]))
+    .filter((stream) => typeof stream?.write === "function") as NodeJS.WriteStream[];
+}
+
+/** Whether all that this thread has printed has left it. */
+export function isOutputWritten(): boolean {
+  return standardStreams().every((stream) => !stream.writableLength);
 }
 
 /** Calls `done` once all that the threads of the process have printed so far is written. */
 export function flushOutput(done: () => void): void {
-  if (node === undefined) return done();
-  const { stdout, stderr } = node;
-  const [flushOut, flushErr] = [flusherOf(stdout), flusherOf(stderr)];
-  const flush = () => flushOut(() => flushErr(done));
+  const streams = standardStreams();
+  const flush = streams
+    .map(flusherOf)
+    .reduceRight<() => void>((rest, first) => () => first(rest), done);
   if (!hasOtherThreads()) {
     flush();
     return;
@@ -23,14 +38,14 @@ export function flushOutput(done: () => void): void {
   // Other threads print through this one, which forwards their output within two turns of its event loop, or as soon
   // as its own has drained.
   const takeRest = () => {
-    for (const stream of [stdout, stderr]) takeWithoutDraining(stream);
+    for (const stream of streams) takeWithoutDraining(stream);
     macrotask(flush);
   };
   macrotask(() => macrotask(takeRest));
 }
 
-// Captured at import, since a test may replace them.
-const { clearInterval, setInterval } = globalThis;
+const setInterval = realTimer("setInterval");
+const clearInterval = realTimer("clearInterval");
 
 /** The interval between checks whether a stream has written all that it was given. */
 const FLUSH_CHECK_MS = 20;
@@ -53,7 +68,7 @@ function flusherOf(stream: NodeJS.WriteStream): (done: () => void) => void {
     const timer = setInterval(() => {
       if (!stream.writableLength || stream.destroyed) finish();
     }, FLUSH_CHECK_MS);
-    if (!takesNoCallback) stream.write("", finish);
+    if (!takesNoCallback) attempt(() => stream.write("", finish));
   };
 }
 
@@ -72,8 +87,9 @@ const MAX_AHEAD = 10_000;
 
 // A worker thread of Node prints through the main thread. By default it sends a write only when the main thread has
 // asked for it, so most of what a busy or blocked thread prints would appear late, or never.
-if (!isMainThread && node !== undefined)
-  for (const stream of [node.stdout, node.stderr]) if (stream.fd === undefined) sendAhead(stream);
+if (!isMainThread)
+  for (const stream of standardStreams())
+    if ((stream as { fd?: number }).fd === undefined) sendAhead(stream);
 
 /** Sends writes at once. Beyond `MAX_AHEAD` they wait, since more could keep the main thread busy forever. */
 function sendAhead(stream: NodeJS.WriteStream): void {
@@ -90,7 +106,7 @@ function sendAhead(stream: NodeJS.WriteStream): void {
   };
 }
 
-/** The platform has no file system, or denies the program write access. */
+/** The platform has no file system. */
 export class NoFilesError extends Error {
   override readonly name = "NoFilesError";
   constructor(path: string) {
@@ -101,7 +117,8 @@ export class NoFilesError extends Error {
 /**
  * Writes a file synchronously.
  *
- * @throws {NoFilesError} if the platform has no file system or denies write access.
+ * @throws {NoFilesError} if the platform has no file system.
+ * @throws the platform's error if the file cannot be written.
  */
 export function writeFile(path: string, text: string): void {
   const files = fileSystem();

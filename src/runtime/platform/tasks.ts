@@ -1,25 +1,30 @@
 /** Callbacks for later: in a macrotask, after the promise jobs, after a garbage collection, and every second. */
 
-import { isolatesRequests, node } from "./host.ts";
+import { attempt, isolatesRequests, node, realTimer, unfaked } from "./host.ts";
 
-// Captured at import, so that goroutines keep running while a test uses fake timers.
-const { setImmediate } = globalThis;
-const nextTick = node?.nextTick.bind(node);
+// Goroutines keep running while a test uses fake timers.
+const setImmediate = realTimer("setImmediate");
+const setTimeout = realTimer("setTimeout");
+const nextTick = node && unfaked(node, "nextTick").bind(node);
 
 /** Runs `turn` as a macrotask, after pending timers and I/O have had a chance to run. */
 export const macrotask: (turn: () => void) => void = isolatesRequests
-  ? (turn) => void setTimeout(turn, 0)
+  ? timerMacrotask
   : typeof setImmediate === "function"
     ? (turn) => {
         setImmediate(turn);
       }
     : messageChannelMacrotask();
 
+function timerMacrotask(turn: () => void): void {
+  setTimeout(turn, 0);
+}
+
 // Browsers clamp nested setTimeout calls to 4 ms but do not clamp message ports.
 function messageChannelMacrotask(): (turn: () => void) => void {
-  if (typeof MessageChannel !== "function") return (turn) => void setTimeout(turn, 0);
+  const channel = attempt(() => new MessageChannel());
+  if (channel === undefined) return timerMacrotask;
   const turns: (() => void)[] = [];
-  const channel = new MessageChannel();
   channel.port1.onmessage = () => turns.shift()?.();
   return (turn) => {
     turns.push(turn);

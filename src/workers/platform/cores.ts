@@ -1,5 +1,6 @@
 /** The number of cores that this process can use. Node 20 does not take a container's CPU quota into account. */
 
+import { attempt } from "../../runtime/platform/host.ts";
 import { builtIn, node } from "./node.ts";
 
 let quota: number | undefined;
@@ -11,11 +12,10 @@ export function cores(): number {
     node?.platform === "linux" && !("Deno" in globalThis)
       ? cpuQuota(readOrEmpty)
       : Number.POSITIVE_INFINITY;
-  const os = builtIn.os();
-  return Math.min(
-    Math.ceil(quota),
-    os?.availableParallelism?.() ?? globalThis.navigator?.hardwareConcurrency ?? 1,
-  );
+  const reported =
+    attempt(() => builtIn.os()?.availableParallelism()) ??
+    globalThis.navigator?.hardwareConcurrency;
+  return Math.min(Math.ceil(quota), reported || 1);
 }
 
 /**
@@ -47,9 +47,5 @@ export function cpuQuota(read: (path: string) => string): number {
 }
 
 function readOrEmpty(path: string): string {
-  try {
-    return builtIn.fs()?.readFileSync(path, "utf8") ?? "";
-  } catch {
-    return "";
-  }
+  return attempt(() => builtIn.fs()?.readFileSync(path, "utf8")) ?? "";
 }

@@ -1,11 +1,12 @@
 /** The start and end of threads: in Node, in a browser, or by the program's own worker script. */
 
 import { workerEnds, workerStarts } from "../../runtime/diagnostics.ts";
+import { attempt } from "../../runtime/platform/host.ts";
 import { START_DATA } from "../../runtime/threads.ts";
-import type { StartWorker } from "../../worker.ts";
+import type { ProgramWorker, StartWorker } from "../../worker.ts";
 import { loaderOf, missingLoaderAdvice } from "./modules.ts";
 import { builtIn, node, WORKER_THREADS_SOURCE, type WorkerThreads, workerThreads } from "./node.ts";
-import { type Port, type StartData, workerScriptValue } from "./start-data.ts";
+import { type Port, type StartData, startData, workerScriptValue } from "./start-data.ts";
 
 /** A thread of the platform, as seen by the thread that started it. It does not keep the process alive. */
 export interface Host {
@@ -40,7 +41,14 @@ function portsOf({ lifeline, port }: StartData): Port[] {
   return port === undefined ? [lifeline] : [lifeline, port];
 }
 
-type Listens = (event: string, listener: (value: never) => void) => void;
+/** The part of a Worker of browsers, Bun and Deno that is needed here. */
+interface WebWorker extends ProgramWorker {
+  onerror?: ((event: ErrorEvent) => void) | null;
+  onmessage?: ((event: MessageEvent) => void) | null;
+  unref?(): void;
+}
+
+type NodeWorker = InstanceType<WorkerThreads["Worker"]>;
 
 function startByProgram(
   start: StartWorker,
@@ -48,45 +56,80 @@ function startByProgram(
   name: string,
   onEnd: (end: HostEnd) => void,
 ): Host {
-  const worker = callWithWorker(start, name) as ReturnType<StartWorker> & {
-    on?: Listens;
-    unref?(): void;
-    onerror?: (event: ErrorEvent) => void;
-    onmessage?: () => void;
-  };
-  let failure: unknown;
-  let ended = false;
-  const end = (error: unknown, status: number) => {
-    if (ended) return;
-    ended = true;
-    onEnd({ error, status });
-  };
-  if (worker.on !== undefined) {
-    worker.on("error", (error: unknown) => {
-      failure = error;
-    });
-    worker.on("exit", (status: number) => end(failure, status));
-  } else {
-    worker.onerror = (event) => {
-      event.preventDefault();
-      void worker.terminate();
-      end(event.error ?? new Error(event.message ?? "its script could not be loaded"), 1);
-    };
-    worker.onmessage = () => end(undefined, 0); // see endThread
+  const worker = callWithWorker(start, name);
+  if (typeof (worker as Partial<NodeWorker>).on !== "function")
+    return beginWebWorker(worker, initial, "its script could not be loaded", onEnd);
+  sendStartData(worker, initial);
+  return watchNodeWorker(worker as NodeWorker, onEnd);
+}
+
+/** Sends a worker its initial data. Ends the worker if the platform refuses to share memory with it. */
+function sendStartData(worker: ProgramWorker, initial: StartData): void {
+  try {
+    worker.postMessage(initial, portsOf(initial) as never[]);
+  } catch (error) {
+    void worker.terminate();
+    throw error;
   }
+}
+
+function watchNodeWorker(worker: NodeWorker, onEnd: (end: HostEnd) => void): Host {
+  let failure: unknown;
+  worker.on("error", (error: unknown) => {
+    failure = error;
+  });
+  worker.on("exit", (status) => onEnd({ error: failure, status }));
   worker.unref?.();
-  worker.postMessage(initial, portsOf(initial) as never[]);
   return {
     terminate: async () => {
       await worker.terminate();
-      if (worker.on === undefined) end(undefined, 1);
+    },
+  };
+}
+
+/** The name of the property in which a Web Worker sends its exit status. worker.ts has it too. */
+const EXIT_STATUS = "goroutine-kit/exit-status";
+
+/**
+ * Sends a Web Worker its initial data, and watches it. An error does not end such a worker, and its end causes no
+ * event, so the worker announces that in a message.
+ *
+ * @param unloaded the reason to give for an error without a message, which means that the script did not load.
+ */
+function beginWebWorker(
+  worker: WebWorker,
+  initial: StartData,
+  unloaded: string,
+  onEnd: (end: HostEnd) => void,
+): Host {
+  let hasEnded = false;
+  const end = (error: unknown, status: number) => {
+    if (hasEnded) return;
+    hasEnded = true;
+    void worker.terminate();
+    onEnd({ error, status });
+  };
+  worker.onerror = (event) => {
+    event.preventDefault?.();
+    end(event.error ?? new Error(event.message || unloaded), 1);
+  };
+  worker.onmessage = ({ data }) => {
+    const status: unknown = data?.[EXIT_STATUS];
+    if (typeof status === "number") end(undefined, status);
+  };
+  worker.unref?.();
+  sendStartData(worker, { ...initial, isWebWorker: true });
+  return {
+    terminate: async () => {
+      await worker.terminate();
+      end(undefined, 1);
     },
   };
 }
 
 // Bundlers recognise the script of a worker by the global Worker, which Node lacks. Defines one during the
 // call.
-function callWithWorker(start: StartWorker, name: string): ReturnType<StartWorker> {
+function callWithWorker(start: StartWorker, name: string): ProgramWorker {
   const root = globalThis as { Worker?: unknown };
   if (root.Worker !== undefined || workerThreads === undefined) return start({ name });
   root.Worker = class extends workerThreads.Worker {
@@ -114,7 +157,7 @@ function callWithWorker(start: StartWorker, name: string): ReturnType<StartWorke
 function sourceOf(url: URL): URL {
   const source = new URL(url.href.replace(/\.([cm]?)js$/, ".$1ts"));
   const files = builtIn.fs();
-  return files?.existsSync(url) === false && files.existsSync(source) ? source : url;
+  return attempt(() => files?.existsSync(url) === false && files.existsSync(source)) ? source : url;
 }
 
 /** Part of a message, between the URL of a module that a worker thread could not import and the reason. */
@@ -149,17 +192,7 @@ function startInNode(
     name,
     argv,
   });
-  let failure: unknown;
-  worker.on("error", (error: unknown) => {
-    failure = error;
-  });
-  worker.on("exit", (status) => onEnd({ error: failure, status }));
-  worker.unref();
-  return {
-    terminate: async () => {
-      await worker.terminate();
-    },
-  };
+  return watchNodeWorker(worker, onEnd);
 }
 
 const BROWSER_BOOT = `
@@ -171,36 +204,32 @@ onmessage = ({ data }) => {
   }));
 };`;
 
-// A browser does not end a worker after an error and does not report that a worker has closed itself.
-// `endThread` sends a message in that case.
+const BOOT_REFUSED =
+  "its script was refused; a Content-Security-Policy must allow worker-src blob:, unless the program starts the workers with workersFrom of goroutine-kit/worker";
+
+let bootUrl: string | undefined;
+
 function startInBrowser(initial: StartData, name: string, onEnd: (end: HostEnd) => void): Host {
-  const boot = URL.createObjectURL(new Blob([BROWSER_BOOT], { type: "text/javascript" }));
-  const worker = new Worker(boot, { type: "module", name });
-  let ended = false;
-  const end = (error: unknown, status = 1) => {
-    if (ended) return;
-    ended = true;
-    worker.terminate();
-    URL.revokeObjectURL(boot);
-    onEnd({ error, status });
-  };
-  worker.onmessage = () => end(undefined, 0);
-  worker.onerror = (event) => {
-    event.preventDefault();
-    end(event.error ?? new Error(event.message));
-  };
-  worker.postMessage(initial, portsOf(initial));
-  return {
-    terminate: async () => end(undefined),
-  };
+  if (typeof Worker !== "function")
+    throw new Error(
+      "cannot start a thread: this platform has neither Worker nor node:worker_threads",
+    );
+  bootUrl ??= URL.createObjectURL(new Blob([BROWSER_BOOT], { type: "text/javascript" }));
+  return beginWebWorker(
+    new Worker(bootUrl, { type: "module", name }),
+    initial,
+    BOOT_REFUSED,
+    onEnd,
+  );
 }
 
 /** Ends this thread, which must not be the main thread. */
 export function endThread(): void {
-  if (workerThreads !== undefined) {
-    node?.exit(0);
-    return;
+  if (startData()?.isWebWorker === true) {
+    const parent =
+      workerThreads?.parentPort ?? (globalThis as unknown as Pick<Port, "postMessage">);
+    parent.postMessage({ [EXIT_STATUS]: 0 });
   }
-  (globalThis as unknown as { postMessage(message: unknown): void }).postMessage("ended");
-  globalThis.close();
+  if (workerThreads === undefined) globalThis.close();
+  else node?.exit(0);
 }

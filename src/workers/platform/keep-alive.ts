@@ -1,7 +1,12 @@
 /** The lifetime of this thread's event loop. */
 
+import { realTimer } from "../../runtime/platform/host.ts";
 import { isMainThread } from "../../runtime/threads.ts";
 import { node } from "./node.ts";
+
+// Fake timers keep nothing alive, and other threads run in real time.
+const setInterval = realTimer("setInterval");
+const setTimeout = realTimer("setTimeout");
 
 /** Keeps the process alive while it is held, until the platform has delivered something. */
 export class Hold {
@@ -59,7 +64,7 @@ export const hasEmptyLoopEvent: boolean = isMainThread || !("Deno" in globalThis
 
 /** Calls `listener` each time the event loop of this thread runs empty, before the thread would end. */
 export function onLoopEmpty(listener: () => void): void {
-  node?.on?.("beforeExit", listener);
+  node?.on("beforeExit", listener);
 }
 
 /** Calls `alarm` after `ms` milliseconds if the event loop is still alive then. */

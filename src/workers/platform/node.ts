@@ -5,23 +5,26 @@
  * file, whose declarations need the types of Node.
  */
 
+import { attempt, node } from "../../runtime/platform/host.ts";
 import type { Port } from "./start-data.ts";
 
 export type WorkerThreads = typeof import("node:worker_threads");
 
-export const node: typeof process | undefined = (globalThis as { process?: typeof process })
-  .process;
-export const workerThreads: WorkerThreads | undefined =
-  node?.getBuiltinModule?.("node:worker_threads");
+export { node };
+export const workerThreads: WorkerThreads | undefined = attempt(() =>
+  node?.getBuiltinModule("node:worker_threads"),
+);
 /** The same as source text, for the boot code of a thread. */
 export const WORKER_THREADS_SOURCE = 'process.getBuiltinModule("node:worker_threads")';
 
 /** Modules that are loaded only when they are needed. */
 export const builtIn = {
-  fs: (): typeof import("node:fs") | undefined => node?.getBuiltinModule?.("node:fs"),
-  module: (): typeof import("node:module") | undefined => node?.getBuiltinModule?.("node:module"),
-  os: (): typeof import("node:os") | undefined => node?.getBuiltinModule?.("node:os"),
-  url: (): typeof import("node:url") | undefined => node?.getBuiltinModule?.("node:url"),
+  fs: (): typeof import("node:fs") | undefined => attempt(() => node?.getBuiltinModule("node:fs")),
+  module: (): typeof import("node:module") | undefined =>
+    attempt(() => node?.getBuiltinModule("node:module")),
+  os: (): typeof import("node:os") | undefined => attempt(() => node?.getBuiltinModule("node:os")),
+  url: (): typeof import("node:url") | undefined =>
+    attempt(() => node?.getBuiltinModule("node:url")),
 };
 
 /** Whether `takeMessage` works on this platform. */

@@ -29,6 +29,8 @@ export interface StartData {
   readonly argv: readonly string[] | undefined;
   /** See `sharedFailureFlag` in runtime/platform/exit.ts. */
   readonly failureFlag: Int32Array;
+  /** True if the starter holds a Web Worker, and so learns of this thread's end only from a message. */
+  readonly isWebWorker?: boolean;
 }
 
 /** Returns the initial data of this thread; undefined on the main thread. */

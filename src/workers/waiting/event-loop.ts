@@ -17,6 +17,7 @@
 
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { KeepAlive } from "../platform/keep-alive.ts";
+import { waitWhileZero } from "../platform/shared-memory.ts";
 import { LONG_SPIN_MS } from "./adaptive-spin.ts";
 import { endIfLost } from "./death.ts";
 import { fallAsleep, futexOf, sleep, stayAwake } from "./parker.ts";
@@ -200,13 +201,13 @@ export class EventLoop {
 
   #wait(): void {
     const { words, record, spin } = this.#thread;
-    const wait = Atomics.waitAsync(words, futexOf(record), 0);
-    if (!wait.async) {
+    const wait = waitWhileZero(words, futexOf(record));
+    if (wait === null) {
       this.#schedulePoll();
       return;
     }
     this.#waitIsPending = true;
-    wait.value.then(
+    wait.then(
       () => {
         this.#waitIsPending = false;
         spin.slept(performance.now() - this.#asleepSinceMs);

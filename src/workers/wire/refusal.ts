@@ -13,7 +13,8 @@ import { CannotCrossError } from "../errors.ts";
 type Class = abstract new (...args: never[]) => unknown;
 
 /** Classes whose instances cannot leave their thread. */
-const threadLocalClasses: Class[] = [Promise, WeakMap, WeakSet, WeakRef];
+const threadLocalClasses: Class[] = [Promise, WeakMap, WeakSet];
+if (typeof WeakRef === "function") threadLocalClasses.push(WeakRef);
 
 /** Classes of which only the value is copied, without added properties. */
 const opaque: readonly Class[] = [
@@ -124,8 +125,9 @@ function isOrdinary(value: object): boolean {
 // Classifies an object by cloning it. Structured clone refuses objects that must be transferred or cannot
 // cross.
 function tried(value: object): Category {
+  const clone = structuredClone; // its absence is no fault of the value
   try {
-    return Object.getPrototypeOf(structuredClone(value)) === Object.prototype ? "data" : "platform";
+    return Object.getPrototypeOf(clone(value)) === Object.prototype ? "data" : "platform";
   } catch {
     return "refused";
   }

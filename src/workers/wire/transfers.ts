@@ -19,6 +19,7 @@ import { mayBlock } from "../memory/futex.ts";
 import { recordOf } from "../memory/thread-records.ts";
 import { Hold } from "../platform/keep-alive.ts";
 import { canTakeMessages, takeMessage } from "../platform/node.ts";
+import { isShared } from "../platform/shared-memory.ts";
 import type { Port } from "../platform/start-data.ts";
 import { notify } from "../recovery.ts";
 import type { Transport } from "./attachments.ts";
@@ -94,6 +95,9 @@ export class Transfers implements Transport {
   }
 
   pack(objects: readonly object[], given: readonly object[]): number {
+    // In `send`, the error would only say that the transfer is lost.
+    if (typeof structuredClone !== "function")
+      throw new ReferenceError("structuredClone is not defined");
     for (const object of given) {
       if (object instanceof ArrayBuffer && isDetached(object)) {
         throw new CannotCrossError("transfer", object);
@@ -283,14 +287,31 @@ function bring(
   port.postMessage(message, given as Transferable[]);
 }
 
+const MOVABLE = [
+  "ArrayBuffer",
+  "MessagePort",
+  "ReadableStream",
+  "WritableStream",
+  "TransformStream",
+];
+
 function mustMove(object: object): boolean {
-  return [ArrayBuffer, MessagePort, ReadableStream, WritableStream, TransformStream].some(
-    (kind) => object instanceof kind,
-  );
+  return MOVABLE.some((name) => {
+    const kind: unknown = Reflect.get(globalThis, name);
+    return typeof kind === "function" && object instanceof kind;
+  });
 }
 
+// Shared memory needs no clone, and WebKit's would be a copy that is no longer shared.
 function copied({ objects, given }: Packed): readonly object[] {
-  return structuredClone(objects, { transfer: given as Transferable[] });
+  const others = objects.map((object) => (isSharedMemory(object) ? null : object));
+  const clones = structuredClone(others, { transfer: given as Transferable[] });
+  return objects.map((object, at) => clones[at] ?? object);
+}
+
+// A WebAssembly.Memory has its bytes in `buffer`.
+function isSharedMemory(object: object): boolean {
+  return isShared(object) || isShared(Reflect.get(object, "buffer"));
 }
 
 function isDetached(buffer: ArrayBuffer): boolean {

@@ -1,0 +1,41 @@
+/** Shared memory, and waits on it, where the platform has only a part of them. */
+
+import { attempt, realTimer } from "../../runtime/platform/host.ts";
+
+/**
+ * Whether `buffer` is memory that threads can share. A page without it may have given the name SharedArrayBuffer to
+ * ArrayBuffer, and a worker would then work on a copy.
+ */
+export function isShared(buffer: unknown): boolean {
+  return Object.prototype.toString.call(buffer) === "[object SharedArrayBuffer]";
+}
+
+/** Whether this thread can make memory that threads can share. */
+export function canShareMemory(): boolean {
+  return isShared(attempt(() => new SharedArrayBuffer(0)));
+}
+
+const setTimeout = realTimer("setTimeout");
+
+/** The interval between checks where `Atomics.waitAsync` is missing, as in Firefox before version 145. */
+const POLL_MS = 1;
+
+/**
+ * Returns a promise that resolves once another thread has changed the word at `at` from 0 and notified it; null if
+ * there is no need to wait. Does not keep the process alive.
+ */
+export function waitWhileZero(words: Int32Array, at: number): Promise<unknown> | null {
+  if (typeof Atomics.waitAsync !== "function") return poll(words, at);
+  const wait = Atomics.waitAsync(words, at, 0);
+  return wait.async ? wait.value : null;
+}
+
+function poll(words: Int32Array, at: number): Promise<void> {
+  return new Promise((resolve) => {
+    const check = () => {
+      if (Atomics.load(words, at) !== 0) resolve();
+      else (setTimeout(check, POLL_MS) as { unref?: () => void }).unref?.();
+    };
+    check();
+  });
+}

@@ -1,0 +1,131 @@
+// Becomes the host that its argument names, runs each check there, and prints the outcomes as JSON. Then it calls `main`.
+
+import assert from "node:assert/strict";
+import { writeSync } from "node:fs";
+import process from "node:process";
+import { type Check, type Host, hosts } from "./hosts.ts";
+
+/** The status with which `main` ends a process. */
+const STATUS_OF_MAIN = 3;
+/** Much longer than any check takes. */
+const LIMIT_MS = 15_000;
+
+const { setTimeout, setImmediate } = globalThis;
+const host = hosts[process.argv[2] ?? ""] as Host;
+const turn = () => new Promise((resolve) => setImmediate(resolve));
+const timedOut = AbortSignal.abort(new DOMException("late", "TimeoutError"));
+
+host.prepare?.();
+// First, so that no other entry point has prepared the host for it.
+await import("goroutine-kit/raft/transport");
+const kit = await import("goroutine-kit");
+const { currentThread, Thread } = await import("goroutine-kit/threading");
+const { simulate } = await import("goroutine-kit/testing");
+const { shutdown, transfer } = await import("goroutine-kit/parallel");
+const { workersFrom } = await import("goroutine-kit/worker");
+const jobs = await import("./jobs.ts");
+host.afterImport?.();
+if (host.hasWorkerScript) workersFrom(() => new Worker(new URL("./script.js", import.meta.url)));
+
+const checks: Record<Check, () => Promise<unknown>> = {
+  async import() {
+    for (const entry of process.argv.slice(3)) await import(entry);
+  },
+
+  // Goroutines that keep each other busy let the event loop turn, and go on afterwards.
+  async goroutines() {
+    const numbers = kit.chan<number>();
+    let turns = 0;
+    kit.go(async () => {
+      for (let n = 0; turns < 3; n++) {
+        assert.ok(n < 10_000_000, "the event loop does not turn");
+        await numbers.send(n);
+      }
+      numbers.close();
+    });
+    kit.go(async () => {
+      for (; turns < 3; turns++) await turn();
+    });
+    for await (const _ of numbers);
+  },
+
+  async timers() {
+    if (globalThis.setTimeout !== setTimeout) throw new Error("time stands still");
+    await kit.sleep(1);
+    const [parent, cancel] = kit.withTimeout(kit.background(), 1);
+    const [child] = kit.withCancel(parent);
+    await child.done().recv();
+    cancel();
+  },
+
+  async contexts() {
+    assert.equal(kit.contextFromSignal(timedOut).err(), kit.DeadlineExceeded);
+    const controller = new AbortController();
+    const done = kit.contextFromSignal(controller.signal).done().recv();
+    controller.abort();
+    await done;
+  },
+
+  async panics() {
+    const uncaught = new Promise((resolve) => process.once("uncaughtException", resolve));
+    kit.go(async () => assert.fail("escaped"));
+    assert.match(String(await uncaught), /escaped/);
+  },
+
+  // The test looks for the traceback.
+  async threads() {
+    const thread = new Thread({
+      name: "one",
+      target: () => assert.fail(`in ${currentThread().name}`),
+    });
+    thread.start();
+    await thread.join();
+  },
+
+  async simulations() {
+    assert.equal(await simulate(1, () => kit.sleep(3_600_000).then(() => "slept")), "slept");
+  },
+
+  async calls() {
+    assert.equal(await jobs.square(7), 49);
+  },
+
+  async "shared memory"() {
+    const words = new Int32Array(new (globalThis.SharedArrayBuffer ?? ArrayBuffer)(4));
+    await jobs.mark(words);
+    assert.equal(words[0], 7);
+  },
+
+  async transfers() {
+    const buffer = new ArrayBuffer(100_000);
+    assert.equal(await jobs.grow(transfer(buffer, [buffer])), 100_001);
+    assert.equal(buffer.byteLength, 0);
+  },
+
+  async deaths() {
+    await jobs.square(1);
+    await assert.rejects(jobs.crash(), /WorkerDiedError.*crashed/);
+    if (!host.isPage) await assert.rejects(jobs.exit(), /WorkerDiedError.*5/);
+  },
+
+  async shutdown() {
+    try {
+      await jobs.square(1);
+    } finally {
+      await shutdown();
+    }
+  },
+};
+
+const outcomes: Record<string, string> = {};
+for (const [name, check] of Object.entries(checks)) {
+  const limit = new Promise<string>((resolve) => setTimeout(resolve, LIMIT_MS, "hangs"));
+  outcomes[name] = await Promise.race([check().then(() => "ok", String), limit]);
+  if (outcomes[name] === "hangs") break;
+}
+writeSync(1, JSON.stringify(outcomes));
+
+kit.main(async () => {
+  process.exitCode = STATUS_OF_MAIN;
+});
+setTimeout(() => process.exit(0), host.isPage ? 100 : LIMIT_MS);
