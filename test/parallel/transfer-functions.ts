@@ -60,3 +60,8 @@ export const write = parallel(
     new Uint8Array(memory)[0] = 7;
   },
 );
+
+/** Transfers a view back to its caller. */
+export const giveBack = parallel(import.meta.url, function giveBack(view: Uint8Array) {
+  return transfer(view, [view.buffer]);
+});

@@ -4,7 +4,7 @@
 import { chan, recv, select, send, WaitGroup } from "goroutine-kit";
 import { afterAll, describe, expect, it } from "vitest";
 import { GOMAXPROCS, sharedChan, shutdown, transfer } from "../../src/parallel/index.ts";
-import { greet, increment, measure, produce, write } from "./transfer-functions.ts";
+import { giveBack, greet, increment, measure, produce, write } from "./transfer-functions.ts";
 
 GOMAXPROCS(2);
 afterAll(shutdown);
@@ -67,6 +67,33 @@ describe("a transferred buffer", () => {
     );
     expect(channel.len).toBe(1);
   });
+});
+
+describe.each([8, 65_536, 65_537])("a view of a transferred buffer of %i bytes", (size) => {
+  it.each<[string, (buffer: ArrayBuffer) => Uint8Array]>([
+    ["a part", (buffer) => new Uint8Array(buffer, 2, 3)],
+    ["its start", (buffer) => new Uint8Array(buffer, 0, 3)],
+    ["nothing", (buffer) => new Uint8Array(buffer, 4, 0)],
+    ["all", (buffer) => new Uint8Array(buffer)],
+    ["a part, as a Buffer", (buffer) => Buffer.from(buffer, 2, 3)],
+  ])("arrives with the whole buffer if it shows %s", async (_name, viewOf) => {
+    const bytes = () => Uint8Array.from({ length: size }, (_, at) => at + 1);
+    const [view, expected] = [viewOf(bytes().buffer), viewOf(bytes().buffer)];
+    const back = await giveBack(transfer(view, [view.buffer]));
+    expect(view.buffer.byteLength).toBe(0);
+    expect([back.constructor, back.byteOffset, back.length]).toEqual([
+      expected.constructor,
+      expected.byteOffset,
+      expected.length,
+    ]);
+    expect(Buffer.compare(new Uint8Array(back.buffer), bytes())).toBe(0);
+  });
+});
+
+it("a small transferred buffer stays resizable", async () => {
+  const buffer = Reflect.construct(ArrayBuffer, [4, { maxByteLength: 16 }]) as ArrayBuffer;
+  const back = await giveBack(transfer(new Uint8Array(buffer), [buffer]));
+  expect(Reflect.get(back.buffer, "maxByteLength")).toBe(16);
 });
 
 describe("an object that only the platform can send", () => {

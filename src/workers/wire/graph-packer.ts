@@ -22,6 +22,7 @@ const refused = new Error("cannot cross");
 export class GraphPacker extends Writer {
   readonly #visited: Map<object, number> = new Map();
   readonly #attachments: Attachments;
+  #whole: readonly object[] | null = null;
   /** True within a thrown value or the properties of an error, which a cause must not keep from crossing. */
   #describesCauses = false;
 
@@ -31,11 +32,13 @@ export class GraphPacker extends Writer {
   }
 
   /**
-   * Packs `value` and returns its size in bytes. The objects in `given` are transferred.
+   * Packs `value` and returns its size in bytes. The objects in `given` are transferred. The buffers in `whole` are
+   * copied in place of a transfer, so they must arrive in full.
    *
    * @throws {CannotCrossError} with the path of the first part that cannot cross.
    */
-  pack(value: unknown, given: readonly object[]): number {
+  pack(value: unknown, given: readonly object[], whole: readonly object[] | null = null): number {
+    this.#whole = whole;
     this.clear();
     this.#describesCauses = false;
     this.#attachments.given = given;
@@ -50,6 +53,7 @@ export class GraphPacker extends Writer {
       throw new CannotCrossError("value", value); // it has changed since
     } finally {
       this.#visited.clear();
+      this.#whole = null;
     }
   }
 
@@ -185,6 +189,7 @@ export class GraphPacker extends Writer {
   #nodeBuffer(value: Uint8Array): void {
     if (
       this.#attachments.given.includes(value.buffer) ||
+      this.#whole?.includes(value.buffer) ||
       value.buffer instanceof SharedArrayBuffer
     ) {
       this.#view(value, "Buffer");

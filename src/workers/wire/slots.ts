@@ -245,10 +245,10 @@ export class Slots {
       // A sender that can wait for room copies small buffers, so that their receiver needs no other thread's help.
       const copied = keeps && listed !== null && areSmallBuffers(listed) ? listed : null;
       const given = copied === null ? listed : null;
-      let length = given === null ? this.#packer.pack(value) : NOT_PLAIN;
+      let length = given === null ? this.#packer.pack(value, copied) : NOT_PLAIN;
       if (length === NOT_PLAIN) {
         writer = this.#graphPacker;
-        length = this.#graphPacker.pack(value, given ?? []);
+        length = this.#graphPacker.pack(value, given ?? [], copied);
       }
       if (length === 2 && attachments.isOneObject) {
         slots[at] = SHARED;
