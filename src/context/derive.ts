@@ -16,6 +16,7 @@ import { startDateTimer, untilDate } from "../runtime/date-timer.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { listenForSignals } from "../runtime/platform/exit.ts";
 import { isMainThread } from "../runtime/threads.ts";
+import { noteTaken } from "../runtime/unreported-errors.ts";
 import { checkDuration } from "../time/duration.ts";
 import { now } from "../time/now.ts";
 import { CancelContext, causeOf } from "./cancel-context.ts";
@@ -80,10 +81,13 @@ function cancelFunc(ctx: CancelContext): CancelFunc {
  * Go's `context.Cause`: returns the reason for which `ctx` has ended, or undefined until then. It is the cause that
  * was given to the cancel function of `withCancelCause`, to `withDeadlineCause` or to `withTimeoutCause`, or the reason
  * of the AbortSignal of `contextFromSignal`, whether that ended `ctx` itself or a context above it. If there is none,
- * it is `ctx.err()`.
+ * it is `ctx.err()`. The error of an errgroup counts as handled once this has returned it.
  */
 export function cause(ctx: Context | Cancel): unknown {
-  return causeOf(asContext("cause", ctx));
+  const context = asContext("cause", ctx);
+  const reason = causeOf(context);
+  if (reason !== context.err()) noteTaken(reason);
+  return reason;
 }
 
 // ---------------------------------------------------------------------------------------- deadlines

@@ -8,25 +8,22 @@
  * - A source ends once: by itself, with an error, or because it was stopped. Its channel is closed then; values in
  *   the buffer can still be received.
  * - An error is not swallowed: it rejects `done`, which a receiver may await long afterwards. If nobody has by the
- *   time that it is garbage-collected or the process exits, the error is printed and sets the exit status. That of a
- *   source which its user has stopped goes to the observers instead.
+ *   time that it is garbage-collected or the process exits, the error is printed and sets the exit status.
+ * - Stopping excuses only two kinds of error, which go to the observers instead: the cancellation that it causes, and an
+ *   earlier failure that no receiver has reached, which a loop over the origin would not have met either.
  * - A source that has ended has no listeners left.
  */
 
 import "../runtime/dispose.ts";
-import { chan } from "../csp/chan.ts";
+import { Channel } from "../csp/chan.ts";
 import type { Chan, RecvChan } from "../csp/directions.ts";
 import { go } from "../csp/go.ts";
+import { DRAINED } from "../csp/poll.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
+import { mayBeDropped } from "../runtime/cancel-errors.ts";
 import { streamOpener } from "../runtime/iterators.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
-import {
-  type Failure,
-  noteFailure,
-  noteWait,
-  type Report,
-  suppress,
-} from "../runtime/unreported-errors.ts";
+import { type Failure, noteFailure, noteWait, suppress } from "../runtime/unreported-errors.ts";
 
 /** A channel that is fed from outside, with its end. `using` stops it at the end of the block. */
 export interface Source<T> extends Disposable {
@@ -35,7 +32,8 @@ export interface Source<T> extends Disposable {
   /** Resolves when the source has ended or was stopped; rejects with the error that ended it. */
   readonly done: Promise<void>;
   /**
-   * Ends the source, unless it has ended. From now on its error counts as handled, although it still rejects `done`.
+   * Ends the source, unless it has ended. If it has failed and no receiver has reached the end of its channel, the
+   * error counts as handled, although it still rejects `done`.
    *
    * @param reason is passed to the origin of the values, if that accepts one.
    */
@@ -64,7 +62,7 @@ export interface Origin {
 
 /** A source, with the methods for its origin. */
 export class Feed<T, O extends Origin = Origin> implements Source<T> {
-  readonly #channel: Chan<T>;
+  readonly #channel: Channel<T>;
   readonly #outcome = new Outcome();
   readonly done: Promise<void> = this.#outcome.promise;
   readonly origin: O;
@@ -74,7 +72,7 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
 
   /** @param begin returns the origin. It is called last, when nothing else can fail. */
   constructor({ capacity = 0, cancel, signal }: SourceOptions, begin: (feed: Feed<T, O>) => O) {
-    this.#channel = chan<T>(capacity);
+    this.#channel = new Channel<T>(capacity);
     this.#cancels = [cancel, signal ?? undefined]
       .filter((each) => each !== undefined)
       .map(signalOf);
@@ -109,12 +107,13 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
 
   /** Called when the origin has failed. An error while the source is being stopped counts, too. */
   fail(error: unknown): void {
+    if (!this.#ended) onEndReached(this.#channel, this.#outcome.reached);
     this.#leave();
     this.#outcome.reject(error);
   }
 
   stop(reason?: unknown): void {
-    this.#outcome.dismiss();
+    this.#outcome.stopped(reason);
     if (this.#leave()) this.#stopOrigin(reason).then(this.#outcome.resolve, this.#outcome.reject);
   }
 
@@ -134,6 +133,18 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
     this.#channel.close();
     return true;
   }
+}
+
+/** Calls `listener` when a receiver finds `channel`, which is about to be closed, at its end. */
+function onEndReached<T>(channel: Channel<T>, listener: () => void): void {
+  if (!channel.recvq.empty) return listener();
+  // Every kind of receive polls. A subclass would slow down the channels of sources that never fail.
+  const poll = channel.poll.bind(channel);
+  channel.poll = () => {
+    const polled = poll();
+    if (polled === DRAINED) listener();
+    return polled;
+  };
 }
 
 /** An origin that is asked for one value after another. */
@@ -172,10 +183,7 @@ export function pump<T>(
   return feed;
 }
 
-const UNAWAITED: Report = {
-  heading: "the source of a channel has failed, and nobody awaited its done",
-  failsSimulation: true,
-};
+const UNAWAITED = "the source of a channel has failed, and nobody awaited its done";
 
 /* oxlint-disable unicorn/no-thenable -- it is a promise. */
 
@@ -205,13 +213,15 @@ class WatchedPromise extends Promise<void> {
 
 /**
  * The `done` of a source. A receiver awaits it after its loop, when a plain promise would long have been an unhandled
- * rejection. Its error is reported only if the promise never gets a handler and the source is never stopped.
+ * rejection. Its error is reported only if the promise never gets a handler, and stopping does not excuse it.
  */
 class Outcome {
   #settle: { resolve(): void; reject(error: unknown): void } | null = null;
   #failure: Failure | null = null;
   #isHandled = false;
-  #isDismissed = false;
+  #isEndReached = false;
+  /** The first call of `stop`. */
+  #stop: { readonly reason: unknown } | null = null;
 
   readonly promise: Promise<void> = new WatchedPromise(
     (resolve, reject) => {
@@ -234,15 +244,22 @@ class Outcome {
     this.#settle = null;
     this.#failure = { error };
     if (this.#isHandled) return;
-    if (this.#isDismissed) suppress(error);
+    const isCancellation =
+      this.#stop !== null && (error === this.#stop.reason || mayBeDropped(error));
+    if (isCancellation) suppress(error);
     else noteFailure(this.promise, this.#failure, UNAWAITED);
   };
 
-  /** Called when the user stops the source. Its error, earlier or later, goes to the observers instead of a report. */
-  dismiss(): void {
-    if (this.#isDismissed) return;
-    this.#isDismissed = true;
-    if (this.#failure === null || this.#isHandled) return;
+  /** Called when a receiver finds the channel of a source that has failed at its end. */
+  readonly reached = (): void => {
+    this.#isEndReached = true;
+  };
+
+  /** Called when the user stops the source. */
+  stopped(reason: unknown): void {
+    if (this.#stop !== null) return;
+    this.#stop = { reason };
+    if (this.#failure === null || this.#isHandled || this.#isEndReached) return;
     noteWait(this.#failure);
     suppress(this.#failure.error);
   }

@@ -52,3 +52,35 @@ export function endingOf(error: unknown): "cancel" | "deadline" | undefined {
 export function isCancellation(error: unknown): boolean {
   return someCause(error, (each) => endingOf(each) !== undefined);
 }
+
+/** The codes of Node's errors for a connection or a stream that was cut off. */
+const CUT_OFF =
+  /^(ECONNRESET|EPIPE|UND_ERR_(SOCKET|CLOSED|DESTROYED)|ERR_(STREAM_(PREMATURE_CLOSE|DESTROYED)|SOCKET_CLOSED\w*|HTTP2_INVALID_S(TREAM|ESSION)))$/;
+
+/**
+ * Reports whether `error`, which cancelled work has thrown, only says that it was cancelled. Unlike `isCancellation`,
+ * this also knows the ways in which other libraries say so.
+ */
+export function mayBeDropped(error: unknown): boolean {
+  const parts = new Set([error]);
+  for (const part of parts) {
+    // A SuppressedError has a failed clean-up beside the error that began it, so each must be a cancellation.
+    if (nameOf(part) === "SuppressedError") {
+      const { error: ofCleanUp, suppressed } = part as Record<string, unknown>;
+      parts.add(ofCleanUp).add(suppressed);
+    } else if (!someCause(part, looksCancelled)) return false;
+  }
+  return true;
+}
+
+function looksCancelled(error: unknown): boolean {
+  if (isDeadline(error)) return true;
+  try {
+    const { name, message, code, constructor: kind } = error as Error & { code?: unknown };
+    if (message === GIVEN_UP) return false;
+    const saysSo = (word: unknown) => typeof word === "string" && /abort|cancel/i.test(word);
+    return [name, kind?.name, code].some(saysSo) || CUT_OFF.test(String(code));
+  } catch {
+    return false;
+  }
+}

@@ -4,13 +4,13 @@
  * Invariants:
  * - The number of active goroutines never exceeds the limit. A free slot goes to the caller that has waited
  *   longest in `go`, and its goroutine starts at that moment.
- * - The group keeps its first error. That error cancels the group's context before the failed goroutine
- *   counts as ended.
- * - After the block of an `await using`, no goroutine of the group runs or starts. The errors that its cancellation
- *   causes do not replace the result of the block.
+ * - The first error cancels the group's context before the failed goroutine counts as ended.
+ * - A cancellation, thrown after that context has ended, never hides another error. Any other error makes `wait` or
+ *   the disposal throw, or is reported (runtime/unreported-errors.ts).
+ * - After the block of an `await using`, no goroutine of the group runs or starts.
  */
 
-import { isCancellation } from "../runtime/cancel-errors.ts";
+import { mayBeDropped } from "../runtime/cancel-errors.ts";
 import "../runtime/dispose.ts";
 import { type CancelCauseFunc, type Context, withCancelCause } from "../context/index.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
@@ -21,13 +21,7 @@ import { type Operation, operation, type Parked } from "../runtime/operation.ts"
 import { GOEXIT } from "../runtime/panic.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { completed, fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
-import {
-  type Failure,
-  noteFailure,
-  noteWait,
-  type Report,
-  suppress,
-} from "../runtime/unreported-errors.ts";
+import { type Failure, noteFailure, noteWait, suppress } from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { steps } from "./call.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
@@ -47,14 +41,11 @@ export type MemberFunction<R = void> = R extends readonly (infer T)[]
 type AnyMember = () => unknown;
 
 interface GroupFailure extends Failure {
-  /** True if the error is a consequence of the end of the group's context, so that a disposal does not throw it. */
-  readonly isConsequence: boolean;
+  /** True if the error only says that the group's context had ended. */
+  readonly isCancellation: boolean;
 }
 
-const UNAWAITED: Report = {
-  heading: "errgroup: a goroutine has failed, and nobody waited for its group",
-  failsSimulation: false,
-};
+const UNAWAITED = "errgroup: a goroutine has failed, and nobody waited for its group";
 
 /**
  * A group of goroutines that work on parts of one task. A Group made with `new` has no limit and no context.
@@ -80,9 +71,11 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   readonly #results: unknown[] | null;
   #limit = Number.POSITIVE_INFINITY;
   #active = 0;
+  /** The error that `wait` throws. */
   #failure: GroupFailure | null = null;
-  #hasThrown = false;
-  #state: "open" | "disposing" | "disposed" = "open";
+  /** The same among the errors since `wait` last threw. The disposal throws it, or it is reported. */
+  #unthrown: GroupFailure | null = null;
+  #isDisposed = false;
 
   /** @internal The parameters are for `withContext` and `withResults`. */
   constructor(
@@ -106,7 +99,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    */
   go(fn: MemberFunction<R>, cancel?: Cancel): Promise<void> {
     if (typeof fn !== "function") return Promise.reject(notAFunction("go", fn));
-    if (this.#state === "disposed") return Promise.reject(new GroupDisposedError());
+    if (this.#isDisposed) return Promise.reject(new GroupDisposedError());
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
     if (this.tryGo(fn)) return completed();
@@ -123,7 +116,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    */
   tryGo(fn: MemberFunction<R>): boolean {
     if (typeof fn !== "function") throw notAFunction("tryGo", fn);
-    if (this.#state === "disposed") throw new GroupDisposedError();
+    if (this.#isDisposed) throw new GroupDisposedError();
     if (this.#active >= this.#limit) return false;
     this.#start(fn);
     return true;
@@ -150,7 +143,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    *
    * @param cancel ends the wait: the promise rejects with its reason. The group keeps running; only another
    *   call of `wait` throws its error.
-   * @throws (as a rejection) the first error in the group, if any.
+   * @throws (as a rejection) the first error in the group, if any. If that only says that the context had ended, a later
+   *   error of another kind takes its place.
    */
   wait(cancel?: Cancel): Promise<R> {
     return this.#members.wait(cancel).then(() => this.#finish());
@@ -160,20 +154,18 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    * Cancels the group's context, if it has one, and waits until its goroutines have ended. `await using _ = group` does
    * so at the end of the block, however that is left. Call `wait` in the block to let them finish their work.
    *
-   * What the goroutines throw once it has cancelled them goes to the `suppressed` method of observers.
-   *
-   * @throws (as a rejection) an earlier error of the group, unless `wait` has thrown it or it is that of the context.
+   * @throws (as a rejection) the first error in the group that is no cancellation, unless `wait` has thrown it. That
+   *   includes an error of a goroutine that cleans up after it was cancelled.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#state === "open") {
-      this.#state = "disposing";
-      if (!this.#hasThrown && this.#failure?.isConsequence) this.#suppress(this.#failure.error);
-    }
     this.#cancel?.();
     while (this.#active > 0) await this.#members.wait();
-    this.#state = "disposed";
+    this.#isDisposed = true;
     this.#blocked.drain((w) => fail(w, new GroupDisposedError()));
-    if (!this.#hasThrown && this.#failure?.isConsequence === false) this.#finish();
+    const failure = this.#takeUnthrown();
+    if (failure === null) return;
+    if (!failure.isCancellation) throw failure.error;
+    this.#suppress(failure.error);
   }
 
   get [MAKER](): Maker {
@@ -248,15 +240,24 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
 
   #fail(error: unknown): void {
     const ended = this.#ctx?.err();
-    // Libraries report a cancellation by errors of their own, so after that of a disposal any error counts as one.
-    const isGivenUp = ended !== undefined && this.#state === "disposing";
-    if (isGivenUp) this.#suppress(error);
-    if (this.#failure !== null) return;
-    const isConsequence =
-      isGivenUp || (ended !== undefined && (error === ended || isCancellation(error)));
-    this.#failure = { error, isConsequence };
-    if (!isConsequence) noteFailure(this, this.#failure, UNAWAITED);
+    const isCancellation = ended !== undefined && (error === ended || mayBeDropped(error));
+    const failure = { error, isCancellation };
+    if (outranks(failure, this.#failure)) this.#failure = failure;
+    const earlier = this.#unthrown;
+    const owed = earlier === null || outranks(failure, earlier) ? failure : earlier;
+    this.#unthrown = owed;
+    const displaced = owed === failure ? earlier : failure;
+    if (displaced !== null && displaced.error !== owed.error) this.#suppress(displaced.error);
+    // Also for the same error again: a goroutine that throws `cause(ctx)` has not handled it.
+    if (!owed.isCancellation && Object.is(owed.error, error)) noteFailure(this, owed, UNAWAITED);
     this.#cancel?.(error);
+  }
+
+  #takeUnthrown(): GroupFailure | null {
+    const failure = this.#unthrown;
+    this.#unthrown = null;
+    if (failure !== null) noteWait(failure);
+    return failure;
   }
 
   #suppress(error: unknown): void {
@@ -265,8 +266,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
 
   #finish(): R {
     if (this.#failure !== null) {
-      this.#hasThrown = true;
-      noteWait(this.#failure);
+      const later = this.#takeUnthrown();
+      if (later !== null && later.error !== this.#failure.error) this.#suppress(later.error);
       throw this.#failure.error;
     }
     this.#cancel?.();
@@ -308,6 +309,11 @@ export function withContext(parent: Context | Cancel): [group: Group, ctx: Conte
 export function withResults<T>(parent: Context | Cancel): [group: Group<T[]>, ctx: Context] {
   const [ctx, cancel] = withCancelCause(parent);
   return [new Group<T[]>(cancel, [], ctx), ctx];
+}
+
+/** Reports whether `failure` takes the place of an earlier one, if there is any. */
+function outranks(failure: GroupFailure, earlier: GroupFailure | null): boolean {
+  return earlier === null || (earlier.isCancellation && !failure.isCancellation);
 }
 
 function notAFunction(method: string, fn: unknown): NotAFunctionError {

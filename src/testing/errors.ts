@@ -69,8 +69,9 @@ function realIOText(kinds: readonly string[]): string {
 /** A promise was rejected, and had no handler when nothing was left to run; `cause` is the reason. */
 export class UnhandledRejectionError extends SimulationError {
   override readonly name = "UnhandledRejectionError";
-  constructor(origin: Origin, cause: unknown, dump: string) {
-    super(origin, `unhandled rejection: ${textOf(cause)}`, dump, { cause });
+  constructor(origin: Origin, cause: unknown, dump: string, note?: string) {
+    const why = note === undefined ? "" : ` (${note})`;
+    super(origin, `unhandled rejection: ${textOf(cause)}${why}`, dump, { cause });
   }
 }
 

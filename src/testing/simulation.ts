@@ -224,8 +224,8 @@ export class Simulation<T> {
     this.#fail((origin) => new PanicError(owner, cause, `\n(${replay(origin)})`));
   }
 
-  #rejected(reason: unknown): void {
-    this.#failWithDump((origin, text) => new UnhandledRejectionError(origin, reason, text));
+  #rejected(reason: unknown, note?: string): void {
+    this.#failWithDump((origin, text) => new UnhandledRejectionError(origin, reason, text, note));
   }
 
   /** Fails the run if `count` is above `limit`. Returns whether it is. */
@@ -350,7 +350,7 @@ export class Simulation<T> {
 
   #finish(): void {
     if (!isIdle()) flushRejections();
-    for (const { error } of unreportedInSimulation) this.#rejected(error);
+    for (const [{ error }, heading] of unreportedInSimulation) this.#rejected(error, heading);
     this.#transcript?.endStep();
     if (this.#options.leaks === "fail" && liveCount() > 0) {
       this.#failWithDump((origin, text) => new LeakError(text, `\n(${replay(origin)})`));

@@ -1,5 +1,5 @@
-// An error that nobody looked at is printed and sets the exit status, but never ends a running process. One from work that
-// was given up goes to the observers.
+// An error that nobody looked at is printed and sets the exit status, but never ends a running process. The cancellation of
+// work that was given up goes to the observers. test/sync/error-rule.test.ts has the whole rule.
 
 import { describe, expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";
@@ -11,7 +11,7 @@ const SET_UP = `
   import { map } from "goroutine-kit/pipeline";
   import { fromReadableStream } from "goroutine-kit/streams";
   const error = () => new Error("un" + "plugged");
-  const failAtEnd = (ctx) => ctx.done().recv().then(() => { throw error(); });
+  const failAtEnd = (ctx) => ctx.done().recv().then(() => { throw Object.assign(error(), { code: "EPIPE" }); });
   observe({ suppressed: ({ message }) => console.log("suppressed:", message) });`;
 const COLLECT = `
   for (let n = 0; n < 4; n++) { await kit.sleep(1); gc(); }
@@ -69,7 +69,7 @@ it.each([
     await kit.sleep(1);
     cancel();`,
   ],
-])("what %s throws once it is given up goes to the observers alone", async (_name, block) => {
+])("the cancellation that %s throws goes to the observers alone", async (_name, block) => {
   const ended = await run(`await (async () => { ${block} })(); ${COLLECT}`);
   expect(ended).toEqual({ status: 0, stdout: "suppressed: unplugged\n", stderr: "alive\n" });
 });

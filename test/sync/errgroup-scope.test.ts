@@ -23,7 +23,7 @@ describe("the block of an errgroup", () => {
     [
       "has a goroutine that fails once it is cancelled",
       (group) => group.go(() => sleep(50).then(fail)),
-      undefined,
+      failure,
     ],
   ])("ends its goroutines if it %s", async (_name, block, expected) => {
     await explore(

@@ -1,8 +1,9 @@
 /** The end of the process: its status, and the errors that must be raised before it. */
 
 import { hasOtherThreads, isMainThread, rawStartData } from "../threads.ts";
+import { FAILED, newBoard, post, postedTexts } from "./failure-board.ts";
 import { node, realTimer, signalNumbers } from "./host.ts";
-import { flushOutput, isOutputWritten } from "./output.ts";
+import { flushOutput, isOutputWritten, writeReport } from "./output.ts";
 import { afterMicrotasks, macrotask } from "./tasks.ts";
 
 const setTimeout = realTimer("setTimeout");
@@ -80,7 +81,7 @@ let failureFlag: Int32Array | undefined;
 /** Makes sure that the exit status of the process will not be 0, and lets it run on. Works on any thread. */
 export function failLater(): void {
   if (!isMainThread) {
-    Atomics.store(sharedFailureFlag(), 0, 1);
+    Atomics.store(workersBoard(), FAILED, 1);
     return;
   }
   failAtExit();
@@ -89,13 +90,29 @@ export function failLater(): void {
   hasFailed = true;
 }
 
-/** The word by which worker threads ask for `failLater`. Each gets it in its start data. */
+/**
+ * On a worker thread: makes the main thread print `text` and fail when the process exits. Returns a function that undoes
+ * this.
+ */
+export function reportAtExitOfMain(text: string): () => void {
+  return post(workersBoard(), text);
+}
+
+function workersBoard(): Int32Array {
+  return (rawStartData() as { failureFlag: Int32Array }).failureFlag;
+}
+
+/** The memory in which worker threads report failures (failure-board.ts). Each gets it in its start data. */
 export function sharedFailureFlag(): Int32Array {
-  if (!isMainThread) return (rawStartData() as { failureFlag: Int32Array }).failureFlag;
+  if (!isMainThread) return workersBoard();
   if (failureFlag !== undefined) return failureFlag;
-  const flag = new Int32Array(new SharedArrayBuffer(4));
-  onExit(() => Atomics.load(flag, 0) !== 0 && failAtExit());
-  return (failureFlag = flag);
+  const board = newBoard();
+  onExit(() => {
+    const texts = postedTexts(board);
+    for (const text of texts) writeReport(text);
+    if (texts.length > 0 || Atomics.load(board, FAILED) !== 0) failAtExit();
+  });
+  return (failureFlag = board);
 }
 
 /**
