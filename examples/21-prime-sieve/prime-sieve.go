@@ -1,4 +1,4 @@
-// Nobody stops the filters: they end with main.
+// A filter ends when its input is closed.
 package main
 
 import (
@@ -6,9 +6,10 @@ import (
 )
 
 func generate(out chan<- int) {
-	for n := 2; ; n++ {
+	for n := 2; n <= 30; n++ {
 		out <- n
 	}
+	close(out)
 }
 
 func filter(numbers <-chan int, out chan<- int, prime int) {
@@ -17,13 +18,17 @@ func filter(numbers <-chan int, out chan<- int, prime int) {
 			out <- n
 		}
 	}
+	close(out)
 }
 
 func main() {
 	numbers := make(chan int)
 	go generate(numbers)
-	for i := 0; i < 10; i++ {
-		prime := <-numbers
+	for {
+		prime, ok := <-numbers
+		if !ok {
+			return
+		}
 		fmt.Println(prime)
 		filtered := make(chan int)
 		go filter(numbers, filtered, prime)

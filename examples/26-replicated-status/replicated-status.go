@@ -8,12 +8,15 @@ import (
 
 type node struct {
 	reads, news, updates chan string
+	stop                 chan bool
 }
 
 func (n node) run(nodes []node) {
 	status := "off"
 	for {
 		select {
+		case <-n.stop:
+			return
 		case n.reads <- status:
 		case status = <-n.news:
 		case status = <-n.updates:
@@ -29,7 +32,7 @@ func (n node) run(nodes []node) {
 func main() {
 	nodes := make([]node, 3)
 	for i := range nodes {
-		nodes[i] = node{make(chan string), make(chan string), make(chan string)}
+		nodes[i] = node{make(chan string), make(chan string), make(chan string), make(chan bool)}
 	}
 	for _, n := range nodes {
 		go n.run(nodes)
@@ -39,5 +42,8 @@ func main() {
 
 	for i, n := range nodes {
 		fmt.Printf("node %d is %s\n", i, <-n.reads)
+	}
+	for _, n := range nodes {
+		close(n.stop)
 	}
 }

@@ -7,13 +7,13 @@ from threading import Thread
 
 class Node(Thread):
     def __init__(self):
-        super().__init__(daemon=True)
+        super().__init__()
         self.news = Queue()
         self.status = "off"
 
     def run(self):
-        while True:
-            self.status = self.news.get()
+        while (status := self.news.get()) is not None:
+            self.status = status
             self.news.task_done()
 
     def update(self, status, nodes):
@@ -34,6 +34,8 @@ def main():
 
     for i, node in enumerate(nodes):
         print(f"node {i} is {node.status}")
+    for node in nodes:
+        node.news.put(None)
 
 
 if __name__ == "__main__":

@@ -4,16 +4,14 @@
 import { main, Queue, Thread } from "goroutine-kit/threading";
 
 class Node extends Thread {
-  readonly news = new Queue<string>();
+  readonly news = new Queue<string | null>();
   status = "off";
-
-  constructor() {
-    super({ daemon: true });
-  }
 
   override async run() {
     for (;;) {
-      this.status = await this.news.get();
+      const status = await this.news.get();
+      if (status === null) return;
+      this.status = status;
       this.news.taskDone();
     }
   }
@@ -33,4 +31,5 @@ main(async () => {
   await nodes[0].update("on", nodes);
 
   for (const [i, node] of nodes.entries()) console.log(`node ${i} is ${node.status}`);
+  for (const node of nodes) await node.news.put(null);
 });

@@ -7,6 +7,7 @@ class Node {
   readonly reads = chan<string>();
   readonly news = chan<string>();
   readonly updates = chan<string>();
+  readonly stop = chan<never>();
 
   async run(nodes: readonly Node[]) {
     let status = "off";
@@ -15,7 +16,9 @@ class Node {
         read: send(this.reads, status),
         news: recv(this.news),
         update: recv(this.updates),
+        stop: recv(this.stop),
       });
+      if (event.case === "stop") return;
       if (event.case === "read") continue;
       status = event.value as string;
       if (event.case === "update") {
@@ -34,4 +37,5 @@ main(async () => {
   for (const [i, node] of nodes.entries()) {
     console.log(`node ${i} is ${await node.reads.recv()}`);
   }
+  for (const node of nodes) node.stop.close();
 });

@@ -8,17 +8,18 @@ import (
 )
 
 func main() {
-	answers := make(chan string)
-	ask := func(server string, ms time.Duration) {
+	// Room for both, so the loser can end too.
+	answers := make(chan string, 2)
+	ask := func(who string, ms time.Duration) {
 		time.Sleep(ms * time.Millisecond)
-		answers <- server
+		answers <- who
 	}
 	go ask("near", 20)
 	go ask("far", 900)
 
 	select {
-	case server := <-answers:
-		fmt.Println(server, "answered first")
+	case who := <-answers:
+		fmt.Println(who, "was first")
 	case <-time.After(500 * time.Millisecond):
 		fmt.Println("too late")
 	}

@@ -3,15 +3,22 @@
 import { after, chan, go, main, recv, select, sleep } from "goroutine-kit";
 
 main(async () => {
-  const answers = chan<string>();
-  const ask = async (server: string, ms: number) => {
+  // Room for both, so the loser can end too.
+  const answers = chan<string>(2);
+  async function ask(who: string, ms: number) {
     await sleep(ms);
-    await answers.send(server);
-  };
+    await answers.send(who);
+  }
   go(ask, "near", 20);
   go(ask, "far", 900);
 
-  const first = await select({ answer: recv(answers), late: recv(after(500)) });
-  if (first.case === "answer") console.log(first.value, "answered first");
-  else console.log("too late");
+  const first = await select({
+    answer: recv(answers),
+    late: recv(after(500)),
+  });
+  if (first.case === "answer") {
+    console.log(first.value, "was first");
+  } else {
+    console.log("too late");
+  }
 });

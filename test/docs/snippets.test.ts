@@ -1,21 +1,14 @@
 /** Every program in the README and the docs compiles, runs, and prints the output shown on the page. */
 
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { natsServer, Server } from "../nats/server.ts";
 import { programFolder, root, runNode, typeErrors, writeProgram } from "./programs.ts";
-import { snippetsOf } from "./snippets.ts";
-
-const pages = [
-  "README.md",
-  ...readdirSync(join(root, "docs"))
-    .filter((name) => name.endsWith(".md"))
-    .map((name) => join("docs", name)),
-];
+import { pagesIn, snippetsOf } from "./snippets.ts";
 
 const folder = programFolder();
-const programs = pages.flatMap((page) =>
+const programs = pagesIn(root).flatMap((page) =>
   snippetsOf(readFileSync(join(root, page), "utf8")).map((snippet) => {
     const file = join(folder, `${page.replace(/\W/g, "-")}-${snippet.line}.ts`);
     return { ...snippet, title: `${page}:${snippet.line}`, file };

@@ -1,7 +1,11 @@
 /**
  * The programs in a Markdown page: each `ts` block, whose expected output is the `text` block after it. The options
- * `status=2` and `stream=stderr` of a text block give the expected exit status and output stream.
+ * `status=2` and `stream=stderr` of a text block give the expected exit status and output stream. The option `leaks`
+ * of a ts block says that a leaked goroutine is its lesson.
  */
+
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 
 export interface Snippet {
   /** The line number of its first line in the page, from 1. */
@@ -11,6 +15,7 @@ export interface Snippet {
   readonly needs: string | undefined;
   /** The expected output, if the page shows it. */
   readonly output: string | undefined;
+  readonly leaks: boolean;
   readonly status: number;
   readonly stream: "stdout" | "stderr";
 }
@@ -33,6 +38,14 @@ function blocksOf(page: string): Block[] {
   return blocks;
 }
 
+/** The README and the guides, by their paths from `root`. */
+export function pagesIn(root: string): string[] {
+  const guides = readdirSync(join(root, "docs")).filter(
+    (name) => name.endsWith(".md") && name !== "paper.md",
+  );
+  return ["README.md", ...guides.map((name) => join("docs", name))];
+}
+
 /** The programs in `page`, in order. */
 export function snippetsOf(page: string): Snippet[] {
   const blocks = blocksOf(page);
@@ -44,6 +57,7 @@ export function snippetsOf(page: string): Snippet[] {
     const stream = shown?.info.includes("stream=stderr") ? "stderr" : "stdout";
     const needs = /needs=(\S+)/.exec(block.info)?.[1];
     const { line, text: source } = block;
-    return [{ line, source, needs, output: shown?.text, status, stream } as const];
+    const leaks = /\bleaks\b/.test(block.info);
+    return [{ line, source, needs, leaks, output: shown?.text, status, stream } as const];
   });
 }

@@ -25,5 +25,6 @@ main(async () => {
   });
 
   await tellers.wait();
+  log.close();
   console.log(`balance ${balance}`);
 });
