@@ -1,8 +1,8 @@
 // Adapts typedoc to this project: documents common members in one place, omits internal ones, documents
-// object types as a whole, and gives modules the names that users import.
+// object types as a whole, gives modules the names that users import, and groups the main one by topic.
 
 import { readFileSync } from "node:fs";
-import { Comment, Converter, ReflectionKind } from "typedoc";
+import { Comment, Converter, ReferenceType, ReflectionGroup, ReflectionKind } from "typedoc";
 
 /** Members that the language, or the documentation of their class, already explains. */
 const SAME_EVERYWHERE = new Map([
@@ -41,6 +41,8 @@ const ENTRY_POINTS = new Map(
     }),
 );
 
+const TOPICS = JSON.parse(readFileSync("scripts/api/topics.json", "utf8"));
+
 /** @param {import("typedoc").Application} app */
 export function load(app) {
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
@@ -57,6 +59,7 @@ export function load(app) {
     for (const reflection of all.filter((each) => each.kindOf(ReflectionKind.Function))) {
       delete reflection.comment;
     }
+    for (const { comment } of all) if (comment !== undefined) moveExamplesUp(comment);
     for (const reflection of all) {
       const text = SAME_EVERYWHERE.get(reflection.name);
       const told = reflection.signatures ?? [reflection];
@@ -79,6 +82,44 @@ export function load(app) {
       parameter.name = /[A-Z][a-z]*$/.exec(parameter.type.name)?.[0].toLowerCase() ?? "options";
     }
   });
+  app.converter.on(Converter.EVENT_END, ({ project }) => {
+    const main = project.getChildByName(["goroutine-kit"]);
+    groupByTopic(main);
+    nameCases(project, main.getChildByName(["Cases"]));
+  });
+}
+
+/** Puts examples right below the description, instead of below all parameters and errors. */
+function moveExamplesUp(comment) {
+  for (const { content } of comment.getTags("@example")) {
+    comment.summary.push({ kind: "text", text: "\n\n" }, ...content);
+  }
+  comment.removeTags("@example");
+}
+
+/** Replaces the groups by kind. Exports without a topic are errors; `npm run docs:api` checks that. */
+function groupByTopic(module) {
+  const listed = Object.values(TOPICS).flat();
+  const errors = module.children.map(({ name }) => name).filter((name) => !listed.includes(name));
+  module.groups = Object.entries({ ...TOPICS, Errors: errors }).map(([title, names]) => {
+    const group = new ReflectionGroup(title, module);
+    group.children = names.flatMap((name) => module.children.filter((each) => each.name === name));
+    return group;
+  });
+  module.children = module.groups.flatMap(({ children }) => children);
+  module.childrenIncludingDocuments = module.children;
+}
+
+/** Shows the constraint of a select as `Cases`, which typedoc would expand to a dozen lines. */
+function nameCases(project, cases) {
+  for (const { name, typeParameters } of project.getReflectionsByKind(
+    ReflectionKind.CallSignature,
+  )) {
+    if (name !== "select" && name !== "trySelect") continue;
+    for (const parameter of typeParameters ?? []) {
+      parameter.type = ReferenceType.createResolvedReference("Cases", cases, project);
+    }
+  }
 }
 
 function isInternal(reflection) {
