@@ -31,10 +31,14 @@ export async function styleSheet(root: string): Promise<string> {
   return [PALETTE_CSS, ...sheets].join("\n");
 }
 
-/** The style sheet with the fonts inlined. */
+/** The style sheet with the fonts inlined. They need no download, so the text waits for them. */
 export async function wholeStyle(root: string): Promise<string> {
   const contents = await fonts();
-  return (await styleSheet(root)).replace(/url\((\w+\.woff2)\)/g, (_, name: string) => {
+  const style = (await styleSheet(root)).replaceAll(
+    "font-display: optional",
+    "font-display: block",
+  );
+  return style.replace(/url\((\w+\.woff2)\)/g, (_, name: string) => {
     const data = contents.get(name)?.toString("base64") ?? "";
     return `url(data:font/woff2;base64,${data})`;
   });

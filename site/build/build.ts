@@ -4,14 +4,16 @@
  * Invariant: other files in the folder are kept.
  */
 
-import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { statSync } from "node:fs";
+import { copyFile, cp, mkdir, readFile, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import { readExamples } from "../../src/cli/examples/catalogue.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { contentsPage } from "../examples/contents.ts";
 import { examplePage } from "../examples/page.ts";
 import { stepsOf } from "../examples/steps.ts";
 import { homePage } from "../front/page.ts";
+import { siteLinks } from "../guides/links.ts";
 import { guidePages } from "../guides/pages.ts";
 import { layout, type Page } from "../layout/layout.ts";
 import { clustersPage } from "../live/page.ts";
@@ -21,9 +23,10 @@ import { paperOf } from "../paper/paper.ts";
 import { playgroundPage } from "../playground/page.ts";
 import { playable, type ReadyProgram, starters } from "../playground/programs.ts";
 import { drawStill } from "../playground/still.ts";
+import { raftPages } from "../raft/pages.ts";
 import { clustersScript, fonts, styleSheet } from "./assets.ts";
 import { bundle } from "./bundle.ts";
-import { weigh } from "./weight.ts";
+import { weightIn } from "./weight.ts";
 
 /** The benchmark results shown in the published paper. */
 const REFERENCE_RUN = "site/reference-run.json";
@@ -34,18 +37,24 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const material = await gatherMaterial(results);
   const { source } = material;
   const programs = starters(source);
+  const links = siteLinks(root);
   const pages = [
-    homePage(source, await weigh(root)),
+    homePage(source, weightIn(results)),
     ...(await examplePages(root)),
     paperPage(paperOf(material)),
     clustersPage(),
     playgroundPage(programs),
-    ...guidePages(root),
+    ...raftPages(root, links),
+    ...guidePages(root, links),
   ];
   for (const page of pages) {
     await mkdir(dirname(join(folder, page.file)), { recursive: true });
     await writeFile(join(folder, page.file), layout(page));
   }
+  await cp(join(root, "docs"), join(folder, "guides"), {
+    recursive: true,
+    filter: isPictureOrFolder,
+  });
   const assets = join(folder, "assets");
   await mkdir(assets, { recursive: true });
   for (const [name, content] of await fonts()) await writeFile(join(assets, name), content);
@@ -57,6 +66,11 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const playground = await playgroundScript(root, [...programs, ...playableExamples(root)]);
   await writeFile(join(assets, "playground.js"), playground);
   return pages;
+}
+
+/** Selects the pictures of the guides. `docs/api` is typedoc's output. */
+function isPictureOrFolder(path: string): boolean {
+  return statSync(path).isDirectory() ? basename(path) !== "api" : /\.(png|svg)$/.test(path);
 }
 
 async function examplePages(root: string): Promise<Page[]> {

@@ -1,28 +1,14 @@
-/** Measures the bundle size and the dependencies of the library, for the home page. */
+/** The bundle size and the dependencies of the library, for the home page. */
 
-import { readFile } from "node:fs/promises";
-import { join } from "node:path";
-import { gzipSync } from "node:zlib";
-import { build } from "esbuild";
+import manifest from "../../package.json" with { type: "json" };
+import type { ResultSet } from "../../src/measure/results.ts";
 import type { Weight } from "../front/page.ts";
 
-const PROGRAM = `import { chan, go, select } from "./src/index.ts"; console.log(chan, go, select);`;
-
-export async function weigh(root: string): Promise<Weight> {
-  const { outputFiles } = await build({
-    stdin: { contents: PROGRAM, resolveDir: root },
-    bundle: true,
-    minify: true,
-    write: false,
-    format: "esm",
-    legalComments: "none",
-    logLevel: "error",
-  });
-  const manifest = JSON.parse(await readFile(join(root, "package.json"), "utf8")) as {
-    readonly dependencies: Readonly<Record<string, string>>;
-  };
-  return {
-    gzippedBytes: gzipSync(outputFiles[0]?.contents ?? "").length,
-    dependencies: Object.keys(manifest.dependencies),
-  };
+/** Takes the size from the benchmarks, so that the home page and the paper give the same figure. */
+export function weightIn({ suites }: ResultSet): Weight {
+  const row = suites.flatMap(({ rows }) => rows).find(({ name }) => name === "bundle-select");
+  const gzippedBytes = row?.subjects.find(({ side }) => side === "ours")?.summary?.median;
+  if (gzippedBytes === undefined)
+    throw new Error("the reference run has no size for bundle-select");
+  return { gzippedBytes, dependencies: Object.keys(manifest.dependencies) };
 }

@@ -16,6 +16,7 @@ import {
   type Table,
 } from "./document.ts";
 import { highlighted } from "./highlight.ts";
+import { isWordy, labelOf } from "./tables.ts";
 
 /** The content of the page, without the layout around it. */
 export function toHtml({ title, byline, blocks }: Document): string {
@@ -71,10 +72,13 @@ function listingOf({ title, language, source }: Listing): string {
 function tableOf({ head, rows, caption, holds }: Table): string {
   const heads = head.map((cell) => (cell === "" ? "<td></td>" : `<th>${inline(cell)}</th>`));
   const top = head.some((cell) => cell !== "") ? `<thead><tr>${heads.join("")}</tr></thead>` : "";
-  const body = rows.map(
-    (row) => `<tr>${row.map((cell) => `<td>${inline(cell)}</td>`).join("")}</tr>`,
+  const cells = rows.map((row) => row.map(inline));
+  const body = cells.map(
+    (row) =>
+      `<tr>${row.map((cell, i) => `<td${labelOf(heads[i] ?? "")}>${cell}</td>`).join("")}</tr>`,
   );
-  return `<div class="table" tabindex="0"><table class="${holds}"><caption>${inline(caption)}</caption>${top}<tbody>${body.join("")}</tbody></table></div>`;
+  const stacks = holds === "words" && isWordy(cells) ? " stacks" : "";
+  return `<div class="table" tabindex="0"><table class="${holds}${stacks}"><caption>${inline(caption)}</caption>${top}<tbody>${body.join("")}</tbody></table></div>`;
 }
 
 function chartOf({ title, svg }: Chart): string {

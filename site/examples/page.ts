@@ -1,7 +1,7 @@
 /** The page of an example: its four programs side by side, step by step, with their output. */
 
 import type { Example, Program } from "../../src/cli/examples/catalogue.ts";
-import type { Language } from "../document/document.ts";
+import { anchorOf, type Language } from "../document/document.ts";
 import { highlighted } from "../document/highlight.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 import { TIMELINE_LEGEND } from "../playground/page.ts";
@@ -21,9 +21,17 @@ const LANGUAGES: Readonly<Record<Program["language"]["name"], Language>> = {
 const VIEWS = [
   { id: "goroutines", title: "Goroutines: TypeScript and Go" },
   { id: "threads", title: "Threads: TypeScript and Python" },
-  { id: "typescript", title: "TypeScript: both ways" },
+  { id: "typescript", title: "Goroutines and threads" },
   { id: "originals", title: "Go and Python" },
   { id: "all", title: "All four" },
+] as const;
+
+/** The choices on a phone, which shows one program at a time. */
+const SINGLES = [
+  { id: "ts", title: "TypeScript <small>goroutines</small>" },
+  { id: "threads", title: "TypeScript <small>threads</small>" },
+  { id: "go", title: "Go <small>goroutines</small>" },
+  { id: "py", title: "Python <small>threads</small>" },
 ] as const;
 
 export interface ExamplePageOptions {
@@ -43,6 +51,10 @@ export interface ExampleRun extends Still {
 export function examplePage({ example, steps, run, previous, next }: ExamplePageOptions): Page {
   const { programs, title, shows, notes, chapter } = example;
   const rows = steps.filter(({ code }) => Object.keys(code).length > 0);
+  const sections = rows.flatMap((step) => step.title ?? []);
+  // A long example compares the idioms, and its first note says how to read it.
+  const isLong = sections.length > 0;
+  const [advice, others] = isLong ? [notes.slice(0, 1), notes.slice(1)] : [[], notes];
   return {
     file: `examples/${example.folder}.html`,
     title,
@@ -53,18 +65,46 @@ export function examplePage({ example, steps, run, previous, next }: ExamplePage
 <p class="chapter"><a href="index.html">Learn by example</a> · ${escapeHtml(chapter)}</p>
 <h1>${inline(title)}</h1>
 <p class="lead">${inline(shows)}</p>
+${advice.map(remarkOf).join("")}${isLong ? contentsOf(sections) : ""}
 </div>
 <div class="programs">
-${VIEWS.map(({ id, title: name }, i) => `<input type="radio" name="view" id="view-${id}"${i === 0 ? " checked" : ""}><label for="view-${id}">${name}</label>`).join("")}
-<div class="row heads"><div></div>${programs.map((program) => headOf(example, program)).join("")}</div>
+${choiceOf("view", VIEWS, isLong ? "typescript" : "goroutines")}
+${choiceOf("single", SINGLES, "ts")}
+<div class="row heads"><div></div>${programs.map(headOf).join("")}</div>
+<div class="row intros"><div></div>${programs.map((program) => introOf(example, program)).join("")}</div>
 ${rows.map((step) => rowOf(step, programs)).join("\n")}
 <div class="row prints"><p>Output</p>${programs.map(outputOf).join("")}</div>
 </div>
+<section class="notes"><h2 id="notes">Notes on the four programs</h2>
+${others.map(remarkOf).join("\n")}
+<p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p></section>
 ${runOf(run)}
-${notes.map((note) => `<p class="remark">${inline(note)}</p>`).join("\n")}
-<p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p>
 <nav class="turn" aria-label="Examples">${turn(previous, "previous")}${turn(next, "next")}</nav>`,
   };
+}
+
+function remarkOf(note: string): string {
+  return `<p class="remark">${inline(note)}</p>`;
+}
+
+function contentsOf(sections: readonly string[]): string {
+  const links = [...sections, "Notes"].map(
+    (title) => `<a href="#${anchorOf(title)}">${inline(title)}</a>`,
+  );
+  return `<nav class="sections" aria-label="Contents">${links.join("")}</nav>`;
+}
+
+/** Radio buttons, which choose the programs to show without JavaScript. Their titles are HTML. */
+function choiceOf(
+  name: string,
+  choices: readonly { readonly id: string; readonly title: string }[],
+  first: string,
+): string {
+  const buttons = choices.map(
+    ({ id, title }) =>
+      `<input type="radio" name="${name}" id="${name}-${id}"${id === first ? " checked" : ""}><label for="${name}-${id}">${title}</label>`,
+  );
+  return `<div class="choice ${name}s">${buttons.join("")}</div>`;
 }
 
 function runOf(run: ExampleRun | undefined): string {
@@ -80,18 +120,21 @@ function runOf(run: ExampleRun | undefined): string {
 ${TIMELINE_LEGEND}</section>`;
 }
 
-function headOf(example: Example, program: Program): string {
+function headOf({ language: { name, title } }: Program): string {
+  const [language = "", idiom = ""] = title.split(", ");
+  return `<div class="${name}"><h2>${language}${idiom === "" ? "" : ` <small>${idiom}</small>`}</h2></div>`;
+}
+
+function introOf(example: Example, program: Program): string {
   const id = playable(example, program)?.id;
   const link =
     id === undefined
       ? ""
       : ` <a href="../playground.html#example=${id}">Open in the playground</a>`;
-  const { name, title } = program.language;
-  const [language = "", idiom = ""] = title.split(", ");
-  return `<div class="${name}"><h2>${language}${idiom === "" ? "" : ` <small>${idiom}</small>`}</h2><p>${inline(introductionOf(program))}${link}</p></div>`;
+  return `<div class="${program.language.name}">${inline(introductionOf(program))}${link}</div>`;
 }
 
-function rowOf({ text, code }: Step, programs: readonly Program[]): string {
+function rowOf({ text, title: section, code }: Step, programs: readonly Program[]): string {
   const cells = programs.map(({ language: { name, title } }) => {
     const part = code[name];
     if (part === undefined) return `<pre class="${name} none"></pre>`;
@@ -99,7 +142,9 @@ function rowOf({ text, code }: Step, programs: readonly Program[]): string {
     return `<pre class="${name}" aria-label="${escapeHtml(label.replaceAll("`", ""))}"><code>${highlighted(part, LANGUAGES[name])}</code></pre>`;
   });
   const kind = text === "" ? "row imports" : "row step";
-  return `<div class="${kind}"><p>${inline(text)}</p>${cells.join("")}</div>`;
+  const heading =
+    section === undefined ? "" : `<h3 id="${anchorOf(section)}">${inline(section)}</h3>\n`;
+  return `${heading}<div class="${kind}"><p>${inline(text)}</p>${cells.join("")}</div>`;
 }
 
 function outputOf({ language, recorded }: Program): string {

@@ -2,7 +2,7 @@
  * The steps of an example, each with its lines in the four programs.
  *
  * `steps.txt` has a paragraph for each step: a sentence, and for each language the text at which its lines begin.
- * They end where the next step begins.
+ * They end where the next step begins. In a long example, a line `title: …` makes the step begin a section.
  *
  * Invariant: the imports and the lines of all steps, in order, are the whole program.
  */
@@ -15,6 +15,8 @@ import { readText } from "../../src/tools/root.ts";
 export interface Step {
   /** A sentence; empty for the imports before the first step. */
   readonly text: string;
+  /** The title of the section that begins here. */
+  readonly title: string | undefined;
   /** The lines by language; a step may have none in some languages. */
   readonly code: Readonly<Partial<Record<LanguageName, string>>>;
 }
@@ -36,12 +38,15 @@ export function stepsOf(root: string, example: Example): readonly Step[] {
     name: program.language.name,
     code: partsOf(example, program, written),
   }));
-  return [{ text: "" }, ...written].map(({ text }, i) => ({
-    text,
-    code: Object.fromEntries(
-      parts.flatMap(({ name, code }) => (code[i] ? [[name, code[i]] as const] : [])),
-    ),
-  }));
+  return [{ text: "", starts: new Map<string, string>() }, ...written].map(
+    ({ text, starts }, i) => ({
+      text,
+      title: starts.get("title"),
+      code: Object.fromEntries(
+        parts.flatMap(({ name, code }) => (code[i] ? [[name, code[i]] as const] : [])),
+      ),
+    }),
+  );
 }
 
 function readSteps(text: string): Written[] {

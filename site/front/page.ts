@@ -4,7 +4,7 @@ import type { Language } from "../document/document.ts";
 import { highlighted } from "../document/highlight.ts";
 import { escapeHtml, type Page } from "../layout/layout.ts";
 
-/** The package's size and dependencies, measured by the build. */
+/** The package's size and dependencies. */
 export interface Weight {
   /** Of a browser bundle with channels, select and goroutines, minified and gzipped. */
   readonly gzippedBytes: number;
@@ -12,7 +12,7 @@ export interface Weight {
   readonly dependencies: readonly string[];
 }
 
-export const FIRST_OUTPUT = "near answered first";
+export const FIRST_OUTPUT = "near was first";
 
 export function homePage(source: (path: string) => string, weight: Weight): Page {
   return {
@@ -40,9 +40,11 @@ npx tsx site/front/first.ts</code></pre>
 </div>
 </section>
 <nav class="ways" aria-label="Where to go on">
-${way("examples/index.html", "Learn by example", "From a first goroutine to a leader election, in TypeScript, Go and Python side by side.")}
+${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in eight short programs. You need only async and await.")}
+${way("examples/index.html", "Learn by example", "From a first goroutine to a whole Raft cluster, in TypeScript, Go and Python side by side.")}
 ${way("paper.html", "Go or Python, goroutines or threads?", "One Raft cluster in three languages and both idioms, compared by length, complexity and speed.")}
 ${way("clusters.html", "Watch it work", "Two Raft clusters run in your browser, one with goroutines, one with threads. Kill a leader.")}
+${way("raft/index.html", "Read the two Rafts", "One proposal through both nodes, and their source files side by side.")}
 ${way("api/index.html", "API", "Every export of the package, by import path, with search.")}
 </nav>
 <div class="facts">

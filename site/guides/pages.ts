@@ -2,50 +2,40 @@
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { Marked } from "marked";
 import { readText } from "../../src/tools/root.ts";
-import { anchorOf, type Language } from "../document/document.ts";
-import { highlighted } from "../document/highlight.ts";
-import { escapeHtml, inline, type Page } from "../layout/layout.ts";
+import { inline, type Page } from "../layout/layout.ts";
+import type { Links } from "./links.ts";
+import { renderMarkdown } from "./markdown.ts";
 
-/** Languages by the info string of a code fence; any other is text. */
-const LANGUAGES: Readonly<Record<string, Language>> = {
-  ts: "typescript",
-  js: "typescript",
-  go: "go",
-  py: "python",
-  python: "python",
+/** The guides by group, in order. Others follow at the end. */
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  Learn: [
+    "tutorial",
+    "from-promises",
+    "go-to-typescript",
+    "python-to-typescript",
+    "common-mistakes",
+  ],
+  Use: [
+    "api",
+    "cancellation",
+    "services",
+    "pipelines",
+    "generators",
+    "adapters",
+    "testing-with-seeds",
+    "observing",
+    "worker-threads",
+    "installing",
+    "bundlers",
+    "where-it-works",
+    "commands",
+  ],
+  "Raft and NATS": ["raft", "raft-paper", "raft-http", "raft-operations", "nats"],
+  Inside: ["benchmarks", "code-metrics", "how-it-works", "design"],
 };
 
-/** The order of the guides; others follow at the end. */
-const ORDER: readonly string[] = [
-  "tutorial",
-  "api",
-  "from-promises",
-  "go-to-typescript",
-  "python-to-typescript",
-  "cancellation",
-  "services",
-  "common-mistakes",
-  "generators",
-  "pipelines",
-  "adapters",
-  "testing-with-seeds",
-  "observing",
-  "worker-threads",
-  "bundlers",
-  "where-it-works",
-  "raft",
-  "raft-http",
-  "raft-operations",
-  "raft-paper",
-  "nats",
-  "commands",
-  "benchmarks",
-  "code-metrics",
-  "how-it-works",
-  "design",
-];
+const ORDER = Object.values(GROUPS).flat();
 
 interface Guide {
   readonly name: string;
@@ -55,13 +45,13 @@ interface Guide {
   readonly text: string;
 }
 
-export function guidePages(root: string): Page[] {
+export function guidePages(root: string, links: Links): Page[] {
   const home = join(root, "docs");
   const guides = readdirSync(home)
-    .filter((name) => name.endsWith(".md"))
+    .filter((name) => name.endsWith(".md") && name !== "paper.md") // the paper has a page of its own
     .map((name) => guideOf(name.replace(/\.md$/, ""), readText(join(home, name))))
     .sort((a, b) => placeOf(a) - placeOf(b));
-  return [contentsOf(guides), ...guides.map(pageOf)];
+  return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, links))];
 }
 
 function placeOf({ name }: Guide): number {
@@ -78,18 +68,24 @@ function guideOf(name: string, text: string): Guide {
   return { name, title: heading.replace(/^# /, ""), opening: whole, text };
 }
 
+function groupOf({ name }: Guide): string {
+  return Object.keys(GROUPS).find((group) => GROUPS[group]?.includes(name)) ?? "More";
+}
+
 function contentsOf(guides: readonly Guide[]): Page {
-  const items = guides.map(
-    ({ name, title, opening }) =>
-      `<li><a href="${name}.html"><b>${inline(title)}</b><span>${inline(withoutLinks(opening))}</span></a></li>`,
-  );
+  const itemOf = ({ name, title, opening }: Guide) =>
+    `<li><a href="${name}.html"><b>${inline(title)}</b><span>${inline(withoutLinks(opening))}</span></a></li>`;
+  const sections = [...new Set(guides.map(groupOf))].map((group) => {
+    const items = guides.filter((guide) => groupOf(guide) === group).map(itemOf);
+    return `<section><h2>${group}</h2><ol>${items.join("\n")}</ol></section>`;
+  });
   return {
     file: "guides/index.html",
     title: "Guides",
     description:
       "Guides to goroutine-kit for users of promises, Go and Python: how to use it, and how it works.",
     kind: "contents",
-    body: `<div class="intro"><h1>Guides</h1></div>\n<ol>${items.join("\n")}</ol>`,
+    body: `<div class="intro"><h1>Guides</h1></div>\n${sections.join("\n")}`,
   };
 }
 
@@ -102,38 +98,8 @@ function plain(markdown: string): string {
   return withoutLinks(markdown).replace(/[`*]/g, "");
 }
 
-function pageOf({ name, title, opening, text }: Guide): Page {
-  return {
-    file: `guides/${name}.html`,
-    title,
-    description: plain(opening),
-    kind: "guide",
-    // An empty corner is no heading. A wide table must be scrollable by keyboard.
-    body: markdown
-      .parse(text, { async: false })
-      .replaceAll("<th></th>", "<td></td>")
-      .replaceAll("<table>", '<table tabindex="0">'),
-  };
+function pageOf({ name, title, opening, text }: Guide, links: Links): Page {
+  const file = `guides/${name}.html`;
+  const body = renderMarkdown(text, (href) => links(`docs/${name}.md`, href));
+  return { file, title, description: plain(opening), kind: "guide", body };
 }
-
-const markdown = new Marked({
-  gfm: true,
-  renderer: {
-    heading({ depth, text }) {
-      return `<h${depth} id="${anchorOf(text)}">${inline(text)}</h${depth}>\n`;
-    },
-    code({ text, lang = "" }) {
-      return `<pre tabindex="0"><code>${highlighted(text, LANGUAGES[lang.replace(/ .*/, "")] ?? "text")}</code></pre>\n`;
-    },
-    link({ href, tokens }) {
-      const text = this.parser.parseInline(tokens);
-      if (/^(https?:|#)/.test(href)) return `<a href="${escapeHtml(href)}">${text}</a>`;
-      // Other guides are pages of the site; source files are not.
-      const neighbour = /^([\w-]+)\.md(#.*)?$/.exec(href);
-      return neighbour === null
-        ? text
-        : `<a href="${neighbour[1]}.html${neighbour[2] ?? ""}">${text}</a>`;
-    },
-    html: ({ text }) => escapeHtml(text),
-  },
-});

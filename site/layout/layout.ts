@@ -26,6 +26,7 @@ const SECTIONS = [
   { file: "examples/index.html", title: "Examples" },
   { file: "paper.html", title: "Goroutines or threads?" },
   { file: "clusters.html", title: "Live Raft" },
+  { file: "raft/index.html", title: "Raft source" },
   { file: "playground.html", title: "Playground" },
   { file: "guides/index.html", title: "Guides" },
   { file: "api/index.html", title: "API" },

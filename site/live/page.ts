@@ -13,7 +13,7 @@ export function clustersPage(): Page {
     scripts: ["clusters.js"],
     body: `<div class="intro">
 <h1>One Raft, written twice</h1>
-<p>Raft keeps five servers in agreement. Both clusters run with the same seed and the same clicks: one uses <b class="go">goroutines and channels</b>, the other <b class="threads">threads and a lock</b>.</p>
+<p>Raft keeps five servers in agreement. Both clusters get the same seed and clicks: one uses <b class="go">goroutines and channels</b>, the other <b class="threads">threads and a lock</b>. <a href="raft/index.html">How they work</a></p>
 </div>
 ${clusters()}`,
   };
@@ -23,7 +23,7 @@ ${clusters()}`,
 export function clusters(): string {
   const stories = STORIES.map(({ title, hash }) => `<a href="${hash}">${escapeHtml(title)}</a>`);
   return `<div id="clusters" data-shown="go">
-<nav class="stories" aria-label="Stories">${stories.join("")}<button type="button" id="seed" class="quiet">New seed</button><button type="button" id="share" class="quiet">Copy link</button></nav>
+<nav class="stories" aria-label="Stories">${stories.join("")}</nav>
 <noscript><p class="notice">The clusters run in your browser and need JavaScript.</p></noscript>
 <div class="sides" role="group" aria-label="Cluster to show"><button type="button" id="show-go" class="go" aria-pressed="true">Goroutines</button><button type="button" id="show-threads" class="threads" aria-pressed="false">Threads</button></div>
 <div class="pair rings">
@@ -32,14 +32,7 @@ export function clusters(): string {
 </div>
 <p id="story" aria-live="polite">The clusters are starting.</p>
 <p id="majority" role="status"></p>
-<div class="pair logs">
-<div class="go" id="go-logs"></div>
-<div class="threads" id="threads-logs"></div>
-</div>
-<div class="pair panels">
-<div class="go" id="go-panel"></div>
-<div class="threads" id="threads-panel"></div>
-</div>
+<div class="inside">
 <div id="controls" role="group" aria-label="Controls">
 <div class="line plays">
 <button type="button" id="back" aria-label="Step back" title="Step back (←)"><svg viewBox="0 0 20 20" aria-hidden="true"><path d="M14 4v12L6.500 10zM4.500 4h1.600v12H4.500z"/></svg></button>
@@ -53,6 +46,17 @@ export function clusters(): string {
 <b id="who"></b><button type="button" id="power">Power off</button><button type="button" id="net">Cut off</button><button type="button" id="member">Remove</button><button type="button" id="write">Write</button>
 </div>
 </div>
+<div class="pair panels">
+<div class="go" id="go-panel"></div>
+<div class="threads" id="threads-panel"></div>
+</div>
+<p class="key">Each row is a goroutine, a thread or a case of the <code>select</code>, with the code at which it waits; <code>null</code> switches a case off. On its right, each tick is one recent step, and a bar is a write to the disk.</p>
+<div class="pair logs">
+<div class="go" id="go-logs"></div>
+<div class="threads" id="threads-logs"></div>
+</div>
+</div>
+<div class="run-links"><button type="button" id="seed">New seed</button><button type="button" id="share">Copy link</button></div>
 <p id="same"></p>
 ${LEGEND}
 </div>`;

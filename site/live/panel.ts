@@ -59,6 +59,8 @@ export class Panel {
   /** The line of each row in the list. */
   readonly #lines: Map<string, number> = new Map();
   readonly #title: HTMLElement = html("h2");
+  /** The explanation of each row. */
+  readonly #tips: HTMLElement = html("dl");
   readonly #count: HTMLElement = html("p", { class: "count" });
   readonly #strips: Strips;
   readonly #activity: Activity = { of: [], seen: 0, routines: new Map(), cases: new Map() };
@@ -79,7 +81,8 @@ export class Panel {
       : `${count} threads share the state behind one lock`;
     this.#strips = new Strips(list.childElementCount);
     const body = html("div", { class: "body" }, list, this.#strips.element);
-    this.element = html("section", { class: "panel" }, this.#title, this.#count, body);
+    const tips = html("details", {}, html("summary", {}, "What each row does"), this.#tips);
+    this.element = html("section", { class: "panel" }, this.#title, this.#count, body, tips);
   }
 
   #addSelect(list: HTMLElement, { cases, moreCases }: NodeCode): void {
@@ -101,6 +104,7 @@ export class Panel {
       note,
     );
     list.append(item);
+    this.#tips.append(html("dt", {}, html("code", {}, name)), html("dd", {}, tip));
     this.#rows.push({ key, item, code, note, text });
     this.#lines.set(key, list.childElementCount - 1);
   }

@@ -34,6 +34,7 @@ export class Editor {
       typescriptLanguage,
       syntaxHighlighting(COLOURS),
       lineNumbers(),
+      EditorView.lineWrapping,
       history(),
       indentOnInput(),
       bracketMatching(),

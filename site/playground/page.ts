@@ -25,13 +25,13 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
   const first = escapeHtml(programs[0]?.source ?? "");
   return {
     file: "playground.html",
-    title: "What else could it do?",
+    title: "Run a program under a hundred schedules",
     description:
       "Edit a concurrent program, run it under a hundred seeds in your browser, and see its possible outcomes.",
     kind: "playground",
     scripts: ["playground.js"],
     body: `<div class="intro">
-<h1>What else could it do?</h1>
+<h1>Run a program under a hundred schedules</h1>
 <p>Edit a concurrent program and see the different ways it can end. A seed decides which goroutine runs next, so each run can be repeated, and a hundred seeds reveal outcomes that a single run hides.</p>
 </div>
 <nav class="programs" aria-label="Programs">${links.join("")}<button type="button" id="share" class="quiet">Copy link</button></nav>

@@ -11,7 +11,10 @@ const TOP = 34;
 const NAME_WIDTH = 9;
 const TIME_WIDTH = 6.5;
 const NARROWEST_STEP = 15;
-const WIDEST_STEP = 42;
+const WIDEST_STEP = 130;
+const VALUE_WIDTH = 8;
+/** The space between a value and any arrow or other value. */
+const CLEARANCE = 5;
 
 const WORDS: Readonly<Record<Doing, string>> = {
   ready: "is ready and waits for its turn",
@@ -171,22 +174,46 @@ function arrowOf(pass: Pass, grid: Grid): SVGElement[] {
   return [svg("line", { ...line, class: "pass", "marker-end": "url(#head)" })];
 }
 
-/** The values beside their arrows, without those that would overlap. */
+interface Label {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+}
+
+/** The values beside their arrows, clear of other arrows if possible. Those that would overlap a value are left out. */
 function valuesOf(passes: readonly Pass[], grid: Grid): SVGElement[] {
-  const taken: { readonly x: number; readonly y: number; readonly width: number }[] = [];
+  const lines = passes.flatMap((pass) => lineOf(pass, grid) ?? []);
+  const taken: Label[] = [];
   return passes.flatMap((pass) => {
-    const line = lineOf(pass, grid);
-    if (line === undefined) return [];
-    const width = pass.text.length * 7.5;
-    const x = (line.x1 + line.x2) / 2 + 5;
-    // Between two rows, not on one.
-    const rows = Math.abs(pass.to - pass.from);
-    const y = (line.y1 + line.y2) / 2 + 4 + (rows % 2 === 0 ? ROW_HEIGHT / 2 : 0);
-    const meets = taken.some(
-      (other) => Math.abs(other.y - y) < 12 && x < other.x + other.width && other.x < x + width,
-    );
-    if (meets) return [];
-    taken.push({ x, y, width });
-    return [svg("text", { x, y, class: "value" }, pass.text)];
+    const free = placesOf(pass, grid).filter((place) => !taken.some((other) => meet(place, other)));
+    const place = free.find((each) => !lines.some((line) => crosses(line, each))) ?? free[0];
+    if (place === undefined) return [];
+    taken.push(place);
+    return [svg("text", { x: place.x, y: place.y + 4, class: "value" }, pass.text)];
   });
+}
+
+/** The places for the value of a pass: between two rows, to the right of its arrow or else to the left. */
+function placesOf(pass: Pass, grid: Grid): Label[] {
+  const line = lineOf(pass, grid);
+  if (line === undefined) return [];
+  const width = pass.text.length * VALUE_WIDTH;
+  const top = Math.min(pass.from, pass.to);
+  const ys = Array.from({ length: Math.abs(pass.to - pass.from) }, (_, i) => grid.y(top + i + 0.5));
+  const right = ys.map((y) => ({ x: xAt(line, y) + CLEARANCE + 1, y, width }));
+  const left = ys.map((y) => ({ x: xAt(line, y) - CLEARANCE - 1 - width, y, width }));
+  return [...right, ...left].filter(({ x }) => x >= grid.x(0) && x + width <= grid.width);
+}
+
+function xAt({ x1, y1, x2, y2 }: Line, y: number): number {
+  return x1 + ((x2 - x1) * (y - y1)) / (y2 - y1);
+}
+
+function meet(a: Label, b: Label): boolean {
+  return a.y === b.y && a.x < b.x + b.width + CLEARANCE && b.x < a.x + a.width + CLEARANCE;
+}
+
+function crosses(line: Line, label: Label): boolean {
+  const { y } = label;
+  return (y - line.y1) * (y - line.y2) < 0 && meet({ x: xAt(line, y), y, width: 0 }, label);
 }

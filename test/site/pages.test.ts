@@ -108,6 +108,51 @@ describe.runIf(hasBrowser)("the site", () => {
     await page.close();
   }, 120_000);
 
+  it("opens the small Raft on goroutines beside threads, whose headings stay in view", async () => {
+    const { page } = await site.open("examples/27-raft.html#election", SCREENS[0]);
+    const headings = page.locator(".heads h2:visible");
+    expect(await headings.allTextContents()).toEqual([
+      "TypeScript Go idiom",
+      "TypeScript Thread idiom",
+    ]);
+    await page.waitForFunction(() => scrollY > 2000);
+    expect((await headings.first().boundingBox())?.y).toBeGreaterThanOrEqual(0);
+    await page.close();
+  });
+
+  it("shows one program of an example at a time on a phone", async () => {
+    const { page } = await site.open("examples/02-operation-done.html", SCREENS[1]);
+    const shown = () =>
+      page
+        .locator(".step pre:visible")
+        .evaluateAll((all) => [...new Set(all.map(({ className }) => className))]);
+    expect(await shown()).toEqual(["ts"]);
+    await page.click("[for=single-py]");
+    expect(await shown()).toEqual(["py"]);
+    await page.close();
+  });
+
+  it("shows tables of words on a phone without scrolling", async () => {
+    for (const file of ["paper.html", "guides/go-to-typescript.html"]) {
+      const { page } = await site.open(file, SCREENS[1]);
+      const rights = await page.$$eval(".words td, .guide td", (cells) =>
+        cells.map((cell) => cell.getBoundingClientRect().right),
+      );
+      expect(rights.length).toBeGreaterThan(0);
+      expect(Math.max(...rights), file).toBeLessThanOrEqual(390);
+      await page.close();
+    }
+  });
+
+  it("shows the inside of a node on a laptop's first screen, below the controls", async () => {
+    const { page } = await site.open("clusters.html", { viewport: { width: 1280, height: 720 } });
+    const row = await page.locator("#go-panel .case").first().boundingBox();
+    const controls = await page.locator("#controls").boundingBox();
+    expect(row?.y).toBeLessThan(680);
+    expect(row?.y).toBeGreaterThan((controls?.y ?? 720) + (controls?.height ?? 0));
+    await page.close();
+  });
+
   it("has no broken links", async () => {
     const missing: string[] = [];
     const texts = new Map<string, string>();

@@ -1,0 +1,84 @@
+/** The two full Rafts on the site: their README, and their source files side by side. */
+
+import { join } from "node:path";
+import { readText } from "../../src/tools/root.ts";
+import { highlighted } from "../document/highlight.ts";
+import type { Links } from "../guides/links.ts";
+import { renderMarkdown } from "../guides/markdown.ts";
+import { escapeHtml, type Page } from "../layout/layout.ts";
+import { CSP, README, type SourcePage, sourcePages, THREADS } from "./sources.ts";
+
+const GROUPS: readonly SourcePage["group"][] = [
+  "In both Rafts",
+  "Only with goroutines",
+  "Only with threads",
+  "Shared by both",
+];
+
+export function raftPages(root: string, links: Links): Page[] {
+  const sources = sourcePages(root);
+  const readme = readText(join(root, README));
+  const index: Page = {
+    file: "raft/index.html",
+    title: /^# (.*)/.exec(readme)?.[1] ?? "Raft",
+    description:
+      "A reading guide to one Raft node written twice: with goroutines and channels, and with threads and a lock.",
+    kind: "guide",
+    body: `${renderMarkdown(readme, (href) => links(README, href))}
+<h2 id="side-by-side">The files side by side</h2>
+${filesOf(sources)}`,
+  };
+  return [index, ...sources.map((source) => pageOf(root, source, sources))];
+}
+
+function filesOf(sources: readonly SourcePage[], current?: SourcePage): string {
+  const groups = GROUPS.flatMap((group) => {
+    const links = sources
+      .filter((source) => source.group === group)
+      .map(
+        (source) =>
+          `<a href="../${source.file}"${source === current ? ' aria-current="page"' : ""}>${escapeHtml(source.title)}</a>`,
+      );
+    return links.length === 0 ? [] : [`<p><b>${group}</b> ${links.join(" ")}</p>`];
+  });
+  return `<nav class="files" id="files" aria-label="Source files">${groups.join("")}</nav>`;
+}
+
+function pageOf(root: string, source: SourcePage, sources: readonly SourcePage[]): Page {
+  const { file, title, group, paths } = source;
+  const columns = paths.map((path) => {
+    const { kind, name } = idiomOf(path);
+    const code = highlighted(unwrapped(readText(join(root, path)).trimEnd()), "typescript");
+    return `<section class="${kind}"><h2>${name} <small>${escapeHtml(path)}</small></h2><pre><code>${code}</code></pre></section>`;
+  });
+  const tabs = paths.map(
+    (path, i) =>
+      `<input type="radio" name="side" id="side-${i}"${i === 0 ? " checked" : ""}><label for="side-${i}">${idiomOf(path).name}</label>`,
+  );
+  return {
+    file,
+    title: `${title} of the Raft node`,
+    description: `The source of ${paths.join(" beside ")}.`,
+    kind: "source",
+    body: `<p class="chapter"><a href="index.html">How to read the two Rafts</a> · ${group} · <a href="#files">All files</a></p>
+<h1>${escapeHtml(title)}</h1>
+${paths.length > 1 ? `<div class="choice">${tabs.join("")}</div>` : ""}
+<div class="columns">${columns.join("")}</div>
+${filesOf(sources, source)}`,
+  };
+}
+
+/** Joins the lines of each paragraph of a doc comment, since a column is narrower than they are and wraps them anew. */
+function unwrapped(source: string): string {
+  return source.replace(/^ *\/\*\*\n[\s\S]*?\*\//gm, (comment) =>
+    comment.includes("```")
+      ? comment
+      : comment.replace(/(?<=[^*\n])\n *\* +(?![-@ ]|\d+\. )/g, " "),
+  );
+}
+
+function idiomOf(path: string): { readonly kind: string; readonly name: string } {
+  if (path.startsWith(`${CSP}/`)) return { kind: "go", name: "Goroutines" };
+  if (path.startsWith(`${THREADS}/`)) return { kind: "threads", name: "Threads" };
+  return { kind: "shared", name: "Shared" };
+}

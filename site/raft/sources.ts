@@ -1,0 +1,63 @@
+/** The source files of the two full Rafts, grouped into pages. */
+
+import { readdirSync } from "node:fs";
+import { basename, join } from "node:path/posix";
+import { readText } from "../../src/tools/root.ts";
+
+export const README = "src/raft/README.md";
+export const CSP = "src/raft/csp";
+export const THREADS = "src/raft/threads";
+
+/** Files pair by their names. These files of the thread Raft have a partner of another name. */
+const PARTNERS: Readonly<Record<string, string>> = { "monitor.ts": "owner.ts" };
+
+export interface SourcePage {
+  /** The path of the page within the site. */
+  readonly file: string;
+  readonly title: string;
+  readonly group: "In both Rafts" | "Only with goroutines" | "Only with threads" | "Shared by both";
+  /** One file or a pair, from the root of the repository. */
+  readonly paths: readonly string[];
+}
+
+/**
+ * Returns a page for each pair and each single file of the two folders, and for each other source of Raft that the
+ * README links. They are in the order in which the README first links them.
+ */
+export function sourcePages(root: string): SourcePage[] {
+  const linked = [...readText(join(root, README)).matchAll(/\]\(([^)#:]+\.ts)[#)]/g)]
+    .map(([, target = ""]) => join("src/raft", target))
+    .filter((path) => path.startsWith("src/raft/"));
+  const own = [CSP, THREADS].flatMap((folder) =>
+    readdirSync(join(root, folder))
+      .filter((name) => name.endsWith(".ts"))
+      .sort()
+      .map((name) => join(folder, name)),
+  );
+  const keyOf = (path: string) =>
+    own.includes(path)
+      ? (PARTNERS[basename(path)] ?? basename(path))
+      : path.replace("src/raft/", "").replaceAll("/", "-");
+  const all = [...new Set([...own, ...linked])];
+  return [...new Set([...linked, ...own].map(keyOf))].map((key) =>
+    pageOf(
+      key,
+      all.filter((path) => keyOf(path) === key),
+    ),
+  );
+}
+
+function pageOf(key: string, paths: readonly string[]): SourcePage {
+  const [first = ""] = paths;
+  const group = groupOf(first, paths.length);
+  const names = new Set(paths.map((path) => basename(path)));
+  const title =
+    group === "Shared by both" ? first.replace("src/raft/", "") : [...names].join(" and ");
+  return { file: `raft/${key}.html`, title, group, paths };
+}
+
+function groupOf(path: string, files: number): SourcePage["group"] {
+  if (files > 1) return "In both Rafts";
+  if (path.startsWith(`${CSP}/`)) return "Only with goroutines";
+  return path.startsWith(`${THREADS}/`) ? "Only with threads" : "Shared by both";
+}

@@ -1,0 +1,65 @@
+// The pages of the Rafts' sources, and where the links of the repository's documents lead on the site.
+
+import { describe, expect, it } from "vitest";
+import { siteLinks } from "../../site/guides/links.ts";
+import { guidePages } from "../../site/guides/pages.ts";
+import { raftPages } from "../../site/raft/pages.ts";
+import { sourcePages } from "../../site/raft/sources.ts";
+import { folderWith } from "../temporary-folder.ts";
+
+const repository = () =>
+  folderWith({
+    "docs/one.md": "# One\n\nSee [the paper](paper.md#speed).\n",
+    "docs/paper.md": "# The paper\n\nIts text.\n",
+    "src/raft/README.md":
+      "# Rafts\n\n[Roles](rules/roles.ts), then [the lock](threads/monitor.ts#L7).\n",
+    "src/raft/rules/roles.ts": "",
+    "src/raft/rules/unlinked.ts": "",
+    "src/raft/csp/owner.ts": "/**\n * One\n * sentence.\n * - An item.\n */\nawait 1 < 2;",
+    "src/raft/csp/node.ts": "",
+    "src/raft/csp/channels.ts": "",
+    "src/raft/threads/monitor.ts": "",
+    "src/raft/threads/node.ts": "",
+    "src/raft/threads/inbox.ts": "",
+  });
+
+describe("the sources of the Rafts", () => {
+  it("pair by name, in the order of the README", () => {
+    expect(sourcePages(repository()).map(({ title, group }) => [title, group])).toEqual([
+      ["rules/roles.ts", "Shared by both"],
+      ["owner.ts and monitor.ts", "In both Rafts"],
+      ["channels.ts", "Only with goroutines"],
+      ["node.ts", "In both Rafts"],
+      ["inbox.ts", "Only with threads"],
+    ]);
+  });
+
+  it("are escaped, and each paragraph of a comment is one line", () => {
+    const root = repository();
+    const page = raftPages(root, siteLinks(root)).find(({ file }) => file === "raft/owner.ts.html");
+    expect(page?.body.replace(/<[^>]*>/g, "")).toContain(
+      "/**\n * One sentence.\n * - An item.\n */\nawait 1 &lt; 2;",
+    );
+  });
+});
+
+describe("a link", () => {
+  it.each([
+    ["src/raft/README.md", "threads/monitor.ts#L7", "../raft/owner.ts.html"],
+    ["src/raft/README.md", "rules/roles.ts", "../raft/rules-roles.ts.html"],
+    ["src/raft/README.md", "rules/unlinked.ts", undefined],
+    ["src/raft/README.md", "../../docs/one.md#two", "../guides/one.html#two"],
+    ["docs/one.md", "../src/raft/README.md", "../raft/index.html"],
+    ["docs/one.md", "../examples/27-raft/raft.go", "../examples/27-raft.html"],
+    ["docs/one.md", "../bench/README.md", undefined],
+  ])("from %s to %s leads to %s", (from, href, address) => {
+    expect(siteLinks(repository())(from, href)).toBe(address);
+  });
+
+  it("to docs/paper.md leads to the site's paper, which is no guide", () => {
+    const root = repository();
+    const pages = guidePages(root, siteLinks(root));
+    expect(pages.map(({ file }) => file)).toEqual(["guides/index.html", "guides/one.html"]);
+    expect(pages[1]?.body).toContain('href="../paper.html#speed"');
+  });
+});
