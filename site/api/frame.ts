@@ -6,7 +6,7 @@ import { siteHeader, siteStyle } from "../layout/layout.ts";
 export function load({ renderer: { hooks } }: Application): void {
   hooks.on("head.end", ({ page }) => raw(siteStyle(`api/${page.url}`)));
   hooks.on("body.begin", ({ page }) => raw(siteHeader(`api/${page.url}`)));
-  hooks.on("content.begin", () => raw('<main id="main">'));
+  hooks.on("content.begin", () => raw('<main id="main-content">'));
   hooks.on("content.end", () => raw("</main>"));
 }
 

@@ -53,7 +53,7 @@ ${inlined === undefined ? linkedAssets(page) : inlinedAssets(inlined)}
 </head>
 <body class="${kind}">
 ${inlined === undefined ? siteHeader(file) : ""}
-<main id="main">
+<main id="main-content">
 ${body}
 </main>
 ${inlined === undefined ? "" : `<script>${inlined.script.replaceAll("</script", "<\\/script")}</script>`}
@@ -95,7 +95,7 @@ export function siteHeader(file: string): string {
     return `<a href="${up(file)}${target}"${isHere ? ' aria-current="page"' : ""}>${title}</a>`;
   });
   if (PUBLIC_ADDRESS !== undefined) links.push(`<a href="${PUBLIC_ADDRESS}">Source</a>`);
-  return `<a class="skip" href="#main">Skip to content</a>
+  return `<a class="skip" href="#main-content">Skip to content</a>
 <header class="site">
 <a class="home" href="${up(file)}index.html">goroutine-kit</a>
 <nav aria-label="Site">${links.join("")}</nav>

@@ -153,6 +153,17 @@ describe.runIf(hasBrowser)("the site", () => {
     await page.close();
   });
 
+  it("keeps the styles of other pages off the headings of the API reference", async () => {
+    const { page } = await site.open("guides/api.html", SCREENS[0]);
+    const positions = await page.$$eval("h2, h3", (all) =>
+      all.map((each) => getComputedStyle(each).position),
+    );
+    expect(new Set(positions)).toEqual(new Set(["static"]));
+    const ids = await page.$$eval("[id]", (all) => all.map(({ id }) => id));
+    expect(ids.filter((id, i) => ids.indexOf(id) !== i)).toEqual([]);
+    await page.close();
+  });
+
   it("has no broken links", async () => {
     const missing: string[] = [];
     const texts = new Map<string, string>();

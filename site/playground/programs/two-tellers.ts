@@ -1,5 +1,6 @@
-// Two tellers share one account. Each logs a payment
-// before subtracting it from the balance.
+// Two tellers share one account.
+// Each logs a payment before it
+// subtracts it from the balance.
 
 import { chan, go, main, WaitGroup } from "goroutine-kit";
 
