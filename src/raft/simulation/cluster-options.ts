@@ -7,6 +7,7 @@ import type { MemoryDisk } from "../storage/memory.ts";
 import type { NetworkFaults, NetworkObserver } from "../transport/memory.ts";
 import type { RegisterAnswer } from "./registers.ts";
 
+/** The options of a simulated `Cluster`. */
 export interface ClusterOptions {
   /** Creates a node: `newNode` of either implementation. */
   readonly makeNode: (options: NodeOptions<RegisterAnswer>) => RaftNode<RegisterAnswer>;

@@ -91,6 +91,7 @@ class StateDifferenceError extends Error {
 /** The default timeout for events that are certain to happen in a cluster without faults. */
 const WAIT_TIMEOUT_MS = 10_000;
 
+/** A cluster of Raft nodes in a simulation, with their disks and their network. */
 export class Cluster {
   /** All nodes, including those that are down. */
   readonly members: readonly Member[];

@@ -2,6 +2,7 @@
 
 import { AddressError } from "./errors.ts";
 
+/** A host and a port. */
 export interface Address {
   /** A host name or an IP address. */
   readonly host: string;
