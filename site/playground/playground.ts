@@ -40,7 +40,7 @@ class Playground {
     });
     addEventListener("hashchange", () => {
       // The skip link changes the hash too.
-      if (location.hash !== "#main") this.#open();
+      if (location.hash !== "#main-content") this.#open();
     });
     new ResizeObserver(() => this.#draw()).observe(byId("timeline"));
     this.#open();

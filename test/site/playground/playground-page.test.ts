@@ -169,7 +169,7 @@ describe.runIf(hasBrowser)("the playground", () => {
     async (name) => {
       const { page } = await site.open(pathToFileURL(`${site.folder}/examples/27-raft.html`).href);
       await page.click("[for=view-typescript]");
-      await page.click(`.heads .${name} a`);
+      await page.click(`.intros .${name} a`);
       expect(await outcomes(page, /^\d+ seeds/)).toEqual([
         expect.stringMatching(/all nodes have stopped$/),
       ]);

@@ -4,7 +4,7 @@ import { parseHTML } from "linkedom";
 import { describe, expect, it } from "vitest";
 import { drawStill } from "../../../site/playground/still.ts";
 
-async function drawn(source: string, kind: "name" | "ms"): Promise<Element[]> {
+async function drawn(source: string, kind: "name" | "ms" | "value"): Promise<Element[]> {
   const { timeline } = await drawStill(source);
   return [...parseHTML(timeline).document.querySelectorAll(`.${kind}`)];
 }
@@ -21,6 +21,22 @@ main(async () => {
       "name",
     );
     expect(names.map(({ textContent }) => textContent)).toEqual(["main", "early"]);
+  });
+
+  it("keeps the values of neighbouring arrows apart", async () => {
+    const values = await drawn(
+      `import { chan, go, main } from "goroutine-kit";
+main(async () => {
+  const log = chan();
+  go(async () => { for (let i = 0; i < 40; i++) await log.send("pay 30"); });
+  for (let i = 0; i < 40; i++) await log.recv();
+});`,
+      "value",
+    );
+    expect(values.length).toBeGreaterThan(5);
+    const places = values.map((value) => Number(value.getAttribute("x"))).sort((a, b) => a - b);
+    // Six characters are 47 pixels wide.
+    expect(Math.min(...places.slice(1).map((x, i) => x - (places[i] ?? 0)))).toBeGreaterThan(52);
   });
 
   it("leaves out times that would overlap", async () => {
