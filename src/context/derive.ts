@@ -11,14 +11,14 @@ import "../runtime/dispose.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import { type GoroutineBody, go } from "../csp/go.ts";
 import type { Cancel } from "../runtime/cancel.ts";
-import { type ClockTimer, skewMs, startTimer } from "../runtime/clock.ts";
+import { type ClockTimer, skewMs, startTimer, wallTime } from "../runtime/clock.ts";
 import { startDateTimer, untilDate } from "../runtime/date-timer.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { listenForSignals } from "../runtime/platform/exit.ts";
 import { isMainThread } from "../runtime/threads.ts";
 import { noteTaken } from "../runtime/unreported-errors.ts";
 import { checkDuration } from "../time/duration.ts";
-import { now } from "../time/now.ts";
+import { warnIfNowIsNoDate } from "../time/now.ts";
 import { CancelContext, causeOf } from "./cancel-context.ts";
 import { type Context, type ContextKey, ValueContext, WithoutCancel } from "./context.ts";
 import { Canceled, DeadlineError, DeadlineExceeded, NilKeyError, SignalError } from "./errors.ts";
@@ -116,6 +116,7 @@ export function withDeadlineCause(
   cause: unknown,
 ): [ctx: Context, cancel: CancelFunc] {
   const dateMs = toMs("withDeadline", deadline);
+  if (typeof deadline === "number") warnIfNowIsNoDate();
   const above = asContext("withDeadline", parent);
   const earlier = above.deadline() ?? Number.POSITIVE_INFINITY;
   if (dateMs === Number.POSITIVE_INFINITY) return withCancel(above);
@@ -160,7 +161,7 @@ export function withTimeoutCause(
   checkDuration("withTimeout", timeoutMs);
   const above = asContext("withTimeout", parent);
   if (timeoutMs === Number.POSITIVE_INFINITY) return withCancel(above);
-  const dueMs = now() + timeoutMs;
+  const dueMs = wallTime() + timeoutMs;
   const isLater = endsBefore(above, dueMs);
   // Two timeouts keep their order, so the later one needs no timer.
   if (isLater && above.value(MOVABLE_DEADLINE) === undefined) return withCancel(above);
@@ -170,7 +171,7 @@ export function withTimeoutCause(
   return [ctx, cancelFunc(ctx)];
 }
 
-/** Reports whether the deadline of `ctx` is before `dueMs`, a time as returned by `now`. */
+/** Reports whether the deadline of `ctx` is before `dueMs`, a time as returned by `wallTime`. */
 function endsBefore(ctx: Context, dueMs: number): boolean {
   if (ctx instanceof TimeoutContext) return ctx.dueMs < dueMs;
   const deadlineMs = ctx.deadline();
@@ -193,7 +194,7 @@ export function expire(
   const timer =
     dateMs === undefined ? startTimer(delayMs, end) : startDateTimer(dateMs, delayMs, end);
   ctx.atEnd(() => void timer.stop());
-  if (!isMainThread) pollTimer(ctx, timer, now() + delayMs, dateMs, end);
+  if (!isMainThread) pollTimer(ctx, timer, wallTime() + delayMs, dateMs, end);
   return timer;
 }
 
@@ -205,7 +206,7 @@ function pollTimer(
   dateMs: number | undefined,
   end: () => void,
 ): void {
-  const isDue = () => (dateMs === undefined ? now() >= dueMs : untilDate(dateMs) <= 0);
+  const isDue = () => (dateMs === undefined ? wallTime() >= dueMs : untilDate(dateMs) <= 0);
   ctx.addPoll((readsClock) => {
     if (readsClock && timer.pending && isDue()) end();
   });
@@ -226,7 +227,7 @@ abstract class DeadlineContext extends CancelContext {
 }
 
 class TimeoutContext extends DeadlineContext {
-  /** On the scale of `now()`. */
+  /** On the scale of `wallTime()`. */
   readonly #dueMs: number;
 
   constructor(parent: Context, dueMs: number) {

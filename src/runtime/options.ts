@@ -22,9 +22,14 @@ function warn(caller: string, options: object, name: string, known: readonly str
   // The fields of a user's context are no options.
   if ("deadline" in options && "err" in options && known.includes("signal")) return;
   const text = `${caller}: the option "${name}" is unknown and has no effect; the options are ${known.join(", ")}`;
+  warnOnce(text, "GOROUTINE_KIT_UNKNOWN_OPTION");
+}
+
+/** Emits a warning of the process, unless it has had this text. */
+export function warnOnce(text: string, code: string): void {
   warned ??= new Set();
   if (warned.has(text) || warned.size >= MAX_WARNINGS) return;
   warned.add(text);
   if (node?.emitWarning === undefined) console.warn(text);
-  else node.emitWarning(text, { code: "GOROUTINE_KIT_UNKNOWN_OPTION" });
+  else node.emitWarning(text, { code });
 }

@@ -13,7 +13,7 @@ import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { type ClockTimer, now as monotonicMs, startTimer } from "../runtime/clock.ts";
 import { checkDuration, IntervalError } from "./duration.ts";
-import { now } from "./now.ts";
+import { currentTime } from "./now.ts";
 
 /** Sends the time, as returned by `now`, on `c` at every interval. `using` stops it at the end of the block. */
 export class Ticker implements Disposable {
@@ -61,7 +61,7 @@ export class Ticker implements Disposable {
   }
 
   #tick(): void {
-    this.#channel.trySend(now());
+    this.#channel.trySend(currentTime());
     const lateMs = Math.max(0, monotonicMs() - this.#dueMs);
     this.#dueMs += this.#intervalMs * (1 + Math.floor(lateMs / this.#intervalMs));
     this.#timer = startTimer(this.#dueMs - monotonicMs(), this.#onTick);

@@ -12,7 +12,7 @@ import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { type ClockTimer, now as monotonicMs, startTimer } from "../runtime/clock.ts";
 import { type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { checkDuration } from "./duration.ts";
-import { now } from "./now.ts";
+import { currentTime } from "./now.ts";
 
 /** Sends the time, as returned by `now`, on `c` when it fires. `using` stops it at the end of the block. */
 export class Timer implements Disposable {
@@ -57,7 +57,7 @@ export class Timer implements Disposable {
   }
 
   #start(durationMs: number): ClockTimer {
-    return startTimer(durationMs, () => this.#channel.trySend(now()));
+    return startTimer(durationMs, () => this.#channel.trySend(currentTime()));
   }
 }
 
@@ -117,7 +117,7 @@ class DueChannel extends Channel<number> {
   fire(): void {
     if (this.#sent) return;
     this.#sent = true;
-    this.trySend(now() - Math.max(0, monotonicMs() - this.dueMs));
+    this.trySend(currentTime() - Math.max(0, monotonicMs() - this.dueMs));
   }
 }
 

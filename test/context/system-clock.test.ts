@@ -40,6 +40,15 @@ it("a date passes while the machine sleeps", async () => {
   expect(ctx.err()).toBe(DeadlineExceeded);
 });
 
+it("all dates pass while the machine sleeps, whichever others were cancelled before", async () => {
+  const all = Array.from({ length: 60 }, () => withDeadline(background(), Date.now() + HOUR_MS));
+  // From the front, the back and the middle, so that timers move into the gaps and are cancelled there.
+  for (let n = 0; n < 40; n++) all.splice([0, -1, all.length >> 1][n % 3] as number, 1)[0]?.[1]();
+  shift(HOUR_MS);
+  await Promise.all(all.map(([ctx]) => ctx.done().recv()));
+  expect(all.map(([ctx]) => ctx.err())).toEqual(Array(20).fill(DeadlineExceeded));
+});
+
 it("a date waits for a clock that was set back, but a later timeout below it does not", async () => {
   const [dated, cancel] = withDeadline(background(), Date.now() + 300);
   const [timed] = withTimeout(dated, 350);
