@@ -75,14 +75,11 @@ export class UnhandledRejectionError extends SimulationError {
   }
 }
 
-/** A simulation took more steps than `maxSteps`, or only intervals kept it going. */
+/** A simulation took more steps than `maxSteps`. */
 export class StepLimitError extends SimulationError {
   override readonly name = "StepLimitError";
   constructor(origin: Origin, maxSteps: number, dump: string, unit = "steps") {
-    const why =
-      unit === "beats"
-        ? "of setInterval with no other timer to wait for: the program hangs, or needs the option maxSteps or maxTimeMs"
-        : "(maxSteps): a livelock, or too low a limit";
+    const why = "(maxSteps): a livelock, or too low a limit";
     super(origin, `simulate: no end after ${maxSteps} ${unit} ${why}`, dump);
   }
 }

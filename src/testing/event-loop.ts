@@ -31,6 +31,9 @@ const LAST_GENERATIONS = 8;
 /** The number of a run's first timeout, far from those of real ones. */
 const FIRST_NUMBER = 2 ** 30;
 
+/** The kinds of timers that packages remember, and that therefore fire at the end of a run (dropped-timers.ts). */
+export const firedAtEnd: Set<string> = new Set();
+
 export class EventLoop {
   readonly clock: VirtualClock;
   /** The pending timeouts of each delay, in order. */
@@ -92,8 +95,20 @@ export class EventLoop {
     return true;
   }
 
-  /** Yields the callbacks that still run at the end of a run: the prompt ones, and those that they start. */
+  /** Returns the pending timeouts and intervals. */
+  pending(): Timeout[] {
+    return [...this.#lists.values()].flatMap((list) => [...list]);
+  }
+
+  has(timeout: Timeout): boolean {
+    return this.#lists.get(timeout.delayMs)?.has(timeout) ?? false;
+  }
+
+  /** Yields the callbacks that still run at the end of a run: those of `firedAtEnd`, the prompt ones, and those that they start. */
   *leftovers(): Generator<Timeout, void> {
+    if (firedAtEnd.size > 0)
+      for (const each of this.pending())
+        if (firedAtEnd.has(each.kind) && this.has(each)) yield each;
     for (let generation = 0; generation < LAST_GENERATIONS; generation++) {
       if (this.#immediates.size === 0 && !this.#lists.has(1)) return;
       const pending = [...this.#immediates, ...(this.#lists.get(1) ?? [])];
@@ -169,6 +184,8 @@ export class Timeout implements Due {
   /** Whether it is an immediate, or a timeout that was given no delay. */
   isPrompt: boolean;
   readonly repeats: boolean;
+  /** The function that the program has given to `setTimeout` or `setInterval`. */
+  given: { readonly name: string } | null = null;
   readonly #loop: EventLoop;
   readonly #callback: () => void;
   readonly #number: number;
@@ -190,6 +207,19 @@ export class Timeout implements Due {
   get name(): string {
     if (this.delayMs === IMMEDIATE) return "an immediate";
     return `${this.repeats ? "an interval" : "a timeout"} of ${this.delayMs} ms`;
+  }
+
+  /** Identifies the timers with the same code, in any run; empty if that is unknown, as for a promise's `resolve`. */
+  get kind(): string {
+    if (this.given === null) return "";
+    const source = Function.prototype.toString.call(this.given);
+    return this.given.name === "" && source.includes("[native code]")
+      ? ""
+      : this.given.name + source;
+  }
+
+  get isPending(): boolean {
+    return this.#loop.has(this);
   }
 
   /** Node's `clearImmediate` would miscount its own immediates if it got this handle after the run. */

@@ -9,6 +9,7 @@
  * - Anything that was left out makes `complete` false.
  */
 
+import { DroppedTimers } from "./dropped-timers.ts";
 import { OptionError, ScheduleError } from "./errors.ts";
 import { explainSchedule } from "./explain.ts";
 import { GapFinder, type Traits } from "./gap-finder.ts";
@@ -86,6 +87,7 @@ class Explorer<T> {
   readonly #options: Options;
   readonly #maxSchedules: number;
   readonly #from: readonly number[];
+  readonly #dropped: DroppedTimers;
   #firstSummary = "";
   #hasGaps = false;
   readonly #traits: Traits = new Set();
@@ -96,6 +98,7 @@ class Explorer<T> {
     this.#options = options;
     this.#maxSchedules = maxSchedules;
     this.#from = from;
+    this.#dropped = new DroppedTimers(options);
     // The times of steps are too many to enumerate.
     this.complete = from.length === 0 && options.stepMs === 0;
   }
@@ -131,8 +134,10 @@ class Explorer<T> {
     this.#wasCutOff = true;
   }
 
-  readonly #replayFirst = () =>
-    attempt(Path.from(this.#from).direction(), this.#fn, { ...this.#options, transcript: null });
+  readonly #replay = (schedule: readonly number[]) =>
+    attempt(Path.from(schedule).direction(), this.#fn, { ...this.#options, transcript: null });
+
+  readonly #replayFirst = () => this.#replay(this.#from);
 
   async #tryOne(path: Path): Promise<void> {
     const { taken: schedule, search } = path;
@@ -151,6 +156,8 @@ class Explorer<T> {
       const text = await explainSchedule(direction, ended, this.#fn, this.#options);
       throw new ScheduleError(schedule, this.schedules, ended.error, text);
     }
+    if (this.#dropped.hasNewKind(ended))
+      await this.#dropped.check("exploreAll: a schedule", ended, () => this.#replay(schedule));
     this.#firstSummary ||= summaryOf(ended);
     if (ended.isInexact || gapFinder?.hasMissed) this.complete = false;
     this.#hasGaps ||= this.#traits.size > 0;

@@ -7,6 +7,7 @@
  * - The event loop turns between seeds now and then, so a test runner can time out, and other calls get their turn.
  */
 
+import { DroppedTimers } from "./dropped-timers.ts";
 import { ExploreError, SeedsError } from "./errors.ts";
 import { explainSeed } from "./explain.ts";
 import { checkOptions, type Options, type SimulateOptions, warnOfOthers } from "./options.ts";
@@ -72,6 +73,7 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
   let first: { readonly seed: number; readonly summary: string } | undefined;
   let [tried, steps, elapsedMs] = [0, 0, 0];
   let stepsToTurn = 0;
+  const dropped = new DroppedTimers(options);
   const replay = (seed: number) => () =>
     attempt(seeded(seed), fn, { ...options, transcript: null });
 
@@ -84,6 +86,8 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
       const { text, switches } = await explainSeed(seed, ended, fn, options);
       throw new ExploreError(seed, tried, ended.error, text, switches);
     }
+    if (dropped.hasNewKind(ended))
+      await dropped.check(`explore: seed ${seed}`, ended, replay(seed));
     first ??= { seed, summary: summaryOf(ended) };
     outcomes.add(ended.texts, { count: 1, seed }, isGiven);
     if (isGiven) {

@@ -8,7 +8,7 @@ import type { LineWriter } from "./transcript.ts";
 export interface SimulateOptions {
   /**
    * The largest number of steps, a whole number or Infinity; 10 million by default. Without this option and
-   * `maxTimeMs`, a run also ends once intervals have fired 250,000 times with no other timer to wait for.
+   * `maxTimeMs`, a run prints a warning once intervals have fired 250,000 times with no other timer to wait for.
    */
   readonly maxSteps?: number | undefined;
   /** The largest virtual time, in milliseconds; no limit by default. */
@@ -49,23 +49,21 @@ export interface Options {
   readonly leaks: "abandon" | "fail";
   readonly transcript: LineWriter | null;
   readonly signal: AbortSignal | undefined;
-  /** The number of times that intervals may fire with no other timer to wait for. */
-  readonly maxIdleBeats: number;
+  /** Whether a run that seems to hang is yet to print a warning. The runs of one call share it. */
+  readonly hangWarning: { isDue: boolean };
   /** Whether a run keeps the texts of its result. */
   readonly comparesResults: boolean;
 }
 
 const DEFAULT_MAX_STEPS = 10_000_000;
-const DEFAULT_MAX_IDLE_BEATS = 250_000;
 
 /** Returns the source text of the options that a replay needs: those that are not the default. */
 export function optionsText(
-  { maxSteps, maxTimeMs, maxIdleBeats, stepMs, leaks }: Options,
+  { maxSteps, maxTimeMs, stepMs, leaks }: Options,
   switches?: string,
 ): string {
-  const liftsBeats = maxIdleBeats === Number.POSITIVE_INFINITY && maxTimeMs === maxIdleBeats;
   const parts = [
-    (maxSteps !== DEFAULT_MAX_STEPS || liftsBeats) && `maxSteps: ${maxSteps}`,
+    maxSteps !== DEFAULT_MAX_STEPS && `maxSteps: ${maxSteps}`,
     maxTimeMs !== Number.POSITIVE_INFINITY && `maxTimeMs: ${maxTimeMs}`,
     stepMs !== 0 && `stepMs: ${stepMs}`,
     leaks !== "abandon" && `leaks: "${leaks}"`,
@@ -109,6 +107,6 @@ export function checkOptions(options: SimulateOptions, comparesResults = false):
     throw new OptionError("signal", signal, "an AbortSignal");
   }
   const hasLimit = options.maxSteps !== undefined || options.maxTimeMs !== undefined;
-  const maxIdleBeats = hasLimit ? Number.POSITIVE_INFINITY : DEFAULT_MAX_IDLE_BEATS;
-  return { maxSteps, maxTimeMs, maxIdleBeats, stepMs, leaks, transcript, signal, comparesResults };
+  const hangWarning = { isDue: !hasLimit };
+  return { maxSteps, maxTimeMs, hangWarning, stepMs, leaks, transcript, signal, comparesResults };
 }

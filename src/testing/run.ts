@@ -5,6 +5,7 @@ import type { Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import type { Direction } from "./direction.ts";
 import { ConcurrentSimulationError, ProgramError, SeedError } from "./errors.ts";
+import type { Timeout } from "./event-loop.ts";
 import { removeFakes } from "./install.ts";
 import type { Options } from "./options.ts";
 import type { Texts } from "./outcomes.ts";
@@ -67,6 +68,10 @@ export async function exclusively<R>(
 export type Attempt<T> = Omit<Run<T>, "value"> & {
   /** Whether it depended on what no search enumerates. */
   readonly isInexact: boolean;
+  /** The timers of the platform that were pending at its end. */
+  readonly dropped: readonly Timeout[];
+  /** Whether it has read a clock of the platform. */
+  readonly hasReadClock: boolean;
 } & ({ readonly value: T; readonly texts: Texts } | { readonly error: unknown });
 
 const NO_TEXTS: Texts = { short: "", exact: "" };
@@ -91,9 +96,10 @@ export async function attempt<T>(
   if ("error" in outcome) removeFakes();
   if (signal?.aborted) throw signal.reason;
   if (simulation.needsRecheck) return attempt({ ...direction, defersIOCheck: false }, fn, options);
-  const { steps, elapsedMs, isInexact } = simulation;
-  if ("error" in outcome) return { error: outcome.error(), steps, elapsedMs, isInexact };
-  return { value: outcome.value, texts: outcome.texts ?? NO_TEXTS, steps, elapsedMs, isInexact };
+  const { steps, elapsedMs, isInexact, dropped, hasReadClock } = simulation;
+  const run = { steps, elapsedMs, isInexact, dropped, hasReadClock };
+  if ("error" in outcome) return { error: outcome.error(), ...run };
+  return { value: outcome.value, texts: outcome.texts ?? NO_TEXTS, ...run };
 }
 
 function mainOf<T>(fn: Program<T>, finish: (value: T) => void): GoroutineFunction {

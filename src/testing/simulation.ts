@@ -24,6 +24,7 @@ import { liveCount } from "../runtime/live.ts";
 import { observed } from "../runtime/observer.ts";
 import { PanicError } from "../runtime/panic.ts";
 import { asyncLocal } from "../runtime/platform/async-context.ts";
+import { writeReport } from "../runtime/platform/output.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { randomState } from "../runtime/random.ts";
 import { dump, snapshot } from "../runtime/report.ts";
@@ -45,13 +46,14 @@ import {
 } from "./errors.ts";
 import type { Timeout } from "./event-loop.ts";
 import type { Beginning } from "./gap-finder.ts";
+import { takeHangWarning } from "./hang-warning.ts";
 import { flushRejections, queueJob, realRequests } from "./host.ts";
 import type { Options } from "./options.ts";
 import { type Texts, textsOf } from "./outcomes.ts";
 import { DRAINED, ROUNDS, streamOf, TICKS } from "./schedule.ts";
 import { activate, forgetExternal } from "./stand-ins.ts";
 import { type Step, Steps } from "./steps.ts";
-import { siteOfCaller, Transcript } from "./transcript.ts";
+import { type LineWriter, siteOfCaller, Transcript } from "./transcript.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 import { VirtualPlatform } from "./virtual-platform.ts";
 import { enterWorld } from "./world.ts";
@@ -118,7 +120,9 @@ export class Simulation<T> {
       exceeds: (ticks) => this.#exceeds(ticks, Math.max(options.maxSteps, LEAST_TICKS), "ticks"),
     });
     this.#transcript =
-      options.transcript === null ? null : new Transcript((line) => this.#write(line), explains);
+      options.transcript === null
+        ? null
+        : new Transcript((line) => this.#write(line, options.transcript), explains);
     if (explains && this.#transcript !== null) this.#clock.siteOfCaller = siteOfCaller;
     this.#steps = new Steps(direction, options, this.#clock, this.#platform, this.#transcript);
   }
@@ -129,6 +133,14 @@ export class Simulation<T> {
 
   get elapsedMs(): number {
     return this.#clock.now();
+  }
+
+  get dropped(): Timeout[] {
+    return this.#platform.loop?.pending() ?? [];
+  }
+
+  get hasReadClock(): boolean {
+    return this.#platform.hasReadClock;
   }
 
   /** Runs the program to its end. */
@@ -190,12 +202,12 @@ export class Simulation<T> {
     if (isActive) this.#requestsOutside = realRequests();
   }
 
-  /** Writes a line of the transcript. The writer is no part of the program, and may use real I/O. */
-  #write(line: string): void {
+  /** Writes a line of the transcript, or a warning. The writer is no part of the program, and may use real I/O. */
+  #write(line: string, writer: LineWriter | null): void {
     const ofProgram = realRequests(this.#requestsOutside);
     activate(null);
     try {
-      this.#options.transcript?.(line);
+      writer?.(line);
     } catch (error) {
       this.#fail(() => error);
     }
@@ -231,12 +243,8 @@ export class Simulation<T> {
   /** Fails the run if `count` is above `limit`. Returns whether it is. */
   #exceeds(count: number, limit: number, unit: string): boolean {
     if (count <= limit) return false;
-    this.#refuse(limit, unit);
-    return true;
-  }
-
-  #refuse(limit: number, unit: string): void {
     this.#failWithDump((origin, text) => new StepLimitError(origin, limit, text, unit));
+    return true;
   }
 
   // ------------------------------------------------------------------------------------ the steps
@@ -322,7 +330,7 @@ export class Simulation<T> {
   /** Goes on when no step is possible. Returns whether it has woken callers of `allBlocked`. */
   #rest(): boolean {
     const { nextMs } = this.#clock;
-    const { maxTimeMs, maxIdleBeats } = this.#options;
+    const { maxTimeMs } = this.#options;
     const { loop, realWork } = this.#platform;
     loop?.rest();
     // After a late wake-up, more timers may be overdue.
@@ -342,9 +350,11 @@ export class Simulation<T> {
     } else if (isAwaited) this.#awaitingRest.drain(ready);
     else if (nextMs > maxTimeMs) {
       this.#failWithDump((origin, text) => new TimeLimitError(origin, maxTimeMs, nextMs, text));
-    } else if (loop !== null && loop.countIdleBeats() > maxIdleBeats)
-      this.#refuse(maxIdleBeats, "beats");
-    else this.#steps.wake();
+    } else {
+      const warning = loop && takeHangWarning(loop, this.#options, this.#direction.origin);
+      if (warning !== null) this.#write(warning, writeReport);
+      this.#steps.wake();
+    }
     return isAwaited;
   }
 

@@ -81,6 +81,7 @@ function start(
     () => void fn.apply(timeout, args),
     repeats,
   );
+  timeout.given = fn;
   return timeout;
 }
 

@@ -2,7 +2,7 @@
 
 import { getEventListeners } from "node:events";
 import * as timers from "node:timers";
-import { describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { sleep } from "../../src/index.ts";
 import {
   DeadlockError,
@@ -16,7 +16,6 @@ import {
   preload,
   randomBelow,
   type SimulateOptions,
-  StepLimitError,
   simulate,
 } from "../../src/testing/index.ts";
 
@@ -143,13 +142,20 @@ describe("beside an interval", () => {
     return until(new Promise((resolve) => setInterval(() => ++beats === BEATS && resolve(), 1)));
   };
 
-  it("a hang is reported long before maxSteps", async () => {
-    const failure = await explore(
-      1,
+  let printed: string[] = [];
+  beforeEach(() => {
+    printed = [];
+    const write = vi.spyOn(process.stderr, "write");
+    write.mockImplementation((text) => printed.push(String(text)) > 0);
+    return () => write.mockRestore();
+  });
+
+  it("a likely hang is printed long before maxSteps, and the run goes on", async () => {
+    await simulate(
+      7,
       beating((beat) => beat),
-    ).catch((error) => error);
-    expect(failure.cause).toBeInstanceOf(StepLimitError);
-    expect(failure.message).toContain("setInterval");
+    );
+    expect(printed).toEqual([expect.stringMatching(/may hang: setInterval.*goroutine 1.*\(7,/s)]);
   });
 
   it("a long wait is none, nor a long run with a limit of its own", async () => {
@@ -166,6 +172,7 @@ describe("beside an interval", () => {
         { maxTimeMs: 1e6 },
       ),
     ).resolves.toBeUndefined();
+    expect(printed).toEqual([]);
   });
 });
 
