@@ -7,9 +7,9 @@ import { Cancellation } from "./cancelling.ts";
 import { passOn, readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 
-/** The type of the values of a source. */
+/** The type of the values of a source. Any other type stays, so that `typeof merge<number>` is of numbers throughout. */
 type ValueOf<S> =
-  S extends AsyncIterable<infer T> ? T : S extends Iterable<infer T> ? Awaited<T> : never;
+  S extends AsyncIterable<infer T> ? T : S extends Iterable<infer T> ? Awaited<T> : S;
 
 /**
  * Returns the values of all `sources` as they come; the values of one source keep their order. The stream ends when
@@ -20,10 +20,12 @@ type ValueOf<S> =
  */
 export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<T>;
 /** Sources of different types give a stream of their union. */
-export function merge<S extends Source<unknown>>(
-  sources: Iterable<S>,
+export function merge<S>(
+  sources: Iterable<S & Source<unknown>>,
   cancel?: Cancel,
 ): Stream<ValueOf<S>>;
+/** The first signature again, since `Parameters` and `ReturnType` see only the last. */
+export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<T>;
 export function merge<T>(sources: Iterable<Source<T>>, cancel?: Cancel): Stream<T> {
   const readers = Array.from(sources, (source) => readerOf<T>("merge", source));
   return new Stream<T>(readers, new Cancellation(cancel), function* merging(out, parent) {

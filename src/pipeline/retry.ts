@@ -65,7 +65,8 @@ const OPTIONS = [
  */
 export type Attempt<T> = (
   attempt: number,
-  ctx: Context,
+  // Not optional, which would make a function expect undefined. `retry` always passes one, but other callers need not.
+  ...ctx: Context[]
 ) => PromiseLike<T> | Generator<Parked, T, unknown> | T;
 
 /** Throw it in a function that `retry` calls to give up at once. `retry` then throws its `cause`. */

@@ -1,0 +1,30 @@
+// Uses of the types that compiled with 0.2.0 or 0.3.0, and that the tests of those releases lack. The compiler checks them.
+
+import { expect, expectTypeOf, it } from "vitest";
+import { type Chan, type Context, chan } from "../../src/index.ts";
+import { type Attempt, merge, retry, type Stream } from "../../src/pipeline/index.ts";
+
+it("an Attempt gets a context, and can be called without one", async () => {
+  const plain: Attempt<number> = (attempt) => attempt;
+  const wrapped: Attempt<number> = (attempt) => plain(attempt);
+  const withContext: Attempt<number> = (attempt, ctx) => {
+    expectTypeOf(ctx).toEqualTypeOf<Context>();
+    return wrapped(attempt, ctx);
+  };
+  expectTypeOf<(attempt: number, ctx: Context) => number>().toExtend<Attempt<number>>();
+  expect(await retry(withContext)).toBe(1);
+});
+
+it("merge takes the type of its values, or those of its sources", async () => {
+  const mergeNumbers: typeof merge<number> = merge;
+  expectTypeOf<ReturnType<typeof merge<number>>>().toEqualTypeOf<Stream<number>>();
+  expect(await mergeNumbers([[1]])).toEqual([1]);
+
+  const [numbers, texts] = [chan<number>(), chan<string>()];
+  await using inferred = merge([numbers, texts]);
+  await using explicit = merge<Chan<number> | Chan<string>>([numbers, texts]);
+  expectTypeOf(inferred).toEqualTypeOf<Stream<number | string>>();
+  expectTypeOf(explicit).toEqualTypeOf<Stream<number | string>>();
+  // @ts-expect-error A number is no source.
+  expect(() => merge([1])).toThrow("merge");
+});
