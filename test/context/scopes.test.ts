@@ -107,6 +107,26 @@ describe.each<[string, () => Subject]>([
   });
 });
 
+it.each<[string, typeof kit.withLock]>([
+  ["an async function", kit.withLock],
+  ["a generator", (...args) => inGenerator(() => gen.withLock(...args))],
+])("withLock in %s takes a weight and a signal together", async (_kind, withLock) => {
+  const semaphore = new kit.Semaphore(3);
+  const controller = new AbortController();
+  const options = { weight: 2, signal: controller.signal };
+  const fn = vi.fn<() => void>();
+  const whileHeld = async () => {
+    expect([semaphore.tryAcquire(2), semaphore.tryAcquire(1)]).toEqual([false, true]);
+    semaphore.release(1);
+    const waiting = withLock(semaphore, fn, options).catch((error: unknown) => error);
+    await kit.sleep(0);
+    controller.abort(failure);
+    return { waiting };
+  };
+  const { waiting } = await withLock(semaphore, whileHeld, options);
+  expect([await waiting, fn.mock.calls, semaphore.tryAcquire(3)]).toEqual([failure, [], true]);
+});
+
 it("withLock acquires a weight, and refuses what is no lock or function", async () => {
   const semaphore = new kit.Semaphore(3);
   expect(await kit.withLock(semaphore, () => semaphore.tryAcquire(2), { weight: 2 })).toBe(false);
