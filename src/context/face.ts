@@ -3,6 +3,8 @@
  *
  * Copies before 0.3 use the members `ref`, `children`, `hold` and `release` of a parent. A context must not have them
  * itself, since Node would read some as options.
+ *
+ * Invariant: a child of such a copy keeps its parent alive no longer than a child of this one would.
  */
 
 import type { RecvChan } from "../csp/directions.ts";
@@ -21,6 +23,9 @@ interface Faced {
   readonly [ownCancelSignal]: CancelSignal;
   done(): RecvChan<never>;
   err(): Error | undefined;
+  atEnd(step: () => void): void;
+  holdAlive(): void;
+  releaseHold(): void;
 }
 
 interface EarlierChildren {
@@ -38,7 +43,6 @@ export function faceOf(context: Faced): Innermost<Faced> {
 
 class Face implements Innermost<Faced> {
   readonly context: Faced;
-  readonly ref: null = null;
   #children: EarlierChildren | null = null;
 
   constructor(context: Faced) {
@@ -61,19 +65,30 @@ class Face implements Innermost<Faced> {
     return this.#children;
   }
 
-  /** Set once, for the first child of an earlier version. The listener keeps the context alive until it ends. */
+  /** Set once, for the first child of an earlier version. */
   set children(children: EarlierChildren) {
     this.#children = children;
-    this.context[ownCancelSignal].addEventListener("abort", () => {
+    const cancelAll = (): void => {
       for (const child of children.list()) child.cancel(this.err(), this.cause);
-    });
+    };
+    // A listener would keep the context alive, and a step must not run user code. So the step adds the listener, just
+    // before the signal fires.
+    this.context.atEnd(() => this.context[ownCancelSignal].addEventListener("abort", cancelAll));
   }
 
-  hold(): void {
-    // The listener holds the context already.
+  /** The reference through which a child holds and releases its parent. */
+  get ref(): this {
+    return this;
   }
 
-  release(): void {
-    // See `hold`.
+  /** Returns false, which tells the child that the contexts above are taken care of. */
+  hold(): false {
+    this.context.holdAlive();
+    return false;
+  }
+
+  release(): false {
+    this.context.releaseHold();
+    return false;
   }
 }

@@ -56,7 +56,7 @@ function follow(child: CancelContext, parent: Context): void {
   const isOurs = inner?.done() === parent.done();
   if (isOurs && inner.context !== undefined) child.endWith(inner.context);
   else if (parent.err() !== undefined) endAs(child, parent);
-  else if (isOurs) followEarlierVersion(child, parent);
+  else if (isOurs) child.endWith(proxyOf(inner as unknown as EarlierContext));
   else if (hasAfterFunc(parent)) {
     const stop = parent.afterFunc(() => endAs(child, parent));
     // Not by `atEnd`, which must not run user code.
@@ -70,12 +70,47 @@ function follow(child: CancelContext, parent: Context): void {
   } else go(watch, child, parent);
 }
 
-/** A context from before 0.3 cannot end a child of this version, but it can call a listener. */
-function followEarlierVersion(child: CancelContext, parent: Context): void {
-  const signal = signalOf(parent);
-  const end = (): void => endAs(child, parent);
-  signal.addEventListener("abort", end);
-  child.atEnd(() => signal.removeEventListener("abort", end));
+/** A context from before 0.3. */
+interface EarlierContext extends Context {
+  atEnd(step: () => void): void;
+  hold(): void;
+  release(): void;
+}
+
+/** The parent of this version's children of an earlier context, which cannot end them itself. */
+class ProxyContext extends CancelContext {
+  readonly #earlier: EarlierContext;
+
+  constructor(earlier: EarlierContext) {
+    super(earlier);
+    this.#earlier = earlier;
+    // Its signal would keep it alive for good. So listeners below this context run while the earlier tree is still ending.
+    earlier.atEnd(() => endAs(this, earlier));
+  }
+
+  /** Passes the holds of its children on. It has no parents of this version to pass them to. */
+  override get childRef(): CancelContext["childRef"] {
+    const holds = {
+      hold: () => {
+        this.#earlier.hold();
+        return false;
+      },
+      release: () => {
+        this.#earlier.release();
+        return false;
+      },
+    };
+    // Only `holdAlive` and `releaseHold` read it.
+    return holds as unknown as CancelContext["childRef"];
+  }
+}
+
+const proxies = new WeakMap<EarlierContext, ProxyContext>();
+
+function proxyOf(earlier: EarlierContext): ProxyContext {
+  const proxy = proxies.get(earlier) ?? new ProxyContext(earlier);
+  proxies.set(earlier, proxy);
+  return proxy;
 }
 
 function hasAfterFunc(ctx: Context): ctx is AfterFuncContext {
