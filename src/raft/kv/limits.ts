@@ -1,5 +1,6 @@
 /** The limits of a node. They are checked before a command is appended to the log. */
 
+import { isBytes } from "../rules/index.ts";
 import { KvInputError } from "./errors.ts";
 import { consistencies, type KvConsistency } from "./protocol.ts";
 import { byteLength, byteOrderMark, type Condition, type Operation } from "./store/commands.ts";
@@ -102,7 +103,7 @@ export function checkVersion(version: number): void {
 }
 
 function checkValue(what: string, value: Uint8Array, { maxValueBytes }: KvLimits): void {
-  if (!(value instanceof Uint8Array))
+  if (!isBytes(value))
     throw new KvInputError(
       `${what} is ${String(value)}, of type ${typeof value}; it must be a string or a Uint8Array`,
     );

@@ -21,6 +21,7 @@
  * membership (6), snapshots (7) and clients (8).
  */
 
+export { isBytes } from "./bytes.ts";
 export { propose } from "./clients/propose.ts";
 export { forgetRead, holdsLease, requestLeaseRead, requestRead } from "./clients/reads.ts";
 export {

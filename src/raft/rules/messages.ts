@@ -10,6 +10,7 @@
  * the term in which the candidate would run.
  */
 
+import { isBytes } from "./bytes.ts";
 import { LimitError, MessageError } from "./errors.ts";
 import { type Configuration, checkConfiguration, type NodeId } from "./membership/configuration.ts";
 import type { Entry } from "./replication/log.ts";
@@ -254,8 +255,7 @@ function cause(value: unknown, field: string): void {
 }
 
 function bytes(value: unknown, field: string, limits: MessageLimits): void {
-  if (!(value instanceof Uint8Array))
-    throw new MessageError(`${field} is ${show(value)}, not a Uint8Array`);
+  if (!isBytes(value)) throw new MessageError(`${field} is ${show(value)}, not a Uint8Array`);
   if (value.length > limits.maxBytes)
     throw new LimitError(`bytes of ${field}`, value.length, limits.maxBytes);
 }

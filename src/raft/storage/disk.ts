@@ -17,6 +17,7 @@ import { type ClockTimer, now, startTimer } from "../../runtime/clock.ts";
 import {
   type Chunk,
   type HardState,
+  isBytes,
   nothingRecovered,
   type Recovered,
   type SnapshotDescription,
@@ -178,7 +179,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     const writer = await this.#orFail(() => this.#newWriter());
     try {
       // An error of `state` itself is not one of the disk.
-      for await (const piece of state instanceof Uint8Array ? [state] : state)
+      for await (const piece of isBytes(state) ? [state] : state)
         await this.#orFail(() => writer.add(piece));
       await this.#orFail(() => writer.finish(description));
       return writer;

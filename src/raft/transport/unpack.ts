@@ -8,6 +8,7 @@
  * - Decoding takes time and memory in proportion to the size of the input, whatever lengths that claims.
  */
 
+import { isBytes } from "../rules/index.ts";
 import { FrameError } from "./errors.ts";
 
 /** The maximum nesting of lists. The deepest in use are the members of a snapshot, at level 4. */
@@ -131,7 +132,6 @@ export function textOf(value: unknown): string {
 }
 
 export function bytesOf(value: unknown): Uint8Array {
-  if (!(value instanceof Uint8Array))
-    throw new FrameError(`a field is of type ${typeof value}, not bytes`);
+  if (!isBytes(value)) throw new FrameError(`a field is of type ${typeof value}, not bytes`);
   return value;
 }
