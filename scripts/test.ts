@@ -2,7 +2,9 @@
 // the names of stages, as in `npm test -- lint types`, and then runs only these and those they need. If a stage fails,
 // the others still run. In the total, each vitest test and each other stage counts as one.
 //
-// Invariant: in CI, a long check that could not run has failed.
+// Invariants in CI:
+// - A long check that could not run has failed.
+// - The product's tests have failed if they print a warning or a traceback, which a newcomer would take for a fault.
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -136,6 +138,9 @@ function each(...commands: readonly Command[]): () => Promise<Outcome> {
   };
 }
 
+/** A warning of Node, a line of a stack trace, or vitest's heading for what a test has logged as an error. */
+const NOISE = /^(?:\(node:\d+\) | {4}at |stderr \| ).*/m;
+
 interface VitestReport {
   readonly numPassedTests: number;
   readonly numFailedTests: number;
@@ -161,13 +166,17 @@ async function runVitest(mode: Mode): Promise<Outcome> {
     (text) => JSON.parse(text) as VitestReport,
     () => undefined,
   );
-  const failed = Math.max(results?.numFailedTests ?? 1, passed ? 0 : 1);
+  const noise = isCi && mode === "quick" && passed ? NOISE.exec(output)?.[0] : undefined;
+  const failed = Math.max(results?.numFailedTests ?? 1, passed && noise === undefined ? 0 : 1);
   const skipped = (results?.numPendingTests ?? 0) + (results?.numTodoTests ?? 0);
   const counts =
     isCi && mode === "long" ? { failed: failed + skipped, skipped: 0 } : { failed, skipped };
-  const reason =
-    counts.failed > failed ? `\n${skipped} tests could not run, which in CI is a failure` : "";
-  return { passed: results?.numPassedTests ?? 0, ...counts, output: notRun(output) + reason };
+  const reasons = [notRun(output)];
+  if (counts.failed > failed)
+    reasons.push(`${skipped} tests could not run, which in CI is a failure`);
+  if (noise !== undefined)
+    reasons.push(`a test has printed this, which in CI is a failure: ${noise}`);
+  return { passed: results?.numPassedTests ?? 0, ...counts, output: reasons.join("\n") };
 }
 
 /** Returns the stages with these names and those they need. */
