@@ -1,19 +1,19 @@
-// Finds browsers, and runs the programs of test/runtimes in headless Chromium or Firefox. A local server
+// Finds browsers, and runs the programs of test/runtimes in Chromium, Firefox or WebKitGTK. A local server
 // serves the project with the package installed. The page loads the package through an import map and posts
 // its report to the server. Workers have no import maps, so in their program the package's name is replaced
 // with URLs, as development servers do.
 
 import { spawn } from "node:child_process";
 import { EventEmitter, once } from "node:events";
-import { access, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { delimiter, join, posix } from "node:path";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { machine, tmpdir } from "node:os";
+import { join, posix } from "node:path";
 import { json } from "node:stream/consumers";
 import { serveFolder } from "../site/build/static-server.ts";
-import { runCommand } from "./command.ts";
+import { type Command, endGroup, findPrograms, runCommand } from "./command.ts";
 
 export interface Browser {
-  readonly kind: "chromium" | "firefox";
+  readonly kind: "chromium" | "firefox" | "webkit";
   readonly program: string;
   readonly version: string;
 }
@@ -34,32 +34,60 @@ const names = {
     "chrome",
   ],
   firefox: ["firefox-esr", "firefox"],
+  webkit: ["MiniBrowser"],
 } as const;
+
+const settings = {
+  chromium: "CHROME_PATH",
+  firefox: "FIREFOX_PATH",
+  webkit: "WEBKIT_PATH",
+} as const;
+
+/** Debian and Ubuntu put WebKit's browser here instead of on PATH. */
+const webkitFolder = `/usr/lib/${machine()}-linux-gnu/webkit2gtk-4.1`;
+
+/** Returns the name of the environment variable that gives the path of a browser. */
+export function settingOf(kind: Browser["kind"]): string {
+  return settings[kind];
+}
 
 const limitMs = 60_000;
 
-/** Returns the browser given by CHROME_PATH or FIREFOX_PATH, or the first one of this kind on PATH. */
+/** Returns the browser that its setting names, or else the first one of this kind on PATH. */
 export async function findBrowser(
   kind: Browser["kind"] = "chromium",
 ): Promise<Browser | undefined> {
   const unboxed = kind === "chromium" ? ["--no-sandbox"] : [];
-  const folders = (process.env["PATH"] ?? "").split(delimiter);
-  const onPath = names[kind].flatMap((name) => folders.map((folder) => join(folder, name)));
-  const named = process.env[kind === "chromium" ? "CHROME_PATH" : "FIREFOX_PATH"];
-  for (const program of named === undefined ? onPath : [named]) {
-    if (!(await exists(program))) continue;
-    const { passed, output } = await runCommand([program, "--version", ...unboxed]);
+  for (const program of findPrograms(settings[kind], names[kind], [webkitFolder])) {
+    const { passed, output } = await runCommand([
+      ...displayFor(kind),
+      program,
+      "--version",
+      ...unboxed,
+    ]);
     if (passed)
       return { kind, program, version: /\d+(\.\d+)+/.exec(output)?.[0] ?? "unknown version" };
   }
   return undefined;
 }
 
-function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
+/** WebKitGTK has no headless mode. */
+function displayFor(kind: Browser["kind"]): Command {
+  return kind === "webkit" && !process.env["DISPLAY"] ? ["xvfb-run", "--auto-servernum"] : [];
+}
+
+function commandOf({ kind, program }: Browser, profile: string): Command {
+  if (kind === "firefox") return [program, "--headless", "--no-remote", "--profile", profile];
+  if (kind === "chromium")
+    return [
+      program,
+      "--headless=new",
+      "--no-sandbox",
+      "--disable-gpu",
+      `--user-data-dir=${profile}`,
+    ];
+  const folders = ["XDG_CACHE_HOME", "XDG_DATA_HOME", "TMPDIR"].map((name) => `${name}=${profile}`);
+  return ["env", ...folders, "WEBKIT_DISABLE_COMPOSITING_MODE=1", ...displayFor(kind), program];
 }
 
 /**
@@ -81,7 +109,7 @@ function post(report) { fetch("/report", { method: "POST", body: JSON.stringify(
 import { smoke } from "./smoke.mjs";
 import { threads } from "./threads.mjs";
 smoke().then(async (here) => {
-  const there = await threads();
+  const there = await threads(${isIsolated});
   post({ failed: here.failed + there.failed, lines: [...here.lines, ...there.lines] });
 }).catch((error) => post({ failed: 1, lines: [String(error?.stack ?? error)] }));
 </script>`;
@@ -93,15 +121,16 @@ smoke().then(async (here) => {
     isIsolated,
     onPost: (request) => posts.emit("post", request),
   });
-  const flags =
-    browser.kind === "firefox"
-      ? ["--headless", "--no-remote", "--profile", profile]
-      : ["--headless=new", "--no-sandbox", "--disable-gpu", `--user-data-dir=${profile}`];
-  const child = spawn(browser.program, [...flags, server.url], {
-    stdio: "ignore",
-  });
+  // Unlike Safari, WebKitGTK has shared memory only with this variable, and then in every page.
+  const env = { ...process.env, JSC_useSharedArrayBuffer: isIsolated ? "1" : undefined };
+  const [program = "", ...args] = commandOf(browser, profile);
+  const detached = process.platform !== "win32";
+  const child = spawn(program, [...args, server.url], { stdio: "ignore", env, detached });
+  // An X server removes its lock file only if it is asked to end.
+  const stop = () => endGroup(child.pid, "SIGTERM");
+  process.once("exit", stop);
   const exited = once(child, "exit");
-  const overdue = setTimeout(() => child.kill("SIGKILL"), limitMs);
+  const overdue = setTimeout(() => endGroup(child.pid), limitMs);
   try {
     const failure = exited.then(() => ({
       failed: 1,
@@ -111,7 +140,8 @@ smoke().then(async (here) => {
     return { passed: failed === 0, output: lines.join("\n") };
   } finally {
     clearTimeout(overdue);
-    child.kill();
+    process.off("exit", stop);
+    stop();
     await exited;
     server.stop();
     await rm(profile, { recursive: true, force: true, maxRetries: 5, retryDelay: 200 });

@@ -1,7 +1,8 @@
 // Runs commands. A command that exceeds its time limit is killed with all processes it started, so nothing
 // can hang a run.
 
-import { delimiter, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { delimiter, join, resolve } from "node:path";
 import spawn from "cross-spawn";
 
 /** A program and its arguments. Programs in node_modules/.bin are found by name. */
@@ -84,12 +85,24 @@ export async function runCommand(
   return { passed: status === 0, status, output };
 }
 
+/** Returns the program that the variable `setting` names, or else those with these names on PATH and in `folders`. */
+export function findPrograms(
+  setting: string,
+  names: readonly string[],
+  folders: readonly string[] = [],
+): string[] {
+  const named = process.env[setting];
+  const all = [...(process.env["PATH"] ?? "").split(delimiter), ...folders];
+  const paths = named ? [named] : names.flatMap((name) => all.map((folder) => join(folder, name)));
+  return paths.filter((path) => existsSync(path)).map((path) => resolve(path));
+}
+
 /** Kills a detached process and everything it started. */
-export function endGroup(pid: number | undefined): void {
+export function endGroup(pid: number | undefined, signal: NodeJS.Signals = "SIGKILL"): void {
   if (pid === undefined) return;
   try {
     if (process.platform === "win32") spawn.sync("taskkill", ["/pid", `${pid}`, "/t", "/f"]);
-    else process.kill(-pid, "SIGKILL");
+    else process.kill(-pid, signal);
   } catch {
     // It has already ended.
   }

@@ -1,6 +1,6 @@
 // `npm run test:package`: installs the packed package into an empty project. There, each runtime, browser and
 // tool of docs/where-it-works.md runs, bundles or compiles the same programs. `-- --quick` tests only what
-// needs no further downloads, `-- vite jest` only names with these prefixes, and `-- --package FILE` an
+// needs neither downloads, Wine nor WebKit, `-- vite jest` only names with these prefixes, and `-- --package FILE` an
 // existing tarball. Tools that cannot be installed are reported as not run, which in CI is a failure.
 
 import { existsSync } from "node:fs";
@@ -10,7 +10,8 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { transform } from "esbuild";
 import { isCi, runCommand } from "./command.ts";
-import { type Place, type Target, targets } from "./package/targets.ts";
+import type { Place, Target } from "./package/attempts.ts";
+import { targets } from "./package/targets.ts";
 
 /** Programs that use the package like its users do, on any platform. */
 const programs = resolve("test/runtimes");
@@ -22,8 +23,8 @@ const noRegistry = /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ERR_SO
 
 const { values, positionals } = readOptions();
 const wanted = targets.filter(
-  ({ name, tools }) =>
-    (!values.quick || tools === undefined) &&
+  ({ name, tools, isSlow }) =>
+    (!values.quick || (tools === undefined && !isSlow)) &&
     (positionals.length === 0 || positionals.some((start) => name.startsWith(start))),
 );
 const total = { passed: 0, failed: 0, notRun: 0 };

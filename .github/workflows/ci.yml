@@ -48,18 +48,31 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # some tests run earlier releases
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+      - run: echo "NODE_CURRENT=$(command -v node)" >> "$GITHUB_ENV"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
       - run: git config --global --add safe.directory '*'
       - run: bash .ci/run
 
   package:
     name: packed, in the runtimes, browsers and tools of its users
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 20
           cache: npm
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends wine wine64 webkit2gtk-driver xvfb xauth
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          generate-run-shell: false
+      - run: CONDA_OVERRIDE_WIN=10 micromamba create -y -p "$RUNNER_TEMP/windows" -c conda-forge --platform win-64 nodejs=22
+        shell: bash -el {0}
       - run: npm ci
-      - run: npm run test:package
+      - run: WINDOWS_NODE_PATH="$RUNNER_TEMP/windows/node.exe" npm run test:package

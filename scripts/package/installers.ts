@@ -1,12 +1,14 @@
-// The install instructions of the README, carried out from its own text with each package manager.
+// The install instructions of docs/where-it-works.md, carried out from its own text with each package manager.
 
 import { chmod, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { snippetsOf } from "../../test/docs/snippets.ts";
 import { type Command, runCommand } from "../command.ts";
-import type { Attempt, Place, Target } from "./targets.ts";
+import type { Attempt, Place, Target } from "./attempts.ts";
 
-/** The path that stands for the clone in the README. */
+export const GUIDE = "docs/where-it-works.md";
+/** The path that stands for the clone in the guide. */
 const CLONE = "/path/to/goroutine-kit";
 const platform = `${process.platform}-${process.arch}`;
 
@@ -28,20 +30,23 @@ const MANAGERS: readonly Manager[] = [
   { name: "bun", tool: "bun", program: `@oven/bun-${platform}/bin/bun` },
 ];
 
-/** The README's commands for installing, without their comments. */
+/** The guide's commands for installing. */
 export interface Instructions {
   /** Makes the tarball in a clone. */
   readonly pack: readonly Command[];
   /** The commands that install the tarball, by the name of the package manager. */
   readonly tarball: ReadonlyMap<string, Command>;
   readonly git: Command;
+  /** The commands that run a first program and an example with Yarn 4. */
+  readonly yarn: readonly Command[];
 }
 
-/** Finds the instructions in the text of the README, and puts the path of `clone` into them. */
-export function instructionsOf(readme: string, clone: string): Instructions {
-  const lines = [...readme.matchAll(/^```sh\n(.*?)^```/gms)]
-    .flatMap(([, block = ""]) => block.split("\n"))
-    .map((line) => line.replace(/ +#.*/, ""));
+/** Finds the instructions in the text of the guide, and puts the path of `clone` into them. */
+export function instructionsOf(guide: string, clone: string): Instructions {
+  const blocks = [...guide.matchAll(/^```sh\n(.*?)\n```/gms)].map(([, block = ""]) =>
+    block.split("\n"),
+  );
+  const lines = blocks.flat();
   const wordsOf = (line: string): Command =>
     line
       .split(/ +/)
@@ -49,7 +54,7 @@ export function instructionsOf(readme: string, clone: string): Instructions {
       .map((word) => word.replace(CLONE, clone));
   const lineWith = (text: string): string => {
     const line = lines.find((each) => each.includes(text));
-    if (line === undefined) throw new Error(`README.md has no command with "${text}"`);
+    if (line === undefined) throw new Error(`${GUIDE} has no command with "${text}"`);
     return line;
   };
   const tarball = lines.filter((line) => line.endsWith(".tgz")).map(wordsOf);
@@ -57,6 +62,7 @@ export function instructionsOf(readme: string, clone: string): Instructions {
     pack: lineWith("npm pack").split(" && ").map(wordsOf),
     tarball: new Map(tarball.map((command) => [command[0] as string, command])),
     git: wordsOf(lineWith("git+file:")),
+    yarn: blocks.find((block) => block.includes(lineWith("yarn tsx")))?.map(wordsOf) ?? [],
   };
 }
 
@@ -65,11 +71,37 @@ async function runAll(
   folder: string,
   commands: readonly Command[],
 ): Promise<Attempt> {
+  let all = "";
   for (const command of commands) {
     const { passed, output } = await runCommand(command, folder);
-    if (!passed) return { name, passed, output: `${command.join(" ")}\n${output}` };
+    all += `${command.join(" ")}\n${output}`;
+    if (!passed) return { name, passed, output: all };
   }
-  return { name, passed: true, output: "" };
+  return { name, passed: true, output: all };
+}
+
+/** The project lies beside that of the other targets, whose copy of the package must not be found. */
+function projectOf(name: string, folder: string): string {
+  return join(folder, "../..", name.replaceAll(/\W+/g, "-"));
+}
+
+/** Follows the steps for Yarn 4 with the first program of a page, whose output they must print. */
+async function followWithYarn(
+  page: string,
+  project: string,
+  steps: readonly Command[],
+): Promise<Attempt> {
+  const [program] = snippetsOf(await readFile(page, "utf8"));
+  await writeFile(join(project, "first.mts"), program?.source ?? "");
+  const { name, passed, output } = await runAll(
+    `yarn 4, the first program of ${page}`,
+    project,
+    steps,
+  );
+  const isRight =
+    output.includes(program?.output ?? "no output") &&
+    !/TypeScript.* is not installed/.test(output);
+  return { name, passed: passed && isRight, output };
 }
 
 /** Runs `install` in an empty project, and then the smoke program with the command `node`. */
@@ -79,8 +111,7 @@ async function installAndRun(
   install: Command,
   node: Command,
 ): Promise<Attempt> {
-  // Beside the project of the other targets, whose copy of the package must not be found.
-  const project = join(folder, "../..", name.replaceAll(/\W+/g, "-"));
+  const project = projectOf(name, folder);
   await mkdir(project);
   await writeFile(join(project, "package.json"), '{ "private": true }');
   for (const file of await readdir(folder))
@@ -89,7 +120,7 @@ async function installAndRun(
   return runAll(name, project, [install, [...node, "run-smoke.mjs"], [...node, "parallel.mjs"]]);
 }
 
-/** Clones the last commit and follows its README. */
+/** Clones the last commit and follows the guide. The README has the same commands for npm. */
 export const readme: Target = {
   name: "readme",
   tools: [`node-24@npm:node-${platform}@24`, ...MANAGERS.map(({ tool }) => tool)],
@@ -103,7 +134,7 @@ export const readme: Target = {
     };
     const clone = join(place.folder, "../../clone");
     yield await runAll("git clone", ".", [["git", "clone", "--quiet", ".", clone]]);
-    const { pack, tarball, git } = instructionsOf(await readFile("README.md", "utf8"), clone);
+    const { pack, tarball, git, yarn } = instructionsOf(await readFile(GUIDE, "utf8"), clone);
     const newest = await programOf("npm 12");
     const byNewest = pack.map(([, ...args]) => [...newest, ...args]);
     const packed = await runAll("the tarball, packed by npm 12", clone, byNewest);
@@ -111,12 +142,19 @@ export const readme: Target = {
     if (!packed.passed) return;
     for (const { name } of MANAGERS) {
       const [, ...args] = tarball.get(name.replace(/ \d+$/, "")) ?? [];
-      if (args.length === 0) throw new Error(`README.md has no command for ${name}`);
+      if (args.length === 0) throw new Error(`${GUIDE} has no command for ${name}`);
       const program = await programOf(name);
       // Yarn 4 makes no node_modules, and must start Node itself.
       const run = name === "yarn 4" ? [...program, "node"] : ["node"];
       yield await installAndRun(name, place, [...program, ...args], run);
     }
+    const yarn4 = await programOf("yarn 4");
+    const steps = yarn.map(([program = "", ...args]) => [
+      ...(program === "yarn" ? yarn4 : [program]),
+      ...args,
+    ]);
+    for (const page of ["README.md", "docs/worker-threads.md"])
+      yield await followWithYarn(page, projectOf("yarn 4", place.folder), steps);
     for (const name of ["npm 10", "npm 12"]) {
       const install = [...(await programOf(name)), ...git.slice(1)];
       yield await installAndRun(`${name}, from git`, place, install, ["node"]);

@@ -4,63 +4,17 @@
 import { chmod, readdir, readFile, rename, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type Browser, findBrowser, runInBrowser } from "../browser.ts";
-import { type Command, type Ending, runCommand } from "../command.ts";
+import { type Browser, findBrowser, runInBrowser, settingOf } from "../browser.ts";
+import type { Command } from "../command.ts";
+import { type Attempt, attempt, type Target } from "./attempts.ts";
 import { readme } from "./installers.ts";
 import { compilers } from "./module-modes.ts";
 import { readPage, serveFiles, startServer } from "./page.ts";
+import { asCommand, asCommonJs, asModules, asStore } from "./programs.ts";
 import { weight } from "./weight.ts";
+import { wine } from "./wine.ts";
 
-/** The folder in which a target is tested. */
-export interface Place {
-  /**
-   * Has the programs, those for Node also as .cjs, and the files of test/adopters/workers and of this target.
-   */
-  readonly folder: string;
-  /** Returns the path of an installed program. */
-  readonly bin: (tool: string) => string;
-}
-
-/** The result of one way to use a target; `passed` is null if it could not run. */
-export interface Attempt {
-  readonly name: string;
-  readonly passed: boolean | null;
-  readonly output: string;
-}
-
-export interface Target {
-  readonly name: string;
-  /** The packages to install; undefined if the target comes with this repository or the machine. */
-  readonly tools?: readonly string[];
-  readonly run: (place: Place) => AsyncIterable<Attempt>;
-}
-
-/** Much longer than any of these takes. */
-const limitMs = 180_000;
 const smoke = "the smoke program";
-
-/** Runs commands in order until one fails. */
-async function attempt(name: string, folder: string, ...commands: Command[]): Promise<Attempt> {
-  let ending: Ending = { passed: false, status: null, output: "no command" };
-  for (const command of commands) {
-    ending = await runCommand(command, folder, limitMs);
-    if (!ending.passed) break;
-  }
-  return { name, passed: ending.passed, output: `${ending.output}\n(${ending.status})` };
-}
-
-/** Runs a command that must exit with this status and print this text. */
-async function expectEnd(
-  name: string,
-  folder: string,
-  command: Command,
-  status: number,
-  says: string,
-): Promise<Attempt> {
-  const ending = await runCommand(command, folder, limitMs);
-  const passed = ending.status === status && ending.output.includes(says);
-  return { name, passed, output: `${ending.output}\n(${ending.status})` };
-}
 
 /**
  * Opens a page in Chromium that runs the smoke program and worker threads: from a server of the tool, or else
@@ -80,36 +34,30 @@ async function attemptPage(name: string, folder: string, server?: Command): Prom
   }
 }
 
-/** The output of a deadlocked program. The name of its goroutine must survive each build. */
-const deadlock = `fatal error: all goroutines are asleep - deadlock!
-
-goroutine 1 [chan receive on chan 1 (cap 0)]: main
-`;
-
-/** Runs the programs that every runtime must run. */
-async function* asModules(folder: string, run: Command): AsyncIterable<Attempt> {
-  yield await attempt("import", folder, [...run, "run-smoke.mjs"]);
-  yield await attempt("worker threads", folder, [...run, "parallel.mjs"]);
-  yield await expectEnd("a deadlock", folder, [...run, "deadlock.mjs"], 2, deadlock);
-}
-
-async function* asCommonJs(folder: string, node: string): AsyncIterable<Attempt> {
-  yield await attempt("require", folder, [node, "run-smoke.cjs"]);
-  // The CommonJS build, which Node chooses only if `require` cannot load ES modules.
-  const old = [node, "--no-experimental-require-module"];
-  yield await attempt("require, CommonJS alone", folder, [...old, "run-smoke.cjs"]);
-  yield await attempt("worker threads, CommonJS", folder, [node, "parallel.cjs"]);
-  yield await expectEnd("a deadlock, CommonJS", folder, [node, "deadlock.cjs"], 2, deadlock);
+/** Asks two routes of a server of Next.js for squares, which worker threads compute. */
+async function attemptRoute(name: string, folder: string, server: Command): Promise<Attempt> {
+  const { url, stop } = await startServer(server, folder);
+  try {
+    const answers: string[] = [];
+    for (const route of ["nine", "sixteen", "nine"]) {
+      const response = await fetch(`${url}/${route}`, { signal: AbortSignal.timeout(120_000) });
+      answers.push(await response.text());
+    }
+    return { name, passed: answers.join() === "9,16,9", output: answers.join("\n") };
+  } finally {
+    stop();
+  }
 }
 
 const node: Target = {
   name: "node",
   async *run({ folder }) {
     yield* asModules(folder, ["node"]);
-    yield* asCommonJs(folder, "node");
+    yield* asCommonJs(folder, ["node"]);
     yield await attempt("one runtime", folder, ["node", "one-runtime.mjs"]);
     yield await attempt("one runtime, CommonJS", folder, ["node", "one-runtime.cjs"]);
     yield await attempt("both formats", folder, ["node", "both-formats.mjs"]);
+    yield await asStore(folder, ["node"]);
   },
 };
 
@@ -157,7 +105,7 @@ function runtime(
       const path = join(base, found);
       await chmod(path, 0o755);
       yield* asModules(folder, [path, ...flags]);
-      if (name.startsWith("node")) yield* asCommonJs(folder, path);
+      if (name.startsWith("node")) yield* asCommonJs(folder, [path]);
       yield await attempt("beside ts-chan", folder, [path, ...flags, "peer.mjs"]);
     },
   };
@@ -172,22 +120,7 @@ function nodeOf(version: string): Target {
 
 const command: Target = {
   name: "command",
-  async *run({ folder, bin }) {
-    const cli = bin("goroutine-kit");
-    const expected: readonly (readonly [args: string, status: number, says: string])[] = [
-      ["--version", 0, "."],
-      ["--help", 0, "raft serve"],
-      ["examples", 0, "prime-sieve"],
-      ["examples 02 --output --lang ts", 0, "a = 4, b = 2"],
-      ["raft serve --help", 0, "--peers"],
-      ["simulate --seeds 1", 0, "1"],
-      ["compare --quick", 0, "All 6 programs"],
-      ["compile", 2, "unknown command compile"],
-    ];
-    for (const [args, status, says] of expected) {
-      yield await expectEnd(args, folder, [cli, ...args.split(" ")], status, says);
-    }
-  },
+  run: ({ folder, bin }) => asCommand(folder, [bin("goroutine-kit")]),
 };
 
 function browser(kind: Browser["kind"]): Target {
@@ -200,7 +133,7 @@ function browser(kind: Browser["kind"]): Target {
         const name = isIsolated ? "an isolated page" : "a page that is not isolated";
         const { passed, output } =
           found === undefined
-            ? { passed: null, output: "not on PATH" }
+            ? { passed: null, output: `not on PATH, and ${settingOf(kind)} is not set` }
             : await runInBrowser(found, folder, isIsolated);
         yield { name, passed, output };
       }
@@ -296,23 +229,39 @@ const next: Target = {
   name: "next",
   tools: ["next", "react", "react-dom"],
   async *run({ folder, bin }) {
+    const serverOf = (mode: string) => [
+      bin("next"),
+      mode,
+      "--hostname",
+      "127.0.0.1",
+      "--port",
+      "0",
+    ];
     const built = await attempt("build", folder, [bin("next"), "build"]);
     yield built;
     if (built.passed) {
-      const server = [bin("next"), "start", "--port", "0"];
-      yield await attemptPage("server, and page with workers", folder, server);
+      yield await attemptPage("server, and page with workers", folder, serverOf("start"));
+      yield await attemptRoute("route with workers", folder, serverOf("start"));
     }
+    yield await attemptRoute("route with workers, in development", folder, serverOf("dev"));
   },
 };
 
 const jest: Target = {
   name: "jest",
-  tools: ["jest"],
+  tools: ["jest", "jest-environment-jsdom"],
   async *run({ folder, bin }) {
     const run = [bin("jest"), "--rootDir", ".", "--testMatch"];
     yield await attempt("CommonJS", folder, [...run, "**/commonjs.test.cjs"]);
     const modules = ["node", "--experimental-vm-modules", ...run, "**/modules.test.mjs"];
     yield await attempt("ES modules", folder, modules);
+    yield await attempt("jsdom", folder, [...run, "**/jsdom.test.cjs"]);
+    const faked = ["--config", '{"fakeTimers":{"enableGlobally":true}}'];
+    yield await attempt("jsdom, timers faked from the start", folder, [
+      ...run,
+      "**/jsdom.test.cjs",
+      ...faked,
+    ]);
   },
 };
 
@@ -323,6 +272,7 @@ const workerd: Target = {
     const build = ["esbuild", "worker.mjs", "--bundle", "--format=esm", "--target=es2022"];
     const bundle = [...build, "--conditions=workerd,worker", "--outfile=out/worker.mjs"];
     yield await attempt(smoke, folder, bundle, ["node", "run.mjs"]);
+    yield await attempt("with nodejs_compat", folder, ["node", "run.mjs", "nodejs_compat"]);
   },
 };
 
@@ -348,6 +298,8 @@ export const targets: readonly Target[] = [
   command,
   browser("chromium"),
   browser("firefox"),
+  { ...browser("webkit"), isSlow: true },
+  wine,
   nodeTest,
   tsx,
   vitest,

@@ -4,7 +4,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { makeProject, WEIGHT_ROWS } from "../../bench/suites/weight/programs.ts";
-import type { Attempt, Target } from "./targets.ts";
+import type { Attempt, Target } from "./attempts.ts";
 
 /** Gzipped bytes, by row of the benchmark. */
 const BUNDLE_LIMITS: Readonly<Record<string, number>> = {

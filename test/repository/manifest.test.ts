@@ -4,7 +4,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";
 import { describe, expect, it } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
-import { instructionsOf } from "../../scripts/package/installers.ts";
+import { GUIDE, instructionsOf } from "../../scripts/package/installers.ts";
+import { commandsOf } from "./shell-commands.ts";
 import { root, sourceFiles } from "./sources.ts";
 
 const entryPoints = Object.entries(manifest.exports).filter(
@@ -76,8 +77,16 @@ describe("the package", () => {
     );
   });
 
-  it("is installed by the README from the tarball of this version", () => {
-    const { tarball } = instructionsOf(read("README.md"), "clone");
+  it("is installed by the README with commands of the guide, which test:package carries out", () => {
+    const installing = commandsOf(read("README.md")).filter((line) =>
+      /npm pack|\.tgz|git\+/.test(line),
+    );
+    expect(installing.join()).toContain(".tgz");
+    expect(commandsOf(read(GUIDE))).toEqual(expect.arrayContaining(installing));
+  });
+
+  it("is installed by the guide from the tarball of this version", () => {
+    const { tarball } = instructionsOf(read(GUIDE), "clone");
     expect([...tarball].map(([manager, command]) => [manager, command.at(-1)])).toEqual(
       ["npm", "pnpm", "yarn", "bun"].map((manager) => [
         manager,

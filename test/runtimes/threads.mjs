@@ -30,6 +30,13 @@ const spin = parallel(import.meta.url, (begun) => {
 
 const read = parallel(import.meta.url, (blob) => blob.text());
 
+const mark = parallel(import.meta.url, (words) => {
+  words[0] = 7;
+  return words;
+});
+
+const pass = parallel(import.meta.url, async (words) => void (await mark(words)));
+
 const put = portable(import.meta.url, async (lock, queue, n) => {
   await lock.acquire();
   await queue.put(n * 2);
@@ -62,6 +69,15 @@ const checks = {
     equal(error instanceof RangeError && error.message, "no");
   },
   "a Blob can be an argument": async () => equal(await read(new Blob(["text"])), "text"),
+  "a SharedArrayBuffer is shared, as an argument and as a result": async () => {
+    const words = new Int32Array(new SharedArrayBuffer(4));
+    const returned = await mark(words);
+    equal(words[0], 7);
+    returned[0] = 8;
+    equal(words[0], 8);
+    await pass(words);
+    equal(words[0], 7);
+  },
   "a worker still responds after a long wait": async () => {
     const [from, to] = [sharedChan(), sharedChan()];
     const relayed = relay(from, to);
@@ -100,8 +116,7 @@ async function withoutSharedMemory() {
 }
 
 /** Runs all checks. Returns a line for each, and the number of failures. */
-export async function threads() {
-  const isIsolated = typeof SharedArrayBuffer !== "undefined";
+export async function threads(isIsolated = true) {
   const all = isIsolated ? checks : { "the error names the missing headers": withoutSharedMemory };
   if (isIsolated) GOMAXPROCS(2);
   const lines = [];

@@ -1,4 +1,5 @@
-// Runs the bundled worker in workerd, Cloudflare's runtime, and sends it two requests.
+// Runs the bundled worker in workerd, Cloudflare's runtime, and sends it two requests. The arguments are
+// compatibility flags.
 
 import { Miniflare } from "miniflare";
 
@@ -6,6 +7,7 @@ const worker = new Miniflare({
   modules: true,
   scriptPath: "out/worker.mjs",
   compatibilityDate: "2025-09-01",
+  compatibilityFlags: process.argv.slice(2),
 });
 try {
   for (let request = 1; request <= 2; request++) {

@@ -1,0 +1,59 @@
+// A target of `npm run test:package`, and the attempts to use it.
+
+import { type Command, type Ending, runCommand } from "../command.ts";
+
+/** The folder in which a target is tested. */
+export interface Place {
+  /**
+   * Has the programs, those for Node also as .cjs, and the files of test/adopters/workers and of this target.
+   */
+  readonly folder: string;
+  /** Returns the path of an installed program. */
+  readonly bin: (tool: string) => string;
+}
+
+/** The result of one way to use a target; `passed` is null if it could not run. */
+export interface Attempt {
+  readonly name: string;
+  readonly passed: boolean | null;
+  readonly output: string;
+}
+
+export interface Target {
+  readonly name: string;
+  /** The packages to install; undefined if the target comes with this repository or the machine. */
+  readonly tools?: readonly string[];
+  /** True if `--quick` leaves the target out, although it installs no packages. */
+  readonly isSlow?: true;
+  readonly run: (place: Place) => AsyncIterable<Attempt>;
+}
+
+/** Much longer than any of these takes. */
+const limitMs = 180_000;
+
+/** Runs commands in order until one fails. */
+export async function attempt(
+  name: string,
+  folder: string,
+  ...commands: Command[]
+): Promise<Attempt> {
+  let ending: Ending = { passed: false, status: null, output: "no command" };
+  for (const command of commands) {
+    ending = await runCommand(command, folder, limitMs);
+    if (!ending.passed) break;
+  }
+  return { name, passed: ending.passed, output: `${ending.output}\n(${ending.status})` };
+}
+
+/** Runs a command that must exit with this status and print this text. */
+export async function expectEnd(
+  name: string,
+  folder: string,
+  command: Command,
+  status: number,
+  says: string,
+): Promise<Attempt> {
+  const ending = await runCommand(command, folder, limitMs);
+  const passed = ending.status === status && ending.output.includes(says);
+  return { name, passed, output: `${ending.output}\n(${ending.status})` };
+}

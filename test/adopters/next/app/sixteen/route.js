@@ -1,0 +1,9 @@
+// A route that computes on a worker thread.
+
+import { square } from "../../lib/threads.js";
+
+export const dynamic = "force-dynamic";
+
+export async function GET() {
+  return new Response(await square(4).catch(String));
+}
