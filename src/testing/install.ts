@@ -10,6 +10,7 @@
  */
 
 import { originals } from "../runtime/clock.ts";
+import { attempt } from "../runtime/platform/host.ts";
 import { macrotask } from "../runtime/platform/tasks.ts";
 import { node, syncImports, timerPromises, timers } from "./host.ts";
 import {
@@ -111,8 +112,9 @@ function keep(on: object, name: string): Undo {
 /** Sets a property. It is not restored if somebody else has replaced it meanwhile. */
 function replace(on: object, name: string, value: unknown): Undo {
   const before: unknown = Reflect.get(on, name);
+  // With --frozen-intrinsics, some properties have a setter that throws.
   const undo =
-    Object.hasOwn(on, name) && Reflect.set(on, name, value)
+    Object.hasOwn(on, name) && attempt(() => Reflect.set(on, name, value))
       ? () => Reflect.set(on, name, before)
       : redefine(on, name, { value, writable: true });
   return () => {

@@ -10,7 +10,8 @@ const PROGRAM = /^(\$ )?(npm|npx|node|pnpm|yarn|bun|deno|tsx|esbuild|python3|git
 export function commandsOf(page: string): string[] {
   const commands: string[] = [];
   const linesOf = (text: string) => text.split(/(?<!\\)\n/).filter((line) => line !== "");
-  void marked.walkTokens(marked.lexer(page), (token) => {
+  // oxlint-disable-next-line typescript/no-floating-promises -- the callback returns no promises.
+  marked.walkTokens(marked.lexer(page), (token) => {
     if (token.type !== "code" && token.type !== "codespan") return;
     const { text, lang = "" } = token as { text: string; lang?: string };
     if (SHELLS.test(lang)) commands.push(...linesOf(text));

@@ -1,4 +1,5 @@
-// Runs the three files of a bundled program without a bundler. After `shutdown`, the process must end by itself.
+// Runs the three files of a bundled program without a bundler. The process must end by itself, although
+// workers are left.
 
 import { shutdown } from "goroutine-kit/parallel";
 import { threads } from "./threads.js";
@@ -6,4 +7,5 @@ import { threads } from "./threads.js";
 const { lines, failed } = await threads();
 console.log(lines.join("\n"));
 await shutdown();
-if (failed === 0) console.log("shut down");
+const again = await threads();
+if (failed + again.failed === 0) console.log("shut down and started again");

@@ -32,10 +32,12 @@ const given = globalThis.process;
 
 /**
  * The process of Node, Bun or Deno. Undefined where `process` is only an imitation, which can neither end nor tell
- * when the promise jobs have run: workerd's, or a polyfill. Polyfills lack the class name.
+ * when the promise jobs have run: workerd's, or a polyfill. Polyfills lack its class name or its functions.
  */
 export const node: NodeProcess | undefined =
-  !isolatesRequests && Object.prototype.toString.call(given) === "[object process]"
+  !isolatesRequests &&
+  Object.prototype.toString.call(given) === "[object process]" &&
+  (["nextTick", "on", "off", "exit"] as const).every((name) => typeof given[name] === "function")
     ? given
     : undefined;
 

@@ -117,7 +117,7 @@ function beginWebWorker(
     const status: unknown = data?.[EXIT_STATUS];
     if (typeof status === "number") end(undefined, status);
   };
-  worker.unref?.();
+  unref(worker);
   sendStartData(worker, { ...initial, isWebWorker: true });
   return {
     terminate: async () => {
@@ -125,6 +125,16 @@ function beginWebWorker(
       end(undefined, 1);
     },
   };
+}
+
+/** Lets the process end while `worker` runs. A browser has no need for this. */
+function unref(worker: WebWorker): void {
+  if (worker.unref !== undefined) return worker.unref();
+  if (!("Deno" in globalThis)) return;
+  // Deno has the ability only as a method under a symbol without a name, which takes whether to keep the process alive.
+  const symbols = Object.getOwnPropertySymbols(Object.getPrototypeOf(worker));
+  const setRef = symbols.find(({ description }) => description === undefined);
+  if (setRef !== undefined) attempt(() => Reflect.get(worker, setRef).call(worker, false));
 }
 
 // Bundlers recognise the script of a worker by the global Worker, which Node lacks. Defines one during the

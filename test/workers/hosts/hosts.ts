@@ -124,6 +124,7 @@ export const hosts: Readonly<Record<string, Host>> = {
   "a page with a worker script": { ...page(), hasWorkerScript: true },
   "a page whose process is null": page(() => null),
   "a page whose process has only env": page(() => ({ env: {} })),
+  "a page whose process has only the class name": page(() => ({ [Symbol.toStringTag]: "process" })),
   "a page with a polyfill of process": page(polyfill),
   "a page with a polyfill of process, and a worker script": {
     ...page(polyfill),
@@ -244,6 +245,7 @@ export const hosts: Readonly<Record<string, Host>> = {
       withModules({ "node:async_hooks": () => ({ AsyncLocalStorage: Partial, AsyncResource }) });
     },
   },
+  "Node with frozen intrinsics": { flags: ["--frozen-intrinsics", "--no-warnings"] },
   "Node's permission model": {
     flags: [
       known("--permission") ? "--permission" : "--experimental-permission",
