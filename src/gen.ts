@@ -9,6 +9,6 @@ export { recv, recvOk, send } from "./csp/operations.ts";
 export { selectOperation as select } from "./csp/select.ts";
 export { retryOperation as retry } from "./pipeline/retry.ts";
 export type { Operation, Parked } from "./runtime/operation.ts";
-export { acquire, doOnce, goInGroup, lock, rLock, wait } from "./sync/operations.ts";
+export { acquire, doContext, doOnce, goInGroup, lock, rLock, wait } from "./sync/operations.ts";
 export { withLockOperation as withLock } from "./sync/with-lock.ts";
 export { sleepOperation as sleep } from "./time/sleep.ts";

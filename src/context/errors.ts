@@ -13,14 +13,9 @@ import { endingOf, someCause } from "../runtime/cancel-errors.ts";
 import { sharedByCopies } from "../runtime/copies.ts";
 import { describe } from "../runtime/describe.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
+import { Canceled, CanceledError } from "./canceled.ts";
 
-/** The class of `Canceled`. */
-export class CanceledError extends Error {
-  override readonly name = "CanceledError";
-  constructor() {
-    super("context canceled");
-  }
-}
+export { Canceled, CanceledError };
 
 /** The class of `DeadlineExceeded`. */
 export class DeadlineExceededError extends Error {
@@ -31,9 +26,6 @@ export class DeadlineExceededError extends Error {
     super("context deadline exceeded");
   }
 }
-
-/** The result of `err()` after a context was cancelled. */
-export const Canceled: CanceledError = sharedByCopies("Canceled", () => new CanceledError());
 
 /** The result of `err()` after a context's deadline has passed. */
 export const DeadlineExceeded: DeadlineExceededError = sharedByCopies(

@@ -9,24 +9,24 @@ import { diagnosticsChannel } from "./platform/host.ts";
 import type { Owner, Waiter } from "./waiter.ts";
 
 /** A goroutine or thread has started: `{ goroutine }`, with its id and name. */
-export const starts = diagnosticsChannel("goroutine-kit:start");
+export const starts = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:start");
 /** A goroutine or thread has ended: `{ goroutine }`. */
-export const ends = diagnosticsChannel("goroutine-kit:end");
+export const ends = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:end");
 /** An error has escaped a goroutine or thread: `{ goroutine, error }`. */
-export const panics = diagnosticsChannel("goroutine-kit:panic");
+export const panics = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:panic");
 /** Goroutines that nothing could wake were garbage-collected: a GoroutineLeak. */
-export const leaks = diagnosticsChannel("goroutine-kit:leak");
+export const leaks = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:leak");
 /**
  * A wait was cancelled or timed out: `{ goroutine, reason, on, error }`. The goroutine is null if it is not
  * known; the error is undefined for a thread's timeout, which throws none.
  */
-export const interrupts = diagnosticsChannel("goroutine-kit:interrupt");
+export const interrupts = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:interrupt");
 /** A worker thread has started: `{ name }`. */
-export const workerStarts = diagnosticsChannel("goroutine-kit:worker:start");
+export const workerStarts = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:worker:start");
 /**
  * A worker thread has ended: `{ name, error, status }`. The error is undefined unless it ended the thread.
  */
-export const workerEnds = diagnosticsChannel("goroutine-kit:worker:end");
+export const workerEnds = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:worker:end");
 
 /** The identity of a goroutine, as events contain it. */
 export function identityOf({ id, name }: Owner): Owner {

@@ -91,11 +91,12 @@ export class NotASemaphoreError extends TypeError {
   }
 }
 
-/** `goInGroup` was given something other than an errgroup.Group. */
+/** `goInGroup` was given something other than an errgroup.Group, or `doContext` other than a singleflight.Group. */
 export class NotAGroupError extends TypeError {
   override readonly name = "NotAGroupError";
-  constructor(value: unknown) {
-    super(`goInGroup: ${describe(value)} is not an errgroup.Group`);
+  constructor(value: unknown, word: "goInGroup" | "doContext" = "goInGroup") {
+    const kind = word === "goInGroup" ? "an errgroup" : "a singleflight";
+    super(`${word}: ${describe(value)} is not ${kind}.Group`);
   }
 }
 
@@ -130,6 +131,14 @@ export class WeightError extends RangeError {
     super(
       `semaphore: ${word}: weight ${describe(weight)} is not a whole number ${rangeUpTo(most)}`,
     );
+  }
+}
+
+/** The option `priority` of `withLock` is not a number. */
+export class PriorityError extends RangeError {
+  override readonly name = "PriorityError";
+  constructor(priority: unknown) {
+    super(`withLock: priority ${describe(priority)} is not a number`);
   }
 }
 

@@ -20,12 +20,31 @@ import {
 } from "./errors.ts";
 import type { Guard, Permit } from "./guard.ts";
 
-export const LOCKING: unique symbol = Symbol.for(nameForCopies("lock"));
-export const READ_LOCKING: unique symbol = Symbol.for(nameForCopies("rLock"));
-export const WAITING: unique symbol = Symbol.for(nameForCopies("wait"));
-export const ACQUIRING: unique symbol = Symbol.for(nameForCopies("acquire"));
-export const DOING: unique symbol = Symbol.for(nameForCopies("doOnce"));
-export const GOING: unique symbol = Symbol.for(nameForCopies("goInGroup"));
+// Marked as pure, so that a bundle has only those that it uses.
+export const LOCKING: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("lock"),
+);
+export const READ_LOCKING: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("rLock"),
+);
+export const WAITING: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("wait"),
+);
+export const ACQUIRING: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("acquire"),
+);
+export const RANKING: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("rank"),
+);
+export const DOING: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("doOnce"),
+);
+export const DOING_WITH_CONTEXT: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("doContext"),
+);
+export const GOING: unique symbol = /* @__PURE__ */ Symbol.for(
+  /* @__PURE__ */ nameForCopies("goInGroup"),
+);
 
 /** A Mutex, an RWMutex (for writing), the result of its `rLocker()`, or a lock shared between threads. */
 export interface Lockable {
@@ -47,12 +66,17 @@ export interface Waitable<A extends unknown[] = [cancel?: Cancel], R = void> {
 
 /** A Semaphore, or one shared between threads. */
 export interface Acquirable {
-  [ACQUIRING](weight: number, cancel?: Cancel): Operation<Permit>;
+  [ACQUIRING](weight: number, cancel?: Cancel, priority?: number): Operation<Permit>;
 }
 
 /** A Once or a singleflight.Group. `A` is the parameter list of its `do`, and `R` the result. */
 export interface Doable<A extends unknown[], R> {
   [DOING](...args: A): Operation<R>;
+}
+
+/** A singleflight.Group. `A` is the parameter list of its `doContext`, and `R` the result. */
+export interface DoableWithContext<A extends unknown[], R> {
+  [DOING_WITH_CONTEXT](...args: A): Operation<R>;
 }
 
 /** An errgroup.Group whose goroutines call functions of type `F`. */
@@ -109,9 +133,19 @@ export function wait<A extends unknown[], R>(on: Waitable<A, R>, ...args: A): Op
  * @throws {WeightError} if `weight` is not a non-negative integer.
  */
 export function acquire(sem: Acquirable, weight = 1, cancel?: Cancel): Operation<Permit> {
+  return acquireRanked(sem, weight, cancel);
+}
+
+/** `acquire` with the priority of `withLock`. */
+export function acquireRanked(
+  sem: Acquirable,
+  weight = 1,
+  cancel?: Cancel,
+  priority?: number,
+): Operation<Permit> {
   if (!has(sem, ACQUIRING)) throw new NotASemaphoreError(sem);
   if (!(Number.isSafeInteger(weight) && weight >= 0)) throw new WeightError("acquire", weight);
-  return sem[ACQUIRING](weight, cancel);
+  return sem[ACQUIRING](weight, cancel, priority);
 }
 
 /**
@@ -126,6 +160,36 @@ export function acquire(sem: Acquirable, weight = 1, cancel?: Cancel): Operation
 export function doOnce<A extends unknown[], R>(on: Doable<A, R>, ...args: A): Operation<R> {
   if (!has(on, DOING)) throw new NotOnceError(on);
   return on[DOING](...args);
+}
+
+/**
+ * `await group.doContext(key, fn)` of a singleflight.Group for generator goroutines.
+ *
+ * @example
+ * ```ts
+ * import { main, singleflight } from "goroutine-kit";
+ * import { doContext, sleep } from "goroutine-kit/gen";
+ *
+ * const group = new singleflight.Group<string, string>();
+ * main(function* () {
+ *   const { value } = yield* doContext(group, "user:7", function* (ctx) {
+ *     yield* sleep(1, ctx);
+ *     return "Alice";
+ *   });
+ *   console.log(value); // => Alice
+ * });
+ * ```
+ *
+ * @param args the parameters of the method. A `cancel` among them ends this caller's wait, and its reason is thrown.
+ * @throws {NotAGroupError} if `group` is not a singleflight.Group.
+ * @throws {NotAFunctionError} if `fn` is not a function.
+ */
+export function doContext<A extends unknown[], R>(
+  group: DoableWithContext<A, R>,
+  ...args: A
+): Operation<R> {
+  if (!has(group, DOING_WITH_CONTEXT)) throw new NotAGroupError(group, "doContext");
+  return group[DOING_WITH_CONTEXT](...args);
 }
 
 /**

@@ -2,21 +2,22 @@
  * Go's golang.org/x/sync/semaphore.
  *
  * Invariants:
- * - At most `size` is held at a time.
- * - Waiters are served in FIFO order. While the first one does not fit, none behind it is served, so small
- *   requests cannot starve large ones.
- * - Requests for more than `size` can never be served. They wait in a queue of their own, where they block
- *   nobody.
+ * - Nothing is acquired that would make `held` exceed `size`. Only `resize` can do that.
+ * - Waiters are served by priority, and equals in FIFO order. While the first one does not fit, none behind it is
+ *   served, so small requests cannot starve large ones.
+ * - Requests for more than `size` wait in a queue of their own, where they block nobody. After `resize` they move
+ *   there when they are first in line; at a size of 0 the line stays as it is, so that a pause costs nothing.
  */
 
 import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
 import { completedWith, park, parkAsync, ready } from "../runtime/scheduler.ts";
-import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
+import { nextWaitedOnId, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "./errors.ts";
 import { Permit } from "./guard.ts";
-import { ACQUIRING } from "./operations.ts";
+import { ACQUIRING, RANKING } from "./operations.ts";
+import type { Request } from "./ranked-queue.ts";
 
 /**
  * A weighted semaphore, Go's semaphore.Weighted: limits how much of a resource is in use at a time.
@@ -37,22 +38,60 @@ import { ACQUIRING } from "./operations.ts";
  * ```
  */
 export class Semaphore implements WaitedOn {
-  /** The total weight that can be held at a time. */
+  /** The total weight that can be held at a time. `resize` changes it. */
   readonly size: number;
   readonly #id = nextWaitedOnId();
-  readonly #waiters: WaitQueue = new WaitQueue("semaphore.Acquire", this);
+  #waiters: WaitQueue = new WaitQueue("semaphore.Acquire", this);
   readonly #oversized: WaitQueue = new WaitQueue("semaphore.Acquire (more than its size)", this);
   #held = 0;
+  #waiting = 0;
+  #arrivals = 0;
 
   /** @throws {SemaphoreSizeError} if `size` is not a non-negative integer. */
   constructor(size: number) {
-    if (!Number.isSafeInteger(size) || size < 0) throw new SemaphoreSizeError(size);
-    this.size = size;
+    this.size = checkedSize(size);
+  }
+
+  /** The weight that is held now. It exceeds `size` for a while if `resize` has lowered that. */
+  get held(): number {
+    return this.#held;
+  }
+
+  /**
+   * The number of callers that wait, whatever their weights. To shed load:
+   * `if (slots.waiting >= 100) throw new Error("too busy")`.
+   */
+  get waiting(): number {
+    return this.#waiting;
+  }
+
+  /**
+   * Changes the size. A larger one serves waiters at once. A smaller one takes nothing from the holders; waiters go on
+   * when enough has been released. A size of 0 pauses the semaphore.
+   *
+   * @example
+   * ```ts
+   * const slots = new Semaphore(1);
+   * const permits = [slots.acquire(), slots.acquire()];
+   * console.log(slots.held, slots.waiting); // => 1 1
+   * slots.resize(2);
+   * console.log(slots.held, slots.waiting); // => 2 0
+   * await Promise.all(permits);
+   * ```
+   *
+   * @throws {SemaphoreSizeError} if `size` is not a non-negative integer.
+   */
+  resize(size: number): void {
+    (this as { size: number }).size = checkedSize(size);
+    let w = this.#oversized.first;
+    while (w !== null && requestOf(w).weight > size) w = w.later;
+    if (w !== null) this.#requeue(this.#waiters);
+    this.#serve();
   }
 
   /**
    * Acquires `weight`. Waits until that much is free and all earlier requests have been served. A request for
-   * more than the size waits until it is cancelled, as in Go. The permit releases when it is disposed of
+   * more than the size waits until it is cancelled, as in Go, or the size is raised. The permit releases when it is disposed of
    * (`using permit = await sem.acquire()`); otherwise call `release`. Generator goroutines use `yield*
    * acquire(sem)` from `goroutine-kit/gen`.
    *
@@ -60,33 +99,44 @@ export class Semaphore implements WaitedOn {
    * @param cancel ends the wait: the promise rejects with its reason, and nothing is held.
    * @throws {WeightError} (as a rejection) if `weight` is not a non-negative integer.
    */
-  acquire(weight = 1, cancel?: Cancel): Promise<Permit> {
+  acquire(weight?: number, cancel?: Cancel): Promise<Permit>;
+  // The priority is for `withLock`, which calls RANKING first.
+  acquire(weight = 1, cancel?: Cancel, priority = 0): Promise<Permit> {
     if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
-    const permit = new Permit(this, weight);
-    if (this.tryAcquire(weight)) return completedWith(permit);
+    if (this.#take(weight, priority)) return completedWith(new Permit(this, weight));
+    const request = this.#request(weight, priority);
     const queue = this.#queueFor(weight);
-    if (cancel === undefined) return parkAsync(queue, VALUE, permit);
-    return parkCancellable(queue, VALUE, permit, cancel, () => this.#serve());
+    if (cancel === undefined) return parkAsync(queue, VALUE, request);
+    return parkCancellable(queue, VALUE, request, cancel, () => this.#abandoned());
   }
 
   get [MAKER](): Maker {
     return thisCopy;
   }
 
-  [ACQUIRING](weight: number, cancel?: Cancel): Operation<Permit> {
+  [ACQUIRING](weight: number, cancel?: Cancel, priority = 0): Operation<Permit> {
     const perform = cancellable(
       (g) => {
-        g.value = new Permit(this, weight);
-        if (this.tryAcquire(weight)) return true;
+        if (this.#take(weight, priority)) {
+          g.value = new Permit(this, weight);
+          return true;
+        }
+        g.value = this.#request(weight, priority);
         park(g, this.#queueFor(weight));
         return false;
       },
       cancel,
-      () => this.#serve(),
+      () => this.#abandoned(),
     );
     return operation(perform);
+  }
+
+  /** Makes the waiters use a queue of the class `Queue`, which only programs with priorities need. @internal */
+  [RANKING](Queue: typeof WaitQueue): void {
+    if (this.#waiters.constructor === WaitQueue)
+      this.#requeue(new Queue(this.#waiters.reason, this));
   }
 
   /**
@@ -96,9 +146,7 @@ export class Semaphore implements WaitedOn {
    */
   tryAcquire(weight = 1): boolean {
     if (!isWeight(weight)) throw new WeightError("tryAcquire", weight);
-    if (!this.#waiters.empty || weight > this.size - this.#held) return false;
-    this.#held += weight;
-    return true;
+    return this.#take(weight, 0);
   }
 
   /**
@@ -118,19 +166,62 @@ export class Semaphore implements WaitedOn {
     return `semaphore ${this.#id} (${this.#held} of ${this.size} held)`;
   }
 
+  #take(weight: number, priority: number): boolean {
+    const { first } = this.#waiters;
+    if (first !== null && requestOf(first).priority >= priority) return false;
+    if (weight > this.size - this.#held) return false;
+    this.#held += weight;
+    return true;
+  }
+
+  #request(weight: number, priority: number): Request {
+    this.#waiting++;
+    return { weight, priority, arrival: this.#arrivals++, place: 0 };
+  }
+
+  #abandoned(): void {
+    this.#waiting--;
+    this.#serve();
+  }
+
   #serve(): void {
     for (let w = this.#waiters.first; w !== null; w = this.#waiters.first) {
-      const { weight } = w.value as Permit;
-      if (weight > this.size - this.#held) return;
-      this.#held += weight;
-      this.#waiters.shift();
-      ready(w);
+      const { weight } = requestOf(w);
+      if (weight <= this.size - this.#held) {
+        this.#waiters.remove(w);
+        this.#held += weight;
+        this.#waiting--;
+        w.value = new Permit(this, weight);
+        ready(w);
+      } else if (this.#queueFor(weight) === this.#oversized) {
+        this.#waiters.remove(w);
+        this.#oversized.push(w);
+      } else return;
     }
   }
 
   #queueFor(weight: number): WaitQueue {
-    return weight > this.size ? this.#oversized : this.#waiters;
+    const isPaused = this.size === 0 && !this.#waiters.empty;
+    return weight > this.size && !isPaused ? this.#oversized : this.#waiters;
   }
+
+  /** Queues all waiters again in the order of their arrival, with `waiters` as the line. */
+  #requeue(waiters: WaitQueue): void {
+    const all: Waiter[] = [];
+    for (const queue of [this.#waiters, this.#oversized]) queue.drain((w) => all.push(w));
+    this.#waiters = waiters;
+    all.sort((a, b) => requestOf(a).arrival - requestOf(b).arrival);
+    for (const w of all) this.#queueFor(requestOf(w).weight).push(w);
+  }
+}
+
+function requestOf(w: Waiter): Request {
+  return w.value as Request;
+}
+
+function checkedSize(size: number): number {
+  if (!isWeight(size)) throw new SemaphoreSizeError(size);
+  return size;
 }
 
 function isWeight(weight: number): boolean {

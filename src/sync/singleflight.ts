@@ -6,12 +6,14 @@
  * - A call runs in a goroutine of its own, so one caller can be cancelled while the others keep waiting. (Go
  *   runs it in the first caller's goroutine.)
  * - All callers get the same outcome: a value, an error or a Goexit.
+ * - A call of `doContext` that has lost its last caller is cancelled and forgotten in one step, so nobody joins it.
  */
 
+import type { Context } from "../context/index.ts";
 import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
-import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
+import { type Cancel, cancelWith, parkCancellable, rejected, signalOf } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { describe } from "../runtime/describe.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
@@ -20,10 +22,14 @@ import { fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 import { GoexitCalledError } from "./errors.ts";
-import { DOING } from "./operations.ts";
+import { FlightContext } from "./flight-context.ts";
+import { DOING, DOING_WITH_CONTEXT } from "./operations.ts";
 
 /** The function whose result the callers of a Group share: async, generator or plain. */
 export type Fetch<V> = () => PromiseLike<V> | Generator<Parked, V, unknown> | V;
+
+/** The function of `doContext`. */
+export type ContextFetch<V> = (ctx: Context) => ReturnType<Fetch<V>>;
 
 /** The result of `do`. */
 export interface Flight<V> {
@@ -59,16 +65,33 @@ export class Group<K = string, V = unknown> {
    * goroutines end too. Generator goroutines use `yield* doOnce(group, key, fn)` from `goroutine-kit/gen`.
    *
    * @param key compared like the keys of a Map.
-   * @param cancel ends this caller's wait: the promise rejects with its reason. The call itself continues.
+   * @param cancel ends this caller's wait: the promise rejects with its reason. The call itself continues; see
+   * `doContext` for one that ends.
    * @throws {NotAFunctionError} (as a rejection) if `fn` is not a function.
    */
   do(key: K, fn: Fetch<V>, cancel?: Cancel): Promise<Flight<V>> {
-    if (typeof fn !== "function") return Promise.reject(notAFunction("do", fn));
-    const refused = cancel !== undefined && rejected(cancel);
-    if (refused) return refused;
-    const { waiters } = this.#join(key, fn);
-    if (cancel === undefined) return parkAsync(waiters, VALUE);
-    return parkCancellable(waiters, VALUE, undefined, cancel);
+    return this.#wait("do", key, fn, cancel);
+  }
+
+  /**
+   * Like `do`, but `fn` gets a context that ends with `Canceled` when the last caller has left, or when `fn` has failed.
+   * The next caller then starts a new call. Success does not end the context. It has the values of the first caller's
+   * context, but not its deadline. Generator goroutines use `yield* doContext(group, key, fn)` from `goroutine-kit/gen`.
+   *
+   * @example
+   * ```ts
+   * const group = new singleflight.Group<string, void>();
+   * const [request, cancel] = withTimeout(background(), 5);
+   * using _ = cancel;
+   * const report = group.doContext("report", (ctx) => sleep(60_000, ctx), request); // the sleep ends with the request
+   * await report.catch((error) => console.log(error.name)); // => DeadlineExceededError
+   * ```
+   *
+   * @param cancel ends this caller's wait: the promise rejects with its reason. A caller without one never leaves.
+   * @throws {NotAFunctionError} (as a rejection) if `fn` is not a function.
+   */
+  doContext(key: K, fn: ContextFetch<V>, cancel?: Cancel): Promise<Flight<V>> {
+    return this.#wait("doContext", key, fn, cancel);
   }
 
   get [MAKER](): Maker {
@@ -76,12 +99,11 @@ export class Group<K = string, V = unknown> {
   }
 
   [DOING](key: K, fn: Fetch<V>, cancel?: Cancel): Operation<Flight<V>> {
-    if (typeof fn !== "function") throw new NotAFunctionError("doOnce", fn);
-    const perform = cancellable((g) => {
-      park(g, this.#join(key, fn).waiters);
-      return false;
-    }, cancel);
-    return operation(perform);
+    return this.#waiting("doOnce", key, fn, cancel);
+  }
+
+  [DOING_WITH_CONTEXT](key: K, fn: ContextFetch<V>, cancel?: Cancel): Operation<Flight<V>> {
+    return this.#waiting("doContext", key, fn, cancel);
   }
 
   /**
@@ -94,7 +116,7 @@ export class Group<K = string, V = unknown> {
   doChan(key: K, fn: Fetch<V>): RecvChan<Result<V>> {
     if (typeof fn !== "function") throw notAFunction("doChan", fn);
     const results = chan<Result<V>>(1);
-    this.#join(key, fn).channels.push(results);
+    this.#join("doChan", key, fn).channels.push(results);
     return results;
   }
 
@@ -103,7 +125,28 @@ export class Group<K = string, V = unknown> {
     this.#calls.delete(key);
   }
 
-  #join(key: K, fn: Fetch<V>): Call<K, V> {
+  #wait(word: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Promise<Flight<V>> {
+    if (typeof fn !== "function") return Promise.reject(notAFunction(word, fn));
+    const refused = cancel !== undefined && rejected(cancel);
+    if (refused) return refused;
+    const call = this.#join(word, key, fn, cancel);
+    if (cancel === undefined) return parkAsync(call.waiters, VALUE);
+    return parkCancellable(call.waiters, VALUE, undefined, cancel, () => call.left());
+  }
+
+  #waiting(word: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Operation<Flight<V>> {
+    if (typeof fn !== "function") throw new NotAFunctionError(word, fn);
+    const signal = cancel === undefined ? undefined : signalOf(cancel);
+    return operation((g) => {
+      if (signal?.aborted === true) throw signal.reason;
+      const call = this.#join(word, key, fn, cancel);
+      park(g, call.waiters);
+      if (signal !== undefined) cancelWith(g, signal, () => call.left());
+      return false;
+    });
+  }
+
+  #join(word: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Call<K, V> {
     const inFlight = this.#calls.get(key);
     if (inFlight !== undefined) {
       inFlight.shared = true;
@@ -111,7 +154,8 @@ export class Group<K = string, V = unknown> {
     }
     const call = new Call<K, V>(this.#calls, key);
     this.#calls.set(key, call);
-    goWithCompletion(fn, [], call);
+    if (word === "doContext") call.ctx = new FlightContext(cancel);
+    goWithCompletion(fn, call.ctx === null ? [] : [call.ctx], call);
     return call;
   }
 }
@@ -119,6 +163,8 @@ export class Group<K = string, V = unknown> {
 /** A call in flight. */
 class Call<K, V> implements Completion, WaitedOn {
   shared = false;
+  /** The context of the function, if it takes one. */
+  ctx: FlightContext | null = null;
   readonly waiters: WaitQueue = new WaitQueue("singleflight.Do", this);
   readonly channels: Chan<Result<V>>[] = [];
   readonly #calls: Map<K, Call<K, V>>;
@@ -147,7 +193,15 @@ class Call<K, V> implements Completion, WaitedOn {
     this.waiters.drain((w) => fail(w, error));
     const err = error === GOEXIT ? new GoexitCalledError() : error;
     for (const ch of this.channels) ch.trySend({ value: undefined, err, shared });
+    this.ctx?.cancelFlight();
   };
+
+  /** Called when the wait of a caller was cancelled. */
+  left(): void {
+    if (this.ctx === null || !this.waiters.empty || this.channels.length > 0) return;
+    this.#remove();
+    this.ctx.cancelFlight();
+  }
 
   describe(): string {
     return describe(this.#key);

@@ -11,51 +11,69 @@ import type { Operation, Parked } from "../runtime/operation.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { callAsync, callSteps, steps } from "./call.ts";
-import { NotALockerError } from "./errors.ts";
+import { NotALockerError, PriorityError } from "./errors.ts";
 import {
   ACQUIRING,
   type Acquirable,
-  acquire,
+  acquireRanked,
   has,
   LOCKING,
   type Lockable,
   lock,
+  RANKING,
 } from "./operations.ts";
+import { RankedQueue } from "./ranked-queue.ts";
 
 /** The options of `withLock`. A context serves as options. */
 export interface LockOptions {
   /** The weight to acquire of a semaphore; 1 by default. */
   readonly weight?: number | undefined;
+  /**
+   * The place among the waiters of a Semaphore: higher first, and equals in the order of their arrival. 0 by default, as
+   * for `acquire`. Other locks have no priorities.
+   */
+  readonly priority?: number | undefined;
   /** Ends the wait for the lock. */
   readonly signal?: AbortSignal | undefined;
 }
 
 type Locked<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;
 
-/** The methods for async functions, which all locks and semaphores have beside their operations. */
+/** The methods of locks and semaphores that this file calls. Only a Semaphore has RANKING and takes a priority. */
 interface Methods {
   lock(cancel?: Cancel): Promise<Disposable>;
-  acquire(weight?: number, cancel?: Cancel): Promise<Disposable>;
+  acquire(weight?: number, cancel?: Cancel, priority?: number): Promise<Disposable>;
+  [RANKING](Queue: typeof WaitQueue): void;
 }
 
 /**
  * Calls `fn` while it holds a lock, and returns its result: `await withLock(mutex, () => save(state), ctx)`. In a
  * generator goroutine: `yield* withLock(...)` of `goroutine-kit/gen`.
  *
+ * @example
+ * ```ts
+ * const slots = new Semaphore(1);
+ * const run = (name: string, priority: number) => withLock(slots, () => console.log(name), { priority });
+ * await Promise.all([run("first", 0), run("report", 0), run("urgent", 1)]); // => first, urgent, report
+ * ```
+ *
  * @param locker a Mutex, an RWMutex (for writing), its `rLocker()`, a Semaphore, or one of these shared between threads.
  * @param fn async, a generator function or a plain one.
  * @param options or a context or a signal, which ends the wait: the promise rejects with its reason.
  * @throws {NotALockerError} (like all, as a rejection) if `locker` is none of these.
  * @throws {NotAFunctionError} if `fn` is not a function.
+ * @throws {PriorityError} if `priority` is not a number.
  */
 export async function withLock<T>(
   locker: Lockable | Acquirable,
   fn: Locked<T>,
   options?: LockOptions | Cancel,
 ): Promise<T> {
-  const { isSemaphore, weight, cancel } = check(locker, fn, options);
+  const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
   const methods = locker as unknown as Methods;
-  const held = await (isSemaphore ? methods.acquire(weight, cancel) : methods.lock(cancel));
+  const held = await (isSemaphore
+    ? methods.acquire(weight, cancel, priority)
+    : methods.lock(cancel));
   try {
     return (await callAsync(fn, callers())) as T;
   } finally {
@@ -69,10 +87,10 @@ export function withLockOperation<T>(
   fn: Locked<T>,
   options?: LockOptions | Cancel,
 ): Operation<T> {
-  const { isSemaphore, weight, cancel } = check(locker, fn, options);
+  const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
   return steps(function* () {
     const held: Disposable = isSemaphore
-      ? yield* acquire(locker as Acquirable, weight, cancel)
+      ? yield* acquireRanked(locker as Acquirable, weight, cancel, priority)
       : yield* lock(locker as Lockable, cancel);
     try {
       return (yield* callSteps(fn, callers())) as T;
@@ -82,20 +100,31 @@ export function withLockOperation<T>(
   });
 }
 
-function check(
-  locker: unknown,
-  fn: unknown,
-  options: LockOptions | Cancel = {},
-): { isSemaphore: boolean; weight: number | undefined; cancel: Cancel | undefined } {
+interface Checked extends Omit<LockOptions, "signal"> {
+  readonly isSemaphore: boolean;
+  readonly cancel: Cancel | undefined;
+}
+
+function check(locker: unknown, fn: unknown, options: LockOptions | Cancel = {}): Checked {
   const isSemaphore = has(locker, ACQUIRING);
   if (!isSemaphore && !has(locker, LOCKING)) throw new NotALockerError("withLock", locker);
   if (typeof fn !== "function") throw new NotAFunctionError("withLock", fn);
-  // A signal or a context; the wait itself refuses what is no object.
-  if (!has(options, "weight") && Object(options).constructor !== Object)
+  const given = Object(options) as LockOptions;
+  const { weight, priority } = given;
+  // A signal or a context; the wait itself refuses what is no object. A browser's TaskSignal has a string as `priority`.
+  if (!("weight" in given) && typeof priority !== "number" && given.constructor !== Object)
     return { isSemaphore, weight: 1, cancel: options as Cancel };
-  warnOfUnknown("withLock", options, isSemaphore ? ["weight", "signal"] : ["signal"]);
-  const { weight, signal } = options as LockOptions;
-  return { isSemaphore, weight, cancel: signal };
+  const ranks = has(locker, RANKING);
+  const known = ["weight", "priority", "signal"];
+  warnOfUnknown(
+    "withLock",
+    options,
+    ranks ? known : isSemaphore ? ["weight", "signal"] : ["signal"],
+  );
+  if (!ranks || priority === undefined) return { isSemaphore, weight, cancel: given.signal };
+  if (typeof priority !== "number" || Number.isNaN(priority)) throw new PriorityError(priority);
+  if (priority !== 0) (locker as Methods)[RANKING](RankedQueue);
+  return { isSemaphore, weight, priority, cancel: given.signal };
 }
 
 let queue: WaitQueue | undefined;
