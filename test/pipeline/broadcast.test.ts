@@ -199,10 +199,11 @@ describe("a cancellation", () => {
     simulate(1, async () => {
       const [ctx, cancel] = withCancel(background());
       const source = counter().source;
-      void broadcast(source).subscribe(ctx);
+      const stream = broadcast(source).subscribe(ctx);
       cancel();
       await allBlocked();
       expect(source.next().done).toBe(true);
+      await expect(stream).rejects.toBe(Canceled);
     }));
 });
 
@@ -253,8 +254,9 @@ describe("a broadcast that lives on keeps", () => {
 it("adds at most one listener to a signal that many readers share", () => {
   const { signal } = new AbortController();
   using shared = broadcast([1], { signal });
-  for (let n = 0; n < 20; n++) void shared.subscribe(signal);
+  const streams = upTo(20).map(() => shared.subscribe(signal));
   expect(getEventListeners(signal, "abort").length).toBe(1);
+  for (const stream of streams) stream.stop();
 });
 
 it("refuses bad arguments", () => {

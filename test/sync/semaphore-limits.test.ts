@@ -5,7 +5,6 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as gen from "../../src/gen.ts";
 import {
   background,
-  chan,
   type LockOptions,
   Mutex,
   PriorityError,
@@ -173,7 +172,7 @@ it("serves 100,000 waiters in the order of their priorities, through resizes and
 it("reports waiters with priorities in a deadlock", async () => {
   const run = simulate(1, async () => {
     const slots = new Semaphore(1);
-    void withLock(slots, () => chan().recv());
+    await slots.acquire();
     await withLock(slots, () => {}, { priority: 1 });
   });
   await expect(run).rejects.toThrow("semaphore.Acquire on semaphore 1 (1 of 1 held)");
