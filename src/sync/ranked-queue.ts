@@ -7,16 +7,10 @@
  */
 
 import { type Waiter, WaitQueue } from "../runtime/waiter.ts";
+import type { Permit } from "./guard.ts";
 
-/** The value of a waiter of a Semaphore. */
-export interface Request {
-  readonly weight: number;
-  readonly priority: number;
-  /** Its number in the order of all waits. */
-  readonly arrival: number;
-  /** Its index in the heap of a RankedQueue. */
-  place: number;
-}
+/** The value of a waiter, with its index in the heap. */
+type Request = Permit & { place: number };
 
 export class RankedQueue extends WaitQueue {
   readonly #heap: Waiter[] = [];

@@ -17,7 +17,6 @@ import { nextWaitedOnId, VALUE, type WaitedOn, type Waiter, WaitQueue } from "..
 import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "./errors.ts";
 import { Permit } from "./guard.ts";
 import { ACQUIRING, RANKING } from "./operations.ts";
-import type { Request } from "./ranked-queue.ts";
 
 /**
  * A weighted semaphore, Go's semaphore.Weighted: limits how much of a resource is in use at a time.
@@ -84,7 +83,7 @@ export class Semaphore implements WaitedOn {
   resize(size: number): void {
     (this as { size: number }).size = checkedSize(size);
     let w = this.#oversized.first;
-    while (w !== null && requestOf(w).weight > size) w = w.later;
+    while (w !== null && permitOf(w).weight > size) w = w.later;
     if (w !== null) this.#requeue(this.#waiters);
     this.#serve();
   }
@@ -105,11 +104,12 @@ export class Semaphore implements WaitedOn {
     if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
-    if (this.#take(weight, priority)) return completedWith(new Permit(this, weight));
-    const request = this.#request(weight, priority);
+    const permit = new Permit(this, weight, priority, this.#arrivals++);
+    if (this.#take(weight, priority)) return completedWith(permit);
+    this.#waiting++;
     const queue = this.#queueFor(weight);
-    if (cancel === undefined) return parkAsync(queue, VALUE, request);
-    return parkCancellable(queue, VALUE, request, cancel, () => this.#abandoned());
+    if (cancel === undefined) return parkAsync(queue, VALUE, permit);
+    return parkCancellable(queue, VALUE, permit, cancel, () => this.#abandoned());
   }
 
   get [MAKER](): Maker {
@@ -119,11 +119,9 @@ export class Semaphore implements WaitedOn {
   [ACQUIRING](weight: number, cancel?: Cancel, priority = 0): Operation<Permit> {
     const perform = cancellable(
       (g) => {
-        if (this.#take(weight, priority)) {
-          g.value = new Permit(this, weight);
-          return true;
-        }
-        g.value = this.#request(weight, priority);
+        g.value = new Permit(this, weight, priority, this.#arrivals++);
+        if (this.#take(weight, priority)) return true;
+        this.#waiting++;
         park(g, this.#queueFor(weight));
         return false;
       },
@@ -168,15 +166,10 @@ export class Semaphore implements WaitedOn {
 
   #take(weight: number, priority: number): boolean {
     const { first } = this.#waiters;
-    if (first !== null && requestOf(first).priority >= priority) return false;
+    if (first !== null && permitOf(first).priority >= priority) return false;
     if (weight > this.size - this.#held) return false;
     this.#held += weight;
     return true;
-  }
-
-  #request(weight: number, priority: number): Request {
-    this.#waiting++;
-    return { weight, priority, arrival: this.#arrivals++, place: 0 };
   }
 
   #abandoned(): void {
@@ -186,23 +179,22 @@ export class Semaphore implements WaitedOn {
 
   #serve(): void {
     for (let w = this.#waiters.first; w !== null; w = this.#waiters.first) {
-      const { weight } = requestOf(w);
+      const { weight } = permitOf(w);
       if (weight <= this.size - this.#held) {
-        this.#waiters.remove(w);
+        this.#waiters.shift();
         this.#held += weight;
         this.#waiting--;
-        w.value = new Permit(this, weight);
         ready(w);
       } else if (this.#queueFor(weight) === this.#oversized) {
-        this.#waiters.remove(w);
+        this.#waiters.shift();
         this.#oversized.push(w);
       } else return;
     }
   }
 
   #queueFor(weight: number): WaitQueue {
-    const isPaused = this.size === 0 && !this.#waiters.empty;
-    return weight > this.size && !isPaused ? this.#oversized : this.#waiters;
+    const isOversized = weight > this.size && (this.size > 0 || this.#waiters.empty);
+    return isOversized ? this.#oversized : this.#waiters;
   }
 
   /** Queues all waiters again in the order of their arrival, with `waiters` as the line. */
@@ -210,13 +202,13 @@ export class Semaphore implements WaitedOn {
     const all: Waiter[] = [];
     for (const queue of [this.#waiters, this.#oversized]) queue.drain((w) => all.push(w));
     this.#waiters = waiters;
-    all.sort((a, b) => requestOf(a).arrival - requestOf(b).arrival);
-    for (const w of all) this.#queueFor(requestOf(w).weight).push(w);
+    all.sort((a, b) => permitOf(a).arrival - permitOf(b).arrival);
+    for (const w of all) this.#queueFor(permitOf(w).weight).push(w);
   }
 }
 
-function requestOf(w: Waiter): Request {
-  return w.value as Request;
+function permitOf(w: Waiter): Permit {
+  return w.value as Permit;
 }
 
 function checkedSize(size: number): number {
