@@ -23,6 +23,7 @@ import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
 import { mayBeDropped } from "../runtime/cancel-errors.ts";
 import { streamOpener } from "../runtime/iterators.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
+import { countCall } from "../runtime/turn.ts";
 import { type Failure, noteFailure, noteWait, suppress } from "../runtime/unreported-errors.ts";
 
 /** A channel that is fed from outside, with its end. `using` stops it at the end of the block. */
@@ -175,7 +176,10 @@ export function pump<T>(
   go(async function pumping() {
     try {
       // No variable holds the value, which would stay alive while the origin is quiet.
-      while (!feed.ended) await Promise.resolve(feed.origin.next()).then(pass);
+      while (!feed.ended) {
+        countCall();
+        await Promise.resolve(feed.origin.next()).then(pass);
+      }
     } catch (error) {
       feed.fail(error);
     }

@@ -19,6 +19,7 @@ import { operation, type Parked } from "../runtime/operation.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { park, ready } from "../runtime/scheduler.ts";
+import { countCall } from "../runtime/turn.ts";
 import type { Failure } from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, WaitQueue } from "../runtime/waiter.ts";
 import { Cancellation } from "./cancelling.ts";
@@ -191,6 +192,7 @@ class Hub<T> implements Publisher<T> {
 
   // A generator of its own, so that nothing keeps the last value alive while the source is quiet.
   *#passOn(ctx: Context): Generator<Parked, boolean, unknown> {
+    countCall();
     const next = this.#reader.tryNext(ctx) ?? (yield* this.#reader.next(ctx));
     if (!next.ok || this.#hasEnded) return false;
     for (const subscription of this.#subscriptions) this.#offer(subscription, next.value);

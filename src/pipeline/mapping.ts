@@ -18,6 +18,7 @@ import { GOEXIT } from "../runtime/panic.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { sched } from "../runtime/sched.ts";
 import { park, ready } from "../runtime/scheduler.ts";
+import { countCall } from "../runtime/turn.ts";
 import { suppress } from "../runtime/unreported-errors.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { isSteps } from "../sync/call.ts";
@@ -162,6 +163,7 @@ export class Mapping<T, R> {
     const ctx = lane.ctx ?? this.#contexts.all;
     if (isOrdered && this.#results !== null) lane.entry = this.#results.add();
     else if (isOrdered) lane.index = this.#collected.push(SKIPPED) - 1;
+    countCall();
     try {
       follow(fn(value, ctx), lane);
       this.#takesContext ||= ctx.hasSignal;

@@ -27,6 +27,7 @@ import { GOEXIT } from "../runtime/panic.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { fail } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
+import { countCall } from "../runtime/turn.ts";
 import type { Failure } from "../runtime/unreported-errors.ts";
 import { CALL, type WaitQueue } from "../runtime/waiter.ts";
 import { wait } from "../sync/operations.ts";
@@ -163,6 +164,7 @@ export class Stream<T>
     const emit = (value: T) => {
       const ended = ctx.err();
       if (ended !== undefined) throw ended;
+      countCall(); // the source may be a user's iterator
       if (all === null) return new Send<T>(channel, value);
       all.push(value);
       return counted;

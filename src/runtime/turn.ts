@@ -5,6 +5,8 @@
  * Terms:
  * - A turn is the time between two visits to the platform's macrotask queue.
  * - The credit is the number of operations that may complete before the clock is read again.
+ * - A call is a run of a user's code by this package. It may take any time, whatever the operations before it took, so
+ *   calls have a credit of their own, which lasts for only a few of them.
  *
  * Invariants:
  * - A turn that exceeds TURN_MS ends: `spend` returns false until a macrotask starts the next turn, and the
@@ -27,14 +29,18 @@ const TURN_MS = 1;
 const FIRST_STRIDE = 16;
 const LARGEST_STRIDE = 512;
 
+/** The cost of a call in operations. Even at the largest stride, the clock is read at every 16th call. */
+const CALL_COST = 32;
+
 const OPERATIONS_PER_ISOLATED_TURN = 4096;
 
 // The platform's clock, captured at import since a test may replace it: a turn is real time.
 const performance = unfaked(globalThis, "performance");
 
 // V8 knows the types of fields, but not those of a module's variables.
-const turn = { credit: FIRST_STRIDE };
-let stride = FIRST_STRIDE;
+const turn = { credit: FIRST_STRIDE, callCredit: LARGEST_STRIDE, stride: FIRST_STRIDE };
+/** The number of operations between two readings of the clock. It is small while they are slow. */
+export const pace: { readonly stride: number } = turn;
 let startMs = 0;
 let checkedAtMs = 0;
 let over = false;
@@ -47,6 +53,23 @@ export function spend(operations = 1): boolean {
   const credit = turn.credit - operations;
   turn.credit = credit;
   return credit >= 0 || checkClock() === true;
+}
+
+/** Counts a call. If the turn has lasted too long, it ends, and the next operation is held. */
+export function countCall(): void {
+  if ((turn.callCredit -= CALL_COST) <= 0) checkCalls();
+}
+
+function checkCalls(): void {
+  if (!sched.simulated && !isolatesRequests) checkClock();
+  if (over) turn.stride = 1; // the calls that cannot be held are timed one by one
+  turn.callCredit = turn.stride;
+}
+
+/** Counts an operation that cannot be held. Returns the milliseconds since the turn has ended; 0 while it lasts. */
+export function overrunMs(): number {
+  if (--turn.callCredit <= 0) checkCalls();
+  return over && !sched.simulated ? performance.now() - checkedAtMs : 0;
 }
 
 function checkClock(): boolean {
@@ -62,11 +85,11 @@ function checkClock(): boolean {
   const sinceCheckMs = nowMs - checkedAtMs;
   checkedAtMs = nowMs;
   // The cost of an operation includes what its goroutine does in between. Adapt the stride so that the clock
-  // is read about four times a turn.
-  if (sinceCheckMs > TURN_MS / 2) stride = stride > 1 ? stride >> 1 : 1;
-  else if (sinceCheckMs < TURN_MS / 4 && stride < LARGEST_STRIDE) stride <<= 1;
+  // is read about four times a turn. It starts over after slow operations, since the next turn must be short.
+  if (sinceCheckMs > TURN_MS / 2) turn.stride = 1;
+  else if (sinceCheckMs < TURN_MS / 4 && turn.stride < LARGEST_STRIDE) turn.stride <<= 1;
   if (nowMs - startMs < TURN_MS) {
-    turn.credit = stride;
+    turn.credit = turn.stride;
     return true;
   }
   turn.credit = 0;
@@ -80,7 +103,7 @@ function next(): void {
   if (sched.simulated) return;
   startMs = performance.now();
   checkedAtMs = startMs;
-  turn.credit = stride;
+  turn.credit = turn.stride;
   for (const listener of listeners) listener();
 }
 

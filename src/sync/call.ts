@@ -15,6 +15,7 @@ import { isGenerator, isThenable } from "../runtime/goroutine.ts";
 import { Operation, operation, type Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { asyncWaiter, fail, park, ready } from "../runtime/scheduler.ts";
+import { countCall } from "../runtime/turn.ts";
 import { VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 
@@ -23,6 +24,7 @@ import { type Completion, goWithCompletion } from "./completion.ts";
  * runs.
  */
 export async function callAsync(fn: GoroutineFunction, queue: WaitQueue): Promise<unknown> {
+  countCall();
   const result = fn();
   if (!isObject(result) || !isSteps(result)) return result;
   const { waiter, promise } = asyncWaiter<unknown>(VALUE);
@@ -39,6 +41,7 @@ export function* callSteps(
   fn: GoroutineFunction,
   queue: WaitQueue,
 ): Generator<Parked, unknown, unknown> {
+  countCall();
   const returned = fn();
   const steps = stepsOf(returned, queue);
   return steps === null ? returned : yield* steps;
