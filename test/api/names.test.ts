@@ -33,8 +33,8 @@ function namesInReports(release: string): Map<string, readonly string[]> {
 }
 
 describe("the public API", () => {
-  it("has every name in the report of 98e291a", () => {
-    const released = namesInReports("98e291a");
+  it.each(["98e291a", "f80b6e87"])("has every name in the report of %s", (release) => {
+    const released = namesInReports(release);
     expect(released.get("goroutine-kit/raft/kv KvClient")).toContain("compareAndSwap");
     expect(missingNames(released, exports)).toEqual([]);
   });
