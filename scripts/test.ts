@@ -102,6 +102,11 @@ const longStages: readonly Stage[] = [
     ),
   },
   {
+    name: "releases",
+    needs: "build",
+    run: each(["npm", "run", "test:releases", "--", "--package", tarball]),
+  },
+  {
     name: "long-conformance",
     needs: "long-tests",
     run: each(["npm", "run", "conformance", "--", "--report", reportOf("long")]),

@@ -14,13 +14,14 @@ export interface Surface {
 /** Returns the import name of each entry point, and its path below `src` or `dist` without an extension. */
 export function entryPoints(root: string): [name: string, path: string][] {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
-    exports: Record<string, { node?: string }>;
+    exports: Record<string, { node?: string; default?: string }>;
   };
-  return Object.entries(exports).flatMap(([subpath, { node: file }]): [string, string][] =>
-    file === undefined
-      ? []
-      : [[`goroutine-kit${subpath.slice(1)}`, file.replace(/^\.\/dist\/|\.js$/g, "")]],
-  );
+  return Object.entries(exports).flatMap(([subpath, target]): [string, string][] => {
+    // Releases before 0.3.0 have no condition for Node.
+    const file = target.node ?? target.default;
+    if (file === undefined) return [];
+    return [[`goroutine-kit${subpath.slice(1)}`, file.replace(/^\.\/dist\/|\.js$/g, "")]];
+  });
 }
 
 /** Reads the surface of the checkout in `root` from its sources. */

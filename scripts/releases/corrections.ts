@@ -10,4 +10,25 @@ export interface Correction {
   readonly tests: Readonly<Record<string, readonly string[]>>;
 }
 
-export const corrections: readonly Correction[] = [];
+export const corrections: readonly Correction[] = [
+  {
+    wrongResult:
+      "An error that was no cancellation, such as a failed last flush, was dropped if it came after the end of a group's block or the stop of a source.",
+    tests: {
+      f80b6e87: [
+        "test/sync/errgroup-scope.test.ts: the block of an errgroup ends its goroutines if it has a goroutine that fails once it is cancelled",
+        "test/interop/lost-errors.test.ts: what an errgroup throws once it is given up goes to the observers alone",
+        "test/interop/lost-errors.test.ts: what a source throws once it is given up goes to the observers alone",
+      ],
+    },
+  },
+  {
+    wrongResult:
+      "A simulation that would have ended failed as a hang once its intervals had fired 250,000 times.",
+    tests: {
+      f80b6e87: [
+        "test/testing/no-false-blame.test.ts: beside an interval a hang is reported long before maxSteps",
+      ],
+    },
+  },
+];

@@ -1,0 +1,83 @@
+// `npm run test:releases`: checks that the programs of a release still work. It runs the release's own quick tests
+// against the packed package, through public names only, and compiles its tests and examples against the package's
+// types. Whatever passes with the release's own package must pass with this one, unless releases/corrections.ts lists it.
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { readArguments, UsageError } from "../src/cli/command-line.ts";
+import { isCi, runCommand } from "./command.ts";
+import { Checkout, pack } from "./releases/checkout.ts";
+import { brokenTests, fileOf, suspectFiles } from "./releases/compare.ts";
+import { corrections, releases } from "./releases/corrections.ts";
+
+const help = `usage: npm run test:releases -- [--release COMMIT] [--package FILE] [FILTER ...]
+
+  --release COMMIT  one of ${releases.join(", ")}; by default the last
+  --package FILE    a tarball to test; by default the work tree is packed
+  FILTER            runs only the test files whose path contains it
+`;
+
+const { release, tarball, filters } = await readArguments(
+  {
+    name: "test:releases",
+    help,
+    options: { release: "string", package: "string" },
+    positionals: true,
+  },
+  ({ release: given = releases.at(-1) ?? "", package: file }, positionals) => {
+    const found = releases.find((each) => each.slice(0, 7) === given.slice(0, 7));
+    if (found === undefined) throw new UsageError(`${given} is not a release`);
+    return { release: found, tarball: file, filters: positionals };
+  },
+);
+
+if (!(await runCommand(["git", "cat-file", "-e", `${release}^{commit}`])).passed) {
+  console.log(`not run: this clone lacks the commit ${release}; run git fetch --unshallow`);
+  process.exit(isCi ? 1 : 0);
+}
+
+const scratch = mkdtempSync(join(tmpdir(), "goroutine-kit-release-"));
+process.once("exit", () => rmSync(scratch, { recursive: true, force: true }));
+const [checkout, current] = await Promise.all([
+  Checkout.of(release, scratch),
+  tarball === undefined ? pack(process.cwd(), join(scratch, "current")) : resolve(tarball),
+]);
+
+const isSelected = (file: string): boolean =>
+  filters.length === 0 || filters.some((part) => file.includes(part));
+const listed = corrections.flatMap(({ tests }) => tests[release] ?? []);
+
+await checkout.install(current);
+const results = await checkout.test((await checkout.testFiles()).filter(isSelected));
+const typeErrors = await checkout.typeErrors();
+
+// Only a failure needs a comparison: it counts if the test can pass through public names at all.
+await checkout.install(checkout.tarball);
+const differences = brokenTests(await checkout.test(suspectFiles(results)), results);
+const ownTypeErrors = await checkout.typeErrors();
+
+// Some tests wait for real time, and fail now and then on a busy machine. So a difference must show twice.
+await checkout.install(current);
+const unexpected = [...differences.keys()].filter((name) => !listed.includes(name));
+const repeated = await checkout.test([...new Set(unexpected.map(fileOf))]);
+for (const name of unexpected) {
+  if (repeated.get(name) !== null) continue;
+  console.log(`passed only the second time: ${name}`);
+  differences.delete(name);
+}
+
+for (const [name, message] of typeErrors)
+  if (!ownTypeErrors.has(name)) differences.set(name, message);
+const failures = new Map([...differences].filter(([name]) => !listed.includes(name)));
+for (const name of listed)
+  if (isSelected(fileOf(name)) && !differences.has(name))
+    failures.set(name, "it does not differ; remove it from scripts/releases/corrections.ts");
+
+for (const [name, reason] of failures) console.log(`FAILED ${name}\n    ${reason.split("\n")[0]}`);
+const passed = [...results.values()].filter((reason) => reason === null).length;
+const corrected = listed.filter((name) => differences.has(name)).length;
+if (passed === 0) console.log("FAILED no test has passed");
+console.log(`${release}: ${passed} tests still pass, ${corrected} are listed as corrected`);
+console.log(`\n${passed} passed, ${failures.size} failed`);
+process.exitCode = failures.size === 0 && passed > 0 ? 0 : 1;

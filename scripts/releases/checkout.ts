@@ -1,0 +1,132 @@
+// A release in a folder of its own, whose tests run and compile against any packed package.
+
+import { mkdir, readdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
+import { join, relative, sep } from "node:path";
+import { type Command, runCommand } from "../command.ts";
+import { writeFacades } from "./facades.ts";
+
+/** The tests of the library. The others test the repository, its commands, or programs that may be missing. */
+const libraryTests =
+  /^test\/(conformance|context|csp|interop|observe|parallel|pipeline|raft|runtime|sync|testing|threading|time)\/.*(?<!\.long|\.seeds)\.test\.ts$/;
+
+/** Shorter than usual, since a test that uses an internal name often hangs. */
+const testTimeoutMs = 20_000;
+
+/** The results by name: null for a pass, otherwise the reason. A name starts with a file and ": ". */
+export type Results = ReadonlyMap<string, string | null>;
+
+interface VitestReport {
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly message: string;
+    readonly assertionResults: readonly {
+      readonly fullName: string;
+      readonly status: string;
+      readonly failureMessages: readonly string[];
+    }[];
+  }[];
+}
+
+/** Packs the package in `folder` into a new folder `destination`, and returns the path of the tarball. */
+export async function pack(folder: string, destination: string): Promise<string> {
+  await mkdir(destination);
+  await mustRun(["npm", "pack", "--pack-destination", destination], folder);
+  return join(destination, (await readdir(destination))[0] as string);
+}
+
+export class Checkout {
+  /** The release's own package. */
+  readonly tarball: string;
+  readonly #root: string;
+
+  private constructor(root: string, tarball: string) {
+    this.#root = root;
+    this.tarball = tarball;
+  }
+
+  /** Unpacks a commit into the folder `scratch`, installs the tools of its lockfile, and packs it. */
+  static async of(commit: string, scratch: string): Promise<Checkout> {
+    const archive = join(scratch, "release.tar");
+    // Vitest reports real paths.
+    const root = join(await realpath(scratch), "release");
+    await mkdir(root);
+    await mustRun(["git", "archive", "--output", archive, commit], process.cwd());
+    await mustRun(["tar", "xf", archive], root);
+    await mustRun(["npm", "ci", "--ignore-scripts", "--prefer-offline", "--no-audit"], root);
+    const tarball = await pack(root, join(scratch, "own"));
+    writeFacades(root);
+    return new Checkout(root, tarball);
+  }
+
+  /** Makes `tarball` the package that the tests import. */
+  async install(tarball: string): Promise<void> {
+    const installed = join(this.#root, "node_modules/goroutine-kit");
+    await rm(installed, { recursive: true, force: true });
+    await mkdir(installed);
+    await mustRun(["tar", "xzf", tarball, "--strip-components=1"], installed);
+  }
+
+  /** Returns the files with tests of the library. */
+  async testFiles(): Promise<string[]> {
+    return (await readdir(join(this.#root, "test"), { recursive: true }))
+      .map((file) => `test/${file.replaceAll(sep, "/")}`)
+      .filter((file) => libraryTests.test(file));
+  }
+
+  /** Runs the quick tests among `files`. A file that does not load has one result, with an empty name of a test. */
+  async test(files: readonly string[]): Promise<Results> {
+    const results = new Map<string, string | null>();
+    if (files.length === 0) return results;
+    const report = join(this.#root, "report.json");
+    await rm(report, { force: true });
+    const vitest = [process.execPath, "node_modules/vitest/vitest.mjs", "run", "--mode=quick"];
+    const options = [`--testTimeout=${testTimeoutMs}`, "--reporter=json", `--outputFile=${report}`];
+    const { output } = await runCommand([...vitest, ...options, ...files], this.#root, 30 * 60_000);
+    const text = await readFile(report, "utf8").catch(() => {
+      throw new Error(`vitest wrote no report:\n${output}`);
+    });
+    for (const { name, message, assertionResults } of (JSON.parse(text) as VitestReport)
+      .testResults) {
+      const file = relative(this.#root, name).replaceAll(sep, "/");
+      if (message !== "") results.set(`${file}: `, message);
+      for (const { fullName, status, failureMessages } of assertionResults) {
+        // Of several tests with one name, the failed one counts.
+        const key = `${file}: ${fullName}`;
+        results.set(
+          key,
+          results.get(key) ?? (status === "passed" ? null : (failureMessages[0] ?? status)),
+        );
+      }
+    }
+    return results;
+  }
+
+  /** Compiles the tests and the examples. Returns the message of each error by its file, line and code. */
+  async typeErrors(): Promise<ReadonlyMap<string, string>> {
+    const config = {
+      extends: "./tsconfig.json",
+      compilerOptions: { paths: {} },
+      include: ["test", "examples", "wrong.ts"],
+    };
+    await writeFile(join(this.#root, "tsconfig.uses.json"), JSON.stringify(config));
+    // The compiler checks no types after an error of syntax, and a package without types would fit every use.
+    const wrong = 'import { chan } from "goroutine-kit";\nchan<number>().send("text");\n';
+    await writeFile(join(this.#root, "wrong.ts"), wrong);
+    const tsc = [process.execPath, "node_modules/typescript/bin/tsc", "--pretty", "false"];
+    const { output } = await runCommand([...tsc, "-p", "tsconfig.uses.json"], this.#root);
+    const errors = new Map<string, string>();
+    // An unused @ts-expect-error means that more programs compile.
+    for (const [, file, line, code, message = ""] of output.matchAll(
+      /^(.+?)\((\d+),\d+\): error (TS\d+): (.*)/gm,
+    ))
+      if (code !== "TS2578") errors.set(`${file}: line ${line}, ${code}`, message);
+    if (!errors.delete("wrong.ts: line 2, TS2345"))
+      throw new Error(`the compiler has missed a planted error:\n${output}`);
+    return errors;
+  }
+}
+
+async function mustRun(command: Command, folder: string): Promise<void> {
+  const { passed, output } = await runCommand(command, folder);
+  if (!passed) throw new Error(`${command.join(" ")} failed:\n${output}`);
+}
