@@ -40,6 +40,39 @@ describe.each(mains)("$name", ({ program }) => {
   });
 });
 
+describe.runIf(hasSignals)("after notifyContext was stopped", () => {
+  const shutDown = (signal: string, then: string) =>
+    runModule(`
+      import { background, chan, main, notifyContext, sleep } from "goroutine-kit";
+      main(async () => {
+        const [running, stop] = notifyContext(background());
+        process.kill(process.pid, "${signal}");
+        await running.done().recv();
+        stop();
+        ${then}
+      });`);
+
+  it.each(["SIGINT", "SIGTERM"])(
+    "the copy of %s that a launcher forwards is ignored",
+    async (signal) => {
+      const copy = `process.kill(process.pid, "${signal}"); await sleep(20); console.log("saved");`;
+      expect(await shutDown(signal, copy)).toEqual({ status: 0, stdout: "saved\n", stderr: "" });
+    },
+  );
+
+  it.each([
+    ["a later Ctrl-C", 'await sleep(600); process.kill(process.pid, "SIGINT");'],
+    ["another signal", 'process.kill(process.pid, "SIGTERM");'],
+  ])("%s ends the process", async (_name, send) => {
+    const result = await shutDown("SIGINT", `${send} await sleep(5000); console.log("saved");`);
+    expect(result).toEqual({ status: null, stdout: "", stderr: "" });
+  });
+
+  it("a deadlock is reported", async () => {
+    expect(await shutDown("SIGINT", "await chan().recv();")).toMatchObject({ status: 2 });
+  });
+});
+
 describe("main", () => {
   it.runIf(hasSignals)(
     "reports a deadlock once the program has stopped listening for signals",

@@ -1,6 +1,7 @@
 /** The end of the process: its status, and the errors that must be raised before it. */
 
 import { hasOtherThreads, isMainThread, rawStartData } from "../threads.ts";
+import { onSignal } from "./event-loop.ts";
 import { FAILED, newBoard, post, postedTexts } from "./failure-board.ts";
 import { node, realTimer, signalNumbers } from "./host.ts";
 import { flushOutput, isOutputWritten, writeReport } from "./output.ts";
@@ -116,8 +117,29 @@ export function sharedFailureFlag(): Int32Array {
 }
 
 /**
+ * A terminal or a service manager sends these to a whole process group. A launcher in that group, such as npm, tsx or
+ * `node --watch`, then forwards a copy.
+ */
+const FORWARDED: readonly string[] = ["SIGINT", "SIGTERM", "SIGHUP"];
+/** The time in which copies arrive, even on a busy machine. A person who presses Ctrl-C again has waited longer. */
+const COPIES_MS = 500;
+const ignored = new Set<string>();
+
+/** Keeps `signal` from ending the process for COPIES_MS, without keeping that alive. */
+function ignoreCopies(signal: string): void {
+  if (ignored.has(signal)) return;
+  ignored.add(signal);
+  const stop = onSignal(signal, () => {});
+  const timer = setTimeout(() => {
+    ignored.delete(signal);
+    stop();
+  }, COPIES_MS);
+  (timer as { unref?: () => void }).unref?.();
+}
+
+/**
  * Calls `listener` with the name of each of `signals` that the process receives, instead of ending the process. Returns a
- * function that undoes this. Does nothing where there is no process.
+ * function that undoes this, except for the copies of a signal just received. Does nothing where there is no process.
  *
  * @throws {RangeError} if a name is not that of a signal which a process can catch.
  */
@@ -133,7 +155,11 @@ export function listenForSignals(
       `notifyContext: ${String(name)} is not the name of a signal that a process can catch, such as "SIGTERM"`,
     );
   }
-  const listeners = signals.map((name) => [name, () => listener(name)] as const);
+  const receive = (name: string) => {
+    if (FORWARDED.includes(name)) ignoreCopies(name);
+    listener(name);
+  };
+  const listeners = signals.map((name) => [name, () => receive(name)] as const);
   for (const [name, each] of listeners) node?.on(name, each);
   return () => {
     for (const [name, each] of listeners) node?.off(name, each);
