@@ -115,12 +115,6 @@ beforeAging(({ on }) => {
   ctx.holdAlive();
 });
 
-/** Keeps a context that its parents do not hold alive as long as its AbortSignal. */
-export const contextOfSignal: WeakMap<AbortSignal, CancelContext> = new WeakMap<
-  AbortSignal,
-  CancelContext
->();
-
 const NO_PARENTS: readonly CancelContext[] = [];
 
 export class CancelContext extends DerivedContext {
@@ -221,9 +215,8 @@ export class CancelContext extends DerivedContext {
   }
 
   /** Keeps this context alive for the listeners of its new `signal`. */
-  protected keepAliveFor(signal: AbortSignal): void {
-    if (this.isLoose) contextOfSignal.set(signal, this);
-    else this.holdAlive();
+  protected keepAliveFor(_signal: AbortSignal): void {
+    this.holdAlive();
   }
 
   override get [ownCancelSignal](): CancelSignal {
@@ -263,6 +256,12 @@ export class CancelContext extends DerivedContext {
     this.#cancelParents = others.length === 0 ? [parent] : [...others, parent];
     parent.childContexts ??= new Children();
     parent.childContexts.add(this.#ref);
+    if (this.#ref.isStrong) parent.holdAlive();
+  }
+
+  /** Makes the holds count from now on, although the context has no parent yet. */
+  protected countHolds(): void {
+    this.#ref ??= new ChildRef(this);
   }
 
   /** Undoes `endWith(parent)`. */
@@ -278,7 +277,7 @@ export class CancelContext extends DerivedContext {
     return this.#controller !== null;
   }
 
-  /** True for a context that nobody may ever cancel. Its AbortSignal keeps it alive, instead of its parents. */
+  /** True for a context that nobody may ever cancel. Another thread that has received it does not hold it. */
   get isLoose(): boolean {
     return false;
   }

@@ -278,7 +278,8 @@ function toMs(caller: string, deadline: number | Date): number {
 
 /**
  * Go's `context.WithValue`: returns a context that is like `parent`, except that its `value(key)` is `value`. Use it
- * for data that belongs to a request and passes through many calls, not for optional parameters.
+ * for data that belongs to a request and passes through many calls, not for optional parameters. Values stay on
+ * their thread: a context that is sent to a worker has none there.
  *
  * @param key best one made by `contextKey`, whose values are typed. A string may collide with another module's key.
  * @throws {NilKeyError} if `key` is null or undefined.
@@ -345,7 +346,8 @@ export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopF
  * when `stop` is called, or when `parent` ends. After a signal, `cause(ctx)` is a SignalError that names it.
  *
  * The signals do not end the process until `stop` is called. Call it as soon as the shutdown begins, so that a second
- * Ctrl-C does. Browsers and worker threads receive no signals.
+ * Ctrl-C does. Launchers such as npm forward a copy of SIGINT, SIGTERM and SIGHUP, so for half a second after one of
+ * these, the same signal does not end the process even then. Browsers and worker threads receive no signals.
  *
  * @param signals their names; `"SIGINT"` and `"SIGTERM"` by default.
  * @throws {RangeError} if a name is not that of a signal which a process can catch.

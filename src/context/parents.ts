@@ -18,9 +18,11 @@ import { selectOperation } from "../csp/select.ts";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
 import { throwUncaught } from "../runtime/platform/exit.ts";
-import { anyInnermostOf, CancelContext, causeOf, contextOfSignal } from "./cancel-context.ts";
+import { listenWithoutHold } from "../runtime/platform/signal-listeners.ts";
+import { anyInnermostOf, CancelContext, causeOf } from "./cancel-context.ts";
 import { background, type Context, NEVER } from "./context.ts";
 import { Canceled, DeadlineExceeded, NilParentError, NotAContextError } from "./errors.ts";
+import { ListenedContext, listenedContexts } from "./listened-context.ts";
 
 /** Reports whether `cancel` is a context, as opposed to a signal or a spread context. */
 export function isContext(cancel: Cancel): cancel is Context {
@@ -137,17 +139,48 @@ class SignalContext extends CancelContext {
   }
 }
 
+/** A context that ends with a signal or with its parent. */
+class JoinedContext extends ListenedContext {
+  protected override kindName(): string {
+    return "WithSignal";
+  }
+}
+
+/**
+ * The context of the signal of a ListenedContext. Its listener is never removed, so that does not hold the owner of the
+ * signal; whatever holds this context does.
+ */
+class OwnSignalContext extends JoinedContext {
+  readonly #owners: readonly [CancelContext];
+
+  constructor(owner: CancelContext) {
+    super(background());
+    this.#owners = [owner];
+    this.countHolds();
+  }
+
+  override get cancelParents(): readonly CancelContext[] {
+    return this.#owners;
+  }
+
+  override get isLoose(): boolean {
+    return this.#owners[0].isLoose;
+  }
+}
+
 const contexts = new WeakMap<AbortSignal, CancelContext>();
 
 /** Returns the one context that belongs to `signal`. */
 function contextOf(signal: AbortSignal): CancelContext {
   const known = contexts.get(signal);
   if (known !== undefined) return known;
-  const ctx = new SignalContext(background());
+  const owner = listenedContexts.get(signal);
+  const ctx = owner === undefined ? new SignalContext(background()) : new OwnSignalContext(owner);
   contexts.set(signal, ctx);
   const end = () => ctx.cancelTree(errorOf(signal.reason), signal.reason);
   if (signal.aborted) end();
-  else signalOf(signal).addEventListener("abort", end);
+  else if (owner === undefined) signalOf(signal).addEventListener("abort", end);
+  else listenWithoutHold(signal, end);
   // The own property is that of `polledSignal`: reading it calls the listener if the signal is due to abort.
   if (Object.hasOwn(signal, "aborted")) ctx.addPoll(() => void signal.aborted);
   return ctx;
@@ -158,27 +191,6 @@ function errorOf(reason: unknown): Error {
   // Not `instanceof`: Jest's jsdom has another DOMException than Node's signals, and some platforms have none.
   const isPlatformError = Object.prototype.toString.call(reason) === "[object DOMException]";
   return isPlatformError && (reason as Error).name === "TimeoutError" ? DeadlineExceeded : Canceled;
-}
-
-/** A context that ends with a signal or with its parent. */
-class JoinedContext extends SignalContext {
-  // Its parents hold it only while its signal has listeners, which the platform does not tell.
-  protected override keepAliveFor(signal: AbortSignal): void {
-    contextOfSignal.set(signal, this);
-    const listeners = new Set<unknown>();
-    const target: EventTarget = signal;
-    const add = target.addEventListener.bind(signal);
-    const remove = target.removeEventListener.bind(signal);
-    target.addEventListener = (...args) => {
-      add(...args);
-      if (listeners.size === 0) this.holdAlive();
-      listeners.add(args[1]);
-    };
-    target.removeEventListener = (...args) => {
-      remove(...args);
-      if (listeners.delete(args[1]) && listeners.size === 0) this.releaseHold();
-    };
-  }
 }
 
 /** The joined contexts by signal and parent. Each stays alive as long as both do. */

@@ -5,18 +5,19 @@
  * Invariants:
  * - A context ends with the caller's context. That of `map` also ends when the calls are cancelled before its result was
  *   handed over, and that of `retry` when its attempt fails or takes too long.
- * - Otherwise it never ends, and the caller's context does not keep it alive.
+ * - Otherwise it never ends. The caller's context keeps it alive only while something waits for it or listens to its signal.
  */
 
 import { CancelContext } from "../context/cancel-context.ts";
 import { expire, MOVABLE_DEADLINE } from "../context/derive.ts";
 import { background, Canceled, type Context } from "../context/index.ts";
+import { ListenedContext } from "../context/listened-context.ts";
 import { asContext, isContext, propagate } from "../context/parents.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
 import { type ClockTimer, skewMs, wallTime } from "../runtime/clock.ts";
 import { isMainThread } from "../runtime/threads.ts";
 
-class LooseContext extends CancelContext {
+class LooseContext extends ListenedContext {
   override get isLoose(): boolean {
     return true;
   }
@@ -85,6 +86,7 @@ export class AttemptContext extends LooseContext {
     if (this.endSource instanceof CancelContext) this.#follow();
     else if (cancel !== undefined) this.#signal = signalOf(cancel);
     this.#signal?.addEventListener("abort", this.#follow);
+    if (this.#signal !== undefined) this.countHolds();
     // On a worker, reading a signal makes it abort if it is due to.
     if (!isMainThread) this.addPoll(() => void this.#signal?.aborted);
     this.holdAlive();
