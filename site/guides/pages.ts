@@ -21,6 +21,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "cancellation",
     "services",
     "pipelines",
+    "streaming-client",
     "generators",
     "adapters",
     "testing-with-seeds",

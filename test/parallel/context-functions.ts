@@ -12,6 +12,10 @@ import {
 } from "goroutine-kit";
 import { parallel, sharedChan } from "../../src/parallel/index.ts";
 
+export const valueAt = parallel(import.meta.url, function valueAt(ctx: Context, key: string) {
+  return ctx.value(key);
+});
+
 /** Sends to `ready`, unless the context is already done. Waits until it is, and returns its state. */
 export const awaitContext = parallel(
   import.meta.url,

@@ -13,13 +13,17 @@ import {
 } from "goroutine-kit";
 import { afterAll, describe, expect, it } from "vitest";
 import { GOMAXPROCS, sharedChan, shutdown } from "../../src/parallel/index.ts";
-import { awaitContext, awaitSignal, cancelledWaits } from "./context-functions.ts";
+import { awaitContext, awaitSignal, cancelledWaits, valueAt } from "./context-functions.ts";
 import { spinUntil } from "./functions.ts";
 
 GOMAXPROCS(2);
 afterAll(shutdown);
 
 describe("a context sent to another thread", () => {
+  it("has no values there, as the guide says", async () => {
+    expect(await valueAt(withValue(background(), "tenant", "acme"), "tenant")).toBeUndefined();
+  });
+
   it("is cancelled there when it is cancelled here", async () => {
     const [ctx, cancel] = withCancel(background());
     const ready = sharedChan<string>();
