@@ -123,7 +123,7 @@ class EmptyContext implements Context {
 }
 
 const theBackground = new EmptyContext("context.Background");
-const theTodo = new EmptyContext("context.TODO");
+const theTodo = /* @__PURE__ */ new EmptyContext("context.TODO");
 
 /** The root of all contexts: never cancelled, without values or a deadline. */
 export function background(): Context {

@@ -109,7 +109,7 @@ export function goschedOperation(): Operation<void> {
   return gosched;
 }
 
-const gosched = operation<void>((g) => {
+const gosched = /* @__PURE__ */ operation<void>((g) => {
   callLate();
   makeRunnable(g);
   return false;

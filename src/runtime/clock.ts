@@ -36,8 +36,8 @@ export interface Clock {
 // setTimeout takes a signed 32-bit number of milliseconds and fires immediately for larger values.
 const LONGEST_TIMEOUT_MS = 0x7fff_ffff;
 
-const platformSetTimeout = unfaked(globalThis, "setTimeout");
-const PlatformDate = unfaked(globalThis, "Date");
+const platformSetTimeout = /* @__PURE__ */ unfaked(globalThis, "setTimeout");
+const PlatformDate = /* @__PURE__ */ unfaked(globalThis, "Date");
 
 /** The lead of fake timers over `performance.now()`. */
 let aheadMs = 0;

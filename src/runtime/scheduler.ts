@@ -48,7 +48,7 @@ const VALUE = waiters.VALUE;
 const LocalWaiter = waiters.Waiter;
 
 /** The promise shared by all completed waits without a value. */
-export const READY: Promise<void> = Promise.resolve();
+export const READY: Promise<void> = /* @__PURE__ */ Promise.resolve();
 
 // ------------------------------------------------------------------------------------------- held
 

@@ -180,15 +180,14 @@ export class Semaphore implements WaitedOn {
   #serve(): void {
     for (let w = this.#waiters.first; w !== null; w = this.#waiters.first) {
       const { weight } = permitOf(w);
-      if (weight <= this.size - this.#held) {
-        this.#waiters.shift();
+      const fits = weight <= this.size - this.#held;
+      if (!fits && (weight <= this.size || this.size === 0)) return;
+      this.#waiters.shift();
+      if (fits) {
         this.#held += weight;
         this.#waiting--;
         ready(w);
-      } else if (this.#queueFor(weight) === this.#oversized) {
-        this.#waiters.shift();
-        this.#oversized.push(w);
-      } else return;
+      } else this.#oversized.push(w);
     }
   }
 

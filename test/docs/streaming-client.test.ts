@@ -3,7 +3,7 @@
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
-import { createServer, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -21,11 +21,12 @@ type Answer = (prompt: string, attempt: number, response: ServerResponse) => unk
 /** Runs the client with `prompts`. Returns the requests in their order, its output, and the files that it has saved. */
 async function run(prompts: string[], answer: Answer, silenceMs = 60_000) {
   const requests: { prompt: string; atMs: number }[] = [];
-  const server = createServer(async (request, response) => {
+  const server = createServer((request, response) => void serve(request, response));
+  async function serve(request: IncomingMessage, response: ServerResponse) {
     const prompt = await text(request);
     requests.push({ prompt, atMs: performance.now() });
     answer(prompt, requests.filter((each) => each.prompt === prompt).length, response);
-  });
+  }
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => server.close().closeAllConnections());
   const API_URL = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

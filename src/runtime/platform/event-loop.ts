@@ -3,7 +3,7 @@
 import { otherThreads } from "../threads.ts";
 import { attempt, node, realTimer } from "./host.ts";
 
-const setTimeout = realTimer("setTimeout");
+const setTimeout = /* @__PURE__ */ realTimer("setTimeout");
 const EVENT_WATCH_MS = 1000;
 const ownSignalListeners = new Set<unknown>();
 const emptyLoopListeners = new Set<() => void>();

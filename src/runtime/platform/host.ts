@@ -42,9 +42,9 @@ export const node: NodeProcess | undefined =
     : undefined;
 
 // workerd has these modules too.
-const events = attempt(() => given.getBuiltinModule("node:events"));
+const events = /* @__PURE__ */ attempt(() => given.getBuiltinModule("node:events"));
 const channels = attempt(() => given.getBuiltinModule("node:diagnostics_channel"));
-export const asyncHooks = attempt(() => given.getBuiltinModule("node:async_hooks"));
+export const asyncHooks = /* @__PURE__ */ attempt(() => given.getBuiltinModule("node:async_hooks"));
 
 // Jest leaves this module alone when it fakes or, for jsdom, removes the global timers.
 const timers = attempt(() => node?.getBuiltinModule("node:timers")) ?? globalThis;
