@@ -1,4 +1,4 @@
-// CPU quotas of containers, and modules that a worker cannot load.
+// CPU quotas of containers, modules that a worker cannot load, and its output at the end of the process.
 
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { cpuQuota } from "../../src/workers/platform/cores.ts";
 import { runProgram } from "../conformance/process.ts";
+import { runProgram as runFile } from "../run-program.ts";
 
 const period = { "cpu/cpu.cfs_period_us": "100000\n" };
 
@@ -48,4 +49,11 @@ it("a worker that cannot load TypeScript says what to install", async () => {
     { env: { NODE_PATH: "" } },
   );
   expect(stdout).toContain("npm install --save-dev tsx");
+});
+
+it("a process that ends by itself prints what a worker has printed before its last answer", async () => {
+  for (let run = 0; run < 3; run++) {
+    const { stdout, stderr } = await runFile(new URL("last-words.ts", import.meta.url));
+    expect([stdout, stderr]).toEqual(["", "last words\n"]);
+  }
 });

@@ -1,6 +1,7 @@
 /** The lifetime of this thread's event loop. */
 
 import { realTimer } from "../../runtime/platform/host.ts";
+import { macrotask } from "../../runtime/platform/tasks.ts";
 import { isMainThread } from "../../runtime/threads.ts";
 import { node } from "./node.ts";
 
@@ -52,9 +53,27 @@ export class KeepAlive {
   /** Holds or releases. */
   set(held: boolean): void {
     if (held) KeepAlive.#allHeld.add(this);
-    else KeepAlive.#allHeld.delete(this);
+    else if (KeepAlive.#allHeld.delete(this) && !KeepAlive.isAnyHeld) stayForOutput();
     KeepAlive.#hold.set(KeepAlive.isAnyHeld && !KeepAlive.#areIdle);
   }
+}
+
+/** The number of turns of the event loop that include one with a look at the ports. */
+const OUTPUT_TURNS = 2;
+let turnsLeft = 0;
+
+/**
+ * Keeps the event loop alive until it has looked at its ports once more. A worker prints through a port that keeps nothing
+ * alive, and an answer in shared memory can overtake what it has printed.
+ */
+function stayForOutput(): void {
+  if (node === undefined) return;
+  if (turnsLeft === 0) macrotask(countTurn);
+  turnsLeft = OUTPUT_TURNS;
+}
+
+function countTurn(): void {
+  if (--turnsLeft > 0) macrotask(countTurn);
 }
 
 const LONGEST_INTERVAL_MS = 0x7fff_ffff;
