@@ -7,22 +7,14 @@
  *   machines gets a lease. A server that does not guarantee this is refused.
  * - A holder measures the time of its lease from before it requested the renewal, all others from when they saw the
  *   renewal. The holder also uses only nine tenths of the time, since clocks may run at different speeds. So a lease
- *   is lost before another machine can take it. Only durations are measured, never the time of day.
+ *   is lost before another machine can take it. Only durations decide this, never the time of day.
  * - The token is the revision with which the lease was taken, so each later holder has a greater one.
  */
 
-import {
-  AckPolicy,
-  DeliverPolicy,
-  JetStreamApiCodes,
-  type JetStreamClient,
-  jetstream,
-} from "@nats-io/jetstream";
+import { JetStreamApiCodes, type JetStreamClient, jetstream } from "@nats-io/jetstream";
 import { type KV, Kvm } from "@nats-io/kv";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { background, type Context, withCancelCause, withTimeout } from "../context/index.ts";
-import { chan } from "../csp/chan.ts";
-import type { RecvChan } from "../csp/directions.ts";
 import { go } from "../csp/go.ts";
 import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
@@ -30,8 +22,9 @@ import type { Cancel } from "../runtime/cancel.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { afterFunc, newTimer, now, sleep } from "../time/index.ts";
 import { ConnectionClosedError, LeaseLostError, UnsafeServerError } from "./errors.ts";
-import { checkCount, checkName, nanos } from "./options.ts";
-import { isClosed, isRace } from "./refusals.ts";
+import { Changes } from "./lease-changes.ts";
+import { checkCount, checkName } from "./options.ts";
+import { isRace } from "./refusals.ts";
 import { whyUnsafe } from "./versions.ts";
 import { Requests } from "./waiting.ts";
 
@@ -58,15 +51,25 @@ interface Record {
 
 interface Entry extends Record {
   readonly revision: number;
+  /** The time of the write by the clock of the server, in milliseconds since 1970. */
+  readonly writtenMs: number;
 }
 
-const nobody: Entry = { holder: null, ttlMs: 0, revision: 0 };
+const nobody: Entry = { holder: null, ttlMs: 0, revision: 0, writtenMs: 0 };
 
 /** The longest wait between two reads. A watch does not report a closed connection or a deleted bucket. */
 const rereadMs = 1000;
 
 /** The attempts to open a bucket, which take about 20 seconds if no server answers. */
 const maxOpenAttempts = 6;
+
+/** The first time at which this machine saw a revision of a held lease. */
+interface Sighting extends Entry {
+  readonly sinceMs: number;
+}
+
+/** The number of leases of which `tryAcquire` remembers a sighting. */
+const maxSightings = 10_000;
 
 /** An open bucket. */
 interface Bucket {
@@ -110,6 +113,8 @@ async function establishBucket(
 /** A bucket of named leases. */
 export class NatsLeases {
   readonly #bucket: Bucket;
+  /** By the name of the lease, the one that was tried longest ago first. */
+  readonly #sightings: Map<string, Sighting> = new Map();
 
   private constructor(bucket: Bucket) {
     this.#bucket = bucket;
@@ -175,11 +180,33 @@ export class NatsLeases {
     }
   }
 
-  /** Takes the lease `name` if it was released or never held. Returns undefined if another machine may hold it. */
+  /**
+   * Takes the lease `name` if it is free: never held, released, or expired. Returns undefined if another machine may
+   * hold it.
+   *
+   * A lease has expired once this object has seen it unchanged for its `ttlMs`, over any number of calls. If it looks
+   * expired at the first sight, this call waits for that long, so that a program that tries only once gets it too.
+   */
   async tryAcquire(name: string, options: LeaseOptions = {}): Promise<Lease | undefined> {
     const key = new LeaseKey(this.#bucket, name, options);
     const entry = await key.read();
-    return entry.holder === null ? key.take(entry.revision) : undefined;
+    const former = this.#sightings.get(name);
+    this.#sightings.delete(name);
+    if (entry.holder === null) return key.take(entry.revision);
+    // The revisions of a bucket that was created anew start again.
+    const isKnown = former?.revision === entry.revision && former.writtenMs === entry.writtenMs;
+    const sighting = isKnown ? former : { ...entry, sinceMs: now() };
+    this.#remember(name, sighting);
+    if (isKnown)
+      return now() - former.sinceMs >= entry.ttlMs ? key.take(entry.revision) : undefined;
+    if (!(await key.looksExpired(entry))) return undefined;
+    const { holder, revision } = await key.outwait(entry, sighting.sinceMs);
+    return holder === null || revision === entry.revision ? key.take(revision) : undefined;
+  }
+
+  #remember(name: string, sighting: Sighting): void {
+    const [oldest] = this.#sightings.set(name, sighting).keys();
+    if (this.#sightings.size > maxSightings) this.#sightings.delete(oldest as string);
   }
 }
 
@@ -276,7 +303,27 @@ class LeaseKey {
     if (entry === null) return nobody;
     // A deleted key is a free lease.
     const record = entry.operation === "PUT" ? entry.json<Record>() : nobody;
-    return { holder: record.holder, ttlMs: record.ttlMs, revision: entry.revision };
+    const { revision, created } = entry;
+    return { holder: record.holder, ttlMs: record.ttlMs, revision, writtenMs: created.getTime() };
+  }
+
+  /** Reports whether the time of day says that a lease has expired. That is only a hint, since clocks can be set. */
+  async looksExpired({ writtenMs, ttlMs }: Entry): Promise<boolean> {
+    if (Date.now() < writtenMs + ttlMs) return false;
+    // Servers tell their time from version 2.10 on.
+    const { streamInfo } = await this.#withRetries(() => this.#bucket.keys.status(), undefined);
+    return !streamInfo.ts || Date.parse(streamInfo.ts) >= writtenMs + ttlMs;
+  }
+
+  /** Reads the lease until it changes, or has stayed the same for its whole time. Returns the last entry. */
+  async outwait(entry: Entry, sinceMs: number): Promise<Entry> {
+    const leftMs = () => sinceMs + entry.ttlMs - now();
+    while (leftMs() > 0) {
+      await sleep(Math.min(leftMs(), rereadMs));
+      const latest = await this.read();
+      if (latest.revision !== entry.revision) return latest;
+    }
+    return entry;
   }
 
   /**
@@ -336,64 +383,6 @@ class LeaseKey {
 
   #withRetries<T>(attempt: () => Promise<T>, cancel: Cancel | undefined): Promise<T> {
     return this.#requests.persevere(attempt, cancel, () => this.#bucket.keys.status());
-  }
-}
-
-/**
- * The changes of a lease that a machine waits for. They only shorten its wait, so it does without them if the server
- * refuses another consumer. (The client's own watch leaves its consumer on the server.)
- */
-class Changes implements Disposable {
-  readonly #bucket: Bucket;
-  readonly #lease: string;
-  readonly #channel = chan<true>(1);
-  #stop: (() => void) | null = null;
-
-  constructor(bucket: Bucket, lease: string) {
-    this.#bucket = bucket;
-    this.#lease = lease;
-  }
-
-  /** Returns a channel that receives a value after changes. The first call creates the consumer. */
-  watch(): RecvChan<true> {
-    this.#stop ??= this.#start();
-    return this.#channel;
-  }
-
-  #start(): () => void {
-    const { connection, name: bucket } = this.#bucket;
-    const client = jetstream(connection);
-    const [stream, name] = [`KV_${bucket}`, crypto.randomUUID()];
-    const inbox = `${client.getOptions().watcherPrefix || "_INBOX"}.${name}`;
-    const changed = (): void => {
-      this.#channel.trySend(true);
-    };
-    if (isClosed(connection)) throw new ConnectionClosedError(`lease ${this.#lease}`);
-    const subscription = connection.subscribe(inbox, { callback: changed });
-    const created = client.jetstreamManager(false).then(async ({ consumers }) => {
-      await consumers.add(stream, {
-        name,
-        deliver_subject: inbox,
-        filter_subject: `$KV.${bucket}.${this.#lease}`,
-        deliver_policy: DeliverPolicy.New,
-        ack_policy: AckPolicy.None,
-        mem_storage: true,
-        num_replicas: 1,
-        // For a process that ends before it has deleted the consumer.
-        inactive_threshold: nanos(5000),
-      });
-      return consumers;
-    });
-    // The lease may have changed before the consumer began.
-    created.then(changed, () => {});
-    return () => {
-      subscription.unsubscribe();
-      created.then((consumers) => consumers.delete(stream, name)).catch(() => {});
-    };
-  }
-
-  [Symbol.dispose](): void {
-    this.#stop?.();
   }
 }
 

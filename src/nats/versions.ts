@@ -4,6 +4,8 @@ interface Fault {
   /** The first version that has the fault, and the first that no longer has it. */
   readonly since: string;
   readonly fixedIn: string;
+  /** The version to upgrade to, if a later one completed the fix. */
+  readonly advised?: string;
   /** The least number of replicas with which it occurs. */
   readonly replicas: number;
   readonly description: string;
@@ -20,6 +22,7 @@ const faults: readonly Fault[] = [
   {
     since: "2.12.7",
     fixedIn: "2.12.10",
+    advised: "2.12.11",
     replicas: 1,
     description: "can overlook a stored key after a restart",
   },
@@ -42,5 +45,5 @@ export function whyUnsafe(version: string, replicas: number): string | null {
     fault.replicas > 1
       ? [`with ${replicas} replicas, `, ", or use a bucket with one replica"]
       : ["", ""];
-  return `${condition}nats-server ${version} ${fault.description}, so several machines could hold one lease; upgrade all servers to ${fault.fixedIn} or later${otherwise}`;
+  return `${condition}nats-server ${version} ${fault.description}, so several machines could hold one lease; upgrade all servers to ${fault.advised ?? fault.fixedIn} or later${otherwise}`;
 }

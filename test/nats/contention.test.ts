@@ -91,7 +91,7 @@ describe.each(programs)("a cluster of $version", ({ program, isSafe }) => {
       const machine = await (servers[0] as Server).connect();
       const leases = await NatsLeases.open(machine, "versions");
       vi.spyOn(machine, "info", "get").mockReturnValue({ ...connection.info, version } as never);
-      const refusal = `bucket versions: nats-server ${version} can overlook a stored key after a restart, so several machines could hold one lease; upgrade all servers to 2.12.10 or later`;
+      const refusal = `bucket versions: nats-server ${version} can overlook a stored key after a restart, so several machines could hold one lease; upgrade all servers to 2.12.11 or later`;
       await expect(NatsLeases.open(machine, "versions")).rejects.toThrow(refusal);
       await expect(leases.acquire("a")).rejects.toBeInstanceOf(UnsafeServerError);
       await using free = await (await NatsLeases.open(connection, "versions")).tryAcquire("a");

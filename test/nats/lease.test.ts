@@ -2,7 +2,7 @@
 
 import { jetstreamManager } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { background, cause, DeadlineExceeded, withTimeout } from "../../src/index.ts";
 import {
   type Lease,
@@ -51,6 +51,43 @@ describe.skipIf(natsServer === null)("a lease on NATS", () => {
     await lease?.release();
     await using next = await leases.tryAcquire("try");
     expect(next?.token).toBeGreaterThan(lease?.token ?? Number.POSITIVE_INFINITY);
+  });
+
+  /** Takes a lease of one second, and neither renews nor releases it. */
+  async function abandon(name: string): Promise<number> {
+    const dying = await server.connect();
+    const lease = await (await NatsLeases.open(dying)).tryAcquire(name, { ttlMs: 1000 });
+    await dying.close();
+    return lease?.token ?? Number.NaN;
+  }
+
+  function setClockAhead(): void {
+    const { now } = Date;
+    const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + 3_600_000);
+    onTestFinished(() => clock.mockRestore());
+  }
+
+  it("of a dead holder goes to a program that polls, once it has watched for the whole time", async () => {
+    const token = await abandon("polled");
+    const beganMs = performance.now();
+    const poll = () => leases.tryAcquire("polled");
+    await using lease = await vi.waitUntil(poll, 10_000);
+    expect(lease.token).toBeGreaterThan(token);
+    expect(performance.now() - beganMs).toBeGreaterThanOrEqual(1000);
+  });
+
+  it("of a dead holder goes to programs that each try once", async () => {
+    const token = await abandon("once");
+    const tryOnce = async () => (await NatsLeases.open(nc)).tryAcquire("once");
+    await using lease = await vi.waitUntil(tryOnce, 10_000);
+    expect(lease.token).toBeGreaterThan(token);
+  });
+
+  it("of a live holder is not taken by a machine whose clock is ahead", async () => {
+    await using lease = await leases.acquire("ahead", undefined, { ttlMs: 2000 });
+    setClockAhead();
+    expect(await (await NatsLeases.open(nc)).tryAcquire("ahead")).toBe(undefined);
+    expect(lease.context.err()).toBe(undefined);
   });
 
   it("is renewed while its holder is alive", async () => {

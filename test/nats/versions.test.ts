@@ -38,5 +38,5 @@ it("a refusal advises one replica only where that helps", () => {
   expect(whyUnsafe("2.9.10", 3)).toMatch(
     /^with 3 replicas, .* 2\.9\.21 or later, or use a bucket with one replica$/,
   );
-  expect(whyUnsafe("2.12.8", 3)).toMatch(/upgrade all servers to 2\.12\.10 or later$/);
+  expect(whyUnsafe("2.12.8", 3)).toMatch(/upgrade all servers to 2\.12\.11 or later$/);
 });
