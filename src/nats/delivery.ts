@@ -2,6 +2,9 @@
 
 import { headers, type Msg, type MsgHdrs } from "@nats-io/transport-node";
 import type { Cancel } from "../runtime/cancel.ts";
+import type { Refunds } from "./refunds.ts";
+import { isFull } from "./refusals.ts";
+import { awaitUntil } from "./waiting.ts";
 
 /** The receiver, as used by its deliveries. */
 export interface Owner {
@@ -46,12 +49,16 @@ export class Delivery<T> implements Disposable {
   readonly #owner: Owner;
   #value: T | undefined;
   #settled = false;
+  /** The server's count of deliveries, and those among them that are no attempts. */
+  readonly #deliveries: number;
+  #refunded: Promise<number> | null = null;
 
   /** @internal */
   constructor(message: Msg, owner: Owner) {
     this.#message = message;
     this.#owner = owner;
     const [attempt, sequence, storedAs] = readReply(message.reply ?? "");
+    this.#deliveries = attempt;
     this.attempt = attempt + countIn(message, attemptsHeader);
     this.sequence = countIn(message, sequenceHeader) || sequence;
     this.storedAs = storedAs;
@@ -115,16 +122,40 @@ export class Delivery<T> implements Disposable {
 
   /**
    * @internal Returns a value that no handler has seen, so that this delivery does not count. The server counts every
-   * one, so a copy takes the place of the value. If that cannot be stored, this delivery stays unsettled.
+   * one, so a copy takes the place of the value. A full server gets a refund instead. If neither can be stored, this
+   * delivery stays unsettled.
    */
-  async giveBack(storeAgain: StoreAgain, cancel: Cancel): Promise<void> {
+  async giveBack(storeAgain: StoreAgain, refunds: Refunds, cancel: Cancel): Promise<void> {
+    const refunded = await awaitUntil(this.deduct(refunds), cancel);
     const own = headers();
     for (const [name, values] of this.#message.headers ?? [])
       if (!name.startsWith("Nats-")) for (const value of values) own.append(name, value);
     own.set(sequenceHeader, `${this.sequence}`);
     own.set(attemptsHeader, `${this.attempt - 1}`);
-    await storeAgain(this.#message.data, own, `again-${this.storedAs}`, cancel);
-    this.ack();
+    try {
+      await storeAgain(this.#message.data, own, `again-${this.storedAs}`, cancel);
+      this.ack();
+    } catch (error) {
+      if (!isFull(error)) throw error;
+      await awaitUntil(refunds.record(this.storedAs, refunded + 1), cancel);
+      this.nack();
+    }
+  }
+
+  /** @internal True if the server has delivered this copy of the value before. */
+  get isRedelivered(): boolean {
+    return this.#deliveries > 1;
+  }
+
+  /** @internal Deducts the refunded deliveries from `attempt`, once, and returns their number. */
+  deduct(refunds: Refunds): Promise<number> {
+    if (!this.isRedelivered) return Promise.resolve(0);
+    this.#refunded ??= refunds.countOf(this.storedAs).then((recorded) => {
+      const count = Math.min(recorded, this.#deliveries - 1);
+      Object.assign(this, { attempt: this.attempt - count });
+      return count;
+    });
+    return this.#refunded;
   }
 
   /** @internal Reads the value; `decode` may refuse it. */

@@ -35,6 +35,7 @@ import {
 } from "./errors.ts";
 import { checkCount, checkName, headerOfId } from "./options.ts";
 import { Receiver, type ReceiverOptions } from "./receiver.ts";
+import { Refunds } from "./refunds.ts";
 import { isClosed, isNotFound, isUnserved } from "./refusals.ts";
 import { checkStream, consumerName, establish, type Fixed, subjectOf } from "./stream.ts";
 import { clientForAttempt, Requests } from "./waiting.ts";
@@ -117,6 +118,7 @@ export class NatsQueue<In, Out = In> {
   readonly #codec: Codec;
   readonly #fixed: Fixed;
   readonly #requests: Requests;
+  readonly #refunds: Refunds;
   readonly #backlog: Backlog | null;
   #failed: NatsQueue<FailedValue> | null = null;
   #openingFailed: Promise<NatsQueue<FailedValue>> | null = null;
@@ -138,6 +140,7 @@ export class NatsQueue<In, Out = In> {
     this.#codec = options.codec ?? json;
     this.#fixed = fixed;
     this.#requests = new Requests(connection, `queue ${name}`);
+    this.#refunds = new Refunds(connection, name, fixed.replicas);
     this.#lastMaxPayload = connection.info?.max_payload ?? 1 << 20;
     const { capacity } = options;
     const readState = async () => {
@@ -300,6 +303,7 @@ export class NatsQueue<In, Out = In> {
             () => this.#client.publish(subjectOf(this.name), data, { headers, msgID }),
             cancel,
           ),
+        refunds: this.#refunds,
         moveToFailed: ({ attempt, storedAs }, data, reason) => {
           const attempts = Math.min(attempt, maxAttempts ?? attempt);
           return this.#moveToFailed({ error: textOf(reason), attempts, data }, storedAs);
@@ -364,5 +368,6 @@ export class NatsQueue<In, Out = In> {
   /** Deletes the queue and its values from the server, for everybody. */
   async delete(): Promise<void> {
     await this.#requests.once(() => this.#manager.streams.delete(this.name));
+    await this.#refunds.delete();
   }
 }

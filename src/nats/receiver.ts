@@ -9,8 +9,9 @@
  * - One request is open at a time. A request that ended in any other way than by delivering its values is not reused:
  *   its subscription is drained, so that the server sends nothing more for it.
  * - Every delivery that is not settled is kept alive, even after the receiver was closed.
- * - A value that no handler has seen costs no attempt when the receiver ends, provided that it can be stored again.
+ * - A value that no handler has seen costs no attempt when the receiver ends, provided that it can be stored again or refunded.
  *   That includes values on their way: with a limit on attempts, the last request is heard to its end.
+ * - Handlers that compute without a pause cannot keep timers from running until the channel is empty.
  * - No error escapes from work in the background. It ends the receiver, which reports it by `err` and `close`.
  */
 
@@ -23,11 +24,13 @@ import { go } from "../csp/go.ts";
 import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
+import { macrotask } from "../runtime/platform/tasks.ts";
 import { newTicker, newTimer, now, sleep } from "../time/index.ts";
 import { Delivery, type Owner, type StoreAgain } from "./delivery.ts";
 import { AttemptsError, ConnectionClosedError, PullRefusedError } from "./errors.ts";
 import { checkCount, nanos } from "./options.ts";
 import { PullSize } from "./pull-size.ts";
+import type { Refunds } from "./refunds.ts";
 import { isClosed, onDenial, pullPasses, reasonOf } from "./refusals.ts";
 import { awaitUntil } from "./waiting.ts";
 
@@ -52,6 +55,7 @@ export interface Origin<T> {
   decode(data: Uint8Array): Promise<T>;
   moveToFailed(delivery: Delivery<unknown>, data: Uint8Array, error: unknown): Promise<void>;
   readonly storeAgain: StoreAgain;
+  readonly refunds: Refunds;
   /** Waits until the server confirms that the queue exists. Rejects with the reason if it never will. */
   untilServed(cancel: Cancel): Promise<unknown>;
 }
@@ -74,6 +78,8 @@ const longRequest = { expires: nanos(30_000), idle_heartbeat: nanos(heartbeatMs)
 const closeMs = 5000;
 /** The number of unseen values that are stored again at a time. */
 const givenBackAtOnce = 32;
+/** The time for which handlers get values without a turn of the event loop. */
+const maxBusyMs = 100;
 
 /** Receives the values of a queue by a channel. */
 export class Receiver<T> implements AsyncDisposable {
@@ -96,6 +102,11 @@ export class Receiver<T> implements AsyncDisposable {
   #request: Request;
   /** The time of the last message from the server. */
   #lastMessageMs = now();
+  #keptAliveMs = now();
+  /** The time at which a value was first settled in this turn of the event loop; null if none was. */
+  #busySinceMs: number | null = null;
+  /** The values that return to the channel in the next turn. */
+  readonly #withheld: Delivery<T>[] = [];
   #closed = false;
   #isRenewing = false;
   #error: Error | undefined;
@@ -164,7 +175,8 @@ export class Receiver<T> implements AsyncDisposable {
     this.#size.end();
     for (let d = this.#channel.tryRecv(); d !== undefined; d = this.#channel.tryRecv())
       this.#unseen.push(d);
-    for (const delivery of this.#opening) this.#unseen.push(delivery);
+    for (const delivery of [...this.#withheld.splice(0), ...this.#opening])
+      this.#unseen.push(delivery);
     this.#opening.clear();
     this.#channel.close();
     this.#returning = this.#returnUnseen();
@@ -193,14 +205,14 @@ export class Receiver<T> implements AsyncDisposable {
 
   /** Returns values to the queue. Without a limit on attempts, a `nack` is enough, and keeps their place. Never rejects. */
   async #giveBack(deliveries: readonly Delivery<T>[], isReachable = true): Promise<void> {
-    const { storeAgain, connection } = this.#origin;
+    const { storeAgain, refunds, connection } = this.#origin;
     let storesAgain = isReachable && this.#limitsAttempts;
     for (let at = 0; storesAgain && at < deliveries.length; at += givenBackAtOnce) {
       const some = deliveries.slice(at, at + givenBackAtOnce);
       const [deadline, cancel] = withTimeout(background(), closeMs);
       using _ = cancel;
       const outcomes = await Promise.allSettled(
-        some.map((each) => each.giveBack(storeAgain, deadline)),
+        some.map((each) => each.giveBack(storeAgain, refunds, deadline)),
       );
       storesAgain = outcomes.every(({ status }) => status === "fulfilled");
     }
@@ -327,6 +339,8 @@ export class Receiver<T> implements AsyncDisposable {
     if (this.#closed) return this.#giveBack([delivery]);
     this.#opening.add(delivery);
     try {
+      if (this.#limitsAttempts && delivery.isRedelivered)
+        await delivery.deduct(this.#origin.refunds);
       if (delivery.attempt > maxAttempts) throw new AttemptsError(maxAttempts);
       await delivery.open((data) => this.#origin.decode(data));
     } catch (error) {
@@ -334,14 +348,40 @@ export class Receiver<T> implements AsyncDisposable {
       if (this.#opening.delete(delivery)) await delivery.fail(error);
       return;
     }
-    if (this.#opening.delete(delivery) && !this.#channel.trySend(delivery))
-      await this.#giveBack([delivery]);
+    if (!this.#opening.delete(delivery)) return;
+    if (this.#withheld.length > 0) this.#withheld.push(delivery);
+    else if (!this.#channel.trySend(delivery)) await this.#giveBack([delivery]);
   }
 
   #release(delivery: Delivery<unknown>): void {
     this.#held.delete(delivery);
     this.#pull();
     this.#stopWatch();
+    this.#giveWay();
+  }
+
+  /**
+   * Lets the event loop turn between handlers that compute. Their loop waits only if the channel is empty, so until then
+   * no timer would run: no keep-alive of any receiver, and no renewal of a lease.
+   */
+  #giveWay(): void {
+    const nowMs = now();
+    if (!isClosed(this.#origin.connection)) this.#keepAliveIfDue(nowMs);
+    if (this.#busySinceMs === null) {
+      this.#busySinceMs = nowMs;
+      macrotask(() => {
+        this.#busySinceMs = null;
+        for (const delivery of this.#withheld.splice(0)) this.#channel.trySend(delivery);
+      });
+    } else if (nowMs - this.#busySinceMs >= maxBusyMs)
+      for (let d = this.#channel.tryRecv(); d !== undefined; d = this.#channel.tryRecv())
+        this.#withheld.push(d);
+  }
+
+  #keepAliveIfDue(nowMs: number): void {
+    if (nowMs - this.#keptAliveMs < this.#origin.ackWaitMs / 3) return;
+    this.#keptAliveMs = nowMs;
+    for (const delivery of this.#held) delivery.keepAlive();
   }
 
   /** Keeps the deliveries alive, and detects a lost server or connection. */
@@ -349,7 +389,6 @@ export class Receiver<T> implements AsyncDisposable {
     const { name, connection, ackWaitMs } = this.#origin;
     const [stopped] = this.#stopped;
     using ticker = newTicker(Math.min(heartbeatMs, ackWaitMs / 3));
-    let keptAliveMs = now();
     while (
       (await select({ tick: recv(ticker.c), stopped: recv(stopped.done()) })).case === "tick"
     ) {
@@ -358,10 +397,7 @@ export class Receiver<T> implements AsyncDisposable {
         this.#fail(new ConnectionClosedError(`queue ${name}`, await connection.closed()));
         return;
       }
-      if (now() - keptAliveMs >= ackWaitMs / 3) {
-        keptAliveMs = now();
-        for (const delivery of this.#held) delivery.keepAlive();
-      }
+      this.#keepAliveIfDue(now());
       if (!this.#closed && this.#request.left > 0 && now() - this.#lastMessageMs > silenceMs) {
         this.#lastMessageMs = now();
         this.#inBackground(() => this.#renewRequest());

@@ -51,6 +51,11 @@ export function isUnserved(error: unknown): boolean {
   return rootOf(error).name === "NoResponders";
 }
 
+/** True if the server, the account or the stream has no room for another message. */
+export function isFull(error: unknown): boolean {
+  return [10023, 10002, 10077].includes(rootOf(error).code ?? 0);
+}
+
 export function isDenied(error: unknown): boolean {
   return rootOf(error).name === "PermissionViolationError";
 }

@@ -5,6 +5,7 @@ import { expect, it } from "vitest";
 import { sleep } from "../../src/index.ts";
 import { PullSize } from "../../src/nats/pull-size.ts";
 import { Receiver } from "../../src/nats/receiver.ts";
+import { Refunds } from "../../src/nats/refunds.ts";
 import { simulate } from "../../src/testing/index.ts";
 
 /** A connection that records what a receiver does. `answer` sends a status to the last subscription. */
@@ -45,6 +46,7 @@ class SlowServer {
         decode: () => Promise.resolve(1),
         moveToFailed: () => Promise.resolve(),
         storeAgain: () => Promise.resolve(),
+        refunds: new Refunds(connection as unknown as NatsConnection, "q", 1),
         inboxPrefix: "_INBOX",
         untilServed: (cancel) => sleep(5000, cancel),
       },

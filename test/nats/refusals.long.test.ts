@@ -54,6 +54,49 @@ async function next<T>(queue: NatsQueue<T>, reason?: string): Promise<T | undefi
 }
 
 describe.skipIf(natsServer === null)("on NATS", () => {
+  it("closing a receiver on a full server costs no attempts, and a nack still does", async () => {
+    const [connection] = await start("jetstream { max_file_store: 200KB }");
+    const queue = await NatsQueue.open(connection, "jobs", { maxAttempts: 2 });
+    let sent = 0;
+    const send = () => queue.send("x".repeat(20_000)).then(() => ++sent);
+    while (sent < 100 && (await send().catch(() => false)));
+    const attemptsIn = async (use: "close" | "nack" | "ack") => {
+      await using receiver = await queue.receiver({ window: sent });
+      await vi.waitUntil(() => receiver.channel.len === sent, 10_000);
+      if (use === "close") return [];
+      const jobs = Array.from({ length: sent }, () => receiver.channel.tryRecv());
+      await receiver.close();
+      for (const job of jobs) job?.[use]();
+      return [...new Set(jobs.map((job) => job?.attempt))];
+    };
+    for (let deployment = 0; deployment < 3; deployment++) await attemptsIn("close");
+    expect(await attemptsIn("nack")).toEqual([1]);
+    await attemptsIn("close");
+    expect(await attemptsIn("ack")).toEqual([2]);
+    await queue.delete();
+    expect(await (await jetstreamManager(connection)).streams.names().next()).toEqual([]);
+  });
+
+  it("timers run between handlers that compute, and the values keep their order", async () => {
+    const [connection] = await start();
+    const queue = await NatsQueue.open<number>(connection, "jobs", { ackWaitMs: 1000 });
+    for (let value = 0; value < 30; value++) await queue.send(value);
+    await using receiver = await queue.receiver({ window: 30 });
+    await vi.waitUntil(() => receiver.channel.len === 30, 10_000);
+    const handled: number[] = [];
+    let [inTurn, most] = [0, 0];
+    const timer = setInterval(() => (inTurn = 0));
+    onTestFinished(() => clearInterval(timer));
+    for await (const job of receiver.channel) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
+      most = Math.max(most, ++inTurn);
+      job.ack();
+      if (handled.push(job.value) === 30) break;
+    }
+    expect(handled).toEqual([...Array(30).keys()]);
+    expect(most).toBeLessThanOrEqual(6);
+  });
+
   it.each([
     "$JS.API.STREAM.INFO.>",
     "$JS.API.CONSUMER.CREATE.>",

@@ -1,0 +1,83 @@
+/**
+ * The deliveries that do not count as attempts, of values that a full server could not store again. The counts are in
+ * a stream in the server's memory, which has a limit of its own. It is created when the first count is recorded.
+ *
+ * Invariant: a count that cannot be written or read costs attempts, but never a value.
+ */
+
+import { type JetStreamManager, StorageType } from "@nats-io/jetstream";
+import type { NatsConnection } from "@nats-io/transport-node";
+import { isDenied, isNotFound } from "./refusals.ts";
+import { subjectOf } from "./stream.ts";
+import { clientForAttempt } from "./waiting.ts";
+
+/** The number of values with a count. Beyond it, the server drops the oldest. */
+const maxCounts = 100_000;
+
+export class Refunds {
+  readonly #connection: NatsConnection;
+  readonly #subject: string;
+  readonly #stream: string;
+  readonly #replicas: number;
+  #creating: Promise<unknown> | null = null;
+  #mayRead = true;
+
+  constructor(connection: NatsConnection, queue: string, replicas: number) {
+    this.#connection = connection;
+    this.#subject = subjectOf(queue);
+    // No queue can have this name.
+    this.#stream = `${queue}~refunds`;
+    this.#replicas = replicas;
+  }
+
+  /** Records the number of a value's deliveries that do not count. */
+  async record(storedAs: string, count: number): Promise<void> {
+    this.#creating ??= this.#create().finally(() => {
+      this.#creating = null;
+    });
+    await this.#creating;
+    await clientForAttempt(this.#connection, 3).publish(`${this.#subject}.${storedAs}`, `${count}`);
+  }
+
+  /** Returns the number of a value's deliveries that do not count. Never rejects. */
+  async countOf(storedAs: string): Promise<number> {
+    if (!this.#mayRead) return 0;
+    try {
+      const query = { last_by_subj: `${this.#subject}.${storedAs}` };
+      const message = await (await this.#streams()).getMessage(this.#stream, query);
+      return Number(message?.string()) || 0;
+    } catch (error) {
+      // The server logs each denial.
+      if (isDenied(error)) this.#mayRead = false;
+      return 0;
+    }
+  }
+
+  /** Deletes the stream, if there is one. Never rejects. */
+  async delete(): Promise<void> {
+    await this.#streams()
+      .then((streams) => streams.delete(this.#stream))
+      .catch(() => {});
+  }
+
+  async #create(): Promise<void> {
+    const streams = await this.#streams();
+    try {
+      await streams.info(this.#stream);
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      await streams.add({
+        name: this.#stream,
+        subjects: [`${this.#subject}.*`],
+        storage: StorageType.Memory,
+        num_replicas: this.#replicas,
+        max_msgs: maxCounts,
+        max_msgs_per_subject: 1,
+      });
+    }
+  }
+
+  async #streams(): Promise<JetStreamManager["streams"]> {
+    return (await clientForAttempt(this.#connection, 2).jetstreamManager(false)).streams;
+  }
+}
