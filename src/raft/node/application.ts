@@ -79,14 +79,20 @@ export class Application<Answer> {
       this.#apply(entry, replies);
       if (turn.isOver) await turn.next();
     }
-    return this.carryOutNow({ entries: [], replies, reads });
+    for (const { read } of this.#dueReads(reads)) {
+      answerRead(read);
+      if (turn.isOver) await turn.next();
+    }
+    return { index: this.#index, capture: this.#captureIfDue() };
   }
 
-  /** Like `carryOut`, for work without a restore, and without yielding. */
-  carryOutNow({ entries, replies, reads }: Omit<Work<Answer>, "restore">): Applied {
-    for (const entry of entries) this.#apply(entry, replies);
-    for (const read of reads) this.#reads.push(read);
-    this.#answerReads();
+  /**
+   * Like `carryOut`, for work without a restore, and without yielding. If the state machine or the queries are slow,
+   * it stops after a turn's time, and leaves the rest in `work`.
+   */
+  carryOutNow(work: Work<Answer>): Applied {
+    work.entries = forOneTurn(work.entries, (entry) => this.#apply(entry, work.replies));
+    work.reads = forOneTurn(this.#dueReads(work.reads), ({ read }) => answerRead(read));
     return { index: this.#index, capture: this.#captureIfDue() };
   }
 
@@ -127,13 +133,12 @@ export class Application<Answer> {
     reply?.resolve(answer);
   }
 
-  #answerReads(): void {
-    if (this.#reads.length === 0) return;
-    const waiting: ConfirmedRead[] = [];
-    for (const each of this.#reads)
-      if (each.readIndex <= this.#index) answerRead(each.read);
-      else waiting.push(each);
-    this.#reads = waiting;
+  /** Returns the reads, earlier ones included, whose index has been applied. Keeps the others. */
+  #dueReads(reads: ConfirmedRead[]): ConfirmedRead[] {
+    if (this.#reads.length + reads.length === 0) return reads;
+    const all = this.#reads.concat(reads);
+    this.#reads = all.filter(({ readIndex }) => readIndex > this.#index);
+    return all.filter(({ readIndex }) => readIndex <= this.#index);
   }
 
   #captureIfDue(): Capture | null {
@@ -144,6 +149,17 @@ export class Application<Answer> {
     this.#bytesSinceCapture = 0;
     return { index: this.#index, encode: this.#stateMachine.capture() };
   }
+}
+
+/** Calls `step` with one item after another until the turn is over. Returns the items that are left. */
+function forOneTurn<T>(items: readonly T[], step: (item: T) => void): T[] {
+  // The clock costs as much as a quick step, so it is read only after every eighth.
+  const turn = items.length > 1 ? new WorkTurn() : null;
+  for (let at = 0; at < items.length; at++) {
+    step(items[at] as T);
+    if (at % 8 === 0 && turn?.isOver) return items.slice(at + 1);
+  }
+  return [];
 }
 
 // The query belongs to the caller, so an error it throws goes to the caller.

@@ -173,7 +173,7 @@ export class PendingWork<Answer> {
     for (;;) {
       const hasWritten = this.#writeNow();
       const applied = this.#applyNow(room);
-      room -= applied;
+      room = applied < 0 ? -1 : room - applied;
       if ((!hasWritten && applied === 0) || !hasEffects(this.raft)) break;
       roleChange = this.#takeEffects().roleChange ?? roleChange;
     }
@@ -194,15 +194,13 @@ export class PendingWork<Answer> {
     return true;
   }
 
-  /** Applies the pending entries unless there are more than `most`. Returns how many it applied. */
+  /** Applies the pending entries unless there are more than `most`. Returns how many it applied, or -1 if time ran out. */
   #applyNow(most: number): number {
     const work = this.#work;
     const count = work.entries.length;
     if (this.#isApplying || work.restore || count > most || isEmptyWork(work)) return 0;
     this.noteApplied(this.application.carryOutNow(work));
-    work.entries = [];
-    work.reads = [];
-    return count;
+    return isEmptyWork(work) ? count : -1;
   }
 
   #takeEffects(): Effects {
