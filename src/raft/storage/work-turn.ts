@@ -4,6 +4,7 @@
  */
 
 import { now } from "../../runtime/clock.ts";
+import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/sched.ts";
 
@@ -27,3 +28,55 @@ export class WorkTurn {
     return this.#next;
   }
 }
+
+/** The number of bytes that a socket takes in about a millisecond. */
+const bytesPerMs = 1 << 20;
+
+/**
+ * Divides the steps of many parties into turns. With a `WorkTurn`, each party would take a step in every turn, so the
+ * length of a turn would grow with their number.
+ */
+export class WorkQueue {
+  readonly #steps: Fifo<() => void> = new Fifo();
+  #spentMs = 0;
+  #isInTurn = false;
+
+  /** Runs a step at once if this turn has time left, otherwise in a later one, in the order of the calls. */
+  run<T>(step: () => T): T | Promise<T> {
+    if (sched.simulated) return step();
+    if (this.#steps.length === 0 && this.#spentMs < maxTurnMs) return this.#timed(step);
+    return new Promise((resolve, reject) => {
+      this.#steps.push(() => {
+        try {
+          resolve(this.#timed(step));
+        } catch (error) {
+          reject(error);
+        }
+      });
+    });
+  }
+
+  /** Counts bytes that the current step has written. A socket sends them only after the step. */
+  wrote(bytes: number): void {
+    if (this.#isInTurn) this.#spentMs += bytes / bytesPerMs;
+  }
+
+  #timed<T>(step: () => T): T {
+    if (!this.#isInTurn) macrotask(this.#nextTurn);
+    this.#isInTurn = true;
+    const beganMs = now();
+    try {
+      return step();
+    } finally {
+      this.#spentMs += now() - beganMs;
+    }
+  }
+
+  readonly #nextTurn = (): void => {
+    [this.#spentMs, this.#isInTurn] = [0, false];
+    while (this.#steps.length > 0 && this.#spentMs < maxTurnMs) this.#steps.shift()?.();
+  };
+}
+
+/** The work for the clients of all nodes in this process: reads, watches and backups. */
+export const clientWork: WorkQueue = new WorkQueue();

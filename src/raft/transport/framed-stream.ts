@@ -32,6 +32,7 @@ export class FramedStream {
   readonly #reader: FrameReader;
   #handler: ValueHandler;
   #closed = false;
+  #isPaused = false;
   /** Counters over the life of the stream. */
   sentFrames = 0;
   sentBytes = 0;
@@ -89,11 +90,19 @@ export class FramedStream {
 
   /** Stops reading until `resume`, which makes the other end wait. */
   pause(): void {
+    this.#isPaused = true;
     this.#stream.pause();
   }
 
   resume(): void {
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
     this.#stream.resume();
+  }
+
+  /** True between `pause` and `resume`. */
+  get isPaused(): boolean {
+    return this.#isPaused;
   }
 
   /** Closes the stream after everything sent has left. */

@@ -4,7 +4,7 @@
  * Invariants:
  * - Only valid messages from the node that sent the hello are delivered. An invalid message closes the
  *   stream, with the reason.
- * - A stream that sends no hello in time, or falls silent, is closed.
+ * - A stream that sends no hello in time, or falls silent while it is read, is closed.
  */
 
 import { type ClockTimer, startTimer } from "../../runtime/clock.ts";
@@ -29,6 +29,8 @@ const overheadBytes = 32;
 export interface HelloReply {
   /** Accepts the stream of a node and returns null, or returns the reason for a refusal. */
   admit(incoming: Incoming, hello: NodeHello): string | null;
+  /** Likewise for the stream of a client. */
+  admitClient(incoming: Incoming): string | null;
   deliver(message: Message): void;
   left(incoming: Incoming): void;
 }
@@ -113,7 +115,7 @@ export class Incoming {
       this.#refuse("the client did not send the cluster's token");
       return;
     }
-    const lack = descriptors().refusalFor("client");
+    const lack = descriptors().refusalFor("client") ?? this.#reception.admitClient(this);
     if (lack !== null) {
       this.#refuse(lack);
       return;
@@ -163,7 +165,9 @@ export class Incoming {
         this.#silentPings = 0;
         // The pings of the other end may be waiting behind a large message.
         this.stream.send(null);
-      } else this.#silentPings++;
+      } else if (!this.stream.isPaused) this.#silentPings++;
+      // Its pings are not read. A write finds out whether the other end has gone.
+      else if (this.stream.bufferedBytes === 0) this.stream.send(null);
       if (this.#silentPings * pingMs < silenceMs) this.#silence = this.#checkLater();
       else this.stream.destroy(this.#isWelcome ? `silent for ${silenceMs} ms` : "no hello in time");
     });

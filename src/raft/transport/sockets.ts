@@ -166,7 +166,9 @@ export class ByteStream {
 
 /** Resolves once everything written has left this process, or the stream has closed. */
 export function drained(stream: Writable): Promise<void> {
-  if (stream.destroyed || !stream.writableNeedDrain) return Promise.resolve();
+  // A socket ends when the other end has. It then emits no "drain", however much it still holds.
+  if (stream.destroyed || !(stream.writableNeedDrain || stream.writableEnded))
+    return Promise.resolve();
   return new Promise((resolve) => {
     const done = () => {
       stream.off("drain", done);

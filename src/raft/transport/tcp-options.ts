@@ -66,7 +66,10 @@ export interface TcpOptions {
   readonly pingMs?: number | undefined;
   /** The silence after which a connection is closed, in milliseconds. Default: 5,000. */
   readonly silenceMs?: number | undefined;
-  /** The maximum number of incoming connections. Further ones are refused. Default: 4,096. */
+  /**
+   * The maximum number of incoming connections of clients, and separately of nodes. Further ones are refused.
+   * Default: 4,096.
+   */
   readonly maxStreams?: number | undefined;
   /** Handles connections of clients. If undefined, they are refused. */
   readonly acceptClient?: ((stream: FramedStream) => ValueHandler) | undefined;

@@ -11,6 +11,8 @@
  *   order of sending.
  * - A node is called at the addresses from the options and `setPeer`, whichever answers. If there are none,
  *   it is called at the address in its hello.
+ * - Clients cannot take the room of nodes, and neither can streams that send no hello.
+ * - Once the members are known, any other node is called only while it has a stream to this one.
  * - A stream is closed once it turns out that its node belongs to another cluster.
  */
 
@@ -41,6 +43,11 @@ export class TcpTransport implements Transport {
   /** The addresses from `setPeer`. */
   readonly #advertised: Map<NodeId, Address> = new Map();
   readonly #incoming: Set<Incoming> = new Set();
+  /** The incoming streams that were not admitted, the oldest first, and those of clients. */
+  readonly #strangers: Set<Incoming> = new Set();
+  readonly #clients: Set<Incoming> = new Set();
+  /** The members of the cluster; null while they are unknown. */
+  #members: ReadonlySet<NodeId> | null = null;
   readonly #services: Map<NodeId, string> = new Map();
   #listener: Listener | null = null;
   #receiver: Receiver | null = null;
@@ -66,18 +73,32 @@ export class TcpTransport implements Transport {
 
   /** Starts listening and connecting. Throws an error of the system, for example if the address is in use. */
   async open(receiver: Receiver): Promise<void> {
-    const { listen: at, tls, maxStreams, observer, peers } = this.#options;
-    const accept = (stream: ByteStream) => {
-      if (this.#incoming.size >= maxStreams)
-        stream.destroy(`there are already ${maxStreams} connections`);
-      else this.#incoming.add(new Incoming(this.#options, stream, this.#reception));
-    };
+    const { listen: at, tls, observer, peers } = this.#options;
+    const accept = (stream: ByteStream) => this.#accept(stream);
     this.#listener = await listen(at, tls, accept, (remote, reason) =>
       observer?.left?.(remote, null, reason),
     );
     this.#receiver = receiver;
     for (const node of new Set([...(peers?.keys() ?? []), ...this.#advertised.keys()]))
-      if (node !== this.#options.id) this.#link(node, this.#addressesOf(node));
+      if (node !== this.#options.id && this.#isWanted(node))
+        this.#link(node, this.#addressesOf(node));
+  }
+
+  #accept(stream: ByteStream): void {
+    const { maxStreams } = this.#options;
+    const isFull = () => this.#incoming.size - this.#clients.size >= maxStreams;
+    const reason = `there are already ${maxStreams} connections of nodes and unknown callers, which is the limit`;
+    // A node sends its hello at once, so the oldest stranger is the least likely to be one.
+    const [oldest] = isFull() ? this.#strangers : [];
+    oldest?.stream.destroy(reason);
+    if (isFull()) {
+      this.#options.observer?.left?.(stream.remote, null, reason);
+      stream.destroy(reason);
+      return;
+    }
+    const incoming = new Incoming(this.#options, stream, this.#reception);
+    this.#incoming.add(incoming);
+    this.#strangers.add(incoming);
   }
 
   send(message: Message): void {
@@ -101,6 +122,36 @@ export class TcpTransport implements Transport {
     this.#links.delete(node);
     for (const { node: from, stream } of this.#incoming)
       if (from === node) stream.destroy(`node ${node} is no longer a peer`);
+  }
+
+  /**
+   * @internal Calls the members that are new, and stops calling all other nodes. Null stands for every node with an
+   * address.
+   */
+  setMembers(members: ReadonlySet<NodeId> | null): void {
+    const former = this.#members;
+    this.#members = members;
+    for (const node of this.#links.keys()) this.#unlinkUnlessWanted(node);
+    if (this.#receiver === null || former === null) return;
+    for (const node of members ?? this.#options.peers?.keys() ?? []) {
+      const addresses = this.#addressesOf(node);
+      const isNew = node !== this.#options.id && !former.has(node) && !this.#links.has(node);
+      if (isNew && addresses.length > 0) this.#link(node, addresses);
+    }
+  }
+
+  /** A node that is no member needs answers too: it may have been removed, or added without this node's knowledge. */
+  #isWanted(node: NodeId): boolean {
+    if (this.#members === null || this.#members.has(node)) return true;
+    for (const incoming of this.#incoming) if (incoming.node === node) return true;
+    return false;
+  }
+
+  #unlinkUnlessWanted(node: NodeId): void {
+    if (this.#isWanted(node)) return;
+    this.#links.get(node)?.close();
+    this.#links.delete(node);
+    this.#services.delete(node);
   }
 
   /**
@@ -165,8 +216,18 @@ export class TcpTransport implements Transport {
           other.stream.destroy(`node ${from} has connected again`);
       if (service !== null) this.#services.set(from, service);
       const link = this.#links.get(from);
+      const known = this.#addressesOf(from);
       if (link !== undefined) link.reconnectNow();
-      else if (address !== null) this.#link(from, [parseAddress(address)]);
+      else if (address !== null) this.#link(from, [...known, parseAddress(address)]);
+      this.#strangers.delete(incoming);
+      return null;
+    },
+    admitClient: (incoming: Incoming): string | null => {
+      const { id, maxStreams } = this.#options;
+      if (this.#clients.size >= maxStreams)
+        return `node ${id} already has ${maxStreams} clients, which is the limit`;
+      this.#strangers.delete(incoming);
+      this.#clients.add(incoming);
       return null;
     },
     deliver: (message: Message): void => {
@@ -177,7 +238,9 @@ export class TcpTransport implements Transport {
       this.#receiver?.deliver(message);
     },
     left: (incoming: Incoming): void => {
-      this.#incoming.delete(incoming);
+      for (const streams of [this.#incoming, this.#strangers, this.#clients])
+        streams.delete(incoming);
+      if (incoming.node !== null) this.#unlinkUnlessWanted(incoming.node);
     },
   };
 }

@@ -33,7 +33,8 @@ import {
   type Operation,
   writtenKey,
 } from "../store/commands.ts";
-import { type KvListed, type KvPage, maxListed, sessionLimits } from "../store/store.ts";
+import { sessionLimits } from "../store/session-table.ts";
+import { type KvListed, type KvPage, maxListed } from "../store/store.ts";
 import { ClientCalls, Pending, PendingRequests } from "./calls.ts";
 import { ClientSession, type RequestedChange } from "./session.ts";
 import { startWatch } from "./watch.ts";

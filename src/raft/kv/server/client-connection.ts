@@ -4,11 +4,14 @@
  * Invariants:
  * - If requests in progress reach `maxOutstanding` in number or `maxOutstandingBytes` in size, the stream is
  *   not read until some are answered. Changes of a watch stay in their feed while the client does not read.
+ * - Once `maxBufferedBytes` of answers wait for the client, the stream is not read either, and reads are not
+ *   answered, until the client has taken them.
  * - The watches of a stream end with it.
  * - With each ping, a watch that is up to date reports the node's version. If its keys rarely change, the
  *   client can still continue on another node from a recent version.
  */
 
+import { clientWork } from "../../storage/work-turn.ts";
 import type { FramedStream, ValueHandler } from "../../transport/framed-stream.ts";
 import { KvInputError } from "../errors.ts";
 import {
@@ -25,8 +28,10 @@ import { sendChanges } from "./watches.ts";
 
 const maxOutstanding = 1_024;
 const maxOutstandingBytes = 4 << 20;
-/** The number of unsent bytes at which changes stay in their feeds. */
+/** The number of unsent bytes at which changes stay in their feeds, and reads wait. */
 const maxBufferedBytes = 1 << 20;
+
+type Read = Extract<Request, { kind: "get" | "list" }>;
 
 export class ClientConnection implements ValueHandler {
   readonly #service: KvService;
@@ -35,6 +40,11 @@ export class ClientConnection implements ValueHandler {
   readonly #feeds: Map<number, ChangeFeed | null> = new Map();
   #outstanding = 0;
   #outstandingBytes = 0;
+  /** The size of the answers since the last look at the stream's buffer. Watches limit their changes themselves. */
+  #answerBytes = 0;
+  /** Resolves when the client has taken its answers; null while it keeps up. */
+  #stall: Promise<void> | null = null;
+  #isClosed = false;
 
   constructor(service: KvService, stream: FramedStream) {
     this.#service = service;
@@ -46,7 +56,7 @@ export class ClientConnection implements ValueHandler {
    */
   value(value: unknown): void {
     if (value === null) {
-      this.#stream.send(null);
+      this.#send(null);
       this.#reportProgress();
       return;
     }
@@ -54,58 +64,94 @@ export class ClientConnection implements ValueHandler {
     if (request.kind === "watch")
       this.#watch(request).catch((error: unknown) => this.#stream.destroy(String(error)));
     else if (request.kind === "unwatch") this.#unwatch(request.id);
-    else {
-      const bytes = request.kind === "command" ? request.command.length : 0;
-      this.#outstanding++;
-      this.#outstandingBytes += bytes;
-      if (this.#isFull) this.#stream.pause();
-      this.#perform(request).then(
-        (response) => this.#answered(response, bytes),
-        (error: unknown) => this.#answered(this.#refusal(request.id, error), bytes),
-      );
-    }
+    else this.#serve(request).catch((error: unknown) => this.#stream.destroy(String(error)));
   }
 
   closed(): void {
+    this.#isClosed = true;
     for (const id of this.#feeds.keys()) this.#unwatch(id);
   }
 
-  async #perform(request: Exclude<Request, { kind: "watch" | "unwatch" }>): Promise<Response> {
+  async #serve(request: Exclude<Request, { kind: "watch" | "unwatch" }>): Promise<void> {
     const { id } = request;
-    const service = this.#service;
-    switch (request.kind) {
-      case "command":
-        return { id, kind: "answer", answer: await service.command(request.command) };
-      case "get": {
-        const entry = await service.get(request.key, request.consistency);
-        return { id, kind: "entries", entries: entry === null ? [] : [entry], next: null };
-      }
-      case "list": {
-        const { prefix, from, limit, consistency, inPages } = request;
-        const page = await service.list(prefix, from, limit, consistency);
-        if (page.next !== null && page.entries.length < limit && !inPages)
-          throw new KvInputError(
-            `the entries have more than ${maxPageBytes} bytes; request fewer at once`,
-          );
-        return { id, kind: "entries", ...page };
-      }
+    const bytes = request.kind === "command" ? request.command.length : 0;
+    this.#outstanding++;
+    this.#outstandingBytes += bytes;
+    this.#throttle();
+    try {
+      if (request.kind === "command")
+        this.#send({ id, kind: "answer", answer: await this.#service.command(request.command) });
+      else await this.#read(request);
+    } catch (error) {
+      this.#send(this.#refusal(id, error));
+    }
+    this.#outstanding--;
+    this.#outstandingBytes -= bytes;
+    this.#throttle();
+  }
+
+  /** Answers a read. Its answer can be large, so it is made only when the client has room for it. */
+  async #read(request: Read): Promise<void> {
+    const query = this.#queryOf(request);
+    const answer = (): boolean => {
+      if (this.#isClosed) return true;
+      if (this.#stall !== null) return false;
+      clientWork.wrote(this.#send(query()));
+      return true;
+    };
+    let isAnswered = await this.#service.read(answer, request.consistency);
+    while (!isAnswered) {
+      await this.#stall;
+      isAnswered = await clientWork.run(answer);
     }
   }
 
-  get #isFull(): boolean {
-    return this.#outstanding >= maxOutstanding || this.#outstandingBytes >= maxOutstandingBytes;
+  #queryOf(request: Read): () => Response {
+    const { id } = request;
+    if (request.kind === "get") {
+      const readEntry = this.#service.entryQuery(request.key);
+      return () => {
+        const entry = readEntry();
+        return { id, kind: "entries", entries: entry === null ? [] : [entry], next: null };
+      };
+    }
+    const { prefix, from, limit, inPages } = request;
+    const readPage = this.#service.pageQuery(prefix, from, limit);
+    return () => {
+      const page = readPage();
+      if (page.next === null || page.entries.length >= limit || inPages)
+        return { id, kind: "entries", ...page };
+      const message = `the entries have more than ${maxPageBytes} bytes; request fewer at once`;
+      return this.#refusal(id, new KvInputError(message));
+    };
   }
 
-  #answered(response: Response, bytes: number): void {
-    const wasFull = this.#isFull;
-    this.#outstanding--;
-    this.#outstandingBytes -= bytes;
-    if (wasFull && !this.#isFull) this.#stream.resume();
-    this.#send(response);
+  /** Reads from the stream only while the client is within its limits. */
+  #throttle(): void {
+    const isFull =
+      this.#outstanding >= maxOutstanding || this.#outstandingBytes >= maxOutstandingBytes;
+    if (isFull || this.#stall !== null) this.#stream.pause();
+    else this.#stream.resume();
   }
 
-  #send(response: Response): void {
-    this.#stream.send(valueOfResponse(response));
+  /** Sends a response, or null for a ping. Returns its size. */
+  #send(response: Response | null): number {
+    const before = this.#stream.sentBytes;
+    this.#stream.send(response === null ? null : valueOfResponse(response));
+    const bytes = this.#stream.sentBytes - before;
+    this.#answerBytes += bytes;
+    if (this.#answerBytes > maxBufferedBytes) this.#stallIfBehind();
+    return bytes;
+  }
+
+  #stallIfBehind(): void {
+    this.#answerBytes = 0;
+    if (this.#stream.bufferedBytes <= maxBufferedBytes) return;
+    this.#stall ??= this.#stream.drained().then(() => {
+      this.#stall = null;
+      this.#throttle();
+    });
+    this.#throttle();
   }
 
   #refusal(id: number, error: unknown): Response {
@@ -135,6 +181,7 @@ export class ClientConnection implements ValueHandler {
   }
 
   #reportProgress(): void {
+    if (this.#stall !== null) return;
     for (const [id, feed] of this.#feeds)
       if (feed?.isCaughtUp) this.#sendProgress(id, Math.max(feed.version, this.#service.version));
   }

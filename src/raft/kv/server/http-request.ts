@@ -279,3 +279,36 @@ async function inTurn(
     if (last.get(key) === own) last.delete(key);
   }
 }
+
+// ----------------------------------------------------------------------- the request line and headers
+
+/**
+ * Returns the path of a request and its query with the question mark, both still encoded. They are not parsed as
+ * a URL, because that would change keys with a segment "." or "..".
+ */
+export function targetOf(url = "/"): [path: string, search: string] {
+  // A request can also name the whole address. curl may leave UTF-8 as it is, and Node makes a character of each byte.
+  const target = url
+    .replace(/^https?:\/\/[^/?]*/i, "")
+    .replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
+  const at = target.indexOf("?");
+  return at < 0 ? [target || "/", ""] : [target.slice(0, at) || "/", target.slice(at)];
+}
+
+export const maxHeaderBytes = 16_384;
+
+/** The answers to bytes that are not a request within the limits, by the code of Node's error. */
+export const malformed: Readonly<
+  Record<string, readonly [status: number, error: string, message: string]>
+> = {
+  HPE_HEADER_OVERFLOW: [
+    431,
+    "tooLarge",
+    `the URL and headers exceed the limit of ${maxHeaderBytes} bytes`,
+  ],
+  ERR_HTTP_REQUEST_TIMEOUT: [
+    408,
+    "timeout",
+    "the request did not arrive in time; nothing was changed",
+  ],
+};

@@ -31,13 +31,21 @@ import {
 import { type Socket, Server as TcpServer } from "node:net";
 import { pipeline } from "node:stream/promises";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
-import { type Address, parseAddress } from "../../transport/address.ts";
+import { type Address, describeAddress, parseAddress } from "../../transport/address.ts";
 import { admitConnections, descriptors, drained } from "../../transport/sockets.ts";
 import type { TlsCertificates } from "../../transport/tcp-options.ts";
 import { refusalOf } from "../protocol.ts";
 import { ChangeFeed } from "../store/change-feed.ts";
 import { errorResponse, type HttpResponse, type Leader, respondTo } from "./http.ts";
-import { denialOf, type HttpAccess, Query } from "./http-request.ts";
+import { type AwaitTurn, Pipeline } from "./http-pipeline.ts";
+import {
+  denialOf,
+  type HttpAccess,
+  malformed,
+  maxHeaderBytes,
+  Query,
+  targetOf,
+} from "./http-request.ts";
 import type { KvService } from "./service.ts";
 import { changeEvent, errorEvent, sendChanges } from "./watches.ts";
 
@@ -47,7 +55,7 @@ export interface HttpOptions {
   readonly tls: TlsCertificates | undefined;
   /** The maximum number of connections. Further ones are closed immediately. */
   readonly maxConnections: number;
-  /** Called when a connection is closed for the lack of file descriptors. */
+  /** Called when a connection is closed because of that limit, or for the lack of file descriptors. */
   readonly refused: (remote: string, reason: string) => void;
 }
 
@@ -60,6 +68,7 @@ export class HttpServer {
   readonly #agent: Agent;
   /** The responses that are not complete yet. */
   readonly #responses: Set<ServerResponse> = new Set();
+  readonly #pipelines: WeakMap<Socket, Pipeline> = new WeakMap();
   readonly #feeds: Set<ChangeFeed> = new Set();
   /** Resolves once all connections have ended; null until `finish` is called. */
   #closed: Promise<void> | null = null;
@@ -74,21 +83,19 @@ export class HttpServer {
       requestTimeout: requestMs,
       headersTimeout: 10_000,
     };
-    const handle = (request: IncomingMessage, response: ServerResponse) => {
-      this.#responses.add(response);
-      response.once("close", () => this.#responses.delete(response));
-      if (this.#closed !== null) response.setHeader("connection", "close");
-      this.#serve(request, response).catch((error: unknown) => {
-        // The client has received a part of the response, or has disconnected.
-        if (response.headersSent || request.socket.destroyed) response.destroy();
-        else answer(response, errorResponse(500, "internal", String(error)));
-      });
-    };
+    const handle = (request: IncomingMessage, response: ServerResponse) =>
+      this.#handle(request, response);
     this.#server =
       tls === undefined
         ? createServer(limits, handle)
         : createTlsServer({ ...limits, cert: tls.cert, key: tls.key }, handle);
     this.#server.maxConnections = maxConnections;
+    this.#server.on("drop", ({ remoteAddress: host = "?", remotePort: port = 0 } = {}) =>
+      refused(
+        describeAddress({ host, port }),
+        `there are already ${maxConnections} HTTP connections, which is the limit`,
+      ),
+    );
     this.#server.on("clientError", (error, socket) =>
       this.#refuseMalformed(error, socket as Socket),
     );
@@ -142,8 +149,30 @@ export class HttpServer {
     await this.#closed;
   }
 
-  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [path, search] = targetOf(request);
+  #handle(request: IncomingMessage, response: ServerResponse): void {
+    const { socket } = request;
+    const requests = this.#pipelines.get(socket) ?? new Pipeline(socket);
+    this.#pipelines.set(socket, requests);
+    this.#responses.add(response);
+    const forget = () => this.#responses.delete(response);
+    response.once("close", forget);
+    if (this.#closed !== null) response.setHeader("connection", "close");
+    const serve = (awaitTurn: AwaitTurn) =>
+      this.#serve(request, response, awaitTurn).catch((error: unknown) => {
+        // The client has received a part of the response, or has disconnected.
+        if (response.headersSent || socket.destroyed) response.destroy();
+        else answer(response, errorResponse(500, "internal", String(error)));
+      });
+    requests.add(response, serve).then(forget, forget);
+  }
+
+  async #serve(
+    request: IncomingMessage,
+    response: ServerResponse,
+    awaitTurn: AwaitTurn,
+  ): Promise<void> {
+    const { socket, method = "GET" } = request;
+    const [path, search] = targetOf(request.url);
     const header = (name: string) => {
       const value = request.headers[name];
       return typeof value === "string" ? value : null;
@@ -161,8 +190,11 @@ export class HttpServer {
       refuseUnread(response, errorResponse(413, "tooLarge", message));
       return;
     }
+    await awaitTurn(body.length);
+    // A change that has arrived is made even if its client has left.
+    if (!socket.writable && (method === "GET" || method === "HEAD")) return;
     const result = await respondTo(this.#service, {
-      method: request.method ?? "GET",
+      method,
       path,
       query: new Query(search),
       header,
@@ -176,7 +208,7 @@ export class HttpServer {
     if (content instanceof ChangeFeed) await this.#sendChanges(response, result, content);
     else if (typeof content === "object" && "pieces" in content) {
       response.writeHead(status, headers);
-      for await (const piece of content.pieces) {
+      for await (const piece of method === "HEAD" ? [] : content.pieces) {
         if (response.destroyed) return;
         response.write(piece);
         await drained(response);
@@ -222,7 +254,7 @@ export class HttpServer {
     const kept = Object.entries(headers).filter(([name]) => headersToForward.has(name));
     const options = {
       method,
-      path: targetOf(request).join(""),
+      path: targetOf(request.url).join(""),
       // Node adds no length to a GET or DELETE, and the leader would take its body for the next request.
       headers: {
         ...Object.fromEntries(kept),
@@ -331,19 +363,6 @@ export class HttpServer {
   }
 }
 
-/**
- * Returns the path of a request and its query with the question mark, both still encoded. They are not parsed as
- * a URL, because that would change keys with a segment "." or "..".
- */
-function targetOf({ url = "/" }: IncomingMessage): [path: string, search: string] {
-  // A request can also name the whole address. curl may leave UTF-8 as it is, and Node makes a character of each byte.
-  const target = url
-    .replace(/^https?:\/\/[^/?]*/i, "")
-    .replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
-  const at = target.indexOf("?");
-  return at < 0 ? [target || "/", ""] : [target.slice(0, at) || "/", target.slice(at)];
-}
-
 /** Returns the body of a request, or null if it exceeds the limit. */
 async function bodyOf(request: IncomingMessage, maxBytes: number): Promise<Uint8Array | null> {
   if (Number(request.headers["content-length"] ?? 0) > maxBytes) return null;
@@ -387,23 +406,8 @@ function agentFor(tls: TlsCertificates | undefined): Agent {
   return agent;
 }
 
-const maxHeaderBytes = 16_384;
-/** The time for a request to arrive. */
+/** The time for a request to arrive. Node checks it only every 30 seconds. */
 const requestMs = 30_000;
-const malformed: Readonly<
-  Record<string, readonly [status: number, error: string, message: string]>
-> = {
-  HPE_HEADER_OVERFLOW: [
-    431,
-    "tooLarge",
-    `the URL and headers exceed the limit of ${maxHeaderBytes} bytes`,
-  ],
-  ERR_HTTP_REQUEST_TIMEOUT: [
-    408,
-    "timeout",
-    "the request did not arrive in time; nothing was changed",
-  ],
-};
 
 /** Marks a request that was forwarded by another node, so that it is not forwarded again. */
 const forwardedHeader = "raft-passed-on";

@@ -138,8 +138,13 @@ async function list(service: KvService, { query }: HttpRequest): Promise<HttpRes
   const limit = wholeIn(query, "limit") ?? 100;
   const prefix = query.text("prefix") ?? "";
   const from = query.text("from") ?? "";
-  const { entries, next, version } = await service.list(prefix, from, limit, consistencyIn(query));
-  return json(200, { entries: entries.map(jsonOf), next, version, limit, maxLimit: maxListed });
+  const consistency = consistencyIn(query);
+  const readPage = service.pageQuery(prefix, from, limit);
+  // The encoding is part of the read, because it takes most of the time.
+  return service.read(() => {
+    const { entries, next, version } = readPage();
+    return json(200, { entries: entries.map(jsonOf), next, version, limit, maxLimit: maxListed });
+  }, consistency);
 }
 
 async function change(

@@ -12,10 +12,13 @@ import { NotRunningError, TransferFailedError } from "../../node/errors.ts";
 import type { RaftNode, StateMachine } from "../../node/node.ts";
 import type { NodeOptions } from "../../node/options.ts";
 import {
+  type Configuration,
   configurationOf,
+  membersOf,
   type NodeId,
   noConfiguration,
   OptionError,
+  type Raft,
   type RoleChange,
   withDefaults,
 } from "../../rules/index.ts";
@@ -130,6 +133,10 @@ export class KvServer {
   /** The HTTP address with its actual port; null until it listens. */
   #listening: Address | null = null;
   #leader: NodeId | null = null;
+  /** The last committed configuration and the latest one, from which `#members` was made. */
+  #committed: Configuration | undefined;
+  #latest: Configuration | undefined;
+  #members: ReadonlySet<NodeId> | null = null;
 
   /**
    * Makes a server. It opens nothing until `start` is called.
@@ -180,7 +187,12 @@ export class KvServer {
       snapshotEveryEntries: options.snapshotEveryEntries ?? 100_000,
       // A snapshot must be due before changes are refused for the lack of one.
       snapshotEveryBytes: Math.max(1, Math.min(128 << 20, Math.floor(limits.maxUnsavedBytes / 2))),
-      observer: { turned: (_raft, { roleChange }) => this.#noteLeader(roleChange) },
+      observer: {
+        turned: (raft, { roleChange }) => {
+          this.#noteMembers(raft);
+          this.#noteLeader(roleChange);
+        },
+      },
     });
     this.#watches = new Watches(this.node, this.store, this.#electionTimeoutMs);
     this.service = new KvService(this.node, this.store, this.transport, {
@@ -282,6 +294,21 @@ export class KvServer {
     return describeAddress({ host: isWildcard ? advertised : host, port });
   }
 
+  /** Tells the transport the members. A node stays one until its removal is committed. */
+  #noteMembers({ history, commitIndex }: Raft): void {
+    let at = history.length - 1;
+    while (at > 0 && (history[at]?.index ?? 0) > commitIndex) at--;
+    const [committed, latest] = [history[at]?.configuration, history.at(-1)?.configuration];
+    if (committed === this.#committed && latest === this.#latest) return;
+    [this.#committed, this.#latest] = [committed, latest];
+    const members = new Set(
+      history.slice(at).flatMap(({ configuration }) => membersOf(configuration)),
+    );
+    // A node that is joining, or was removed, cannot tell which nodes matter.
+    this.#members = members.has(this.node.id) ? members : null;
+    this.transport.setMembers(this.#members);
+  }
+
   #noteLeader(change: RoleChange | null): void {
     if (change === null || change.leader === this.#leader) return;
     this.#leader = change.leader;
@@ -306,6 +333,8 @@ export class KvServer {
     }
     try {
       this.transport.setPeer(node, parseAddress(address));
+      // The log may have kept the address of a node that is no member.
+      this.transport.setMembers(this.#members);
     } catch (error) {
       if (!(error instanceof AddressError)) throw error;
     }

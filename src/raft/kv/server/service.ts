@@ -5,6 +5,7 @@
  *
  * Invariants:
  * - Commands are validated before they are appended to the log.
+ * - Changes that are under way count towards the quota.
  * - The cluster gets its id before it answers the first change.
  */
 
@@ -15,10 +16,12 @@ import type { NodeStatus, RaftNode } from "../../node/node.ts";
 import {
   type Configuration,
   LimitError,
+  membersOf,
   type NodeId,
   NotLeaderError,
   RefusedError,
 } from "../../rules/index.ts";
+import { clientWork } from "../../storage/work-turn.ts";
 import { describeAddress, parseAddress } from "../../transport/address.ts";
 import type { PeerStatus, TcpTransport } from "../../transport/tcp.ts";
 import { CommandError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";
@@ -36,6 +39,7 @@ import {
 } from "../store/commands.ts";
 import { encodeBackup } from "../store/image.ts";
 import { type KvListed, type KvPage, type KvStore, maxListed } from "../store/store.ts";
+import { Quota } from "./quota.ts";
 import { type KvMember, KvMetrics, type KvStatus, readReport, reportOn } from "./status.ts";
 import type { RoamingWatcher, Watches } from "./watches.ts";
 
@@ -71,6 +75,7 @@ export class KvService {
   readonly #token: "needed" | "none";
   readonly #cluster: string;
   readonly #store: KvStore;
+  readonly #quota: Quota;
   readonly #transport: TcpTransport;
   readonly #httpAddress: () => string | null;
   /** The attempt to give the cluster an id; null while there is none. */
@@ -100,6 +105,7 @@ export class KvService {
     this.#cluster = options.cluster;
     this.#httpAddress = options.service;
     this.#store = store;
+    this.#quota = new Quota(() => this.limits.maxStoreBytes - store.bytes);
     this.#transport = transport;
   }
 
@@ -113,9 +119,9 @@ export class KvService {
    */
   async command(bytes: Uint8Array): Promise<KvAnswer> {
     const startMs = now();
+    let reservedBytes = 0;
     try {
-      const command = this.#check(bytes);
-      if (this.#lackOfRoom(command) !== null) await this.#requireRoom(command);
+      reservedBytes = await this.#reserveRoom(this.#check(bytes));
       await this.foundCluster();
       const answer = await this.node.propose(bytes);
       this.metrics.changes.observe(now() - startMs);
@@ -126,6 +132,8 @@ export class KvService {
       if (error instanceof LimitError && error.value === bytes.length)
         throw new KvInputError(error.message, { cause: error });
       throw error;
+    } finally {
+      this.#quota.release(reservedBytes);
     }
   }
 
@@ -169,6 +177,22 @@ export class KvService {
     }
   }
 
+  /** Reserves room in the quota for a command, and returns its size. Throws the errors of `#requireRoom`. */
+  async #reserveRoom(command: KvCommand): Promise<number> {
+    for (;;) {
+      if (this.#lackOfRoom(command) !== null) await this.#requireRoom(command);
+      const bytes = this.#addedBytes(command);
+      if (await this.#quota.reserve(bytes)) return bytes;
+    }
+  }
+
+  /** Returns the most that a command can add to the store. */
+  #addedBytes(command: KvCommand): number {
+    if (command.kind !== "change" || command.operation.kind !== "set") return 0;
+    const isRepeated = command.session !== null && this.#store.hasAnswered(command.session);
+    return isRepeated ? 0 : entryBytes(command.operation);
+  }
+
   /** Throws the error of `#lackOfRoom` if this node is the leader and has applied all changes until now. */
   async #requireRoom(command: KvCommand): Promise<void> {
     const { id, role, leader } = await this.node.status();
@@ -201,8 +225,13 @@ export class KvService {
    * errors of `RaftNode.read`.
    */
   async get(key: string, consistency: KvConsistency): Promise<KvEntry | null> {
+    return this.read(this.entryQuery(key), consistency);
+  }
+
+  /** @internal Checks the arguments of `get`, and returns its query for `read`. */
+  entryQuery(key: string): () => KvEntry | null {
     checkKey(key, this.limits);
-    return this.#read(() => this.#store.get(key), consistency);
+    return () => this.#store.get(key);
   }
 
   /**
@@ -216,18 +245,26 @@ export class KvService {
     limit: number,
     consistency: KvConsistency,
   ): Promise<KvPage & KvListed> {
+    return this.read(this.pageQuery(prefix, from, limit), consistency);
+  }
+
+  /** @internal Checks the arguments of `list`, and returns its query for `read`. */
+  pageQuery(prefix: string, from: string, limit: number): () => KvPage & KvListed {
     if (limit < 1 || limit > maxListed)
       throw new KvInputError(`limit is ${limit}; it must be from 1 to ${maxListed}`);
-    const page = () => ({
+    return () => ({
       ...this.#store.list(prefix, limit, from, maxPageBytes),
       version: this.version,
     });
-    return this.#read(page, consistency);
   }
 
-  #read<T>(query: () => T, consistency: KvConsistency): Promise<T> {
-    if (consistency === "local") return Promise.resolve(query());
-    return this.node.read(query, consistency);
+  /**
+   * @internal Runs a query once the store is current. One round of the node can confirm thousands of reads, so some
+   * wait for a later turn. They then see a later state, which is just as linearizable.
+   */
+  async read<T>(query: () => T, consistency: KvConsistency): Promise<T> {
+    if (consistency === "local") return clientWork.run(query);
+    return this.node.read(() => clientWork.run(query), consistency);
   }
 
   /** The id of the cluster; null if it has none yet. */
@@ -266,18 +303,45 @@ export class KvService {
     kind: "voter" | "learner",
   ): Promise<Configuration> {
     const parsed = describeAddress(parseAddress(address));
-    const { voters } = (await this.node.status()).configuration;
-    const staysVoter = kind === "voter" && voters.includes(node);
-    // The address comes second, so that it is not stored if this step is refused. A new voter starts as a learner, and
-    // stays one if a later step fails.
-    const configuration = await this.node.changeMembership([
-      { kind: staysVoter ? "addVoter" : "addLearner", node },
-    ]);
+    const before = (await this.node.status()).configuration;
+    const staysVoter = kind === "voter" && before.voters.includes(node);
+    // A new voter starts as a learner, and stays one if a later step fails.
+    const configuration = membersOf(before).includes(node)
+      ? await this.node.changeMembership([{ kind: staysVoter ? "addVoter" : "addLearner", node }])
+      : await this.#addLearner(node, parsed);
     // A leader that has given up its vote cannot propose any more, and the others know where it is.
     if (node === this.node.id && !staysVoter) return configuration;
-    await this.node.propose(encodeCommand({ kind: "member", node, address: parsed }));
+    // A member's address changes only now, so that a refused request leaves it as it was.
+    if (this.#store.members.get(node) !== parsed) await this.#setAddress(node, parsed);
     if (staysVoter || kind === "learner") return configuration;
     return this.node.changeMembership([{ kind: "addVoter", node }]);
+  }
+
+  /** Adds a new node. Its address comes first, so that no failure leaves a learner that nobody can call. */
+  async #addLearner(node: NodeId, address: string): Promise<Configuration> {
+    await this.#setAddress(node, address);
+    try {
+      return await this.node.changeMembership([{ kind: "addLearner", node }]);
+    } catch (error) {
+      if (error instanceof OutcomeUnknownError) throw error;
+      // Another request may have added the node meanwhile.
+      if (!membersOf((await this.node.status()).configuration).includes(node))
+        await this.#forgetAddress(node);
+      throw error;
+    }
+  }
+
+  async #setAddress(node: NodeId, address: string | null): Promise<void> {
+    await this.node.propose(encodeCommand({ kind: "member", node, address }));
+  }
+
+  async #forgetAddress(node: NodeId): Promise<void> {
+    try {
+      await this.#setAddress(node, null);
+    } catch (error) {
+      // This node may no longer lead. An address that remains does no harm, since only members are called.
+      if (!(error instanceof RefusedError || error instanceof OutcomeUnknownError)) throw error;
+    }
   }
 
   /**
@@ -286,12 +350,7 @@ export class KvService {
    */
   async removeMember(node: NodeId): Promise<Configuration> {
     const configuration = await this.node.changeMembership([{ kind: "remove", node }]);
-    try {
-      await this.node.propose(encodeCommand({ kind: "member", node, address: null }));
-    } catch (error) {
-      // A leader that has removed itself cannot propose any more. An address that remains does no harm.
-      if (!(error instanceof RefusedError || error instanceof OutcomeUnknownError)) throw error;
-    }
+    await this.#forgetAddress(node);
     return configuration;
   }
 
@@ -300,7 +359,7 @@ export class KvService {
    * Throws the errors of `RaftNode.read`.
    */
   async backup(): Promise<AsyncIterable<Uint8Array>> {
-    const { version, state } = await this.node.read(() => this.#store.copy());
+    const { version, state } = await this.read(() => this.#store.copy(), "quorum");
     return encodeBackup({ nonce: randomHex(), version }, state);
   }
 

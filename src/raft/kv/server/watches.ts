@@ -11,10 +11,10 @@
 import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
 import { NotRunningError } from "../../node/errors.ts";
 import type { RaftNode } from "../../node/node.ts";
-import { WorkTurn } from "../../storage/work-turn.ts";
+import { clientWork, WorkTurn } from "../../storage/work-turn.ts";
 import { CutOffError, HistoryGoneError, KvBusyError } from "../errors.ts";
 import type { Refusal } from "../protocol.ts";
-import type { Change, ChangeFeed, Keys } from "../store/change-feed.ts";
+import { type Change, type ChangeFeed, changeBytes, type Keys } from "../store/change-feed.ts";
 import type { KvAnswer } from "../store/commands.ts";
 import type { KvStore } from "../store/store.ts";
 
@@ -27,8 +27,11 @@ export interface RoamingWatcher {
   readonly clusterId: string | undefined;
 }
 
-/** The turn that all watches share, since together they can have seconds of work. */
-let sending: WorkTurn | null = null;
+/** The turn in which all watches start, since together they can have seconds of work. */
+let starting: WorkTurn | null = null;
+
+/** The number of queued changes that a watch sends in one step, so that one system call carries many. */
+const changesPerStep = 32;
 
 /**
  * Passes each change of a feed to `send`, which must not modify it, and returns a promise while its client is behind.
@@ -38,13 +41,18 @@ export async function sendChanges(
   feed: ChangeFeed,
   send: (change: Change) => Promise<void> | null,
 ): Promise<void> {
-  sending ??= new WorkTurn();
-  let sent = 0;
+  const sendFrom = (first: Change): Promise<void> | null => {
+    for (let sent = 1, change: Change | null = first; change !== null; sent++) {
+      const behind = send(change);
+      clientWork.wrote(changeBytes(change));
+      if (behind !== null || sent === changesPerStep) return behind;
+      change = feed.takeQueued();
+    }
+    return null;
+  };
   for await (const change of feed.shared()) {
-    const behind = send(change);
+    const behind = clientWork.run(() => sendFrom(change));
     if (behind !== null) await behind;
-    // Not after each change, so that one system call carries many.
-    if ((++sent % 32 === 0 || behind !== null) && sending.isOver) await sending.next();
   }
 }
 
@@ -81,8 +89,8 @@ export class Watches {
     if (after !== null && after > version && after > (await this.#node.status()).commitIndex)
       throw new HistoryGoneError(after, "foreign");
     this.#lastStart = this.#lastStart.then(() => {
-      sending ??= new WorkTurn();
-      return sending.isOver ? sending.next() : undefined;
+      starting ??= new WorkTurn();
+      return starting.isOver ? starting.next() : undefined;
     });
     await this.#lastStart;
     if (this.#store.watchers >= maxWatches)

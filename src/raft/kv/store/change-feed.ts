@@ -10,6 +10,7 @@
  * - Unless the feed has ended, every change of its keys up to `version` has been returned or is queued.
  */
 
+import { now } from "../../../runtime/clock.ts";
 import { Fifo } from "../../../runtime/fifo.ts";
 import { HistoryGoneError, WatchLaggedError } from "../errors.ts";
 
@@ -41,6 +42,11 @@ interface Past {
 const maxQueuedBytes = 32 << 20;
 /** The number of pushed changes beyond which a feed with a history reads from there instead. */
 const maxLiveChanges = 4_096;
+/**
+ * Changes that come within this time after the reader has waited form a batch, which counts towards neither limit. Even
+ * a fast reader cannot take a batch as fast as a node applies it.
+ */
+const batchMs = 1_000;
 
 /** An async iterator for one reader. Leaving a `for await` loop over it ends the feed. */
 export class ChangeFeed implements AsyncIterableIterator<Change> {
@@ -58,6 +64,7 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
   #uncounted = 0;
   /** The size of the others. */
   #queuedBytes = 0;
+  #batchEndMs = Number.NEGATIVE_INFINITY;
   #error: Error | null = null;
   #ended = false;
   /** The calls of `next` that wait, in order. */
@@ -134,8 +141,12 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     this.#isBehind = page.hasMore;
   }
 
-  /** Adds a change. If the reader is too slow, the feed drops its queue and fails with a WatchLaggedError. */
-  push(change: Change): void {
+  /**
+   * Adds a change. If the reader is too slow, the feed drops its queue and fails with a WatchLaggedError.
+   *
+   * @param maxBatch the number of changes of a batch that may be queued beyond the limits.
+   */
+  push(change: Change, maxBatch: number = Number.POSITIVE_INFINITY): void {
     if (this.#isBehind) {
       if (this.#version < (this.#past as Past).after) this.#lag();
       return;
@@ -144,10 +155,16 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     this.#version = change.version;
     const waiting = this.#waiting.shift();
     if (waiting !== undefined) {
+      this.#batchEndMs = now() + batchMs;
       waiting.resolve(this.#resultOf(change));
       return;
     }
+    const mayJoinBatch = this.#queue.length === this.#uncounted && this.#uncounted < maxBatch;
     this.#queue.push(change);
+    if (mayJoinBatch && now() < this.#batchEndMs) {
+      this.#uncounted++;
+      return;
+    }
     this.#queuedBytes += changeBytes(change);
     const queued = this.#queue.length - this.#uncounted;
     if (queued > this.#maxQueued) this.#lag();
@@ -200,6 +217,11 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
     });
+  }
+
+  /** @internal Returns the next change if it is queued, otherwise null. */
+  takeQueued(): Change | null {
+    return this.#queue.length === 0 ? null : (this.#take().value as Change);
   }
 
   /** Takes the first change of the queue. */

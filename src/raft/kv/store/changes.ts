@@ -19,6 +19,9 @@ export interface ChangesLimits extends HistoryLimits {
 
 type FeedsByName = Map<string, Set<ChangeFeed>>;
 
+/** The number of references to changes of a batch that all feeds together may queue beyond their limits. */
+const maxBatchReferences = 1 << 22;
+
 export class Changes {
   readonly #maxQueued: number;
   readonly #history: History;
@@ -37,9 +40,11 @@ export class Changes {
     this.#history.add(change);
     if (this.#feeds.size === 0) return;
     const { key } = change;
-    for (const feed of this.#byKey.get(key) ?? []) feed.push(change);
+    // A limit that the user has set is exact.
+    const maxBatch = Number.isFinite(this.#maxQueued) ? 0 : maxBatchReferences / this.#feeds.size;
+    for (const feed of this.#byKey.get(key) ?? []) feed.push(change, maxBatch);
     for (const [length, feeds] of this.#byPrefix)
-      for (const feed of feeds.get(key.slice(0, length)) ?? []) feed.push(change);
+      for (const feed of feeds.get(key.slice(0, length)) ?? []) feed.push(change, maxBatch);
   }
 
   image(): HistoryImage {

@@ -10,7 +10,7 @@
 
 import type { NodeId, SessionsImage } from "../../rules/index.ts";
 import { crc32c } from "../../storage/checksum.ts";
-import { WorkTurn } from "../../storage/work-turn.ts";
+import { type WorkQueue, WorkTurn } from "../../storage/work-turn.ts";
 import { FrameError } from "../../transport/errors.ts";
 import { FrameReader, frameOf } from "../../transport/frames.ts";
 import { bytesOf, listOf, textOf, valueOf, wholeOf } from "../../transport/unpack.ts";
@@ -33,7 +33,7 @@ export interface KvImage {
   readonly version: number;
   readonly entries: Iterable<KvEntry>;
   readonly members: readonly (readonly [node: NodeId, address: string])[];
-  readonly sessions: SessionsImage<KvOutcome>;
+  readonly sessions: Iterable<SessionImage>;
   readonly history: HistoryImage;
   readonly undone: readonly Undone[];
 }
@@ -45,14 +45,26 @@ const format = "goroutine-kit kv 1";
  */
 const batchLength = 4_096;
 const batchBytes = 4 << 20;
-/** The largest size of an encoded response of a session. */
-const responseBytes = 28;
+/** A response of a session is small, but takes about as long to encode as this many bytes of a value. */
+const responseWeight = 256;
 const maxFrameBytes = 0xffff_ffff;
 
-type SessionImage = SessionsImage<KvOutcome>["sessions"][number];
+export type SessionImage = SessionsImage<KvOutcome>["sessions"][number];
 
-/** Yields the frames of an image, each of which is encoded when it is requested. */
-export async function* encodeImage(image: KvImage): AsyncGenerator<Uint8Array, void, void> {
+/** Yields the frames of an image. Each is encoded when it is requested, as a step of `work`. */
+export async function* encodeImage(
+  image: KvImage,
+  work: WorkQueue,
+): AsyncGenerator<Uint8Array, void, void> {
+  const frames = framesOf(image);
+  for (;;) {
+    const frame = await work.run(() => frames.next());
+    if (frame.done) return;
+    yield frame.value;
+  }
+}
+
+function* framesOf(image: KvImage): Generator<Uint8Array, void, void> {
   const { version, members, entries, sessions, history } = image;
   yield frameOf(["head", format, version, members.flat()]);
   let count = 0;
@@ -60,16 +72,16 @@ export async function* encodeImage(image: KvImage): AsyncGenerator<Uint8Array, v
     count += batch.length;
     yield frameOf(["entries", flatChanges(batch)]);
   }
-  for (const batch of batchesOf(
-    sessions.sessions,
-    ({ responses }) => responseBytes * responses.length,
-  ))
+  let sessionCount = 0;
+  for (const batch of batchesOf(sessions, ({ responses }) => responseWeight * responses.length)) {
+    sessionCount += batch.length;
     yield frameOf(["sessions", batch.map(flatSession)]);
+  }
   yield frameOf(["changes", [], history.after]);
   for (const batch of batchesOf(history.changes, contentBytes))
     yield frameOf(["changes", flatChanges(batch)]);
   if (image.undone.length > 0) yield frameOf(["undone", image.undone.flat()]);
-  yield frameOf(["end", count, sessions.sessions.length]);
+  yield frameOf(["end", count, sessionCount]);
 }
 
 const contentBytes = ({ key, value }: Change): number => key.length + (value?.length ?? 0);
@@ -177,7 +189,7 @@ async function decodeFrames(
     } else if (kind === "end" && head !== null) {
       if (first !== entries.size || second !== sessions.length) break;
       const history = { after: after ?? head.version, changes };
-      return { ...head, bytes, sessions: { sessions }, history, undone };
+      return { ...head, bytes, sessions, history, undone };
     }
   }
   return null;

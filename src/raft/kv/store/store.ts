@@ -12,16 +12,13 @@ import { warnOfUnknown } from "../../../runtime/options.ts";
 import type { StateMachine } from "../../node/node.ts";
 import {
   admitCommand,
-  imageOfSessions,
   type NodeId,
-  newSessions,
   registerSession,
   respond,
-  restoreSessions,
   type SessionCommand,
-  type Sessions,
 } from "../../rules/index.ts";
 import { wholeState } from "../../storage/memory.ts";
+import { clientWork, WorkQueue } from "../../storage/work-turn.ts";
 import { CommandError, HistoryGoneError } from "../errors.ts";
 import type { ChangeFeed, Keys } from "./change-feed.ts";
 import { Changes } from "./changes.ts";
@@ -38,9 +35,7 @@ import {
 } from "./commands.ts";
 import { decodeImage, encodeImage, type KvImage, type Undone } from "./image.ts";
 import { type Former, keptCopy, OrderedMap } from "./ordered-map.ts";
-
-/** The effect of commands depends on these limits, so they must be the same on all nodes and never change. */
-export const sessionLimits = { maxSessions: 65_536, maxResponses: 1_024 } as const;
+import { SessionTable } from "./session-table.ts";
 
 /** The maximum number of entries in a page. */
 export const maxListed = 1_000;
@@ -93,7 +88,7 @@ export class KvStore implements StateMachine<KvAnswer> {
    */
   #appliedBytes = 0;
   #savedBytes = 0;
-  readonly #sessions: Sessions<KvOutcome>;
+  #sessions: SessionTable = new SessionTable();
   readonly #members: Map<NodeId, string> = new Map();
   readonly #changes: Changes;
   readonly #onMember: (node: NodeId, address: string | null) => void;
@@ -113,7 +108,6 @@ export class KvStore implements StateMachine<KvAnswer> {
       onMember = () => {},
       onClusterId = () => {},
     } = options;
-    this.#sessions = newSessions(sessionLimits.maxSessions, sessionLimits.maxResponses);
     this.#changes = new Changes({
       maxKept: maxKeptChanges,
       maxKeptBytes,
@@ -153,7 +147,7 @@ export class KvStore implements StateMachine<KvAnswer> {
 
   /** The number of client sessions. */
   get sessions(): number {
-    return this.#sessions.byId.size;
+    return this.#sessions.all.byId.size;
   }
 
   /** The number of open watches. */
@@ -229,7 +223,7 @@ export class KvStore implements StateMachine<KvAnswer> {
     }
     switch (command.kind) {
       case "open":
-        return { kind: "opened", session: registerSession(this.#sessions, index) };
+        return { kind: "opened", session: registerSession(this.#sessions.all, index) };
       case "change":
         if (command.session === null) return this.#perform(command.operation, index);
         return this.#performOnce(command.session, command.operation, index);
@@ -243,11 +237,12 @@ export class KvStore implements StateMachine<KvAnswer> {
   }
 
   #performOnce(session: SessionCommand, operation: Operation, index: number): KvAnswer {
-    const admission = admitCommand(this.#sessions, session);
+    this.#sessions.own(session.session);
+    const admission = admitCommand(this.#sessions.all, session);
     switch (admission.kind) {
       case "execute": {
         const outcome = this.#perform(operation, index);
-        respond(this.#sessions, session, outcome);
+        respond(this.#sessions.all, session, outcome);
         return outcome;
       }
       case "repeated":
@@ -301,7 +296,7 @@ export class KvStore implements StateMachine<KvAnswer> {
 
   /** Reports whether the answer to a command of a session is stored. */
   hasAnswered({ session, serial }: SessionCommand): boolean {
-    return this.#sessions.byId.get(session)?.responses.has(serial) ?? false;
+    return this.#sessions.all.byId.get(session)?.responses.has(serial) ?? false;
   }
 
   /**
@@ -323,7 +318,7 @@ export class KvStore implements StateMachine<KvAnswer> {
 
   /** Returns the version and the encoded state of this moment. Unlike a snapshot, it does not replace the log. */
   copy(): { readonly version: number; readonly state: AsyncIterable<Uint8Array> } {
-    return { version: this.#version, state: encodeImage(this.#image()) };
+    return { version: this.#version, state: encodeImage(this.#image(), clientWork) };
   }
 
   #image(): KvImage {
@@ -334,14 +329,15 @@ export class KvStore implements StateMachine<KvAnswer> {
       version: this.#version,
       entries: this.#entries.capture(),
       members,
-      sessions: imageOfSessions(this.#sessions),
+      sessions: this.#sessions.capture(),
       history: this.#changes.image(),
       undone: this.#undone,
     };
   }
 
   async *#encode(image: KvImage, appliedBytes: number): AsyncGenerator<Uint8Array, void, void> {
-    yield* encodeImage(image);
+    // With a queue of its own, a snapshot does not wait behind clients, while the log piles up.
+    yield* encodeImage(image, new WorkQueue());
     this.#savedBytes = Math.max(this.#savedBytes, appliedBytes);
   }
 
@@ -380,11 +376,11 @@ export class KvStore implements StateMachine<KvAnswer> {
       pieces,
       entries,
     );
+    this.#sessions = await SessionTable.of(sessions);
     this.#undone = undone;
     this.#entries = entries;
     this.#bytes = bytes;
     this.#savedBytes = this.#appliedBytes;
-    restoreSessions(this.#sessions, sessions);
     for (const node of [...this.#members.keys()])
       if (!members.some(([each]) => each === node)) this.#setMember(node, null);
     for (const [node, text] of members)
@@ -413,5 +409,7 @@ function holds(condition: Condition, entry: KvEntry | undefined): boolean {
 }
 
 function areEqual(one: Uint8Array, other: Uint8Array): boolean {
-  return one.length === other.length && one.every((byte, at) => byte === other[at]);
+  if (one.length !== other.length) return false;
+  for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false;
+  return true;
 }
