@@ -1,14 +1,16 @@
 /**
  * The rows of `bench:against` for the key-value store: one node on disk and its client, in this process. They measure
- * processor time, so the speed of the disk does not count.
+ * processor time, so the speed of the disk does not count. The rows `delay` measure the longest delay of the event loop.
  */
 
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { KvClient, KvServer } from "goroutine-kit/raft/kv";
 import type { Row, Rows } from "./row.ts";
+import { FULL_LOADS, measureChores, tenthOf } from "./store-chores.ts";
+import { check, keyOf, type Load, startServer } from "./store-node.ts";
 
 interface Node {
   readonly server: KvServer;
@@ -22,17 +24,7 @@ const LOADS = {
   "1MiB": { count: 80, bytes: (1 << 20) - 64 },
 } as const;
 
-type Load = { readonly count: number; readonly bytes: number };
-
 const WATCHES = 3_000;
-
-/** Returns a key of 10 bytes. Consecutive ones are far apart. */
-const keyOf = (number: number): string =>
-  String(Math.imul(number, 2_654_435_761) >>> 0).padStart(10, "0");
-
-function check(what: string, found: number | undefined, expected: number): void {
-  if (found !== expected) throw new Error(`${what} is ${found} instead of ${expected}`);
-}
 
 /** Runs `use` with a node whose snapshot will cover about two thirds of the load. */
 async function withNode<T>(
@@ -40,24 +32,13 @@ async function withNode<T>(
   { count }: Load,
   use: (node: Node) => Promise<T>,
 ): Promise<T> {
-  // Imported here, so that the other rows do not pay for them.
-  const { newNode } = await import("goroutine-kit/raft/csp");
   const kv = await import("goroutine-kit/raft/kv");
-  const { DiskStorage, nodeDirectory } = await import("goroutine-kit/raft/storage");
-  const listen = { host: "127.0.0.1", port: 0 };
-  const server = new kv.KvServer({
-    id: 1,
-    makeNode: newNode,
-    storage: new DiskStorage(nodeDirectory(folder)),
-    listen,
-    peers: new Map([[1, listen]]),
-    membership: "founder",
+  const server = await startServer(folder, {
     electionTimeoutMs: 200,
     heartbeatMs: 50,
     snapshotEveryEntries: Math.ceil((2 * count) / 3),
     limits: { maxValueBytes: 1 << 20 },
   });
-  await server.start();
   const nodes = [`127.0.0.1:${server.transport.address.port}`];
   const client = new kv.KvClient({ nodes, timeoutMs: 120_000, maxOutstanding: 1_024 });
   try {
@@ -134,10 +115,23 @@ const watching = (load: Load, watches: number): Row =>
     }),
   );
 
+/** The longest delay during any chore. scripts/raft-chores.ts prints that of each, also at the full size. */
+const delaying = (load: Load): Row =>
+  inFolder(async (folder) => {
+    // trees.ts puts it beside the measured program.
+    const audience = join(dirname(process.argv[1] ?? ""), "store-audience.mjs");
+    let longestMs = 0;
+    for await (const { longestDelayMs } of measureChores(folder, load, audience))
+      longestMs = Math.max(longestMs, longestDelayMs);
+    return longestMs;
+  });
+
 export const STORE_ROWS: Rows = new Map([
   ...Object.entries(LOADS).flatMap(([name, load]): [string, Row][] => [
     [`store/fill-${name}`, filling(load)],
     [`store/restart-${name}`, restarting(load)],
   ]),
   [`store/watch-${WATCHES}`, watching(LOADS["100B"], WATCHES)],
+  ["store/delay-96B", delaying(tenthOf(FULL_LOADS.small))],
+  ["store/delay-480KiB", delaying(tenthOf(FULL_LOADS.large))],
 ]);

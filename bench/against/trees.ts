@@ -58,6 +58,7 @@ export async function buildTree(commit: string | null, into: string): Promise<st
       ...serving("PARALLEL_ROWS", "parallel-rows.ts"),
       plugins: [bodiesApart],
     }),
+    bundle("store-audience.mjs", { entryPoints: [join(import.meta.dirname, "store-audience.ts")] }),
     bundle(BODIES, { entryPoints: [join(root, "bench/suites/parallel/bodies/ours.ts")] }),
   ]);
   return into;

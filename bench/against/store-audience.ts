@@ -1,0 +1,89 @@
+/** The clients and the new member of store-chores.ts. Answers each order with its failure, or with "". */
+
+import { setTimeout as pause } from "node:timers/promises";
+import { KvClient } from "goroutine-kit/raft/kv";
+import { check, keyOf, type Load, startServer } from "./store-node.ts";
+
+export interface Order {
+  readonly chore: keyof typeof CHORES;
+  readonly load: Load;
+  /** The ports of the node. */
+  readonly node: number;
+  readonly http: number;
+  /** The data directory for a new member. */
+  readonly folder: string;
+}
+
+const times = <T>(count: number, make: (at: number) => Promise<T>): Promise<T[]> =>
+  Promise.all(Array.from({ length: count }, (_, at) => make(at)));
+
+async function ask({ http }: Order, path: string, init: RequestInit = {}): Promise<Response> {
+  const response = await fetch(`http://127.0.0.1:${http}${path}`, init);
+  check(`the status of ${path}`, response.status, 200);
+  return response;
+}
+
+/** Reads a body, and throws unless it has at least `least` bytes. If it is endless, stops there. */
+async function read({ body, headers }: Response, least: number): Promise<void> {
+  const isEndless = headers.get("content-type") === "text/event-stream";
+  let bytes = 0;
+  for await (const piece of body ?? []) {
+    bytes += piece.length;
+    if (isEndless && bytes >= least) break;
+  }
+  if (bytes < least) throw new Error(`a body has ${bytes} bytes instead of ${least} or more`);
+}
+
+const CHORES = {
+  /** Two at once. */
+  backups: (order: Order) =>
+    times(2, async () => read(await ask(order, "/backup"), order.load.count * order.load.bytes)),
+
+  /** 500 full pages at once, over HTTP. */
+  lists: (order: Order) => times(500, async () => read(await ask(order, "/kv?limit=1000"), 96_000)),
+
+  /** 2,000 at once, by one client. */
+  gets: ({ load }: Order, client: KvClient) =>
+    times(2_000, async (at) => {
+      const entry = await client.get(keyOf(at % load.count));
+      check("the size of a value", entry?.value.length, load.bytes);
+    }),
+
+  /** One change for 500 watches over HTTP and 1,000 of a client. */
+  async watches(order: Order, client: KvClient) {
+    const streams = await times(500, () => ask(order, "/watch?key=news"));
+    const watches = await times(1_000, () => client.openWatch({ key: "news" }));
+    const version = await client.set("news", "x".repeat(order.load.bytes));
+    await Promise.all([
+      ...streams.map((stream) => read(stream, order.load.bytes + 50)),
+      ...watches.map(async (watch) =>
+        check("the version of a change", (await watch.next()).value.version, version),
+      ),
+    ]);
+  },
+
+  /** A learner that gets the snapshot. */
+  async "new member"(order: Order) {
+    const peers = new Map([[1, { host: "127.0.0.1", port: order.node }]]);
+    const learner = await startServer(order.folder, { id: 2, membership: "joiner", peers });
+    const body = JSON.stringify({ address: learner.transport.advertised, role: "learner" });
+    await ask(order, "/members/2", { method: "PUT", body });
+    while (learner.store.size <= order.load.count) await pause(10);
+    await ask(order, "/members/2", { method: "DELETE" });
+    await learner.stop();
+  },
+};
+
+process.on("disconnect", () => process.exit(1));
+process.on("message", (order: Order) => {
+  const client = new KvClient({ nodes: [`127.0.0.1:${order.node}`], timeoutMs: 120_000 });
+  const answer = (failure: string): void => {
+    client.close();
+    process.send?.(failure);
+  };
+  CHORES[order.chore](order, client).then(
+    () => answer(""),
+    (error: unknown) => answer(String(error)),
+  );
+});
+process.send?.("");

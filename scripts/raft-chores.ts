@@ -1,0 +1,56 @@
+// Prints the longest delay of a node's event loop, the time and the peak memory of each of its chores: with two million
+// small keys, with large values up to the quota, and with a tenth of each. Every load gets a process of its own.
+
+import { spawnSync } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { FULL_LOADS, measureChores, tenthOf } from "../bench/against/store-chores.ts";
+import type { Load } from "../bench/against/store-node.ts";
+import { readArguments } from "../src/cli/command-line.ts";
+import { readChoice } from "../src/cli/run-options.ts";
+
+const loads = {
+  "small-tenth": tenthOf(FULL_LOADS.small),
+  small: FULL_LOADS.small,
+  "large-tenth": tenthOf(FULL_LOADS.large),
+  large: FULL_LOADS.large,
+};
+const names = Object.keys(loads) as (keyof typeof loads)[];
+
+const chosen = await readArguments(
+  {
+    name: "raft-chores",
+    help: `usage: npx tsx scripts/raft-chores.ts [--only ${names.join()}]\n`,
+    options: { only: "string" },
+  },
+  ({ only }) => readChoice("--only", only ?? names.join(), names),
+);
+
+const audience = new URL("../bench/against/store-audience.ts", import.meta.url);
+
+async function print(load: Load): Promise<void> {
+  const row = (name: string, ...cells: string[]): void =>
+    console.log(name.padEnd(32) + cells.map((cell) => cell.padStart(16)).join(""));
+  row(`${load.count} values of ${load.bytes} bytes`, "longest delay", "time", "peak resident");
+  const folder = await mkdtemp(join(tmpdir(), "goroutine-kit-chores-"));
+  try {
+    for await (const chore of measureChores(folder, load, audience))
+      row(
+        `  ${chore.name}`,
+        `${chore.longestDelayMs.toFixed(0)} ms`,
+        `${(chore.elapsedMs / 1e3).toFixed(1)} s`,
+        `${(chore.peakResidentBytes / 1e6).toFixed(0)} MB`,
+      );
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+for (const name of chosen)
+  if (chosen.length === 1) await print(loads[name]);
+  else {
+    const args = [...process.execArgv, fileURLToPath(import.meta.url), "--only", name];
+    if (spawnSync(process.execPath, args, { stdio: "inherit" }).status !== 0) process.exitCode = 1;
+  }
