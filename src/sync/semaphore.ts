@@ -109,7 +109,7 @@ export class Semaphore implements WaitedOn {
     this.#waiting++;
     const queue = this.#queueFor(weight);
     if (cancel === undefined) return parkAsync(queue, VALUE, permit);
-    return parkCancellable(queue, VALUE, permit, cancel, () => this.#abandoned());
+    return parkCancellable(queue, VALUE, permit, cancel, this.#abandoned);
   }
 
   get [MAKER](): Maker {
@@ -126,7 +126,7 @@ export class Semaphore implements WaitedOn {
         return false;
       },
       cancel,
-      () => this.#abandoned(),
+      this.#abandoned,
     );
     return operation(perform);
   }
@@ -166,16 +166,16 @@ export class Semaphore implements WaitedOn {
 
   #take(weight: number, priority: number): boolean {
     const { first } = this.#waiters;
-    if (first !== null && permitOf(first).priority >= priority) return false;
     if (weight > this.size - this.#held) return false;
+    if (first !== null && permitOf(first).priority >= priority) return false;
     this.#held += weight;
     return true;
   }
 
-  #abandoned(): void {
+  readonly #abandoned = (): void => {
     this.#waiting--;
     this.#serve();
-  }
+  };
 
   #serve(): void {
     for (let w = this.#waiters.first; w !== null; w = this.#waiters.first) {

@@ -105,26 +105,27 @@ interface Checked extends Omit<LockOptions, "signal"> {
   readonly cancel: Cancel | undefined;
 }
 
-function check(locker: unknown, fn: unknown, options: LockOptions | Cancel = {}): Checked {
+function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | undefined): Checked {
   const isSemaphore = has(locker, ACQUIRING);
   if (!isSemaphore && !has(locker, LOCKING)) throw new NotALockerError("withLock", locker);
   if (typeof fn !== "function") throw new NotAFunctionError("withLock", fn);
-  const given = Object(options) as LockOptions;
-  const { weight, priority } = given;
-  // A signal or a context; the wait itself refuses what is no object. A browser's TaskSignal has a string as `priority`.
-  if (!("weight" in given) && typeof priority !== "number" && given.constructor !== Object)
-    return { isSemaphore, weight: 1, cancel: options as Cancel };
+  if (!areOptions(options))
+    return { isSemaphore, weight: 1, cancel: options as Cancel | undefined };
+  const { weight, priority, signal } = options;
   const ranks = has(locker, RANKING);
-  const known = ["weight", "priority", "signal"];
-  warnOfUnknown(
-    "withLock",
-    options,
-    ranks ? known : isSemaphore ? ["weight", "signal"] : ["signal"],
-  );
-  if (!ranks || priority === undefined) return { isSemaphore, weight, cancel: given.signal };
+  const known = ranks ? ["weight", "priority"] : isSemaphore ? ["weight"] : [];
+  warnOfUnknown("withLock", options, [...known, "signal"]);
+  if (!ranks || priority === undefined) return { isSemaphore, weight, cancel: signal };
   if (typeof priority !== "number" || Number.isNaN(priority)) throw new PriorityError(priority);
   if (priority !== 0) (locker as Methods)[RANKING](RankedQueue);
-  return { isSemaphore, weight, priority, cancel: given.signal };
+  return { isSemaphore, weight, priority, cancel: signal };
+}
+
+/** False for a signal or a context, and for what is no object, which the wait itself refuses. */
+function areOptions(options: LockOptions | Cancel | undefined): options is LockOptions {
+  if (options?.constructor === Object || has(options, "weight")) return true;
+  // A browser's TaskSignal has a string as its `priority`.
+  return typeof (options as LockOptions | undefined)?.priority === "number";
 }
 
 let queue: WaitQueue | undefined;
