@@ -81,6 +81,8 @@ export async function runCommand(
     });
   });
   clearTimeout(overdue);
+  // A test that has timed out leaves its processes behind. On Windows the id may be another process's by now.
+  if (process.platform !== "win32") endGroup(pid);
   if (pid !== undefined) running.delete(pid);
   return { passed: status === 0, status, output };
 }
