@@ -31,4 +31,32 @@ export const corrections: readonly Correction[] = [
       ],
     },
   },
+  {
+    wrongResult: "A process ended with status 0 although it had printed an errgroup's lost error.",
+    tests: {
+      "98e291a": [
+        "test/sync/lost-errors.test.ts: an errgroup that has failed is reported at the end of the process",
+        "test/sync/lost-errors.test.ts: an errgroup that has failed is reported if the only wait for it was cancelled",
+        "test/sync/lost-errors.test.ts: an errgroup that has failed is reported once when it is garbage-collected",
+      ],
+    },
+  },
+  {
+    wrongResult:
+      "A garbage collection ended a running server, for the error of one of its sources.",
+    tests: {
+      "98e291a": [
+        "test/interop/lost-errors.test.ts: the unnoticed error of a source fails the process when the source is collected",
+      ],
+    },
+  },
+  {
+    wrongResult:
+      "An exploration lacked the order of a real run in which a callback calls the program.",
+    tests: {
+      "98e291a": [
+        "test/testing/platform.test.ts: only the real order is explored for jobs and ticks",
+      ],
+    },
+  },
 ];
