@@ -6,7 +6,7 @@
  * - A turn is the time between two visits to the platform's macrotask queue.
  * - The credit is the number of operations that may complete before the clock is read again.
  * - A call is a run of a user's code by this package. It may take any time, whatever the operations before it took, so
- *   calls have a credit of their own, which lasts for only a few of them.
+ *   the clock is also read after every few calls.
  *
  * Invariants:
  * - A turn that exceeds TURN_MS ends: `spend` returns false until a macrotask starts the next turn, and the
@@ -29,8 +29,7 @@ const TURN_MS = 1;
 const FIRST_STRIDE = 16;
 const LARGEST_STRIDE = 512;
 
-/** The cost of a call in operations. Even at the largest stride, the clock is read at every 16th call. */
-const CALL_COST = 32;
+const CALLS_PER_READING = 16;
 
 const OPERATIONS_PER_ISOLATED_TURN = 4096;
 
@@ -38,12 +37,11 @@ const OPERATIONS_PER_ISOLATED_TURN = 4096;
 const performance = unfaked(globalThis, "performance");
 
 // V8 knows the types of fields, but not those of a module's variables.
-const turn = { credit: FIRST_STRIDE, callCredit: LARGEST_STRIDE, stride: FIRST_STRIDE };
-/** The number of operations between two readings of the clock. It is small while they are slow. */
-export const pace: { readonly stride: number } = turn;
+const turn = { credit: FIRST_STRIDE, calls: CALLS_PER_READING, stride: FIRST_STRIDE, over: false };
+/** The number of operations between two readings of the clock, which is small while they are slow; and whether the turn has ended. */
+export const pace: { readonly stride: number; readonly over: boolean } = turn;
 let startMs = 0;
 let checkedAtMs = 0;
-let over = false;
 const listeners: (() => void)[] = [];
 /** Decides whether a simulated turn goes on although its credit is used up. */
 let goesOn: (() => boolean) | undefined;
@@ -57,23 +55,21 @@ export function spend(operations = 1): boolean {
 
 /** Counts a call. If the turn has lasted too long, it ends, and the next operation is held. */
 export function countCall(): void {
-  if ((turn.callCredit -= CALL_COST) <= 0) checkCalls();
+  if (--turn.calls === 0) checkCalls();
 }
 
 function checkCalls(): void {
+  turn.calls = CALLS_PER_READING;
   if (!sched.simulated && !isolatesRequests) checkClock();
-  if (over) turn.stride = 1; // the calls that cannot be held are timed one by one
-  turn.callCredit = turn.stride;
 }
 
-/** Counts an operation that cannot be held. Returns the milliseconds since the turn has ended; 0 while it lasts. */
-export function overrunMs(): number {
-  if (--turn.callCredit <= 0) checkCalls();
-  return over && !sched.simulated ? performance.now() - checkedAtMs : 0;
+/** Real milliseconds, as turns measure them; always 0 in a simulation. */
+export function turnClockMs(): number {
+  return sched.simulated ? 0 : performance.now();
 }
 
 function checkClock(): boolean {
-  if (sched.simulated || over) {
+  if (sched.simulated || turn.over) {
     turn.credit = 0;
     return goesOn?.() === true;
   }
@@ -86,20 +82,20 @@ function checkClock(): boolean {
   checkedAtMs = nowMs;
   // The cost of an operation includes what its goroutine does in between. Adapt the stride so that the clock
   // is read about four times a turn. It starts over after slow operations, since the next turn must be short.
-  if (sinceCheckMs > TURN_MS / 2) turn.stride = 1;
+  if (sinceCheckMs > TURN_MS / 2) turn.stride = Math.min(turn.stride >> 1, FIRST_STRIDE) || 1;
   else if (sinceCheckMs < TURN_MS / 4 && turn.stride < LARGEST_STRIDE) turn.stride <<= 1;
   if (nowMs - startMs < TURN_MS) {
     turn.credit = turn.stride;
     return true;
   }
   turn.credit = 0;
-  over = true;
+  turn.over = true;
   macrotask(next);
   return false;
 }
 
 function next(): void {
-  over = false;
+  turn.over = false;
   if (sched.simulated) return;
   startMs = performance.now();
   checkedAtMs = startMs;
@@ -132,6 +128,6 @@ export function endSimulatedTurns(): void {
   sched.simulated = false;
   sched.stepping = false;
   turn.credit = 0;
-  if (!over) macrotask(next);
-  over = true;
+  if (!turn.over) macrotask(next);
+  turn.over = true;
 }
