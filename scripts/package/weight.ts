@@ -10,7 +10,7 @@ import type { Attempt, Target } from "./attempts.ts";
 const BUNDLE_LIMITS: Readonly<Record<string, number>> = {
   "bundle-select": 13_500,
   "bundle-mutex": 5_500,
-  "bundle-map": 21_000,
+  "bundle-map": 21_500,
 };
 
 /** Bytes on a disk with blocks of 4 KiB, dependencies included. */

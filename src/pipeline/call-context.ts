@@ -15,6 +15,7 @@ import { ListenedContext } from "../context/listened-context.ts";
 import { asContext, isContext, propagate } from "../context/parents.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
 import { type ClockTimer, skewMs, wallTime } from "../runtime/clock.ts";
+import { keepForResponse } from "../runtime/platform/signal-listeners.ts";
 import { isMainThread } from "../runtime/threads.ts";
 
 class LooseContext extends ListenedContext {
@@ -114,6 +115,7 @@ export class AttemptContext extends LooseContext {
   hasSucceeded<T>(result: T): T {
     this.#timer?.stop();
     this.releaseHold();
+    keepForResponse(result, this);
     this.#signal?.removeEventListener("abort", this.#follow);
     if (this.#signal !== undefined && this.isNeededBy(result)) this.#follow();
     return result;

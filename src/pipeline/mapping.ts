@@ -15,6 +15,7 @@ import { signalOf } from "../runtime/cancel.ts";
 import { isThenable } from "../runtime/goroutine.ts";
 import { operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
+import { keepForResponse } from "../runtime/platform/signal-listeners.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { sched } from "../runtime/sched.ts";
 import { park, ready } from "../runtime/scheduler.ts";
@@ -191,7 +192,10 @@ export class Mapping<T, R> {
   #end(lane: Lane<T, R>, result: R | typeof SKIPPED): void {
     // The next call reuses the context, unless this result may depend on it.
     const needed = lane.ctx?.isNeededBy(result) ? lane.ctx : null;
-    if (needed !== null) lane.ctx = null;
+    if (needed !== null) {
+      lane.ctx = null;
+      keepForResponse(result, needed);
+    }
     if (this.#results !== null)
       this.#results.settle(lane.entry ?? this.#results.add(), result, needed);
     else if (lane.index >= 0) this.#collected[lane.index] = result;

@@ -12,6 +12,7 @@ import {
   withTimeout,
 } from "../../src/index.ts";
 import { map, mapUnordered, retry } from "../../src/pipeline/index.ts";
+import { runModule } from "../conformance/process.ts";
 import { collectGarbage } from "../runtime/garbage.ts";
 
 /** Calls `use` with a context below `parent`, and keeps nothing. */
@@ -91,4 +92,21 @@ describe.each(Object.entries(calls))("the context of %s", (_name, call) => {
     for (let n = 0; n < 20 && kept().length > 0; n++) await collectGarbage();
     expect(kept()).toEqual([]);
   });
+});
+
+it("a Response keeps the context of its call where the listeners of fetch cannot be seen", async () => {
+  const program = `
+    import { background, withCancel } from "goroutine-kit";
+    import { map, retry } from "goroutine-kit/pipeline";
+    AbortSignal.any = undefined; // by which Node is recognised
+    const [parent, cancel] = withCancel(background());
+    const open = (_, { signal }) => {
+      EventTarget.prototype.addEventListener.call(signal, "abort", () => console.log("aborted"));
+      return new Response("page");
+    };
+    globalThis.bodies = [await retry(open, {}, parent), ...(await map([1], open, { limit: 1 }, parent))].map((r) => r.body);
+    for (let n = 0; n < 3; n++) await new Promise(setImmediate).then(() => gc());
+    cancel();`;
+  const result = await runModule(program, { flags: ["--expose-gc"] });
+  expect(result).toEqual({ status: 0, stdout: "aborted\naborted\n", stderr: "" });
 });

@@ -55,6 +55,18 @@ export function holdWhileListened(signal: AbortSignal, owner: Holdable): void {
   if (dependentsKey !== false) Reflect.set(signal, dependentsKey, new Dependents(owner));
 }
 
+const ownersOfBodies = new WeakMap<object, Holdable>();
+
+/**
+ * Outside Node, `fetch` listens to its signal unseen. So if `result` is a Response, its body keeps `owner` alive, which
+ * lasts while the body can be read.
+ */
+export function keepForResponse(result: unknown, owner: Holdable): void {
+  if (dependentsKey !== false || typeof Response !== "function" || !(result instanceof Response))
+    return;
+  ownersOfBodies.set(result.body ?? result, owner);
+}
+
 /** Adds a listener that does not hold the owner of `signal`. */
 export function listenWithoutHold(signal: AbortSignal, listener: () => void): void {
   (Object.getPrototypeOf(signal) as EventTarget).addEventListener.call(signal, "abort", listener);
