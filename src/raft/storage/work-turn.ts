@@ -44,7 +44,7 @@ export class WorkQueue {
   /** Runs a step at once if this turn has time left, otherwise in a later one, in the order of the calls. */
   run<T>(step: () => T): T | Promise<T> {
     if (sched.simulated) return step();
-    if (this.#steps.length === 0 && this.#spentMs < maxTurnMs) return this.#timed(step);
+    if (this.#steps.length === 0 && !this.isOver) return this.#timed(step);
     return new Promise((resolve, reject) => {
       this.#steps.push(() => {
         try {
@@ -56,25 +56,36 @@ export class WorkQueue {
     });
   }
 
+  /** True if this turn has no time left. */
+  get isOver(): boolean {
+    return this.#spentMs >= maxTurnMs;
+  }
+
+  /** Counts the estimated time of work that is not done within a step. */
+  spend(durationMs: number): void {
+    if (sched.simulated) return;
+    if (!this.#isInTurn) macrotask(this.#nextTurn);
+    this.#isInTurn = true;
+    this.#spentMs += durationMs;
+  }
+
   /** Counts bytes that the current step has written. A socket sends them only after the step. */
   wrote(bytes: number): void {
-    if (this.#isInTurn) this.#spentMs += bytes / bytesPerMs;
+    this.spend(bytes / bytesPerMs);
   }
 
   #timed<T>(step: () => T): T {
-    if (!this.#isInTurn) macrotask(this.#nextTurn);
-    this.#isInTurn = true;
     const beganMs = now();
     try {
       return step();
     } finally {
-      this.#spentMs += now() - beganMs;
+      this.spend(now() - beganMs);
     }
   }
 
   readonly #nextTurn = (): void => {
     [this.#spentMs, this.#isInTurn] = [0, false];
-    while (this.#steps.length > 0 && this.#spentMs < maxTurnMs) this.#steps.shift()?.();
+    while (this.#steps.length > 0 && !this.isOver) this.#steps.shift()?.();
   };
 }
 

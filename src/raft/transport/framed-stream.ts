@@ -32,7 +32,10 @@ export class FramedStream {
   readonly #reader: FrameReader;
   #handler: ValueHandler;
   #closed = false;
+  #isEnding = false;
   #isPaused = false;
+  /** True if a pause has left values in the reader. */
+  #hasBacklog = false;
   /** Counters over the life of the stream. */
   sentFrames = 0;
   sentBytes = 0;
@@ -88,7 +91,7 @@ export class FramedStream {
     return this.#stream.drained();
   }
 
-  /** Stops reading until `resume`, which makes the other end wait. */
+  /** Passes on no values and stops reading until `resume`, which makes the other end wait. */
   pause(): void {
     this.#isPaused = true;
     this.#stream.pause();
@@ -97,7 +100,8 @@ export class FramedStream {
   resume(): void {
     if (!this.#isPaused) return;
     this.#isPaused = false;
-    this.#stream.resume();
+    if (this.#hasBacklog) this.#received(new Uint8Array(0));
+    if (!this.#isPaused) this.#stream.resume();
   }
 
   /** True between `pause` and `resume`. */
@@ -105,8 +109,9 @@ export class FramedStream {
     return this.#isPaused;
   }
 
-  /** Closes the stream after everything sent has left. */
+  /** Closes the stream after everything sent has left. Values that still arrive are ignored. */
   end(reason: string): void {
+    this.#isEnding = true;
     this.#stream.end(reason);
   }
 
@@ -117,10 +122,13 @@ export class FramedStream {
 
   #received(bytes: Uint8Array): void {
     this.receivedBytes += bytes.length;
+    this.#hasBacklog = false;
     try {
       for (const value of this.#reader.read(bytes)) {
-        if (this.#closed) return;
+        if (this.#closed || this.#isEnding) return;
         this.#handler.value(value);
+        this.#hasBacklog = this.#isPaused;
+        if (this.#isPaused) return;
       }
     } catch (error) {
       this.destroy(error instanceof Error ? error.message : String(error));

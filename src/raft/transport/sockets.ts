@@ -78,7 +78,8 @@ export class ByteStream {
     socket.setNoDelay(true);
     socket.on("data", (bytes: Uint8Array) => this.#handler?.received(bytes));
     socket.on("error", (error) => {
-      this.#reason = error.message;
+      // A refused caller may reset the connection, which must not hide why it was refused.
+      if (!socket.writableEnded) this.#reason = error.message;
     });
     socket.on("close", () => this.#close());
   }

@@ -57,7 +57,7 @@ it("neither clients nor silent callers take the room of nodes, and each refusal 
   });
   for (let client = 0; client < 3; client++) {
     const socket = await dial(address.port);
-    socket.write(hello);
+    socket.write(Buffer.concat([hello, frameOf(null)]));
     await once(socket, "data");
   }
   await eventually(() => expect(reasons).toEqual([expect.stringContaining("has 2 clients")]));
@@ -112,6 +112,29 @@ it("a client's reads are answered only as fast as it takes the answers", async (
     if (ids.size === 300) break;
   }
   expect([ids.size, gets.mock.calls.length]).toEqual([300, 300]);
+});
+
+it("a flood of requests from several clients is taken in over many turns, and all are answered", async () => {
+  const { server } = await start();
+  const { service } = server;
+  const entryQuery = service.entryQuery.bind(service);
+  let [inTurn, most, answers] = [0, 0, 0];
+  service.entryQuery = (key) => {
+    if (inTurn++ === 0) setImmediate(() => (inTurn = 0));
+    most = Math.max(most, inTurn);
+    return entryQuery(key);
+  };
+  const get = frameOf(valueOfRequest({ id: 1, kind: "get", key: "a", consistency: "local" }));
+  const sockets = await Promise.all(times(5, () => dial(server.transport.address.port)));
+  for (const socket of sockets) {
+    const reader = new FrameReader(1e6);
+    socket.on("data", (piece: Uint8Array) => {
+      answers += [...reader.read(piece)].filter((value) => value !== null).length;
+    });
+    socket.write(Buffer.concat([hello, ...times(4_000, () => get)]));
+  }
+  await eventually(() => expect(answers).toBe(5 * (1 + 4_000)));
+  expect(most).toBeLessThan(2_100);
 });
 
 const request = (method: string, path: string, body = "") =>

@@ -6,12 +6,13 @@
  *   not read until some are answered. Changes of a watch stay in their feed while the client does not read.
  * - Once `maxBufferedBytes` of answers wait for the client, the stream is not read either, and reads are not
  *   answered, until the client has taken them.
+ * - All streams together pass on about a thousand requests in one turn of the event loop, and one more each.
  * - The watches of a stream end with it.
  * - With each ping, a watch that is up to date reports the node's version. If its keys rarely change, the
  *   client can still continue on another node from a recent version.
  */
 
-import { clientWork } from "../../storage/work-turn.ts";
+import { clientWork, WorkQueue } from "../../storage/work-turn.ts";
 import type { FramedStream, ValueHandler } from "../../transport/framed-stream.ts";
 import { KvInputError } from "../errors.ts";
 import {
@@ -31,6 +32,10 @@ const maxOutstandingBytes = 4 << 20;
 /** The number of unsent bytes at which changes stay in their feeds, and reads wait. */
 const maxBufferedBytes = 1 << 20;
 
+/** The turns in which the requests of all clients are taken in, and the estimated time for one, its answer included. */
+const intake = new WorkQueue();
+const requestMs = 0.005;
+
 type Read = Extract<Request, { kind: "get" | "list" }>;
 
 export class ClientConnection implements ValueHandler {
@@ -44,6 +49,7 @@ export class ClientConnection implements ValueHandler {
   #answerBytes = 0;
   /** Resolves when the client has taken its answers; null while it keeps up. */
   #stall: Promise<void> | null = null;
+  #awaitsIntake = false;
   #isClosed = false;
 
   constructor(service: KvService, stream: FramedStream) {
@@ -55,6 +61,8 @@ export class ClientConnection implements ValueHandler {
    * Handles a request, or null, which is a ping. Throws FrameError if it is invalid, which closes the stream.
    */
   value(value: unknown): void {
+    intake.spend(requestMs);
+    if (intake.isOver) this.#pauseForTurn();
     if (value === null) {
       this.#send(null);
       this.#reportProgress();
@@ -126,11 +134,23 @@ export class ClientConnection implements ValueHandler {
     };
   }
 
+  #pauseForTurn(): void {
+    this.#awaitsIntake = true;
+    this.#throttle();
+    const resume = () => {
+      this.#awaitsIntake = false;
+      this.#throttle();
+    };
+    Promise.resolve(intake.run(resume)).catch((error: unknown) =>
+      this.#stream.destroy(String(error)),
+    );
+  }
+
   /** Reads from the stream only while the client is within its limits. */
   #throttle(): void {
     const isFull =
       this.#outstanding >= maxOutstanding || this.#outstandingBytes >= maxOutstandingBytes;
-    if (isFull || this.#stall !== null) this.#stream.pause();
+    if (isFull || this.#awaitsIntake || this.#stall !== null) this.#stream.pause();
     else this.#stream.resume();
   }
 
