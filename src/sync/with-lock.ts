@@ -109,8 +109,7 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   const isSemaphore = has(locker, ACQUIRING);
   if (!isSemaphore && !has(locker, LOCKING)) throw new NotALockerError("withLock", locker);
   if (typeof fn !== "function") throw new NotAFunctionError("withLock", fn);
-  if (!areOptions(options))
-    return { isSemaphore, weight: 1, cancel: options as Cancel | undefined };
+  if (!areOptions(options)) return { isSemaphore, weight: 1, cancel: options };
   const { weight, priority, signal } = options;
   const ranks = has(locker, RANKING);
   const known = ranks ? ["weight", "priority"] : isSemaphore ? ["weight"] : [];
