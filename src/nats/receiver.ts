@@ -11,7 +11,6 @@
  * - Every delivery that is not settled is kept alive, even after the receiver was closed.
  * - A value that no handler has seen costs no attempt when the receiver ends, provided that it can be stored again or refunded.
  *   That includes values on their way: with a limit on attempts, the last request is heard to its end.
- * - Handlers that compute without a pause cannot keep timers from running until the channel is empty.
  * - No error escapes from work in the background. It ends the receiver, which reports it by `err` and `close`.
  */
 
@@ -24,7 +23,7 @@ import { go } from "../csp/go.ts";
 import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
-import { macrotask } from "../runtime/platform/tasks.ts";
+import { spend } from "../runtime/turn.ts";
 import { newTicker, newTimer, now, sleep } from "../time/index.ts";
 import { Delivery, type Owner, type StoreAgain } from "./delivery.ts";
 import { AttemptsError, ConnectionClosedError, PullRefusedError } from "./errors.ts";
@@ -78,8 +77,8 @@ const longRequest = { expires: nanos(30_000), idle_heartbeat: nanos(heartbeatMs)
 const closeMs = 5000;
 /** The number of unseen values that are stored again at a time. */
 const givenBackAtOnce = 32;
-/** The time for which handlers get values without a turn of the event loop. */
-const maxBusyMs = 100;
+/** The time between two settled deliveries from which a handler may have held up timers. */
+const slowHandlerMs = 1;
 
 /** Receives the values of a queue by a channel. */
 export class Receiver<T> implements AsyncDisposable {
@@ -103,10 +102,8 @@ export class Receiver<T> implements AsyncDisposable {
   /** The time of the last message from the server. */
   #lastMessageMs = now();
   #keptAliveMs = now();
-  /** The time at which a value was first settled in this turn of the event loop; null if none was. */
-  #busySinceMs: number | null = null;
-  /** The values that return to the channel in the next turn. */
-  readonly #withheld: Delivery<T>[] = [];
+  /** The time at which the last delivery was settled. */
+  #settledMs = now();
   #closed = false;
   #isRenewing = false;
   #error: Error | undefined;
@@ -175,8 +172,7 @@ export class Receiver<T> implements AsyncDisposable {
     this.#size.end();
     for (let d = this.#channel.tryRecv(); d !== undefined; d = this.#channel.tryRecv())
       this.#unseen.push(d);
-    for (const delivery of [...this.#withheld.splice(0), ...this.#opening])
-      this.#unseen.push(delivery);
+    for (const delivery of this.#opening) this.#unseen.push(delivery);
     this.#opening.clear();
     this.#channel.close();
     this.#returning = this.#returnUnseen();
@@ -348,40 +344,33 @@ export class Receiver<T> implements AsyncDisposable {
       if (this.#opening.delete(delivery)) await delivery.fail(error);
       return;
     }
-    if (!this.#opening.delete(delivery)) return;
-    if (this.#withheld.length > 0) this.#withheld.push(delivery);
-    else if (!this.#channel.trySend(delivery)) await this.#giveBack([delivery]);
+    if (this.#opening.delete(delivery) && !this.#channel.trySend(delivery))
+      await this.#giveBack([delivery]);
   }
 
   #release(delivery: Delivery<unknown>): void {
+    this.#afterHandler();
     this.#held.delete(delivery);
     this.#pull();
     this.#stopWatch();
-    this.#giveWay();
   }
 
-  /**
-   * Lets the event loop turn between handlers that compute. Their loop waits only if the channel is empty, so until then
-   * no timer would run: no keep-alive of any receiver, and no renewal of a lease.
-   */
-  #giveWay(): void {
-    const nowMs = now();
-    if (!isClosed(this.#origin.connection)) this.#keepAliveIfDue(nowMs);
-    if (this.#busySinceMs === null) {
-      this.#busySinceMs = nowMs;
-      macrotask(() => {
-        this.#busySinceMs = null;
-        for (const delivery of this.#withheld.splice(0)) this.#channel.trySend(delivery);
-      });
-    } else if (nowMs - this.#busySinceMs >= maxBusyMs)
-      for (let d = this.#channel.tryRecv(); d !== undefined; d = this.#channel.tryRecv())
-        this.#withheld.push(d);
+  /** Makes up for a handler that has computed for long, during which no timer could run. */
+  #afterHandler(): void {
+    const sinceMs = this.#settledMs;
+    this.#settledMs = now();
+    // The scheduler now reads its clock, so the next `recv` waits for timers, such as those of a lease.
+    if (this.#settledMs - sinceMs >= slowHandlerMs) spend(Number.POSITIVE_INFINITY);
+    this.#keepAliveIfDue();
   }
 
-  #keepAliveIfDue(nowMs: number): void {
-    if (nowMs - this.#keptAliveMs < this.#origin.ackWaitMs / 3) return;
-    this.#keptAliveMs = nowMs;
+  #keepAliveIfDue(): void {
+    const { connection, ackWaitMs } = this.#origin;
+    if (now() - this.#keptAliveMs < ackWaitMs / 3 || isClosed(connection)) return;
+    this.#keptAliveMs = now();
     for (const delivery of this.#held) delivery.keepAlive();
+    // The client would write only after the handlers that are ready have run. `#watch` reports a lost connection.
+    if (this.#held.size > 0) connection.flush().catch(() => {});
   }
 
   /** Keeps the deliveries alive, and detects a lost server or connection. */
@@ -397,7 +386,7 @@ export class Receiver<T> implements AsyncDisposable {
         this.#fail(new ConnectionClosedError(`queue ${name}`, await connection.closed()));
         return;
       }
-      this.#keepAliveIfDue(now());
+      this.#keepAliveIfDue();
       if (!this.#closed && this.#request.left > 0 && now() - this.#lastMessageMs > silenceMs) {
         this.#lastMessageMs = now();
         this.#inBackground(() => this.#renewRequest());

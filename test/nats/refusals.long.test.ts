@@ -77,24 +77,46 @@ describe.skipIf(natsServer === null)("on NATS", () => {
     expect(await (await jetstreamManager(connection)).streams.names().next()).toEqual([]);
   });
 
-  it("timers run between handlers that compute, and the values keep their order", async () => {
+  it("timers run between handlers that compute, also after many quick ones", async () => {
     const [connection] = await start();
-    const queue = await NatsQueue.open<number>(connection, "jobs", { ackWaitMs: 1000 });
-    for (let value = 0; value < 30; value++) await queue.send(value);
-    await using receiver = await queue.receiver({ window: 30 });
-    await vi.waitUntil(() => receiver.channel.len === 30, 10_000);
-    const handled: number[] = [];
-    let [inTurn, most] = [0, 0];
+    const queue = await NatsQueue.open<number>(connection, "jobs");
+    await Promise.all(Array.from({ length: 2_020 }, (_, value) => queue.send(value)));
+    await using receiver = await queue.receiver({ window: 2_020 });
+    await vi.waitUntil(() => receiver.channel.len === 2_020, 10_000);
+    let [handled, inTurn, most] = [0, 0, 0];
     const timer = setInterval(() => (inTurn = 0));
     onTestFinished(() => clearInterval(timer));
     for await (const job of receiver.channel) {
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
-      most = Math.max(most, ++inTurn);
+      if (++handled > 2_000) {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+        most = Math.max(most, ++inTurn);
+      }
       job.ack();
-      if (handled.push(job.value) === 30) break;
+      if (handled === 2_020) break;
     }
-    expect(handled).toEqual([...Array(30).keys()]);
-    expect(most).toBeLessThanOrEqual(6);
+    expect(most).toBeLessThanOrEqual(3);
+  });
+
+  it("values stay with a receiver whose handlers compute for longer than ackWaitMs together", async () => {
+    const [connection, server] = await start();
+    const queue = await NatsQueue.open<number>(connection, "jobs", { ackWaitMs: 1000 });
+    for (let value = 0; value < 40; value++) await queue.send(value);
+    await using receiver = await queue.receiver({ window: 40 });
+    await vi.waitUntil(() => receiver.channel.len === 40, 10_000);
+    const elsewhere = await NatsQueue.open<number>(await server.connect(), "jobs");
+    await using rival = await elsewhere.receiver({ window: 40 });
+    await elsewhere.status();
+    for (
+      let job = receiver.channel.tryRecv();
+      job !== undefined;
+      job = receiver.channel.tryRecv()
+    ) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+      job.ack();
+    }
+    await elsewhere.status();
+    await queue.status();
+    expect(rival.channel.len).toBe(0);
   });
 
   it.each([
