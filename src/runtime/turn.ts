@@ -30,6 +30,8 @@ const FIRST_STRIDE = 16;
 const LARGEST_STRIDE = 512;
 
 const CALLS_PER_READING = 16;
+// Starting a goroutine is so cheap that more readings would slow it by over 5 %.
+const STARTS_PER_READING = 24;
 
 const OPERATIONS_PER_ISOLATED_TURN = 4096;
 
@@ -37,7 +39,13 @@ const OPERATIONS_PER_ISOLATED_TURN = 4096;
 const performance = unfaked(globalThis, "performance");
 
 // V8 knows the types of fields, but not those of a module's variables.
-const turn = { credit: FIRST_STRIDE, calls: CALLS_PER_READING, stride: FIRST_STRIDE, over: false };
+const turn = {
+  credit: FIRST_STRIDE,
+  calls: CALLS_PER_READING,
+  starts: STARTS_PER_READING,
+  stride: FIRST_STRIDE,
+  over: false,
+};
 /** The number of operations between two readings of the clock, which is small while they are slow; and whether the turn has ended. */
 export const pace: { readonly stride: number; readonly over: boolean } = turn;
 let startMs = 0;
@@ -58,9 +66,16 @@ export function countCall(): void {
   if (--turn.calls === 0) checkCalls();
 }
 
+/** `countCall` for the start of a goroutine. */
+export function countStart(): void {
+  if (--turn.starts === 0) checkCalls();
+}
+
 function checkCalls(): void {
+  turn.starts = STARTS_PER_READING;
   turn.calls = CALLS_PER_READING;
-  if (!sched.simulated && !isolatesRequests) checkClock();
+  if (sched.simulated || isolatesRequests || turn.over) return;
+  if (performance.now() - startMs >= TURN_MS) endTurn();
 }
 
 /** Real milliseconds, as turns measure them; always 0 in a simulation. */
@@ -81,17 +96,21 @@ function checkClock(): boolean {
   const sinceCheckMs = nowMs - checkedAtMs;
   checkedAtMs = nowMs;
   // The cost of an operation includes what its goroutine does in between. Adapt the stride so that the clock
-  // is read about four times a turn. It starts over after slow operations, since the next turn must be short.
-  if (sinceCheckMs > TURN_MS / 2) turn.stride = Math.min(turn.stride >> 1, FIRST_STRIDE) || 1;
+  // is read about four times a turn.
+  if (sinceCheckMs > TURN_MS / 2) turn.stride = turn.stride >> 1 || 1;
   else if (sinceCheckMs < TURN_MS / 4 && turn.stride < LARGEST_STRIDE) turn.stride <<= 1;
   if (nowMs - startMs < TURN_MS) {
     turn.credit = turn.stride;
     return true;
   }
+  endTurn();
+  return false;
+}
+
+function endTurn(): void {
   turn.credit = 0;
   turn.over = true;
   macrotask(next);
-  return false;
 }
 
 function next(): void {

@@ -9,6 +9,7 @@ import {
   chan,
   errgroup,
   go,
+  Mutex,
   Semaphore,
   singleflight,
   WaitGroup,
@@ -128,7 +129,12 @@ it("goroutines that are slow between their waits", async () => {
     });
     return group.wait();
   };
-  await mostInATurn((work, count) => map(Array(count), work, { limit: 1 }), 0, 20);
+  // Resumptions are not counted as calls, so the scheduler first has to learn that operations are slow.
+  const mutex = new Mutex();
+  for (let n = 0; n < 1200; n++) {
+    using _ = await mutex.lock();
+    for (const endMs = performance.now() + 0.05; performance.now() < endMs; );
+  }
   expect(await mostInATurn(pingPong, 0)).toBeLessThanOrEqual(MOST_IN_A_TURN);
 });
 
