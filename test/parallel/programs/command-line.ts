@@ -24,7 +24,8 @@ async function loseError(): Promise<void> {
   // In a function of its own, since a paused one may keep the group alive.
   const fail = () => new errgroup.Group().go(() => Promise.reject(new Error("lost")));
   await fail();
-  while (!isReported) await sleep(1).then(gc);
+  // With an argument, even undefined, the gc of Node 24 collects only young objects.
+  while (!isReported) await sleep(1).then(() => gc());
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
