@@ -15,6 +15,8 @@ const host = hosts[process.argv[2] ?? ""] as Host;
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 const timedOut = AbortSignal.abort(new DOMException("late", "TimeoutError"));
 
+// On Node 26 this loads fetch, which must find the globals that some hosts remove.
+await import("node:http");
 host.prepare?.();
 // First, so that no other entry point has prepared the host for it.
 await import("goroutine-kit/raft/transport");
