@@ -144,16 +144,19 @@ describe("notifyContext", () => {
   const listeners = () =>
     ["SIGUSR2", "SIGINT", "SIGTERM"].map((name) => process.listenerCount(name));
 
-  it("ends at a signal, which is the cause, and catches it until it is stopped", async () => {
-    const before = listeners();
-    const [ctx, stop] = notifyContext(background(), "SIGUSR2");
-    process.kill(process.pid, "SIGUSR2");
-    await ctx.done().recv();
-    expect([ctx.err(), cause(ctx)]).toEqual([Canceled, new SignalError("SIGUSR2")]);
-    expect(listeners()).not.toEqual(before);
-    stop();
-    expect(listeners()).toEqual(before);
-  });
+  it.runIf(hasSignals)(
+    "ends at a signal, which is the cause, and catches it until it is stopped",
+    async () => {
+      const before = listeners();
+      const [ctx, stop] = notifyContext(background(), "SIGUSR2");
+      process.kill(process.pid, "SIGUSR2");
+      await ctx.done().recv();
+      expect([ctx.err(), cause(ctx)]).toEqual([Canceled, new SignalError("SIGUSR2")]);
+      expect(listeners()).not.toEqual(before);
+      stop();
+      expect(listeners()).toEqual(before);
+    },
+  );
 
   it("listens for SIGINT and SIGTERM by default, and ends with its parent", () => {
     const before = listeners();
@@ -167,7 +170,7 @@ describe("notifyContext", () => {
 
   it.each(["TERM", "SIGKILL", "exit"])("refuses %s and listens for nothing", (name) => {
     const before = listeners();
-    expect(() => notifyContext(background(), "SIGUSR2", name)).toThrow(name);
+    expect(() => notifyContext(background(), "SIGINT", name)).toThrow(name);
     expect(listeners()).toEqual(before);
   });
 });
