@@ -30,6 +30,7 @@ import {
   withTimeout,
   withValue,
 } from "../../src/index.ts";
+import { hasSignals } from "../conformance/process.ts";
 
 const HOUR_MS = 3_600_000;
 
