@@ -61,6 +61,8 @@ export interface Pair {
   readonly other: string;
   /** Set for two implementations of one job. They get a ratio even if they send different messages. */
   readonly isSameJob?: true;
+  /** Set if the two encode their messages differently, so that their bytes are not compared. */
+  readonly hasOtherEncoding?: true;
   /** Set if the two are expected to be close. They get more rounds than the other subjects of their row. */
   readonly isClose?: true;
 }

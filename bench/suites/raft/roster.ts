@@ -8,7 +8,8 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Start } from "../../../src/measure/processes/cores.ts";
 import { type ClusterStart, type Flags, withFlags } from "../../../src/measure/raft/ask.ts";
-import type { Idiom, Substrate } from "../../../src/measure/raft/cluster.ts";
+import { type Idiom, type Substrate, snapshotIntervalOf } from "../../../src/measure/raft/cluster.ts";
+import { COMMAND_BYTES } from "../../../src/measure/raft/ledger.ts";
 import type { Question } from "../../../src/measure/raft/rows.ts";
 import { twin } from "../../../src/measure/raft/twins.ts";
 import type { Outcome, SubjectPlan, Unavailable } from "../../../src/measure/suite.ts";
@@ -33,7 +34,8 @@ function ours(idiom: Idiom, substrate: Substrate): RosterEntry {
   const args = ["--idiom", idiom, "--substrate", substrate];
   return {
     ...twin(idiom, substrate),
-    cannot({ measure, where, nodes, delayMs }) {
+    cannot({ measure, where, nodes, delayMs, commandBytes }) {
+      if (commandBytes !== COMMAND_BYTES && substrate !== "event-loop") return OTHER_PLACE;
       if ((where === "processes") !== (substrate === "processes")) return OTHER_PLACE;
       if (delayMs > 0 && substrate !== "event-loop") return NO_DELAY;
       // A worker thread takes megabytes, and a core to be of use.
@@ -154,10 +156,19 @@ export function startOf(
   if (reason !== null) return { kind: "cannot", reason };
   const start = entry.start();
   if ("kind" in start) return start;
+  const placed = question.collectors === "tuned" ? withTunedCollector(entry, start) : start;
+  if (entry.side === "ours") return withFlags(placed, flags);
   // The others have one kind of storage, and draw their own timeouts.
-  const { storage: _storage, folder: _folder, seed: _seed, "delay-ms": _delay, ...common } = flags;
-  if (entry.side === "ours") return withFlags(start, flags);
-  return { ...withFlags(start, common), compiles: false };
+  const { storage: _storage, folder: _folder, seed, "delay-ms": _delay, ...common } = flags;
+  const snapshots = { "snapshot-every": snapshotIntervalOf(Number(seed)) };
+  return { ...withFlags(placed, { ...common, ...snapshots }), compiles: false };
+}
+
+/** Lets a garbage collector run less often, at the price of more memory. */
+function withTunedCollector({ side }: RosterEntry, { command, env }: Start): Start {
+  if (side !== "ours") return { command, env: { ...env, GOGC: "400" } };
+  const semiSpace = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
+  return { command: command.toSpliced(1, 0, ...semiSpace), env };
 }
 
 /** Builds the programs of those subjects whose libraries are installed. */

@@ -19,11 +19,11 @@ import { FAILOVER_NOTE, TWIN_PAIRS } from "../../../src/measure/raft/twins.ts";
 import type { Effort, Pair, Styles, SubjectPlan } from "../../../src/measure/suite.ts";
 import { ROSTER } from "./roster.ts";
 
-/** Compares the idioms on each substrate, and both with the best-known Raft in Go. */
+/** Compares the idioms on each substrate, and both with the best-known Raft in Go, which must send as many messages. */
 const PAIRS: readonly Pair[] = [
   ...TWIN_PAIRS,
-  { one: "etcd-raft", other: "csp-event-loop", isSameJob: true, isClose: true },
-  { one: "etcd-raft", other: "threads-event-loop", isSameJob: true, isClose: true },
+  { one: "etcd-raft", other: "csp-event-loop", hasOtherEncoding: true, isClose: true },
+  { one: "etcd-raft", other: "threads-event-loop", hasOtherEncoding: true, isClose: true },
   { one: "etcd-server", other: "csp-processes", isSameJob: true },
 ];
 
@@ -61,6 +61,20 @@ const oneClient: Topic = point("throughput-1-clients", 1);
 const fewClients: Topic = point("commit-throughput-few", 16);
 const manyClients: Topic = point("throughput-4096-clients", 4_096);
 const oneLatency: Topic = latency();
+
+const longCommands: Topic = throughput(
+  { name: "commit-throughput-128-bytes", title: "commits, 256 clients, commands of 128 bytes" },
+  { commandBytes: 128 },
+);
+
+const tunedCollectors: Topic = throughput(
+  {
+    name: "commit-throughput-tuned-gc",
+    title: "commits, 256 clients, tuned garbage collectors",
+    note: "Go runs with GOGC=400, and V8 with a semi-space of 64 MB.",
+  },
+  { collectors: "tuned" },
+);
 
 const delayed: readonly Topic[] = [256, 1].map((clients) =>
   throughput(
@@ -141,6 +155,8 @@ const TOPICS: readonly Topic[] = [
   oneClient,
   fewClients,
   manyClients,
+  longCommands,
+  tunedCollectors,
   durable,
   workers,
   leaderStopped,

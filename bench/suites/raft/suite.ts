@@ -35,6 +35,8 @@ export const raftSuite: Suite = {
     "commit-throughput-workers": { ms: 32_000, rounds: 10 },
   },
   reference: [
+    "commit-throughput-128-bytes",
+    "commit-throughput-tuned-gc",
     "failover",
     ...[256, 1].map((clients) => `throughput-${clients}-clients-delayed`),
     ...[3, 7, 15, 51].map((nodes) => `throughput-${nodes}-nodes`),

@@ -191,14 +191,16 @@ function failureIn(
   };
 }
 
-function flagsOf({ where: _where, delayMs, ...question }: Question, attempt: number): Flags {
+function flagsOf(question: Question, attempt: number): Flags {
+  const { measure, storage, nodes, clients, batching } = question;
   // A turn of a node takes longer with each command in it and each node to send it to.
-  const size = Math.max(1, (question.nodes * question.clients) / 6_000);
+  const size = Math.max(1, (nodes * clients) / 6_000);
   const electionMs = Math.round(ELECTION_MS * size) * 2 ** (attempt - 1);
   return {
-    ...question,
-    "delay-ms": delayMs,
-    "election-ms": question.measure === "failover" ? FAILOVER_ELECTION_MS : electionMs,
+    measure, storage, nodes, clients, batching,
+    "command-bytes": question.commandBytes,
+    "delay-ms": question.delayMs,
+    "election-ms": measure === "failover" ? FAILOVER_ELECTION_MS : electionMs,
     // A failover is mostly a random timeout, which would hide any difference unless both twins drew the same.
     seed: randomInt(2 ** 31),
   };

@@ -20,6 +20,8 @@ export interface ClusterSettings {
   readonly nodes: number;
   readonly clients: number;
   readonly batching: Batching;
+  /** The length of a command, on an event loop. Default: COMMAND_BYTES. */
+  readonly commandBytes?: number;
   /** The time that a message takes, on an event loop. */
   readonly delayMs: number;
   readonly electionTimeoutMs: number;
@@ -32,6 +34,14 @@ export interface ClusterSettings {
 /** The heartbeat interval in milliseconds, the same as in bench/suites/raft/go/main.go. */
 export function heartbeatMsOf({ electionTimeoutMs }: ClusterSettings): number {
   return electionTimeoutMs / 3;
+}
+
+/**
+ * Returns the number of entries between two snapshots, around the default of 10,000. At a fixed interval, snapshots can
+ * fall into step with V8's young collections, and the Raft that is collected just after its purges gains a tenth.
+ */
+export function snapshotIntervalOf(seed: number): number {
+  return 8_000 + (seed % 4_001);
 }
 
 /** The options of a node without batching. */

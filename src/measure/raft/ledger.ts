@@ -7,8 +7,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StateMachine } from "../../raft/node/index.ts";
 
-/** The length of a command. Its first eight bytes are the client and the sequence number. */
-const COMMAND_BYTES = 16;
+/** The usual length of a command. Its first eight bytes are the client and the sequence number. */
+export const COMMAND_BYTES = 16;
 const FIXED_WORDS = 4;
 
 /** The contents of a ledger, for comparison. */
@@ -44,7 +44,9 @@ export class Ledger implements StateMachine<number> {
   }
 
   capture(): () => Uint8Array {
-    const words = Uint32Array.of(this.#count, this.#disorder, this.#sum, 0, ...this.#last);
+    const words = new Uint32Array(FIXED_WORDS + this.#last.length);
+    words.set([this.#count, this.#disorder, this.#sum]);
+    words.set(this.#last, FIXED_WORDS);
     return () => new Uint8Array(words.buffer);
   }
 
@@ -60,8 +62,8 @@ export class Ledger implements StateMachine<number> {
 }
 
 /** Encodes the command number `sequence` of a client. Numbers start at 1. */
-export function commandOf(client: number, sequence: number): Uint8Array {
-  const command = new Uint8Array(COMMAND_BYTES);
+export function commandOf(client: number, sequence: number, bytes: number = COMMAND_BYTES): Uint8Array {
+  const command = new Uint8Array(bytes);
   putWord(command, 0, client);
   putWord(command, 4, sequence);
   return command;

@@ -15,6 +15,7 @@ import {
   type ClusterSettings,
   heartbeatMsOf,
   type Idiom,
+  snapshotIntervalOf,
   UNBATCHED,
   type WeighedTraffic,
 } from "./cluster.ts";
@@ -56,15 +57,6 @@ function drawsOf(seed: number, id: number): () => number {
   let drawn = 0;
   return () =>
     createHash("sha256").update(`${seed} ${id} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
-}
-
-/**
- * At the default of 10,000 entries, snapshots are about as frequent as the young collections of Node 20. The two can
- * fall into step, and the twin that is then collected just after its purges gains a tenth. A drawn interval favours
- * neither.
- */
-function snapshotIntervalOf(seed: number): number {
-  return 5_500 + (seed % 2_000);
 }
 
 type NewNode = (options: NodeOptions<number>) => RaftNode<number>;

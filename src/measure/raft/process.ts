@@ -20,7 +20,7 @@ import {
   type StorageKind,
   type Substrate,
 } from "./cluster.ts";
-import { commandOf, settled } from "./ledger.ts";
+import { COMMAND_BYTES, commandOf, settled } from "./ledger.ts";
 import { type CommitsLine, followOrders, type LoadAlone, type Order } from "./load.ts";
 
 export type NewCluster = (settings: ClusterSettings) => Cluster;
@@ -41,6 +41,7 @@ export async function measureAndExit(
       nodes: { type: "string", default: "3" },
       clients: { type: "string", default: "256" },
       batching: { type: "string", default: "on" },
+      "command-bytes": { type: "string", default: `${COMMAND_BYTES}` },
       "delay-ms": { type: "string", default: "0" },
       "election-ms": { type: "string", default: "400" },
       "warm-ms": { type: "string", default: "500" },
@@ -55,6 +56,7 @@ export async function measureAndExit(
     nodes: Number(values.nodes),
     clients: Number(values.clients),
     batching: values.batching as Batching,
+    commandBytes: Number(values["command-bytes"]),
     delayMs: Number(values["delay-ms"]),
     electionTimeoutMs: Number(values["election-ms"]),
     seed: Number(values.seed),

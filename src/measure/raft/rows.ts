@@ -2,6 +2,7 @@
 
 import type { Pair, RowPlan, SubjectPlan } from "../suite.ts";
 import type { Batching, StorageKind } from "./cluster.ts";
+import { COMMAND_BYTES } from "./ledger.ts";
 
 /** The measurement of a row, for all its subjects. */
 export interface Question {
@@ -10,6 +11,9 @@ export interface Question {
   readonly nodes: number;
   readonly clients: number;
   readonly batching: Batching;
+  readonly commandBytes: number;
+  /** The settings of the garbage collectors. */
+  readonly collectors: "default" | "tuned";
   /** The time that a message takes. */
   readonly delayMs: number;
   /** One process for the whole cluster, or one for each node. */
@@ -29,6 +33,8 @@ export const USUAL: Question = {
   nodes: 3,
   clients: 256,
   batching: "on",
+  commandBytes: COMMAND_BYTES,
+  collectors: "default",
   delayMs: 0,
   where: "one process",
 };
@@ -45,7 +51,7 @@ export function waits({ storage, delayMs }: Question): boolean {
 }
 
 export function throughput(
-  words: Pick<RowPlan, "name" | "title" | "scale">,
+  words: Pick<RowPlan, "name" | "title" | "scale" | "note">,
   differs: Partial<Question> = {},
 ): Topic {
   const operation = "a command from a client, committed and applied by the leader";

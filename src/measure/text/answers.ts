@@ -30,7 +30,8 @@ export function answerBetween(row: AnsweredRow, one: string, other: string): Ans
       (answer.one === other && answer.other === one),
   );
   if (asked === undefined || asked.one === one) return asked;
-  return answerOf(row, { one, other, ...(asked.isSameJob && { isSameJob: true }) });
+  const { verdict: _verdict, ratio: _ratio, words: _words, ...pair } = asked;
+  return answerOf(row, { ...pair, one, other });
 }
 
 function summed(subject: Subject, rounds: number): SummedSubject {
@@ -51,7 +52,7 @@ function answerOf(row: Row, pair: Pair): Answer | undefined {
     row.subjects.find((subject) => subject.name === name),
   );
   if (one?.outcome.kind !== "measured" || other?.outcome.kind !== "measured") return undefined;
-  const differences = differencesInWork(one.outcome, other.outcome);
+  const differences = differencesInWork(one.outcome, other.outcome).filter(({ what }) => !(pair.hasOtherEncoding && what === BYTES));
   if (differences.length > 0 && !pair.isSameJob) {
     const words = `not compared with ${shortTitle(other)}: ${differences.map(differenceInWords).join(", ")}`;
     return { ...pair, verdict: "different work", words };

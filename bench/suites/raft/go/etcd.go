@@ -16,16 +16,14 @@ import (
 )
 
 // etcd's raft. Each node is a goroutine that owns a RawNode and drives it as its documentation recommends,
-// which is the fastest way. Messages travel over channels, and the log is in its MemoryStorage.
+// which is the fastest way. Messages travel over channels, and the log is in memory (etcd_log.go).
+//
+// The library leaves batching to its user. This one batches as src/raft/node/batcher.ts does, so that a commit takes
+// as many messages as in the TypeScript Rafts.
 
 const (
 	tick          = 10 * time.Millisecond
 	inboxCapacity = 4096
-	// The maximum number of inputs per turn, with batching.
-	largestTurn = 512
-	// As in the twins, on average. etcd-server keeps a longer log, which makes a commit dearer.
-	snapshotEvery = 6_500
-	keptEntries   = 1_024
 )
 
 func init() {
@@ -47,17 +45,22 @@ type etcdNode struct {
 	id        uint64
 	cluster   *etcdCluster
 	raw       *raft.RawNode
-	storage   *raft.MemoryStorage
+	storage   *etcdLog
 	ledger    *ledger
 	confState raftpb.ConfState
 	applied   uint64
 	snapshot  uint64
-	inbox     chan raftpb.Message
+	inbox     chan *raftpb.Message
 	proposals chan proposal
 	stopping  chan struct{}
 	leads     atomic.Bool
 	// Commands of this turn.
 	proposed []raftpb.Entry
+	// By follower: an append without entries, which only tells the commit index. The next batch may make it needless.
+	notices     []*raftpb.Message
+	owesNotices bool
+	// The number of clients that got their result since the last batch.
+	answered int
 	// By client: whether its command was proposed here and has no result yet.
 	waiting []bool
 }
@@ -97,7 +100,7 @@ func (c *etcdCluster) start() error {
 }
 
 func (c *etcdCluster) newNode(id uint64, peers []raft.Peer) (*etcdNode, error) {
-	storage := raft.NewMemoryStorage()
+	storage := newEtcdLog(c.settings.snapshotEvery)
 	maxSize := uint64(1 << 20)
 	if !c.settings.batching {
 		maxSize = 0 // one entry a message
@@ -125,9 +128,10 @@ func (c *etcdCluster) newNode(id uint64, peers []raft.Peer) (*etcdNode, error) {
 		raw:       raw,
 		storage:   storage,
 		ledger:    newLedger(c.settings.clients),
-		inbox:     make(chan raftpb.Message, inboxCapacity),
+		inbox:     make(chan *raftpb.Message, inboxCapacity),
 		proposals: make(chan proposal, c.settings.clients),
 		stopping:  make(chan struct{}),
+		notices:   make([]*raftpb.Message, c.settings.nodes),
 		waiting:   make([]bool, c.settings.clients),
 	}, nil
 }
@@ -146,34 +150,54 @@ func (n *etcdNode) run() {
 		case p := <-n.proposals:
 			n.propose(p)
 		}
-		if n.cluster.settings.batching {
-			// Lets others send first. Otherwise, the first input would wake this goroutine, and each turn would have
-			// only one.
-			runtime.Gosched()
-			n.takeMore(largestTurn - 1)
+		if len(n.proposed) > 0 {
+			n.gather(largestBatch)
 		}
-		n.enter()
-		for n.raw.HasReady() {
-			n.carryOut(n.raw.Ready())
+		n.turn()
+		if n.owesNotices {
+			n.gather(n.answered)
+			n.turn()
+			n.sendNotices()
 		}
 	}
 }
 
-func (n *etcdNode) takeMore(most int) {
-	for i := 0; i < most; i++ {
-		select {
-		case message := <-n.inbox:
-			n.step(message)
-		case p := <-n.proposals:
-			n.propose(p)
-		default:
-			return
+// gather lets the clients that are ready propose, until a batch has so many commands. One Gosched is not enough, since
+// it returns after 61 goroutines at most, and may return before any has run.
+func (n *etcdNode) gather(wanted int) {
+	if !n.cluster.settings.batching {
+		return
+	}
+	if wanted > largestBatch {
+		wanted = largestBatch
+	}
+	for idle := 0; idle < 2 && len(n.proposed)+len(n.proposals) < wanted; idle++ {
+		before := len(n.proposals)
+		runtime.Gosched()
+		if len(n.proposals) > before {
+			idle = -1
 		}
+	}
+	// This goroutine is the only receiver, so it needs no select.
+	for len(n.proposed) < largestBatch && len(n.proposals) > 0 {
+		n.propose(<-n.proposals)
+	}
+	n.answered = 0
+}
+
+// turn handles the messages that have arrived, proposes the batch, and carries out the effects.
+func (n *etcdNode) turn() {
+	for i := 1; n.cluster.settings.batching && i < largestBatch && len(n.inbox) > 0; i++ {
+		n.step(<-n.inbox)
+	}
+	n.enter()
+	for n.raw.HasReady() {
+		n.carryOut(n.raw.Ready())
 	}
 }
 
 // A refused message is dropped, since messages may be lost anyway.
-func (n *etcdNode) step(message raftpb.Message) { _ = n.raw.Step(message) }
+func (n *etcdNode) step(message *raftpb.Message) { _ = n.raw.Step(*message) }
 
 // propose collects a command. All commands of a turn are proposed together as several entries, since the
 // library would otherwise send each separately.
@@ -198,7 +222,7 @@ func (n *etcdNode) enter() {
 			n.cluster.answers[client] <- answer{err: err}
 		}
 	}
-	n.proposed = nil
+	n.proposed = n.proposed[:0] // the log has copied them
 }
 
 func (n *etcdNode) carryOut(ready raft.Ready) {
@@ -211,18 +235,20 @@ func (n *etcdNode) carryOut(ready raft.Ready) {
 		}
 	}
 	if !raft.IsEmptyHardState(ready.HardState) {
-		must(n.storage.SetHardState(ready.HardState))
+		n.storage.hardState = ready.HardState
 	}
 	if !raft.IsEmptySnap(ready.Snapshot) {
 		n.restore(ready.Snapshot)
 	}
-	must(n.storage.Append(ready.Entries))
-	for _, message := range ready.Messages {
-		n.send(message)
+	n.storage.append(ready.Entries)
+	for i := range ready.Messages {
+		n.send(&ready.Messages[i])
 	}
-	for _, entry := range ready.CommittedEntries {
-		n.apply(entry)
+	n.ledger.mutex.Lock()
+	for i := range ready.CommittedEntries {
+		n.apply(&ready.CommittedEntries[i])
 	}
+	n.ledger.mutex.Unlock()
 	n.raw.Advance(ready)
 	n.compact()
 }
@@ -237,7 +263,28 @@ func (n *etcdNode) giveUp() {
 	}
 }
 
-func (n *etcdNode) send(message raftpb.Message) {
+func (n *etcdNode) send(message *raftpb.Message) {
+	if message.Type == raftpb.MsgApp && n.cluster.settings.batching {
+		if len(message.Entries) == 0 {
+			n.notices[message.To-1], n.owesNotices = message, true
+			return
+		}
+		n.notices[message.To-1] = nil
+	}
+	n.transmit(message)
+}
+
+func (n *etcdNode) sendNotices() {
+	n.owesNotices = false
+	for i, notice := range n.notices {
+		if notice != nil {
+			n.notices[i] = nil
+			n.transmit(notice)
+		}
+	}
+}
+
+func (n *etcdNode) transmit(message *raftpb.Message) {
 	n.cluster.counted.add(message.Size)
 	select {
 	case n.cluster.nodes[message.To-1].inbox <- message:
@@ -247,7 +294,7 @@ func (n *etcdNode) send(message raftpb.Message) {
 	}
 }
 
-func (n *etcdNode) apply(entry raftpb.Entry) {
+func (n *etcdNode) apply(entry *raftpb.Entry) {
 	n.applied = entry.Index
 	if entry.Type == raftpb.EntryConfChange {
 		var change raftpb.ConfChange
@@ -258,17 +305,18 @@ func (n *etcdNode) apply(entry raftpb.Entry) {
 	if len(entry.Data) == 0 {
 		return
 	}
-	value := n.ledger.apply(entry.Data)
+	value := n.ledger.applyLocked(entry.Data)
 	client := clientOf(entry.Data)
 	if !n.waiting[client] {
 		return
 	}
 	n.waiting[client] = false
+	n.answered++
 	n.cluster.answers[client] <- answer{value: value}
 }
 
 func (n *etcdNode) restore(snapshot raftpb.Snapshot) {
-	must(n.storage.ApplySnapshot(snapshot))
+	n.storage.restore(snapshot)
 	n.ledger.restore(snapshot.Data)
 	n.confState = snapshot.Metadata.ConfState
 	n.applied = snapshot.Metadata.Index
@@ -276,13 +324,11 @@ func (n *etcdNode) restore(snapshot raftpb.Snapshot) {
 }
 
 func (n *etcdNode) compact() {
-	if n.applied-n.snapshot < snapshotEvery {
+	if n.applied-n.snapshot < uint64(n.cluster.settings.snapshotEvery) {
 		return
 	}
-	_, err := n.storage.CreateSnapshot(n.applied, &n.confState, n.ledger.capture())
-	must(err)
+	n.storage.compact(n.applied, n.confState, n.ledger.capture())
 	n.snapshot = n.applied
-	must(n.storage.Compact(n.applied - keptEntries))
 }
 
 func (c *etcdCluster) propose(client int, command []byte) (uint64, error) {
@@ -298,7 +344,7 @@ func (c *etcdCluster) stopLeader() {
 	for i, node := range c.nodes {
 		if node == leader {
 			// A substitute whose inbox nobody reads.
-			c.nodes[i] = &etcdNode{inbox: make(chan raftpb.Message)}
+			c.nodes[i] = &etcdNode{inbox: make(chan *raftpb.Message)}
 		}
 	}
 }

@@ -12,10 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// hashicorp's raft, with its own in-memory transport and stores.
-
-// The maximum number of entries in an append, with batching.
-const largestAppend = 1_024
+// hashicorp's raft, with its own in-memory transport, and a log in an array (hashicorp_log.go). The library forms
+// its batches itself, so its counts of messages differ from ours.
 
 func init() {
 	newCluster = func(s settings) cluster { return &hashicorpCluster{settings: s} }
@@ -69,25 +67,26 @@ func (c *hashicorpCluster) newNode(id raft.ServerID, transport *raft.InmemTransp
 	config.CommitTimeout = c.settings.electionTimeout / 3
 	config.MaxAppendEntries = 1
 	if c.settings.batching {
-		config.MaxAppendEntries = largestAppend
+		config.MaxAppendEntries = largestBatch
 	}
-	config.SnapshotInterval = time.Second
-	config.SnapshotThreshold = 10_000
-	config.TrailingLogs = 10_240
+	config.SnapshotInterval = 10 * time.Millisecond // how often it looks at the threshold
+	config.SnapshotThreshold = uint64(c.settings.snapshotEvery)
+	// It does not keep entries for a follower that is behind, and would send it a snapshot.
+	config.TrailingLogs = uint64(keptEntries + 2*c.settings.clients)
 	config.LogOutput = io.Discard
-	store := raft.NewInmemStore()
+	logs, store := &hashicorpLog{}, raft.NewInmemStore()
 	snapshots := raft.NewInmemSnapshotStore()
-	if err := raft.BootstrapCluster(config, store, store, snapshots, transport, members); err != nil {
+	if err := raft.BootstrapCluster(config, logs, store, snapshots, transport, members); err != nil {
 		return nil, err
 	}
 	l := newLedger(c.settings.clients)
 	counting := &countingTransport{transport, &c.counted}
-	node, err := raft.NewRaft(config, machine{l}, store, store, snapshots, counting)
+	node, err := raft.NewRaft(config, machine{l}, logs, store, snapshots, counting)
 	return &hashicorpNode{node, l}, err
 }
 
 func (c *hashicorpCluster) propose(_ int, command []byte) (uint64, error) {
-	future := c.leader.Load().raft.Apply(command, waitTimeout)
+	future := c.leader.Load().raft.Apply(command, 0) // a timeout would cost a timer, which our callers do not pay
 	switch err := future.Error(); err {
 	case nil:
 		return future.Response().(uint64), nil
@@ -139,9 +138,11 @@ func (m machine) Apply(log *raft.Log) interface{} { return m.ledger.apply(log.Da
 
 func (m machine) ApplyBatch(logs []*raft.Log) []interface{} {
 	answers := make([]interface{}, len(logs))
+	m.ledger.mutex.Lock()
+	defer m.ledger.mutex.Unlock()
 	for i, log := range logs {
 		if log.Type == raft.LogCommand {
-			answers[i] = m.ledger.apply(log.Data)
+			answers[i] = m.ledger.applyLocked(log.Data)
 		}
 	}
 	return answers

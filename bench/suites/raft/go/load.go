@@ -25,10 +25,15 @@ func newLedger(clients int) *ledger { return &ledger{last: make([]uint32, client
 
 // apply applies a command and returns how many have been applied.
 func (l *ledger) apply(command []byte) uint64 {
-	client := uint32(clientOf(command))
-	sequence := sequenceOf(command)
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
+	return l.applyLocked(command)
+}
+
+// applyLocked is apply for a caller that holds the mutex for a whole batch. The ledger in TypeScript has no lock.
+func (l *ledger) applyLocked(command []byte) uint64 {
+	client := uint32(clientOf(command))
+	sequence := sequenceOf(command)
 	if sequence != l.last[client]+1 {
 		l.disorder++
 	}
@@ -69,7 +74,8 @@ func (l *ledger) restore(state []byte) {
 	}
 }
 
-const commandBytes = 16
+// The length of a command. Its first eight bytes are the client and the sequence number.
+var commandBytes int
 
 func commandOf(client int, sequence uint32) []byte {
 	command := make([]byte, commandBytes)

@@ -17,6 +17,12 @@ import (
 // The time limit for elections and commits.
 const waitTimeout = 20 * time.Second
 
+// The defaults of the TypeScript Rafts: maxTurnInputs, and limits.keptEntries.
+const (
+	largestBatch = 256
+	keptEntries  = 1_024
+)
+
 // A cluster is the interface of a measured cluster.
 type cluster interface {
 	// start starts the nodes and returns once one of them leads and has committed something.
@@ -37,6 +43,8 @@ type settings struct {
 	nodes    int
 	clients  int
 	batching bool
+	// The number of entries between two snapshots.
+	snapshotEvery int
 	// The heartbeat interval is a third of this.
 	electionTimeout time.Duration
 }
@@ -52,12 +60,15 @@ func main() {
 	electionMs := flag.Int("election-ms", 400, "the election timeout in milliseconds")
 	warmMs := flag.Int("warm-ms", 500, "the duration of the warm-up in milliseconds")
 	runMs := flag.Int("run-ms", 1000, "the duration of the measurement in milliseconds")
+	snapshotEvery := flag.Int("snapshot-every", 10_000, "the number of entries between two snapshots")
+	flag.IntVar(&commandBytes, "command-bytes", 16, "the length of a command, at least 8")
 	flag.Parse()
 
 	c := newCluster(settings{
 		nodes:           *nodes,
 		clients:         *clients,
 		batching:        *batching == "on",
+		snapshotEvery:   *snapshotEvery,
 		electionTimeout: time.Duration(*electionMs) * time.Millisecond,
 	})
 	lines, err := run(c, *what, *clients, *warmMs, *runMs)
