@@ -50,7 +50,8 @@ export function differencesInWork(
 /** The median amount of one kind of work; undefined if it was not counted. */
 function amountOf(work: readonly Figure[], what: string): number | undefined {
   const found = work.find((figure) => figure.what === what);
-  if (found === undefined) return undefined;
+  // A cluster that does not count its drops is compared with one that has none.
+  if (found === undefined) return what === DROPS ? 0 : undefined;
   const amount = median(found.samples);
   return what === DROPS && amount <= FEW_DROPS * (amountOf(work, MESSAGES) ?? 0) ? 0 : amount;
 }

@@ -57,8 +57,7 @@ type etcdNode struct {
 	// Commands of this turn.
 	proposed []raftpb.Entry
 	// By follower: an append without entries, which only tells the commit index. The next batch may make it needless.
-	notices     []*raftpb.Message
-	owesNotices bool
+	notices []*raftpb.Message
 	// The number of clients that got their result since the last batch.
 	answered int
 	// By client: whether its command was proposed here and has no result yet.
@@ -150,47 +149,54 @@ func (n *etcdNode) run() {
 		case p := <-n.proposals:
 			n.propose(p)
 		}
-		if len(n.proposed) > 0 {
-			n.gather(largestBatch)
+		if n.cluster.settings.batching {
+			n.gather()
 		}
-		n.turn()
-		if n.owesNotices {
-			n.gather(n.answered)
-			n.turn()
-			n.sendNotices()
+		n.enter()
+		n.carryOutAll()
+		n.sendNotices()
+	}
+}
+
+// gather completes a batch: it handles all messages that arrive, and lets the clients that are ready propose.
+func (n *etcdNode) gather() {
+	for {
+		// This goroutine is the only receiver, so it needs no select.
+		for len(n.inbox) > 0 {
+			n.step(<-n.inbox)
+		}
+		n.carryOutAll()
+		if len(n.proposed) == 0 && n.answered == 0 {
+			return
+		}
+		n.awaitClients()
+		for len(n.proposed) < largestBatch && len(n.proposals) > 0 {
+			n.propose(<-n.proposals)
+		}
+		if len(n.inbox) == 0 || len(n.proposed) == largestBatch {
+			return
 		}
 	}
 }
 
-// gather lets the clients that are ready propose, until a batch has so many commands. One Gosched is not enough, since
-// it returns after 61 goroutines at most, and may return before any has run.
-func (n *etcdNode) gather(wanted int) {
-	if !n.cluster.settings.batching {
-		return
+// awaitClients yields until the clients that were just answered have proposed again, or no more do. One Gosched is
+// not enough, since it returns after 61 goroutines at most, and may return before any has run.
+func (n *etcdNode) awaitClients() {
+	wanted := largestBatch - len(n.proposed)
+	if len(n.proposed) == 0 && n.answered < wanted {
+		wanted = n.answered
 	}
-	if wanted > largestBatch {
-		wanted = largestBatch
-	}
-	for idle := 0; idle < 2 && len(n.proposed)+len(n.proposals) < wanted; idle++ {
+	n.answered = 0
+	for idle := 0; idle < 2 && len(n.proposals) < wanted; idle++ {
 		before := len(n.proposals)
 		runtime.Gosched()
 		if len(n.proposals) > before {
 			idle = -1
 		}
 	}
-	// This goroutine is the only receiver, so it needs no select.
-	for len(n.proposed) < largestBatch && len(n.proposals) > 0 {
-		n.propose(<-n.proposals)
-	}
-	n.answered = 0
 }
 
-// turn handles the messages that have arrived, proposes the batch, and carries out the effects.
-func (n *etcdNode) turn() {
-	for i := 1; n.cluster.settings.batching && i < largestBatch && len(n.inbox) > 0; i++ {
-		n.step(<-n.inbox)
-	}
-	n.enter()
+func (n *etcdNode) carryOutAll() {
 	for n.raw.HasReady() {
 		n.carryOut(n.raw.Ready())
 	}
@@ -266,7 +272,7 @@ func (n *etcdNode) giveUp() {
 func (n *etcdNode) send(message *raftpb.Message) {
 	if message.Type == raftpb.MsgApp && n.cluster.settings.batching {
 		if len(message.Entries) == 0 {
-			n.notices[message.To-1], n.owesNotices = message, true
+			n.notices[message.To-1] = message
 			return
 		}
 		n.notices[message.To-1] = nil
@@ -275,7 +281,6 @@ func (n *etcdNode) send(message *raftpb.Message) {
 }
 
 func (n *etcdNode) sendNotices() {
-	n.owesNotices = false
 	for i, notice := range n.notices {
 		if notice != nil {
 			n.notices[i] = nil
