@@ -60,12 +60,16 @@ class Clients:
             if kind == "run":
                 window = window or Window(clients, traffic(), process_time())
             began = perf_counter()
-            latencies_us = list(self.threads.map(self.run, range(clients), [each] * clients))
+            latencies_us = self.run_all(clients, each)
             if kind == "run" and window:
                 window.wall += perf_counter() - began
                 window.commits += clients * each
                 window.latencies_us += [latency for own in latencies_us for latency in own]
         return lines
+
+    def run_all(self, clients: int, each: int) -> list[list[float]]:
+        """Returns some latencies of each client."""
+        return list(self.threads.map(self.run, range(clients), [each] * clients))
 
     def run(self, client: int, each: int) -> list[float]:
         latencies_us = []

@@ -127,7 +127,9 @@ func (n *node) run() {
 			n.becomeFollower()
 			return
 		}
-		runtime.Gosched() // or on one core, two nodes starve the third
+		if len(n.inbox) == 0 {
+			runtime.Gosched() // or on one core, two nodes starve the third
+		}
 	}
 }
 
@@ -428,7 +430,6 @@ func main() {
 		c.start(id)
 	}
 	fmt.Println("three nodes start")
-
 	first := c.update("green")
 	waitFor("green", 0, 1, 2)
 	fmt.Println("the status is green on all three")
@@ -442,7 +443,6 @@ func main() {
 	c.start(first)
 	waitFor("red", first)
 	fmt.Println("the old leader returns and catches up: red")
-
 	for id := range applied {
 		c.stop(id)
 	}

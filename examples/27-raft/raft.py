@@ -1,12 +1,12 @@
 """A node is state under one lock. Its two threads take the
 lock for each message and each timeout. Clients take it
-too, and wait for their commit on a Condition."""
+too, to append their command, and then wait for a reply."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from queue import SimpleQueue
+from queue import Empty, SimpleQueue
 from random import random
 from threading import Condition, Lock, Thread
 from time import monotonic, sleep
@@ -71,6 +71,7 @@ class AppendReply:
 
 
 Body = Union[RequestVote, VoteReply, AppendEntries, AppendReply]
+Reply = SimpleQueue[bool]  # tells a client whether it committed
 
 
 @dataclass
@@ -102,7 +103,7 @@ class Node:
         self.disk = disk
         self.peers = {i: Peer(i) for i in range(len(cluster.disks)) if i != id}
         self.votes: set[int] = set()
-        self.waiting: dict[int, Condition] = {}  # clients by log index
+        self.waiting: dict[int, Reply] = {}  # clients by log index
         self.timeout = election_timeout()
         self.deadline = monotonic() + self.timeout
         self.stopping = False
@@ -156,16 +157,17 @@ class Node:
     def propose(self, command: str) -> bool:
         """Waits for the command to commit. After False, it may
         still commit later, or never."""
+        # Written in C, a SimpleQueue is faster than a Condition.
+        committed: Reply = SimpleQueue()
         with self.lock:
             if self.role != "leader":
                 return False
-            index, term = self.last_index() + 1, self.disk.term
-            settled = self.waiting[index] = Condition(self.lock)
+            self.waiting[self.last_index() + 1] = committed
             self.append(command)
-
-            settled.wait_for(lambda: index not in self.waiting, CLIENT_TIMEOUT)
-            # Another leader may have filled the index meanwhile.
-            return self.commit_index >= index and self.term_at(index) == term
+        try:
+            return committed.get(timeout=CLIENT_TIMEOUT)
+        except Empty:
+            return False
 
     # All methods from here on run with the lock held.
 
@@ -205,7 +207,7 @@ class Node:
             self.reset_timer(self.timeout)
         self.role = "follower"
         for client in self.waiting.values():
-            client.notify()
+            client.put(False)
         self.waiting.clear()
 
     def become_candidate(self) -> None:
@@ -304,7 +306,7 @@ class Node:
             self.commit_index += 1
             self.cluster.apply(self.id, self.commit_index, entry.command)
             if client := self.waiting.pop(self.commit_index, None):
-                client.notify()
+                client.put(True)
 
     def send(self, to: int, body: Body) -> None:
         self.cluster.network(Message(self.id, to, self.disk.term, body))
@@ -322,6 +324,8 @@ Apply = Callable[[int, int, str], None]  # id, index, command
 
 
 class Cluster:
+    node_type = Node
+
     def __init__(self, size: int, apply: Apply) -> None:
         self.disks = [Disk() for _ in range(size)]
         self.majority = size // 2 + 1
@@ -334,7 +338,7 @@ class Cluster:
 
     def start(self, id: int) -> None:
         if id not in self.running:
-            self.nodes[id] = Node(id, self.disks[id], self)
+            self.nodes[id] = self.node_type(id, self.disks[id], self)
             self.running.add(id)
             self.nodes[id].start()
 
@@ -358,9 +362,9 @@ class Cluster:
         return id
 
 
-def main() -> None:
+def main(cluster_type: type[Cluster] = Cluster) -> None:
     applied: list[SimpleQueue[str]] = [SimpleQueue() for _ in range(3)]
-    cluster = Cluster(3, lambda id, _index, status: applied[id].put(status))
+    cluster = cluster_type(3, lambda id, _index, status: applied[id].put(status))
 
     def wait_for(status: str, *ids: int) -> None:
         for id in ids:

@@ -50,13 +50,10 @@ it("reads the same example and steps from a CRLF checkout", () => {
 });
 
 describe("the README of an example", () => {
-  it.each(examples.filter(({ name }) => name !== "raft"))(
-    "links its programs: $folder",
-    ({ folder, programs }) => {
-      const readme = readText(join(ROOT, "examples", folder, "README.md"));
-      for (const { file } of programs) expect(readme).toContain(`[${file}](${file})`);
-    },
-  );
+  it.each(examples)("links its programs: $folder", ({ folder, programs }) => {
+    const readme = readText(join(ROOT, "examples", folder, "README.md"));
+    for (const { file } of programs) expect(readme).toContain(`[${file}](${file})`);
+  });
 });
 
 describe("examples/README.md", () => {

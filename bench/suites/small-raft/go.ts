@@ -1,5 +1,5 @@
 /**
- * The build of a Go driver with examples/27-raft/raft.go. Go cannot import a package `main`, but a test file can
+ * The build of a Go driver with a program of examples/27-raft. Go cannot import a package `main`, but a test file can
  * join one, and its `TestMain` then runs in place of `main`.
  */
 
@@ -13,6 +13,7 @@ interface GoBuild {
   readonly driver?: URL;
   readonly program?: URL | string;
   readonly flags?: readonly string[];
+  readonly signal?: AbortSignal;
 }
 
 /** Builds in `folder` and returns the path of the executable. Rejects with the compiler's output. */
@@ -21,6 +22,7 @@ export async function buildGoDriver(folder: string, build: GoBuild = {}): Promis
     driver = new URL("load.go", import.meta.url),
     program = new URL("../../../examples/27-raft/raft.go", import.meta.url),
     flags = [],
+    signal,
   } = build;
   await mkdir(folder, { recursive: true });
   await copyFile(program, join(folder, "raft.go"));
@@ -36,6 +38,6 @@ export async function buildGoDriver(folder: string, build: GoBuild = {}): Promis
     "raft.go",
     "driver_test.go",
   ];
-  await promisify(execFile)("go", args, { cwd: folder });
+  await promisify(execFile)("go", args, { cwd: folder, signal });
   return join(folder, "driver.exe");
 }

@@ -1,7 +1,7 @@
 //go:build ignore
 
-// The load driver for examples/27-raft/raft.go. go.ts builds the two files as one package; README.md has the
-// options and the method.
+// The load driver for the Go programs of examples/27-raft. go.ts builds it with one of them as a package; README.md has
+// the options and the method.
 package main
 
 import (
@@ -11,6 +11,7 @@ import (
 	"math/rand"
 	"os"
 	"reflect"
+	"runtime"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -26,6 +27,7 @@ var (
 	clients   = flag.Int("clients", 16, "the number of clients")
 	warmMs    = flag.Float64("warm-ms", 250, "the duration of the warm-up")
 	runMs     = flag.Float64("run-ms", 500, "the duration of the measurement")
+	osThreads = flag.Bool("os-threads", false, "lock each node and each client to a thread of the operating system")
 )
 
 type result map[string]any
@@ -44,6 +46,9 @@ func (d *driver) record(id, _ int, command string) {
 	case d.ended[id]:
 	case command == "first":
 		d.applied[id] = nil
+		if *osThreads {
+			runtime.LockOSThread() // a node applies commands on the goroutine that receives its messages
+		}
 	case command == "last":
 		d.ended[id] = true
 		d.caughtUp.Done()
@@ -58,6 +63,10 @@ func (d *driver) measureCommits() (lines []any) {
 	loaded := measure.Cluster{
 		Sequences: d.sent,
 		Propose: func(client, sequence int) error {
+			if *osThreads {
+				runtime.LockOSThread()
+				defer runtime.UnlockOSThread()
+			}
 			d.update(strconv.Itoa(client) + " " + strconv.Itoa(sequence))
 			return nil
 		},

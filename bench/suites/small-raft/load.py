@@ -1,17 +1,19 @@
-"""The load driver for examples/27-raft/raft.py. README.md has the options and the method."""
+"""The load driver for the Python programs of the small Raft. README.md has the options and the method."""
 
 import json
 import sys
 from argparse import ArgumentParser
+from importlib import import_module
 from pathlib import Path
 from time import perf_counter, sleep
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "examples" / "27-raft"), str(ROOT / "bench" / "harness")]
+sys.path[:0] = [str(ROOT / path) for path in ("examples/27-raft", "examples/27-raft/variants", "bench/harness")]
 from clients import Clients
-from raft import NO_OP, Cluster, Message
+from raft import NO_OP, Message
 
 parser = ArgumentParser(description=__doc__)
+parser.add_argument("--program", choices=["raft", "raft_queue", "raft_asyncio"], default="raft")
 parser.add_argument("--measure", choices=["commits", "failover"], default="commits")
 parser.add_argument("--nodes", type=int, default=3)
 parser.add_argument("--clients", type=int, default=16)
@@ -20,10 +22,14 @@ parser.add_argument("--run-ms", type=float, default=500)
 options = parser.parse_args()
 
 applied: list[list[str]] = [[] for _ in range(options.nodes)]
-cluster = Cluster(options.nodes, lambda id, _index, command: applied[id].append(command))
-messages = [0] * options.nodes  # by sender, whose lock guards the count
+program = import_module(options.program)
+cluster = program.Cluster(options.nodes, lambda id, _index, command: applied[id].append(command))
+messages = [0] * options.nodes  # by sender, since a node sends one message at a time
 drops = [0] * options.nodes
-clients = Clients(options.clients, lambda client, sequence: cluster.update(f"{client} {sequence}"))
+if options.program == "raft_asyncio":
+    clients = program.Clients(options.clients, lambda client, sequence: cluster.commit(f"{client} {sequence}"))
+else:
+    clients = Clients(options.clients, lambda client, sequence: cluster.update(f"{client} {sequence}"))
 
 
 def network(message: Message) -> None:

@@ -1,6 +1,6 @@
 /**
- * The small Raft suite: the four programs of examples/27-raft. Two differ only in their idiom, and two pairs only in
- * their language. One row gives Go and Python a second core.
+ * The small Raft suite: the programs of examples/27-raft, in three languages and two idioms. Two more tell the kind of
+ * thread from the language, and one row gives Go and Python a second core.
  */
 
 import { writeFile } from "node:fs/promises";
@@ -25,8 +25,10 @@ import type { Pace } from "../../../src/measure/raft/slices.ts";
 import {
   type Outcome,
   type Pair,
+  type Styles,
   type SubjectPlan,
   type Suite,
+  type Unavailable,
   WITH_ANOTHER,
 } from "../../../src/measure/suite.ts";
 import {
@@ -36,8 +38,15 @@ import {
   builtWithGo,
   findFreePython,
   findPython,
+  type Toolchain,
 } from "../../build.ts";
-import { type Languages, languageVersions, NO_LANGUAGES, NODE } from "../../harness/languages.ts";
+import {
+  type Languages,
+  languageNotices,
+  languageVersions,
+  NO_LANGUAGES,
+  NODE,
+} from "../../harness/languages.ts";
 import { buildGoDriver } from "./go.ts";
 import { type Idiom, sourceOf, translate } from "./program.ts";
 
@@ -45,18 +54,37 @@ const ours = { side: "ours", substrate: "event loop" } as const;
 const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;
 const python = { side: "language", idiom: "threads", substrate: "OS threads" } as const;
 
-const SUBJECTS: readonly SubjectPlan[] = [
-  { ...ours, name: "csp", title: "TypeScript goroutines", idiom: "go" },
-  { ...ours, name: "threads", title: "TypeScript threads", idiom: "threads" },
-  { ...go, name: "go", title: "Go, one core" },
-  { ...python, name: "python", title: "Python, one core" },
+const CELLS: readonly SubjectPlan[] = [
+  { ...go, name: "go", title: "Go with channels" },
+  { ...go, name: "go-mutex", title: "Go with a mutex", idiom: "threads" },
+  { ...ours, name: "csp", title: "TypeScript with channels", idiom: "go" },
+  { ...ours, name: "threads", title: "TypeScript with a lock", idiom: "threads" },
+  { ...python, name: "python-queue", title: "Python with a queue", idiom: "go" },
+  { ...python, name: "python", title: "Python with a lock" },
+];
+
+/** Go with a mutex and Python with a queue, each on the other's kind of thread. */
+const OTHER_THREADS: readonly SubjectPlan[] = [
+  { ...python, name: "go-os-threads", title: "Go on OS threads" },
+  {
+    ...python,
+    name: "python-asyncio",
+    title: "Python on asyncio",
+    idiom: "go",
+    substrate: "event loop",
+  },
 ];
 
 const PAIRS: readonly Pair[] = [
-  { one: "csp", other: "threads", isClose: true },
   { one: "go", other: "python" },
+  { one: "go", other: "go-mutex" },
+  { one: "csp", other: "threads", isClose: true },
+  { one: "python-queue", other: "python", isClose: true },
   { one: "go", other: "csp" },
   { one: "python", other: "threads" },
+  { one: "go-os-threads", other: "go-mutex" },
+  { one: "go-os-threads", other: "python" },
+  { one: "python-asyncio", other: "python-queue" },
 ];
 
 /** The languages that can spread a cluster over cores. */
@@ -66,10 +94,9 @@ const SPREAD: readonly SubjectPlan[] = [
   { ...python, name: "free-python", title: "free-threaded Python" },
 ];
 
-const commits = rowOf(
-  throughput({ name: "commit-throughput", title: "commits, 16 clients" }, { clients: 16 }),
-  SUBJECTS,
-  PAIRS,
+const commits = throughput(
+  { name: "commit-throughput", title: "commits, 16 clients" },
+  { clients: 16 },
 );
 
 const spread = throughput(
@@ -77,63 +104,86 @@ const spread = throughput(
   { clients: 16 },
 );
 
-const ROWS: readonly RaftRow[] = [
-  commits,
-  beside(commits, rowOf(latency(), SUBJECTS, PAIRS)),
-  rowOf(
-    { ...spread, plan: { ...spread.plan, clock: "wall" } },
-    SPREAD.flatMap((subject): SubjectPlan[] => [
-      { ...subject, title: `${subject.title} on one core` },
-      {
-        ...subject,
-        name: `${subject.name}-2`,
-        title: `${subject.title} on two cores`,
-        hasManyCores: true,
-      },
-    ]),
-    SPREAD.map(({ name }) => ({ one: `${name}-2`, other: name, isSameJob: true, isClose: true })),
-  ),
-  rowOf(
-    failover(
-      "It is mostly a random timeout of 150 to 300 ms, which each program draws by itself, so it has no winner.",
-    ),
-    SUBJECTS,
-    [],
-  ),
-];
+const twoCores = rowOf(
+  { ...spread, plan: { ...spread.plan, clock: "wall" } },
+  SPREAD.flatMap((subject): SubjectPlan[] => [
+    { ...subject, title: `${subject.title} on one core` },
+    {
+      ...subject,
+      name: `${subject.name}-2`,
+      title: `${subject.title} on two cores`,
+      hasManyCores: true,
+    },
+  ]),
+  SPREAD.map(({ name }) => ({ one: `${name}-2`, other: name, isSameJob: true, isClose: true })),
+);
+
+const NO_WINNER =
+  "It is mostly a random timeout of 150 to 300 ms, which each program draws by itself, so it has no winner.";
+
+function rowsOf(styles: Styles): readonly RaftRow[] {
+  const subjects = styles === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
+  const first = rowOf(commits, subjects, PAIRS);
+  return [
+    first,
+    beside(first, rowOf(latency(), subjects, PAIRS)),
+    twoCores,
+    rowOf(failover(NO_WINNER), CELLS, []),
+  ];
+}
+
+const ROWS = rowsOf("all");
 
 const FLAGS: readonly string[] = ["measure", "nodes", "clients"];
 
-/** Python's slices are this much smaller, or the others would be measured only for a moment. */
-const PYTHON_SHARE = 1 / 6;
+/** The slices of the slow programs are this much smaller, or the others would be measured only for a moment. */
+const SLOW_SHARE = 1 / 6;
+
+const PYTHON_MODULES: Readonly<Record<string, string>> = {
+  "python-queue": "raft_queue",
+  "python-asyncio": "raft_asyncio",
+};
+
+const MUTEX_PROGRAM = new URL("../../../examples/27-raft/variants/raft_mutex.go", import.meta.url);
 
 let languages: Languages = NO_LANGUAGES;
+let goWithMutex: Toolchain | Unavailable = NO_LANGUAGES.go;
 
 export const smallRaftSuite: Suite = {
   name: "small-raft",
-  title: "a small Raft, in two idioms and three languages",
+  title: "a small Raft, in three languages and two idioms",
   setting:
-    "The four programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
+    "The programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
   brief: {
-    "commit-throughput": { ms: 34_000, rounds: 20 },
+    "commit-throughput": { ms: 52_000, rounds: 16 },
     "commit-latency": WITH_ANOTHER,
   },
   reference: ["two-cores", "failover"],
   rows: ROWS.map(({ plan }) => plan.name),
-  async prepare() {
-    await buildPrograms();
+  async prepare(_rows, signal) {
+    await buildPrograms(signal);
     for (const idiom of ["csp", "threads"] as const)
       await writeFile(translated(idiom), translate(sourceOf(idiom)));
     const driver = fileURLToPath(new URL("load.py", import.meta.url));
+    const folder = join(BENCH_DIST, "go", "small-raft");
     languages = {
-      go: await builtWithGo(() => buildGoDriver(join(BENCH_DIST, "go", "small-raft"))),
+      go: await builtWithGo(() => buildGoDriver(folder, { signal })),
       python: await findPython(driver),
       freePython: await findFreePython(driver),
     };
+    goWithMutex = await builtWithGo(() =>
+      buildGoDriver(`${folder}-mutex`, { program: MUTEX_PROGRAM, signal }),
+    );
   },
-  plan: () => ROWS.map(({ plan }) => plan),
-  measure: (effort, wanted) =>
-    measureClusters(ROWS, wanted, { effort, scratch: BENCH_DIST, startOf, paceOf }),
+  plan: (_effort, styles) => rowsOf(styles).map(({ plan }) => plan),
+  measure(effort, wanted) {
+    const measure = measureClusters(ROWS, wanted, { effort, scratch: BENCH_DIST, startOf, paceOf });
+    return async (row, subjects, signal, lane) => {
+      if (row.name !== twoCores.plan.name || canPin()) return measure(row, subjects, signal, lane);
+      return subjects.map(() => ({ kind: "cannot", reason: "needs pinning, which takes Linux" }));
+    };
+  },
+  notices: () => languageNotices(languages),
   versions: () => languageVersions(languages),
 };
 
@@ -154,16 +204,18 @@ function startOf({ name, hasManyCores }: SubjectPlan, all: Flags): ClusterStart 
     const command = [...NODE, join(BUILT_SUITES, "small-raft", "load.js")];
     return withFlags({ command, env: {} }, { ...flags, idiom: name, translated: translated(name) });
   }
-  const language = name.startsWith("go") ? "go" : name.startsWith("free") ? "freePython" : "python";
-  const program = languages[language];
+  const [isGo, isFree] = [name.startsWith("go"), name.startsWith("free")];
+  const hasMutex = name === "go-mutex" || name === "go-os-threads";
+  const program = hasMutex
+    ? goWithMutex
+    : languages[isGo ? "go" : isFree ? "freePython" : "python"];
   if ("kind" in program) return program;
-  if (hasManyCores && language !== "go" && !canPin())
-    return { kind: "cannot", reason: "only Linux can keep Python to one core, to compare with" };
-  const env = {
-    GOMAXPROCS: hasManyCores ? "2" : "1",
-    PYTHON_GIL: language === "freePython" ? "0" : "1",
-  };
-  const start = withFlags({ command: program.command, env }, flags);
-  const share = language === "go" ? 1 : PYTHON_SHARE;
+  const env = { GOMAXPROCS: hasManyCores ? "2" : "1", PYTHON_GIL: isFree ? "0" : "1" };
+  const command = [...program.command, ...(name === "go-os-threads" ? ["--os-threads"] : [])];
+  const start = withFlags(
+    { command, env },
+    isGo ? flags : { ...flags, program: PYTHON_MODULES[name] ?? "raft" },
+  );
+  const share = isGo && name !== "go-os-threads" ? 1 : SLOW_SHARE;
   return { ...(hasManyCores ? onTwoCores(start) : start), compiles: false, share };
 }

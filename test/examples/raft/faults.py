@@ -1,13 +1,15 @@
 """The Python cluster under faults, in real time. It prints the events that safety.ts checks, one a line.
-PYTHONPATH names the folder of raft.py."""
+PYTHONPATH has the folders of the programs, and PROGRAM names one."""
 
 import json
+import os
 import sys
+from importlib import import_module
 from random import random, randrange
 from threading import Event, Lock, Thread, Timer
 from time import sleep
 
-from raft import AppendEntries, Cluster, Entry, Message, RequestVote, VoteReply
+from raft import AppendEntries, Entry, Message, RequestVote, VoteReply
 
 SIZE, ROUNDS = 5, 8
 
@@ -23,7 +25,7 @@ def emit(**event: object) -> None:
 
 
 def report(id: int, kind: str, **more: object) -> None:
-    """Needs the node's lock while the node runs. Reports the changes to its log, as faults.go does."""
+    """Only the thread that has the node's state may call it. Reports the changes to its log, as faults.go does."""
     log, before = cluster.disks[id].log, reported[id]
     kept = len(before) if log[: len(before)] == before else 0
     reported[id] = log.copy()
@@ -63,7 +65,7 @@ def update(command: str) -> int:
 
 
 sys.setswitchinterval(0.0001)  # more interleavings
-cluster = Cluster(SIZE, apply)
+cluster = import_module(os.environ["PROGRAM"]).Cluster(SIZE, apply)
 cluster.network = network
 clients: list[Thread] = []
 for id in range(SIZE):

@@ -3,7 +3,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
@@ -19,41 +19,51 @@ const python = await findPython();
 // The race detector needs cgo.
 const cgo = spawnSync("go", ["env", "CGO_ENABLED"], { encoding: "utf8" });
 
+const inGo = (file: string) => ({
+  name: file,
+  file,
+  needs: "Go with cgo",
+  installed: cgo.status === 0 && cgo.stdout.trim() === "1",
+  quorum: "-n.cluster.majority]",
+  command: async (folder: string) => [
+    await buildGoDriver(join(folder, "build"), {
+      driver: here("faults.go"),
+      program: join(folder, basename(file)),
+      flags: ["-race"],
+    }),
+  ],
+});
+
+// The variant imports its rules from raft.py, and finds the test's copy first.
+const inPython = (name: string) => ({
+  name,
+  file: "raft.py",
+  needs: "Python",
+  installed: python !== undefined,
+  quorum: "-self.cluster.majority]",
+  command: async () => [python ?? "", "-B", fileURLToPath(here("faults.py"))],
+});
+
 const PROGRAMS = [
-  {
-    file: "raft.go",
-    needs: "Go with cgo",
-    installed: cgo.status === 0 && cgo.stdout.trim() === "1",
-    quorum: "-n.cluster.majority]",
-    command: async (folder: string) => [
-      await buildGoDriver(join(folder, "build"), {
-        driver: here("faults.go"),
-        program: join(folder, "raft.go"),
-        flags: ["-race"],
-      }),
-    ],
-  },
-  {
-    file: "raft.py",
-    needs: "Python",
-    installed: python !== undefined,
-    quorum: "-self.cluster.majority]",
-    command: async () => [python ?? "", "-B", fileURLToPath(here("faults.py"))],
-  },
+  inGo("raft.go"),
+  inGo("variants/raft_mutex.go"),
+  inPython("raft"),
+  inPython("raft_queue"),
 ];
+const VARIANTS = fileURLToPath(here("../../../examples/27-raft/variants"));
 
 // The first build with the race detector compiles the standard library.
 describe.each(PROGRAMS)(
-  "$file",
+  "$name",
   { timeout: 240_000 },
-  ({ file, needs, installed, quorum, command }) => {
+  ({ name, file, needs, installed, quorum, command }) => {
     const source = readFileSync(here(`../../../examples/27-raft/${file}`), "utf8");
 
     async function runFaults(program: string, signal: AbortSignal): Promise<Safety> {
-      const folder = folderWith({ [file]: program });
+      const folder = folderWith({ [basename(file)]: program });
       const [executable = "", ...args] = await command(folder);
       const child = spawn(executable, args, {
-        env: { ...process.env, PYTHONPATH: folder },
+        env: { ...process.env, PROGRAM: name, PYTHONPATH: [folder, VARIANTS].join(delimiter) },
         signal,
       });
       const ended = Promise.all([text(child.stderr), once(child, "exit")]);

@@ -1,11 +1,13 @@
 """Plays a scenario of scenarios.long.test.ts. The arguments are the size of the cluster and the steps.
-PYTHONPATH names the folder of raft.py."""
+PYTHONPATH has the folders of the programs, and PROGRAM names one."""
 
+import os
 import sys
+from importlib import import_module
 from threading import Thread
 from time import sleep
 
-from raft import AppendEntries, Cluster, Entry, Message
+from raft import AppendEntries, Entry, Message
 
 size = int(sys.argv[1])
 applied: list[list[str]] = [[] for _ in range(size)]
@@ -27,7 +29,7 @@ def network(message: Message) -> None:
         sent.append(len(message.body.entries))
 
 
-cluster = Cluster(size, apply)
+cluster = import_module(os.environ["PROGRAM"]).Cluster(size, apply)
 cluster.network = network
 for step in sys.argv[2:]:
     verb, first, second, *_ = [*step.split(), "", ""]

@@ -1,4 +1,4 @@
-// One table of scenarios for the four programs of the small Raft: the edges of start, stop and repair.
+// One table of scenarios for the six programs of the small Raft: the edges of start, stop and repair.
 //
 // A scenario is a list of steps, which scenario.go, scenario.py and `play` below carry out. A node is an id, or `leader`
 // for the one that took the latest update. Steps that print:
@@ -9,7 +9,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
 import { buildGoDriver } from "../../../bench/suites/small-raft/go.ts";
@@ -148,11 +148,17 @@ function play(idiom: Idiom): Player {
     );
 }
 
-function run(command: () => Promise<readonly string[]>): Player {
+const EXAMPLE = join(ROOT, "examples", "27-raft");
+
+function run(command: () => Promise<readonly string[]>, PROGRAM = ""): Player {
   let built: Promise<readonly string[]> | undefined;
   return async (size, steps) => {
     const [program = "", ...args] = await (built ??= command());
-    const env = { ...process.env, PYTHONPATH: join(ROOT, "examples", "27-raft") };
+    const env = {
+      ...process.env,
+      PROGRAM,
+      PYTHONPATH: [EXAMPLE, join(EXAMPLE, "variants")].join(delimiter),
+    };
     const { stdout } = await promisify(execFile)(program, [...args, `${size}`, ...steps], {
       env,
       timeout: 60_000,
@@ -168,18 +174,21 @@ const python = await findPython();
 describe.each([
   { name: "raft.ts", isInstalled: true, player: play("csp") },
   { name: "raft.threads.ts", isInstalled: true, player: play("threads") },
-  {
-    name: "raft.go",
+  ...["raft.go", "variants/raft_mutex.go"].map((name, i) => ({
+    name,
     isInstalled: spawnSync("go", ["version"]).status === 0,
     player: run(async () => [
-      await buildGoDriver(folder, { driver: new URL("scenario.go", import.meta.url) }),
+      await buildGoDriver(join(folder, `${i}`), {
+        driver: new URL("scenario.go", import.meta.url),
+        program: join(EXAMPLE, name),
+      }),
     ]),
-  },
-  {
-    name: "raft.py",
+  })),
+  ...["raft", "raft_queue"].map((module) => ({
+    name: `${module}.py`,
     isInstalled: python !== undefined,
-    player: run(async () => [python ?? "", "-B", join(import.meta.dirname, "scenario.py")]),
-  },
+    player: run(async () => [python ?? "", "-B", join(import.meta.dirname, "scenario.py")], module),
+  })),
 ])("in $name", ({ isInstalled, player }) => {
   it.for(SCENARIOS)("%s", async ([, size, steps, says], { skip }) => {
     skip(!isInstalled, "its language is not installed");

@@ -1,7 +1,9 @@
 // The programs of the small Raft stay small, and the two of an idiom have the same functions in the same order.
 
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { findExample, readExamples } from "../../../src/cli/examples/catalogue.ts";
+import { ROOT, readText } from "../../../src/tools/root.ts";
 
 const sources = findExample(readExamples(), "raft")?.programs.map(({ source }) => source) ?? [];
 const [ts = "", go = "", threads = "", py = ""] = sources;
@@ -23,4 +25,11 @@ it("matches method for method within an idiom", () => {
   expect(methods(ts, typescript)).toContain("advancecommit");
   expect(methods(ts, typescript)).toEqual(methods(go, /^func \(.*?\) (\w+)/gm));
   expect(methods(threads, typescript)).toEqual(methods(py, /def (\w+)\(self/g));
+});
+
+it("has the same rules in both Go programs, word for word", () => {
+  const mutex = readText(join(ROOT, "examples/27-raft/variants/raft_mutex.go"));
+  const rulesOf = (source: string) => source.slice(source.indexOf("func (n *node) onTimeout"));
+  expect(rulesOf(go)).toContain("func (n *node) advanceCommit");
+  expect(rulesOf(mutex)).toBe(rulesOf(go));
 });
