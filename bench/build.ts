@@ -26,13 +26,15 @@ export const BUILT_SUITES = join(BENCH_DIST, "bench", "suites");
 export interface Toolchain {
   readonly command: readonly string[];
   readonly version: string;
+  /** Set for a Python that was built without `--enable-optimizations`, as pyenv's is. */
+  readonly isUnoptimised?: true;
 }
 
 let built: Promise<void> | undefined;
 
 /** Builds the package and the benchmark, once per process. */
-export function buildPrograms(): Promise<void> {
-  built ??= compile();
+export function buildPrograms(signal?: AbortSignal): Promise<void> {
+  built ??= compile(signal);
   return built;
 }
 
@@ -40,14 +42,20 @@ export function buildPrograms(): Promise<void> {
 const SOURCES = ["src", "examples", "bench/harness", "bench/suites"];
 
 /** Compiles into a folder of its own, so that changes to the sources or to dist during a run have no effect. */
-async function compile(): Promise<void> {
+async function compile(signal: AbortSignal | undefined): Promise<void> {
   const manifest = join(BENCH_DIST, "package.json");
   const changedMs = Math.max(...SOURCES.map((folder) => newest(join(ROOT, folder))));
   if (existsSync(BUILT_SUITES) && existsSync(manifest) && changedMs <= statSync(manifest).mtimeMs)
     return;
   const compiler = fileURLToPath(import.meta.resolve("typescript/package.json"));
   const tsc = join(compiler, "..", "bin", "tsc");
-  await runOrExplain(process.execPath, [tsc, "-p", join(ROOT, "bench", "tsconfig.json")]);
+  await runOrExplain(
+    process.execPath,
+    [tsc, "-p", join(ROOT, "bench", "tsconfig.json")],
+    ROOT,
+    {},
+    signal,
+  );
   // With this manifest, "goroutine-kit" resolves to the copy that was just compiled.
   const published = await readFile(join(ROOT, "package.json"), "utf8");
   await writeFile(manifest, published.replaceAll('"./dist/', '"./src/'));
@@ -105,8 +113,18 @@ export async function findPython(file: string): Promise<Toolchain | Unavailable>
   if (name === undefined) return NO_PYTHON;
   const [, version = "", minor] =
     /(3\.(\d+)\S*)/.exec((await outputOf(name, ["--version"])) ?? "") ?? [];
+  return Number(minor) >= 9 ? pythonToolchain(name, file, version) : NO_PYTHON;
+}
+
+/** Windows does not tell how Python was built, and a distribution optimises its own in /usr by other means. */
+const PRINT_IF_UNOPTIMISED =
+  "import sys, sysconfig; flags = sysconfig.get_config_var('CONFIG_ARGS'); " +
+  "flags and 'enable-optimizations' not in flags and sys.base_prefix != '/usr' and print('unoptimised')";
+
+async function pythonToolchain(name: string, file: string, version: string): Promise<Toolchain> {
+  const isUnoptimised = (await outputOf(name, ["-c", PRINT_IF_UNOPTIMISED])) === "unoptimised";
   // -B: writes no compiled files next to the sources.
-  return Number(minor) >= 9 ? { command: [name, "-B", file], version } : NO_PYTHON;
+  return { command: [name, "-B", file], version, ...(isUnoptimised && { isUnoptimised }) };
 }
 
 /** Names the free-threaded Python to use. */
@@ -127,7 +145,7 @@ export async function findFreePython(file: string): Promise<Toolchain | Unavaila
   const versions = Array.from({ length: 8 }, (_, i) => `python3.${20 - i}t`);
   for (const name of asked ? [asked] : [...versions, "python3t", "python3"]) {
     const version = await outputOf(name, ["-c", VERSION_IF_FREE]);
-    if (version) return { command: [name, "-B", file], version };
+    if (version) return pythonToolchain(name, file, version);
   }
   if (!asked) return NO_FREE_PYTHON;
   return {

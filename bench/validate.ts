@@ -55,7 +55,7 @@ const suite: Suite = {
   title: "the method, on programs whose ratio is known",
   brief: { [row.plan.name]: { ms: 0, rounds } },
   rows: [row.plan.name],
-  prepare: buildPrograms,
+  prepare: (_rows, signal) => buildPrograms(signal),
   plan: () => [row.plan],
   measure: (_effort, wanted) =>
     measureClusters([row], wanted, {
@@ -103,7 +103,7 @@ const results = await runComparison(
     only: null,
     peers: null,
     signal: terminal.interrupted,
-    headlinesOf([found]) {
+    headlinesOf({ suites: [found] }) {
       const [original = [], copy = [], planted = []] = (found?.rows[0]?.subjects ?? []).map(
         ({ outcome }) => (outcome.kind === "measured" ? outcome.samples : []),
       );

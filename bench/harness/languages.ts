@@ -31,13 +31,21 @@ export const NODE: readonly string[] = [process.execPath, "--max-old-space-size=
 
 /** Builds the package, the benchmark and the suite's Go program, and locates Python. */
 export async function prepareLanguages(suite: string, signal: AbortSignal): Promise<Languages> {
-  await buildPrograms();
+  await buildPrograms(signal);
   const folder = fileURLToPath(new URL(`../suites/${suite}`, import.meta.url));
   return {
     go: existsSync(join(folder, "go")) ? await buildGo(join(folder, "go"), suite, signal) : NO_GO,
     python: await findPython(join(folder, "python", "main.py")),
     freePython: NO_FREE_PYTHON,
   };
+}
+
+export function languageNotices({ python, freePython }: Languages): readonly string[] {
+  return [python, freePython].flatMap((found) =>
+    "kind" in found || !found.isUnoptimised
+      ? []
+      : `Python ${found.version} was built without optimisations. The build of a distribution or of python.org is faster.`,
+  );
 }
 
 /** The versions of the installed languages. */

@@ -22,6 +22,7 @@ import type {
 import { BUILT_SUITES } from "../build.ts";
 import {
   type Languages,
+  languageNotices,
   languageVersions,
   NO_LANGUAGES,
   NODE,
@@ -80,6 +81,7 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
     },
     plan: (effort, styles) => names.map((name) => rowOf(spec, name, effort, styles)),
     measure: (effort) => measureBy(programs, effort),
+    notices: () => languageNotices(languages),
     versions: () => ({ ...languageVersions(languages), ...packageVersions(roster) }),
   };
 }

@@ -168,6 +168,7 @@ export function judge<Name extends string>(
     kind: "measured",
     samples: [clockOf(workload, subject) === "processor" ? processorValue : value],
     work: workOfSize(workload.size, size),
+    ...(clockOf(workload, subject) === "processor" && { coreShares: [processorValue / value] }),
     ...(workload.isDistribution && { distribution }),
   };
 }

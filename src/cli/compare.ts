@@ -74,7 +74,7 @@ async function run(
       signal: output.interrupted,
       budgetMs: BUDGET_MS,
       limitMs: request.effort === "brief" && request.rounds === null ? LIMIT_MS : undefined,
-      headlinesOf: (answered) => twinsInWords(answered.flatMap(({ rows }) => rows)),
+      headlinesOf: ({ suites: answered }) => twinsInWords(answered.flatMap(({ rows }) => rows)),
     },
     suites,
     display,

@@ -12,15 +12,17 @@ import {
   type AnsweredRow,
   type AnsweredSuite,
   commit,
-  machine,
+  type Machine,
   packageVersion,
   type ResultSet,
+  type Run,
+  machine as thisMachine,
 } from "./results.ts";
 import { LEAST_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
-import { median } from "./statistics.ts";
-import type { Cost, Effort, MeasureRound, Outcome, Row, RowPlan, Styles, Suite } from "./suite.ts";
+import type { Cost, Effort, MeasureRound, Outcome, RowPlan, Styles, Suite } from "./suite.ts";
 import { WITH_ANOTHER } from "./suite.ts";
 import { answeredRow } from "./text/answers.ts";
+import { machineNotices } from "./text/notices.ts";
 
 /** Explains the answers to readers of the results. */
 const RULE =
@@ -46,7 +48,9 @@ export interface ComparisonRequest {
   readonly limitMs?: number | undefined;
   /** The number of rounds that may run at once. Default: one on each core, up to four. */
   readonly lanes?: number;
-  readonly headlinesOf?: (suites: readonly AnsweredSuite[]) => readonly string[];
+  /** Default: this one. */
+  readonly machine?: Machine;
+  readonly headlinesOf?: (run: Run) => readonly string[];
 }
 
 /** The observer of a run. */
@@ -103,13 +107,13 @@ export async function runComparison(
   clock: () => number = () => performance.now(),
 ): Promise<ResultSet> {
   const startedAt = new Date();
-  const { effort, rounds, limitMs } = request;
+  const { effort, rounds, limitMs, machine = thisMachine() } = request;
   const plan = all
     .map((suite) => ({ suite, rows: wantedRows(suite, request) }))
     .filter(({ rows }) => rows.length > 0);
   const limit = limitMs === undefined ? new AbortController().signal : AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
-  const suites = await measureAll(plan, { ...request, signal }, listener, clock);
+  const suites = await measureAll(plan, { ...request, signal, machine }, listener, clock);
   const notices = [
     ...(limit.aborted
       ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
@@ -117,7 +121,11 @@ export async function runComparison(
     ...(rounds !== null && rounds < LEAST_ROUNDS
       ? [`The figures have fewer than ${LEAST_ROUNDS} rounds. Do not quote them.`]
       : []),
-    ...noticesOf(suites.flatMap(({ rows }) => rows)),
+    ...machineNotices(
+      machine,
+      suites.flatMap(({ rows }) => rows),
+    ),
+    ...new Set(plan.flatMap(({ suite }) => suite.notices?.() ?? [])),
   ];
   const { node, v8 } = process.versions;
   return {
@@ -128,8 +136,8 @@ export async function runComparison(
     lastedMs: Date.now() - startedAt.getTime(),
     rule: RULE,
     notices: effort === "quick" ? [] : notices,
-    headlines: request.headlinesOf?.(suites) ?? [],
-    machine: machine(),
+    headlines: request.headlinesOf?.({ suites, machine }) ?? [],
+    machine,
     commit: commit(),
     versions: Object.assign(
       { Node: node, V8: v8, "goroutine-kit": packageVersion("goroutine-kit") },
@@ -141,7 +149,7 @@ export async function runComparison(
 
 async function measureAll(
   plan: Plan,
-  request: ComparisonRequest,
+  request: ComparisonRequest & { readonly machine: Machine },
   listener: Listener,
   clock: () => number,
 ): Promise<readonly AnsweredSuite[]> {
@@ -164,7 +172,10 @@ async function measureAll(
   const suites: AnsweredSuite[] = [];
   for (const { suite, rows } of plan) {
     if (!signal.aborted) listener.suite?.(suite);
-    const measure = await prepared(suite, rows, request);
+    const planned = await prepared(suite, rows, request);
+    // A quick run only checks answers, which one core can do.
+    const measure =
+      request.machine.cores > 1 || effort === "quick" ? planned : onOneCoreOnly(planned);
     const found = new Map<string, Outcomes>();
     const answered: AnsweredRow[] = [];
     for (const row of rows) {
@@ -194,6 +205,17 @@ async function prepared(
   } catch (error) {
     return () => Promise.reject(error);
   }
+}
+
+const NEEDS_CORES: Outcome = { kind: "cannot", reason: "needs two cores, and this run has one" };
+
+/** Leaves out the subjects whose figures would claim a second core. */
+function onOneCoreOnly(measure: MeasureRound): MeasureRound {
+  return async (row, subjects, signal, lane) => {
+    const able = subjects.filter(({ hasManyCores }) => !hasManyCores);
+    const outcomes = able.length === 0 ? [] : await measure(row, able, signal, lane);
+    return subjects.map((subject) => outcomes[able.indexOf(subject)] ?? NEEDS_CORES);
+  };
 }
 
 function wantedRows(
@@ -227,25 +249,4 @@ function rowWith(plan: RowPlan, outcomes: Outcomes, effort: Effort): AnsweredRow
     outcome: outcomeIn(row.name, outcomes.get(subject.name)),
   }));
   return answeredRow({ ...row, subjects }, effort === "quick" ? [] : pairs);
-}
-
-/** On an idle machine, the samples of a program differ by less than this factor between rounds. */
-const BUSY = 1.25;
-
-/** Returns warnings for the top of a report; none if the machine was idle. */
-function noticesOf(rows: readonly Row[]): readonly string[] {
-  const drifts = rows.flatMap(({ subjects }) =>
-    subjects.flatMap(({ outcome }) => {
-      if (outcome.kind !== "measured" || outcome.samples.length < 2) return [];
-      const [first, last] = [outcome.samples[0] as number, outcome.samples.at(-1) as number];
-      return first > 0 && last > 0 ? [Math.max(first, last) / Math.min(first, last)] : [];
-    }),
-  );
-  if (drifts.length === 0) return [];
-  const drift = median(drifts);
-  if (drift < BUSY) return [];
-  return [
-    `The machine was busy during the run: a typical program differs by a factor of ${drift.toFixed(1)} between its ` +
-      "first and last rounds. A quiet machine answers more questions.",
-  ];
 }

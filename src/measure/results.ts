@@ -5,6 +5,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "../tools/root.ts";
+import { cores } from "../workers/platform/cores.ts";
+import { canPin } from "./processes/cores.ts";
 import type { Ratio, Verdict } from "./statistics.ts";
 import type { Effort, Pair, Row, Subject } from "./suite.ts";
 
@@ -61,9 +63,15 @@ export interface ResultSet {
   readonly suites: readonly AnsweredSuite[];
 }
 
+/** The part of the results from which findings are drawn. */
+export type Run = Pick<ResultSet, "suites" | "machine">;
+
 export interface Machine {
   readonly cpu: string;
+  /** The cores that the run could use. */
   readonly cores: number;
+  /** Whether a process could be kept to one core. */
+  readonly canPin: boolean;
   readonly memoryBytes: number;
   readonly platform: string;
   readonly arch: string;
@@ -73,7 +81,8 @@ export function machine(): Machine {
   const [cpu] = cpus();
   return {
     cpu: cpu?.model ?? "unknown",
-    cores: cpus().length,
+    cores: cores(),
+    canPin: canPin(),
     memoryBytes: totalmem(),
     platform: process.platform,
     arch: process.arch,

@@ -143,6 +143,7 @@ function measuredJoined(before: Measured | undefined, now: Measured): Measured {
     ...now,
     samples: [...(before?.samples ?? []), ...now.samples],
     work: figuresJoined(before?.work ?? [], now.work),
+    ...(now.coreShares && { coreShares: [...(before?.coreShares ?? []), ...now.coreShares] }),
     ...(now.beside && { beside: figuresJoined(before?.beside ?? [], now.beside) }),
     ...(now.also && { also: Object.fromEntries(also) }),
   };

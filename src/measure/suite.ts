@@ -117,6 +117,8 @@ export interface Measured {
    * subjects are compared only if these agree (work.ts), and not at all if there are none.
    */
   readonly work: readonly Figure[];
+  /** One per round: processor time over wall time, where a program only computes. Far below 1, others had its core. */
+  readonly coreShares?: readonly number[];
   /** Quantiles of the latest round, in the row's unit; `share` is the fraction below the value. */
   readonly distribution?: readonly { readonly share: number; readonly value: number }[];
   /** Additional figures, such as latencies next to a throughput. */
@@ -183,4 +185,6 @@ export interface Suite {
   measure(effort: Effort, rows: readonly RowPlan[]): MeasureRound;
   /** The versions of everything installed that takes part, by name. */
   versions(): Readonly<Record<string, string>>;
+  /** Warnings about what is installed. */
+  notices?(): readonly string[];
 }

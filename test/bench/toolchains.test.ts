@@ -1,6 +1,6 @@
 /** Languages that are missing, old, only a placeholder, or cannot build a program. */
 
-import { chmodSync } from "node:fs";
+import { chmodSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import {
@@ -11,6 +11,7 @@ import {
   NO_GO,
   NO_PYTHON,
 } from "../../bench/build.ts";
+import { buildGoDriver } from "../../bench/suites/small-raft/go.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -31,6 +32,10 @@ describe.skipIf(process.platform === "win32")("a toolchain", () => {
     [
       { python3: "exit 49", python: "echo Python 3.12.1" },
       { command: ["python", "-B", "a.py"], version: "3.12.1" },
+    ],
+    [
+      { python3: '[ "$1" = -c ] && echo unoptimised || echo Python 3.11.7' },
+      { command: ["python3", "-B", "a.py"], version: "3.11.7", isUnoptimised: true },
     ],
   ])("of Python with %j is %j", async (scripts, expected) => {
     install(scripts);
@@ -62,5 +67,15 @@ describe.skipIf(process.platform === "win32")("a toolchain", () => {
   ])("of Go with %j and a build that fails is %j", async (scripts, expected) => {
     install(scripts);
     expect(await builtWithGo(() => Promise.reject(new Error("syntax error")))).toEqual(expected);
+  });
+
+  it("is stopped in the middle of a build", async () => {
+    const folder = folderWith({});
+    install({ go: `echo > "${folder}/begun"; exec /bin/sleep 600` });
+    const controller = new AbortController();
+    const built = buildGoDriver(folder, { signal: controller.signal });
+    await expect.poll(() => existsSync(join(folder, "begun")), { timeout: 20_000 }).toBe(true);
+    controller.abort();
+    await expect(built).rejects.toMatchObject({ name: "AbortError" });
   });
 });

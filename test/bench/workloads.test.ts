@@ -24,6 +24,7 @@ describe("judge", () => {
   it("accepts a correct answer as a measurement", () => {
     expect(judge(line("stream-0", 80, sumBelow(80)))).toEqual({
       kind: "measured",
+      coreShares: [1],
       samples: [12],
       work: ONE_OPERATION,
     });

@@ -4,7 +4,7 @@ import { headlinesOf } from "../../bench/headlines.ts";
 import type { Material } from "../../site/material.ts";
 import { gatherMaterial } from "../../site/material.ts";
 import { runComparison } from "../../src/measure/comparison.ts";
-import type { ResultSet } from "../../src/measure/results.ts";
+import { type Machine, machine, type ResultSet } from "../../src/measure/results.ts";
 import { type Outcomes, type SuiteOptions, suitesOf } from "./suites.ts";
 
 export type { Outcomes };
@@ -12,13 +12,22 @@ export type { Outcomes };
 export interface RunOptions extends SuiteOptions {
   readonly effort?: "quick" | "brief";
   readonly signal?: AbortSignal;
+  /** Differences from two cores that can be pinned. */
+  readonly machine?: Partial<Machine>;
 }
 
 /** Runs a comparison whose subjects report `outcomes`, and returns its results as read from their JSON. */
 export async function resultsOf(found: Outcomes, options: RunOptions = {}): Promise<ResultSet> {
   const { effort = "brief", signal = new AbortController().signal } = options;
   const request = { effort, signal, styles: "usual", rounds: 3, only: null, peers: null } as const;
-  const results = await runComparison({ ...request, headlinesOf }, suitesOf(found, options));
+  const results = await runComparison(
+    {
+      ...request,
+      headlinesOf,
+      machine: { ...machine(), cores: 2, canPin: true, ...options.machine },
+    },
+    suitesOf(found, options),
+  );
   return JSON.parse(JSON.stringify(results)) as ResultSet;
 }
 

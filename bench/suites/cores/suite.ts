@@ -21,6 +21,7 @@ import { ONE_OPERATION } from "../../../src/measure/work.ts";
 import { BUILT_SUITES, findFreePython } from "../../build.ts";
 import {
   type Languages,
+  languageNotices,
   languageVersions,
   NO_LANGUAGES,
   NODE,
@@ -105,6 +106,7 @@ export const coresSuite: Suite = {
   },
   plan: (_effort, styles) => [styles === "main" ? MAIN_ROW : ROW],
   measure,
+  notices: () => languageNotices(languages),
   versions: () => languageVersions(languages),
 };
 

@@ -8,7 +8,11 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Start } from "../../../src/measure/processes/cores.ts";
 import { type ClusterStart, type Flags, withFlags } from "../../../src/measure/raft/ask.ts";
-import { type Idiom, type Substrate, snapshotIntervalOf } from "../../../src/measure/raft/cluster.ts";
+import {
+  type Idiom,
+  type Substrate,
+  snapshotIntervalOf,
+} from "../../../src/measure/raft/cluster.ts";
 import { COMMAND_BYTES } from "../../../src/measure/raft/ledger.ts";
 import type { Question } from "../../../src/measure/raft/rows.ts";
 import { twin } from "../../../src/measure/raft/twins.ts";

@@ -43,7 +43,7 @@ export const raftSuite: Suite = {
   ],
   rows: ROWS.map(({ plan }) => plan.name),
   async prepare(rows, signal) {
-    await buildPrograms();
+    await buildPrograms(signal);
     await buildLibraries(
       rows.flatMap(({ subjects }) => subjects),
       signal,

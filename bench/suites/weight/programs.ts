@@ -8,7 +8,7 @@
  * - A call or a bundle that gives a wrong answer is an error, not a sample.
  */
 
-import { execFile, execSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import {
   cpSync,
   mkdirSync,
@@ -45,29 +45,45 @@ export interface WeightRow {
 const OURS = "goroutine-kit";
 const PEERS = ["ts-chan", "p-limit", "piscina"];
 
-/** Makes a project. Builds the work tree for it, which takes some seconds, unless a built package is given. */
-export function makeProject(built?: string): Project {
-  const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-weight-"));
-  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+const newFolder = (): string => mkdtempSync(join(tmpdir(), "goroutine-kit-weight-"));
+const remove = (folder: string): void =>
+  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+
+/** Makes a project with a package that is built already. */
+export function makeProject(built: string, folder: string = newFolder()): Project {
   try {
     const modules = join(folder, "node_modules");
     mkdirSync(modules);
     for (const peer of PEERS)
       symlinkSync(join(ROOT, "node_modules", peer), join(modules, peer), "junction");
-    symlinkSync(built ?? buildInto(join(folder, "package")), join(modules, OURS), "junction");
+    symlinkSync(built, join(modules, OURS), "junction");
   } catch (error) {
-    remove();
+    remove(folder);
     throw error;
   }
-  return { folder, [Symbol.dispose]: remove };
+  return { folder, [Symbol.dispose]: () => remove(folder) };
 }
 
-function buildInto(folder: string): string {
+/** Makes a project with a build of the work tree, which takes some seconds. */
+export async function buildProject(signal: AbortSignal): Promise<Project> {
+  const folder = newFolder();
+  try {
+    return makeProject(await buildInto(join(folder, "package"), signal), folder);
+  } catch (error) {
+    remove(folder);
+    throw error;
+  }
+}
+
+async function buildInto(folder: string, signal: AbortSignal): Promise<string> {
   for (const name of readdirSync(ROOT))
     if (/^(src|scripts|examples|.*\.json)$/.test(name))
       cpSync(join(ROOT, name), join(folder, name), { recursive: true });
   symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
-  execSync("npm run --silent build", { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
+  await promisify(execFile)(process.execPath, ["--import", "tsx", "scripts/build.ts"], {
+    cwd: folder,
+    signal,
+  });
   return folder;
 }
 

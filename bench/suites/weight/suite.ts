@@ -4,7 +4,7 @@ import { packageVersion } from "../../../src/measure/results.ts";
 import { failureOf } from "../../../src/measure/rounds.ts";
 import type { Outcome, RowPlan, Suite } from "../../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../../src/measure/work.ts";
-import { makeProject, type Project, WEIGHT_ROWS, type WeightRow } from "./programs.ts";
+import { buildProject, type Project, WEIGHT_ROWS, type WeightRow } from "./programs.ts";
 
 const OURS = "goroutine-kit";
 
@@ -35,9 +35,9 @@ export const weightSuite: Suite = {
   brief: {},
   reference: WEIGHT_ROWS.map(({ name }) => name),
   rows: WEIGHT_ROWS.map(({ name }) => name),
-  async prepare() {
+  async prepare(_rows, signal) {
     if (project !== undefined) return;
-    project = makeProject();
+    project = await buildProject(signal);
     process.once("exit", () => project?.[Symbol.dispose]());
   },
   plan: () => WEIGHT_ROWS.map(planOf),

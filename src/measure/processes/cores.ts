@@ -2,12 +2,13 @@
  * The cores of measured processes. A lane is one core on which rounds follow each other. All programs of a round run on its
  * core, since one core of a shared machine may be half as fast as the next.
  *
- * Only Linux can pin a process. Elsewhere the system chooses the cores, which adds noise but favours no program.
+ * Only Linux can pin a process. Elsewhere the system chooses the cores. That adds noise, and slows programs with several
+ * threads, such as Python's, which then hand their lock from core to core.
  */
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { cores as usableCores } from "../../workers/platform/cores.ts";
 
 /** The command and environment of a process. */
 export interface Start {
@@ -16,7 +17,7 @@ export interface Start {
 }
 
 /** More rounds at once would compete for the caches and the memory. */
-export const LANES: number = Math.min(availableParallelism(), 4);
+export const LANES: number = Math.min(usableCores(), 4);
 
 /** Runs a process on the core of a lane. */
 export function onOneCore(start: Start, lane: number): Start {

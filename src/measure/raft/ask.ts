@@ -9,7 +9,6 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { onOneCore, type Start } from "../processes/cores.ts";
 import { type Ended, runInTurn } from "../processes/group.ts";
-import { sum } from "../statistics.ts";
 import {
   type Clock,
   clockOf,
@@ -28,11 +27,24 @@ import type { FailoverLine } from "./process.ts";
 import { type Question, type RaftRow, waits } from "./rows.ts";
 import { type Pace, type Part, slicesOf } from "./slices.ts";
 
+/** The commits of one client until V8 has compiled a node. From Node 24 on, it compiles in two steps, the last much later. */
+const ONE_CLIENT_WARM_UP = Number.parseInt(process.versions.node, 10) >= 24 ? 140_000 : 10_000;
+
 /** Durations by effort. */
 const PACES: Readonly<Record<Effort, Pace>> = {
   quick: { compileCommits: [0, 0], compileMs: 0, warmMs: 10, runMs: 30 },
-  brief: { compileCommits: [12_000, 10_000], compileMs: 2_000, warmMs: 200, runMs: 1_000 },
-  full: { compileCommits: [30_000, 30_000], compileMs: 4_000, warmMs: 500, runMs: 2_000 },
+  brief: {
+    compileCommits: [12_000, ONE_CLIENT_WARM_UP],
+    compileMs: 2_500,
+    warmMs: 200,
+    runMs: 1_000,
+  },
+  full: {
+    compileCommits: [30_000, 20_000 + ONE_CLIENT_WARM_UP],
+    compileMs: 4_000,
+    warmMs: 500,
+    runMs: 2_000,
+  },
 };
 
 /** Servers that commit a thousand commands a second take this much longer until V8 has compiled them. */
@@ -171,7 +183,7 @@ function paceOf({ question, subjects }: Asking, clusters: Clusters): Pace {
   const hasWorkers = subjects.every(({ hasManyCores }) => hasManyCores);
   if (!waits(question) && !hasWorkers) return pace;
   // A single client would spend its warm-up waiting for a disk, a network or another thread.
-  const compileCommits = [sum(pace.compileCommits) * 3, 0] as const;
+  const compileCommits = [pace.compileCommits[0] * 6, 0] as const;
   const moreMs = question.where === "processes" ? PROCESSES_WARM_MS : 0;
   return { ...pace, compileCommits, compileMs: pace.compileMs + moreMs };
 }
@@ -197,7 +209,11 @@ function flagsOf(question: Question, attempt: number): Flags {
   const size = Math.max(1, (nodes * clients) / 6_000);
   const electionMs = Math.round(ELECTION_MS * size) * 2 ** (attempt - 1);
   return {
-    measure, storage, nodes, clients, batching,
+    measure,
+    storage,
+    nodes,
+    clients,
+    batching,
     "command-bytes": question.commandBytes,
     "delay-ms": question.delayMs,
     "election-ms": measure === "failover" ? FAILOVER_ELECTION_MS : electionMs,
@@ -225,6 +241,7 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured
       kind: "measured",
       samples: [rate],
       work,
+      ...(clock === "processor" && { coreShares: [commitsASecond / rate] }),
       beside: [latency("median latency", 0.5), p99],
     };
   return {

@@ -62,7 +62,11 @@ export class Ledger implements StateMachine<number> {
 }
 
 /** Encodes the command number `sequence` of a client. Numbers start at 1. */
-export function commandOf(client: number, sequence: number, bytes: number = COMMAND_BYTES): Uint8Array {
+export function commandOf(
+  client: number,
+  sequence: number,
+  bytes: number = COMMAND_BYTES,
+): Uint8Array {
   const command = new Uint8Array(bytes);
   putWord(command, 0, client);
   putWord(command, 4, sequence);

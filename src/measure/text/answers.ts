@@ -52,7 +52,9 @@ function answerOf(row: Row, pair: Pair): Answer | undefined {
     row.subjects.find((subject) => subject.name === name),
   );
   if (one?.outcome.kind !== "measured" || other?.outcome.kind !== "measured") return undefined;
-  const differences = differencesInWork(one.outcome, other.outcome).filter(({ what }) => !(pair.hasOtherEncoding && what === BYTES));
+  const differences = differencesInWork(one.outcome, other.outcome).filter(
+    ({ what }) => !(pair.hasOtherEncoding && what === BYTES),
+  );
   if (differences.length > 0 && !pair.isSameJob) {
     const words = `not compared with ${shortTitle(other)}: ${differences.map(differenceInWords).join(", ")}`;
     return { ...pair, verdict: "different work", words };

@@ -1,0 +1,40 @@
+/** Warnings about the machine of a run, for the top of its report. */
+
+import type { Machine } from "../results.ts";
+import { median } from "../statistics.ts";
+import type { Measured, Row } from "../suite.ts";
+
+/** On an idle machine, the samples of a program differ by less than this factor between rounds. */
+const MAX_IDLE_DRIFT = 1.25;
+/** On an idle machine, a program that computes has at least this share of its core. */
+const MIN_IDLE_SHARE = 0.8;
+
+const NOT_PINNED =
+  "The programs were not pinned to a core, which takes Linux and taskset. The figures are noisier, and " +
+  "programs with threads of the operating system, such as Python's, are slower than on one core.";
+
+/** Returns none for an idle machine that can pin a process. */
+export function machineNotices({ canPin }: Machine, rows: readonly Row[]): readonly string[] {
+  const measured = rows.flatMap(({ subjects }) =>
+    subjects.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
+  );
+  if (measured.length === 0) return [];
+  const sign = sharingInWords(measured) ?? driftInWords(measured);
+  const busy = `The machine was busy during the run: ${sign}. A quiet machine answers more questions.`;
+  return [...(canPin ? [] : [NOT_PINNED]), ...(sign === null ? [] : [busy])];
+}
+
+function sharingInWords(measured: readonly Measured[]): string | null {
+  const shares = measured.flatMap(({ coreShares = [] }) => coreShares);
+  if (shares.length === 0 || median(shares) >= MIN_IDLE_SHARE) return null;
+  return `a typical program had its core for only ${Math.round(100 * median(shares))} % of the time`;
+}
+
+function driftInWords(measured: readonly Measured[]): string | null {
+  const drifts = measured.flatMap(({ samples }) => {
+    const [first = 0, last = 0] = [samples[0], samples.slice(1).at(-1)];
+    return first > 0 && last > 0 ? [Math.max(first, last) / Math.min(first, last)] : [];
+  });
+  if (drifts.length === 0 || median(drifts) < MAX_IDLE_DRIFT) return null;
+  return `a typical program differs by a factor of ${median(drifts).toFixed(1)} between its first and last rounds`;
+}
