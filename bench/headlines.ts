@@ -8,16 +8,16 @@ import {
   relation,
   twinsInBrief,
 } from "../site/paper/answer.ts";
-import type { AnsweredSuite } from "../src/measure/results.ts";
+import type { Run } from "../src/measure/results.ts";
 
 /** Returns a sentence or two for each main question that the run has an answer to. */
-export function headlinesOf(suites: readonly AnsweredSuite[]): readonly string[] {
+export function headlinesOf(run: Run): readonly string[] {
   return [languagesInWords, idiomsInWords, twinsInBrief, coresInWords, channelsInWords]
-    .map((inWords) => inWords(suites))
+    .map((inWords) => inWords(run))
     .filter((sentence) => sentence !== "");
 }
 
-function channelsInWords(suites: readonly AnsweredSuite[]): string {
+function channelsInWords({ suites }: Run): string {
   const findings = (
     [
       ["go-1", "Go"],

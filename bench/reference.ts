@@ -4,6 +4,9 @@ import { execFileSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gatherMaterial } from "../site/material.ts";
+import { paperOf } from "../site/paper/paper.ts";
+import { writeMarkdown } from "../site/report.ts";
 import { runCommand, runIfMain } from "../src/cli/command-line.ts";
 import type { Output } from "../src/measure/display.ts";
 import type { ResultSet } from "../src/measure/results.ts";
@@ -15,8 +18,8 @@ import { SUITES } from "./suites.ts";
 
 const HELP = `usage: npm run reference -- [--from FILE]
 
-Runs npm start -- --reference, then writes site/reference-run.json and the figures in README.md and
-docs/benchmarks.md. Use an idle machine.
+Runs npm start -- --reference, then writes site/reference-run.json, the paper in docs, and the figures in
+README.md and docs/benchmarks.md. Use an idle machine.
 
   --from  take the results.json of an earlier such run instead of measuring
   --help  show this help
@@ -44,11 +47,17 @@ async function publish(from: string | undefined, output: Output): Promise<number
     ["README.md", withHeadlines],
   ] as const)
     await writeFile(join(ROOT, path), rewrite(await readFile(join(ROOT, path), "utf8"), results));
+  await writeMarkdown(
+    join(ROOT, "docs"),
+    paperOf(await gatherMaterial(results), "benchmarks.md#reference-run"),
+  );
   const file = join(ROOT, "site", "reference-run.json");
   await writeFile(file, json);
   const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
   execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
-  output.out("Wrote site/reference-run.json, docs/benchmarks.md and README.md.\n");
+  output.out(
+    "Wrote site/reference-run.json, docs/paper.md, docs/charts, docs/benchmarks.md and README.md.\n",
+  );
   return 0;
 }
 

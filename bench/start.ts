@@ -11,7 +11,6 @@ import { runCommand, runIfMain, UsageError, type Values } from "../src/cli/comma
 import { openFolder, RUN_OPTIONS, readRun } from "../src/cli/run-options.ts";
 import { type ComparisonRequest, runComparison } from "../src/measure/comparison.ts";
 import { Display, type Output } from "../src/measure/display.ts";
-import { rowIn } from "../src/measure/text/answers.ts";
 import { columns } from "../src/measure/text/blocks.ts";
 import { headlinesOf } from "./headlines.ts";
 import { BUDGET_MS, LIMIT_MS, SUITES } from "./suites.ts";
@@ -24,7 +23,7 @@ Prints each answer when it is measured, and writes a report: JSON, charts and th
 Takes at most four minutes. After Ctrl-C, the report has the results so far.
 
   --quick      run every program once on a small input to check its answer; compares nothing
-  --reference  measure the published figures, with more rows, peers and rounds; takes about ten minutes
+  --reference  measure the published figures, with more rows, peers and rounds; takes about a quarter of an hour
   --full       measure everything at full size; takes hours
   --all        include every program and variant in each row, with no time limit
   --only       measure only these suites or rows, for example channels,raft/commit-latency
@@ -74,15 +73,16 @@ async function run(values: Values<typeof OPTIONS>, output: Output): Promise<numb
   await writeFile(join(folder, "results.json"), `${JSON.stringify(results, null, 2)}\n`);
   // Loaded only now, since the first answer would wait for them.
   const { gatherMaterial } = await import("../site/material.ts");
-  const { TWO_BY_TWO, twoByTwo } = await import("../site/paper/two-by-two.ts");
+  const { IDIOMS_CAPTION, idiomsTable } = await import("../site/paper/small-raft.ts");
   const { writeReport } = await import("../site/report.ts");
-  const material = await gatherMaterial(results);
-  if (rowIn(results.suites, "small-raft/commit-throughput")?.answers.length) {
-    for (const text of ["== Idiom and language", TWO_BY_TWO]) display.paragraph(text);
-    display.block(columns(twoByTwo(material)));
+  const table = idiomsTable(results);
+  if (table.length > 0) {
+    display.paragraph("== Language and idiom");
+    display.block(columns(table));
+    display.paragraph(IDIOMS_CAPTION);
   }
   const status = display.conclude(results);
-  await writeReport(folder, material);
+  await writeReport(folder, await gatherMaterial(results));
   display.block(`Report: ${pathToFileURL(join(folder, "paper.html")).href}`);
   return status;
 }

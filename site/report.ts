@@ -12,7 +12,7 @@ import { readExamples } from "../src/cli/examples/catalogue.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { clustersScript, wholeStyle } from "./build/assets.ts";
 import { standalone } from "./charts/draw.ts";
-import { chartsOf } from "./document/document.ts";
+import { chartsOf, type Document } from "./document/document.ts";
 import { toMarkdown } from "./document/markdown.ts";
 import { examplePage } from "./examples/page.ts";
 import { stepsOf } from "./examples/steps.ts";
@@ -23,25 +23,23 @@ import { paperOf } from "./paper/paper.ts";
 
 export async function writeReport(folder: string, material: Material): Promise<void> {
   const paper = paperOf(material);
-  const charts = chartsOf(paper);
-  const chartFolder = join(folder, "charts");
-  await rm(chartFolder, { recursive: true, force: true });
-  await mkdir(chartFolder, { recursive: true });
-  for (const chart of charts) {
-    await writeFile(join(chartFolder, `${chart.name}.svg`), standalone(chart));
-  }
+  await writeMarkdown(folder, paper);
   const script = await clustersScript(ROOT, material.source);
   const style = await wholeStyle(ROOT);
   const html = standalonePaper(paper, style, script);
   await writeFile(join(folder, "paper.html"), html);
   await writeLinkedExamples(folder, html, style);
-  await writeFile(
-    join(folder, "paper.md"),
-    linkedToSources(
-      toMarkdown(paper, (name) => `charts/${name}.svg`),
-      folder,
-    ),
-  );
+}
+
+/** Writes `paper.md`, and its charts into `charts`. */
+export async function writeMarkdown(folder: string, paper: Document): Promise<void> {
+  const chartFolder = join(folder, "charts");
+  await rm(chartFolder, { recursive: true, force: true });
+  await mkdir(chartFolder, { recursive: true });
+  for (const chart of chartsOf(paper))
+    await writeFile(join(chartFolder, `${chart.name}.svg`), standalone(chart));
+  const markdown = toMarkdown(paper, (name) => `charts/${name}.svg`);
+  await writeFile(join(folder, "paper.md"), linkedToSources(markdown, folder));
 }
 
 /** Writes the page of each example that `html` links to. Its only way on leads back to the paper. */

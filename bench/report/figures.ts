@@ -1,5 +1,6 @@
 /** The figures of a run as the last section of docs/benchmarks.md. */
 
+import { isDeepStrictEqual } from "node:util";
 import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
 import { LEAST_ROUNDS } from "../../src/measure/rounds.ts";
 import { besideInWords, clockInWords } from "../../src/measure/text/blocks.ts";
@@ -35,14 +36,18 @@ function originOf({ machine, versions, commit, startedAt, lastedMs }: ResultSet)
 }
 
 function sectionOf({ title, setting = "", rows }: AnsweredSuite): readonly string[] {
-  const head = ["| Row | Program | Median | Rounds | Answer |", "|---|---|---:|---:|---|"];
+  const head = ["| Benchmark | Program | Median | Rounds | Ratio |", "|---|---|---:|---:|---|"];
+  // A point that lies on two curves is in the results twice.
+  const distinct = rows.filter(
+    (row) => rows.find(({ subjects }) => isDeepStrictEqual(subjects, row.subjects)) === row,
+  );
   const notes = rows.flatMap(({ title: row, note }) =>
     note === undefined ? [] : `${capitalized(row)}: ${note}`,
   );
   return [
     `### ${capitalized(title)}`,
     setting,
-    [...head, ...rows.flatMap(linesOf)].join("\n"),
+    [...head, ...distinct.flatMap(linesOf)].join("\n"),
     ...notes,
   ];
 }

@@ -2,7 +2,7 @@
 
 import * as Plot from "@observablehq/plot";
 import type { Totals } from "../../src/metrics/measure.ts";
-import { type Chart, draw, FONT_SIZE } from "./draw.ts";
+import { type Chart, drawTwice, FONT_SIZE } from "./draw.ts";
 import { colour } from "./palette.ts";
 
 export interface Pair {
@@ -46,14 +46,14 @@ export function complexityChart(
   const description = `${title}, goroutines and threads: ${sorted
     .map(({ label, go, threads }) => `${label} ${metric(go)} and ${metric(threads)}`)
     .join(", ")}.`;
-  const svg = draw(description, {
+  const drawn = drawTwice(description, (_width, isNarrow) => ({
     height: 50 + 22 * sorted.length,
     marginLeft: 14 + Math.max(...sorted.map(({ label }) => label.length)) * FONT_SIZE * 0.66,
     marginRight: 12,
     marginTop: 26,
     marginBottom: 20,
     x: {
-      domain: [-most * 1.25, most * 1.25],
+      domain: [-most, most].map((end) => end * (isNarrow ? 1.7 : 1.25)),
       ticks: [],
       label: null,
     },
@@ -89,6 +89,6 @@ export function complexityChart(
         fontWeight: "bold",
       }),
     ],
-  });
-  return { name, title, description, svg };
+  }));
+  return { name, title, description, ...drawn };
 }

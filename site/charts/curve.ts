@@ -3,7 +3,7 @@
 import * as Plot from "@observablehq/plot";
 import type { Ratio } from "../../src/measure/statistics.ts";
 import { figure, intervalOf } from "../../src/measure/text/words.ts";
-import { type Chart, draw } from "./draw.ts";
+import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { ratioScale, tickText } from "./ratios.ts";
 
@@ -18,12 +18,12 @@ export function curveChart(
   const rows = points.map(({ at, ratio }) => ({ at, ...ratio }));
   const description = `${title}: ${rows.map((row) => `${figure(row.mean)} ${intervalOf(row)} at ${row.at}`).join(", ")}.`;
   const scale = ratioScale(rows);
-  const svg = draw(description, {
+  const drawn = drawTwice(description, () => ({
     height: 230,
     marginLeft: 46,
     marginRight: 16,
     marginBottom: 40,
-    marginTop: 12,
+    marginTop: 28,
     x: { type: "log", inset: 22 },
     y: { ...scale, grid: true },
     marks: [
@@ -31,12 +31,17 @@ export function curveChart(
         rows.map(({ at }) => at),
         { text: tickText, label: axis, labelAnchor: "center", labelArrow: "none" },
       ),
-      Plot.axisY(scale.ticks, { text: tickText, label: null }),
+      Plot.axisY(scale.ticks, {
+        text: tickText,
+        label: "Above 1: goroutines are faster",
+        labelAnchor: "top",
+        labelArrow: "none",
+      }),
       Plot.ruleY([1], { stroke: colour("ink") }),
       Plot.areaY(rows, { x: "at", y1: "low", y2: "high", fill: colour("go"), fillOpacity: 0.18 }),
       Plot.lineY(rows, { x: "at", y: "mean", stroke: colour("go"), strokeWidth: 2 }),
       Plot.dot(rows, { x: "at", y: "mean", fill: colour("go"), r: 3.5 }),
     ],
-  });
-  return { name, title, description, svg };
+  }));
+  return { name, title, description, ...drawn };
 }

@@ -7,8 +7,8 @@ import * as Plot from "@observablehq/plot";
 import type { AnsweredRow as Row, SummedSubject as Subject } from "../../src/measure/results.ts";
 import type { Measured } from "../../src/measure/suite.ts";
 import { amount } from "../../src/measure/text/words.ts";
-import { type Chart, draw } from "./draw.ts";
-import { MARK_DY, rowLabels, rowLayout } from "./rows.ts";
+import { type Chart, drawTwice } from "./draw.ts";
+import { rowChart } from "./rows.ts";
 import { colourOf } from "./subjects.ts";
 
 interface Box {
@@ -58,15 +58,13 @@ export function distributionsChart(name: string, row: Row): Chart | undefined {
   const description = `${row.title}, median and 99th percentile: ${boxes
     .map(({ label, p50, p99 }) => `${label} ${amount(p50, row.unit)} and ${amount(p99, row.unit)}`)
     .join(", ")}.`;
-  const svg = draw(description, {
-    ...rowLayout(boxes.length),
+  const plot: Plot.PlotOptions = {
     x: {
       ...powers(Math.min(...boxes.map(({ p5 }) => p5)), Math.max(...boxes.map(({ p99 }) => p99))),
       grid: true,
       label: null,
       tickFormat: (value: number) => amount(value, row.unit),
     },
-    y: { domain: boxes.map(({ label }) => label), axis: null },
     marks: [
       Plot.ruleY(boxes, {
         y: "label",
@@ -74,7 +72,6 @@ export function distributionsChart(name: string, row: Row): Chart | undefined {
         x2: "p95",
         stroke: "colour",
         strokeWidth: 1.5,
-        dy: MARK_DY,
       }),
       Plot.ruleY(boxes, {
         y: "label",
@@ -83,21 +80,19 @@ export function distributionsChart(name: string, row: Row): Chart | undefined {
         stroke: "colour",
         strokeWidth: 7,
         strokeOpacity: 0.45,
-        dy: MARK_DY,
       }),
-      Plot.dot(boxes, { y: "label", x: "p50", fill: "colour", r: 3.5, dy: MARK_DY }),
+      Plot.dot(boxes, { y: "label", x: "p50", fill: "colour", r: 3.5 }),
       Plot.tickX(boxes, {
         y: "label",
         x: "p99",
         stroke: "colour",
         strokeWidth: 2,
-        inset: 13,
-        dy: MARK_DY,
+        inset: 7,
       }),
-      ...rowLabels(boxes),
     ],
-  });
-  return { name, title: `${row.title} (log scale)`, description, svg };
+  };
+  const drawn = drawTwice(description, (width) => rowChart(boxes, width, "Left is faster", plot));
+  return { name, title: `${row.title} (log scale)`, description, ...drawn };
 }
 
 /** Interpolates linearly between neighbouring quantiles. */
@@ -115,7 +110,7 @@ function quantileAt(distribution: Distribution, share: number): number {
 function powers(least: number, most: number): Plot.ScaleOptions {
   const [first, last] = [Math.floor(Math.log10(least)), Math.ceil(Math.log10(most))];
   const all = Array.from({ length: last - first + 1 }, (_, i) => 10 ** (first + i));
-  const every = Math.ceil(all.length / 5);
+  const every = Math.ceil(all.length / 2);
   return {
     type: "log",
     domain: [all[0], all.at(-1)],

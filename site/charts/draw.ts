@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - Colours are names of the palette, defined by CSS, so that one drawing works in light and dark mode.
- * - Every drawing is WIDTH wide before it is scaled, with text that is readable on a screen 400 pixels wide.
+ * - Every chart has a drawing whose text is readable on a phone.
  * - Every drawing has a description for screen readers.
  */
 
@@ -12,6 +12,10 @@ import { parseHTML } from "linkedom";
 import { colour, PALETTE_CSS } from "./palette.ts";
 
 const WIDTH = 440;
+
+/** The widths of a chart that is drawn twice: for a column of text, and for a phone. */
+const WIDE = 680;
+const NARROW = 340;
 
 /** In pixels, before scaling. */
 export const FONT_SIZE = 12;
@@ -24,6 +28,8 @@ export interface Chart {
   readonly description: string;
   /** SVG text for a page that defines the palette. */
   readonly svg: string;
+  /** The same for a phone, if `svg` would be too small there. */
+  readonly narrowSvg?: string;
 }
 
 /** Draws a plot with the settings that all charts share. */
@@ -46,17 +52,32 @@ export function draw(description: string, options: Plot.PlotOptions): string {
   return svg.outerHTML;
 }
 
+/** Draws a plot twice, since scaling one drawing would scale its text too. */
+export function drawTwice(
+  description: string,
+  optionsFor: (width: number, isNarrow: boolean) => Plot.PlotOptions,
+): Required<Pick<Chart, "svg" | "narrowSvg">> {
+  const drawAt = (width: number): string =>
+    draw(description, { width, ...optionsFor(width, width === NARROW) });
+  return { svg: drawAt(WIDE), narrowSvg: drawAt(NARROW) };
+}
+
 /** The same chart with `mark` printed across its lower edge. */
 export function marked(chart: Chart, mark: string): Chart {
-  const height = Number(/ height="([\d.]+)"/.exec(chart.svg)?.[1] ?? 0);
-  const text =
-    `<text x="${WIDTH - 4}" y="${height - 4}" text-anchor="end" font-weight="bold" ` +
-    `fill="${colour("candidate")}">${mark}</text>`;
+  const markedSvg = (svg: string): string => {
+    const sizeOf = (name: string): number =>
+      Number(new RegExp(` ${name}="([\\d.]+)"`).exec(svg)?.[1] ?? 0);
+    const text =
+      `<text x="${sizeOf("width") - 4}" y="${sizeOf("height") - 4}" text-anchor="end" font-weight="bold" ` +
+      `fill="${colour("candidate")}">${mark}</text>`;
+    return svg.replace(/<\/svg>$/, `${text}</svg>`);
+  };
   return {
     ...chart,
     title: `${chart.title} (${mark})`,
     description: `${mark}: ${chart.description}`,
-    svg: chart.svg.replace(/<\/svg>$/, `${text}</svg>`),
+    svg: markedSvg(chart.svg),
+    ...(chart.narrowSvg && { narrowSvg: markedSvg(chart.narrowSvg) }),
   };
 }
 

@@ -1,53 +1,74 @@
 /**
- * The layout of charts with one line for each subject. The name stands above the line, so it is never cut off,
- * however long it is and whatever the font.
+ * The layout of charts with one row for each subject: its name at the left, its mark in the middle and its figure at
+ * the right, all level. Names wrap, so they fit their column even in a wide font.
  */
 
 import * as Plot from "@observablehq/plot";
+import { wrapLine } from "../../src/tools/wrap.ts";
+import { FONT_SIZE } from "./draw.ts";
 import { colour } from "./palette.ts";
 
-const ROW_PX = 37;
-const AXIS_PX = 30;
-
-/** The distance of a mark below the middle of its row. */
-export const MARK_DY = 7;
-const LABEL_DY = -8;
-
-/** Room for half the label of the first and last tick. */
-const SIDE_PX = 30;
-
-export function rowLayout(count: number): Plot.PlotOptions {
-  return {
-    height: AXIS_PX + ROW_PX * count,
-    marginLeft: SIDE_PX,
-    marginRight: SIDE_PX,
-    marginTop: 0,
-    marginBottom: AXIS_PX,
-  };
+export interface LabelledRow {
+  readonly label: string;
+  readonly value: string;
 }
 
-/** The name of each row at the left and its figure at the right. */
-export function rowLabels(
-  rows: readonly { readonly label: string; readonly value: string }[],
-): Plot.Markish[] {
-  // The outline keeps grid lines out of the text.
-  const common = { y: "label", dy: LABEL_DY, stroke: colour("paper") } as const;
-  return [
-    Plot.text(rows, {
-      ...common,
-      text: "label",
-      frameAnchor: "left",
-      textAnchor: "start",
-      dx: -SIDE_PX + 2,
-      fill: colour("ink"),
-    }),
-    Plot.text(rows, {
-      ...common,
-      text: "value",
-      frameAnchor: "right",
-      textAnchor: "end",
-      dx: SIDE_PX - 2,
-      fill: colour("faint"),
-    }),
+/** The average width of a character in a wide font. */
+const CHARACTER_PX = FONT_SIZE * 0.64;
+const LINE_PX = FONT_SIZE * 1.15;
+const GAP_PX = 14;
+/** The largest share of the width that the names may take. */
+const MAX_NAMES = 0.42;
+
+/** Returns the options of such a chart. `reading` stands below it, and says which side is better. */
+export function rowChart(
+  rows: readonly LabelledRow[],
+  width: number,
+  reading: string,
+  { x = {}, marks = [] }: Pick<Plot.PlotOptions, "x" | "marks">,
+): Plot.PlotOptions {
+  const cells = Math.floor((width * MAX_NAMES - GAP_PX) / CHARACTER_PX);
+  const names = rows.map(({ label }) => wrapLine(label, cells, ""));
+  const columnPx = (texts: readonly string[]): number =>
+    GAP_PX + CHARACTER_PX * Math.max(...texts.map(({ length }) => length));
+  const [marginLeft, marginRight] = [
+    columnPx(names.flat()),
+    columnPx(rows.map(({ value }) => value)),
   ];
+  const rowPx = 12 + LINE_PX * Math.max(...names.map(({ length }) => length));
+  const marginBottom = x.axis === null ? 24 : 44;
+  const side = { y: "label", lineHeight: 1.15 } as const;
+  return {
+    height: marginBottom + 4 + rowPx * rows.length,
+    marginLeft,
+    marginRight,
+    marginTop: 4,
+    marginBottom,
+    x,
+    y: { type: "band", domain: rows.map(({ label }) => label), axis: null, padding: 0 },
+    marks: [
+      ...marks,
+      Plot.text(rows, {
+        ...side,
+        text: (_, i) => names[i]?.join("\n"),
+        frameAnchor: "left",
+        textAnchor: "end",
+        dx: 4 - GAP_PX,
+        fill: colour("ink"),
+      }),
+      Plot.text(rows, {
+        ...side,
+        text: "value",
+        frameAnchor: "right",
+        textAnchor: "start",
+        dx: GAP_PX - 4,
+        fill: colour("ink"),
+      }),
+      Plot.text([reading], {
+        frameAnchor: "bottom",
+        dy: marginBottom - 5,
+        fill: colour("faint"),
+      }),
+    ],
+  };
 }

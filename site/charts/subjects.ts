@@ -8,6 +8,11 @@ export function colourOf(subject: Subject): string {
   return colour(colourNameOf(subject));
 }
 
+/** The colour of its idiom, in any language. */
+export function idiomColourOf({ idiom }: Subject): string {
+  return colour(idiom ?? "go");
+}
+
 function colourNameOf({ side, idiom, title }: Subject): ColourName {
   if (side === "language" && title.startsWith("Python")) return "python";
   if (side !== "ours") return side;

@@ -81,6 +81,10 @@ function tableOf({ head, rows, caption, holds }: Table): string {
   return `<div class="table" tabindex="0"><table class="${holds}${stacks}"><caption>${inline(caption)}</caption>${top}<tbody>${body.join("")}</tbody></table></div>`;
 }
 
-function chartOf({ title, svg }: Chart): string {
-  return `<div class="drawing"><p>${escapeHtml(title)}</p>${svg}</div>`;
+function chartOf({ title, svg, narrowSvg }: Chart): string {
+  const drawn =
+    narrowSvg === undefined
+      ? svg
+      : `<div class="wide">${svg}</div><div class="narrow">${narrowSvg}</div>`;
+  return `<div class="drawing"><p>${escapeHtml(title)}</p>${drawn}</div>`;
 }

@@ -4,7 +4,7 @@
  * Invariant: each claim follows from an answer of the run. Without that answer, the sentence is empty or says why.
  */
 
-import type { Answer, AnsweredRow, AnsweredSuite } from "../../src/measure/results.ts";
+import type { Answer, AnsweredRow, AnsweredSuite, Run } from "../../src/measure/results.ts";
 import { inverseOf, type Ratio } from "../../src/measure/statistics.ts";
 import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
 import { figure, percent, SMALL_DIFFERENCE } from "../../src/measure/text/words.ts";
@@ -40,14 +40,33 @@ export function relation({ verdict, ratio }: Decided): string {
 }
 
 /** Two significant digits are enough for prose. */
-function rounded(ratio: number): string {
+export function rounded(ratio: number): string {
   return ratio < 2 ? ratio.toFixed(1) : figure(ratio);
 }
 
-export function languagesInWords(suites: Suites): string {
+/** A speed relative to another, for example "93 %". */
+export function share({ mean }: Ratio): string {
+  return `${Math.round(100 * mean)} %`;
+}
+
+/** Returns the paired ratio of two subjects of `suite/row`, as seen from the first. */
+export function ratioIn(suites: Suites, id: string, one: string, other: string): Ratio | undefined {
+  const row = rowIn(suites, id);
+  return row && answerBetween(row, one, other)?.ratio;
+}
+
+/** The small Raft's subjects: in each language, the one with channels and the one with a lock. */
+export const LANGUAGES = [
+  { language: "Go", channels: "go", lock: "go-mutex" },
+  { language: "TypeScript", channels: "csp", lock: "threads" },
+  { language: "Python", channels: "python-queue", lock: "python" },
+] as const;
+
+export function languagesInWords({ suites, machine }: Run): string {
   const answer = decided(suites, SMALL_RAFT, "go", "python");
+  const where = machine.canPin ? "On one core" : "Without pinning, which slows Python";
   if (answer !== undefined)
-    return `On one core, a small Raft in Go is ${relation(answer)} the same Raft in Python.`;
+    return `${where}, a small Raft in Go with channels is ${relation(answer)} in Python with a lock.`;
   const row = rowIn(suites, SMALL_RAFT);
   if (row === undefined || row.answers.length === 0) return "";
   const isMissing = row.subjects.some(({ outcome }) => outcome.kind === "not installed");
@@ -56,53 +75,56 @@ export function languagesInWords(suites: Suites): string {
     : "This run does not decide between Go and Python.";
 }
 
-/** The relation of two subjects, or the interval that it lies in if it is undecided; empty if they have no ratio. */
-function relationIn(suites: Suites, id: string, one: string, other: string): string {
-  const answer = decided(suites, id, one, other);
-  if (answer !== undefined) return relation(answer);
-  const row = rowIn(suites, id);
-  const ratio = row && answerBetween(row, one, other)?.ratio;
-  return ratio ? `between ${figure(ratio.low)} and ${figure(ratio.high)} times as fast as` : "";
+/** The speed with channels relative to that with a lock, in each language that has both figures. */
+function idiomRatios(suites: Suites): readonly { language: string; ratio: Ratio }[] {
+  return LANGUAGES.flatMap(({ language, channels, lock }) => {
+    const ratio = ratioIn(suites, SMALL_RAFT, channels, lock);
+    return ratio === undefined ? [] : { language, ratio };
+  });
 }
 
-export function idiomsInWords(suites: Suites): string {
-  const how = relationIn(suites, SMALL_RAFT, "csp", "threads");
-  if (how === "") return "";
-  const cause = {
-    runtime: " So the runtime makes the difference, not the idiom.",
-    idiom: " So the idiom makes most of the difference.",
-    unknown: "",
+export function idiomsInWords({ suites }: Run): string {
+  const shares = idiomRatios(suites).map(
+    ({ language, ratio }, i) =>
+      `${share(ratio)}${i === 0 ? " of a lock's speed" : ""} in ${language}`,
+  );
+  if (shares.length === 0) return "";
+  const start = {
+    runtime: "That comes from the language, not the idiom: channels",
+    idiom: "The idiom makes most of the difference: channels",
+    unknown: "Channels",
   };
-  return `With the small Raft in TypeScript, goroutines are ${how} threads.${cause[causeOf(suites)]}`;
+  return `${start[causeOf(suites)]} reach ${listed(shares)}.`;
 }
 
-/** Returns what explains more than half of the difference between Go and Python, at both ends of the idiom's interval. */
+/** Returns what explains more than half of the difference between Go and Python, in both and at both ends of their intervals. */
 export function causeOf(suites: Suites): "runtime" | "idiom" | "unknown" {
-  const row = rowIn(suites, SMALL_RAFT);
-  const idiom = row && answerBetween(row, "csp", "threads")?.ratio;
-  const language = decided(suites, SMALL_RAFT, "go", "python");
-  if (idiom === undefined || language === undefined || language.verdict === "same")
-    return "unknown";
-  const parts = [idiom.low, idiom.high].map((end) => Math.log(end) / Math.log(language.ratio.mean));
+  const idioms = idiomRatios(suites).filter(({ language }) => language !== "TypeScript");
+  const lead = decided(suites, SMALL_RAFT, "go", "python");
+  if (idioms.length < 2 || lead === undefined || lead.verdict === "same") return "unknown";
+  const parts = idioms
+    .flatMap(({ ratio }) => [ratio.low, ratio.high])
+    .map((end) => Math.log(end) / Math.log(lead.ratio.mean));
   if (parts.every((part) => part < 0.5)) return "runtime";
   return parts.every((part) => part > 0.5) ? "idiom" : "unknown";
 }
 
-export function coresInWords(suites: Suites): string {
+/** The caveat that belongs beside any ratio of the idioms. */
+export const TUNING =
+  "A little tuning moves such a figure by 10 to 15 points, so one that close to 100 % has no winner.";
+
+export function coresInWords({ suites }: Run): string {
   const programs = [
     ["go", "Go"],
-    ["python", "Python with its GIL"],
-    ["free-python", "Python without it"],
     ["workers", "TypeScript's workers"],
+    ["python", "Python with the GIL"],
+    ["free-python", "Python without the GIL"],
   ] as const;
   const gains = programs.flatMap(([name, title]) => {
-    const row = rowIn(suites, "cores/computation");
-    const ratio = row && answerBetween(row, `${name}-2`, name)?.ratio;
-    return ratio === undefined ? [] : `${rounded(ratio.mean)} in ${title}`;
+    const ratio = ratioIn(suites, "cores/computation", `${name}-2`, name);
+    return ratio === undefined ? [] : `${title} ${rounded(ratio.mean)}×`;
   });
-  return gains.length === 0
-    ? ""
-    : `A second core multiplies the speed of a computation by ${listed(gains)}.`;
+  return gains.length === 0 ? "" : `Speed-up on two cores: ${gains.join(", ")}.`;
 }
 
 export function listed(parts: readonly string[]): string {
@@ -126,14 +148,14 @@ export function curveOf(suites: Suites, axis: "clients" | "nodes"): readonly Poi
   return [...new Map(rows.flatMap(pointOf)).values()].sort((a, b) => a.at - b.at);
 }
 
-/** The full Rafts under their usual load, and at the other end of the curve. */
-export function twinsInBrief(suites: Suites): string {
-  const how = relationIn(suites, "raft/commit-throughput", "csp-event-loop", "threads-event-loop");
-  if (how === "") return "";
-  const found = `In the full Raft with 256 clients, goroutines are ${how} threads`;
+/** The full Rafts under their usual load, and at the ends of the curve. */
+export function twinsInBrief({ suites }: Run): string {
+  const ratio = ratioIn(suites, "raft/commit-throughput", "csp-event-loop", "threads-event-loop");
+  if (ratio === undefined) return "";
+  const found = `In the full Raft, goroutines reach ${share(ratio)} of the threads' speed with 256 clients`;
   const points = curveOf(suites, "clients");
-  if (points.length < 2) return `${found}.`;
-  const means = points.map(({ ratio }) => ratio.mean);
-  const [first, last] = [points[0], points.at(-1)].map((point) => point?.at.toLocaleString("en"));
-  return `${found}. From ${first} to ${last} clients, the ratio is ${figure(Math.min(...means))} to ${figure(Math.max(...means))}.`;
+  const ends = points
+    .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))
+    .map((point) => `${share(point.ratio)} with ${point.at.toLocaleString("en")}`);
+  return `${listed([found, ...ends])}.`;
 }

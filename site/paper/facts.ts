@@ -11,8 +11,7 @@ import type { SubjectPlan } from "../../src/measure/suite.ts";
 import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
 import { amount } from "../../src/measure/text/words.ts";
 import type { Comparison } from "../../src/metrics/comparison.ts";
-import { type Totals, totalsOf } from "../../src/metrics/measure.ts";
-import { IDIOM_LABELS } from "../../src/metrics/sources.ts";
+import { totalsOf } from "../../src/metrics/measure.ts";
 import type { Pair } from "../charts/complexity.ts";
 import { nodeCode } from "../live/node-code.ts";
 import type { Material } from "../material.ts";
@@ -21,18 +20,6 @@ type Idiom = NonNullable<SubjectPlan["idiom"]>;
 
 /** `suite/row`, as `--only` has it. */
 export type RowId = `${string}/${string}`;
-
-/** The code metrics by which two idioms are compared. */
-type CodeFigure = "lines" | "tokens" | "functions" | "cyclomatic" | "cognitive" | "nesting";
-
-const CODE: Readonly<Record<CodeFigure, (totals: Totals) => number>> = {
-  lines: ({ lines }) => lines.source,
-  tokens: ({ tokens }) => tokens,
-  functions: ({ functions }) => functions,
-  cyclomatic: ({ cyclomatic }) => cyclomatic,
-  cognitive: ({ cognitive }) => cognitive,
-  nesting: ({ nesting }) => nesting,
-};
 
 /** The idiom of each of the two Raft folders. */
 const IDIOM_OF: Readonly<Record<string, Idiom>> = { csp: "go", threads: "threads" };
@@ -70,7 +57,8 @@ export class Facts {
 
   /** The share of a full node's lines that belong to its idiom. The rest are its rules and the parts that do not wait. */
   ownPercent(): number {
-    const own = ((this.code("lines", "go") ?? 0) + (this.code("lines", "threads") ?? 0)) / 2;
+    const { whole } = this.codePairs();
+    const own = whole === undefined ? 0 : (whole.go.lines.source + whole.threads.lines.source) / 2;
     return Math.round((100 * own) / (this.#material.sharedLines + own));
   }
 
@@ -81,24 +69,10 @@ export class Facts {
     return { goroutines: goroutines.length + 1, threads: threads.length };
   }
 
-  /** A code metric of all TypeScript examples in one idiom. */
-  examples(figure: CodeFigure, idiom: Idiom): number | undefined {
-    const wanted = IDIOM_LABELS[idiom === "go" ? 0 : 1];
-    const totals = this.allExamples()?.rows.find(({ label }) => label === wanted)?.totals;
-    return totals === undefined ? undefined : CODE[figure](totals);
-  }
-
   /** For example `173 ns`. */
   amount(id: RowId, name: string): string {
     const [row, median] = [this.row(id), this.#median(id, name)];
     return row === undefined || median === undefined ? "?" : amount(median, row.unit);
-  }
-
-  /** A code metric of the Raft node in one idiom, over all files. */
-  code(figure: CodeFigure, idiom: Idiom): number | undefined {
-    const all = this.#twins().find(({ title }) => ALL_FILES.test(title));
-    const totals = all?.rows.find(({ label }) => IDIOM_OF[label] === idiom)?.totals;
-    return totals === undefined ? undefined : CODE[figure](totals);
   }
 
   /** The metrics of the Raft nodes for each file, with zeros if one idiom lacks it, and for all files together. */
@@ -107,7 +81,8 @@ export class Facts {
     const of = (idiom: Idiom) => all?.rows.find(({ label }) => IDIOM_OF[label] === idiom);
     const [goroutines, threads] = [of("go"), of("threads")];
     if (goroutines === undefined || threads === undefined) return { files: [], whole: undefined };
-    const labelOf = ({ path }: { readonly path: string }) => basename(path, ".ts");
+    const labelOf = ({ path }: { readonly path: string }) =>
+      basename(path, ".ts").replace(/^(owner|monitor)$/, "owner, monitor");
     const labels = new Set([...goroutines.files, ...threads.files].map(labelOf));
     labels.delete(BARREL);
     const files = [...labels].map((label): Pair => {
@@ -126,29 +101,4 @@ export class Facts {
   #twins(): readonly Comparison[] {
     return this.#material.comparisons.filter(({ kind }) => kind === "twins");
   }
-}
-
-/** Sentences that compare a metric of goroutines with that of threads, in a Raft node and over the examples. */
-export function comparedCode(facts: Facts, figure: CodeFigure, what: string): string[] {
-  const scopes = [
-    [
-      "the idiom’s own part of a full node has",
-      facts.code(figure, "go"),
-      facts.code(figure, "threads"),
-    ],
-    ["the examples have", facts.examples(figure, "go"), facts.examples(figure, "threads")],
-  ] as const;
-  return scopes.flatMap(([scope, goroutines, threads]) => {
-    if (goroutines === undefined || threads === undefined) return [];
-    const [own, others] = [goroutines, threads].map((count) => count.toLocaleString("en"));
-    if (goroutines === threads) return `With goroutines as with threads, ${scope} ${own} ${what}.`;
-    const share = threads > 0 ? ` (${difference(goroutines, threads)})` : "";
-    return `With threads, ${scope} ${others} ${what}; with goroutines, ${own}${share}.`;
-  });
-}
-
-/** For example "14 % less", "28 % more" or "as much". */
-function difference(one: number, other: number): string {
-  const percent = Math.round((one / other - 1) * 100);
-  return percent === 0 ? "as much" : `${Math.abs(percent)} % ${percent > 0 ? "more" : "less"}`;
 }

@@ -21,7 +21,8 @@ const QUICK_NOTICE = notice(
   "A quick run: every program ran once on a small input, to check its answer. Do not compare or quote its figures.",
 );
 
-export function paperOf(material: Material): Document {
+/** `figuresPage` is the address of a page with the tables of the run, which the paper then leaves out. */
+export function paperOf(material: Material, figuresPage?: string): Document {
   const { results } = material;
   const facts = new Facts(material);
   return {
@@ -38,8 +39,8 @@ export function paperOf(material: Material): Document {
       ...implementation(material),
       ...cores(facts),
       ...conclusion(material, facts, notices(results)),
-      ...method(results),
-      ...appendix(facts),
+      ...method(results, figuresPage === undefined),
+      ...appendix(facts, figuresPage),
       ...SOURCES,
     ]),
   };

@@ -1,10 +1,12 @@
 /** The summary of a run, for results in which Go wins, ties and loses, and the pages that publish the reference run. */
 
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { headlinesOf } from "../../bench/headlines.ts";
 import { objectionsTo, withFigures } from "../../bench/report/figures.ts";
 import { withHeadlines } from "../../bench/report/readme.ts";
+import { idiomsTable } from "../../site/paper/small-raft.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { renderAnswered, renderSummary } from "../../src/measure/text/summary.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
@@ -16,26 +18,37 @@ const reference = JSON.parse(read("site/reference-run.json")) as ResultSet;
 const against = (ours: readonly number[], go: number) => ({ "ours-generator": ours, "go-1": [go] });
 
 describe("the headlines", () => {
+  const six = (go: number, mutex: number, queue: number, python: number) => ({
+    go: [go],
+    "go-mutex": [mutex],
+    csp: [11],
+    threads: [10],
+    "python-queue": [queue],
+    python: [python],
+  });
+
   it.each([
     [
-      { go: [1], python: [8], csp: [11], threads: [10] },
-      /8 times as fast.*10 % slower.*the runtime makes/,
+      six(10, 7, 80, 80),
+      /8 times as fast.*not the idiom.*70 % of a lock's speed in Go, 91 % in TypeScript and 100 % in Python/,
     ],
-    [
-      { go: [3], python: [1], csp: [10], threads: [10] },
-      /3 times as slow.*are as fast as.*the runtime makes/,
-    ],
-    [
-      { go: [1], python: [4], csp: [1], threads: [3] },
-      /4 times as fast.*3 times as fast.*the idiom makes/,
-    ],
-    [
-      { go: [1, 5, 20], python: [5], csp: [1, 2, 4], threads: [2] },
-      /not decide.*between \S+ and \S+ times as fast as threads\.$/,
-    ],
+    [six(3, 3, 1, 1), /3 times as slow.*from the language/],
+    [six(1, 3, 1.3, 4), /4 times as fast.*The idiom makes most/],
+    [six(1, 3, 4, 4), /4 times as fast.*\. Channels reach/],
+    [{ ...six(1, 1, 5, 5), go: [1, 5, 20] }, /not decide.*\. Channels reach/],
   ])("follow from the times %j", async (times, says) => {
     const { headlines } = await resultsOf({ "small-raft/commit-throughput": times });
     expect(headlines.join(" ")).toMatch(says);
+  });
+
+  it.each([
+    [true, /^On one core/],
+    [false, /^Without pinning/],
+  ])("say where the programs ran if pinning is %s", async (canPin, says) => {
+    const found = { "small-raft/commit-throughput": six(1, 1, 8, 8) };
+    const { headlines, notices } = await resultsOf(found, { machine: { canPin } });
+    expect(headlines[0]).toMatch(says);
+    expect(notices).toEqual(canPin ? [] : [expect.stringContaining("not pinned")]);
   });
 
   it("say what a comparison of the languages lacks", async () => {
@@ -45,12 +58,12 @@ describe("the headlines", () => {
     });
     expect(headlines).toEqual([
       expect.stringContaining("installed"),
-      expect.not.stringContaining("runtime"),
+      expect.not.stringContaining("language"),
     ]);
   });
 
   it("fill at most twelve lines of a terminal, with their heading and the count of answers", () => {
-    const summary = renderSummary({ ...reference, headlines: headlinesOf(reference.suites) });
+    const summary = renderSummary({ ...reference, headlines: headlinesOf(reference) });
     expect(summary[0]).toMatch(/Go .* Python/);
     expect(summary.at(-1)).toBe(renderAnswered(reference));
     expect(
@@ -64,17 +77,29 @@ describe("the README's figures", () => {
     expect(read("README.md")).toBe(withHeadlines(read("README.md"), reference));
   });
 
-  it("have a column for each verdict, and compare with the best library of each row", async () => {
+  it("show a loss like a win, with units", async () => {
     const results = await resultsOf({
-      "channels/a": { "lib-1": [90], "lib-2": [5], "ours-async": [10] },
-      "channels/b": { "lib-1": [30], "lib-2": [50], "ours-async": [10] },
-      "channels/c": { "lib-1": [10], "ours-async": [10] },
-      "channels/d": { "lib-1": [10], "ours-async": [5, 10, 20] },
+      "channels/ping-pong": { "ours-async": [10], "go-1": [20] },
+      "channels/stream-128": { "ours-async": [40], "go-1": [10] },
     });
-    expect(withHeadlines(read("README.md"), results)).toContain(
-      "library | b (lib-1, 3 x) | c (lib-1) | d (lib-1) | a (lib-2, 2 x) |",
+    expect(withHeadlines(read("README.md"), results)).toMatch(
+      /\| 10 ns \| 20 ns \| Go \|\n.* \| 40 ns \| 10 ns \| Go \|/,
     );
   });
+
+  it("lack no line of their table", () => {
+    expect(read("README.md").match(/^\| .+ \| \d.* \| \d.* \| .+ \|$/gm)).toHaveLength(7);
+  });
+});
+
+it("the paper in docs has the answer of the reference run, its charts, and not the tables of the other page", () => {
+  const paper = read("docs/paper.md");
+  expect(paper).toContain(`Measured on ${reference.startedAt.slice(0, 10)}`);
+  for (const sentence of headlinesOf(reference).slice(0, 4)) expect(paper).toContain(sentence);
+  for (const line of idiomsTable(reference)) expect(paper).toContain(`| ${line.join(" | ")} |`);
+  const charts = [...paper.matchAll(/\]\(charts\/(.+?)\)/g)].map(([, name]) => name);
+  expect(charts.sort()).toEqual(readdirSync(join(ROOT, "docs/charts")).sort());
+  expect(paper).not.toContain("| Benchmark |");
 });
 
 describe("the page of figures", () => {

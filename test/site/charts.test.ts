@@ -34,11 +34,13 @@ const ratioOf = (low: number, high: number) => ({
 
 describe("a chart of ratios", () => {
   it("describes each ratio with its interval, and is not drawn without one", () => {
-    const chart = ratiosChart("a", "Commits", [
+    const chart = ratiosChart("a", "Commits", "Go is faster", [
       { label: "Go", colour: "go", ratio: ratioOf(2, 8) },
     ]);
     expect(chart?.description).toBe("Commits: Go 4 (2 to 8).");
-    expect(ratiosChart("a", "Commits", [])).toBeUndefined();
+    for (const svg of [chart?.svg, chart?.narrowSvg])
+      expect(svg).toContain("Right of 1: Go is faster");
+    expect(ratiosChart("a", "Commits", "", [])).toBeUndefined();
   });
 
   it.each([
@@ -52,6 +54,9 @@ describe("a chart of ratios", () => {
       domain: [number, number];
     };
     expect(ticks).toContain(1);
+    expect(ticks.map((tick) => Number(tick.toPrecision(2)))).toEqual(
+      ticks.map((tick) => expect.closeTo(tick, 12)),
+    );
     expect([domain[0] <= low, domain[1] >= high, ticks.length <= 6]).toEqual([true, true, true]);
   });
 

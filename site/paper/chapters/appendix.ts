@@ -1,11 +1,8 @@
-/** The appendix: goroutine-kit against Go and other libraries, outside a Raft, and a table of all answers. */
+/** The appendix: goroutine-kit against Go and other libraries, outside a Raft, and a table of all ratios. */
 
-import type { AnsweredRow as Row } from "../../../src/measure/results.ts";
-import { answerBetween } from "../../../src/measure/text/answers.ts";
-import { capitalized, isSpeed, shortTitle } from "../../../src/measure/text/words.ts";
+import { capitalized } from "../../../src/measure/text/words.ts";
+import { barsChart } from "../../charts/bars.ts";
 import { distributionOf, distributionsChart } from "../../charts/distributions.ts";
-import type { Chart } from "../../charts/draw.ts";
-import { type Line, ratiosChart } from "../../charts/ratios.ts";
 import {
   type Block,
   charts,
@@ -19,18 +16,26 @@ import type { Facts } from "../facts.ts";
 
 const LIBRARY_SUITES: readonly string[] = ["channels", "parallel", "threading", "weight"];
 
-export function appendix(facts: Facts): readonly Block[] {
+/** `figuresPage` is the address of a page that has all figures of the run. Without one, the appendix lists them. */
+export function appendix(facts: Facts, figuresPage?: string): readonly Block[] {
   const drawn = facts.suites
     .filter(({ name }) => LIBRARY_SUITES.includes(name))
-    .flatMap(({ name, rows }) => rows.map((row) => chartOf(`${name}-${row.name}`, row)));
-  const libraries = charts(
-    "Right of the line at 1, goroutine-kit is faster or smaller. A bar is the 95 % interval of the paired ratio.",
-    drawn,
-  );
+    .flatMap(({ name, rows }) =>
+      rows
+        .filter(({ answers }) => answers.length > 0)
+        .map((row) => barsChart(`${name}-${row.name}`, capitalized(row.title), row)),
+    );
+  const libraries = charts("Medians. A time is that of one operation.", drawn);
   const blocks = [
     ...(libraries.length === 0 ? [] : [INTRODUCTION, ...libraries]),
     ...timers(facts),
-    ...everything(facts),
+    ...(figuresPage === undefined
+      ? everything(facts)
+      : [
+          paragraph(
+            `[Benchmarks](${figuresPage}) has every figure of the run, with its interval, the machine and the versions.`,
+          ),
+        ]),
   ];
   return blocks.length === 0 ? [] : [heading(2, "Appendix: the libraries"), ...blocks];
 }
@@ -39,27 +44,6 @@ const INTRODUCTION = paragraph(
   "The programs in TypeScript are built on goroutine-kit. These charts compare its single operations with Go, Python " +
     "and other libraries. Its goroutines are async functions (“await”) or generators, which need no promises. (Measured.)",
 );
-
-/** All answers of a row, as seen from goroutine-kit. */
-function chartOf(name: string, row: Row): Chart | undefined {
-  const subjectOf = (of: string): Row["subjects"][number] | undefined =>
-    row.subjects.find((each) => each.name === of);
-  const lines = row.answers.flatMap(({ one, other }): Line[] => {
-    const [ours, theirs] = (subjectOf(one)?.side === "ours" ? [one, other] : [other, one]).map(
-      subjectOf,
-    );
-    const ratio = ours && theirs && answerBetween(row, ours.name, theirs.name)?.ratio;
-    if (!ours || !theirs || !ratio) return [];
-    const rival = theirs.side === "library" ? theirs.title : shortTitle(theirs);
-    const label = `${ours.title.replace(/^goroutine-kit, /, "")} / ${rival}`;
-    return [{ label, colour: ours.idiom ?? "go", ratio }];
-  });
-  return ratiosChart(
-    name,
-    `${capitalized(row.title)}${isSpeed(row.unit) ? "" : " (times smaller)"}`,
-    lines,
-  );
-}
 
 /** The latency of timers while goroutines are busy. */
 function timers(facts: Facts): readonly Block[] {
@@ -103,10 +87,10 @@ function everything(facts: Facts): readonly Block[] {
     ),
   );
   if (answers.length === 0) return [];
-  const head = ["Benchmark", "Program", "Answer"];
+  const head = ["Benchmark", "Program", "Ratio"];
   return [
     folded(
-      "All answers of the run",
+      "All ratios of the run",
       table("Each ratio has its 95 % interval in brackets.", "words", head, answers),
     ),
   ];

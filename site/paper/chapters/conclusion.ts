@@ -2,19 +2,11 @@
 
 import type { Totals } from "../../../src/metrics/measure.ts";
 import { complexityChart } from "../../charts/complexity.ts";
-import {
-  type Block,
-  charts,
-  folded,
-  heading,
-  list,
-  paragraph,
-  table,
-} from "../../document/document.ts";
+import { type Block, charts, heading, list, paragraph, table } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
 import { causeOf } from "../answer.ts";
-import { comparedCode, type Facts } from "../facts.ts";
-import { smallRafts } from "../two-by-two.ts";
+import type { Facts } from "../facts.ts";
+import { smallRafts } from "../small-raft.ts";
 import { lengthInWords } from "./opening.ts";
 import { speed } from "./speed.ts";
 
@@ -27,99 +19,68 @@ export function conclusion(
   return [
     heading(2, "Conclusion"),
     ...notices,
-    ...codeLength(material, facts),
-    ...codeComplexity(material, facts),
-    ...speed(facts),
+    ...code(material, facts),
+    ...speed(material.results, facts),
     ...choice(facts),
   ];
 }
 
-/** Lists a metric of the four small Rafts. */
-function inSmallRafts(material: Material, count: (totals: Totals) => number): string {
-  const [go, csp, threads, python] = smallRafts(material).map((totals) =>
-    count(totals).toLocaleString("en"),
-  );
-  return `${go} in Go and ${python} in Python; in TypeScript, ${csp} with goroutines and ${threads} with threads`;
-}
-
-function codeLength(material: Material, facts: Facts): readonly Block[] {
+function code(material: Material, facts: Facts): readonly Block[] {
   const { files, whole } = facts.codePairs();
   if (whole === undefined) return [];
+  const rows = [
+    ...smallRafts(material).map(({ label, totals }) => ({
+      label: `Small Raft: ${label}`,
+      totals,
+    })),
+    { label: "Full Raft, own part: goroutines", totals: whole.go },
+    { label: "Full Raft, own part: threads", totals: whole.threads },
+    ...(facts.allExamples()?.rows ?? []).map(({ label, totals }) => ({
+      label: `All examples: ${label}`,
+      totals,
+    })),
+  ];
+  const own = `the ${facts.ownPercent()} % of a node that each full Raft has for itself`;
   return [
     heading(3, "Code length"),
     paragraph(
-      `${lengthInWords(material)} Tokens, the words and signs of the code, do not depend on its layout. The small Raft ` +
-        `has ${inSmallRafts(material, ({ tokens }) => tokens)}. (Counted.)`,
+      `${lengthInWords(material)} Tokens, the words and signs of the code, do not depend on its layout. The two full ` +
+        `Rafts share most of a node, and only ${facts.ownPercent()} % of its lines are written in an idiom. (Counted.)`,
     ),
-    paragraph(
-      `The two full Rafts share most of a node, and only ${facts.ownPercent()} % of its lines are written in an idiom. ` +
-        `${comparedCode(facts, "tokens", "tokens").join(" ")} Examples that a library solves are left out. (Counted.)`,
-    ),
-    ...charts(
-      `Tokens in the files that each full Raft has for itself: ${facts.ownPercent()} % of a node.`,
-      [complexityChart("complexity-tokens", "Tokens", files, (of) => of.tokens)],
-    ),
-  ];
-}
-
-function codeComplexity(material: Material, facts: Facts): readonly Block[] {
-  const { files, whole } = facts.codePairs();
-  const examples = facts.allExamples();
-  if (whole === undefined) return [];
-  return [
+    codeTable(rows, { Lines: ({ lines }) => lines.source, Tokens: ({ tokens }) => tokens }),
+    ...charts(`Tokens in ${own}.`, [
+      complexityChart("complexity-tokens", "Tokens", files, (of) => of.tokens),
+    ]),
     heading(3, "Code complexity"),
     paragraph(
-      "Cognitive complexity counts each branch, and nested branches more. That of the small Raft is " +
-        `${inSmallRafts(material, ({ cognitive }) => cognitive)}. ` +
-        `${comparedCode(facts, "cognitive", "points").join(" ")} (Counted.)`,
+      "Cognitive complexity counts each branch, and nested branches more. It counts " +
+        "a whole `switch` once, which favours one large `select`. Cyclomatic complexity counts every case and every function.",
     ),
-    paragraph(
-      "It counts a whole `switch` once, which favours one large `select`. Cyclomatic complexity " +
-        `counts every case and every function. ${comparedCode(facts, "cyclomatic", "points of it").join(" ")} (Counted.)`,
-    ),
-    ...charts(
-      `Cognitive complexity, by SonarSource’s rules, of the same ${facts.ownPercent()} % of a node.`,
-      [
-        complexityChart(
-          "complexity-cognitive",
-          "Cognitive complexity",
-          files,
-          (of) => of.cognitive,
-        ),
-      ],
-    ),
+    codeTable(rows, { Cognitive: (of) => of.cognitive, Cyclomatic: (of) => of.cyclomatic }),
+    ...charts(`Cognitive complexity, by SonarSource’s rules, of ${own}.`, [
+      complexityChart("complexity-cognitive", "Cognitive complexity", files, (of) => of.cognitive),
+    ]),
     paragraph(
       "The metrics do not show where the complexity is. With goroutines it is in one place: the `select` in " +
         "`csp/owner.ts` has a case for everything that can happen to a node. With threads each file is short, and the " +
         "difficult part is how they work together: which condition each thread waits for, who notifies it, and that every " +
         "thread checks again after it wakes. (Read in the code.)",
     ),
-    folded(
-      "All code metrics",
-      codeTable("The part of a full node that differs between the idioms.", [
-        { label: "goroutines", totals: whole.go },
-        { label: "threads", totals: whole.threads },
-      ]),
-      ...(examples === undefined
-        ? []
-        : [codeTable("All examples together, by program.", examples.rows)]),
-    ),
   ];
 }
 
 function codeTable(
-  caption: string,
   rows: readonly { readonly label: string; readonly totals: Totals }[],
+  columns: Readonly<Record<string, (totals: Totals) => number>>,
 ): Block {
   return table(
-    caption,
+    "Examples that a library solves in one language are left out.",
     "figures",
-    ["", "lines", "tokens", "functions", "cyclomatic", "cognitive", "nesting"],
-    rows.map(({ label, totals }) => {
-      const { lines, tokens, functions, cyclomatic, cognitive, nesting } = totals;
-      const figures = [lines.source, tokens, functions, cyclomatic, cognitive, nesting];
-      return [label, ...figures.map((figure) => figure.toLocaleString("en"))];
-    }),
+    ["", ...Object.keys(columns)],
+    rows.map(({ label, totals }) => [
+      label,
+      ...Object.values(columns).map((count) => count(totals).toLocaleString("en")),
+    ]),
   );
 }
 

@@ -2,7 +2,6 @@
 
 import { type Line, ratiosChart } from "../../charts/ratios.ts";
 import { type Block, charts, heading, notice, paragraph } from "../../document/document.ts";
-import { decided, listed, relation } from "../answer.ts";
 import type { Facts, RowId } from "../facts.ts";
 
 const COMPUTATION = "cores/computation";
@@ -32,20 +31,8 @@ export function cores(facts: Facts): readonly Block[] {
       "In **TypeScript**, one event loop is as limited as the GIL, in either idiom. For a second core, a function has " +
         "to run on a worker thread, which shares no objects with its caller. In goroutine-kit, `parallel` does that.",
     ),
-    ...gains(
-      facts,
-      COMPUTATION,
-      "cores-computation",
-      "A computation, split in two",
-      "Counting primes in two halves",
-    ),
-    ...gains(
-      facts,
-      RAFT,
-      "cores-raft",
-      "The small Raft, given a second core",
-      "The small Raft on two cores",
-    ),
+    ...gains(facts, COMPUTATION, "cores-computation", "Counting primes, split in two halves"),
+    ...gains(facts, RAFT, "cores-raft", "The small Raft, given a second core"),
     ...(facts.row(RAFT)?.answers.length ? [paragraph(WHY_RAFT_DIFFERS)] : []),
     ...(lacksFreePython(facts) ? [notice(NO_FREE_PYTHON)] : []),
   ];
@@ -65,26 +52,13 @@ function lacksFreePython(facts: Facts): boolean {
 }
 
 /** The speed of each program with two cores, relative to its own with one. */
-function gains(
-  facts: Facts,
-  row: RowId,
-  chart: string,
-  title: string,
-  subject: string,
-): readonly Block[] {
+function gains(facts: Facts, row: RowId, chart: string, title: string): readonly Block[] {
   const lines = PROGRAMS.flatMap(({ name, title: label, colour }): Line[] => {
     const ratio = facts.answer(row, `${name}-2`, name)?.ratio;
     return ratio === undefined ? [] : [{ label, colour, ratio }];
   });
-  const findings = PROGRAMS.flatMap(({ name, title: label }) => {
-    const answer = decided(facts.suites, row, `${name}-2`, name);
-    return answer === undefined ? [] : `${relation(answer).replace(/ (as|than)$/, "")} in ${label}`;
-  });
-  return [
-    ...(findings.length === 0 ? [] : [paragraph(`${subject} is ${listed(findings)}. (Measured.)`)]),
-    ...charts(
-      "Speed with two cores, relative to the same program with one. Wall time, with its 95 % interval.",
-      [ratiosChart(chart, title, lines)],
-    ),
-  ];
+  return charts(
+    "Speed with two cores, relative to the same program with one. Wall time, with its 95 % interval. (Measured.)",
+    [ratiosChart(chart, title, "two cores are faster", lines)],
+  );
 }

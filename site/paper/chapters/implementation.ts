@@ -22,9 +22,9 @@ export function implementation(material: Material): readonly Block[] {
     paragraph(
       "The simplest cluster [copies a status to every node](examples/26-replicated-status.html), but fails when two " +
         "nodes are updated at once. So Raft [elects a leader](examples/07-election.html), which alone accepts " +
-        "updates. The whole cluster, with elections, replication and restarts, fits in one file, and is written four " +
-        "times: [read the programs side by side](examples/27-raft.html). They follow the same rules and differ in " +
-        "how they wait.",
+        "updates. The whole cluster, with elections, replication and restarts, fits in one file: " +
+        "[read the programs side by side](examples/27-raft.html). They follow the same rules and differ in how they " +
+        "wait. Go with a mutex and Python with a queue are variants in the same folder.",
     ),
     ...inGo(quote),
     ...inPython(quote),
@@ -42,7 +42,7 @@ function inGo(quote: Quote): readonly Block[] {
         "clients, the timer and the stop signal.",
     ),
     pair(
-      quote("go", "func (n *node) run()", "func (n *node) resetTimer"),
+      quote("go", "select {\n\t\tcase m :=", "if len(n.inbox) == 0"),
       quote("ts", "async run()", "#resetTimer(durationMs"),
     ),
     paragraph(
@@ -67,8 +67,8 @@ function inPython(quote: Quote): readonly Block[] {
       quote("threads.ts", "async #receive()", "async #keepTime()"),
     ),
     paragraph(
-      "A client takes the lock and appends its command itself. It waits on a condition, and must then check what " +
-        "became of its entry.",
+      "A client takes the lock and appends its command itself. In Python it then waits on a queue of its own, " +
+        "which is faster there than a condition. In TypeScript it waits on a condition, and must then check what became of its entry.",
     ),
     pair(
       quote("py", "def propose(", "# All methods from here"),
@@ -106,7 +106,7 @@ function atFullSize(material: Material): readonly Block[] {
       "**Waiting for many things.** The two full Rafts, `src/raft/csp` and `src/raft/threads`, add disks, snapshots " +
         "and changes of members. With goroutines, each new event is a case of the same `select`, and four more " +
         "goroutines do the slow work. With threads, each source of events has a thread, and all of them change the " +
-        "state. [The small Raft's page](examples/27-raft.html) has a reading order for both.",
+        "state. `src/raft/README.md` has a reading order for both.",
     ),
     pair(
       linesListing(

@@ -20,21 +20,31 @@ const EFFORTS = {
   full: "full",
 } as const;
 
-export function method(results: ResultSet): readonly Block[] {
-  const { machine, versions, commit, rule } = results;
+/** `hasTables` is false if another page has the details of the run. */
+export function method(results: ResultSet, hasTables: boolean): readonly Block[] {
+  const cores = results.machine.canPin
+    ? "and all of them share one core"
+    : "which this machine could not pin to a core";
   return [
     heading(2, "How it was measured"),
     paragraph(
-      "In a round, each program gets a fresh process, and all of them share one core. They take turns of about 10 ms, " +
+      `In a round, each program gets a fresh process, ${cores}. They take turns of about 10 ms, ` +
         "so a busy moment of the machine slows all alike. The Rafts commit the same number of commands in each turn; " +
-        "only Python gets fewer. Where a program only computes, its processor time counts. Where it waits for a disk or " +
-        "a network, or uses several cores, the wall time does. Each answer is checked, and a wrong one gets no figure.",
+        "only the slowest get fewer. Where a program only computes, its processor time counts. Where it waits for a disk or " +
+        "a network, or uses several cores, the wall time does. Each result is checked, and a wrong one gets no figure.",
     ),
     paragraph(escaped(settingOf(USUAL))),
-    paragraph(escaped(rule)),
+    paragraph(escaped(results.rule)),
     paragraph(
-      "To repeat the run in a clone of the repository: `npm install && npm start`. It takes four minutes; `npm start -- --reference` has more rows and rounds.",
+      "To repeat the run in a clone of the repository: `npm install && npm start`. It takes four minutes; `npm start -- --reference` has more benchmarks and rounds.",
     ),
+    ...(hasTables ? details(results) : []),
+  ];
+}
+
+function details(results: ResultSet): readonly Block[] {
+  const { machine, versions, commit } = results;
+  return [
     folded(
       "The machine and the run",
       table(

@@ -1,4 +1,4 @@
-/** The first chapter: the question, and why both sides are written in one language. */
+/** The first chapter: the question, and why each language gets both idioms. */
 
 import { type Block, heading, paragraph } from "../../document/document.ts";
 
@@ -12,9 +12,9 @@ export function motivation(): readonly Block[] {
     ),
     paragraph(
       "Two languages differ in much more than their concurrency: compilers, libraries, programmers. So the **small " +
-        "Raft**, a whole cluster in one file, is written four times: in Go, in Python, and in TypeScript in both idioms. " +
-        "One idiom is Go's, with goroutines, channels and `select`. The other is Python's, with threads, locks and " +
-        "conditions. The **full Raft** adds disks, snapshots and changes of members. It is written twice, in TypeScript.",
+        "Raft**, a whole cluster in one file, is written six times: in Go, Python and TypeScript, each in two idioms. " +
+        "In Go's idiom, one goroutine owns the state, and the others reach it over channels. In Python's, threads share " +
+        "the state under a lock. The **full Raft** adds disks, snapshots and changes of members. It is written twice, in TypeScript.",
     ),
     paragraph(
       "Each figure says where it comes from: *counted* in the code, *measured* in the run described below, or *read in " +

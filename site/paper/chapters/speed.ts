@@ -1,34 +1,33 @@
 /** The section of the conclusion on speed: by language, by idiom, by load, and against etcd's raft. */
 
+import type { Run } from "../../../src/measure/results.ts";
 import { besideInWords } from "../../../src/measure/text/blocks.ts";
 import { curveChart } from "../../charts/curve.ts";
+import type { Chart } from "../../charts/draw.ts";
 import { type Line, ratiosChart } from "../../charts/ratios.ts";
-import { type Block, charts, escaped, heading, paragraph } from "../../document/document.ts";
+import { type Block, charts, escaped, heading, list, paragraph } from "../../document/document.ts";
 import {
   curveOf,
   decided,
   idiomsInWords,
   languagesInWords,
+  ratioIn,
   relation,
+  rounded,
   SMALL_RAFT,
+  TUNING,
   twinsInBrief,
 } from "../answer.ts";
 import type { Facts, RowId } from "../facts.ts";
+import { idiomsChart, idiomsTable } from "../small-raft.ts";
+import { figuresTable } from "./opening.ts";
 
-const READING =
-  "Right of the line at 1, the first is faster. A bar is the 95 % interval of the paired ratio.";
+const READING = "A dot is the ratio of the speeds, and its bar the 95 % interval.";
 
 /** A line of a chart: its label, its row, and the two subjects. */
 type Question = readonly [label: string, row: RowId, one: string, other: string];
 
 const TWINS = ["csp-event-loop", "threads-event-loop"] as const;
-
-const SMALL: readonly Question[] = [
-  ["Go against Python", SMALL_RAFT, "go", "python"],
-  ["goroutines: Go against TypeScript", SMALL_RAFT, "go", "csp"],
-  ["TypeScript: goroutines against threads", SMALL_RAFT, "csp", "threads"],
-  ["threads: TypeScript against Python", SMALL_RAFT, "threads", "python"],
-];
 
 const CONDITIONS: readonly Question[] = [
   ["commits in memory", "raft/commit-throughput", ...TWINS],
@@ -50,54 +49,123 @@ const LOADS = [
   ["16 clients", "raft/commit-throughput-few"],
   ["256 clients", "raft/commit-throughput"],
   ["4,096 clients", "raft/throughput-4096-clients"],
+  ["256 clients, 128 bytes", "raft/commit-throughput-128-bytes"],
+  ["256 clients, tuned collectors", "raft/commit-throughput-tuned-gc"],
 ] as const;
 
 const ETCD: readonly Question[] = LOADS.flatMap(([load, row]): Question[] => [
-  [`goroutines, ${load}`, row, TWINS[0], "etcd-raft"],
-  [`threads, ${load}`, row, TWINS[1], "etcd-raft"],
+  [`${load}: goroutines`, row, TWINS[0], "etcd-raft"],
+  [`${load}: threads`, row, TWINS[1], "etcd-raft"],
 ]);
 
-export function speed(facts: Facts): readonly Block[] {
-  const { suites } = facts;
+export function speed(run: Run, facts: Facts): readonly Block[] {
+  return [
+    ...section("Speed of the small Raft", ofSmallRaft(run)),
+    ...section("Speed of the full Raft", ofFullRaft(run, facts)),
+  ];
+}
+
+function section(title: string, blocks: readonly Block[]): readonly Block[] {
+  return blocks.length === 0 ? [] : [heading(3, title), ...blocks];
+}
+
+function ofSmallRaft(run: Run): readonly Block[] {
+  return [
+    ...measured(languagesInWords(run), idiomsInWords(run), runtimesInWords(run)),
+    ...charts("Medians with 16 clients, by processor time.", [idiomsChart(run)]),
+    ...stepsFromPythonToGo(run),
+    ...figuresTable(
+      "The median time that a single client waits for its commit.",
+      idiomsTable(run, "small-raft/commit-latency"),
+    ),
+  ];
+}
+
+/** Each step changes one thing, and together they are Go's lead. */
+const STEPS = [
+  [
+    "Language",
+    "from Python to Go, still on threads of the operating system and with a lock",
+    "go-os-threads",
+    "python",
+  ],
+  [
+    "Kind of thread",
+    "from threads of the operating system to goroutines",
+    "go-mutex",
+    "go-os-threads",
+  ],
+  ["Idiom", "from the lock to channels", "go", "go-mutex"],
+] as const;
+
+function stepsFromPythonToGo({ suites }: Run): readonly Block[] {
+  const steps = STEPS.flatMap(([what, how, one, other]) => {
+    const ratio = ratioIn(suites, SMALL_RAFT, one, other);
+    return ratio === undefined
+      ? []
+      : `**${what}: ${rounded(ratio.mean)} times the speed**, ${how}.`;
+  });
+  if (steps.length < STEPS.length) return [];
+  const asyncio = decided(suites, SMALL_RAFT, "python-asyncio", "python-queue");
+  const inPython =
+    asyncio === undefined
+      ? ""
+      : ` Python can take the second step too: on asyncio, it is ${relation(asyncio)} on threads.`;
+  return [
+    paragraph(
+      "Python's threads belong to the operating system, which has to switch between them for every message. Go " +
+        "switches its goroutines by itself. So three steps lead from the program in Python to the one in Go:",
+    ),
+    list(...steps),
+    paragraph(
+      "For the first step, each goroutine is locked to a thread of its own. That has costs beyond those of the thread, " +
+        `so the second factor is an upper bound, and the first a lower one.${inPython} (Measured.)`,
+    ),
+  ];
+}
+
+function ofFullRaft(run: Run, facts: Facts): readonly Block[] {
+  const { suites } = run;
   const chartOf = (
     name: string,
     title: string,
+    faster: string,
     questions: readonly Question[],
-  ): ReturnType<typeof ratiosChart> =>
+  ): Chart | undefined =>
     ratiosChart(
       name,
       title,
+      faster,
       questions.flatMap((question) => lineOf(facts, question)),
     );
-  const etcd = chartOf("raft-etcd", "The full Rafts against etcd's raft", ETCD);
-  const blocks = [
-    ...measured(languagesInWords(suites), idiomsInWords(suites), runtimesInWords(facts)),
-    ...charts(`Commits of 16 clients, by processor time. ${READING}`, [
-      chartOf("small-raft", "The small Raft", SMALL),
+  const twins = twinsInBrief(run);
+  return [
+    ...measured(twins, twins && TUNING, latenciesInWords(facts)),
+    ...charts("Commits of goroutines relative to threads, by processor time.", [
+      curveChart("raft-clients", "The full Raft by clients", "clients", curveOf(suites, "clients")),
+      curveChart("raft-nodes", "The full Raft by nodes", "nodes", curveOf(suites, "nodes")),
     ]),
-    ...measured(twinsInBrief(suites), latenciesInWords(facts)),
+    ...charts(`${READING} Commits in memory are by processor time, all else by wall time.`, [
+      chartOf(
+        "raft-conditions",
+        "Goroutines against threads in the full Raft",
+        "goroutines are faster",
+        CONDITIONS,
+      ),
+    ]),
     ...charts(
-      "Commits of goroutines relative to threads, by processor time. Above 1, goroutines are faster.",
+      `${READING} All three Rafts send as many messages, and are measured by processor time. Commands have 16 ` +
+        "bytes and the garbage collectors their default settings, unless a line says otherwise.",
       [
-        curveChart(
-          "raft-clients",
-          "The full Raft by clients",
-          "clients",
-          curveOf(suites, "clients"),
+        chartOf(
+          "raft-etcd",
+          "The full Rafts against etcd's raft, which is in Go",
+          "ours is faster",
+          ETCD,
         ),
-        curveChart("raft-nodes", "The full Raft by nodes", "nodes", curveOf(suites, "nodes")),
       ],
     ),
-    ...charts(`${READING} Commits in memory are by processor time, all else by wall time.`, [
-      chartOf("raft-conditions", "Goroutines against threads in the full Raft", CONDITIONS),
-    ]),
-    ...charts(
-      "Commits on one core, by processor time. etcd's raft sends other messages for the same job. Both runtimes have " +
-        "the default settings of their garbage collectors; a higher GOGC makes etcd's raft faster.",
-      [etcd],
-    ),
   ];
-  return blocks.length === 0 ? [] : [heading(3, "Speed"), ...blocks];
 }
 
 function measured(...sentences: readonly string[]): readonly Block[] {
@@ -107,17 +175,17 @@ function measured(...sentences: readonly string[]): readonly Block[] {
 
 function lineOf(facts: Facts, [label, row, one, other]: Question): Line[] {
   const ratio = facts.answer(row, one, other)?.ratio;
-  const colour = one === "go" ? "language" : one.startsWith("csp") ? "go" : "threads";
+  const colour = one.startsWith("csp") ? "go" : "threads";
   return ratio === undefined ? [] : [{ label, colour, ratio }];
 }
 
-function runtimesInWords({ suites }: Facts): string {
+function runtimesInWords({ suites }: Run): string {
   const [go, python] = [
     decided(suites, SMALL_RAFT, "go", "csp"),
-    decided(suites, SMALL_RAFT, "python", "threads"),
+    decided(suites, SMALL_RAFT, "threads", "python"),
   ];
   if (go === undefined || python === undefined) return "";
-  return `Within one idiom, Go is ${relation(go)} TypeScript, and Python is ${relation(python)} TypeScript.`;
+  return `With channels, Go is ${relation(go)} TypeScript. With a lock, TypeScript is ${relation(python)} Python.`;
 }
 
 function latenciesInWords(facts: Facts): string {

@@ -66,8 +66,8 @@ describe("the paper", () => {
   });
 
   it.each([
-    [8, /Go is 8 times as fast/],
-    [0.5, /Go is 2 times as slow/],
+    [8, /Go with channels is 8 times as fast/],
+    [0.5, /Go with channels is 2 times as slow/],
   ])(
     "answers before its first chapter, from the results: Python takes %d times as long",
     async (python, says) => {
@@ -78,16 +78,21 @@ describe("the paper", () => {
       const [first = ""] = textOf(document).split(/^## /m);
       expect(first).toMatch(says);
       expect(first).toMatch(
-        /TypeScript.*1\.9 in Go and 0\.8 in Python.*GIL.*\d{3} to \d{3} lines.*\| commits \|/s,
+        /100 % of a lock's speed in TypeScript.*Go 1\.9×, Python with the GIL 0\.8×.*\d{3} to \d{3} lines.*\| Channels \| Lock \|/s,
       );
     },
   );
 
   it("advises on speed only if the results bear it out", async () => {
-    const textWith = async (threads: number) =>
+    const textWith = async (mutex: number) =>
       textOf(
         await paper({
-          "small-raft/commit-throughput": { go: [1], python: [8], csp: [1], threads: [threads] },
+          "small-raft/commit-throughput": {
+            go: [1],
+            "go-mutex": [mutex],
+            python: [8],
+            "python-queue": [8],
+          },
         }),
       );
     expect(await textWith(1.1)).toContain("choose the runtime");
@@ -103,7 +108,7 @@ describe("the paper", () => {
   it("shows a loss against a library outside of the folded parts", async () => {
     const { blocks } = await paper({ "parallel/call-64": { "lib-port": [1], "ours-async": [4] } });
     const drawn = chartsOf({ blocks: blocks.filter(({ kind }) => kind !== "folded") });
-    expect(drawn.at(-1)?.description).toBe("Call-64: ours-async / lib-port 0.25 (0.25 to 0.25).");
+    expect(drawn.at(-1)?.description).toBe("Call-64: lib-port 1 ns, ours-async 4 ns.");
   });
 
   it("has the small Raft by idiom and language, even without Go", async () => {
@@ -111,11 +116,25 @@ describe("the paper", () => {
     const text = textOf(
       await paper({ "small-raft/commit-latency": { csp: [1], threads: [2], go, python: [4] } }),
     );
-    expect(text).toContain("|  | Go | TypeScript | TypeScript | Python |");
     expect(text).toContain(
-      "| idiom | goroutines | goroutines | threads | threads |\n| latency | not installed | 1 ns | 2 ns | 4 ns |",
+      "| Go | not installed |  |  |\n| TypeScript | 1 ns | 2 ns | 200 % |\n| Python |  | 4 ns |  |",
     );
-    expect(text).toMatch(/\| lines( \| \d{3}){4} \|/);
+    expect(text.match(/^\| Small Raft: .* \| \d{3} \| \d,\d{3} \|/gm)).toHaveLength(4);
+  });
+
+  it("splits Go's lead into language, kind of thread and idiom", async () => {
+    const times = { go: [10], "go-mutex": [8], "go-os-threads": [32], python: [64] };
+    expect(textOf(await paper({ "small-raft/commit-throughput": times }))).toMatch(
+      /Language: 2 times.*Kind of thread: 4 times.*Idiom: 0\.8 times/s,
+    );
+  });
+
+  it("does not claim one core where nothing was pinned", async () => {
+    const found = { "small-raft/commit-throughput": { go: [1], python: [8] } };
+    expect(textOf(await paper(found))).toContain("share one core");
+    expect(textOf(await paper(found, { machine: { canPin: false } }))).not.toMatch(
+      /share one core|On one core/,
+    );
   });
 
   it("lists missing results and the reasons", async () => {

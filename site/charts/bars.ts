@@ -1,0 +1,40 @@
+/** The medians of a row of benchmarks, as bars from zero. */
+
+import * as Plot from "@observablehq/plot";
+import type { AnsweredRow } from "../../src/measure/results.ts";
+import { amount, isSpeed } from "../../src/measure/text/words.ts";
+import { type Chart, drawTwice } from "./draw.ts";
+import { colour } from "./palette.ts";
+import { rowChart } from "./rows.ts";
+import { colourOf } from "./subjects.ts";
+
+/** Undefined if fewer than two subjects have a figure. */
+export function barsChart(
+  name: string,
+  title: string,
+  { subjects, unit, better }: AnsweredRow,
+  colourFor: typeof colourOf = colourOf,
+): Chart | undefined {
+  const bars = subjects.flatMap((subject) => {
+    const median = subject.summary?.median;
+    if (median === undefined) return [];
+    return {
+      label: subject.title,
+      median,
+      value: amount(median, unit),
+      colour: colourFor(subject),
+    };
+  });
+  if (bars.length < 2) return undefined;
+  const description = `${title}: ${bars.map(({ label, value }) => `${label} ${value}`).join(", ")}.`;
+  const reading = `${better === "higher" ? "Longer" : "Shorter"} is ${isSpeed(unit) ? "faster" : "smaller"}`;
+  const marks = [
+    Plot.ruleY(bars, { y: "label", stroke: colour("line") }),
+    Plot.ruleY(bars, { y: "label", x1: 0, x2: "median", stroke: "colour", strokeWidth: 14 }),
+    Plot.ruleX([0], { stroke: colour("faint") }),
+  ];
+  const drawn = drawTwice(description, (width) =>
+    rowChart(bars, width, reading, { x: { axis: null }, marks }),
+  );
+  return { name, title, description, ...drawn };
+}
