@@ -134,14 +134,6 @@ export class WeightError extends RangeError {
   }
 }
 
-/** The option `priority` of `withLock` is not a number. */
-export class PriorityError extends RangeError {
-  override readonly name = "PriorityError";
-  constructor(priority: unknown) {
-    super(`withLock: priority ${describe(priority)} is not a number`);
-  }
-}
-
 /** `release` was given more than is held of the Semaphore. */
 export class ReleasedMoreThanHeldError extends Error {
   override readonly name = "ReleasedMoreThanHeldError";

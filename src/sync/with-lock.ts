@@ -7,11 +7,12 @@
 
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
+import { describe } from "../runtime/describe.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
-import { warnOfUnknown } from "../runtime/options.ts";
+import { warnOfUnknown, warnOnce } from "../runtime/options.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { callAsync, callSteps, steps } from "./call.ts";
-import { NotALockerError, PriorityError } from "./errors.ts";
+import { NotALockerError } from "./errors.ts";
 import {
   ACQUIRING,
   type Acquirable,
@@ -62,7 +63,6 @@ interface Methods {
  * @param options or a context or a signal, which ends the wait: the promise rejects with its reason.
  * @throws {NotALockerError} (like all, as a rejection) if `locker` is none of these.
  * @throws {NotAFunctionError} if `fn` is not a function.
- * @throws {PriorityError} if `priority` is not a number.
  */
 export async function withLock<T>(
   locker: Lockable | Acquirable,
@@ -115,7 +115,14 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   const known = ranks ? ["weight", "priority"] : isSemaphore ? ["weight"] : [];
   warnOfUnknown("withLock", options, [...known, "signal"]);
   if (!ranks || priority === undefined) return { isSemaphore, weight, cancel: signal };
-  if (typeof priority !== "number" || Number.isNaN(priority)) throw new PriorityError(priority);
+  if (typeof priority !== "number" || Number.isNaN(priority)) {
+    // No error, since the options of a `fetch`, whose priority is a string, may serve as these.
+    warnOnce(
+      `withLock: the option "priority" has no effect, since ${describe(priority)} is not a number`,
+      "GOROUTINE_KIT_UNKNOWN_OPTION",
+    );
+    return { isSemaphore, weight, cancel: signal };
+  }
   if (priority !== 0) (locker as Methods)[RANKING](RankedQueue);
   return { isSemaphore, weight, priority, cancel: signal };
 }

@@ -7,7 +7,6 @@ import {
   background,
   type LockOptions,
   Mutex,
-  PriorityError,
   Semaphore,
   SemaphoreSizeError,
   withCancel,
@@ -124,16 +123,14 @@ describe.each([withLock, generatorWithLock])("%o", (locked) => {
       expect(order).toEqual(priorities.toSorted((a, b) => b - a));
     }));
 
-  it.each([Number.NaN, "high", null])(
-    "refuses the priority %s, and holds nothing",
-    async (priority) => {
-      const slots = new Semaphore(1);
-      await expect(locked(slots, () => {}, { priority } as LockOptions)).rejects.toThrow(
-        PriorityError,
-      );
-      expect(slots.held).toBe(0);
-    },
-  );
+  it("warns of a priority that is no number, such as that of a fetch, and ignores it", async () => {
+    using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const slots = new Semaphore(1);
+    for (const priority of [Number.NaN, null, `high in ${locked.name}`])
+      expect(await locked(slots, () => slots.held, { priority } as LockOptions)).toBe(1);
+    expect(warn.mock.lastCall?.[0]).toContain(`"high in ${locked.name}" is not a number`);
+    expect(slots.held).toBe(0);
+  });
 });
 
 it("acquire and tryAcquire have the priority 0", async () => {
