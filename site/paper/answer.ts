@@ -127,7 +127,7 @@ export function coresInWords({ suites }: Run): string {
   return gains.length === 0 ? "" : `Speed-up on two cores: ${gains.join(", ")}.`;
 }
 
-export function listed(parts: readonly string[]): string {
+function listed(parts: readonly string[]): string {
   return new Intl.ListFormat("en-GB").format(parts);
 }
 

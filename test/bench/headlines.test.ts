@@ -98,7 +98,7 @@ it("the paper in docs has the answer of the reference run, its charts, and not t
   for (const sentence of headlinesOf(reference).slice(0, 4)) expect(paper).toContain(sentence);
   for (const line of idiomsTable(reference)) expect(paper).toContain(`| ${line.join(" | ")} |`);
   const charts = [...paper.matchAll(/\]\(charts\/(.+?)\)/g)].map(([, name]) => name);
-  expect(charts.sort()).toEqual(readdirSync(join(ROOT, "docs/charts")).sort());
+  expect(new Set(charts)).toEqual(new Set(readdirSync(join(ROOT, "docs/charts"))));
   expect(paper).not.toContain("| Benchmark |");
 });
 

@@ -33,7 +33,14 @@ describe("the documents of the package", () => {
       const missing = links
         .map(([, target = ""]) => join(dirname(path), target))
         // The README also leads to the sources of the Rafts, which only a clone has.
-        .filter((target) => !(path === "README.md" && target.startsWith("src/raft/") && existsSync(join(root, target))))
+        .filter(
+          (target) =>
+            !(
+              path === "README.md" &&
+              target.startsWith("src/raft/") &&
+              existsSync(join(root, target))
+            ),
+        )
         .filter(
           (target) =>
             ![...shipped].some((file) => file === target || file.startsWith(`${target}/`)),

@@ -15,7 +15,7 @@ const WIDEST_INTERVAL = 20;
 export const SMALL_DIFFERENCE = 1.2;
 
 /** The names of the verdicts that have no winner. */
-export const NO_WINNER = { same: "no difference", noisy: "undecided" } as const satisfies Partial<
+const NO_WINNER = { same: "no difference", noisy: "undecided" } as const satisfies Partial<
   Record<Verdict, string>
 >;
 
