@@ -90,7 +90,7 @@ export function idiomsInWords({ suites }: Run): string {
   );
   if (shares.length === 0) return "";
   const start = {
-    runtime: "That comes from the language, not the idiom: channels",
+    runtime: "That comes from the runtime, not the idiom: channels",
     idiom: "The idiom makes most of the difference: channels",
     unknown: "Channels",
   };

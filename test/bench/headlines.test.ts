@@ -32,7 +32,7 @@ describe("the headlines", () => {
       six(10, 7, 80, 80),
       /8 times as fast.*not the idiom.*70 % of a lock's speed in Go, 91 % in TypeScript and 100 % in Python/,
     ],
-    [six(3, 3, 1, 1), /3 times as slow.*from the language/],
+    [six(3, 3, 1, 1), /3 times as slow.*from the runtime/],
     [six(1, 3, 1.3, 4), /4 times as fast.*The idiom makes most/],
     [six(1, 3, 4, 4), /4 times as fast.*\. Channels reach/],
     [{ ...six(1, 1, 5, 5), go: [1, 5, 20] }, /not decide.*\. Channels reach/],
@@ -58,7 +58,7 @@ describe("the headlines", () => {
     });
     expect(headlines).toEqual([
       expect.stringContaining("installed"),
-      expect.not.stringContaining("language"),
+      expect.not.stringContaining("runtime"),
     ]);
   });
 
