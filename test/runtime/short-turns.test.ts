@@ -154,3 +154,21 @@ it("a goroutine starts in the job after its go, however long other code has kept
   expect(hasStarted).toBe(true);
   await held;
 });
+
+it("the event loop does not come between two goroutines that start together, although the first is slow", async () => {
+  const spin = (ms: number) => {
+    for (const endMs = performance.now() + ms; performance.now() < endMs; );
+  };
+  await nextTurn();
+  const order: string[] = [];
+  setImmediate(() => order.push("event loop"));
+  const closed = chan();
+  closed.close();
+  spin(2);
+  const held = Promise.all(times(600, () => closed.recv()));
+  const group = new WaitGroup();
+  group.go(() => void (order.push("slow"), spin(6)));
+  group.go(() => void order.push("next"));
+  await Promise.all([group.wait(), held, nextTurn()]);
+  expect(order).toEqual(["slow", "next", "event loop"]);
+});
