@@ -46,7 +46,7 @@ it("the members that copies use of each other change only with PROTOCOL", () => 
       "SelectWait: cases add withdraw permute parked beginRemote claim end waitedOn",
       "WaitQueue: empty length push shift drain remove unlist",
       "Goroutine: name owner next run adopt",
-      "Channel: receive len closed handsOver describe offer poll trySend tryRecv tryRecvOk close receiveFor sendFor send recv recvOk until",
+      "Channel: send recv close recvOk until receive len closed handsOver describe offer poll trySend tryRecv tryRecvOk receiveFor sendFor",
       "Case: remote attempt attemptTogether cancellableBy",
       "Locker: lock abandoned",
     ]
