@@ -210,8 +210,8 @@ describe.each(rule.map((row, index) => [...row, index] as const))(
 );
 
 it("the errors of a worker are counted if they are too many to show", async () => {
-  const body =
-    "for (let n = 0; n < 20; n++) globalThis[n] = fromAsyncIterable(rows(full()), { capacity: 1 });";
+  const body = `globalThis.sources = Array.from({ length: 20 }, () => fromAsyncIterable(rows(full()), { capacity: 1 }));
+    for (const { channel } of sources) await drain(channel);`;
   const { status, stderr } = await runModule(
     `import { onWorker } from ${moduleOf(body, rule.length)}; await onWorker();`,
   );
