@@ -27,7 +27,6 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "testing-with-seeds",
     "observing",
     "worker-threads",
-    "installing",
     "bundlers",
     "where-it-works",
     "commands",
