@@ -463,7 +463,6 @@ func main() {
 		c.start(id)
 	}
 	fmt.Println("three nodes start")
-
 	first := c.update("green")
 	waitFor("green", 0, 1, 2)
 	fmt.Println("the status is green on all three")
@@ -477,7 +476,6 @@ func main() {
 	c.start(first)
 	waitFor("red", first)
 	fmt.Println("the old leader returns and catches up: red")
-
 	for id := range applied {
 		c.stop(id)
 	}
