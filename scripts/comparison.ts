@@ -98,16 +98,10 @@ async function tryPage(
   report(`the paper at ${width} pixels, ${colorScheme}, ${(await stat(file)).size} bytes`, faults);
 }
 
-/** Reports a page that is wider than the screen, and a first table that has to be scrolled. */
+/** Reports a page that is wider than the screen. */
 async function wider(page: Page, width: number): Promise<string[]> {
   const whole = await page.evaluate(() => document.documentElement.scrollWidth);
-  const hidden = await page
-    .locator(".opening .table")
-    .evaluate((table) => table.scrollWidth - table.clientWidth);
-  return [
-    ...(whole > width ? [`the page is ${whole} pixels wide`] : []),
-    ...(hidden > 0 ? [`${hidden} pixels of the first table are cut off`] : []),
-  ];
+  return whole > width ? [`the page is ${whole} pixels wide`] : [];
 }
 
 /** Reports text in charts that is too small, and colours with too little contrast. */

@@ -90,6 +90,13 @@ describe.runIf(hasBrowser)("the site", () => {
     expect(faults).toEqual([]);
   }, 360_000);
 
+  it("shows the first table of the paper on a phone without scrolling", async () => {
+    const { page } = await site.open("paper.html", { viewport: { width: 390, height: 844 } });
+    const table = page.locator(".opening .table");
+    expect(await table.evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
+    await page.close();
+  }, 120_000);
+
   it("shows Go beside Python, and all four programs with whole words on a laptop and a monitor", async () => {
     const { page } = await site.open("examples/27-raft.html", {
       viewport: { width: 1366, height: 768 },
