@@ -67,10 +67,14 @@ describe("a quick run", () => {
       ...readFileSync(join(out, "paper.html"), "utf8").matchAll(/<a href="((?!https:|#).+?)"/g),
     ];
     expect(pages.map(([, target]) => target)).toContain("examples/27-raft.html");
-    for (const [, target = ""] of pages)
-      expect(
-        readFileSync(join(out, target), "utf8").match(/<a [^>]*href="(?!https:)[^"]*"/g),
-      ).toEqual(['<a href="../paper.html"']);
+    for (const [, target = ""] of pages) {
+      const html = readFileSync(join(out, target), "utf8");
+      const isOnPage = (href: string) => href[0] === "#" && html.includes(` id="${href.slice(1)}"`);
+      const hrefs = [...html.matchAll(/<a [^>]*href="((?!https:)[^"]*)"/g)];
+      expect(hrefs.map(([, href = ""]) => href).filter((href) => !isOnPage(href))).toEqual([
+        "../paper.html",
+      ]);
+    }
     expect(existsSync(join(out, "charts", "timeline-election.svg"))).toBe(true);
   }, 60_000);
 
