@@ -167,7 +167,10 @@ it("the event loop does not come between two goroutines that start together, alt
   spin(2);
   const held = Promise.all(times(600, () => closed.recv()));
   const group = new WaitGroup();
-  group.go(() => void (order.push("slow"), spin(6)));
+  group.go(() => {
+    order.push("slow");
+    spin(6);
+  });
   group.go(() => void order.push("next"));
   await Promise.all([group.wait(), held, nextTurn()]);
   expect(order).toEqual(["slow", "next", "event loop"]);
