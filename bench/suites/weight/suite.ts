@@ -27,6 +27,17 @@ function planOf({ name, title, unit, subjects }: WeightRow): RowPlan {
   };
 }
 
+const NEEDS_LINKS: Outcome = {
+  kind: "cannot",
+  reason: "needs links to folders, which this file system lacks",
+};
+
+function isRefusedLink(error: unknown): boolean {
+  const { syscall, code } = error as NodeJS.ErrnoException;
+  return syscall === "symlink" && (code === "ENOTSUP" || code === "EPERM");
+}
+
+/** Undefined after `prepare` if folders cannot be linked. */
 let project: Project | undefined;
 
 export const weightSuite: Suite = {
@@ -37,16 +48,22 @@ export const weightSuite: Suite = {
   rows: WEIGHT_ROWS.map(({ name }) => name),
   async prepare(_rows, signal) {
     if (project !== undefined) return;
-    project = await buildProject(signal);
+    try {
+      project = await buildProject(signal);
+    } catch (error) {
+      if (isRefusedLink(error)) return;
+      throw error;
+    }
     process.once("exit", () => project?.[Symbol.dispose]());
   },
   plan: () => WEIGHT_ROWS.map(planOf),
   measure: () => async (row, subjects, signal) => {
+    if (project === undefined) return subjects.map(() => NEEDS_LINKS);
     const samples = WEIGHT_ROWS.find(({ name }) => name === row.name)?.subjects ?? {};
     const outcomes: Outcome[] = [];
     for (const { name } of subjects) {
       signal.throwIfAborted();
-      const outcome = await samples[name]?.(project as Project).then(
+      const outcome = await samples[name]?.(project).then(
         (sample): Outcome => ({ kind: "measured", samples: [sample], work: ONE_OPERATION }),
         failureOf,
       );
