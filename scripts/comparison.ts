@@ -109,11 +109,12 @@ async function unreadable(page: Page): Promise<string[]> {
   const paper = await page.evaluate(
     () => getComputedStyle(document.documentElement).backgroundColor,
   );
-  // Found and read in one step, since the live clusters keep replacing elements.
+  // Found and read in one step, since the live clusters keep replacing elements. Of a chart's two widths, one is hidden.
   const drawn = await page.evaluate(() =>
-    [...document.querySelectorAll("svg.chart text")].map((text) => {
+    [...document.querySelectorAll("svg.chart text")].flatMap((text) => {
       const svg = text.closest("svg");
-      const scale = (svg?.getBoundingClientRect().width ?? 0) / (svg?.viewBox.baseVal.width ?? 1);
+      if (svg === null || !svg.checkVisibility()) return [];
+      const scale = svg.getBoundingClientRect().width / svg.viewBox.baseVal.width;
       const { fontSize, fill } = getComputedStyle(text);
       return { pixels: Number.parseFloat(fontSize) * scale, colour: fill };
     }),
@@ -126,6 +127,7 @@ async function unreadable(page: Page): Promise<string[]> {
   const smallest = Math.min(...drawn.map(({ pixels }) => pixels));
   const colours = new Set([...drawn.map(({ colour }) => colour), ...written]);
   return [
+    ...(drawn.length === 0 ? ["no chart is visible"] : []),
     ...(smallest < SMALLEST_PX ? [`chart text of only ${smallest.toFixed(1)} pixels`] : []),
     ...[...colours]
       .filter((colour) => contrast(colour, paper) < MIN_CONTRAST)
