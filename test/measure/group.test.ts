@@ -109,3 +109,15 @@ describe("processes that are measured together", () => {
     expect(getEventListeners(controller.signal, "abort")).toEqual([]);
   });
 });
+
+it("ends the processes that have started if another cannot start", async () => {
+  const file = join(folder, "pid");
+  const waiting = node(`
+    import { writeFileSync } from "node:fs";
+    writeFileSync(${JSON.stringify(file)}, String(process.pid));
+    console.log("turn");
+    process.stdin.resume();
+  `);
+  await expect(run([waiting, node("\0")])).rejects.toThrow("null bytes");
+  expect(() => process.kill(Number(readFileSync(file, "utf8")), 0)).toThrow("ESRCH");
+});

@@ -39,11 +39,17 @@ export async function runInTurn<Line>(
   // Every process adds a listener, and there may be more than Node's warning limit.
   setMaxListeners(0, signal);
   const processes: MeasuredProcess<Line>[] = [];
-  for (const start of starts) {
-    signal.throwIfAborted();
-    const process = new MeasuredProcess<Line>(start, timeoutMs, signal);
-    processes.push(process);
-    if (script === undefined) await process.isWaiting;
+  try {
+    for (const start of starts) {
+      signal.throwIfAborted();
+      const process = new MeasuredProcess<Line>(start, timeoutMs, signal);
+      processes.push(process);
+      if (script === undefined) await process.isWaiting;
+    }
+  } catch (error) {
+    // The others would wait for their turn forever, and keep this process alive.
+    await Promise.all(processes.map((process) => process.kill()));
+    throw error;
   }
   await Promise.all(processes.map(({ isWaiting }) => isWaiting));
   await takeTurns(processes, script ?? emptyOrders(processes.length));
@@ -127,6 +133,12 @@ class MeasuredProcess<Line> {
   async finish(): Promise<Ended<Line>> {
     this.#child.stdin.end();
     while (await this.isWaiting) this.isWaiting = this.#readUntilTurn();
+    return this.#ended;
+  }
+
+  /** Resolves when the process has ended. */
+  kill(): Promise<Ended<Line>> {
+    this.#child.kill("SIGKILL");
     return this.#ended;
   }
 
