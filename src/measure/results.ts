@@ -70,7 +70,7 @@ export interface Machine {
   readonly cpu: string;
   /** The cores that the run could use. */
   readonly cores: number;
-  /** Whether a process could be kept to one core. */
+  /** True if a process could be kept to one core. */
   readonly canPin: boolean;
   readonly memoryBytes: number;
   readonly platform: string;

@@ -20,7 +20,7 @@ export class FlightContext implements Context {
   readonly #done = chan<never>();
   readonly #parent: Partial<Context> | undefined;
 
-  /** @param parent gives its values, if it has any. */
+  /** Inherits the values of `parent` if that is a context, but not its deadline or cancellation. */
   constructor(parent: Cancel | undefined) {
     this.#parent = parent as Partial<Context> | undefined;
     allowManyListeners(this.signal);

@@ -49,7 +49,7 @@ export interface Options {
   readonly leaks: "abandon" | "fail";
   readonly transcript: LineWriter | null;
   readonly signal: AbortSignal | undefined;
-  /** Whether a run that seems to hang is yet to print a warning. The runs of one call share it. */
+  /** The warning about a likely hang. The runs of one call share it, so it is printed once. */
   readonly hangWarning: { isDue: boolean };
   /** Whether a run keeps the texts of its result. */
   readonly comparesResults: boolean;

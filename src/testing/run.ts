@@ -70,7 +70,7 @@ export type Attempt<T> = Omit<Run<T>, "value"> & {
   readonly isInexact: boolean;
   /** The timers of the platform that were pending at its end. */
   readonly dropped: readonly Timeout[];
-  /** Whether it has read a clock of the platform. */
+  /** True if the run has read a clock of the platform. */
   readonly hasReadClock: boolean;
 } & ({ readonly value: T; readonly texts: Texts } | { readonly error: unknown });
 

@@ -70,7 +70,7 @@ export function staysForTimeout(): boolean {
 }
 
 /**
- * Whether `signal` may have been made by `AbortSignal.timeout`, or by `AbortSignal.any`, whose signals may include one.
+ * Returns true if `signal` may come from `AbortSignal.timeout`, or from `AbortSignal.any`, which may include a timeout.
  * Deno stays alive for a timeout by itself.
  */
 export function hasTimeout(signal: AbortSignal): boolean {

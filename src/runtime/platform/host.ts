@@ -21,7 +21,7 @@ export function attempt<T>(use: () => T): T | undefined {
 }
 
 /**
- * Whether each request has its own promises, timers and I/O, which end with it, although all requests share
+ * True if each request has its own promises, timers and I/O, which end with it, although all requests share
  * this thread. This is so in Cloudflare's workerd. A request cannot rely on another's timers or promise jobs
  * there, and clocks do not advance while code runs.
  */

@@ -20,7 +20,7 @@ function standardStreams(): NodeJS.WriteStream[] {
     .filter((stream) => typeof stream?.write === "function") as NodeJS.WriteStream[];
 }
 
-/** Whether all that this thread has printed has left it. */
+/** Returns true if this thread's stdout and stderr have no buffered output. */
 export function isOutputWritten(): boolean {
   return standardStreams().every((stream) => !stream.writableLength);
 }

@@ -3,14 +3,14 @@
 import { attempt, realTimer } from "../../runtime/platform/host.ts";
 
 /**
- * Whether `buffer` is memory that threads can share. A page without it may have given the name SharedArrayBuffer to
+ * Returns true if `buffer` is shared memory. A page without shared memory may have given the name SharedArrayBuffer to
  * ArrayBuffer, and a worker would then work on a copy.
  */
 export function isShared(buffer: unknown): boolean {
   return Object.prototype.toString.call(buffer) === "[object SharedArrayBuffer]";
 }
 
-/** Whether this thread can make memory that threads can share. */
+/** Returns true if this thread can allocate shared memory. */
 export function canShareMemory(): boolean {
   return isShared(attempt(() => new SharedArrayBuffer(0)));
 }
