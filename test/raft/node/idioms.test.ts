@@ -3,13 +3,12 @@
 import { describe, expect, it } from "vitest";
 import { observe } from "../../../src/observe/index.ts";
 import { newGeneratorNode, newNode as withGoroutines } from "../../../src/raft/csp/index.ts";
-import { configurationOf, type NodeOptions, type RaftNode } from "../../../src/raft/node/index.ts";
+import type { NodeOptions, RaftNode } from "../../../src/raft/node/index.ts";
 import { pause } from "../../../src/raft/simulation/waiting.ts";
-import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { newNode as withThreads } from "../../../src/raft/threads/index.ts";
-import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { type NewNode, twins } from "../twins.ts";
+import { startPair } from "./pair.ts";
 
 type Node = RaftNode<number>;
 
@@ -20,28 +19,9 @@ function withCluster<T>(
   use: (leader: Node, follower: Node) => Promise<T>,
 ): Promise<T> {
   return simulate(1, async () => {
-    const network = new MemoryNetwork();
-    const nodes = [1, 2].map((id) =>
-      newNode<number>({
-        id,
-        bootstrap: configurationOf([1, 2]),
-        electionTimeoutMs: 1_000,
-        heartbeatMs: 400,
-        random: () => (id - 1) * 0.9,
-        storage: new MemoryStorage(new MemoryDisk()),
-        transport: network.endpoint(id),
-        stateMachine: {
-          apply: ([byte = 0]) => byte,
-          capture: () => () => new Uint8Array(),
-          restore() {},
-        },
-        ...options,
-      }),
-    ) as [Node, Node];
-    for (const node of nodes) await node.start();
-    await pause(1_500);
-    const result = await use(...nodes);
-    for (const node of nodes) await node.stop();
+    const { leader, follower } = await startPair(newNode, options);
+    const result = await use(leader, follower);
+    for (const node of [leader, follower]) await node.stop();
     return result;
   });
 }

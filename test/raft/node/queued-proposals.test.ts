@@ -4,41 +4,14 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { newNode as withGoroutines } from "../../../src/raft/csp/index.ts";
-import { configurationOf, type NodeOptions } from "../../../src/raft/node/index.ts";
 import { pause } from "../../../src/raft/simulation/waiting.ts";
-import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { newNode as withThreads } from "../../../src/raft/threads/index.ts";
-import { MemoryNetwork } from "../../../src/raft/transport/memory.ts";
 import { explore, simulate } from "../../../src/testing/index.ts";
-import { type NewNode, twins } from "../twins.ts";
+import { twins } from "../twins.ts";
+import { startPair } from "./pair.ts";
 
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc") as () => void;
-
-/** Starts two nodes, whose state machines answer with the first byte of a command. The first becomes the leader. */
-async function startPair(newNode: NewNode, options: Partial<NodeOptions<number>>) {
-  const network = new MemoryNetwork();
-  const nodeOf = (id: number) =>
-    newNode<number>({
-      id,
-      bootstrap: configurationOf([1, 2]),
-      electionTimeoutMs: 1_000,
-      heartbeatMs: 400,
-      random: () => (id - 1) * 0.9,
-      storage: new MemoryStorage(new MemoryDisk()),
-      transport: network.endpoint(id),
-      stateMachine: {
-        apply: ([byte = 0]) => byte,
-        capture: () => () => new Uint8Array(),
-        restore() {},
-      },
-      ...options,
-    });
-  const [leader, follower] = [nodeOf(1), nodeOf(2)];
-  await Promise.all([leader.start(), follower.start()]);
-  await pause(1_500);
-  return { leader, follower };
-}
 
 /** A leader with room for one uncommitted command. */
 const NARROW = { maxQueuedRequests: 4, limits: { maxCommandBytes: 16, maxUncommittedBytes: 16 } };
