@@ -36,6 +36,7 @@ import { ACQUIRING, RANKING } from "./operations.ts";
  * console.log(most); // => 2
  * ```
  */
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `defineCount` makes it true.
 export class Semaphore implements WaitedOn {
   /** The total weight that can be held at a time. `resize` changes it. */
   readonly size: number;
@@ -46,22 +47,14 @@ export class Semaphore implements WaitedOn {
   #waiting = 0;
   #arrivals = 0;
 
+  static {
+    defineCount(this.prototype, "held", (semaphore) => semaphore.#held);
+    defineCount(this.prototype, "waiting", (semaphore) => semaphore.#waiting);
+  }
+
   /** @throws {SemaphoreSizeError} if `size` is not a non-negative integer. */
   constructor(size: number) {
     this.size = checkedSize(size);
-  }
-
-  /** The weight that is held now. It exceeds `size` for a while if `resize` has lowered that. */
-  get held(): number {
-    return this.#held;
-  }
-
-  /**
-   * The number of callers that wait, whatever their weights. To shed load:
-   * `if (slots.waiting >= 100) throw new Error("too busy")`.
-   */
-  get waiting(): number {
-    return this.#waiting;
   }
 
   /**
@@ -99,8 +92,9 @@ export class Semaphore implements WaitedOn {
    * @throws {WeightError} (as a rejection) if `weight` is not a non-negative integer.
    */
   acquire(weight?: number, cancel?: Cancel): Promise<Permit>;
-  // The priority is for `withLock`, which calls RANKING first.
-  acquire(weight = 1, cancel?: Cancel, priority = 0): Promise<Permit> {
+  // The priority is for `withLock`, which calls RANKING first. A subclass may pass on a third argument of its own.
+  acquire(weight = 1, cancel?: Cancel, third = 0): Promise<Permit> {
+    const priority = third === 0 || this.#waiters.constructor === WaitQueue ? 0 : third;
     if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
@@ -204,6 +198,31 @@ export class Semaphore implements WaitedOn {
     all.sort((a, b) => permitOf(a).arrival - permitOf(b).arrival);
     for (const w of all) this.#queueFor(permitOf(w).weight).push(w);
   }
+}
+
+// Declared in an interface, since TypeScript then lets a subclass have either a field or a getter of the same name.
+export interface Semaphore {
+  /** The weight that is held now. It exceeds `size` for a while if `resize` has lowered that. */
+  readonly held: number;
+  /**
+   * The number of callers that wait, whatever their weights. To shed load:
+   * `if (slots.waiting >= 100) throw new Error("too busy")`.
+   */
+  readonly waiting: number;
+}
+
+/** Defines a getter that an assignment hides, so that a subclass can keep a value of its own under that name. */
+function defineCount(on: Semaphore, name: string, read: (semaphore: Semaphore) => number): void {
+  Object.defineProperty(on, name, {
+    configurable: true,
+    get(this: Semaphore) {
+      return read(this);
+    },
+    set(this: Semaphore, value: unknown) {
+      const field = { value, writable: true, enumerable: true, configurable: true };
+      Object.defineProperty(this, name, field);
+    },
+  });
 }
 
 function permitOf(w: Waiter): Permit {
