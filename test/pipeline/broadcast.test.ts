@@ -3,9 +3,18 @@
 import { getEventListeners } from "node:events";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { background, Canceled, CapacityError, chan, sleep, withCancel } from "../../src/index.ts";
+import {
+  background,
+  Canceled,
+  CapacityError,
+  type Chan,
+  chan,
+  sleep,
+  withCancel,
+} from "../../src/index.ts";
 import * as events from "../../src/interop/events.ts";
 import {
+  type Broadcast,
   broadcast,
   OverflowError,
   OverflowPolicyError,
@@ -249,6 +258,24 @@ describe("a broadcast that lives on keeps", () => {
     for (let n = 0; n < 2; n++) await collectGarbage();
     expect([ref.deref(), staying.tryRecvOk()]).toEqual([undefined, undefined]);
   });
+});
+
+it.each<[string, (shared: Broadcast<number>, source: Chan<number>) => unknown]>([
+  ["it is stopped", (shared) => shared.stop()],
+  ["its source has ended", (shared, source) => (source.close(), shared.subscribe())],
+  ["its last reader has left", (shared) => shared.subscribe()[Symbol.asyncDispose]()],
+])("a context that lives on does not keep a broadcast once %s", async (_how, end) => {
+  const [ctx, cancel] = withCancel(background());
+  using _ = cancel;
+  const use = async () => {
+    const source = chan<number>();
+    await end(broadcast(source, {}, ctx), source);
+    return new WeakRef(source);
+  };
+  const ref = await use();
+  // A collection is needed to release the wait queues that the next one collects.
+  for (let n = 0; n < 10 && ref.deref() !== undefined; n++) await collectGarbage();
+  expect(ref.deref()).toBeUndefined();
 });
 
 it("adds at most one listener to a signal that many readers share", () => {
