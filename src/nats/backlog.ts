@@ -9,7 +9,8 @@
  */
 
 import type { Cancel } from "../runtime/cancel.ts";
-import { now, sleep } from "../time/index.ts";
+import { now } from "../runtime/clock.ts";
+import { sleep } from "../time/index.ts";
 import { awaitUntil } from "./waiting.ts";
 
 /** The part of a stream's state that is needed here. */

@@ -8,6 +8,7 @@
  * - A holder measures the time of its lease from before it requested the renewal, all others from when they saw the
  *   renewal. The holder also uses only nine tenths of the time, since clocks may run at different speeds. So a lease
  *   is lost before another machine can take it. Only durations decide this, never the time of day.
+ * - The server drops a record at the bucket's maximum age. If that comes first, it is the holder's time.
  * - The token is the revision with which the lease was taken, so each later holder has a greater one.
  */
 
@@ -19,11 +20,12 @@ import { go } from "../csp/go.ts";
 import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
+import { now } from "../runtime/clock.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
-import { afterFunc, newTimer, now, sleep } from "../time/index.ts";
-import { ConnectionClosedError, LeaseLostError, UnsafeServerError } from "./errors.ts";
+import { afterFunc, newTimer, sleep } from "../time/index.ts";
+import { ConnectionClosedError, LeaseLostError, OptionError, UnsafeServerError } from "./errors.ts";
 import { Changes } from "./lease-changes.ts";
-import { checkCount, checkName } from "./options.ts";
+import { checkCount, checkName, nanos } from "./options.ts";
 import { isRace } from "./refusals.ts";
 import { whyUnsafe } from "./versions.ts";
 import { Requests } from "./waiting.ts";
@@ -38,7 +40,8 @@ export interface LeaseBucketOptions {
 export interface LeaseOptions {
   /**
    * The time after the last renewal when others can take the lease, in milliseconds: 1,000 to 3,600,000; 10,000 by
-   * default. The holder renews it three times in that time.
+   * default. The holder renews it three times in that time. If the bucket had a maximum age when it was opened, a lease
+   * ends at that age too, and `ttlMs` must be less than three times as long.
    */
   readonly ttlMs?: number | undefined;
 }
@@ -76,11 +79,13 @@ interface Bucket {
   readonly connection: NatsConnection;
   readonly name: string;
   readonly replicas: number;
+  /** The age at which the server drops a record; Infinity if it keeps them. */
+  readonly maxAgeMs: number;
   readonly keys: KV;
 }
 
 /** Throws UnsafeServerError if the connected server could give a lease to several machines. */
-function requireSafe({ connection, name, replicas }: Omit<Bucket, "keys">): void {
+function requireSafe({ connection, name, replicas }: Omit<Bucket, "keys" | "maxAgeMs">): void {
   const version = connection.info?.version;
   if (version !== undefined && whyUnsafe(version, replicas) !== null)
     throw new UnsafeServerError(name, version, replicas);
@@ -91,20 +96,22 @@ function openKeys(client: JetStreamClient, name: string): Promise<KV> {
   return new Kvm(client).open(name, { allow_direct: false });
 }
 
-/** Creates the bucket if it does not exist, and returns the number of replicas that it has once it answers reads. */
+/** Creates the bucket if it does not exist, and returns its settings once it answers reads. */
 async function establishBucket(
   client: JetStreamClient,
   name: string,
   replicas: number,
-): Promise<number> {
+): Promise<Pick<Bucket, "replicas" | "maxAgeMs">> {
   const bucket = await new Kvm(client).create(name, { replicas, allow_direct: false });
   for (let polls = 0; ; polls++) {
     const { config, cluster } = (await bucket.status()).streamInfo;
-    if (config.num_replicas === 1) return 1;
+    const maxAgeMs = config.max_age / nanos(1) || Number.POSITIVE_INFINITY;
+    const settings = { replicas: config.num_replicas, maxAgeMs };
+    if (settings.replicas === 1) return settings;
     if (cluster?.leader || polls === 40) {
       // A new stream ignores requests until its leader has taken over. Here that costs only a short timeout.
       await (await openKeys(client, name)).get(name);
-      return config.num_replicas;
+      return settings;
     }
     await sleep(50);
   }
@@ -142,11 +149,11 @@ export class NatsLeases {
     const bucket = {
       connection,
       name,
-      replicas: await requests.briefly(
+      ...(await requests.briefly(
         maxOpenAttempts,
         (client) => establishBucket(client, name, replicas),
         isRace,
-      ),
+      )),
       keys: await requests.once(() => openKeys(jetstream(connection), name)),
     };
     requireSafe(bucket);
@@ -158,7 +165,7 @@ export class NatsLeases {
    *
    * @param cancel ends the wait with its reason; the lease is not held.
    * @throws {NameError} if `name` is not valid.
-   * @throws {OptionError} if `ttlMs` is out of range.
+   * @throws {OptionError} if `ttlMs` is out of range, or too long for the bucket's maximum age.
    * @throws {ConnectionClosedError} if the connection is closed, before or during the wait.
    */
   async acquire(name: string, cancel?: Cancel, options: LeaseOptions = {}): Promise<Lease> {
@@ -256,13 +263,13 @@ export class Lease implements AsyncDisposable {
 
   /** Renews the lease until it ends. */
   async #keep(renewedMs: number): Promise<void> {
-    const { ttlMs, name } = this.#key;
-    const leftMs = (sinceMs: number): number => sinceMs + ttlMs * clockTolerance - now();
+    const { heldMs, name } = this.#key;
+    const leftMs = (sinceMs: number): number => sinceMs + heldMs * clockTolerance - now();
     const lose = (reason: string): void => this.#cancel(new LeaseLostError(name, reason));
-    using expiry = afterFunc(leftMs(renewedMs), () => lose(`not renewed for ${ttlMs} ms`));
+    using expiry = afterFunc(leftMs(renewedMs), () => lose(`not renewed for ${heldMs} ms`));
     try {
       for (;;) {
-        await sleep(ttlMs / 3, this.context);
+        await sleep(heldMs / 3, this.context);
         const begunMs = now();
         const revision = await this.#key.write(this.#revision, true, this.context);
         if (revision === undefined) return lose("another has taken it");
@@ -283,6 +290,8 @@ const clockTolerance = 0.9;
 class LeaseKey {
   readonly name: string;
   readonly ttlMs: number;
+  /** The time for which a write keeps others out. */
+  readonly heldMs: number;
   readonly #requests: Requests;
   readonly #bucket: Bucket;
   readonly #id = crypto.randomUUID();
@@ -292,8 +301,13 @@ class LeaseKey {
     const { ttlMs = 10_000 } = options;
     checkName("lease", name);
     checkCount("ttlMs", ttlMs, 1000, 3_600_000);
+    if (ttlMs >= 3 * bucket.maxAgeMs) {
+      const reason = `the bucket ${bucket.name} drops a lease after its maximum age of ${bucket.maxAgeMs} ms`;
+      throw new OptionError("ttlMs", ttlMs, `less than ${3 * bucket.maxAgeMs}: ${reason}`);
+    }
     this.name = name;
     this.ttlMs = ttlMs;
+    this.heldMs = Math.min(ttlMs, bucket.maxAgeMs);
     this.#requests = new Requests(bucket.connection, `lease ${name}`);
     this.#bucket = bucket;
   }
@@ -361,7 +375,7 @@ class LeaseKey {
         revision = await this.write(revision, true, cancel);
         if (revision === undefined) return undefined;
         // If the answer took long, the lease is renewed before it begins.
-        if (now() - begunMs < this.ttlMs / 3) return new Lease(this, revision, begunMs);
+        if (now() - begunMs < this.heldMs / 3) return new Lease(this, revision, begunMs);
       }
     } catch (error) {
       // The server may have stored the write. Without this, others would wait until that lease expires.

@@ -1,9 +1,10 @@
 // Leases on NATS, tested with a nats-server that the suite starts.
 
 import { jetstreamManager } from "@nats-io/jetstream";
+import { Kvm } from "@nats-io/kv";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { background, cause, DeadlineExceeded, withTimeout } from "../../src/index.ts";
+import { background, cause, DeadlineExceeded, sleep, withTimeout } from "../../src/index.ts";
 import {
   type Lease,
   LeaseLostError,
@@ -88,6 +89,42 @@ describe.skipIf(natsServer === null)("a lease on NATS", () => {
     setClockAhead();
     expect(await (await NatsLeases.open(nc)).tryAcquire("ahead")).toBe(undefined);
     expect(lease.context.err()).toBe(undefined);
+  });
+
+  it("of a live holder is not taken by a waiting machine whose clock is set forward", async () => {
+    const { now } = Date;
+    let stepMs = 0;
+    using _clock = vi.spyOn(Date, "now").mockImplementation(() => now() + stepMs);
+    await using _held = await leases.acquire("stepped", undefined, { ttlMs: 100_000 });
+    const other = await NatsLeases.open(nc);
+    const [ctx, cancel] = withTimeout(background(), 1500);
+    using _ = cancel;
+    const waiting = other.acquire("stepped", ctx).catch((error: unknown) => error);
+    expect(await other.tryAcquire("stepped")).toBe(undefined);
+    stepMs = 120_000;
+    expect(await other.tryAcquire("stepped")).toBe(undefined);
+    expect(await waiting).toBe(DeadlineExceeded);
+  });
+
+  it("is refused if its bucket would drop it before the first renewal", async () => {
+    await new Kvm(nc).create("brief", { ttl: 2000 });
+    const bucket = await NatsLeases.open(nc, "brief");
+    const refusal = "ttlMs: 6000 is not less than 6000: the bucket brief drops a lease after";
+    await expect(bucket.acquire("a", undefined, { ttlMs: 6000 })).rejects.toThrow(refusal);
+    await expect(bucket.tryAcquire("a")).rejects.toBeInstanceOf(OptionError);
+  });
+
+  it("is kept beyond its bucket's maximum age, and lost before the bucket drops it", async () => {
+    await new Kvm(nc).create("aging", { ttl: 1500 });
+    const disconnected = await server.connect();
+    const own = await NatsLeases.open(disconnected, "aging");
+    const lease = await own.acquire("a", undefined, { ttlMs: 4400 });
+    const waiting = (await NatsLeases.open(nc, "aging")).acquire("a", undefined, { ttlMs: 1000 });
+    await sleep(2000);
+    expect(lease.context.err()).toBe(undefined);
+    disconnected.publish = () => {};
+    await using _ = await waiting;
+    expect(cause(lease.context)).toBeInstanceOf(LeaseLostError);
   });
 
   it("is renewed while its holder is alive", async () => {
