@@ -23,8 +23,9 @@ import { go } from "../csp/go.ts";
 import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
+import { now } from "../runtime/clock.ts";
 import { spend } from "../runtime/turn.ts";
-import { newTicker, newTimer, now, sleep } from "../time/index.ts";
+import { newTicker, newTimer, sleep } from "../time/index.ts";
 import { Delivery, type Owner, type StoreAgain } from "./delivery.ts";
 import { AttemptsError, ConnectionClosedError, PullRefusedError } from "./errors.ts";
 import { checkCount, nanos } from "./options.ts";
@@ -106,6 +107,7 @@ export class Receiver<T> implements AsyncDisposable {
   #settledMs = now();
   #closed = false;
   #isRenewing = false;
+  #hasTaken = false;
   #error: Error | undefined;
 
   /** @internal Created by `queue.receiver`. */
@@ -327,7 +329,9 @@ export class Receiver<T> implements AsyncDisposable {
   // -------------------------------------------------------------------------------- what has come
 
   async #take(delivery: Delivery<T>): Promise<void> {
-    const { maxAttempts } = this.#origin;
+    const { maxAttempts, refunds } = this.#origin;
+    const isFirst = !this.#hasTaken;
+    this.#hasTaken = true;
     if (this.#closed && !this.#isReturned) {
       this.#unseen.push(delivery);
       return;
@@ -335,8 +339,11 @@ export class Receiver<T> implements AsyncDisposable {
     if (this.#closed) return this.#giveBack([delivery]);
     this.#opening.add(delivery);
     try {
-      if (this.#limitsAttempts && delivery.isRedelivered)
-        await delivery.deduct(this.#origin.refunds);
+      if (this.#limitsAttempts && delivery.isRedelivered) {
+        // The values that an earlier receiver has returned come first.
+        if (isFirst || delivery.attempt > maxAttempts) refunds.lookUp();
+        await delivery.deduct(refunds);
+      }
       if (delivery.attempt > maxAttempts) throw new AttemptsError(maxAttempts);
       await delivery.open((data) => this.#origin.decode(data));
     } catch (error) {

@@ -2,10 +2,13 @@
  * The deliveries that do not count as attempts, of values that a full server could not store again. The counts are in
  * a stream in the server's memory, which has a limit of its own. It is created when the first count is recorded.
  *
- * Invariant: a count that cannot be written or read costs attempts, but never a value.
+ * Invariants:
+ * - A count that cannot be written or read costs attempts, but never a value.
+ * - Most servers are never full. So counts are read only once `record` or `lookUp` has found the stream, and until then
+ *   a retry makes no request.
  */
 
-import { type JetStreamManager, StorageType } from "@nats-io/jetstream";
+import { JetStreamApiCodes, type JetStreamManager, StorageType } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { isDenied, isNotFound } from "./refusals.ts";
 import { subjectOf } from "./stream.ts";
@@ -20,6 +23,9 @@ export class Refunds {
   readonly #stream: string;
   readonly #replicas: number;
   #creating: Promise<unknown> | null = null;
+  #lookingUp: Promise<void> | null = null;
+  #mayExist = false;
+  #mayList = true;
   #mayRead = true;
 
   constructor(connection: NatsConnection, queue: string, replicas: number) {
@@ -36,12 +42,22 @@ export class Refunds {
       this.#creating = null;
     });
     await this.#creating;
+    this.#mayExist = true;
     await clientForAttempt(this.#connection, 3).publish(`${this.#subject}.${storedAs}`, `${count}`);
+  }
+
+  /** Finds out whether another receiver has created the stream. Later calls of `countOf` wait for the answer. */
+  lookUp(): void {
+    if (this.#mayExist || !this.#mayRead) return;
+    this.#lookingUp = this.#mayBeListed().then((mayExist) => {
+      this.#mayExist ||= mayExist;
+    });
   }
 
   /** Returns the number of a value's deliveries that do not count. Never rejects. */
   async countOf(storedAs: string): Promise<number> {
-    if (!this.#mayRead) return 0;
+    await this.#lookingUp;
+    if (!this.#mayExist || !this.#mayRead) return 0;
     try {
       const query = { last_by_subj: `${this.#subject}.${storedAs}` };
       const message = await (await this.#streams()).getMessage(this.#stream, query);
@@ -49,6 +65,8 @@ export class Refunds {
     } catch (error) {
       // The server logs each denial.
       if (isDenied(error)) this.#mayRead = false;
+      if ((error as { code?: unknown }).code === JetStreamApiCodes.StreamNotFound)
+        this.#mayExist = false;
       return 0;
     }
   }
@@ -58,6 +76,18 @@ export class Refunds {
     await this.#streams()
       .then((streams) => streams.delete(this.#stream))
       .catch(() => {});
+  }
+
+  /** Asks for a list, since the server counts a request for a missing stream as an error of the account. */
+  async #mayBeListed(): Promise<boolean> {
+    if (!this.#mayList) return true;
+    try {
+      const names = await (await this.#streams()).names(`${this.#subject}.*`).next();
+      return names.includes(this.#stream);
+    } catch (error) {
+      if (isDenied(error)) this.#mayList = false;
+      return true;
+    }
   }
 
   async #create(): Promise<void> {

@@ -1,9 +1,9 @@
 // Refusals, outages, limits and contention on real servers: every operation succeeds or ends with the reason.
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { jetstreamManager } from "@nats-io/jetstream";
+import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { type ConnectionOptions, connect, type NatsConnection } from "@nats-io/transport-node";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import {
@@ -15,6 +15,7 @@ import {
   type Receiver,
   ValueTooLargeError,
 } from "../../src/nats/index.ts";
+import { folderWith } from "../temporary-folder.ts";
 import { natsServer, Server, startServers } from "./server.ts";
 
 /** Starts a server with this configuration, and connects to it. */
@@ -53,13 +54,101 @@ async function next<T>(queue: NatsQueue<T>, reason?: string): Promise<T | undefi
   return job?.value;
 }
 
+/** Sends values until the server is full, and returns their number. */
+async function fill(queue: NatsQueue<unknown>): Promise<number> {
+  let sent = 0;
+  const send = () => queue.send("x".repeat(20_000)).then(() => ++sent);
+  while (sent < 100 && (await send().catch(() => false)));
+  return sent;
+}
+
+/** Closes a receiver once `count` values are in its channel. */
+async function returnUnseen(queue: NatsQueue<unknown>, count: number): Promise<void> {
+  await using receiver = await queue.receiver({ window: count });
+  await vi.waitUntil(() => receiver.channel.len === count, 10_000);
+}
+
+/** Returns the attempts of the next `count` deliveries, which it settles by `method`. */
+async function attemptsOf(
+  receiver: Receiver<unknown>,
+  count: number,
+  method: "ack" | "nack",
+): Promise<number[]> {
+  const attempts: number[] = [];
+  for await (const job of receiver.channel) {
+    job[method]();
+    if (attempts.push(job.attempt) === count) break;
+  }
+  return attempts;
+}
+
+describe.skipIf(natsServer === null)("refunds on NATS", () => {
+  it("are not asked for by a retry", async () => {
+    const [connection] = await start();
+    const queue = await NatsQueue.open(connection, "jobs", { maxAttempts: 50 });
+    await queue.send(1);
+    using request = vi.spyOn(connection, "request");
+    await using receiver = await queue.receiver();
+    expect((await attemptsOf(receiver, 20, "nack")).at(-1)).toBe(20);
+    expect(request).not.toHaveBeenCalled();
+  });
+
+  it("add no errors to the account when values fail or are returned", async () => {
+    const [connection] = await start();
+    const queue = await NatsQueue.open(connection, "jobs", { maxAttempts: 2 });
+    const failed = await queue.failed();
+    const manager = await jetstreamManager(connection);
+    const { errors } = (await manager.getAccountInfo()).api;
+    await queue.send(1);
+    await using first = await queue.receiver();
+    await attemptsOf(first, 1, "nack");
+    await vi.waitUntil(() => first.channel.len === 1, 10_000);
+    await first.close();
+    await using second = await queue.receiver();
+    expect(await attemptsOf(second, 1, "nack")).toEqual([2]);
+    expect(await next(failed)).toMatchObject({ attempts: 2 });
+    expect((await manager.getAccountInfo()).api.errors).toBe(errors);
+  });
+
+  it.each([[[]], [["$JS.API.STREAM.NAMES"]]])(
+    "of another receiver keep a running one from failing values (denied: %j)",
+    async (deny) => {
+      const users = JSON.stringify([
+        { user: "a", password: "a", permissions: { publish: { deny: ["x", ...deny] } } },
+      ]);
+      const settings = `jetstream { max_file_store: 200KB }\nauthorization { users: ${users} }`;
+      const [connection] = await start(settings, { user: "a", pass: "a" });
+      const open = () => NatsQueue.open(connection, "jobs", { maxAttempts: 1 });
+      const queue = await open();
+      const others = (await fill(queue)) - 1;
+      await using running = await (await open()).receiver();
+      const first = await running.channel.recv();
+      await returnUnseen(queue, others);
+      first?.ack();
+      expect(await attemptsOf(running, others, "ack")).toEqual(Array(others).fill(1));
+    },
+  );
+
+  it.each(["701523bb"])("that %s has stored are deducted", async (release) => {
+    const fixture = join(import.meta.dirname, "fixtures", release);
+    const folder = folderWith({});
+    cpSync(fixture, folder, { recursive: true });
+    await using server = await Server.start("-sd", folder);
+    const connection = await server.connect();
+    const { config, messages } = JSON.parse(readFileSync(join(fixture, "refunds.json"), "utf8"));
+    await (await jetstreamManager(connection)).streams.add(config);
+    for (const [subject, count] of messages) await jetstream(connection).publish(subject, count);
+    const queue = await NatsQueue.open(connection, "jobs", { maxAttempts: 3 });
+    await using receiver = await queue.receiver({ window: 4 });
+    expect(await attemptsOf(receiver, 4, "ack")).toEqual([1, 1, 1, 1]);
+  });
+});
+
 describe.skipIf(natsServer === null)("on NATS", () => {
   it("closing a receiver on a full server costs no attempts, and a nack still does", async () => {
     const [connection] = await start("jetstream { max_file_store: 200KB }");
     const queue = await NatsQueue.open(connection, "jobs", { maxAttempts: 2 });
-    let sent = 0;
-    const send = () => queue.send("x".repeat(20_000)).then(() => ++sent);
-    while (sent < 100 && (await send().catch(() => false)));
+    const sent = await fill(queue);
     const attemptsIn = async (use: "close" | "nack" | "ack") => {
       await using receiver = await queue.receiver({ window: sent });
       await vi.waitUntil(() => receiver.channel.len === sent, 10_000);
@@ -166,10 +255,10 @@ describe.skipIf(natsServer === null)("on NATS", () => {
     );
     await expect(queue.send(1, undefined, { id: "a\nb" })).rejects.toBeInstanceOf(OptionError);
     await expect(queue.send(1, undefined, { id: "a".repeat(2e6) })).rejects.toThrow("max_payload");
-    const fill = async () => {
+    const overfill = async () => {
       for (;;) await queue.send("x".repeat(4_000));
     };
-    await expect(fill()).rejects.toThrow(/resource/);
+    await expect(overfill()).rejects.toThrow(/resource/);
   });
 
   it.each(["closed", "drained", "given up"])(
