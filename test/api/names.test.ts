@@ -33,7 +33,7 @@ function namesInReports(release: string): Map<string, readonly string[]> {
 }
 
 describe("the public API", () => {
-  it.each(["98e291a", "f80b6e87"])("has every name in the report of %s", (release) => {
+  it.each(["98e291a", "f80b6e87", "701523bb"])("has every name in the report of %s", (release) => {
     const released = namesInReports(release);
     expect(released.get("goroutine-kit/raft/kv KvClient")).toContain("compareAndSwap");
     expect(missingNames(released, exports)).toEqual([]);

@@ -62,6 +62,8 @@ const withBackups = [
   "98e291a/restored-data",
   "f80b6e87/data",
   "f80b6e87/restored-data",
+  "701523bb/data",
+  "701523bb/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
