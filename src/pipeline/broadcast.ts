@@ -2,11 +2,12 @@
  * `broadcast`: gives each of several readers every value of one source.
  *
  * Invariants:
- * - One goroutine reads the source, from the first receive of any reader on.
+ * - One goroutine reads the source, from the first receive of any reader on, or at once with `keepOpen`.
  * - Each value goes to all who have subscribed at that moment, in one step.
  * - A reader has at most `capacity` values to receive, or one more while the source waits for it.
- * - It ends once: with the source, when it is stopped or cancelled, or when its last reader has left. The source is
- *   released then, and later readers get only the error, if there was one.
+ * - With `overflow`, the source waits only for readers that have kept up, and only until the next lull (lull.ts).
+ * - It ends once: with the source, when it is stopped or cancelled or, without `keepOpen`, when its last reader has
+ *   left. The source is released then, and later readers get only the error, if there was one.
  */
 
 import "../runtime/dispose.ts";
@@ -20,9 +21,10 @@ import { warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { park, ready } from "../runtime/scheduler.ts";
 import { countCall } from "../runtime/turn.ts";
-import type { Failure } from "../runtime/unreported-errors.ts";
+import { type Failure, suppress } from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, WaitQueue } from "../runtime/waiter.ts";
 import { Cancellation } from "./cancelling.ts";
+import { Lull } from "./lull.ts";
 import { type Reader, readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 import { type Publisher, Subscription } from "./subscription.ts";
@@ -33,9 +35,16 @@ export interface BroadcastOptions {
   readonly capacity?: number | undefined;
   /**
    * The policy for a value that comes while a reader's buffer is full. It affects that reader only. By default the
-   * source waits for the reader.
+   * source waits for the reader. A reader that has been keeping up first gets to run, so a burst reaches it in full
+   * unless it waits for a timer or for I/O.
    */
   readonly overflow?: Overflow | undefined;
+  /**
+   * For readers that come and go. The source starts at once and outlives the last reader, until it ends or the broadcast
+   * is stopped or cancelled. Values that come while nobody has subscribed are dropped, so the source should be one that
+   * waits for events, such as a channel. False by default.
+   */
+  readonly keepOpen?: boolean | undefined;
   /** Ends the broadcast, like the argument `cancel`. If both are given, either does. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -58,9 +67,9 @@ const POLICIES: readonly unknown[] = [undefined, "dropNewest", "dropOldest", "fa
 /**
  * Shares `source` among several readers, each of which gets every value. The source starts with the first receive, so
  * subscribe all readers before that. It is released when the last one has left. If it fails, each reader gets the error
- * after the values before it.
+ * after the values before it. For readers that come and go, as in a chat room, set `keepOpen`.
  *
- * By default the slowest reader sets the pace. With `overflow`, the source never waits:
+ * By default the slowest reader sets the pace. With `overflow`, a slow reader holds back nobody:
  * `{ capacity: 1, overflow: "dropOldest" }` gives a slow reader the latest value.
  *
  * @example
@@ -83,15 +92,26 @@ export function broadcast<T>(
   options: BroadcastOptions = {},
   cancel?: Cancel,
 ): Broadcast<T> {
-  const { capacity = 0, overflow } = options;
+  const { capacity = 0, overflow, keepOpen = false } = options;
   if (!Number.isInteger(capacity) || capacity < 0 || capacity > MAX_CAPACITY)
     throw new CapacityError(capacity, MAX_CAPACITY);
   if (!POLICIES.includes(overflow)) throw new OverflowPolicyError(overflow);
-  warnOfUnknown("broadcast", options, ["capacity", "overflow", "signal"]);
+  warnOfUnknown("broadcast", options, ["capacity", "overflow", "keepOpen", "signal"]);
   const cancellation = new Cancellation(cancel, options);
-  const hub = new Hub(readerOf("broadcast", source), capacity, overflow, cancellation);
+  const hub = new Hub(
+    readerOf("broadcast", source),
+    { capacity, overflow, keepOpen },
+    cancellation,
+  );
   const stop = (): void => hub.end(null);
   return { subscribe: (own) => hub.subscribe(own), stop, [Symbol.dispose]: stop };
+}
+
+/** The checked options of `broadcast`. */
+interface Plan {
+  readonly capacity: number;
+  readonly overflow: Overflow | undefined;
+  readonly keepOpen: boolean;
 }
 
 class Hub<T> implements Publisher<T> {
@@ -99,10 +119,12 @@ class Hub<T> implements Publisher<T> {
   readonly #reader: Reader<T>;
   readonly #capacity: number;
   readonly #overflow: Overflow | undefined;
+  readonly #keepOpen: boolean;
   readonly #subscriptions = new Set<Subscription<T>>();
   /** Those for which the source waits. */
   readonly #behind = new Set<Subscription<T>>();
   readonly #waiting = new WaitQueue("broadcast", this);
+  readonly #lull = new Lull(() => this.#stopWaiting());
   /** Reads and releases the source. It emits nothing itself. */
   readonly #pump: Stream<never>;
   readonly #stopListening: () => void;
@@ -111,13 +133,13 @@ class Hub<T> implements Publisher<T> {
 
   constructor(
     reader: Reader<T>,
-    capacity: number,
-    overflow: Overflow | undefined,
+    { capacity, overflow, keepOpen }: Plan,
     cancellation: Cancellation,
   ) {
     this.#reader = reader;
     this.#capacity = capacity;
     this.#overflow = overflow;
+    this.#keepOpen = keepOpen;
     const broadcasting = (_out: unknown, ctx: Context) => this.#run(ctx);
     this.#pump = new Stream<never>([reader], new Cancellation(), broadcasting);
     const signal = signalOf(cancellation.context);
@@ -125,6 +147,7 @@ class Hub<T> implements Publisher<T> {
     this.#stopListening = () => signal.remove(onCancel);
     if (signal.aborted) onCancel.abort();
     else signal.add(onCancel);
+    if (keepOpen) this.#pump.check();
   }
 
   subscribe(cancel: Cancel | undefined): Stream<T> {
@@ -136,7 +159,7 @@ class Hub<T> implements Publisher<T> {
     const pump = this.#pump;
     const close = (): Iterable<Parked> => {
       subscription.leave();
-      if (this.#subscriptions.size > 0) return [];
+      if (this.#isNeeded) return [];
       this.end(null);
       return pump.finish();
     };
@@ -153,7 +176,11 @@ class Hub<T> implements Publisher<T> {
 
   left(subscription: Subscription<T>): void {
     this.advanced(subscription);
-    if (this.#subscriptions.delete(subscription) && this.#subscriptions.size === 0) this.end(null);
+    if (this.#subscriptions.delete(subscription) && !this.#isNeeded) this.end(null);
+  }
+
+  get #isNeeded(): boolean {
+    return this.#subscriptions.size > 0 || (this.#keepOpen && !this.#hasEnded);
   }
 
   /** Releases the source, and lets each reader finish its buffer. */
@@ -180,14 +207,20 @@ class Hub<T> implements Publisher<T> {
     const caughtUp = operation<void>((g) => {
       if (this.#behind.size === 0 || this.#hasEnded) return true;
       park(g, this.#waiting);
+      if (this.#overflow !== undefined) this.#lull.expect();
       return false;
     });
     try {
       while (yield* this.#passOn(ctx)) yield* caughtUp;
     } catch (error) {
-      if (error !== GOEXIT) this.end({ error });
+      if (error !== GOEXIT) this.#sourceFailed(error);
     }
     this.end(null);
+  }
+
+  #sourceFailed(error: unknown): void {
+    if (!this.#hasEnded && this.#subscriptions.size === 0) suppress(error);
+    this.end({ error });
   }
 
   // A generator of its own, so that nothing keeps the last value alive while the source is quiet.
@@ -202,10 +235,23 @@ class Hub<T> implements Publisher<T> {
   #offer(subscription: Subscription<T>, value: T): void {
     if (subscription.tryHand(value)) return;
     if (subscription.length < this.#capacity) subscription.push(value);
-    else if (this.#overflow === undefined) {
+    else if (this.#overflow === undefined || subscription.keepsUp) {
       this.#behind.add(subscription);
       subscription.push(value);
-    } else if (this.#overflow === "dropOldest") subscription.replaceOldest(value);
+    } else this.#overflowWith(subscription, value);
+  }
+
+  /** Applies the policy to the readers that have had their turn, and have made no room. */
+  #stopWaiting(): void {
+    if (this.#hasEnded) return;
+    for (const subscription of this.#behind) {
+      this.#overflowWith(subscription, subscription.takeBack());
+      this.advanced(subscription);
+    }
+  }
+
+  #overflowWith(subscription: Subscription<T>, value: T): void {
+    if (this.#overflow === "dropOldest") subscription.replaceOldest(value);
     else if (this.#overflow === "fail") {
       subscription.end({ error: new OverflowError(undefined, this.#capacity) });
       this.left(subscription);

@@ -40,6 +40,8 @@ export class Subscription<T> {
   #out: Output<T> | null = null;
   #hasEnded = false;
   #failure: Failure | null = null;
+  /** False from an overflow until the reader is found waiting again. */
+  #keepsUp = true;
 
   constructor(publisher: Publisher<T>, cancel: CancelSignal) {
     this.#publisher = publisher;
@@ -53,6 +55,11 @@ export class Subscription<T> {
     return this.#values.length;
   }
 
+  /** False if the reader has overflowed, and has not waited for a value since. */
+  get keepsUp(): boolean {
+    return this.#keepsUp;
+  }
+
   /** Hands `value` to the reader if that is waiting, and otherwise keeps it. */
   push(value: T): void {
     this.#values.push(value);
@@ -61,7 +68,19 @@ export class Subscription<T> {
 
   /** Hands `value` to the reader if that is waiting. Returns whether it was. */
   tryHand(value: T): boolean {
-    return this.#values.length === 0 && this.#out?.channel.trySend(value) === true;
+    const isHanded = this.#values.length === 0 && this.#out?.channel.trySend(value) === true;
+    this.#keepsUp ||= isHanded;
+    return isHanded;
+  }
+
+  /** Undoes the last `push`, since the reader has not made room for it. Returns that value. */
+  takeBack(): T {
+    this.#keepsUp = false;
+    const values = this.#values.takeAll();
+    const newest = values.pop() as T;
+    for (const value of values) this.#values.push(value);
+    if (values.length === 0) this.#withdraw();
+    return newest;
   }
 
   /** Adds `value` and drops the oldest. */
@@ -84,8 +103,7 @@ export class Subscription<T> {
   /** Drops its values and ends the stream at once. */
   leave(failure: Failure | null = null): void {
     this.#values.clear();
-    this.#sender.queue?.remove(this.#sender);
-    this.#sender.value = undefined;
+    this.#withdraw();
     this.end(failure);
     this.#waiting.drain(ready);
     this.#publisher.left(this);
@@ -120,6 +138,11 @@ export class Subscription<T> {
       this.#shift();
     }
     if (this.#hasEnded) this.#waiting.drain(ready);
+  }
+
+  #withdraw(): void {
+    this.#sender.queue?.remove(this.#sender);
+    this.#sender.value = undefined;
   }
 
   #shift(): void {

@@ -1,21 +1,28 @@
 // broadcast: what each reader gets, who sets the pace, and how it ends. The rules of all stages are in contract.test.ts.
 
 import { getEventListeners } from "node:events";
+import { setImmediate as turn } from "node:timers/promises";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import * as gen from "../../src/gen.ts";
 import {
   background,
   Canceled,
   CapacityError,
   type Chan,
   chan,
+  go,
+  now,
   sleep,
   withCancel,
 } from "../../src/index.ts";
 import * as events from "../../src/interop/events.ts";
+import { observe } from "../../src/observe/index.ts";
 import {
   type Broadcast,
   broadcast,
+  map,
+  merge,
   OverflowError,
   OverflowPolicyError,
   SourceError,
@@ -170,6 +177,147 @@ describe("with overflow, a slow reader holds back nobody", () => {
       await allBlocked();
       expect(state).toEqual({ read: 3, releases: 1 });
       await expect(stream).rejects.toBeInstanceOf(events.OverflowError);
+    }));
+});
+
+describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,", (overflow) => {
+  const readers = [
+    ...consumers,
+    {
+      name: "through another stage",
+      all: async (s: Stream<number>) => {
+        const values = [];
+        for await (const value of map(s, async (n) => n, { limit: 4 })) values.push(value);
+        return values;
+      },
+    },
+  ];
+
+  /** Sends `count` values in one tick to the `prompt` readers, and to one that takes a value and never comes back. */
+  async function expectBurst(
+    prompt: typeof readers,
+    capacity: number,
+    count: number,
+    settle: () => Promise<unknown>,
+  ) {
+    const source = chan<number>(count);
+    const shared = broadcast(source, { capacity, overflow });
+    const got = prompt.map((reader) => reader.all(shared.subscribe()));
+    const stuck = shared.subscribe();
+    const first = stuck.recv();
+    await settle();
+    for (const value of upTo(count)) source.trySend(value);
+    source.close();
+    expect(await Promise.all(got)).toEqual(prompt.map(() => upTo(count)));
+    const rest = {
+      fail: [...upTo(capacity + 1).slice(1), new OverflowError(undefined, capacity)],
+      dropOldest: upTo(count).slice(count - capacity),
+      dropNewest: upTo(capacity + 1).slice(1),
+    };
+    expect([await first, await outcomeOf(stuck)]).toEqual([0, rest[overflow]]);
+  }
+
+  it.each([0, 1, 16])(
+    "reaches the readers that wait in full, with a capacity of %d",
+    async (capacity) => {
+      for (const reader of readers) await expectBurst([reader], capacity, 500, turn);
+      await onSchedules(12, () => expectBurst(readers, capacity, 24, allBlocked));
+    },
+  );
+
+  it("is not held back by a stuck reader in a program that is never idle", async () => {
+    const program = async () => {
+      let isBusy = true;
+      go(function* () {
+        while (isBusy) yield* gen.Gosched();
+      });
+      await expectBurst(readers.slice(1, 2), 1, 10, async () => {});
+      isBusy = false;
+    };
+    await program();
+    await simulate(1, program);
+  });
+
+  it("takes no virtual time, and reaches a reader that has caught up again", () =>
+    onSchedules(20, async () => {
+      const source = chan<number>(10);
+      using shared = broadcast(source, { capacity: 1, overflow, keepOpen: true });
+      const [startMs, stream] = [now(), shared.subscribe()];
+      for (const value of upTo(10)) source.trySend(value);
+      await allBlocked();
+      expect([source.len, now()]).toEqual([0, startMs]);
+      await stream.recv();
+      const got = outcomeOf(overflow === "fail" ? shared.subscribe() : stream, 10);
+      await allBlocked();
+      for (const value of upTo(10)) source.trySend(value);
+      expect(await got).toEqual(upTo(10));
+      stream.stop();
+    }));
+});
+
+describe("with keepOpen", () => {
+  it("each reader gets the values of its visit, and the sender goes on while nobody listens", async () => {
+    const step = fc.oneof(
+      fc.constantFrom("send" as const, "join" as const),
+      fc.record({ leave: fc.nat(), isCancelled: fc.boolean() }),
+    );
+    const law = fc.asyncProperty(fc.nat(), fc.array(step, { maxLength: 20 }), (seed, steps) =>
+      simulate(seed, async () => {
+        const source = chan<number>();
+        const shared = broadcast(source, { keepOpen: true });
+        const join = () => {
+          const [ctx, cancel] = withCancel(background());
+          const stream = shared.subscribe(ctx);
+          return { stream, cancel, got: outcomeOf(stream), expected: [] as unknown[] };
+        };
+        const all: ReturnType<typeof join>[] = [];
+        const present: typeof all = [];
+        for (const [n, each] of steps.entries()) {
+          if (each === "join") {
+            present.push(join());
+            all.push(...present.slice(-1));
+          } else if (each === "send") {
+            await source.send(n);
+            for (const { expected } of present) expected.push(n);
+          } else {
+            const [reader] = present.splice(each.leave % present.length, 1);
+            if (each.isCancelled) {
+              reader?.expected.push(Canceled);
+              reader?.cancel();
+            } else await reader?.stream[Symbol.asyncDispose]();
+          }
+          await allBlocked();
+        }
+        shared.stop();
+        for (const { got, expected } of all) expect(await got).toEqual(expected);
+      }),
+    );
+    await fc.assert(law, { seed: 1, numRuns: 100 });
+  });
+
+  it.each(["stop", "cancel"])("%s releases the source while nobody listens", (how) =>
+    onSchedules(10, async () => {
+      const [ctx, cancel] = withCancel(background());
+      const source = merge([chan<number>()]);
+      const shared = broadcast(source, { keepOpen: true }, ctx);
+      await allBlocked();
+      if (how === "stop") shared.stop();
+      else cancel();
+      expect([await source, await outcomeOf(shared.subscribe())]).toEqual([
+        [],
+        how === "stop" ? [] : [Canceled],
+      ]);
+    }),
+  );
+
+  it("a failure while nobody listens reaches the observers and later readers", () =>
+    simulate(1, async () => {
+      const told: unknown[] = [];
+      const stop = observe({ suppressed: (error) => told.push(error) });
+      const shared = broadcast(counter(3, failure).source, { keepOpen: true });
+      await allBlocked();
+      stop();
+      expect([told, await outcomeOf(shared.subscribe())]).toEqual([[failure], [failure]]);
     }));
 });
 

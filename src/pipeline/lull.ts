@@ -1,0 +1,53 @@
+/**
+ * A lull: the moment at which all that was ready has run, and only timers and I/O can wake anything.
+ *
+ * Invariants:
+ * - It comes before the next timer or I/O callback, unless the scheduler has ended a turn meanwhile.
+ * - In a program that is never idle, it is declared after a limited number of rounds.
+ * - In a simulation it takes no time, and comes before `allBlocked` returns.
+ */
+
+import { startTimer } from "../runtime/clock.ts";
+import { afterMicrotasks, macrotask } from "../runtime/platform/tasks.ts";
+import { sched } from "../runtime/sched.ts";
+import { isIdle } from "../runtime/scheduler.ts";
+
+/** A round is a turn or, in a simulation that takes steps, about one step. */
+const MOST_TURNS = 8;
+const MOST_STEPS = 1000;
+
+export class Lull {
+  readonly #onLull: () => void;
+  #isAwaited = false;
+  #wasIdle = false;
+  #rounds = 0;
+
+  constructor(onLull: () => void) {
+    this.#onLull = onLull;
+  }
+
+  /** Calls `onLull` at the next lull, once however often this is called before. */
+  expect(): void {
+    this.#rounds = 0;
+    this.#wasIdle = false;
+    if (this.#isAwaited) return;
+    this.#isAwaited = true;
+    this.#nextRound(afterMicrotasks);
+  }
+
+  #nextRound(outsideSimulation: (next: () => void) => void): void {
+    if (sched.stepping) afterMicrotasks(this.#check);
+    else if (sched.simulated) startTimer(0, this.#check);
+    else outsideSimulation(this.#check);
+  }
+
+  readonly #check = (): void => {
+    // Idle twice in a row, since `map` and buffered channels put off wake-ups until the promise jobs have run.
+    const isQuiet = isIdle() && (this.#wasIdle || sched.stepping);
+    this.#wasIdle = isIdle();
+    if (isQuiet || ++this.#rounds > (sched.stepping ? MOST_STEPS : MOST_TURNS)) {
+      this.#isAwaited = false;
+      this.#onLull();
+    } else this.#nextRound(this.#wasIdle ? afterMicrotasks : macrotask);
+  };
+}
