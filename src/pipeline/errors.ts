@@ -1,4 +1,4 @@
-/** The errors of pipelines. All but MapError are thrown before anything has started. */
+/** The errors of pipelines. All but MapError and IdleTimeoutError are thrown before anything has started. */
 
 import { describe } from "../runtime/describe.ts";
 import { textOf } from "../runtime/panic.ts";
@@ -37,6 +37,16 @@ export class MapError extends AggregateError {
     this.values = values;
     // Not enumerable, or logging the error would print all results.
     Object.defineProperty(this, "results", { value: results });
+  }
+}
+
+/** The source of `idleTimeout` has been silent for too long. */
+export class IdleTimeoutError extends Error {
+  override readonly name = "IdleTimeoutError";
+  /** True for all errors that mean "too late", as for those of a context. */
+  readonly timeout = true;
+  constructor(timeoutMs: number) {
+    super(`idleTimeout: the source was silent for ${timeoutMs} ms`);
   }
 }
 

@@ -7,6 +7,7 @@ export { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overfl
 export { batch } from "./batch.ts";
 export { type Broadcast, type BroadcastOptions, broadcast } from "./broadcast.ts";
 export * from "./errors.ts";
+export { idleTimeout } from "./idle-timeout.ts";
 export { type MapOptions, type Mapper, map, mapUnordered } from "./map.ts";
 export { merge } from "./merge.ts";
 export { debounce, throttle } from "./newest.ts";

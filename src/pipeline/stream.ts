@@ -19,17 +19,17 @@ import type { Received, RecvChan } from "../csp/directions.ts";
 import { FOREIGN, type ForeignChannel } from "../csp/foreign.ts";
 import { go } from "../csp/go.ts";
 import { recvOk } from "../csp/operations.ts";
-import { type Cancel, signalOf } from "../runtime/cancel.ts";
+import { type Cancel, cancellable, signalOf } from "../runtime/cancel.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { type ChannelIterator, iterateUntil } from "../runtime/iterators.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
-import { fail } from "../runtime/scheduler.ts";
+import { fail, park, ready } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import { countCall } from "../runtime/turn.ts";
 import type { Failure } from "../runtime/unreported-errors.ts";
-import { CALL, type WaitQueue } from "../runtime/waiter.ts";
+import { CALL, WaitQueue } from "../runtime/waiter.ts";
 import { wait } from "../sync/operations.ts";
 import { WaitGroup } from "../sync/wait-group.ts";
 import type { Cancellation } from "./cancelling.ts";
@@ -46,6 +46,8 @@ export interface Output<T> {
   readonly all: T[] | null;
   /** The context of the stream's creator, which does not end with the stream. */
   readonly parent: Context;
+  /** Waits until a receiver asks for a value, or `ctx` ends. */
+  asked(ctx: Context): Operation<void>;
   /** Records the error with which the stream will fail once the producer has returned, unless it has one. */
   fail(error: unknown): void;
 }
@@ -94,6 +96,8 @@ export class Stream<T>
   readonly #cancellation: Cancellation;
   /** Starts the producer; null once it has. */
   #start: (() => void) | null;
+  /** The producer, while it waits for a receiver to ask. */
+  #unasked: WaitQueue | null = null;
   /** Collects the values if the stream is awaited as a whole from its start. */
   #all: T[] | null = null;
   #cancel: CancelFunc | null = null;
@@ -134,6 +138,7 @@ export class Stream<T>
     const start = this.#start;
     this.#start = null;
     start?.();
+    this.#unasked?.drain(ready);
   }
 
   *#run(inputs: readonly Input[], producer: Producer<T>): Generator<Parked, void, unknown> {
@@ -174,8 +179,15 @@ export class Stream<T>
       channel,
       all,
       parent: this.#cancellation.context,
+      asked: (cancel) => operation(cancellable((g) => this.#parkUnlessAsked(g), cancel)),
       fail: (error) => this.#fail(error),
     };
+  }
+
+  #parkUnlessAsked(g: Goroutine): boolean {
+    if (!this.#channel.recvq.empty) return true;
+    park(g, (this.#unasked ??= new WaitQueue("chan send", this.#channel)));
+    return false;
   }
 
   #fail(error: unknown): void {

@@ -16,6 +16,7 @@ import {
   batch,
   broadcast,
   debounce,
+  idleTimeout,
   map,
   mapUnordered,
   merge,
@@ -78,6 +79,7 @@ const stages: Record<string, (source: Source<number>, signal?: AbortSignal) => S
   merge: (source, signal) => merge([source], signal),
   broadcast: (source, signal) => broadcast(source, { signal }).subscribe(),
   subscribe: (source, signal) => broadcast(source).subscribe(signal),
+  idleTimeout: (source, signal) => idleTimeout(source, 60_000, signal),
   throttle: (source, signal) => throttle(source, 1, signal),
   debounce: (source, signal) => debounce(source, 1, signal),
 };
