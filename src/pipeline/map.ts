@@ -5,11 +5,12 @@ import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
+import { suppress } from "../runtime/unreported-errors.ts";
 import { Cancellation } from "./cancelling.ts";
 import { ConcurrencyError } from "./errors.ts";
 import { Mapping } from "./mapping.ts";
 import { readerOf, type Source } from "./source.ts";
-import { Stream } from "./stream.ts";
+import { type Producer, Stream } from "./stream.ts";
 
 /** The options of `map` and `mapUnordered`. */
 export interface MapOptions {
@@ -95,7 +96,6 @@ function start<T, R>(
     isOrdered: word === "map",
     stopOnError: options.stopOnError ?? true,
   };
-  return new Stream<R>([reader], cancellation, function mapping(out, ctx) {
-    return new Mapping(plan, out).run(ctx);
-  });
+  const mapping: Producer<R> = (out, ctx) => new Mapping(plan, out).run(ctx);
+  return new Stream<R>([reader], cancellation, mapping, suppress);
 }

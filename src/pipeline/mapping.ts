@@ -7,6 +7,7 @@
  * - In order, at most `2 * limit` values are between the source and the receiver, or any number if all results are
  *   awaited at once.
  * - The first error cancels the calls. The run ends once they have ended and the finished results are delivered.
+ * - An error that the stream will not throw goes to the observers, unless it is the cancellation itself.
  */
 
 import type { Context } from "../context/index.ts";
@@ -20,7 +21,7 @@ import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { sched } from "../runtime/sched.ts";
 import { park, ready } from "../runtime/scheduler.ts";
 import { countCall } from "../runtime/turn.ts";
-import { suppress } from "../runtime/unreported-errors.ts";
+import { type Failure, suppress } from "../runtime/unreported-errors.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { isSteps } from "../sync/call.ts";
 import { type Completion, goWithCompletion } from "../sync/completion.ts";
@@ -70,8 +71,10 @@ export class Mapping<T, R> {
   #calls = 0;
   /** False once no further call will begin. */
   #isReading = true;
-  /** True once the stream was stopped or cancelled, so that nobody gets the errors of calls. */
-  #isStopped = false;
+  /** Has the error of the source as its cause, if errors are collected. */
+  #ofSource: ErrorOptions | undefined;
+  /** The error that has cancelled the calls. The stream throws no later one. */
+  #failure: Failure | null = null;
 
   constructor(plan: Plan<T>, out: Output<R>) {
     this.#plan = plan;
@@ -86,9 +89,10 @@ export class Mapping<T, R> {
     const signal = signalOf(ctx);
     if (signal.aborted) throw signal.reason;
     const stop = () => {
-      this.#isStopped = true;
       this.#results?.discard();
       this.#fail(signal.reason);
+      for (const error of this.#errors.splice(0)) this.#suppress(error);
+      if (this.#ofSource !== undefined) this.#suppress(this.#ofSource.cause);
     };
     signal.addEventListener("abort", stop);
     // Waits until a call ends or a result is taken.
@@ -96,7 +100,6 @@ export class Mapping<T, R> {
       park(g, this.#waiting);
       return false;
     });
-    let ofSource: ErrorOptions | undefined;
     try {
       while (this.#isReading) {
         if (!this.#hasRoom) yield* change;
@@ -105,15 +108,16 @@ export class Mapping<T, R> {
       }
     } catch (error) {
       this.#isReading = false;
-      if (this.#plan.stopOnError) this.#fail(error);
-      else ofSource = { cause: error };
+      if (this.#failure !== null) this.#suppress(error);
+      else if (this.#plan.stopOnError) this.#fail(error);
+      else this.#ofSource = { cause: error };
     }
     while (this.#calls > 0 || this.#results?.length) yield* change;
     signal.removeEventListener("abort", stop);
     const all = this.#out.all ?? [];
     for (const result of this.#collected) if (result !== SKIPPED) all.push(result);
-    if (this.#errors.length > 0 || ofSource !== undefined)
-      throw new MapError(this.#errors, this.#failedValues, all, ofSource);
+    if (this.#errors.length > 0 || this.#ofSource !== undefined)
+      throw new MapError(this.#errors, this.#failedValues, all, this.#ofSource);
   }
 
   get #hasRoom(): boolean {
@@ -208,16 +212,21 @@ export class Mapping<T, R> {
   }
 
   #callFailed(value: T, error: unknown): void {
-    if (this.#isStopped && error !== this.#contexts.all.err()) suppress(error);
-    if (this.#plan.stopOnError) {
-      this.#fail(error);
-      return;
+    if (this.#failure !== null) this.#suppress(error);
+    else if (this.#plan.stopOnError) this.#fail(error);
+    else {
+      this.#errors.push(error);
+      this.#failedValues.push(value);
     }
-    this.#errors.push(error);
-    this.#failedValues.push(value);
+  }
+
+  #suppress(error: unknown): void {
+    const isCancellation = error === this.#contexts.all.err() || error === this.#failure?.error;
+    if (!isCancellation && error !== GOEXIT) suppress(error);
   }
 
   #fail(error: unknown): void {
+    this.#failure ??= { error };
     this.#isReading = false;
     this.#out.fail(error);
     this.#results?.seal();

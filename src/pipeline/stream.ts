@@ -108,10 +108,18 @@ export class Stream<T>
   /** An error in releasing the sources of a stopped stream, for the one who waits for its end. */
   #releaseError: Failure | null = null;
   #whole: Promise<T[]> | null = null;
+  /** Gets the first error if the stream is stopped before a receiver has got that. Null once nothing can be lost. */
+  #onLost: ((error: unknown) => void) | null;
 
   /** @internal */
-  constructor(inputs: readonly Input[], cancellation: Cancellation, producer: Producer<T>) {
+  constructor(
+    inputs: readonly Input[],
+    cancellation: Cancellation,
+    producer: Producer<T>,
+    onLost: ((error: unknown) => void) | null = null,
+  ) {
     this.#cancellation = cancellation;
+    this.#onLost = onLost;
     this.#start = bindScope(() => {
       this.#running.add(1);
       go(Object.assign(() => this.#run(inputs, producer), { standsFor: producer }));
@@ -194,20 +202,29 @@ export class Stream<T>
     if (error === GOEXIT) return;
     // A stream that was cancelled by a signal fails with the signal's own reason.
     const { ended } = this.#cancellation;
+    if (ended !== undefined && this.#firstError === null) this.#onLost = null;
     this.#firstError ??= { error: ended === undefined ? error : ended.reason };
   }
 
   #end(): void {
     const failure = this.#stopped ? null : this.#firstError;
     this.#failure = failure;
-    if (failure !== null) this.#channel.recvq.drain((w) => fail(w, failure.error));
+    if (failure !== null) this.#channel.recvq.drain((w) => fail(w, this.#thrown(failure)));
     if (!this.#channel.closed) this.#channel.close();
     this.#running.done();
+  }
+
+  /** Returns the error of `failure`, which a receiver is about to get. */
+  #thrown(failure: Failure): unknown {
+    this.#onLost = null;
+    return failure.error;
   }
 
   /** Stops the stream, cancels its goroutines and releases its sources. Receives return `undefined` from then on. */
   stop(): void {
     this.#stopped = true;
+    if (this.#firstError !== null) this.#onLost?.(this.#firstError.error);
+    this.#onLost = null;
     if (this.#start !== null) this.#channel.close();
     this.#begin();
     this.#cancel?.();
@@ -237,7 +254,7 @@ export class Stream<T>
 
   /** Throws the error if the stream has failed, and starts it if it was not started. @internal */
   check(): void {
-    if (this.#failure !== null) throw this.#failure.error;
+    if (this.#failure !== null) throw this.#thrown(this.#failure);
     this.#begin();
   }
 
@@ -292,7 +309,7 @@ export class Stream<T>
 
   /** As `check`, for methods that return a promise. */
   #refusal(): Promise<never> | undefined {
-    if (this.#failure !== null) return Promise.reject(this.#failure.error);
+    if (this.#failure !== null) return Promise.reject(this.#thrown(this.#failure));
     this.#begin();
     return undefined;
   }

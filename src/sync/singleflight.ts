@@ -6,6 +6,7 @@
  * - A call runs in a goroutine of its own, so one caller can be cancelled while the others keep waiting. (Go
  *   runs it in the first caller's goroutine.)
  * - All callers get the same outcome: a value, an error or a Goexit.
+ * - An error for which no caller is left goes to the observers.
  * - A call of `doContext` that has lost its last caller is cancelled and forgotten in one step, so nobody joins it.
  */
 
@@ -19,6 +20,7 @@ import { describe } from "../runtime/describe.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
+import { suppress } from "../runtime/unreported-errors.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 import { GoexitCalledError } from "./errors.ts";
@@ -190,6 +192,8 @@ class Call<K, V> implements Completion, WaitedOn {
   readonly threw = (error: unknown): void => {
     this.#remove();
     const { shared } = this;
+    const isUnheard = this.waiters.empty && this.channels.length === 0;
+    if (isUnheard && error !== GOEXIT && error !== this.ctx?.err()) suppress(error);
     this.waiters.drain((w) => fail(w, error));
     const err = error === GOEXIT ? new GoexitCalledError() : error;
     for (const ch of this.channels) ch.trySend({ value: undefined, err, shared });

@@ -194,7 +194,7 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
   ];
 
   /** Sends `count` values in one tick to the `prompt` readers, and to one that takes a value and never comes back. */
-  async function expectBurst(
+  async function run(
     prompt: typeof readers,
     capacity: number,
     count: number,
@@ -220,8 +220,8 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
   it.each([0, 1, 16])(
     "reaches the readers that wait in full, with a capacity of %d",
     async (capacity) => {
-      for (const reader of readers) await expectBurst([reader], capacity, 500, turn);
-      await onSchedules(12, () => expectBurst(readers, capacity, 24, allBlocked));
+      for (const reader of readers) await run([reader], capacity, 500, turn);
+      await onSchedules(12, () => run(readers, capacity, 24, allBlocked));
     },
   );
 
@@ -231,7 +231,7 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
       go(function* () {
         while (isBusy) yield* gen.Gosched();
       });
-      await expectBurst(readers.slice(1, 2), 1, 10, async () => {});
+      await run(readers.slice(1, 2), 1, 10, async () => {});
       isBusy = false;
     };
     await program();
