@@ -43,8 +43,9 @@ export class ChanIterator<T> implements ChannelIterator<T> {
 
   #park(): Promise<IteratorResult<T, undefined>> {
     const { recvq } = this.#channel;
-    // Until a value comes, the iterator stands in its place, by which `return` finds the waiter.
-    const result = parkAsync<IteratorResult<T, undefined>>(recvq, ITERATION, this);
+    // Until a value comes, the iterator's previous wait stands in its place, so `return` need not search the queue.
+    const previous = this.#lastWait?.queue ? this.#lastWait : null;
+    const result = parkAsync<IteratorResult<T, undefined>>(recvq, ITERATION, previous);
     this.#lastWait = recvq.last;
     return result;
   }
@@ -57,15 +58,13 @@ export class ChanIterator<T> implements ChannelIterator<T> {
 
   // A `for await` loop has none when it is left, but a stream that reads the channel has, if it is destroyed.
   #endWaits(recvq: WaitQueue): void {
-    for (let w = recvq.first; w !== null; ) {
-      const { later } = w;
-      if (w.value === this) {
-        recvq.remove(w);
-        w.value = undefined;
-        w.ok = false;
-        ready(w);
-      }
-      w = later;
+    const waits: Waiter[] = [];
+    for (let w = this.#lastWait; w?.queue; w = w.value as Waiter | null) waits.push(w);
+    for (const w of waits.reverse()) {
+      recvq.remove(w);
+      w.value = undefined;
+      w.ok = false;
+      ready(w);
     }
   }
 

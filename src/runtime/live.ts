@@ -230,7 +230,8 @@ function age(): void {
   countCollections();
   // After a burst of starts, wait to see which goroutines are long-lived.
   if (!mayAge() || runQueueLength() > BATCH) return;
-  const reasons = waitReasons();
+  const reasons = new Map<Owner, string>();
+  const waiters = findWaitReasons(reasons);
   let place = 0;
   const oldest = count - HELD;
   for (let g = list.older; g !== null && place < oldest; place++) {
@@ -244,17 +245,21 @@ function age(): void {
     }
     g = older;
   }
-  ageAt = count + BATCH;
+  // Aged goroutines stay in a queue that many share, such as that of a context. The starts must pay for walking it.
+  ageAt = count + Math.max(BATCH, (waiters + count) >> 2);
 }
 
-function waitReasons(): Map<Owner, string> {
-  const reasons = new Map<Owner, string>();
+/** Adds the wait reasons of the goroutines that may age to `reasons`. Returns the number of waiters that it has visited. */
+function findWaitReasons(reasons: Map<Owner, string>): number {
+  let waiters = 0;
   for (const queue of recentQueues()) {
     for (let w = queue.first; w !== null; w = w.later) {
-      if (w.owner !== null) reasons.set(w.owner, w.isCase ? "select" : queue.reason);
+      waiters++;
+      const owner = w.owner as Live | null;
+      if (owner?.older) reasons.set(owner, w.isCase ? "select" : queue.reason);
     }
   }
-  return reasons;
+  return waiters;
 }
 
 afterCollection(() => {
