@@ -31,7 +31,7 @@ it("goroutines that start over time and wait for one context", async () => {
     const group = new WaitGroup();
     for (let n = 0; n < count; n++) {
       group.go(() => ctx.done().recv());
-      if (n % 100 === 0) await Gosched();
+      if (n % 10 === 0) await Gosched();
     }
     cancel();
     await group.wait();
