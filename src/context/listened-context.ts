@@ -4,7 +4,7 @@
  * Invariant: such a context lives as long as its AbortSignal does, and its parents hold it while that has listeners.
  */
 
-import { holdWhileListened } from "../runtime/platform/signal-listeners.ts";
+import { watchListeners } from "../runtime/platform/signal-listeners.ts";
 import { CancelContext } from "./cancel-context.ts";
 
 /** The contexts by their signals, which keep them alive. */
@@ -13,6 +13,12 @@ export const listenedContexts: WeakMap<AbortSignal, CancelContext> = new WeakMap
 export class ListenedContext extends CancelContext {
   protected override keepAliveFor(signal: AbortSignal): void {
     listenedContexts.set(signal, this);
-    holdWhileListened(signal, this);
+    watchListeners(signal, (hasListeners) => this.listenersChanged(hasListeners));
+  }
+
+  /** Called when its signal gets the first listener, and when it loses the last. */
+  protected listenersChanged(hasListeners: boolean): void {
+    if (hasListeners) this.holdAlive();
+    else this.releaseHold();
   }
 }

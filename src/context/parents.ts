@@ -18,7 +18,7 @@ import { selectOperation } from "../csp/select.ts";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
 import { throwUncaught } from "../runtime/platform/exit.ts";
-import { listenWithoutHold } from "../runtime/platform/signal-listeners.ts";
+import { listenUnwatched } from "../runtime/platform/signal-listeners.ts";
 import { anyInnermostOf, CancelContext, causeOf } from "./cancel-context.ts";
 import { background, type Context, NEVER } from "./context.ts";
 import { Canceled, DeadlineExceeded, NilParentError, NotAContextError } from "./errors.ts";
@@ -180,7 +180,7 @@ function contextOf(signal: AbortSignal): CancelContext {
   const end = () => ctx.cancelTree(errorOf(signal.reason), signal.reason);
   if (signal.aborted) end();
   else if (owner === undefined) signalOf(signal).addEventListener("abort", end);
-  else listenWithoutHold(signal, end);
+  else listenUnwatched(signal, end);
   // The own property is that of `polledSignal`: reading it calls the listener if the signal is due to abort.
   if (Object.hasOwn(signal, "aborted")) ctx.addPoll(() => void signal.aborted);
   return ctx;
@@ -201,7 +201,9 @@ const joined = new WeakMap<AbortSignal, WeakMap<Context, Context>>();
  * `DeadlineExceeded` if the signal was made by `AbortSignal.timeout()` or belongs to a context that ended so, and
  * `Canceled` otherwise. `cause(ctx)` is the signal's reason.
  *
- * It needs no cancelling: a long-lived parent keeps it only while something waits for it or listens to its signal.
+ * It needs no cancelling: a long-lived parent keeps it only while something waits for it or listens to its signal, or
+ * after it was sent to a worker thread. Outside Node, a signal made by `AbortSignal.any` does not count as a listener, so
+ * keep the context or `signal` while you use one.
  *
  * @param parent `background()` by default.
  * @throws {NotAContextError} if `signal` is no AbortSignal, or `parent` no context.

@@ -6,28 +6,128 @@
  * - A context ends with the caller's context. That of `map` also ends when the calls are cancelled before its result was
  *   handed over, and that of `retry` when its attempt fails or takes too long.
  * - Otherwise it never ends. The caller's context keeps it alive only while something waits for it or listens to its signal.
+ * - Many clients never remove their listeners, so a caller's context holds only the latest MOST_HELD calls that have one.
+ *   Beyond those, the result keeps its call alive, unless it is certain that nobody listens.
  */
 
 import { CancelContext } from "../context/cancel-context.ts";
+import { NEVER } from "../context/context.ts";
 import { expire, MOVABLE_DEADLINE } from "../context/derive.ts";
 import { background, Canceled, type Context } from "../context/index.ts";
 import { ListenedContext } from "../context/listened-context.ts";
 import { asContext, isContext, propagate } from "../context/parents.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
 import { type ClockTimer, skewMs, wallTime } from "../runtime/clock.ts";
-import { keepForResponse } from "../runtime/platform/signal-listeners.ts";
+import { hidesListeners } from "../runtime/platform/signal-listeners.ts";
 import { isMainThread } from "../runtime/threads.ts";
 
+/** The calls that each caller's context holds for their listeners, the oldest first. */
+const heldCalls = new WeakMap<CancelContext, Set<LooseContext>>();
+const MOST_HELD = 1000;
+
+/** The contexts that each result keeps alive, the oldest first. */
+const callsOfResults = new WeakMap<object, Set<CancelContext>>();
+/** Enough for nested calls that pass one result on. Any number of calls may return the same cached object. */
+const MOST_CALLS_OF_RESULT = 16;
+
+/** Makes `result` keep `ctx` alive. Returns a function that undoes this. */
+function keepWhileReachable(result: object, ctx: CancelContext): () => void {
+  const calls = callsOfResults.get(result) ?? new Set();
+  callsOfResults.set(result, calls.add(ctx));
+  const [oldest] = calls;
+  if (calls.size > MOST_CALLS_OF_RESULT) calls.delete(oldest as CancelContext);
+  return () => void calls.delete(ctx);
+}
+
+/** Returns the part of `result` that outlives the rest: programs often keep only the body of a Response. */
+function lastingPartOf(result: object): object {
+  // Not `instanceof`: on Node, the first use of `Response` loads all of `fetch`.
+  const isResponse =
+    (result as { [Symbol.toStringTag]?: string })[Symbol.toStringTag] === "Response";
+  const body: unknown = isResponse && (result as Response).body;
+  return isObject(body) ? body : result;
+}
+
+function isObject(value: unknown): value is object {
+  return Object(value) === value;
+}
+
+function isAsyncIterable(value: unknown): boolean {
+  return typeof value === "object" && value !== null && Symbol.asyncIterator in value;
+}
+
 class LooseContext extends ListenedContext {
+  #hasListeners = false;
+  /** The set of `heldCalls` in which it is; null if it is not held for its listeners. */
+  #heldIn: Set<LooseContext> | null = null;
+  /** Makes its result stop keeping it alive; null unless that does so only for its listeners. */
+  #leaveResult: (() => void) | null = null;
+
   override get isLoose(): boolean {
     return true;
   }
 
   /** Whether `result` may depend on it: by its signal, by a derived context, or by producing values later. */
   isNeededBy(result: unknown): boolean {
-    if (this.hasSignal || this.childContexts !== null) return true;
-    return typeof result === "object" && result !== null && Symbol.asyncIterator in result;
+    return this.hasSignal || this.childContexts !== null || isAsyncIterable(result);
   }
+
+  /** Called when its call has returned `result`. */
+  keepFor(result: unknown): void {
+    if (!this.hasSignal) return;
+    if (this.#hasListeners) this.#holdAsLatest();
+    // A stream may begin to listen only when it is read.
+    const mayListenUnseen = hidesListeners() || isAsyncIterable(result);
+    if (!isObject(result) || !(this.#hasListeners || mayListenUnseen) || !canEnd(this.#caller))
+      return;
+    const leaveResult = keepWhileReachable(lastingPartOf(result), this);
+    // A result in a cache must not keep the values of a request that has ended.
+    this.atEnd(leaveResult);
+    if (!mayListenUnseen) this.#leaveResult = leaveResult;
+  }
+
+  protected override keepAliveFor(signal: AbortSignal): void {
+    super.keepAliveFor(signal);
+    this.atEnd(() => this.#dropHold());
+  }
+
+  protected override listenersChanged(hasListeners: boolean): void {
+    this.#hasListeners = hasListeners;
+    if (hasListeners) return this.#holdAsLatest();
+    this.#dropHold();
+    this.#leaveResult?.();
+  }
+
+  #holdAsLatest(): void {
+    if (this.hasEnded) return;
+    if (this.#heldIn === null) this.holdAlive();
+    else this.#heldIn.delete(this);
+    const caller = this.#caller;
+    const calls = heldCalls.get(caller) ?? new Set();
+    heldCalls.set(caller, calls.add(this));
+    this.#heldIn = calls;
+    if (calls.size <= MOST_HELD) return;
+    const [oldest] = calls;
+    (oldest as LooseContext).#dropHold();
+  }
+
+  #dropHold(): void {
+    if (this.#heldIn?.delete(this)) this.releaseHold();
+    this.#heldIn = null;
+  }
+
+  /** The nearest context above that has a cancel function, so that nested calls share one bound; or else the topmost. */
+  get #caller(): CancelContext {
+    let ctx: CancelContext = this;
+    while (ctx instanceof ListenedContext && ctx.cancelParents.length > 0)
+      ctx = ctx.cancelParents.at(-1) as CancelContext;
+    return ctx;
+  }
+}
+
+/** Reports whether anything outside the calls can end `caller`. */
+function canEnd(caller: CancelContext): boolean {
+  return !caller.isLoose || caller.endSource.done() !== NEVER;
 }
 
 export class CallContext extends LooseContext {
@@ -115,9 +215,9 @@ export class AttemptContext extends LooseContext {
   hasSucceeded<T>(result: T): T {
     this.#timer?.stop();
     this.releaseHold();
-    keepForResponse(result, this);
     this.#signal?.removeEventListener("abort", this.#follow);
     if (this.#signal !== undefined && this.isNeededBy(result)) this.#follow();
+    this.keepFor(result);
     return result;
   }
 

@@ -16,7 +16,6 @@ import { signalOf } from "../runtime/cancel.ts";
 import { isThenable } from "../runtime/goroutine.ts";
 import { operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
-import { keepForResponse } from "../runtime/platform/signal-listeners.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { sched } from "../runtime/sched.ts";
 import { park, ready } from "../runtime/scheduler.ts";
@@ -198,7 +197,7 @@ export class Mapping<T, R> {
     const needed = lane.ctx?.isNeededBy(result) ? lane.ctx : null;
     if (needed !== null) {
       lane.ctx = null;
-      keepForResponse(result, needed);
+      needed.keepFor(result);
     }
     if (this.#results !== null)
       this.#results.settle(lane.entry ?? this.#results.add(), result, needed);

@@ -1,5 +1,6 @@
 // A context without a cancel function stays connected to its parent while somebody listens to its signal, through any
-// number of garbage collections. Otherwise a parent that lives on does not keep it.
+// number of garbage collections. Otherwise a parent that lives on does not keep it. Of the finished calls of `retry` and
+// `map` it keeps only the latest 1,000, unless their results are reachable.
 
 import { addAbortListener, once } from "node:events";
 import { describe, expect, it } from "vitest";
@@ -45,6 +46,7 @@ const listeners: Record<string, (signal: AbortSignal, heard: () => void) => unkn
 };
 
 const ignore = () => {};
+const MOST_HELD = 1000;
 
 /** Uses of a signal that leave no listener. */
 const uses: ((signal: AbortSignal) => unknown)[] = [
@@ -92,6 +94,111 @@ describe.each(Object.entries(calls))("the context of %s", (_name, call) => {
     for (let n = 0; n < 20 && kept().length > 0; n++) await collectGarbage();
     expect(kept()).toEqual([]);
   });
+
+  it("keeps its listener through any number of calls that remove theirs", async () => {
+    const [parent, cancel] = withCancel(background());
+    let isHeard = false;
+    await call((ctx) => ctx.signal.addEventListener("abort", () => (isHeard = true)), parent);
+    for (let n = 0; n < 2 * MOST_HELD; n++)
+      await call((ctx) => addAbortListener(ctx.signal, ignore)[Symbol.dispose](), parent);
+    await collectGarbage();
+    cancel();
+    expect(isHeard).toBe(true);
+  });
+});
+
+/** Calls `open` with a context below `parent`, and returns its result. */
+type Open = <T>(open: (ctx: Context) => T, parent: Context) => Promise<T>;
+
+const attempt: Open = (open, parent) => retry((_, ctx) => open(ctx), {}, parent);
+const mapped: Open = async (open, parent) =>
+  (await map([1], (_, ctx) => open(ctx), { limit: 1 }, parent))[0] as never;
+
+describe.each<[string, Open]>([
+  ["retry", attempt],
+  ["retry with a signal", (open, { signal }) => retry((_, ctx) => open(ctx), { signal })],
+  ["map", mapped],
+  [
+    "retry within map",
+    (open, parent) => mapped((ctx) => (void ctx.signal, attempt(open, ctx)), parent) as never,
+  ],
+  [
+    "retry below a context of each request's signal",
+    (open, parent) => attempt(open, contextFromSignal(new AbortController().signal, parent)),
+  ],
+])("finished calls of %s, whose client never removes its listener,", (_name, call) => {
+  const CALLS = 2 * MOST_HELD;
+
+  function client({ signal }: Context): AbortController {
+    const controller = new AbortController();
+    signal.addEventListener("abort", () => controller.abort(), { once: true });
+    return controller;
+  }
+
+  it.each([
+    ["nothing", undefined],
+    ["one cached object", {}],
+  ])("are kept only if they are the latest, when they return %s", async (_what, result) => {
+    const [parent, cancel] = withCancel(background());
+    const clients: WeakRef<AbortController>[] = [];
+    for (let n = 0; n < CALLS; n++)
+      await call((ctx) => (clients.push(new WeakRef(client(ctx))), result), parent);
+    await collectGarbage();
+    const kept = clients.flatMap((ref) => ref.deref() ?? []);
+    expect(kept.length).toBe(MOST_HELD);
+    expect(kept.at(-1)).toBe(clients.at(-1)?.deref());
+    cancel();
+    expect(kept.every(({ signal }) => signal.aborted)).toBe(true);
+  });
+
+  it("all end with their parent while their results are reachable", async () => {
+    const [parent, cancel] = withCancel(background());
+    const results: AbortController[] = [];
+    for (let n = 0; n < CALLS; n++) results.push(await call(client, parent));
+    await collectGarbage();
+    cancel();
+    expect(results.filter(({ signal }) => signal.aborted).length).toBe(CALLS);
+  });
+
+  it("are not kept by their results once their listeners are removed", async () => {
+    const [parent, cancel] = withCancel(background());
+    using _ = cancel;
+    const open = ({ signal }: Context) => (
+      signal.addEventListener("abort", ignore), new WeakRef(signal)
+    );
+    const result = await call(open, parent);
+    result.deref()?.removeEventListener("abort", ignore);
+    await collectGarbage();
+    expect(result.deref()).toBe(undefined);
+  });
+
+  it("do not keep a parent that has ended, although their results are reachable", async () => {
+    const request = async () => {
+      const [parent, cancel] = withCancel(background());
+      using _ = cancel;
+      return {
+        result: await call((ctx) => (client(ctx), {}), parent),
+        parent: new WeakRef(parent),
+      };
+    };
+    const { result, parent } = await request();
+    await collectGarbage();
+    expect([result, parent.deref()]).toEqual([{}, undefined]);
+  });
+});
+
+it("a map without a context keeps only its latest calls", async () => {
+  const signals: WeakRef<AbortSignal>[] = [];
+  let kept = 0;
+  const call = async (n: number, { signal }: Context) => {
+    signal.addEventListener("abort", ignore);
+    if (signals.push(new WeakRef(signal)) < 2 * MOST_HELD) return n;
+    await collectGarbage();
+    kept = signals.filter((ref) => ref.deref() !== undefined).length;
+    return n;
+  };
+  await map(Array(2 * MOST_HELD).keys(), call, { limit: 1 });
+  expect(kept).toBe(MOST_HELD);
 });
 
 it("a Response keeps the context of its call where the listeners of fetch cannot be seen", async () => {
@@ -109,4 +216,15 @@ it("a Response keeps the context of its call where the listeners of fetch cannot
     cancel();`;
   const result = await runModule(program, { flags: ["--expose-gc"] });
   expect(result).toEqual({ status: 0, stdout: "aborted\naborted\n", stderr: "" });
+});
+
+it("a stream that begins to listen when it is read ends with the context of its call", async () => {
+  const [parent, cancel] = withCancel(background());
+  async function* reasons(signal: AbortSignal) {
+    yield signal.reason;
+  }
+  const stream = await attempt((ctx) => reasons(AbortSignal.any([ctx.signal])), parent);
+  await collectGarbage();
+  cancel();
+  expect((await stream.next()).value).toBe(parent.err());
 });

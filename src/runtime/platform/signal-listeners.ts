@@ -1,26 +1,40 @@
 /**
- * Tracking of the listeners of an AbortSignal, which the platform does not report. It lets the owner of a signal stay
- * alive exactly as long as somebody listens.
+ * Tracking of the listeners of an AbortSignal, which the platform does not report.
  *
  * Invariants:
- * - Each listener for "abort" holds the owner once, from `addEventListener` or `onabort` until it is removed.
- * - On Node, so does each signal that `AbortSignal.any` has made from it, until that is garbage-collected. Other
- *   platforms do not reveal those, nor the listeners of their own functions.
+ * - A listener for "abort" counts from `addEventListener` or `onabort` until it is removed.
+ * - A signal that `AbortSignal.any` has made from this one counts too, until it is garbage-collected, if the platform
+ *   reveals that. Only Node does, in a private property. Other platforms also hide the listener of their `fetch`.
  */
-
-/** The owner of a signal. */
-export interface Holdable {
-  holdAlive(): void;
-  releaseHold(): void;
-}
 
 type Arguments = Parameters<EventTarget["addEventListener"]>;
 
-/** Makes the listeners of the new `signal` hold `owner`. */
-export function holdWhileListened(signal: AbortSignal, owner: Holdable): void {
+class ListenerCount {
+  readonly #onChange: (hasListeners: boolean) => void;
+  #count = 0;
+
+  constructor(onChange: (hasListeners: boolean) => void) {
+    this.#onChange = onChange;
+  }
+
+  add(): void {
+    if (++this.#count === 1) this.#onChange(true);
+  }
+
+  remove(): void {
+    if (--this.#count === 0) this.#onChange(false);
+  }
+}
+
+/** Calls `onChange` when the new `signal` gets its first listener for "abort", and when it loses its last. */
+export function watchListeners(
+  signal: AbortSignal,
+  onChange: (hasListeners: boolean) => void,
+): void {
   const platform = Object.getPrototypeOf(signal) as EventTarget;
   /** By `capture`, since a function can be added once for each phase. */
   const listeners: Set<unknown>[] = [];
+  const count = new ListenerCount(onChange);
   const listenersFor = (options: Arguments[2]) => {
     const capture = typeof options === "object" ? options?.capture : options;
     return (listeners[capture ? 1 : 0] ??= new Set());
@@ -31,11 +45,11 @@ export function holdWhileListened(signal: AbortSignal, owner: Holdable): void {
     const known = listenersFor(options);
     if (type !== "abort" || !listener || known.has(listener)) return;
     known.add(listener);
-    owner.holdAlive();
+    count.add();
   };
   const remove = (...args: Arguments) => {
     platform.removeEventListener.apply(signal, args);
-    if (args[0] === "abort" && listenersFor(args[2]).delete(args[1])) owner.releaseHold();
+    if (args[0] === "abort" && listenersFor(args[2]).delete(args[1])) count.remove();
   };
   let handler: AbortSignal["onabort"] = null;
   const callHandler = (event: Event) => handler?.call(signal, event);
@@ -52,52 +66,47 @@ export function holdWhileListened(signal: AbortSignal, owner: Holdable): void {
     },
   });
   dependentsKey ??= findDependentsKey();
-  if (dependentsKey !== false) Reflect.set(signal, dependentsKey, new Dependents(owner));
+  if (dependentsKey !== false) Reflect.set(signal, dependentsKey, new Dependents(count));
 }
 
-const ownersOfBodies = new WeakMap<object, Holdable>();
-
-/**
- * Outside Node, `fetch` listens to its signal unseen. So if `result` is a Response, its body keeps `owner` alive, which
- * lasts while the body can be read.
- */
-export function keepForResponse(result: unknown, owner: Holdable): void {
-  if (dependentsKey !== false || typeof Response !== "function" || !(result instanceof Response))
-    return;
-  ownersOfBodies.set(result.body ?? result, owner);
+/** True if a watched signal may have listeners that are not counted. */
+export function hidesListeners(): boolean {
+  return dependentsKey === false;
 }
 
-/** Adds a listener that does not hold the owner of `signal`. */
-export function listenWithoutHold(signal: AbortSignal, listener: () => void): void {
+/** Adds a listener that `watchListeners` does not see. */
+export function listenUnwatched(signal: AbortSignal, listener: () => void): void {
   (Object.getPrototypeOf(signal) as EventTarget).addEventListener.call(signal, "abort", listener);
 }
 
 /** The private property in which Node lists the signals that `AbortSignal.any` has made from one; false elsewhere. */
 let dependentsKey: symbol | false | undefined;
-let collected: FinalizationRegistry<WeakRef<Holdable>> | undefined;
+let collected: FinalizationRegistry<WeakRef<ListenerCount>> | undefined;
 
 function findDependentsKey(): symbol | false {
-  const { signal } = new AbortController();
-  AbortSignal.any?.([signal]);
-  const keys = Object.getOwnPropertySymbols(signal);
+  const controller = new AbortController();
+  // Since Node 24, such a signal is listed only once it has a listener.
+  AbortSignal.any?.([controller.signal]).addEventListener("abort", () => {}, { once: true });
+  const keys = Object.getOwnPropertySymbols(controller.signal);
+  controller.abort();
   return keys.find(({ description }) => description === "kDependantSignals") ?? false;
 }
 
 class Dependents extends Set<WeakRef<AbortSignal>> {
-  readonly #owner: Holdable;
+  readonly #count: ListenerCount;
 
-  constructor(owner: Holdable) {
+  constructor(count: ListenerCount) {
     super();
-    this.#owner = owner;
+    this.#count = count;
   }
 
   override add(ref: WeakRef<AbortSignal>): this {
     const dependent = ref.deref?.();
     if (dependent !== undefined) {
-      this.#owner.holdAlive();
-      collected ??= new FinalizationRegistry((owner) => owner.deref()?.releaseHold());
+      this.#count.add();
+      collected ??= new FinalizationRegistry((count) => count.deref()?.remove());
       // Weakly, since Node keeps a dependent signal that has listeners as long as its sources live.
-      collected.register(dependent, new WeakRef(this.#owner));
+      collected.register(dependent, new WeakRef(this.#count));
     }
     return super.add(ref);
   }
