@@ -10,6 +10,7 @@ import {
   errgroup,
   go,
   Mutex,
+  NumGoroutine,
   Semaphore,
   singleflight,
   WaitGroup,
@@ -140,14 +141,11 @@ it("goroutines that are slow between their waits", async () => {
 
 it("a goroutine starts in the job after its go, however long other code has kept the turn going", async () => {
   await nextTurn();
-  const spin = () => {
-    for (const endMs = performance.now() + 6; performance.now() < endMs; );
-  };
   const closed = chan();
   closed.close();
-  spin();
+  spin(6);
   const held = Promise.all(times(600, () => closed.recv()));
-  spin();
+  spin(6);
   let hasStarted = false;
   go(() => void (hasStarted = true));
   await Promise.resolve();
@@ -156,9 +154,6 @@ it("a goroutine starts in the job after its go, however long other code has kept
 });
 
 it("the event loop does not come between two goroutines that start together, although the first is slow", async () => {
-  const spin = (ms: number) => {
-    for (const endMs = performance.now() + ms; performance.now() < endMs; );
-  };
   await nextTurn();
   const order: string[] = [];
   setImmediate(() => order.push("event loop"));
@@ -174,4 +169,52 @@ it("the event loop does not come between two goroutines that start together, alt
   group.go(() => void order.push("next"));
   await Promise.all([group.wait(), held, nextTurn()]);
   expect(order).toEqual(["slow", "next", "event loop"]);
+});
+
+function spin(ms: number): void {
+  for (const endMs = performance.now() + ms; performance.now() < endMs; );
+}
+
+it.each([
+  [10, 2],
+  [100, 0.2],
+  [1000, 0.02],
+])(
+  "%d goroutines of %d ms that are started together begin before the event loop's turn",
+  async (count, ms) => {
+    for (const kind of ["async", "generator", "nested"]) {
+      await nextTurn();
+      let begun = 0;
+      const begin = () => void (spin(ms), begun++);
+      const seen = new Promise((resolve) => setImmediate(() => resolve(begun)));
+      const startAll = () => {
+        for (let n = 0; n < count; n++) {
+          if (kind !== "generator") go(async () => begin());
+          else
+            go(function* () {
+              begin();
+              yield* gen.Gosched();
+            });
+        }
+      };
+      if (kind === "nested") go(() => (spin(6), startAll()));
+      else startAll();
+      expect([kind, await seen]).toEqual([kind, count]);
+      while (NumGoroutine() > 0) await nextTurn();
+    }
+  },
+);
+
+it("goroutines that each start the next let the event loop run", async () => {
+  const chain: Loop = (work, count) => {
+    const group = new WaitGroup();
+    const link = (left: number) => {
+      work();
+      if (left > 1) group.go(() => link(left - 1));
+    };
+    group.go(() => link(count));
+    return group.wait();
+  };
+  for (let n = 0; n < 2; n++) await nextTurn(); // until a turn that is over has been followed by the next
+  expect(await mostInATurn(chain, 0, 300)).toBeLessThanOrEqual(2 * 64);
 });
