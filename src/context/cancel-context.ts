@@ -384,6 +384,10 @@ class ContextSignal extends CancelSignal {
     return this.#ctx.err();
   }
 
+  override get cause(): unknown {
+    return this.#ctx.endCause;
+  }
+
   protected override begin(): void {
     this.#ctx.holdAlive();
   }

@@ -14,7 +14,7 @@ import type { Cancel } from "../runtime/cancel.ts";
 import { type ClockTimer, skewMs, startTimer, wallTime } from "../runtime/clock.ts";
 import { startDateTimer, untilDate } from "../runtime/date-timer.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
-import { listenForSignals } from "../runtime/platform/exit.ts";
+import { listenForSignals } from "../runtime/platform/signals.ts";
 import { isMainThread } from "../runtime/threads.ts";
 import { noteTaken } from "../runtime/unreported-errors.ts";
 import { checkDuration } from "../time/duration.ts";
@@ -347,7 +347,8 @@ export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopF
  *
  * The signals do not end the process until `stop` is called. Call it as soon as the shutdown begins, so that a second
  * Ctrl-C does. Launchers such as npm forward a copy of SIGINT, SIGTERM and SIGHUP, so for half a second after one of
- * these, the same signal does not end the process even then. Browsers and worker threads receive no signals.
+ * these, the same signal from another process does not end this one even then. One that the program sends itself with
+ * `process.kill` does. Browsers and worker threads receive no signals.
  *
  * @param signals their names; `"SIGINT"` and `"SIGTERM"` by default.
  * @throws {RangeError} if a name is not that of a signal which a process can catch.

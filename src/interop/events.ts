@@ -12,6 +12,7 @@
 
 import { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
+import { ErrorWatch, listenersOfSources } from "./error-listeners.ts";
 import { Feed, pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 
 export { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
@@ -53,7 +54,8 @@ export interface Emitter {
 
 /**
  * Sends the events of an emitter to a channel: the arguments of each event, as an array. An event `error` ends the
- * source with its first argument, unless `name` is `error`.
+ * source with its first argument, unless `name` is `error`. If the program has a listener of its own for that event, the
+ * error counts as handled, although it still rejects `done`.
  *
  * @throws {CapacityError} if the capacity is not valid for a channel.
  * @throws {OverflowPolicyError} if `overflow` is none of the three policies.
@@ -67,10 +69,17 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
     const listeners: [name: string | symbol, listener: (...args: unknown[]) => void][] = [
       [name, (...args) => take(args as unknown as A)],
     ];
-    if (name !== "error") listeners.push(["error", (error) => feed.fail(error)]);
+    const errors = new ErrorWatch(emitter);
+    const fail = (error: unknown) => {
+      errors.notice(error);
+      feed.fail(error, errors.isTaken(error));
+    };
+    listenersOfSources.add(fail);
+    if (name !== "error") listeners.push(["error", fail]);
     if (options.until !== undefined) listeners.push([options.until, () => feed.end()]);
     for (const [event, listener] of listeners) emitter.on(event, listener);
     return () => {
+      errors.stop();
       for (const [event, listener] of listeners) emitter.off(event, listener);
     };
   });

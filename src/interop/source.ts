@@ -9,6 +9,7 @@
  *   the buffer can still be received.
  * - An error is not swallowed: it rejects `done`, which a receiver may await long afterwards. If nobody has by the
  *   time that it is garbage-collected or the process exits, the error is printed and sets the exit status.
+ *   That of an emitter is not, if a listener of the program has taken it.
  * - Stopping excuses only two kinds of error, which go to the observers instead: the cancellation that it causes, and an
  *   earlier failure that no receiver has reached, which a loop over the origin would not have met either.
  * - A source that has ended has no listeners left.
@@ -20,11 +21,12 @@ import type { Chan, RecvChan } from "../csp/directions.ts";
 import { go } from "../csp/go.ts";
 import { DRAINED } from "../csp/poll.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
-import { mayBeDropped } from "../runtime/cancel-errors.ts";
+import { judge } from "../runtime/cancel-errors.ts";
 import { streamOpener } from "../runtime/iterators.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { countCall } from "../runtime/turn.ts";
 import { type Failure, noteFailure, noteWait, suppress } from "../runtime/unreported-errors.ts";
+import { ErrorWatch } from "./error-listeners.ts";
 
 /** A channel that is fed from outside, with its end. `using` stops it at the end of the block. */
 export interface Source<T> extends Disposable {
@@ -68,7 +70,11 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
   readonly done: Promise<void> = this.#outcome.promise;
   readonly origin: O;
   readonly #cancels: readonly CancelSignal[];
-  readonly #onCancel = (): void => this.stop(this.#cancels.find((each) => each.aborted)?.reason);
+  readonly #onCancel = (): void => {
+    const ended = this.#cancels.find((each) => each.aborted);
+    this.#outcome.stopped([ended?.reason, ended?.cause]);
+    this.stop(ended?.reason);
+  };
   #ended = false;
 
   /** @param begin returns the origin. It is called last, when nothing else can fail. */
@@ -106,15 +112,20 @@ export class Feed<T, O extends Origin = Origin> implements Source<T> {
     if (this.#leave()) this.#outcome.resolve();
   }
 
-  /** Called when the origin has failed. An error while the source is being stopped counts, too. */
-  fail(error: unknown): void {
+  /**
+   * Called when the origin has failed. An error while the source is being stopped counts, too.
+   *
+   * @param isTaken true if the program has got the error in another way.
+   */
+  fail(error: unknown, isTaken = false): void {
+    if (isTaken) this.#outcome.handled();
     if (!this.#ended) onEndReached(this.#channel, this.#outcome.reached);
     this.#leave();
     this.#outcome.reject(error);
   }
 
   stop(reason?: unknown): void {
-    this.#outcome.stopped(reason);
+    this.#outcome.stopped([reason]);
     if (this.#leave()) this.#stopOrigin(reason).then(this.#outcome.resolve, this.#outcome.reject);
   }
 
@@ -164,12 +175,15 @@ export function pump<T>(
   from: AsyncIterable<T> | ReadableStream<T>,
 ): Source<T> {
   warnOfUnknown(caller, options, SOURCE_OPTIONS);
+  let errors: ErrorWatch | undefined;
+  const leave = () => errors?.stop();
   const feed = new Feed<T, Pull<T>>(options, () => {
     const stream = streamOpener<T>(from)?.();
-    if (stream !== undefined)
-      return { next: () => stream.next(), stop: (reason) => stream.return?.(reason) };
-    const iterator = (from as AsyncIterable<T>)[Symbol.asyncIterator]();
-    return { next: () => iterator.next(), stop: () => iterator.return?.() };
+    const iterator = stream ?? (from as AsyncIterable<T>)[Symbol.asyncIterator]();
+    errors = new ErrorWatch(from);
+    const stop = (reason: unknown) =>
+      stream === undefined ? iterator.return?.() : stream.return?.(reason);
+    return { next: () => iterator.next(), stop, leave };
   });
   const pass = (step: IteratorResult<T, unknown>) =>
     step.done === true ? feed.end() : feed.send(step.value);
@@ -181,7 +195,7 @@ export function pump<T>(
         await Promise.resolve(feed.origin.next()).then(pass);
       }
     } catch (error) {
-      feed.fail(error);
+      feed.fail(error, errors?.isTaken(error));
     }
   });
   return feed;
@@ -224,18 +238,21 @@ class Outcome {
   #failure: Failure | null = null;
   #isHandled = false;
   #isEndReached = false;
-  /** The first call of `stop`. */
-  #stop: { readonly reason: unknown } | null = null;
+  /** The reasons of the first call of `stop`. */
+  #stopReasons: readonly unknown[] | null = null;
 
   readonly promise: Promise<void> = new WatchedPromise(
     (resolve, reject) => {
       this.#settle = { resolve, reject };
     },
-    () => {
-      this.#isHandled = true;
-      if (this.#failure !== null) noteWait(this.#failure);
-    },
+    () => this.handled(),
   );
+
+  /** Called when the program gets the error, if there is or will be one. */
+  handled(): void {
+    this.#isHandled = true;
+    if (this.#failure !== null) noteWait(this.#failure);
+  }
 
   readonly resolve = (): void => {
     this.#settle?.resolve();
@@ -249,7 +266,7 @@ class Outcome {
     this.#failure = { error };
     if (this.#isHandled) return;
     const isCancellation =
-      this.#stop !== null && (error === this.#stop.reason || mayBeDropped(error));
+      this.#stopReasons !== null && judge(error, this.#stopReasons) !== "failure";
     if (isCancellation) suppress(error);
     else noteFailure(this.promise, this.#failure, UNAWAITED);
   };
@@ -260,9 +277,9 @@ class Outcome {
   };
 
   /** Called when the user stops the source. */
-  stopped(reason: unknown): void {
-    if (this.#stop !== null) return;
-    this.#stop = { reason };
+  stopped(reasons: readonly unknown[]): void {
+    if (this.#stopReasons !== null) return;
+    this.#stopReasons = reasons;
     if (this.#failure === null || this.#isHandled || this.#isEndReached) return;
     noteWait(this.#failure);
     suppress(this.#failure.error);

@@ -11,16 +11,20 @@ export function someCause(error: unknown, test: (error: unknown) => boolean): bo
   const found = new Set([error]);
   for (const each of found) {
     if (test(each)) return true;
-    try {
-      const { name, cause, errors, error: first, suppressed } = each as Record<string, unknown>;
-      const wrapped = name === "SuppressedError" ? [first, suppressed] : errors;
-      if (cause !== undefined) found.add(cause);
-      if (Array.isArray(wrapped)) for (const inner of wrapped) found.add(inner);
-    } catch {
-      // Anything can be thrown, also null or an object whose getters throw. It wraps nothing then.
-    }
+    for (const inner of wrappedBy(each)) found.add(inner);
   }
   return false;
+}
+
+function wrappedBy(error: unknown): unknown[] {
+  try {
+    const { name, cause, errors, error: first, suppressed } = error as Record<string, unknown>;
+    const parts = name === "SuppressedError" ? [first, suppressed] : errors;
+    return [...(cause === undefined ? [] : [cause]), ...(Array.isArray(parts) ? parts : [])];
+  } catch {
+    // Anything can be thrown, also null or an object whose getters throw. It wraps nothing then.
+    return [];
+  }
 }
 
 function nameOf(error: unknown): unknown {
@@ -57,11 +61,49 @@ export function isCancellation(error: unknown): boolean {
 const CUT_OFF =
   /^(ECONNRESET|EPIPE|UND_ERR_(SOCKET|CLOSED|DESTROYED)|ERR_(STREAM_(PREMATURE_CLOSE|DESTROYED)|SOCKET_CLOSED\w*|HTTP2_INVALID_S(TREAM|ESSION)))$/;
 
+/** A whole message that says nothing but that the work was cancelled, unlike "transaction aborted". */
+const ONLY_CANCELLED =
+  /^((the|this) )?((operation|request|call|context) )?((was|has been) )?(aborted|cancell?ed)( by (the )?(user|caller|client))?[.!]?$/i;
+
 /**
- * Reports whether `error`, which cancelled work has thrown, only says that it was cancelled. Unlike `isCancellation`,
- * this also knows the ways in which other libraries say so.
+ * The meaning of an error that cancelled work has thrown:
+ * - "cancellation": it only says that the work was cancelled, in the words of this package or of another library.
+ * - "doubtful": it counts as a cancellation, but also has a timeout of its own, or a part that is a failure.
+ * - "failure": anything else.
  */
-export function mayBeDropped(error: unknown): boolean {
+export type Verdict = "cancellation" | "doubtful" | "failure";
+
+/**
+ * Judges an error that work has thrown after it was cancelled.
+ *
+ * @param reasons the error of its context, and the cause if that is no failure of the work itself.
+ */
+export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
+  if (reasons.includes(error)) return "cancellation";
+  const isCancelled = (part: unknown) =>
+    (part !== undefined && reasons.includes(part)) || looksCancelled(part) || saysCancelled(part);
+  if (!consistsOf(error, isCancelled)) return hasCancelledPart(error) ? "doubtful" : "failure";
+  const hasDeadline = (each: unknown) => someCause(each, isDeadline);
+  return hasDeadline(error) && !reasons.some(hasDeadline) ? "doubtful" : "cancellation";
+}
+
+/** Reports whether `test` holds for `error`, or else in this way for each error that it wraps. */
+function consistsOf(error: unknown, test: (error: unknown) => boolean): boolean {
+  const found = new Set([error]);
+  let hasHeld = false;
+  for (const each of found) {
+    if (test(each)) {
+      hasHeld = true;
+      continue;
+    }
+    const wrapped = wrappedBy(each);
+    if (wrapped.length === 0) return false;
+    for (const inner of wrapped) found.add(inner);
+  }
+  return hasHeld;
+}
+
+function hasCancelledPart(error: unknown): boolean {
   const parts = new Set([error]);
   for (const part of parts) {
     // A SuppressedError has a failed clean-up beside the error that began it, so each must be a cancellation.
@@ -80,6 +122,20 @@ function looksCancelled(error: unknown): boolean {
     if (message === GIVEN_UP) return false;
     const saysSo = (word: unknown) => typeof word === "string" && /abort|cancel/i.test(word);
     return [name, kind?.name, code].some(saysSo) || CUT_OFF.test(String(code));
+  } catch {
+    return false;
+  }
+}
+
+function saysCancelled(error: unknown): boolean {
+  try {
+    const { message = error, code } = error as { message?: unknown; code?: unknown };
+    if (typeof message !== "string") return false;
+    // The status CANCELLED of gRPC and Connect. The exit status of a child process may be a code of 1 too.
+    if (code === 1) return /^(1 CANCELLED|\[canceled\])/.test(message);
+    // PostgreSQL's query_canceled, which it also reports when its own limit of time has passed.
+    if (code === "57014") return !message.includes("timeout");
+    return ONLY_CANCELLED.test(message);
   } catch {
     return false;
   }

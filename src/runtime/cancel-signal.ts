@@ -42,6 +42,11 @@ export abstract class CancelSignal {
   abstract readonly aborted: boolean;
   abstract readonly reason: unknown;
 
+  /** The cause of its context, once that has ended; the reason if it belongs to none. */
+  get cause(): unknown {
+    return this.reason;
+  }
+
   /** Adds a listener that is in no list. */
   add(listener: Listener): void {
     const last = this.#last;

@@ -8,12 +8,14 @@
  * Invariants:
  * - An error is reported at most once, and never after `noteWait`.
  * - A report, on any thread, makes the exit status 1 if it would be 0. It never ends the process.
+ * - A warning changes neither the exit status nor the result of a simulation.
  * - An error that a real run would report fails a simulation instead.
  */
 
+import { someCause } from "./cancel-errors.ts";
 import { observed } from "./observer.ts";
 import { textOf } from "./panic.ts";
-import { failLater, onExit, reportAtExitOfMain } from "./platform/exit.ts";
+import { failLater, onExit, type Posted, reportAtExitOfMain } from "./platform/exit.ts";
 import { type DiagnosticsChannel, diagnosticsChannel } from "./platform/host.ts";
 import { writeReport } from "./platform/output.ts";
 import { sched } from "./sched.ts";
@@ -25,9 +27,8 @@ export interface Failure {
 }
 
 interface Report {
-  readonly text: string;
-  /** On a worker thread: takes the text back from the main thread. */
-  readonly withdraw: (() => void) | null;
+  print(): void;
+  withdraw?(): void;
 }
 
 const unreported = new Map<Failure, Report>();
@@ -45,18 +46,51 @@ export function noteFailure(holder: object, failure: Failure, heading: string): 
   // Anything left behind by a simulation does not concern the program around it.
   if (sched.simulated || unreported.has(failure) || typeof FinalizationRegistry !== "function")
     return;
+  const { error } = failure;
+  // Reads the stack now: until then, an error keeps the objects on its call stack alive, the holder among them.
+  const stack = error instanceof Error ? error.stack : undefined;
+  const text = `${heading}:\n${stack ?? textOf(error)}`;
+  const posted: Posted | null = isMainThread ? null : reportAtExitOfMain(text);
+  const print = () => {
+    failLater();
+    if (posted === null) writeReport(text);
+    else posted.printNow();
+  };
+  watch(holder, failure, { print, withdraw: () => posted?.withdraw() });
+}
+
+function watch(holder: object, failure: Failure, pending: Report): void {
   if (holders === null) {
     holders = new FinalizationRegistry(report);
     onExit(() => {
       for (const each of unreported.keys()) report(each);
     });
   }
-  const { error } = failure;
-  // Reads the stack now: until then, an error keeps the objects on its call stack alive, the holder among them.
-  const stack = error instanceof Error ? error.stack : undefined;
-  const text = `${heading}:\n${stack ?? textOf(error)}`;
-  unreported.set(failure, { text, withdraw: isMainThread ? null : reportAtExitOfMain(text) });
+  unreported.set(failure, pending);
   holders.register(holder, failure, failure);
+}
+
+/** The number of warnings after which there are no more, since their texts come from data. */
+const MOST_WARNINGS = 100;
+let warned: Set<string> | undefined;
+
+/** Warns, once for each text, of an error that was dropped as a cancellation, although it may be a failure. */
+export function warnOfDropped({ error }: Failure): void {
+  const parts: string[] = [];
+  someCause(error, (part) => parts.push(textOf(part)) === 5);
+  const text = `Warning: errgroup dropped this error as a cancellation, but it may be a failure:\n  ${parts.join("\n  ")}\nCatch it in its goroutine, or decide with the option isCancellation.`;
+  warned ??= new Set();
+  if (warned.size >= MOST_WARNINGS || warned.has(text)) return;
+  warned.add(text);
+  // Not by `process.emitWarning`, which prints nothing if the process exits at once, as it often does after a shutdown.
+  writeReport(text);
+}
+
+/** Like `noteFailure`, for an error that only deserves `warnOfDropped`. */
+export function noteDoubt(holder: object, failure: Failure): void {
+  if (sched.simulated || typeof FinalizationRegistry !== "function") return;
+  if (failure.error instanceof Error) void failure.error.stack; // see noteFailure
+  watch(holder, failure, { print: () => warnOfDropped(failure) });
 }
 
 /** Records that somebody gets the error, so that it need not be reported. */
@@ -73,10 +107,7 @@ export function noteTaken(error: unknown): void {
 }
 
 function report(failure: Failure): void {
-  const text = unreported.get(failure)?.text;
-  if (text === undefined) return;
-  writeReport(text);
-  failLater();
+  unreported.get(failure)?.print();
   noteWait(failure);
 }
 

@@ -7,21 +7,31 @@
  * - The first error cancels the group's context before the failed goroutine counts as ended.
  * - A cancellation, thrown after that context has ended, never hides another error. Any other error makes `wait` or
  *   the disposal throw, or is reported (runtime/unreported-errors.ts).
+ * - If no failure is thrown, the first doubtful cancellation (runtime/cancel-errors.ts) is thrown or gets a warning.
  * - After the block of an `await using`, no goroutine of the group runs or starts.
  */
 
-import { mayBeDropped } from "../runtime/cancel-errors.ts";
+import { judge, type Verdict } from "../runtime/cancel-errors.ts";
 import "../runtime/dispose.ts";
+import { causeOf } from "../context/cancel-context.ts";
 import { type CancelCauseFunc, type Context, withCancelCause } from "../context/index.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { GoroutineBody } from "../csp/go.ts";
 import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { completed, fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
-import { type Failure, noteFailure, noteWait, suppress } from "../runtime/unreported-errors.ts";
+import {
+  type Failure,
+  noteDoubt,
+  noteFailure,
+  noteWait,
+  suppress,
+  warnOfDropped,
+} from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { steps } from "./call.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
@@ -39,6 +49,16 @@ export type MemberFunction<R = void> = R extends readonly (infer T)[]
   : () => GoroutineBody | Error;
 
 type AnyMember = () => unknown;
+
+/** The options of `withContext` and `withResults`. */
+export interface GroupOptions {
+  /**
+   * Decides whether an error that a goroutine throws after the group's context has ended is a cancellation, which may be
+   * dropped, or a failure. It replaces the default test, which goes by names and codes. It is not asked about
+   * `ctx.err()` itself. If it throws, the error is a failure, and what it has thrown goes to the observers.
+   */
+  readonly isCancellation?: ((error: unknown) => boolean) | undefined;
+}
 
 interface GroupFailure extends Failure {
   /** True if the error only says that the group's context had ended. */
@@ -67,6 +87,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   };
   readonly #cancel: CancelCauseFunc | null;
   readonly #ctx: Context | null;
+  readonly #isCancellation: GroupOptions["isCancellation"];
   /** The results, in the order in which the goroutines started; null if they are ignored. */
   readonly #results: unknown[] | null;
   #limit = Number.POSITIVE_INFINITY;
@@ -75,6 +96,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   #failure: GroupFailure | null = null;
   /** The same among the errors since `wait` last threw. The disposal throws it, or it is reported. */
   #unthrown: GroupFailure | null = null;
+  /** The first doubtful cancellation since `wait` last threw, unless there is a failure to throw. */
+  #doubt: Failure | null = null;
   #isDisposed = false;
 
   /** @internal The parameters are for `withContext` and `withResults`. */
@@ -82,7 +105,9 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     cancel: CancelCauseFunc | null = null,
     results: unknown[] | null = null,
     ctx: Context | null = null,
+    isCancellation?: GroupOptions["isCancellation"],
   ) {
+    this.#isCancellation = isCancellation;
     this.#ctx = ctx;
     this.#cancel = cancel;
     this.#results = results;
@@ -164,6 +189,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     this.#blocked.drain((w) => fail(w, new GroupDisposedError()));
     const failure = this.#takeUnthrown();
     if (failure === null) return;
+    this.#endDoubt(failure.isCancellation);
     if (!failure.isCancellation) throw failure.error;
     this.#suppress(failure.error);
   }
@@ -239,9 +265,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   }
 
   #fail(error: unknown): void {
-    const ended = this.#ctx?.err();
-    const isCancellation = ended !== undefined && (error === ended || mayBeDropped(error));
-    const failure = { error, isCancellation };
+    const verdict = this.#judge(error);
+    const failure = { error, isCancellation: verdict !== "failure" };
     if (outranks(failure, this.#failure)) this.#failure = failure;
     const earlier = this.#unthrown;
     const owed = earlier === null || outranks(failure, earlier) ? failure : earlier;
@@ -250,7 +275,34 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     if (displaced !== null && displaced.error !== owed.error) this.#suppress(displaced.error);
     // Also for the same error again: a goroutine that throws `cause(ctx)` has not handled it.
     if (!owed.isCancellation && Object.is(owed.error, error)) noteFailure(this, owed, UNAWAITED);
+    if (!owed.isCancellation) this.#endDoubt(false);
+    else if (verdict === "doubtful" && this.#doubt === null)
+      noteDoubt(this, (this.#doubt = failure));
     this.#cancel?.(error);
+  }
+
+  #judge(error: unknown): Verdict {
+    const ended = this.#ctx?.err();
+    if (this.#ctx === null || ended === undefined) return "failure";
+    if (error === ended) return "cancellation";
+    if (this.#isCancellation === undefined) {
+      const cause = causeOf(this.#ctx);
+      const isOwnFailure = this.#failure?.isCancellation === false && this.#failure.error === cause;
+      return judge(error, isOwnFailure ? [ended] : [ended, cause]);
+    }
+    try {
+      return this.#isCancellation.call(undefined, error) ? "cancellation" : "failure";
+    } catch (ofTest) {
+      suppress(ofTest);
+      return "failure";
+    }
+  }
+
+  #endDoubt(isDropped: boolean): void {
+    if (this.#doubt === null) return;
+    noteWait(this.#doubt);
+    if (isDropped) warnOfDropped(this.#doubt);
+    this.#doubt = null;
   }
 
   #takeUnthrown(): GroupFailure | null {
@@ -268,6 +320,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     if (this.#failure !== null) {
       const later = this.#takeUnthrown();
       if (later !== null && later.error !== this.#failure.error) this.#suppress(later.error);
+      this.#endDoubt(this.#doubt?.error !== this.#failure.error);
       throw this.#failure.error;
     }
     this.#cancel?.();
@@ -280,6 +333,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
  * the group fails, with that error as the cause, or when `wait` returns.
  *
  * @throws {NilParentError} if `parent` is null or undefined.
+ * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
  *
  * @example
  * ```ts
@@ -289,9 +343,13 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
  * await group.wait().catch((error) => console.log(error.message)); // => disk full
  * ```
  */
-export function withContext(parent: Context | Cancel): [group: Group, ctx: Context] {
+export function withContext(
+  parent: Context | Cancel,
+  options?: GroupOptions,
+): [group: Group, ctx: Context] {
+  const isCancellation = testOf("errgroup.withContext", options);
   const [ctx, cancel] = withCancelCause(parent);
-  return [new Group(cancel, null, ctx), ctx];
+  return [new Group(cancel, null, ctx, isCancellation), ctx];
 }
 
 /**
@@ -306,9 +364,21 @@ export function withContext(parent: Context | Cancel): [group: Group, ctx: Conte
  *
  * @throws {NilParentError} if `parent` is null or undefined.
  */
-export function withResults<T>(parent: Context | Cancel): [group: Group<T[]>, ctx: Context] {
+export function withResults<T>(
+  parent: Context | Cancel,
+  options?: GroupOptions,
+): [group: Group<T[]>, ctx: Context] {
+  const isCancellation = testOf("errgroup.withResults", options);
   const [ctx, cancel] = withCancelCause(parent);
-  return [new Group<T[]>(cancel, [], ctx), ctx];
+  return [new Group<T[]>(cancel, [], ctx, isCancellation), ctx];
+}
+
+function testOf(caller: string, options: GroupOptions | undefined): GroupOptions["isCancellation"] {
+  if (typeof options !== "object" || options === null) return undefined;
+  warnOfUnknown(caller, options, ["isCancellation"]);
+  const { isCancellation } = options;
+  if (isCancellation === undefined || typeof isCancellation === "function") return isCancellation;
+  throw new NotAFunctionError(`${caller}: isCancellation`, isCancellation);
 }
 
 /** Reports whether `failure` takes the place of an earlier one, if there is any. */

@@ -91,3 +91,35 @@ it.each([
     kit.main(() => { setInterval(() => {}, 1000); console.log("x".repeat(2_000_000)); });`);
   expect([status, stdout.length]).toEqual([0, 2_000_001]);
 });
+
+describe("the error of a stream whose source is read to its end", () => {
+  const EMITTER = 'fromEmitter(stream, "data", { capacity: 1, overflow: "fail" })';
+  const read = (prepare: string, source: string) =>
+    run(`
+      import { PassThrough } from "node:stream";
+      const stream = new PassThrough({ signal: new AbortController().signal });
+      new PassThrough().pipe(stream);
+      ${prepare};
+      const source = ${source};
+      setImmediate(() => stream.destroy(error()));
+      for await (const _ of source.channel);
+      source.stop();`);
+
+  describe.each([EMITTER, "fromAsyncIterable(stream)"])("by %s", (source) => {
+    it.each(["on", "once"])(
+      "is handled by a listener that the program adds with %s",
+      async (add) => {
+        const ended = await read(
+          `stream.${add}("error", ({ message }) => console.log(message))`,
+          source,
+        );
+        expect(ended).toEqual({ status: 0, stdout: "unplugged\n", stderr: "" });
+      },
+    );
+
+    it("is not handled by the listeners of Node, nor by another source", async () => {
+      const { status, stderr } = await read(`${EMITTER}.done.catch(() => {})`, source);
+      expect([status, stderr]).toEqual([1, expect.stringContaining("unplugged")]);
+    });
+  });
+});

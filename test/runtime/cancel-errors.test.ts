@@ -1,10 +1,19 @@
 // The errors that count as a cancellation when cancelled work throws them.
 
-import { expect, it } from "vitest";
-import { background, Canceled, DeadlineExceeded, errgroup } from "../../src/index.ts";
+import { describe, expect, it, vi } from "vitest";
+import {
+  background,
+  Canceled,
+  DeadlineExceeded,
+  errgroup,
+  NotAFunctionError,
+  sleep,
+  withCancelCause,
+} from "../../src/index.ts";
 import { AbortError } from "../../src/pipeline/index.ts";
 
 const coded = (code: unknown) => Object.assign(new Error("failed"), { code });
+const saying = (message: string, code: unknown) => Object.assign(new Error(message), { code });
 const suppressed = (error: unknown, first: unknown) => ({
   name: "SuppressedError",
   error,
@@ -17,8 +26,8 @@ const { proxy: revoked, revoke } = Proxy.revocable({}, {});
 revoke();
 
 /** Returns whether the end of a block throws what a goroutine throws once it is cancelled. */
-async function isThrown(error: unknown): Promise<boolean> {
-  const [group, ctx] = errgroup.withContext(background());
+async function isThrown(error: unknown, options?: errgroup.GroupOptions): Promise<boolean> {
+  const [group, ctx] = errgroup.withContext(background(), options);
   await group.go(async () => {
     await ctx.done().recv();
     throw error;
@@ -41,7 +50,16 @@ it.each<[string, unknown]>([
   ["a cut-off fetch", new TypeError("terminated", { cause: coded("UND_ERR_SOCKET") })],
   ["a clean-up that was cancelled too", suppressed(coded("ABORT_ERR"), Canceled)],
   ["a cycle", cyclic],
+  ["a call of gRPC", saying("1 CANCELLED: Cancelled on client", 1)],
+  ["a call of Connect", saying("[canceled] context canceled", 1)],
+  ["a query of PostgreSQL", saying("canceling statement due to user request", "57014")],
+  ["a plain message", new Error("Aborted")],
+  ["a longer message", new Error("The operation was cancelled.")],
+  ["a string", "aborted"],
+  ["a wrapped message", new Error("loading", { cause: new Error("Request aborted") })],
+  ["several", new AggregateError([Canceled, new Error("Aborted")])],
 ])("is dropped: %s", async (_name, error) => {
+  using _ = vi.spyOn(process.stderr, "write").mockReturnValue(true); // the warning about the deadline
   expect(await isThrown(error)).toBe(false);
 });
 
@@ -53,7 +71,61 @@ it.each<[string, () => unknown]>([
   ["a failed clean-up", () => suppressed(coded("ENOSPC"), Canceled)],
   ["a failure before a cancelled clean-up", () => suppressed(Canceled, coded("ENOSPC"))],
   ["undefined", () => undefined],
+  ["a message with a subject", () => new Error("transaction aborted")],
+  ["a message with a reason", () => new Error("Aborted: disk full")],
+  ["a command's exit status", () => saying("Command failed: sync", 1)],
+  ["another status of gRPC", () => saying("10 ABORTED: conflict", 10)],
+  [
+    "a timeout of PostgreSQL",
+    () => saying("canceling statement due to statement timeout", "57014"),
+  ],
+  ["a failure beside a message", () => new AggregateError([coded("ENOSPC"), new Error("Aborted")])],
   ["an object that cannot be read", () => ({ cause: revoked })],
 ])("is thrown: %s", async (_name, make) => {
   expect(await isThrown(make())).toBe(true);
+});
+
+it.each<[string, (cause: Error) => unknown]>([
+  ["the cause", (cause) => cause],
+  ["a wrapped cause", (cause) => new Error("loading", { cause })],
+  ["a call of gRPC", () => saying("1 CANCELLED: Cancelled on client", 1)],
+])("at a shutdown, %s does not take the place of Canceled", async (_name, make) => {
+  const [running, shutDown] = withCancelCause(background());
+  const [group, ctx] = errgroup.withContext(running);
+  const cause = new Error("deployment");
+  await group.go(() => sleep(Number.POSITIVE_INFINITY, ctx));
+  await group.go(async () => {
+    await ctx.done().recv();
+    await sleep(1);
+    throw make(cause);
+  });
+  shutDown(cause);
+  await expect(group.wait()).rejects.toBe(Canceled);
+});
+
+describe("the option isCancellation", () => {
+  it("replaces the default test, in both directions", async () => {
+    const isCancellation = (error: unknown) => error === "mine";
+    expect(await isThrown(new APIUserAbortError(), { isCancellation })).toBe(true);
+    expect(await isThrown("mine", { isCancellation })).toBe(false);
+    expect(await isThrown(Canceled, { isCancellation })).toBe(false);
+  });
+
+  it("is not asked while the group runs", async () => {
+    const [group, ctx] = errgroup.withResults(background(), { isCancellation: () => true });
+    await group.go(() => Promise.reject(coded("ENOSPC")));
+    await ctx.done().recv();
+    await expect(group[Symbol.asyncDispose]()).rejects.toMatchObject({ code: "ENOSPC" });
+  });
+
+  it("makes an error a failure if it throws", async () => {
+    const isCancellation = (error: unknown) => (error as Error).name === "AbortError";
+    expect(await isThrown(null, { isCancellation })).toBe(true);
+  });
+
+  it("must be a function", () => {
+    const make = () => errgroup.withContext(background(), { isCancellation: true as never });
+    expect(make).toThrow(NotAFunctionError);
+    expect(make).toThrow("errgroup.withContext: isCancellation: true is not a function");
+  });
 });

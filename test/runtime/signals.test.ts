@@ -43,7 +43,10 @@ describe.each(mains)("$name", ({ program }) => {
 describe.runIf(hasSignals)("after notifyContext was stopped", () => {
   const shutDown = (signal: string, then: string) =>
     runModule(`
+      import { execSync } from "node:child_process";
+      import { kill } from "node:process";
       import { background, chan, main, notifyContext, sleep } from "goroutine-kit";
+      const platformKill = process.kill;
       main(async () => {
         const [running, stop] = notifyContext(background());
         process.kill(process.pid, "${signal}");
@@ -55,17 +58,41 @@ describe.runIf(hasSignals)("after notifyContext was stopped", () => {
   it.each(["SIGINT", "SIGTERM"])(
     "the copy of %s that a launcher forwards is ignored",
     async (signal) => {
-      const copy = `process.kill(process.pid, "${signal}"); await sleep(20); console.log("saved");`;
+      const copy = `execSync("kill -s ${signal.slice(3)} " + process.pid);
+        await sleep(20); console.log("saved");`;
       expect(await shutDown(signal, copy)).toEqual({ status: 0, stdout: "saved\n", stderr: "" });
     },
   );
 
   it.each([
-    ["a later Ctrl-C", 'await sleep(600); process.kill(process.pid, "SIGINT");'],
-    ["another signal", 'process.kill(process.pid, "SIGTERM");'],
+    ["a later Ctrl-C", 'await sleep(600); execSync("kill -s INT " + process.pid);'],
+    ["another signal", 'execSync("kill -s TERM " + process.pid);'],
+    ["the signal that the program sends itself", 'process.kill(process.pid, "SIGINT");'],
+    ["the same by its number", "process.kill(process.pid, 2);"],
+    ["the same through an import", 'kill(process.pid, "SIGINT");'],
   ])("%s ends the process", async (_name, send) => {
     const result = await shutDown("SIGINT", `${send} await sleep(5000); console.log("saved");`);
     expect(result).toEqual({ status: null, stdout: "", stderr: "" });
+  });
+
+  it("process.kill is the platform's again once copies have had their time", async () => {
+    const program =
+      "await sleep(600); console.log(process.kill === platformKill, kill === platformKill);";
+    expect((await shutDown("SIGTERM", program)).stdout).toBe("true true\n");
+  });
+
+  it("the wait for copies does not keep the process alive", async () => {
+    const program = 'console.log(process.getActiveResourcesInfo().includes("Timeout"));';
+    const result = await runModule(`
+      import { background, notifyContext } from "goroutine-kit";
+      const [running, stop] = notifyContext(background());
+      const pool = setInterval(() => {}, 1000);
+      process.kill(process.pid, "SIGTERM");
+      await running.done().recv();
+      stop();
+      clearInterval(pool);
+      ${program}`);
+    expect(result).toEqual({ status: 0, stdout: "false\n", stderr: "" });
   });
 
   it("a deadlock is reported", async () => {

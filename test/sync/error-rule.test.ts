@@ -9,7 +9,7 @@ import { compiledRoot } from "../compiled.ts";
 import { runModule } from "../conformance/process.ts";
 
 const HELPERS = `
-  import { background, cause, errgroup, recv, select, sleep, withCancel } from "goroutine-kit";
+  import { background, cause, errgroup, recv, select, sleep, withCancel, withCancelCause } from "goroutine-kit";
   import { fromAsyncIterable } from "goroutine-kit/events";
   const coded = (code) => Object.assign(new Error(code), { code });
   const full = () => coded("ENOSPC");
@@ -104,6 +104,12 @@ const rule: [situation: string, Fate, program: string][] = [
     "await group.go(atOnce(full())); await ctx.done().recv(); cause(withCancel(ctx)[0]);",
   ],
   [
+    "the program takes the cause of another context",
+    "reported",
+    `await group.go(atOnce(full())); await ctx.done().recv();
+    const [other, stop] = withCancelCause(background()); stop(coded("EIO")); cause(other);`,
+  ],
+  [
     "a goroutine takes the cause and throws it again",
     "reported",
     `await group.go(() => ctx.done().recv().then(() => { throw cause(ctx); }));
@@ -156,6 +162,19 @@ const rule: [situation: string, Fate, program: string][] = [
     "quiet",
     `fromAsyncIterable((async function* () { await atEnd(ctx, coded("ERR_CANCELED"))(); })(), { cancel: ctx });
     await sleep(1); cancel();`,
+  ],
+  [
+    "a stopped source throws the reason of its stop",
+    "quiet",
+    `const reason = full(), source = fromAsyncIterable((async function* () { await atEnd(ctx, reason)(); })());
+    await sleep(1); source.stop(reason); cancel();`,
+  ],
+  [
+    "a stopped source throws the cause of its context",
+    "quiet",
+    `const reason = full(), [own, stop] = withCancelCause(ctx);
+    fromAsyncIterable((async function* () { await atEnd(own, reason)(); })(), { cancel: own });
+    await sleep(1); stop(reason);`,
   ],
 ];
 
@@ -217,4 +236,33 @@ it("the errors of a worker are counted if they are too many to show", async () =
   );
   expect([status, stderr.match(/Error: ENOSPC/g)?.length]).toEqual([1, 16]);
   expect(stderr).toContain("not shown: 4");
+});
+
+it("the error of a worker is printed although the process exits right after its collection", async () => {
+  const file = join(folder, "collected.js");
+  writeFileSync(
+    file,
+    `${HELPERS}
+    import { parallel } from "goroutine-kit/parallel";
+    export const fail = parallel(import.meta.url, async (collected) => {
+      Atomics.store(collected, 1, 1);
+      while (Atomics.load(collected, 1) !== 2) await sleep(1);
+      const registry = new FinalizationRegistry(() => setTimeout(() => Atomics.store(collected, 0, 1), 20));
+      await withGroup((group) => (registry.register(group), group.go(atOnce(full()))));
+      while (Atomics.load(collected, 0) === 0) await sleep(1).then(() => gc());
+      return registry;
+    });`,
+  );
+  // The main thread is blocked until its exit, so it forwards no output of the worker.
+  const { status, stderr } = await runModule(
+    `import { fail } from ${JSON.stringify(pathToFileURL(file).href)};
+    const collected = new Int32Array(new SharedArrayBuffer(8));
+    fail(collected).catch(() => {});
+    while (Atomics.load(collected, 1) === 0) await new Promise(setImmediate);
+    Atomics.store(collected, 1, 2);
+    while (Atomics.load(collected, 0) === 0) Atomics.wait(collected, 0, 0, 5);
+    process.exit();`,
+    { flags: ["--expose-gc"] },
+  );
+  expect([status, stderr.match(/Error: ENOSPC/g)?.length]).toEqual([1, 1]);
 });

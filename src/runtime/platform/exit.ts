@@ -1,10 +1,9 @@
 /** The end of the process: its status, and the errors that must be raised before it. */
 
 import { hasOtherThreads, isMainThread, rawStartData } from "../threads.ts";
-import { onSignal } from "./event-loop.ts";
-import { FAILED, newBoard, post, postedTexts } from "./failure-board.ts";
-import { node, realTimer, signalNumbers } from "./host.ts";
-import { flushOutput, isOutputWritten, writeReport } from "./output.ts";
+import { claimTexts, FAILED, newBoard, post } from "./failure-board.ts";
+import { node, realTimer } from "./host.ts";
+import { flushOutput, isOutputWritten, writeReport, writeReportNow } from "./output.ts";
 import { afterMicrotasks, macrotask } from "./tasks.ts";
 
 const setTimeout = realTimer("setTimeout");
@@ -91,12 +90,22 @@ export function failLater(): void {
   hasFailed = true;
 }
 
-/**
- * On a worker thread: makes the main thread print `text` and fail when the process exits. Returns a function that undoes
- * this.
- */
-export function reportAtExitOfMain(text: string): () => void {
-  return post(workersBoard(), text);
+/** A report that the main thread prints at the exit, unless it is withdrawn. */
+export interface Posted {
+  /** Prints it on this thread instead. Call `withdraw` afterwards. */
+  printNow(): void;
+  withdraw(): void;
+}
+
+/** On a worker thread: makes the main thread print `text` and fail when the process exits. */
+export function reportAtExitOfMain(text: string): Posted {
+  const notice = post(workersBoard(), text);
+  return {
+    printNow() {
+      if (notice.claim()) writeReportNow(text);
+    },
+    withdraw: () => notice.withdraw(),
+  };
 }
 
 function workersBoard(): Int32Array {
@@ -109,59 +118,9 @@ export function sharedFailureFlag(): Int32Array {
   if (failureFlag !== undefined) return failureFlag;
   const board = newBoard();
   onExit(() => {
-    const texts = postedTexts(board);
+    const texts = claimTexts(board);
     for (const text of texts) writeReport(text);
     if (texts.length > 0 || Atomics.load(board, FAILED) !== 0) failAtExit();
   });
   return (failureFlag = board);
-}
-
-/**
- * A terminal or a service manager sends these to a whole process group. A launcher in that group, such as npm, tsx or
- * `node --watch`, then forwards a copy.
- */
-const FORWARDED: readonly string[] = ["SIGINT", "SIGTERM", "SIGHUP"];
-/** The time in which copies arrive, even on a busy machine. A person who presses Ctrl-C again has waited longer. */
-const COPIES_MS = 500;
-const ignored = new Set<string>();
-
-/** Keeps `signal` from ending the process for COPIES_MS, without keeping that alive. */
-function ignoreCopies(signal: string): void {
-  if (ignored.has(signal)) return;
-  ignored.add(signal);
-  const stop = onSignal(signal, () => {});
-  const timer = setTimeout(() => {
-    ignored.delete(signal);
-    stop();
-  }, COPIES_MS);
-  (timer as { unref?: () => void }).unref?.();
-}
-
-/**
- * Calls `listener` with the name of each of `signals` that the process receives, instead of ending the process. Returns a
- * function that undoes this, except for the copies of a signal just received. Does nothing where there is no process.
- *
- * @throws {RangeError} if a name is not that of a signal which a process can catch.
- */
-export function listenForSignals(
-  signals: readonly string[],
-  listener: (signal: string) => void,
-): () => void {
-  const known = signalNumbers();
-  for (const name of signals) {
-    const isKnown = known === undefined || Object.hasOwn(known, name);
-    if (typeof name === "string" && isKnown && name !== "SIGKILL" && name !== "SIGSTOP") continue;
-    throw new RangeError(
-      `notifyContext: ${String(name)} is not the name of a signal that a process can catch, such as "SIGTERM"`,
-    );
-  }
-  const receive = (name: string) => {
-    if (FORWARDED.includes(name)) ignoreCopies(name);
-    listener(name);
-  };
-  const listeners = signals.map((name) => [name, () => receive(name)] as const);
-  for (const [name, each] of listeners) node?.on(name, each);
-  return () => {
-    for (const [name, each] of listeners) node?.off(name, each);
-  };
 }

@@ -13,6 +13,15 @@ export function writeReport(text: string): void {
   }
 }
 
+/** Like `writeReport`, for a worker thread. Its stream passes through the main thread, which may be about to exit. */
+export function writeReportNow(text: string): void {
+  try {
+    (node as NodeJS.Process).getBuiltinModule("node:fs").writeFileSync(2, `${text}\n`);
+  } catch {
+    writeReport(text);
+  }
+}
+
 /** Returns standard output and standard error, as far as they exist. Node throws if it cannot open one. */
 function standardStreams(): NodeJS.WriteStream[] {
   return (["stdout", "stderr"] as const)

@@ -1,0 +1,95 @@
+/**
+ * Signals of the process.
+ *
+ * Invariants:
+ * - For COPIES_MS after a signal was caught, its copies from other processes do not end this one.
+ * - A signal that the process sends itself is never taken for such a copy.
+ */
+
+import { onSignal } from "./event-loop.ts";
+import { attempt, type NodeProcess, node, realTimer, signalNumbers } from "./host.ts";
+
+const setTimeout = /* @__PURE__ */ realTimer("setTimeout");
+const clearTimeout = /* @__PURE__ */ realTimer("clearTimeout");
+
+/**
+ * A terminal or a service manager sends these to a whole process group. A launcher in that group, such as npm, tsx or
+ * `node --watch`, then forwards a copy.
+ */
+const FORWARDED: readonly string[] = ["SIGINT", "SIGTERM", "SIGHUP"];
+/** The time in which copies arrive, even on a busy machine. A person who presses Ctrl-C again has waited longer. */
+const COPIES_MS = 500;
+/** The signals whose copies are ignored, each with the function that ends this. */
+const ignored = new Map<string, () => void>();
+let unwatchKill: (() => void) | undefined;
+
+/** Keeps `signal` from ending the process for COPIES_MS, without keeping that alive. */
+function ignoreCopies(signal: string): void {
+  if (ignored.has(signal)) return;
+  if (ignored.size === 0) unwatchKill = attempt(() => watchKill(node as NodeProcess));
+  const stopListening = onSignal(signal, () => {});
+  const end = () => {
+    clearTimeout(timer);
+    stopListening();
+    ignored.delete(signal);
+    if (ignored.size === 0) unwatchKill?.();
+  };
+  const timer = setTimeout(end, COPIES_MS);
+  (timer as { unref?: () => void }).unref?.();
+  ignored.set(signal, end);
+}
+
+/**
+ * Makes `process.kill` end the ignoring of a signal that it sends to this process, since a listener is not told the
+ * sender. Returns a function that undoes this.
+ */
+function watchKill(process: NodeProcess): () => void {
+  // oxlint-disable-next-line typescript/unbound-method -- it is called on `process`.
+  const { kill } = process;
+  const watched: NodeProcess["kill"] = (...args) => {
+    const [pid, signal = "SIGTERM"] = args;
+    // 0 and negative numbers stand for process groups.
+    const isOwn = [process.pid, 0, -process.pid].includes(Number(pid));
+    for (const [name, end] of isOwn ? ignored : [])
+      if (signal === name || signal === Reflect.get(signalNumbers() ?? {}, name)) end();
+    return kill.apply(process, args);
+  };
+  const install = (replacement: NodeProcess["kill"]) => {
+    process.kill = replacement;
+    // For `import { kill } from "node:process"`.
+    attempt(() => process.getBuiltinModule("node:module").syncBuiltinESMExports());
+  };
+  install(watched);
+  return () => {
+    if (process.kill === watched) install(kill);
+  };
+}
+
+/**
+ * Calls `listener` with the name of each of `signals` that the process receives, instead of ending the process. Returns a
+ * function that undoes this, except for the copies of a signal just received. Does nothing where there is no process.
+ *
+ * @throws {RangeError} if a name is not that of a signal which a process can catch.
+ */
+export function listenForSignals(
+  signals: readonly string[],
+  listener: (signal: string) => void,
+): () => void {
+  const known = signalNumbers();
+  for (const name of signals) {
+    const isKnown = known === undefined || Object.hasOwn(known, name);
+    if (typeof name === "string" && isKnown && name !== "SIGKILL" && name !== "SIGSTOP") continue;
+    throw new RangeError(
+      `notifyContext: ${String(name)} is not the name of a signal that a process can catch, such as "SIGTERM"`,
+    );
+  }
+  const receive = (name: string) => {
+    if (FORWARDED.includes(name)) ignoreCopies(name);
+    listener(name);
+  };
+  const listeners = signals.map((name) => [name, () => receive(name)] as const);
+  for (const [name, each] of listeners) node?.on(name, each);
+  return () => {
+    for (const [name, each] of listeners) node?.off(name, each);
+  };
+}
