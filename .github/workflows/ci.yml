@@ -40,7 +40,7 @@ jobs:
   all:
     name: all checks, with Go, Python, NATS, etcd and browsers
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     container:
       image: node:20-bookworm
       options: --init --privileged # a test of the directory lock creates namespaces
@@ -50,8 +50,16 @@ jobs:
           fetch-depth: 0 # some tests run earlier releases
       - uses: actions/setup-node@v4
         with:
+          node-version: 22
+      - run: echo "NODE_22=$(command -v node)" >> "$GITHUB_ENV"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: echo "NODE_24=$(command -v node)" >> "$GITHUB_ENV"
+      - uses: actions/setup-node@v4
+        with:
           node-version: 26
-      - run: echo "NODE_CURRENT=$(command -v node)" >> "$GITHUB_ENV"
+      - run: echo "NODE_26=$(command -v node)" >> "$GITHUB_ENV"
       - uses: actions/setup-node@v4
         with:
           node-version: 20
