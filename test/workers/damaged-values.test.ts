@@ -52,12 +52,14 @@ const anyPacked = fc
       new Date(5),
       new RangeError("no", { cause: 1 }),
       Object.assign([], { 3: 1 }),
+      Array.from({ length: 12 }, (_, id) => ({ id, name: "€" })),
+      Array.from({ length: 12 }, (_, id) => ({ id, at: new Date(id) })),
     ),
   )
   .map(packed);
 
 it("changed bytes give a value or a typed error, whatever follows them", () => {
-  const change = fc.tuple(fc.nat(), fc.oneof(fc.nat(30), fc.nat(255)));
+  const change = fc.tuple(fc.nat(), fc.oneof(fc.nat(32), fc.nat(255)));
   fc.assert(
     fc.property(
       anyPacked,

@@ -25,6 +25,8 @@ export class GraphPacker extends Writer {
   #whole: readonly object[] | null = null;
   /** True within a thrown value or the properties of an error, which a cause must not keep from crossing. */
   #describesCauses = false;
+  /** The prototype of the last instance that was packed as its properties. To find that out takes longer than packing. */
+  #ordinary: unknown = undefined;
 
   constructor(attachments: Attachments) {
     super();
@@ -53,25 +55,29 @@ export class GraphPacker extends Writer {
       throw new CannotCrossError("value", value); // it has changed since
     } finally {
       this.#visited.clear();
+      this.#ordinary = undefined;
       this.#whole = null;
     }
   }
 
   #value(value: unknown): void {
-    if (this.scalar(value)) return;
-    if (typeof value !== "object") throw refused;
-    this.#object(value as object);
+    if (typeof value === "object" && value !== null) this.#object(value);
+    else if (!this.scalar(value)) throw refused;
   }
 
   #object(value: object): void {
     const visited = this.#visited.get(value);
     if (visited !== undefined) return this.tagged(TAG.visited, visited);
     this.#visited.set(value, this.#visited.size);
-    if (this.#attachments.given.includes(value)) return this.#platform(value);
+    const { given } = this.#attachments;
+    if (given.length > 0 && given.includes(value)) return this.#platform(value);
     if (Array.isArray(value)) return this.#array(value);
-    if (Object.getPrototypeOf(value) === Object.prototype) return this.#properties(value);
+    const prototype: unknown = Object.getPrototypeOf(value);
+    if (prototype === Object.prototype) return this.#properties(value);
+    if (prototype === Date.prototype) return this.#dated(value as Date);
     const shared = this.#attachments.share(value);
     if (shared >= 0) this.tagged(TAG.shared, shared);
+    else if (prototype === this.#ordinary) this.#properties(value);
     else if (!this.#builtIn(value)) this.#instance(value);
   }
 
@@ -93,8 +99,9 @@ export class GraphPacker extends Writer {
     if (isThreadLocal(value)) throw refused;
     const category = categoryOf(value);
     if (category === "refused") throw refused;
-    if (category === "platform") this.#platform(value);
-    else this.#properties(value);
+    if (category === "platform") return this.#platform(value);
+    if (!(value instanceof Thrown)) this.#ordinary = Object.getPrototypeOf(value);
+    this.#properties(value);
   }
 
   #platform(value: object): void {
@@ -106,6 +113,7 @@ export class GraphPacker extends Writer {
     const isDense = keys.length === value.length && (keys.length === 0 || isIndexed(keys));
     if (!isDense) {
       this.tagged(TAG.sparse, value.length);
+      this.varint(keys.length);
       this.#entries(value, keys);
       return;
     }
@@ -114,12 +122,12 @@ export class GraphPacker extends Writer {
   }
 
   #properties(value: object): void {
-    this.byte(TAG.object);
-    this.#entries(value, Object.keys(value));
+    const keys = Object.keys(value);
+    if (!this.beginObject(keys)) this.#entries(value, keys);
+    else for (const key of keys) this.#value((value as Record<string, unknown>)[key]);
   }
 
   #entries(value: object, keys: readonly string[]): void {
-    this.varint(keys.length);
     for (const key of keys) {
       this.string(key);
       this.#value((value as Record<string, unknown>)[key]);
@@ -209,5 +217,6 @@ export class GraphPacker extends Writer {
 
 /** Reports whether the keys of an array are exactly its indices, without gaps or other properties. */
 function isIndexed(keys: readonly string[]): boolean {
-  return keys.every((key, index) => key === String(index));
+  // Indices come first, in ascending order.
+  return keys.at(-1) === String(keys.length - 1);
 }

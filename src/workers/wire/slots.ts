@@ -13,7 +13,7 @@
 
 import { NoTransportError } from "../errors.ts";
 import type { SharedHeap } from "../memory/heap.ts";
-import { asNodeBuffer, isNodeBuffer } from "../platform/bytes.ts";
+import { asNodeBuffer, copyBytes, copyOf, isNodeBuffer } from "../platform/bytes.ts";
 import {
   Attachments,
   areSmallBuffers,
@@ -314,7 +314,7 @@ export class Slots {
 
   #putBytes(value: Uint8Array, slots: Int32Array, at: number): void {
     const block = this.#heap.allocate(blockWords(value.length));
-    this.#heap.bytes.set(value, block * 4);
+    copyBytes(value, this.#heap.bytes, block * 4);
     slots[at] = isNodeBuffer(value) ? NODE_BUFFER : BYTES;
     slots[at + 1] = block;
     slots[at + 2] = value.length;
@@ -323,8 +323,7 @@ export class Slots {
   // ----------------------------------------------------------------------------------------- unpacking
 
   #takeBytes(block: number, length: number): Uint8Array<ArrayBuffer> {
-    // A slice of shared memory is a copy that is not shared.
-    const value = this.#heap.bytes.slice(block * 4, block * 4 + length);
+    const value = copyOf(this.#heap.bytes.subarray(block * 4, block * 4 + length));
     this.#heap.free(block, blockWords(length));
     return value;
   }

@@ -22,7 +22,7 @@ export const TAG = {
   negativeBigint: 7,
   /** The length, then one byte per character. */
   latin1: 8,
-  /** The length, then two bytes per character. */
+  /** The length, a byte of padding if the position is odd, then two bytes per character, the low one first. */
   utf16: 9,
   /** A Uint8Array outside a graph: the length, then the bytes. */
   bytes: 10,
@@ -65,6 +65,12 @@ export const TAG = {
   platform: 26,
   /** A Buffer: the length, then the bytes. */
   nodeBuffer: 27,
+  /** An object whose keys later objects can refer to: the number of keys, the keys, then the values. */
+  newShape: 28,
+  /** An object with the keys of an earlier `newShape`: the number of that, then the values. */
+  shaped: 29,
+  /** A bigint of 64 bits: eight bytes. */
+  int64: 30,
 } as const;
 
 /** The kinds of errors: standard classes, then errors that exist once. */

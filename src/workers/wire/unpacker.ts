@@ -7,7 +7,7 @@
  * - Any bytes give a value or a DamagedValueError, in time and memory proportional to their number.
  */
 
-import { asNodeBuffer, stringOf } from "../platform/bytes.ts";
+import { asNodeBuffer, copyOf, stringOf, wideStringOf } from "../platform/bytes.ts";
 import { makeError, sentinelOf, setPart } from "./error-parts.ts";
 import { ERRORS, TAG as IMPORTED_TAG, VIEWS } from "./tags.ts";
 import { ALIGNED } from "./writer.ts";
@@ -53,6 +53,14 @@ const input: { bytes: Uint8Array; next: number; end: number } = {
 let shared: readonly object[] = none;
 let platform: readonly object[] = none;
 
+/** The keys of a `newShape`, and an object that has them, whose copies need not grow. */
+interface Shape {
+  readonly keys: readonly string[];
+  template: Record<string, unknown> | null;
+}
+
+const shapes: Shape[] = [];
+
 /**
  * Returns the value that was packed into the `length` bytes of `from` at `at`.
  *
@@ -81,6 +89,7 @@ export function unpack(
     input.bytes = doubleBytes;
     shared = none;
     platform = none;
+    if (shapes.length > 0) shapes.length = 0;
   }
 }
 
@@ -101,8 +110,9 @@ function read(): unknown {
       return (zigzag >>> 1) ^ -(zigzag & 1);
     }
     case TAG.double:
-      for (let i = 0; i < 8; i++) doubleBytes[i] = input.bytes[input.next++] as number;
-      return double.getFloat64(0);
+      return eightBytes().getFloat64(0);
+    case TAG.int64:
+      return eightBytes().getBigInt64(0);
     case TAG.bigint:
       return BigInt(`0x${latin1()}`);
     case TAG.negativeBigint:
@@ -115,6 +125,9 @@ function read(): unknown {
       return array();
     case TAG.object:
       return object();
+    case TAG.newShape:
+    case TAG.shaped:
+      return shaped(tag, null);
     case TAG.shared:
       return oneOf(shared);
     case TAG.graph:
@@ -122,6 +135,13 @@ function read(): unknown {
     default:
       return text(tag);
   }
+}
+
+function eightBytes(): DataView {
+  const { bytes, next } = input;
+  for (let i = 0; i < 8; i++) doubleBytes[i] = bytes[next + i] as number;
+  input.next = next + 8;
+  return double;
 }
 
 function array(): unknown[] {
@@ -137,6 +157,39 @@ function object(): Record<string, unknown> {
     value[key] = read();
   }
   return value;
+}
+
+/** Reads an object with a shape, as a part of `graph` if that is given. */
+function shaped(tag: number, graph: Graph | null): object {
+  const shape = tag === TAG.shaped ? oneOf(shapes) : newShape();
+  const { keys } = shape;
+  // The properties exist before they are assigned, so a key such as `__proto__` calls no setter.
+  const value = tag === TAG.shaped ? { ...(shape.template ??= withKeys(keys)) } : withKeys(keys);
+  graph?.is(value);
+  for (let i = 0; i < keys.length; i++)
+    value[keys[i] as string] = graph === null ? read() : graph.read();
+  return value;
+}
+
+function newShape(): Shape {
+  const keys: string[] = [];
+  for (let left = count(); left > 0; left--) keys.push(propertyKey());
+  const shape = { keys, template: null };
+  shapes.push(shape);
+  return shape;
+}
+
+function withKeys(keys: readonly string[]): Record<string, unknown> {
+  const value: Record<string, unknown> = {};
+  for (const key of keys) define(value, key, null);
+  return value;
+}
+
+function define(of: object, key: string, value: unknown): void {
+  // Assigning is faster, but an inherited key such as `__proto__` may have a setter.
+  if (key in of)
+    Object.defineProperty(of, key, { value, writable: true, enumerable: true, configurable: true });
+  else (of as Record<string, unknown>)[key] = value;
 }
 
 function propertyKey(): string {
@@ -163,20 +216,21 @@ function raw(): Uint8Array<ArrayBuffer> {
   const length = count();
   if (length >= ALIGNED) input.next = (input.next + 7) & ~7;
   input.next += length;
-  return new Uint8Array(input.bytes.subarray(input.next - length, input.next));
+  return copyOf(input.bytes.subarray(input.next - length, input.next));
 }
 
 function text(tag: number): string {
   if (tag === TAG.latin1) return latin1();
   if (tag !== TAG.utf16) throw new RangeError(`the tag ${tag} is unknown or out of place`);
-  let value = "";
-  for (let left = count(); left > 0; left--) {
-    value += String.fromCharCode(
-      ((input.bytes[input.next] as number) << 8) | (input.bytes[input.next + 1] as number),
-    );
-    input.next += 2;
-  }
-  return value;
+  const length = count(2);
+  const from = input.bytes;
+  const begin = (input.next + 1) & ~1;
+  input.next = begin + 2 * length;
+  if (length > SHORT) return wideStringOf(from, begin, input.next);
+  const codes = codesByLength[length] as number[];
+  for (let i = 0; i < length; i++)
+    codes[i] = (from[begin + 2 * i] as number) | ((from[begin + 2 * i + 1] as number) << 8);
+  return String.fromCharCode.apply(null, codes);
 }
 
 function latin1(): string {
@@ -206,10 +260,10 @@ function time(): number {
   return value;
 }
 
-/** Reads the number of parts that follow, each of at least one byte. */
-function count(): number {
+/** Reads the number of parts that follow, each of at least `bytes` bytes. */
+function count(bytes = 1): number {
   const parts = varint();
-  if (parts > input.end - input.next)
+  if (parts * bytes > input.end - input.next)
     throw new RangeError("a size exceeds the bytes that are left");
   return parts;
 }
@@ -242,22 +296,28 @@ class Graph {
   readonly #visited: unknown[] = [];
 
   read(): unknown {
-    switch (input.bytes[input.next]) {
+    const tag = input.bytes[input.next] as number;
+    if (tag <= TAG.utf16) return read();
+    switch (tag) {
+      case TAG.newShape:
+      case TAG.shaped:
+        input.next++;
+        return shaped(tag, this);
       case TAG.visited:
         input.next++;
         return oneOf(this.#visited);
       case TAG.shared:
       case TAG.platform:
-        return this.#is(input.bytes[input.next++] === TAG.shared ? oneOf(shared) : oneOf(platform));
+        return this.is(input.bytes[input.next++] === TAG.shared ? oneOf(shared) : oneOf(platform));
       case TAG.array:
         input.next++;
         return this.#array();
       case TAG.sparse:
         input.next++;
-        return this.#properties(this.#is(gaps(varint())));
+        return this.#properties(this.is(gaps(varint())));
       case TAG.object:
         input.next++;
-        return this.#properties(this.#is({}));
+        return this.#properties(this.is({}));
       case TAG.map:
         input.next++;
         return this.#map();
@@ -274,21 +334,21 @@ class Graph {
     switch (input.bytes[input.next]) {
       case TAG.date:
         input.next++;
-        return this.#is(new Date(time()));
+        return this.is(new Date(time()));
       case TAG.regexp: {
         input.next++;
         const source = text(input.bytes[input.next++] as number);
-        return this.#is(new RegExp(source, text(input.bytes[input.next++] as number)));
+        return this.is(new RegExp(source, text(input.bytes[input.next++] as number)));
       }
       case TAG.error:
         input.next++;
         return this.#error();
       case TAG.boxed:
         input.next++;
-        return this.#is(Object(read()));
+        return this.is(Object(read()));
       case TAG.buffer:
         input.next++;
-        return this.#is(raw().buffer);
+        return this.is(raw().buffer);
       case TAG.resizable:
         input.next++;
         return this.#resizable();
@@ -296,20 +356,20 @@ class Graph {
         input.next++;
         return this.#view();
       case TAG.nodeBuffer:
-        return this.#is(read());
+        return this.is(read());
       default:
         return read();
     }
   }
 
   /** Numbers `value` and returns it. */
-  #is<V>(value: V): V {
+  is<V>(value: V): V {
     this.#visited.push(value);
     return value;
   }
 
   #array(): unknown[] {
-    const values = this.#is<unknown[]>([]);
+    const values = this.is<unknown[]>([]);
     for (let left = count(); left > 0; left--) values.push(this.read());
     return values;
   }
@@ -317,20 +377,13 @@ class Graph {
   #properties<O extends object>(of: O): O {
     for (let left = count(); left > 0; left--) {
       const key = propertyKey();
-      const value = this.read();
-      // Defines the property instead of assigning it, because the key may be `__proto__`.
-      Object.defineProperty(of, key, {
-        value,
-        writable: true,
-        enumerable: true,
-        configurable: true,
-      });
+      define(of, key, this.read());
     }
     return of;
   }
 
   #map(): Map<unknown, unknown> {
-    const map = this.#is(new Map<unknown, unknown>());
+    const map = this.is(new Map<unknown, unknown>());
     for (let left = count(); left > 0; left--) {
       const key = this.read();
       map.set(key, this.read());
@@ -339,7 +392,7 @@ class Graph {
   }
 
   #set(): Set<unknown> {
-    const set = this.#is(new Set<unknown>());
+    const set = this.is(new Set<unknown>());
     for (let left = count(); left > 0; left--) set.add(this.read());
     return set;
   }
@@ -351,7 +404,7 @@ class Graph {
       text(input.bytes[input.next++] as number),
       text(input.bytes[input.next++] as number),
     );
-    const error = this.#is(sentinelOf(kind) ?? copy);
+    const error = this.is(sentinelOf(kind) ?? copy);
     for (let left = count(); left > 0; left--)
       setPart(copy, [text(input.bytes[input.next++] as number), this.read(), read() === true]);
     return error;
@@ -362,7 +415,7 @@ class Graph {
     const content = raw();
     const buffer = new (classNamed("ArrayBuffer"))(content.length, { maxByteLength });
     new Uint8Array(buffer as ArrayBuffer).set(content);
-    return this.#is(buffer as ArrayBuffer);
+    return this.is(buffer as ArrayBuffer);
   }
 
   #view(): object {

@@ -3,12 +3,13 @@
  *
  * Invariants:
  * - The buffer grows as needed and is reused for the next value.
- * - Long byte arrays are not copied to the buffer: `copyTo` copies them directly from their source.
+ * - Long byte arrays and strings are not copied to the buffer: `copyTo` copies them directly from their source.
  * - Byte arrays from ALIGNED bytes on begin at a multiple of 8 bytes. V8 copies shared memory by words only
  *   if both ends are aligned, and otherwise by single bytes, which takes longer than hashing them.
  */
 
-import { writeString } from "../platform/bytes.ts";
+import { copyBytes, writeString, writeWideString } from "../platform/bytes.ts";
+import { Shapes } from "./shapes.ts";
 import * as tags from "./tags.ts";
 
 // A local constant for speed; see "Hot paths" in docs/how-it-works.md.
@@ -18,7 +19,7 @@ const TAG = tags.TAG;
 const SHORT = 16;
 const BEYOND_LATIN1 = /[\u0100-\uffff]/;
 
-/** The minimum length of byte arrays that are aligned, and of those that are not copied to the buffer. */
+/** The minimum length of byte arrays that are aligned, and of those and of strings that are not copied to the buffer. */
 export const ALIGNED = 32;
 const LONG = 1024;
 /** The length up to which a loop copies faster than `set`. */
@@ -30,17 +31,24 @@ export interface Memory {
   readonly bytes: Uint8Array;
 }
 
+/** A part that is not in the buffer, with its position there and its number of bytes. */
+interface LongPart {
+  readonly at: number;
+  readonly size: number;
+  readonly source: Uint8Array | string;
+}
+
 export class Writer {
   #buffer: Uint8Array = new Uint8Array(LOOPED);
   #words: Int32Array = new Int32Array(this.#buffer.buffer);
   #view: DataView = new DataView(this.#buffer.buffer);
   // The number of bytes in the buffer.
   #length = 0;
-  /** Long byte arrays, with their positions in the buffer. */
-  #long: { readonly at: number; readonly bytes: Uint8Array }[] = [];
+  #long: LongPart[] = [];
   #longLength = 0;
+  readonly #shapes = new Shapes();
 
-  /** The number of bytes written, including long byte arrays. */
+  /** The number of bytes written, including long parts. */
   get size(): number {
     return this.#length + this.#longLength;
   }
@@ -50,6 +58,7 @@ export class Writer {
     this.#length = 0;
     this.#longLength = 0;
     if (this.#long.length > 0) this.#long = [];
+    this.#shapes.clear();
   }
 
   /** Copies what was written to shared memory, from the word `at`. The rest of the last word is overwritten too. */
@@ -64,10 +73,17 @@ export class Writer {
   copyTo(target: Uint8Array, to: number): void {
     let copied = 0;
     let into = to;
-    for (const { at, bytes } of this.#long) {
+    for (const { at, size, source } of this.#long) {
       copy(this.#buffer, copied, at, target, into);
-      target.set(bytes, into + at - copied);
-      into += at - copied + bytes.length;
+      into += at - copied;
+      if (typeof source !== "string") copyBytes(source, target, into);
+      else
+        (size === source.length ? writeString : writeWideString)(
+          source,
+          target.subarray(into, into + size),
+          0,
+        );
+      into += size;
       copied = at;
     }
     copy(this.#buffer, copied, this.#length, target, into);
@@ -97,10 +113,32 @@ export class Writer {
   }
 
   #bigint(value: bigint): void {
-    this.#text(
-      value < 0n ? TAG.negativeBigint : TAG.bigint,
-      (value < 0n ? -value : value).toString(16),
-    );
+    if (BigInt.asIntN(64, value) !== value) {
+      this.#text(
+        value < 0n ? TAG.negativeBigint : TAG.bigint,
+        (value < 0n ? -value : value).toString(16),
+      );
+      return;
+    }
+    this.byte(TAG.int64);
+    this.#room(8);
+    this.#view.setBigInt64(this.#length, value);
+    this.#length += 8;
+  }
+
+  /** Begins an object. Returns true if that has written its keys; otherwise each must come before its value. */
+  protected beginObject(keys: readonly string[]): boolean {
+    if (!this.#shapes.arePaying()) {
+      this.tagged(TAG.object, keys.length);
+      return false;
+    }
+    const shape = this.#shapes.numberOf(keys);
+    if (shape >= 0) this.tagged(TAG.shaped, shape);
+    else {
+      this.tagged(TAG.newShape, keys.length);
+      for (const key of keys) this.string(key);
+    }
+    return true;
   }
 
   protected string(value: string): void {
@@ -113,16 +151,17 @@ export class Writer {
   #utf16(value: string): void {
     const { length } = value;
     this.tagged(TAG.utf16, length);
+    if ((this.size & 1) === 1) this.byte(0);
+    if (length >= LONG) return this.#addLong(value, length * 2);
     this.#room(length * 2);
-    for (let i = 0; i < length; i++) {
-      this.#view.setUint16(this.#length + i * 2, value.charCodeAt(i));
-    }
+    writeWideString(value, this.#buffer, this.#length);
     this.#length += length * 2;
   }
 
   // Writes one byte per character. Returns false if a character does not fit.
   #text(tag: number, value: string): boolean {
     const { length } = value;
+    if (length >= LONG) return this.#longText(tag, value);
     this.#room(length + 6);
     const bytes = this.#buffer;
     bytes[this.#length] = tag;
@@ -142,6 +181,18 @@ export class Writer {
     return true;
   }
 
+  #longText(tag: number, value: string): boolean {
+    if (BEYOND_LATIN1.test(value)) return false;
+    this.tagged(tag, value.length);
+    this.#addLong(value, value.length);
+    return true;
+  }
+
+  #addLong(source: Uint8Array | string, size: number): void {
+    this.#long.push({ at: this.#length, size, source });
+    this.#longLength += size;
+  }
+
   /** Writes the length of a byte array, then the bytes. */
   protected raw(value: Uint8Array): void {
     this.varint(value.length);
@@ -149,11 +200,7 @@ export class Writer {
       this.#room(8);
       while ((this.size & 7) !== 0) this.#buffer[this.#length++] = 0;
     }
-    if (value.length >= LONG) {
-      this.#long.push({ at: this.#length, bytes: value });
-      this.#longLength += value.length;
-      return;
-    }
+    if (value.length >= LONG) return this.#addLong(value, value.length);
     this.#room(value.length);
     this.#buffer.set(value, this.#length);
     this.#length += value.length;
@@ -200,6 +247,6 @@ function putVarint(value: number, bytes: Uint8Array, from: number): number {
 }
 
 function copy(from: Uint8Array, begin: number, end: number, to: Uint8Array, into: number): void {
-  if (end - begin > 64) to.set(from.subarray(begin, end), into);
+  if (end - begin > 64) copyBytes(from.subarray(begin, end), to, into);
   else for (let at = begin; at < end; at++) to[into + at - begin] = from[at] as number;
 }
