@@ -32,9 +32,9 @@ export function queueJob(job: () => void): void {
   READY.then(job);
 }
 
-/** Updates the named imports of Node's modules after a change to their exports. */
+/** Updates the named imports of Node's modules after a change to their exports. Deno 2.8 throws instead. */
 export function syncImports(): void {
-  node?.getBuiltinModule("node:module").syncBuiltinESMExports?.();
+  attempt(() => node?.getBuiltinModule("node:module").syncBuiltinESMExports());
 }
 
 /**

@@ -1,6 +1,7 @@
 // Code that knows nothing of this package, in a simulation: the platform's timers, clocks and random numbers.
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import Module from "node:module";
 import { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import * as timers from "node:timers";
@@ -307,4 +308,14 @@ describe("allBlocked", () => {
   it("rejects outside a simulation", async () => {
     await expect(allBlocked()).rejects.toThrow(NoSimulationError);
   });
+});
+
+it("a simulation runs where named imports cannot be updated, as on Deno 2.8", async () => {
+  // A loop of simulations updates them only once in each turn.
+  await promises.setTimeout(1);
+  using sync = vi.spyOn(Module, "syncBuiltinESMExports").mockImplementation(() => {
+    throw new Error("not implemented");
+  });
+  await simulate(1, () => sleep(60_000));
+  expect(sync).toHaveBeenCalled();
 });
