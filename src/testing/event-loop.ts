@@ -31,8 +31,15 @@ const LAST_GENERATIONS = 8;
 /** The number of a run's first timeout, far from those of real ones. */
 const FIRST_NUMBER = 2 ** 30;
 
-/** The kinds of timers that packages remember, and that therefore fire at the end of a run (dropped-timers.ts). */
-export const firedAtEnd: Set<string> = new Set();
+/** The kinds of timers that packages remember, and the delay up to which they fire at the end of a run (dropped-timers.ts). */
+export const firedAtEnd: Map<string, number> = new Map();
+
+/** The timers of one kind that have fired in a run. */
+interface Firings {
+  longestDelayMs: number;
+  /** True if a callback has started a timer, as a debounce or a watchdog does while it is kept waiting. */
+  hasStartedTimer: boolean;
+}
 
 export class EventLoop {
   readonly clock: VirtualClock;
@@ -46,6 +53,11 @@ export class EventLoop {
   readonly numbered: Map<number, Timeout> = new Map();
   /** The number of times that an interval has fired. */
   beats = 0;
+  /** The number of timeouts that were started, and of times that the program has read a clock. */
+  starts = 0;
+  clockReadings = 0;
+  /** By the kind of timer. */
+  readonly firings: Map<string, Firings> = new Map();
   #checkedBeats = 0;
   #idleBeats = 0;
   /** The serial that follows the immediates of the current batch. */
@@ -108,7 +120,7 @@ export class EventLoop {
   *leftovers(): Generator<Timeout, void> {
     if (firedAtEnd.size > 0)
       for (const each of this.pending())
-        if (firedAtEnd.has(each.kind) && this.has(each)) yield each;
+        if (each.delayMs <= (firedAtEnd.get(each.kind) ?? 0) && this.has(each)) yield each;
     for (let generation = 0; generation < LAST_GENERATIONS; generation++) {
       if (this.#immediates.size === 0 && !this.#lists.has(1)) return;
       const pending = [...this.#immediates, ...(this.#lists.get(1) ?? [])];
@@ -138,6 +150,15 @@ export class EventLoop {
     return 2 ** Math.min(MOST_DOUBLINGS, Math.floor(this.#batches / BATCHES_PER_DOUBLING));
   }
 
+  /** Notes that the callback of a timeout has run. */
+  fired({ kind, delayMs }: Timeout, hasStartedTimer: boolean): void {
+    if (kind === "") return;
+    const firings = this.firings.get(kind) ?? { longestDelayMs: 0, hasStartedTimer };
+    firings.longestDelayMs = Math.max(firings.longestDelayMs, delayMs);
+    firings.hasStartedTimer ||= hasStartedTimer;
+    this.firings.set(kind, firings);
+  }
+
   /** Notes that nothing is left to run at this time. */
   rest(): void {
     this.#batches = 0;
@@ -150,6 +171,7 @@ export class EventLoop {
       if (sched.stepping) for (let i = heldCount() - 1; i >= 0; i--) this.#ahead.add(heldAt(i));
       return;
     }
+    this.starts++;
     this.#lists.set(delayMs, (this.#lists.get(delayMs) ?? new Set<Timeout>()).add(timeout));
     this.#armFirst(delayMs);
   }
@@ -186,7 +208,10 @@ export class Timeout implements Due {
   readonly repeats: boolean;
   /** The function that the program has given to `setTimeout` or `setInterval`. */
   given: { readonly name: string } | null = null;
-  readonly #loop: EventLoop;
+  /** True if it was pending again after it last fired: an interval, or a timeout that refreshes itself. */
+  hasRepeated = false;
+  #readsClock = false;
+  #loop: EventLoop;
   readonly #callback: () => void;
   readonly #number: number;
   #isClosed = false;
@@ -218,6 +243,10 @@ export class Timeout implements Due {
       : this.given.name + source;
   }
 
+  get firings(): Readonly<Firings> | undefined {
+    return this.#loop.firings.get(this.kind);
+  }
+
   get isPending(): boolean {
     return this.#loop.has(this);
   }
@@ -228,11 +257,25 @@ export class Timeout implements Due {
   }
 
   fire(): void {
-    this.#loop.remove(this);
+    const loop = this.#loop;
+    const { starts, clockReadings } = loop;
+    loop.remove(this);
     this.#callback();
-    if (!this.repeats) return;
-    this.#loop.beats++;
+    if (this.repeats) {
+      loop.beats++;
+      this.refresh();
+    }
+    this.hasRepeated = this.isPending;
+    this.#readsClock = loop.clockReadings !== clockReadings;
+    loop.fired(this, loop.starts !== starts);
+  }
+
+  /** Starts it again in a later run. Time has gone back, so it fires at once if it may keep a copy of the clock. */
+  moveTo(loop: EventLoop): void {
+    this.#loop.remove(this);
+    this.#loop = loop;
     this.refresh();
+    if (this.#readsClock) this.fire();
   }
 
   refresh(): this {

@@ -94,11 +94,11 @@ class Explorer<T> {
   #wasCutOff = false;
 
   constructor(fn: Program<T>, options: Options, maxSchedules: number, from: readonly number[]) {
-    this.#fn = fn;
     this.#options = options;
     this.#maxSchedules = maxSchedules;
     this.#from = from;
     this.#dropped = new DroppedTimers(options);
+    this.#fn = this.#dropped.carryInto(fn);
     // The times of steps are too many to enumerate.
     this.complete = from.length === 0 && options.stepMs === 0;
   }
@@ -156,7 +156,7 @@ class Explorer<T> {
       const text = await explainSchedule(direction, ended, this.#fn, this.#options);
       throw new ScheduleError(schedule, this.schedules, ended.error, text);
     }
-    if (this.#dropped.hasNewKind(ended))
+    if (this.#dropped.needsCheck(ended))
       await this.#dropped.check("exploreAll: a schedule", ended, () => this.#replay(schedule));
     this.#firstSummary ||= summaryOf(ended);
     if (ended.isInexact || gapFinder?.hasMissed) this.complete = false;

@@ -67,13 +67,18 @@ export async function explore<T>(
   return await exclusively("explore", 0, checked, () => trySeeds(seeds, fn, checked));
 }
 
-async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Promise<Exploration> {
+async function trySeeds<T>(
+  seeds: Seeds,
+  given: Program<T>,
+  options: Options,
+): Promise<Exploration> {
   const outcomes = new Outcomes<{ count: number; readonly seed: number }>();
   const further: Record<"overlap" | "real", number[]> = { overlap: [], real: [] };
   let first: { readonly seed: number; readonly summary: string } | undefined;
   let [tried, steps, elapsedMs] = [0, 0, 0];
   let stepsToTurn = 0;
   const dropped = new DroppedTimers(options);
+  const fn = dropped.carryInto(given);
   const replay = (seed: number) => () =>
     attempt(seeded(seed), fn, { ...options, transcript: null });
 
@@ -86,7 +91,7 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
       const { text, switches } = await explainSeed(seed, ended, fn, options);
       throw new ExploreError(seed, tried, ended.error, text, switches);
     }
-    if (dropped.hasNewKind(ended))
+    if (dropped.needsCheck(ended))
       await dropped.check(`explore: seed ${seed}`, ended, replay(seed));
     first ??= { seed, summary: summaryOf(ended) };
     outcomes.add(ended.texts, { count: 1, seed }, isGiven);

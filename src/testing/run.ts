@@ -70,8 +70,6 @@ export type Attempt<T> = Omit<Run<T>, "value"> & {
   readonly isInexact: boolean;
   /** The timers of the platform that were pending at its end. */
   readonly dropped: readonly Timeout[];
-  /** True if the run has read a clock of the platform. */
-  readonly hasReadClock: boolean;
 } & ({ readonly value: T; readonly texts: Texts } | { readonly error: unknown });
 
 const NO_TEXTS: Texts = { short: "", exact: "" };
@@ -96,8 +94,8 @@ export async function attempt<T>(
   if ("error" in outcome) removeFakes();
   if (signal?.aborted) throw signal.reason;
   if (simulation.needsRecheck) return attempt({ ...direction, defersIOCheck: false }, fn, options);
-  const { steps, elapsedMs, isInexact, dropped, hasReadClock } = simulation;
-  const run = { steps, elapsedMs, isInexact, dropped, hasReadClock };
+  const { steps, elapsedMs, isInexact, dropped } = simulation;
+  const run = { steps, elapsedMs, isInexact, dropped };
   if ("error" in outcome) return { error: outcome.error(), ...run };
   return { value: outcome.value, texts: outcome.texts ?? NO_TEXTS, ...run };
 }

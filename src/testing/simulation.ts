@@ -139,8 +139,9 @@ export class Simulation<T> {
     return this.#platform.loop?.pending() ?? [];
   }
 
-  get hasReadClock(): boolean {
-    return this.#platform.hasReadClock;
+  /** Takes over a repeating timer that an earlier run has dropped. */
+  adopt(timer: Timeout): void {
+    timer.moveTo(this.#platform.useLoop());
   }
 
   /** Runs the program to its end. */

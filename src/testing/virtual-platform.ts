@@ -36,7 +36,6 @@ export class VirtualPlatform {
   /** Whether a goroutine is being called from the simulation's own tick. */
   isInGoroutine = false;
   drew = false;
-  hasReadClock = false;
   /** The real work that stand-ins have noticed, and that has not ended. */
   readonly realWork: Set<{ readonly kind: string }> = new Set();
   readonly #clock: VirtualClock;
@@ -64,7 +63,7 @@ export class VirtualPlatform {
 
   /** The milliseconds since the start of the run. */
   now(): number {
-    this.hasReadClock = true;
+    if (this.loop !== null) this.loop.clockReadings++;
     if (++this.#readings > BUSY_READINGS && this.#readings % BUSY_READINGS_PER_MS === 0)
       this.#busyMs++;
     return this.#clock.now() + this.#busyMs;
