@@ -110,6 +110,8 @@ it("a client's reads are answered only as fast as it takes the answers", async (
     for (const value of reader.read(piece))
       if (Array.isArray(value) && typeof value[0] === "number" && value[0] > 0) ids.add(value[0]);
     if (ids.size === 300) break;
+    // A ping, without which a slow run would count as silent.
+    socket.write(frameOf(null));
   }
   expect([ids.size, gets.mock.calls.length]).toEqual([300, 300]);
 });

@@ -4,36 +4,59 @@
  *
  * Invariants:
  * - A request is performed only after the one before it has been answered (RFC 9112, 9.3.2). So a connection holds one
- *   response at a time, however slowly its client reads.
- * - The connection is not read while its requests exceed `maxRequests` or `maxBodyBytes`.
+ *   response at a time, however slowly its client reads. Malformed bytes wait for their answer in the same way.
+ * - No request is performed after a response that closes the connection (RFC 9112, 9.6).
+ * - The connection is not read while its requests exceed `maxRequests` or `maxBodyBytes`. So the time for a request
+ *   to arrive does not run out while earlier ones are being answered.
  */
 
 /** The parts of Node's socket and response that are needed here. */
 interface Socket {
   readonly destroyed: boolean;
+  readonly writableEnded: boolean;
   on(event: "resume" | "close", listener: () => void): unknown;
   pause(): unknown;
   resume(): unknown;
+  end(text: string): unknown;
+  destroy(): unknown;
 }
 
 interface ServerResponse {
+  readonly req: { readonly complete: boolean };
   readonly closed: boolean;
+  readonly headersSent: boolean;
+  getHeader(name: string): unknown;
   once(event: "close", listener: () => void): unknown;
 }
 
 const maxRequests = 256;
 const maxBodyBytes = 1 << 20;
 
-/** Resolves when it is a request's turn. Takes the size of its body, which is held until then. */
-export type AwaitTurn = (bodyBytes: number) => Promise<void>;
+/** The time for a client to read the last response. Closing a connection with unread data would reset it. */
+const lingerMs = 1_000;
+
+/**
+ * Resolves when it is a request's turn: to false if it must not be performed. Takes the size of its body, which is
+ * held until then.
+ */
+export type AwaitTurn = (bodyBytes: number) => Promise<boolean>;
 
 export class Pipeline {
   readonly #socket: Socket;
   /** Resolves when all requests so far have ended. */
   #last: Promise<void> = Promise.resolve();
+  /** The latest request until it has ended, with the end of those before it. Only this one can be incomplete. */
+  #latest: { readonly response: ServerResponse; readonly earlier: Promise<void> } | null = null;
+  /** The number of all requests, and of those that have not ended. */
+  #added = 0;
   #requests = 0;
   #bodyBytes = 0;
+  #answeredMs = Number.NEGATIVE_INFINITY;
   #isPaused = false;
+  #isRefused = false;
+  #isClosing = false;
+  /** Runs until a late request is refused, or until a closing connection is destroyed. */
+  #timer: ReturnType<typeof setTimeout> | undefined;
   /** Ends the wait for the current response. */
   #onClose: () => void = () => {};
 
@@ -41,13 +64,18 @@ export class Pipeline {
     this.#socket = socket;
     // Node resumes the socket after each request that it has parsed.
     socket.on("resume", () => this.#throttle());
-    // A response that has not had its turn gets no "close" of its own.
-    socket.on("close", () => this.#onClose());
+    socket.on("close", () => {
+      clearTimeout(this.#timer);
+      // A response that has not had its turn gets no "close" of its own.
+      this.#onClose();
+    });
   }
 
   /** Calls `serve`, which must not reject. Resolves when the response has left, or the connection has closed. */
   add(response: ServerResponse, serve: (awaitTurn: AwaitTurn) => Promise<void>): Promise<void> {
     const earlier = this.#last;
+    this.#latest = { response, earlier };
+    this.#added++;
     this.#requests++;
     this.#throttle();
     const served = serve(async (bodyBytes) => {
@@ -56,6 +84,7 @@ export class Pipeline {
       await earlier;
       this.#bodyBytes -= bodyBytes;
       this.#throttle();
+      return !this.#isClosing && !this.#socket.writableEnded;
     });
     this.#last = Promise.all([earlier, served]).then(async () => {
       if (!response.closed && !this.#socket.destroyed)
@@ -63,10 +92,58 @@ export class Pipeline {
           this.#onClose = resolve;
           response.once("close", resolve);
         });
-      this.#requests--;
+      this.#isClosing ||= response.getHeader("connection") === "close";
+      this.#answeredMs = performance.now();
+      if (--this.#requests === 0) this.#latest = null;
       this.#throttle();
     });
     return this.#last;
+  }
+
+  /** Sends a response to bytes that are no request, after those to the requests before them, and closes. */
+  async refuse(response: string): Promise<void> {
+    // Node reports each further piece again.
+    if (this.#isRefused) return;
+    this.#isRefused = true;
+    await this.#completeAnswered();
+    this.#closeWith(response);
+  }
+
+  /** Like `refuse`, for a request that is late, unless it arrives within `graceMs` of the previous response. */
+  async refuseLate(response: string, graceMs: number): Promise<void> {
+    const complete = this.#completeCount();
+    await this.#completeAnswered();
+    const isMissing = () => this.#completeCount() === complete;
+    if (!isMissing() || this.#socket.destroyed || this.#socket.writableEnded) return;
+    clearTimeout(this.#timer);
+    const leftMs = Math.max(0, this.#answeredMs + graceMs - performance.now());
+    this.#timer = setTimeout(() => isMissing() && this.#closeWith(response), leftMs);
+  }
+
+  /** Closes the connection after all that was written, and this text. */
+  close(text = ""): void {
+    if (this.#socket.destroyed || this.#socket.writableEnded) return;
+    this.#socket.end(text);
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#socket.destroy(), lingerMs);
+  }
+
+  /** A request may have been refused before its body was complete, and gets no second response. */
+  #closeWith(response: string): void {
+    this.close(this.#incomplete()?.response.headersSent ? "" : response);
+  }
+
+  #incomplete() {
+    return this.#latest?.response.req.complete === false ? this.#latest : null;
+  }
+
+  #completeCount(): number {
+    return this.#added - (this.#incomplete() === null ? 0 : 1);
+  }
+
+  /** Resolves when the requests that have arrived completely have ended. */
+  #completeAnswered(): Promise<void> {
+    return this.#incomplete()?.earlier ?? this.#last;
   }
 
   #throttle(): void {

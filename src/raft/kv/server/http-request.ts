@@ -295,6 +295,18 @@ export function targetOf(url = "/"): [path: string, search: string] {
   return at < 0 ? [target || "/", ""] : [target.slice(0, at) || "/", target.slice(at)];
 }
 
+/** Returns null unless the headers break a rule of HTTP/1.1. */
+export function headDenialOf(
+  version: string,
+  header: (name: string) => string | null,
+): Denial | null {
+  if (version !== "1.1") return null;
+  if (header("host") === null) return denial(400, "input", "the header Host is missing");
+  const expected = header("expect");
+  if (expected === null || /\b100-continue\b/i.test(expected)) return null;
+  return denial(417, "input", `Expect is ${JSON.stringify(expected)}; it must be 100-continue`);
+}
+
 export const maxHeaderBytes = 16_384;
 
 /** The answers to bytes that are not a request within the limits, by the code of Node's error. */

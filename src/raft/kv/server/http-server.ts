@@ -6,14 +6,14 @@
  *   limited.
  * - A refusal reaches a client that is still sending. The rest of its request is discarded before the connection
  *   closes, since closing it with unread data would reset it.
+ * - A client that closes only its own side of the connection still gets its responses.
  * - Changes of a watch are sent only as fast as the client reads them. The watch ends when the client
- *   disconnects.
+ *   closes its side, which looks the same as if it had left.
  * - Requests that only the leader can handle are forwarded to it, once. They are never repeated, because the
  *   change could have been made.
  * - When the server closes, it first answers the requests in progress, within a time limit.
  */
 
-import { once } from "node:events";
 import {
   Agent,
   createServer,
@@ -29,7 +29,7 @@ import {
   Agent as TlsAgent,
 } from "node:https";
 import { type Socket, Server as TcpServer } from "node:net";
-import { pipeline } from "node:stream/promises";
+import { finished, pipeline } from "node:stream/promises";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { type Address, describeAddress, parseAddress } from "../../transport/address.ts";
 import { admitConnections, descriptors, drained } from "../../transport/sockets.ts";
@@ -41,6 +41,7 @@ import { type AwaitTurn, Pipeline } from "./http-pipeline.ts";
 import {
   denialOf,
   type HttpAccess,
+  headDenialOf,
   malformed,
   maxHeaderBytes,
   Query,
@@ -57,6 +58,8 @@ export interface HttpOptions {
   readonly maxConnections: number;
   /** Called when a connection is closed because of that limit, or for the lack of file descriptors. */
   readonly refused: (remote: string, reason: string) => void;
+  /** The time for a request to arrive, and the interval at which Node checks it. Default: 30 seconds. */
+  readonly requestMs?: number;
 }
 
 export class HttpServer {
@@ -66,14 +69,17 @@ export class HttpServer {
   readonly #refused: HttpOptions["refused"];
   /** The connections to the leader. */
   readonly #agent: Agent;
-  /** The responses that are not complete yet. */
-  readonly #responses: Set<ServerResponse> = new Set();
+  readonly #requestMs: number;
+  /** The responses that are not complete yet, each with the promise of its end. */
+  readonly #responses: Map<ServerResponse, Promise<unknown>> = new Map();
   readonly #pipelines: WeakMap<Socket, Pipeline> = new WeakMap();
   readonly #feeds: Set<ChangeFeed> = new Set();
   /** Resolves once all connections have ended; null until `finish` is called. */
   #closed: Promise<void> | null = null;
 
-  constructor(service: KvService, { access, tls, maxConnections, refused }: HttpOptions) {
+  constructor(service: KvService, options: HttpOptions) {
+    const { access, tls, maxConnections, refused, requestMs = 30_000 } = options;
+    this.#requestMs = requestMs;
     this.#service = service;
     this.#access = access;
     this.#refused = refused;
@@ -81,7 +87,10 @@ export class HttpServer {
     const limits = {
       maxHeaderSize: maxHeaderBytes,
       requestTimeout: requestMs,
-      headersTimeout: 10_000,
+      headersTimeout: Math.ceil(requestMs / 3),
+      connectionsCheckingInterval: requestMs,
+      // Node's own refusals would bypass the pipeline.
+      requireHostHeader: false,
     };
     const handle = (request: IncomingMessage, response: ServerResponse) =>
       this.#handle(request, response);
@@ -89,6 +98,12 @@ export class HttpServer {
       tls === undefined
         ? createServer(limits, handle)
         : createTlsServer({ ...limits, cert: tls.cert, key: tls.key }, handle);
+    this.#server.on("checkExpectation", handle);
+    // Without these, Node drops the responses in progress when a client closes its side.
+    Object.assign(this.#server, { httpAllowHalfOpen: true });
+    this.#server.on("secureConnection", (socket: Socket) => {
+      socket.allowHalfOpen = true;
+    });
     this.#server.maxConnections = maxConnections;
     this.#server.on("drop", ({ remoteAddress: host = "?", remotePort: port = 0 } = {}) =>
       refused(
@@ -126,16 +141,15 @@ export class HttpServer {
         TcpServer.prototype.close.call(this.#server, () => resolve());
       });
       for (const feed of this.#feeds) feed.end();
-      for (const response of this.#responses)
+      for (const response of this.#responses.keys())
         if (!response.headersSent) response.setHeader("connection", "close");
     }
-    const timeout = new AbortController();
-    const timer = setTimeout(() => timeout.abort(), maxMs);
-    for (const response of this.#responses) {
-      if (timeout.signal.aborted) break;
-      // Throws after the timeout, or if the response fails.
-      await once(response, "close", { signal: timeout.signal }).catch(() => {});
-    }
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const timeout = new Promise<"late">((resolve) => {
+      timer = setTimeout(resolve, maxMs, "late");
+    });
+    for (const ended of this.#responses.values())
+      if ((await Promise.race([ended, timeout])) === "late") break;
     clearTimeout(timer);
   }
 
@@ -149,13 +163,14 @@ export class HttpServer {
     await this.#closed;
   }
 
-  #handle(request: IncomingMessage, response: ServerResponse): void {
-    const { socket } = request;
+  #pipelineOf(socket: Socket): Pipeline {
     const requests = this.#pipelines.get(socket) ?? new Pipeline(socket);
     this.#pipelines.set(socket, requests);
-    this.#responses.add(response);
-    const forget = () => this.#responses.delete(response);
-    response.once("close", forget);
+    return requests;
+  }
+
+  #handle(request: IncomingMessage, response: ServerResponse): void {
+    const { socket } = request;
     if (this.#closed !== null) response.setHeader("connection", "close");
     const serve = (awaitTurn: AwaitTurn) =>
       this.#serve(request, response, awaitTurn).catch((error: unknown) => {
@@ -163,7 +178,9 @@ export class HttpServer {
         if (response.headersSent || socket.destroyed) response.destroy();
         else answer(response, errorResponse(500, "internal", String(error)));
       });
-    requests.add(response, serve).then(forget, forget);
+    const forget = () => this.#responses.delete(response);
+    const ended = this.#pipelineOf(socket).add(response, serve);
+    this.#responses.set(response, ended.then(forget, forget));
   }
 
   async #serve(
@@ -177,20 +194,19 @@ export class HttpServer {
       const value = request.headers[name];
       return typeof value === "string" ? value : null;
     };
-    const denial = denialOf(path, header, this.#access);
-    if (denial !== null) {
-      const { status, error, message, headers } = denial;
-      refuseUnread(response, errorResponse(status, error, message, headers));
-      return;
-    }
     const maxBytes = this.#service.limits.maxValueBytes;
-    const body = await bodyOf(request, maxBytes);
+    const denial =
+      headDenialOf(request.httpVersion, header) ?? denialOf(path, header, this.#access);
+    const body = denial === null ? await bodyOf(request, maxBytes) : null;
     if (body === null) {
-      const message = `the body exceeds the limit of ${maxBytes} bytes`;
-      refuseUnread(response, errorResponse(413, "tooLarge", message));
+      const refusal = denial
+        ? errorResponse(denial.status, denial.error, denial.message, denial.headers)
+        : errorResponse(413, "tooLarge", `the body exceeds the limit of ${maxBytes} bytes`);
+      await refuseUnread(response, refusal);
+      if (await awaitTurn(0)) this.#pipelineOf(socket).close();
       return;
     }
-    await awaitTurn(body.length);
+    if (!(await awaitTurn(body.length))) return;
     // A change that has arrived is made even if its client has left.
     if (!socket.writable && (method === "GET" || method === "HEAD")) return;
     const result = await respondTo(this.#service, {
@@ -217,16 +233,8 @@ export class HttpServer {
     } else answer(response, result);
   }
 
-  /** Answers bytes that are not a request within the limits. Called again for each piece that follows them. */
+  /** Answers bytes that are not a request within the limits. */
   #refuseMalformed({ code, message }: Error & { code?: string }, socket: Socket): void {
-    if (socket.writableEnded) return;
-    const isAnswering = [...this.#responses].some(
-      (each) => each.socket === socket && each.headersSent,
-    );
-    if (!socket.writable || isAnswering) {
-      socket.destroy();
-      return;
-    }
     const [status, error, text] = malformed[code ?? ""] ?? [
       400,
       "input",
@@ -234,11 +242,10 @@ export class HttpServer {
     ];
     const body = errorResponse(status, error, text).body as string;
     const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close`;
-    socket.end(`${head}\r\n\r\n${body}`);
-    const timer = setTimeout(() => socket.destroy(), closeMs);
-    socket.once("close", () => clearTimeout(timer));
-    // After a timeout the parser still works, and could pass on the request that was just refused.
-    if (status === 408) socket.destroySoon();
+    const [requests, response] = [this.#pipelineOf(socket), `${head}\r\n\r\n${body}`];
+    const refused =
+      status === 408 ? requests.refuseLate(response, this.#requestMs) : requests.refuse(response);
+    refused.catch(() => socket.destroy());
   }
 
   /** Forwards a request to the leader, and its response to the client. */
@@ -344,12 +351,16 @@ export class HttpServer {
       if (feed.isCaughtUp)
         response.write(`id: ${Math.max(feed.version, this.#service.version)}\n\n`);
     }, progressMs);
-    response.on("close", () => {
+    const { socket } = response.req;
+    const end = () => {
       clearInterval(progress);
       this.#feeds.delete(feed);
       feed.end();
-    });
-    if (this.#closed !== null) feed.end();
+      socket.off("end", end);
+    };
+    response.on("close", end);
+    socket.on("end", end);
+    if (this.#closed !== null || socket.readableEnded) end();
     response.writeHead(status, headers);
     response.write(`: watching\nid: ${feed.since}\n\n`);
     try {
@@ -359,6 +370,7 @@ export class HttpServer {
     } catch (error) {
       response.write(errorEvent(refusalOf(error)));
     }
+    end();
     response.end();
   }
 }
@@ -383,12 +395,16 @@ function answer(response: ServerResponse, { status, headers, body }: HttpRespons
   response.end(body);
 }
 
-/** Answers a request whose body has not been read, and closes the connection after that body or `requestMs`. */
-function refuseUnread(response: ServerResponse, { status, headers, body }: HttpResponse): void {
-  const length = Buffer.byteLength(body as string);
-  response.writeHead(status, { ...headers, "content-length": length, connection: "close" });
+/** Sends the last response of a connection, to a request whose body has not been read, and discards that body. */
+async function refuseUnread(
+  response: ServerResponse,
+  { status, headers, body }: HttpResponse,
+): Promise<void> {
+  response.setHeader("connection", "close");
+  response.writeHead(status, { ...headers, "content-length": Buffer.byteLength(body as string) });
+  response.flushHeaders();
   response.write(body);
-  response.req.once("end", () => response.end()).resume();
+  await finished(response.req.resume());
 }
 
 /** Returns an agent whose connections count towards the descriptors of the process. */
@@ -405,9 +421,6 @@ function agentFor(tls: TlsCertificates | undefined): Agent {
   };
   return agent;
 }
-
-/** The time for a request to arrive. Node checks it only every 30 seconds. */
-const requestMs = 30_000;
 
 /** Marks a request that was forwarded by another node, so that it is not forwarded again. */
 const forwardedHeader = "raft-passed-on";

@@ -164,6 +164,8 @@ export class Watches {
 export const eventStreamHeaders = {
   "content-type": "text/event-stream",
   "cache-control": "no-store",
+  // By default, nginx holds a response back until its buffer is full.
+  "x-accel-buffering": "no",
 } as const;
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
