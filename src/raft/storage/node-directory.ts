@@ -10,6 +10,7 @@
  * - Once `lock` has resolved, the directory survives a crash, as do the parent directories that it created.
  * - New files and directories are accessible only to their owner. On Windows they inherit the rights of their
  *   parent.
+ * - `sync` of a file fails once its name leads to another file or none, since a restart would not find the data.
  * - The lock is the lock file with the highest number. It is held while a process listens on it.
  * - Only the holder removes files with lower numbers, and nobody removes the one with the highest. So if two
  *   processes try to take over an abandoned lock, only one can create the next number. A process so slow that
@@ -48,12 +49,19 @@ const codeOf = (error: unknown): string => (error as { code?: string }).code ?? 
 
 /** A file that tracks its own end, because Windows cannot truncate a file that is open for appending. */
 class NodeFile implements DiskFile {
+  /** Changes when its directory renames it. */
+  path: string;
   readonly #handle: FileHandle;
+  readonly #onClose: () => void;
   /** Null until the first write. */
   #end: number | null = null;
+  /** Null until the first sync. */
+  #inode: bigint | null = null;
 
-  constructor(handle: FileHandle) {
+  constructor(path: string, handle: FileHandle, onClose: () => void) {
+    this.path = path;
     this.#handle = handle;
+    this.#onClose = onClose;
   }
 
   async read(position: number, length: number): Promise<Uint8Array> {
@@ -86,11 +94,22 @@ class NodeFile implements DiskFile {
     return (await this.#handle.stat()).size;
   }
 
-  sync(): Promise<void> {
-    return this.#handle.datasync();
+  async sync(): Promise<void> {
+    await Promise.all([this.#handle.datasync(), this.#requireInPlace()]);
+  }
+
+  async #requireInPlace(): Promise<void> {
+    this.#inode ??= (await this.#handle.stat({ bigint: true })).ino;
+    try {
+      if ((await stat(this.path, { bigint: true })).ino === this.#inode) return;
+    } catch (error) {
+      if (codeOf(error) !== "ENOENT") throw error;
+    }
+    throw new Error(`${this.path} was deleted, moved or replaced while it was in use`);
   }
 
   close(): Promise<void> {
+    this.#onClose();
     return this.#handle.close();
   }
 }
@@ -99,13 +118,23 @@ class NodeFile implements DiskFile {
 export function nodeDirectory(path: string): Directory {
   const base = resolve(path);
   const at = (name: string) => join(base, name);
+  const files = new Set<NodeFile>();
+  const openFile = async (name: string, flags: "w+" | "r+") => {
+    const handle = await open(at(name), flags, ownerOnly.file);
+    const file: NodeFile = new NodeFile(at(name), handle, () => files.delete(file));
+    files.add(file);
+    return file;
+  };
   return {
     path: base,
     lock: () => lock(base),
     list: () => readdir(base),
-    create: async (name) => new NodeFile(await open(at(name), "w+", ownerOnly.file)),
-    open: async (name) => new NodeFile(await open(at(name), "r+")),
-    rename: (from, to) => onceUnused(() => rename(at(from), at(to))),
+    create: (name) => openFile(name, "w+"),
+    open: (name) => openFile(name, "r+"),
+    async rename(from, to) {
+      await onceUnused(() => rename(at(from), at(to)));
+      for (const file of files) if (file.path === at(from)) file.path = at(to);
+    },
     remove: (name) => onceUnused(() => unlink(at(name))),
     sync: () => syncDirectory(base),
   };
