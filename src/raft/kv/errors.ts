@@ -41,7 +41,10 @@ export class HistoryGoneError extends Error {
   }
 }
 
-/** A node cannot tell whether it has the latest changes, so it serves no watches. Use another node. */
+/**
+ * A node cannot tell whether it has the latest changes, so it serves no watches, and after a restart no local reads.
+ * Use another node.
+ */
 export class CutOffError extends Error {
   override readonly name = "CutOffError";
 

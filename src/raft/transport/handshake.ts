@@ -76,9 +76,15 @@ export function helloOf(value: unknown, cluster: string, ownId: string | null): 
     throw new HandshakeError("the other end does not say which node it is");
   if (areDifferentClusters(clusterId, ownId))
     throw new HandshakeError(
-      `node ${from} belongs to the cluster with id ${clusterId}, but node ${to} to the one with id ${ownId}`,
+      `node ${from} belongs to the cluster with id ${clusterId}, but node ${to} to the one with id ${ownId}; ` +
+        "they were founded separately, so an address is wrong, or a new node was not started to join",
     );
   return { role, cluster, from, to, address, service, clusterId };
+}
+
+/** Reports whether a node's hello is of a version that knows of cluster ids. */
+export function hasIdField(value: unknown): boolean {
+  return Array.isArray(value) && value.length > 8;
 }
 
 /** Reports whether both ids are known and differ. */

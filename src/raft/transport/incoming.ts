@@ -12,6 +12,7 @@ import type { Message, NodeId } from "../rules/index.ts";
 import { FramedStream, type ValueHandler } from "./framed-stream.ts";
 import {
   type ClientHello,
+  hasIdField,
   helloOf,
   isToken,
   maxHelloBytes,
@@ -31,18 +32,19 @@ export interface HelloReply {
   admit(incoming: Incoming, hello: NodeHello): string | null;
   /** Likewise for the stream of a client. */
   admitClient(incoming: Incoming): string | null;
-  deliver(message: Message): void;
+  deliver(incoming: Incoming, message: Message): void;
   left(incoming: Incoming): void;
 }
 
 export class Incoming {
   readonly stream: FramedStream;
+  /** True while its node could have named the id of its cluster, but has shown no sign of belonging to this one. */
+  isUnproven = false;
   readonly #options: CheckedTcpOptions;
   readonly #reception: HelloReply;
   readonly #remote: string;
   readonly #isAuthenticated: boolean;
-  #node: NodeId | null = null;
-  #clusterId: string | null = null;
+  #hello: NodeHello | null = null;
   #silence: ClockTimer;
   #silentPings = 0;
   #isWelcome = false;
@@ -60,12 +62,17 @@ export class Incoming {
   }
 
   get node(): NodeId | null {
-    return this.#node;
+    return this.#hello?.from ?? null;
   }
 
   /** The id of the cluster in the node's hello. */
   get clusterId(): string | null {
-    return this.#clusterId;
+    return this.#hello?.clusterId ?? null;
+  }
+
+  /** The address in the node's hello. */
+  get address(): string | null {
+    return this.#hello?.address ?? null;
   }
 
   #greeted(value: unknown): void {
@@ -77,6 +84,7 @@ export class Incoming {
       this.#refuse((error as Error).message);
       return;
     }
+    this.isUnproven = hello.role === "node" && hello.clusterId === null && hasIdField(value);
     if (hello.role === "client") this.#welcomeClient(hello);
     else this.#welcomeNode(hello);
   }
@@ -88,8 +96,7 @@ export class Incoming {
       this.#refuse(reason);
       return;
     }
-    this.#node = hello.from;
-    this.#clusterId = hello.clusterId;
+    this.#hello = hello;
     const handler = {
       value: (value: unknown) => this.#onValue(value),
       closed: (why: string) => this.#ended(why),
@@ -144,8 +151,8 @@ export class Incoming {
     }
     const { maxEntries, maxMessageBytes } = this.#options;
     const limits = { maxEntries, maxBytes: maxMessageBytes };
-    const message = messageOf(value, this.#node as NodeId, limits);
-    this.#reception.deliver(message);
+    const message = messageOf(value, this.node as NodeId, limits);
+    this.#reception.deliver(this, message);
   }
 
   #welcome(): void {
@@ -181,6 +188,6 @@ export class Incoming {
   #ended(reason: string): void {
     this.#silence.stop();
     this.#reception.left(this);
-    this.#options.observer?.left?.(this.#remote, this.#node, reason);
+    this.#options.observer?.left?.(this.#remote, this.node, reason);
   }
 }

@@ -42,6 +42,8 @@ export class PeerLink {
   #caller: Caller | null = null;
   #closed = false;
   #dropping = false;
+  /** False after a hello without a cluster id, until that stream ends. */
+  #hasNamedCluster = true;
   #backoffMs: number;
   /** Runs until the next call. */
   #timer: ClockTimer | null = null;
@@ -104,6 +106,12 @@ export class PeerLink {
     this.reconnectNow();
   }
 
+  /** Ends a connection whose hello had no cluster id, so that the next one has it. */
+  announceClusterId(): void {
+    if (!this.#hasNamedCluster)
+      this.#caller?.stream.destroy("this node has learnt the id of its cluster, and calls again");
+  }
+
   close(): void {
     this.#closed = true;
     this.#timer?.stop();
@@ -133,7 +141,9 @@ export class PeerLink {
   }
 
   #hello(): NodeHello {
-    const { cluster, id: from, service, clusterId } = this.#options;
+    const { cluster, id: from, service } = this.#options;
+    const clusterId = this.#options.clusterId?.() ?? null;
+    this.#hasNamedCluster = clusterId !== null;
     return {
       role: "node",
       cluster,
@@ -141,13 +151,14 @@ export class PeerLink {
       to: this.node,
       address: this.#self(),
       service: service?.() ?? null,
-      clusterId: clusterId?.() ?? null,
+      clusterId,
     };
   }
 
   #ended(reason: string): void {
     if (!this.connected) this.#at++;
     this.#caller = null;
+    this.#hasNamedCluster = true;
     this.report = null;
     if (this.#closed) return;
     this.#options.observer?.disconnected?.(this.node, reason);

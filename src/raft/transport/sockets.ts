@@ -77,9 +77,10 @@ export class ByteStream {
     this.#socket = socket;
     socket.setNoDelay(true);
     socket.on("data", (bytes: Uint8Array) => this.#handler?.received(bytes));
-    socket.on("error", (error) => {
+    socket.on("error", (error: Error & { code?: string }) => {
       // A refused caller may reset the connection, which must not hide why it was refused.
-      if (!socket.writableEnded) this.#reason = error.message;
+      // The error for a host with several addresses has no message.
+      if (!socket.writableEnded) this.#reason = error.message || (error.code ?? error.name);
     });
     socket.on("close", () => this.#close());
   }

@@ -13,11 +13,13 @@
  *   it is called at the address in its hello.
  * - Clients cannot take the room of nodes, and neither can streams that send no hello.
  * - Once the members are known, any other node is called only while it has a stream to this one.
- * - A stream is closed once it turns out that its node belongs to another cluster.
+ * - A stream is closed once it turns out that its node belongs to another cluster. For nodes that do not know
+ *   the id of theirs yet, see foreign-nodes.ts.
  */
 
 import { type Message, MessageError, type NodeId } from "../rules/index.ts";
 import { type Address, describeAddress, parseAddress } from "./address.ts";
+import { isBidToLead, refusalOfUnproven } from "./foreign-nodes.ts";
 import { areDifferentClusters, type NodeHello } from "./handshake.ts";
 import { Incoming } from "./incoming.ts";
 import { PeerLink, type Traffic } from "./peer-link.ts";
@@ -38,6 +40,8 @@ export interface PeerStatus extends Readonly<Traffic> {
 }
 
 export class TcpTransport implements Transport {
+  /** @internal True if this node has started with an empty log. */
+  isNewNode = false;
   readonly #options: CheckedTcpOptions;
   readonly #links: Map<NodeId, PeerLink> = new Map();
   /** The addresses from `setPeer`. */
@@ -102,7 +106,13 @@ export class TcpTransport implements Transport {
   }
 
   send(message: Message): void {
+    const isFounding = this.isNewNode && this.#clusterId === null && isBidToLead(message);
+    if (isFounding && (this.#streamFrom(message.to)?.clusterId ?? null) !== null) return;
     this.#links.get(message.to)?.send(message);
+  }
+
+  get #clusterId(): string | null {
+    return this.#options.clusterId?.() ?? null;
   }
 
   /** Sets the address of a node. An address in the options is tried as well. */
@@ -142,9 +152,12 @@ export class TcpTransport implements Transport {
 
   /** A node that is no member needs answers too: it may have been removed, or added without this node's knowledge. */
   #isWanted(node: NodeId): boolean {
-    if (this.#members === null || this.#members.has(node)) return true;
-    for (const incoming of this.#incoming) if (incoming.node === node) return true;
-    return false;
+    return this.#members === null || this.#members.has(node) || this.#streamFrom(node) !== null;
+  }
+
+  #streamFrom(node: NodeId): Incoming | null {
+    for (const incoming of this.#incoming) if (incoming.node === node) return incoming;
+    return null;
   }
 
   #unlinkUnlessWanted(node: NodeId): void {
@@ -159,10 +172,13 @@ export class TcpTransport implements Transport {
    * another cluster.
    */
   clusterIdKnown(): void {
-    const own = this.#options.clusterId?.() ?? null;
+    const own = this.#clusterId;
     for (const { clusterId, stream, node } of this.#incoming)
       if (areDifferentClusters(clusterId, own))
         stream.destroy(`node ${node} belongs to the cluster with id ${clusterId}, not ${own}`);
+    // A node that does not call back may belong to another cluster too, and has had a hello without the id.
+    for (const link of this.#links.values())
+      if (this.#streamFrom(link.node) === null) link.announceClusterId();
   }
 
   /** Returns the HTTP address of a node, or null if it is unknown. */
@@ -206,14 +222,26 @@ export class TcpTransport implements Transport {
     this.#links.set(node, new PeerLink(this.#options, node, addresses, self, unreachable));
   }
 
+  /** Throws MessageError if the message may be from the leader of another cluster. */
+  #checkUnproven(incoming: Incoming, message: Message): void {
+    // The leader that gives this node its log also gives it the id.
+    if (this.#clusterId === null) incoming.isUnproven = message.kind !== "append";
+    else if (this.#members !== null) {
+      const refusal = refusalOfUnproven(message, this.#members);
+      if (refusal !== null) throw new MessageError(refusal);
+    }
+  }
+
   readonly #reception = {
     admit: (incoming: Incoming, hello: NodeHello): string | null => {
       const { from, address, service } = hello;
       if (from === this.#options.id) return `this is node ${from} itself`;
       if (this.#receiver === null) return `node ${this.#options.id} is closing`;
-      for (const other of this.#incoming)
-        if (other !== incoming && other.node === from)
-          other.stream.destroy(`node ${from} has connected again`);
+      const other = this.#streamFrom(from);
+      const isDoubted = incoming.isUnproven && this.#members !== null && this.#clusterId !== null;
+      if (other !== null && isDoubted && other.address !== address)
+        return `node ${from} of this cluster is already connected, from ${other.address}`;
+      other?.stream.destroy(`node ${from} has connected again`);
       if (service !== null) this.#services.set(from, service);
       const link = this.#links.get(from);
       const known = this.#addressesOf(from);
@@ -230,11 +258,12 @@ export class TcpTransport implements Transport {
       this.#clients.add(incoming);
       return null;
     },
-    deliver: (message: Message): void => {
+    deliver: (incoming: Incoming, message: Message): void => {
       if (message.to !== this.#options.id)
         throw new MessageError(
           `node ${this.#options.id} received a message for node ${message.to}`,
         );
+      if (incoming.isUnproven) this.#checkUnproven(incoming, message);
       this.#receiver?.deliver(message);
     },
     left: (incoming: Incoming): void => {

@@ -2,7 +2,7 @@
 
 import { OptionError, type SessionCommand } from "../../rules/index.ts";
 import type { Address } from "../../transport/address.ts";
-import { isToken } from "../../transport/handshake.ts";
+import { areDifferentClusters, isToken } from "../../transport/handshake.ts";
 import { KvBusyError, KvInputError } from "../errors.ts";
 import { type Condition, encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
 import type { KvService } from "./service.ts";
@@ -305,6 +305,21 @@ export function headDenialOf(
   const expected = header("expect");
   if (expected === null || /\b100-continue\b/i.test(expected)) return null;
   return denial(417, "input", `Expect is ${JSON.stringify(expected)}; it must be 100-continue`);
+}
+
+/**
+ * Marks a request that was forwarded by another node, so that it is not forwarded again. Its value is the id of that
+ * node's cluster, or "1" if the node does not tell.
+ */
+export const forwardedHeader = "raft-passed-on";
+
+/** Throws KvBusyError if a node of another cluster has forwarded the request, to a wrong or outdated address. */
+export function checkForwarder(header: (name: string) => string | null, own: string | null): void {
+  const theirs = header(forwardedHeader);
+  if (theirs !== "1" && areDifferentClusters(theirs, own))
+    throw new KvBusyError(
+      `the HTTP address of the leader of cluster ${theirs} leads to a node of cluster ${own}, so nothing was changed`,
+    );
 }
 
 export const maxHeaderBytes = 16_384;

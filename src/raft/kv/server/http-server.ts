@@ -40,6 +40,7 @@ import { errorResponse, type HttpResponse, type Leader, respondTo } from "./http
 import { type AwaitTurn, Pipeline } from "./http-pipeline.ts";
 import {
   denialOf,
+  forwardedHeader,
   type HttpAccess,
   headDenialOf,
   malformed,
@@ -266,7 +267,7 @@ export class HttpServer {
       headers: {
         ...Object.fromEntries(kept),
         "content-length": body.length,
-        [forwardedHeader]: "1",
+        [forwardedHeader]: this.#service.clusterId ?? "1",
       },
       agent: this.#agent,
       // A certificate need only name the host by which the nodes know each other.
@@ -422,8 +423,6 @@ function agentFor(tls: TlsCertificates | undefined): Agent {
   return agent;
 }
 
-/** Marks a request that was forwarded by another node, so that it is not forwarded again. */
-const forwardedHeader = "raft-passed-on";
 const headersToForward = new Set([
   "authorization",
   "content-type",

@@ -15,7 +15,13 @@ import { consistencies, type KvConsistency, type Refusal, refusalOf } from "../p
 import type { ChangeFeed } from "../store/change-feed.ts";
 import { encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
 import { maxListed } from "../store/store.ts";
-import { changeIf, failedHeader, preconditionsOf, type Query } from "./http-request.ts";
+import {
+  changeIf,
+  checkForwarder,
+  failedHeader,
+  preconditionsOf,
+  type Query,
+} from "./http-request.ts";
 import type { KvService } from "./service.ts";
 import { metricsText } from "./status.ts";
 import { statusPage } from "./status-page.ts";
@@ -93,6 +99,7 @@ export async function respondTo(service: KvService, request: HttpRequest): Promi
     return refusalResponse(service, request, { reason: "unavailable", message, leader: null });
   }
   try {
+    checkForwarder(request.header, service.clusterId);
     return await route(service, request, decodeRest(request.path.slice(path.length)));
   } catch (error) {
     return refusalResponse(service, request, refusalOf(error));

@@ -14,6 +14,7 @@ import type { NodeOptions } from "../../node/options.ts";
 import {
   type Configuration,
   configurationOf,
+  lastIndex,
   membersOf,
   type NodeId,
   noConfiguration,
@@ -189,6 +190,7 @@ export class KvServer {
       snapshotEveryBytes: Math.max(1, Math.min(128 << 20, Math.floor(limits.maxUnsavedBytes / 2))),
       observer: {
         turned: (raft, { roleChange }) => {
+          this.service.noteLog(lastIndex(raft.log), raft.appliedIndex);
           this.#noteMembers(raft);
           this.#noteLeader(roleChange);
         },

@@ -7,6 +7,7 @@
  * - Commands are validated before they are appended to the log.
  * - Changes that are under way count towards the quota.
  * - The cluster gets its id before it answers the first change.
+ * - After a restart, local reads are refused until the store has every change that it had before.
  */
 
 import { now } from "../../../runtime/clock.ts";
@@ -24,7 +25,7 @@ import {
 import { clientWork } from "../../storage/work-turn.ts";
 import { describeAddress, parseAddress } from "../../transport/address.ts";
 import type { PeerStatus, TcpTransport } from "../../transport/tcp.ts";
-import { CommandError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";
+import { CommandError, CutOffError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";
 import { checkKey, checkOperation, type KvLimits } from "../limits.ts";
 import type { KvConsistency } from "../protocol.ts";
 import type { ChangeFeed, Keys } from "../store/change-feed.ts";
@@ -80,6 +81,9 @@ export class KvService {
   readonly #httpAddress: () => string | null;
   /** The attempt to give the cluster an id; null while there is none. */
   #founding: Promise<void> | null = null;
+  /** The end of the log that this node has started with, or less if a leader has shortened it since. */
+  #recoveredIndex = Number.POSITIVE_INFINITY;
+  #hasAppliedRecovered = false;
 
   /** @param options `service` returns the HTTP address of this node, or null if it has none. */
   constructor(
@@ -263,8 +267,20 @@ export class KvService {
    * wait for a later turn. They then see a later state, which is just as linearizable.
    */
   async read<T>(query: () => T, consistency: KvConsistency): Promise<T> {
-    if (consistency === "local") return clientWork.run(query);
-    return this.node.read(() => clientWork.run(query), consistency);
+    if (consistency !== "local") return this.node.read(() => clientWork.run(query), consistency);
+    if (!this.#hasAppliedRecovered) {
+      const { lastIndex, appliedIndex } = await this.node.status();
+      this.noteLog(lastIndex, appliedIndex);
+    }
+    if (!this.#hasAppliedRecovered) throw new CutOffError(this.node.id);
+    return clientWork.run(query);
+  }
+
+  /** @internal Takes note of the node's log. After a restart, the node applies it only once there is a leader. */
+  noteLog(lastIndex: number, appliedIndex: number): void {
+    this.#recoveredIndex = Math.min(this.#recoveredIndex, lastIndex);
+    this.#hasAppliedRecovered ||= appliedIndex >= this.#recoveredIndex;
+    this.#transport.isNewNode = this.#recoveredIndex === 0;
   }
 
   /** The id of the cluster; null if it has none yet. */

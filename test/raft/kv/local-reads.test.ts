@@ -1,0 +1,41 @@
+// A local read may be old, but shows no less than the node had before its restart.
+
+import { expect, it, onTestFinished, vi } from "vitest";
+import { newNode } from "../../../src/raft/csp/index.ts";
+import { encodeCommand } from "../../../src/raft/kv/store/commands.ts";
+import { ServerCluster } from "./servers.ts";
+
+const eventually = (check: () => unknown) => vi.waitFor(check, 20_000);
+
+it("is refused after a restart until the node has applied its log, and not when it is cut off later", async () => {
+  const cluster = await ServerCluster.start(newNode, 2);
+  onTestFinished(() => cluster.stopAll());
+  await cluster.client().set("a", "1");
+  await Promise.all([cluster.stop(1), cluster.stop(2)]);
+  const { httpAddress } = await cluster.start(1);
+  const read = async (path: string) =>
+    (await fetch(`http://127.0.0.1:${httpAddress?.port}${path}?consistency=local`)).status;
+  expect([await read("/kv/a"), await read("/kv")]).toEqual([503, 503]);
+  const waiting = cluster.client().getText("a", "local");
+  await cluster.start(2);
+  expect(await waiting).toBe("1");
+  await eventually(async () => expect(await read("/kv/a")).toBe(200));
+  await cluster.stop(2);
+  expect([await read("/kv/a"), await read("/kv/b")]).toEqual([200, 404]);
+});
+
+it("does not wait for entries that a new leader has removed from the log", async () => {
+  const cluster = await ServerCluster.start(newNode, 3);
+  onTestFinished(() => cluster.stopAll());
+  await cluster.client().set("a", "1");
+  const { node } = await cluster.leader();
+  const others = [1, 2, 3].filter((id) => id !== node.id);
+  await Promise.all(others.map((id) => cluster.stop(id)));
+  const open = encodeCommand({ kind: "open" });
+  await Promise.allSettled(Array.from({ length: 20 }, () => node.propose(open)));
+  await cluster.stop(node.id);
+  await Promise.all(others.map((id) => cluster.start(id)));
+  await cluster.leader();
+  const { service } = await cluster.start(node.id);
+  await eventually(async () => expect(await service.get("a", "local")).not.toBeNull());
+});

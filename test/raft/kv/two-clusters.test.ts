@@ -1,0 +1,138 @@
+// Clusters that meet by mistake, also before one of them has its id.
+
+import { expect, it, onTestFinished, vi } from "vitest";
+import { newNode } from "../../../src/raft/csp/index.ts";
+import { KvServer, type KvServerOptions } from "../../../src/raft/kv/index.ts";
+import type { Message } from "../../../src/raft/rules/index.ts";
+import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
+import { type TcpOptions, TcpTransport } from "../../../src/raft/transport/index.ts";
+import { freePorts } from "../../free-ports.ts";
+import { ServerCluster } from "./servers.ts";
+
+const at = (port = 0) => ({ host: "127.0.0.1", port });
+const eventually = (check: () => unknown) => vi.waitFor(check, 20_000);
+
+/** Starts a cluster that has the key "a", and collects the reasons why its connections end. */
+async function established(count: number) {
+  const reasons: string[] = [];
+  const left = (_remote: string, _node: unknown, reason: string) => reasons.push(reason);
+  const cluster = await ServerCluster.start(newNode, count, { observer: { left } });
+  onTestFinished(() => cluster.stopAll());
+  await cluster.client().set("a", "1");
+  const first = cluster.servers.get(1) as KvServer;
+  await eventually(() => expect(first.store.size).toBe(1));
+  const reported = (text: string) =>
+    eventually(() => expect(reasons).toContainEqual(expect.stringContaining(text)));
+  return { cluster, first, reported };
+}
+
+async function found(id: number, peers: KvServerOptions["peers"]): Promise<KvServer> {
+  const server = new KvServer({
+    id,
+    makeNode: newNode,
+    storage: new MemoryStorage(new MemoryDisk()),
+    listen: peers.get(id) ?? at(),
+    peers,
+    membership: "founder",
+    electionTimeoutMs: 300,
+    heartbeatMs: 50,
+  });
+  await server.start();
+  onTestFinished(() => server.stop());
+  return server;
+}
+
+/** Opens a transport that sends whatever it is given, as earlier versions do. */
+async function bare(id: number, options: Partial<TcpOptions>) {
+  const received: Message[] = [];
+  const transport = new TcpTransport({ id, cluster: "goroutine-kit", listen: at(), ...options });
+  await transport.open({ deliver: (message) => received.push(message), unreachable() {} });
+  onTestFinished(() => transport.close());
+  const connected = () => eventually(() => expect(transport.peers()[0]?.connected).toBe(true));
+  return { transport, received, connected };
+}
+
+it.each([
+  ["are new, and do not join", 1],
+  ["have lost their disks", 3],
+])("a node keeps its data if two others %s", async (_, count) => {
+  const { cluster, first, reported } = await established(count);
+  await Promise.all([cluster.stop(2), cluster.stop(3)]);
+  const [two, three] = await freePorts(2);
+  const peers = new Map([[2, at(two)], [3, at(three)], ...cluster.addresses]);
+  // Otherwise they might elect node 1 first.
+  const votes = vi.spyOn(first.transport, "send");
+  if (count > 1) votes.mockImplementation(() => {});
+  const { lastIndex } = await first.node.status();
+  const [other] = await Promise.all([found(2, peers), found(3, peers)]);
+  await reported("they were founded separately");
+  expect(await first.node.status()).toMatchObject({ lastIndex });
+  expect([first.store.size, other.store.size]).toEqual([1, 0]);
+});
+
+it("a new node that does not join can still be added", async () => {
+  const { cluster, first } = await established(1);
+  const [port] = await freePorts(1);
+  const second = await found(2, new Map([[2, at(port)], ...cluster.addresses]));
+  await first.service.addMember(2, `127.0.0.1:${port}`, "voter");
+  await first.node.transferLeadership(2);
+  await cluster.client().set("b", "2");
+  await eventually(() => expect([first.store.size, second.store.size]).toEqual([2, 2]));
+});
+
+it("a new cluster sends nothing to a node of another, which may be of an earlier version", async () => {
+  const ports = await freePorts(3);
+  const peers = new Map(ports.map((port, index) => [index + 1, at(port)]));
+  const refused = new Set<number>();
+  const { received } = await bare(1, {
+    listen: at(ports[0]),
+    peers,
+    maxBackoffMs: 20,
+    clusterId: () => "old",
+    observer: {
+      left: (_remote, _node, reason) => refused.add(Number(/^node (\d) belongs/.exec(reason)?.[1])),
+    },
+  });
+  await Promise.all([found(2, peers), found(3, peers)]);
+  await eventually(() => expect([refused.has(2), refused.has(3)]).toEqual([true, true]));
+  // A pre-vote changes nothing, and may leave before node 1 has called.
+  expect(received.filter(({ kind }) => kind !== "preVote")).toEqual([]);
+});
+
+it.each([
+  [9, { kind: "heartbeat", commit: 0, round: 1, sentMs: 0 }, "is not a member"],
+  [9, { kind: "removed", configurationIndex: 5 }, "is not a member"],
+  [2, { kind: "append", prevIndex: 0, prevTerm: 0, entries: [], commit: 0 }, "with a new log"],
+] as const)("node %i without a cluster id cannot send %j", async (from, message, reason) => {
+  const { cluster, first, reported } = await established(2);
+  await cluster.stop(2);
+  const { transport, connected } = await bare(from, {
+    peers: new Map([[1, first.transport.address]]),
+  });
+  await connected();
+  transport.send({ ...message, from, to: 1, term: 99 });
+  await reported(reason);
+  expect((await first.node.status()).term).toBeLessThan(99);
+});
+
+it("a node without a cluster id does not displace the member with its number", async () => {
+  const { cluster, first, reported } = await established(2);
+  await cluster.stop(2);
+  const { httpAddress } = await cluster.start(2);
+  const service = `127.0.0.1:${httpAddress?.port}`;
+  await eventually(() => expect(first.transport.serviceOf(2)).toBe(service));
+  await bare(2, { peers: new Map([[1, first.transport.address]]), service: () => "other:1" });
+  await reported("node 2 of this cluster is already connected");
+  expect(first.transport.serviceOf(2)).toBe(service);
+});
+
+it("a change is not forwarded into another cluster", async () => {
+  const [{ cluster }, { first: other }] = await Promise.all([established(2), established(1)]);
+  const follower = await cluster.follower();
+  await eventually(() => expect(follower.store.size).toBe(1));
+  vi.spyOn(follower.transport, "serviceOf").mockReturnValue(`127.0.0.1:${other.httpAddress?.port}`);
+  const url = `http://127.0.0.1:${follower.httpAddress?.port}/kv/b`;
+  const response = await fetch(url, { method: "PUT" });
+  expect(await response.text()).toContain(`leads to a node of cluster ${other.store.clusterId}`);
+  expect([response.status, other.store.size]).toEqual([503, 1]);
+});
