@@ -41,6 +41,10 @@ export interface Command<K extends Kinds> {
   readonly alternatives?: readonly (keyof K & string)[];
   /** Reports whether an error is an expected failure, which ends with its message and status 1. */
   readonly isFailure?: (error: Error) => boolean;
+  /** Called for an option that is given with different values, of which the last one counts. */
+  readonly repeated?: (option: string) => void;
+  /** Returns the message of an error as it may be printed. By default, it is printed as it is. */
+  readonly redact?: (message: string) => string;
 }
 
 type Reader<K extends Kinds, Result> = (
@@ -58,6 +62,7 @@ export async function runCommand<const K extends Kinds>(
   { out, err }: Output,
   body: Reader<K, number | Promise<number>>,
 ): Promise<number> {
+  const { redact = (message) => message } = command;
   try {
     const { flags, positionals } = parse(command, args);
     if (flags["help"] !== true) return await body(valuesOf(command, flags), positionals);
@@ -65,11 +70,11 @@ export async function runCommand<const K extends Kinds>(
     return 0;
   } catch (error) {
     if (error instanceof UsageError) {
-      err(`${command.name}: ${error.message}\n\n${command.help}`);
+      err(`${command.name}: ${redact(error.message)}\n\n${command.help}`);
       return 2;
     }
     if (!(error instanceof Error && command.isFailure?.(error))) throw error;
-    err(`${command.name}: ${error.message}\n`);
+    err(`${command.name}: ${redact(error.message)}\n`);
     return 1;
   }
 }
@@ -84,7 +89,14 @@ function parse<K extends Kinds>(
   for (const [name, type] of Object.entries(command.options)) options[name] = { type };
   try {
     const allowPositionals = command.positionals ?? false;
-    const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals });
+    const config = { args: [...args], options, allowPositionals, tokens: true } as const;
+    const { values, positionals, tokens } = parseArgs(config);
+    const overridden = tokens.flatMap((token) =>
+      token.kind === "option" && token.value !== undefined && token.value !== values[token.name]
+        ? [token.name]
+        : [],
+    );
+    for (const name of new Set(overridden)) command.repeated?.(name);
     return { flags: values, positionals };
   } catch (error) {
     throw error instanceof TypeError ? new UsageError(error.message) : error;

@@ -176,7 +176,10 @@ describe("raft backup and restore", () => {
           synced.push(`${stats.isFile() ? "file" : "folder"}: ${(await readdir(folder)).join()}`);
       });
       await run(backup, ["--data", join(base, "lost", "2"), "--output", join(folder, "backup")]);
-      expect(synced).toEqual(["file: backup.tmp", "folder: backup"]);
+      expect(synced).toEqual([
+        expect.stringMatching(/^file: backup\.[\w-]+\.tmp$/),
+        "folder: backup",
+      ]);
     },
   );
 

@@ -6,10 +6,9 @@
 
 import { randomUUID } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { open, readdir, rename, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { get as getPlain } from "node:http";
 import { get as getEncrypted } from "node:https";
-import { dirname } from "node:path";
 import process from "node:process";
 import { checkImage, decodeBackup, encodeBackup } from "../../raft/kv/store/image.ts";
 import { KvStore } from "../../raft/kv/store/store.ts";
@@ -19,6 +18,8 @@ import { statePieces } from "../../raft/storage/storage.ts";
 import { checkAuthority } from "../../raft/transport/sockets.ts";
 import { type Output, UsageError } from "../command-line.ts";
 import { type Environment, fileOf, required, runRaftCommand, tokenOf } from "./options.ts";
+import { writeAtomically } from "./output-file.ts";
+import { withoutCredentials } from "./secrets.ts";
 
 const HELP = `usage: goroutine-kit raft backup --output FILE --from URL [--tls-ca FILE] [--token-file FILE]
        goroutine-kit raft backup --output FILE --data DIR
@@ -55,7 +56,7 @@ export function backup(
   output: Output,
   environment: Environment = process.env,
 ): Promise<number> {
-  return runRaftCommand(command, args, environment, output, async (values) => {
+  return runRaftCommand(command, args, environment, output, async (values, warn) => {
     const { from, data } = values;
     const file = required("output", values.output);
     if ((from === undefined) === (data === undefined))
@@ -64,51 +65,44 @@ export function backup(
     const pieces =
       from === undefined
         ? backupOfDirectory(data as string)
-        : backupOfNode(from, {
+        : backupOfNode(from, warn, {
             token: tokenOf(values["token-file"], environment),
             ca: ca === undefined ? undefined : fileOf("tls-ca", ca),
           });
-    const { bytes, version } = await writeAtomically(file, pieces);
-    output.out(`${file}: ${bytes} bytes, up to version ${version}\n`);
+    const { bytes, checked } = await writeAtomically(file, pieces, (path) =>
+      decodeBackup(createReadStream(path, { highWaterMark: 4 << 20 }), checkImage),
+    );
+    output.out(`${file}: ${bytes} bytes, up to version ${checked.version}\n`);
   });
 }
 
-async function writeAtomically(file: string, pieces: AsyncIterable<Uint8Array>) {
-  const temporary = `${file}.tmp`;
-  // A file that is left from an earlier attempt would keep its permissions.
-  await rm(temporary, { force: true });
-  const handle = await open(temporary, "wx", 0o600);
-  let bytes = 0;
-  try {
-    for await (const piece of pieces) {
-      await handle.writeFile(piece);
-      bytes += piece.length;
-    }
-    await handle.sync();
-    const { version } = await decodeBackup(
-      createReadStream(temporary, { highWaterMark: 4 << 20 }),
-      checkImage,
+/** Returns the URL of a node's backup. It may have the token as its password. */
+function backupUrlOf(from: string, warn: (text: string) => void): URL {
+  const given = URL.canParse(from) ? new URL(from) : null;
+  // With a raw "/", "?" or "#" in a password, its first part is taken for the host.
+  if (
+    given === null ||
+    !/^https?:$/.test(given.protocol) ||
+    (given.pathname + given.search + given.hash).includes("@")
+  )
+    throw new UsageError(
+      `--from is ${withoutCredentials(from)}; it must be a URL such as http://127.0.0.1:8001`,
     );
-    await rename(temporary, file);
-    // Makes the new name durable.
-    await nodeDirectory(dirname(file)).sync();
-    return { bytes, version };
-  } finally {
-    await handle.close();
-    await rm(temporary, { force: true });
-  }
+  if (!/^\/(backup\/?)?$/.test(given.pathname) || given.search !== "")
+    warn(`the path and query of --from are ignored; the backup is from ${given.origin}/backup`);
+  return new URL("/backup", given);
 }
 
 const silenceMs = 30_000;
 
 async function* backupOfNode(
   from: string,
+  warn: (text: string) => void,
   { token, ca }: { readonly token: string | undefined; readonly ca: string | undefined },
 ): AsyncGenerator<Uint8Array, void, void> {
   if (ca !== undefined) checkAuthority(ca, "--tls-ca");
-  if (!URL.canParse(from) || !/^https?:$/.test(new URL(from).protocol))
-    throw new UsageError(`--from is ${from}; it must be a URL such as http://127.0.0.1:8001`);
-  const url = new URL("/backup", from);
+  const url = backupUrlOf(from, warn);
+  const shown = url.origin + url.pathname;
   const get = url.protocol === "https:" ? getEncrypted : getPlain;
   const headers =
     token === undefined ? {} : { authorization: `Bearer ${Buffer.from(token).toString("latin1")}` };
@@ -118,23 +112,24 @@ async function* backupOfNode(
       { headers, timeout: silenceMs, ...(ca === undefined ? {} : { ca }) },
       resolve,
     );
-    request.on("error", reject);
-    request.on("timeout", () =>
-      request.destroy(new Error(`${url} was silent for ${silenceMs} ms`)),
+    // The error for a host with several addresses has no message.
+    request.on("error", (cause: NodeJS.ErrnoException) =>
+      reject(new Error(`${shown} did not answer: ${cause.message || cause.code}`, { cause })),
     );
+    request.on("timeout", () => request.destroy(new Error(`it was silent for ${silenceMs} ms`)));
   });
   if (response.statusCode === 200) {
     try {
       for await (const piece of response as AsyncIterable<Uint8Array>) yield piece;
     } catch (cause) {
-      throw new Error(`${url} ended the connection before the backup was complete`, { cause });
+      throw new Error(`${shown} ended the connection before the backup was complete`, { cause });
     }
     return;
   }
   const body: Uint8Array[] = [];
   for await (const piece of response as AsyncIterable<Uint8Array>) body.push(piece);
   throw new Error(
-    `${url} responded with status ${response.statusCode}: ${Buffer.concat(body).toString().trim()}`,
+    `${shown} responded with status ${response.statusCode}: ${Buffer.concat(body).toString().trim()}`,
   );
 }
 

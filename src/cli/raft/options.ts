@@ -1,9 +1,13 @@
 /**
  * Options of the `raft` commands. Each can also be set by an environment variable (--data by RAFT_DATA,
  * --tls-ca by RAFT_TLS_CA); the command line takes precedence.
+ *
+ * Invariant: a value is taken as it is given, since a node may already keep its data under a name with quotes or `~`.
+ * One that was probably meant otherwise gets a warning.
  */
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { OptionError } from "../../raft/rules/index.ts";
 import { type Address, parseAddress } from "../../raft/transport/address.ts";
 import { AddressError } from "../../raft/transport/errors.ts";
@@ -16,6 +20,7 @@ import {
   type Values,
   wholeNumber,
 } from "../command-line.ts";
+import { withoutCredentials, withoutSecrets } from "./secrets.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -25,23 +30,63 @@ export function runRaftCommand<const K extends Kinds>(
   args: readonly string[],
   environment: Environment,
   output: Output,
-  body: (values: Values<K>) => Promise<void>,
+  body: (values: Values<K>, warn: (text: string) => void) => Promise<void>,
 ): Promise<number> {
   const variable = (option: string) =>
     environment[`RAFT_${option.toUpperCase().replaceAll("-", "_")}`]?.trim() || undefined;
+  const token = variable("token");
+  const redact = (message: string) => withoutSecrets(message, token);
+  const warn = (text: string) => output.err(`WARN ${command.name}: ${redact(text)}\n`);
+  const repeated = (option: string) =>
+    warn(
+      `--${option} is given several times, and only the last counts${listOptions.has(option) ? "; give one list, with commas" : ""}`,
+    );
   return runCommand(
-    { ...command, variable, isFailure: () => true },
+    { ...command, variable, repeated, redact, isFailure: () => true },
     args,
     output,
     async (values) => {
+      for (const [name, value] of Object.entries(values)) {
+        const doubt = typeof value === "string" ? doubtAbout(name, value) : null;
+        if (doubt !== null) warn(doubt);
+      }
+      if ("token-file" in values && values["token-file"] === undefined && isQuoted(token ?? ""))
+        warn("RAFT_TOKEN has quotes, which count as part of the token");
       try {
-        await body(values);
+        await body(values, warn);
         return 0;
       } catch (error) {
         throw error instanceof OptionError ? new UsageError(error.message) : error;
       }
     },
   );
+}
+
+const listOptions = new Set(["peers", "http-names"]);
+const dataOptions = new Set(["data", "output", "backup"]);
+const certificateOptions = new Set(["tls-cert", "tls-ca"]);
+/** People also give the secret itself instead of the path of its file, so these values are not shown. */
+const secretOptions = new Set(["tls-key", "token-file"]);
+
+/** A longer value is rather the content of a file, which may include a key in any encoding. */
+const maxShownPathLength = 200;
+
+const isQuoted = (value: string): boolean => /^["'“‘]|["'”’]$/.test(value);
+
+/** Returns a warning if a value has something that a shell would have removed or expanded. */
+function doubtAbout(name: string, value: string): string | null {
+  const isPath = [dataOptions, certificateOptions, secretOptions].some((each) => each.has(name));
+  const part = isQuoted(value) ? "quotes" : isPath ? literalPartOf(value) : null;
+  if (part === null) return null;
+  const place = dataOptions.has(name) ? `, so it names ${JSON.stringify(resolve(value))}` : "";
+  return `--${name} is taken literally, with its ${part}${place}`;
+}
+
+function literalPartOf(path: string): string | null {
+  if (path.startsWith("~")) return "~";
+  if (/\$[{\w]|%\w+%/.test(path)) return "variable";
+  if (path !== path.trim()) return "white space";
+  return path === "-" ? "dash" : null;
 }
 
 /** @throws {UsageError} if the option was not given. */
@@ -62,6 +107,7 @@ export function listOf(text: string): readonly string[] {
  * @throws {UsageError}
  */
 export function peersOf(text: string): ReadonlyMap<number, Address> {
+  refuseCredentials(text);
   const peers = new Map<number, Address>();
   for (const part of listOf(text.replace(/\s*=\s*/g, "="))) {
     const [id = "", ...rest] = part.split("=");
@@ -74,12 +120,20 @@ export function peersOf(text: string): ReadonlyMap<number, Address> {
 
 /** @throws {UsageError} */
 export function addressOf(text: string): Address {
+  refuseCredentials(text);
   try {
     return parseAddress(text);
   } catch (error) {
     if (error instanceof AddressError) throw new UsageError(error.message);
     throw error;
   }
+}
+
+function refuseCredentials(text: string): void {
+  if (/[@?]/.test(text))
+    throw new UsageError(
+      `${JSON.stringify(withoutCredentials(text))} has a user, a password or a query; an address is only host:port`,
+    );
 }
 
 /**
@@ -138,7 +192,13 @@ export function fileOf(name: string, path: string): string {
       bytes,
     );
   } catch (error) {
-    throw new UsageError(`--${name} cannot be read: ${(error as Error).message}`);
+    const { message, code } = error as NodeJS.ErrnoException;
+    const mayBeSecret =
+      (secretOptions.has(name) || path.length > maxShownPathLength) && !existsSync(path);
+    const reason = mayBeSecret
+      ? `${code}; it must be the path of a file, and is not shown in case it is the secret itself`
+      : message;
+    throw new UsageError(`--${name} cannot be read: ${reason}`);
   }
 }
 

@@ -1,0 +1,17 @@
+/** Keeps secrets out of messages, which repeat what was typed and end up in logs and mail. */
+
+const hidden = "***";
+
+/** Shorter tokens are also parts of ordinary words, and hiding those would reveal them. */
+const minTokenLength = 8;
+
+/** Returns a message without this token, and without private keys and assignments of a token. */
+export function withoutSecrets(message: string, token = ""): string {
+  const text = token.length < minTokenLength ? message : message.replaceAll(token, hidden);
+  return text.replace(/-----BEGIN[^]*/, hidden).replace(/(token=)[^\s'"]+/gi, `$1${hidden}`);
+}
+
+/** Returns an address or URL, valid or not, without its user, password and query. */
+export function withoutCredentials(address: string): string {
+  return address.replace(/^(\w+:\/\/)?[^]*@/, `$1${hidden}@`).replace(/([?#])[^]+/, `$1${hidden}`);
+}
