@@ -47,9 +47,9 @@ async function run(prompts: string[], answer: Answer, silenceMs = 60_000) {
   return { ...ended, requests, saved };
 }
 
-it("compiles, and has about 60 lines", async () => {
+it("compiles, and has about 50 lines", async () => {
   expect(await typeErrors(folder)).toBe("");
-  expect(source.split("\n").length).toBeLessThanOrEqual(62);
+  expect(source.split("\n").length).toBeLessThanOrEqual(52);
 });
 
 it("reads two answers at a time, urgent ones first, and shows and saves each", async () => {
@@ -106,6 +106,6 @@ it("repeats a silent request, and saves no answer that stalls or breaks off", as
   const result = await run(["silent", "stalls", "breaks"], answer, 1500);
   expect(result).toMatchObject({ status: 1, saved: ["whole"] });
   expect(result.stdout).toContain("stalls: half");
-  expect(result.stderr).toContain("stalls: context deadline exceeded\n");
+  expect(result.stderr).toContain("stalls: idleTimeout: the source was silent for 1500 ms\n");
   expect(result.stderr).toContain("breaks: ");
 });
