@@ -5,7 +5,7 @@
  * - One goroutine reads the source, from the first receive of any reader on, or at once with `keepOpen`.
  * - Each value goes to all who have subscribed at that moment, in one step.
  * - A reader has at most `capacity` values to receive, or one more while the source waits for it.
- * - With `overflow`, the source waits only for readers that have kept up, and only until the next lull (lull.ts).
+ * - With `overflow`, the source waits only for readers that were waiting since the last lull (lull.ts), until the next.
  * - It ends once: with the source, when it is stopped or cancelled or, without `keepOpen`, when its last reader has
  *   left. The source is released then, and later readers get only the error, if there was one.
  */
@@ -17,7 +17,7 @@ import { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overfl
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import { listenerOf } from "../runtime/cancel-signal.ts";
 import { operation, type Parked } from "../runtime/operation.ts";
-import { warnOfUnknown } from "../runtime/options.ts";
+import { warnOfOptionsIn, warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { park, ready } from "../runtime/scheduler.ts";
 import { countCall } from "../runtime/turn.ts";
@@ -35,8 +35,8 @@ export interface BroadcastOptions {
   readonly capacity?: number | undefined;
   /**
    * The policy for a value that comes while a reader's buffer is full. It affects that reader only. By default the
-   * source waits for the reader. A reader that has been keeping up first gets to run, so a burst reaches it in full
-   * unless it waits for a timer or for I/O.
+   * source waits for the reader. A reader that is waiting when a burst comes first gets to run, and receives all of
+   * it unless it stops for a timer or for I/O.
    */
   readonly overflow?: Overflow | undefined;
   /**
@@ -62,6 +62,7 @@ export interface Broadcast<T> extends Disposable {
   stop(): void;
 }
 
+const OPTIONS = ["capacity", "overflow", "keepOpen", "signal"];
 const POLICIES: readonly unknown[] = [undefined, "dropNewest", "dropOldest", "fail"];
 
 /**
@@ -96,7 +97,8 @@ export function broadcast<T>(
   if (!Number.isInteger(capacity) || capacity < 0 || capacity > MAX_CAPACITY)
     throw new CapacityError(capacity, MAX_CAPACITY);
   if (!POLICIES.includes(overflow)) throw new OverflowPolicyError(overflow);
-  warnOfUnknown("broadcast", options, ["capacity", "overflow", "keepOpen", "signal"]);
+  warnOfUnknown("broadcast", options, OPTIONS);
+  if (cancel !== options) warnOfOptionsIn("broadcast", cancel, OPTIONS);
   const cancellation = new Cancellation(cancel, options);
   const hub = new Hub(
     readerOf("broadcast", source),
@@ -128,6 +130,7 @@ class Hub<T> implements Publisher<T> {
   /** Reads and releases the source. It emits nothing itself. */
   readonly #pump: Stream<never>;
   readonly #stopListening: () => void;
+  #lulls = 0;
   #hasEnded = false;
   #failure: Failure | null = null;
 
@@ -151,6 +154,7 @@ class Hub<T> implements Publisher<T> {
   }
 
   subscribe(cancel: Cancel | undefined): Stream<T> {
+    warnOfOptionsIn("subscribe", cancel, OPTIONS);
     const cancellation = new Cancellation(cancel);
     const signal = signalOf(cancellation.context);
     const subscription = new Subscription(this, signal);
@@ -163,10 +167,11 @@ class Hub<T> implements Publisher<T> {
       this.end(null);
       return pump.finish();
     };
-    return new Stream<T>([{ close }], cancellation, function subscriber(out, ctx) {
+    subscription.stream = new Stream<T>([{ close }], cancellation, function subscriber(out, ctx) {
       if (ctx.err() === undefined) pump.check();
       return subscription.run(out, ctx);
     });
+    return subscription.stream;
   }
 
   advanced(subscription: Subscription<T>): void {
@@ -207,7 +212,6 @@ class Hub<T> implements Publisher<T> {
     const caughtUp = operation<void>((g) => {
       if (this.#behind.size === 0 || this.#hasEnded) return true;
       park(g, this.#waiting);
-      if (this.#overflow !== undefined) this.#lull.expect();
       return false;
     });
     try {
@@ -229,13 +233,15 @@ class Hub<T> implements Publisher<T> {
     const next = this.#reader.tryNext(ctx) ?? (yield* this.#reader.next(ctx));
     if (!next.ok || this.#hasEnded) return false;
     for (const subscription of this.#subscriptions) this.#offer(subscription, next.value);
+    if (this.#overflow !== undefined) this.#lull.expect();
     return true;
   }
 
   #offer(subscription: Subscription<T>, value: T): void {
+    if (subscription.stream?.hasReceiver) subscription.waitedAt = this.#lulls;
     if (subscription.tryHand(value)) return;
     if (subscription.length < this.#capacity) subscription.push(value);
-    else if (this.#overflow === undefined || subscription.keepsUp) {
+    else if (this.#overflow === undefined || subscription.waitedAt === this.#lulls) {
       this.#behind.add(subscription);
       subscription.push(value);
     } else this.#overflowWith(subscription, value);
@@ -243,6 +249,7 @@ class Hub<T> implements Publisher<T> {
 
   /** Applies the policy to the readers that have had their turn, and have made no room. */
   #stopWaiting(): void {
+    this.#lulls++;
     if (this.#hasEnded) return;
     for (const subscription of this.#behind) {
       this.#overflowWith(subscription, subscription.takeBack());

@@ -136,6 +136,11 @@ export class Stream<T>
     return 0;
   }
 
+  /** True while a receiver waits. @internal */
+  get hasReceiver(): boolean {
+    return !this.#channel.recvq.empty;
+  }
+
   get [FOREIGN](): true {
     return true;
   }
@@ -193,7 +198,7 @@ export class Stream<T>
   }
 
   #parkUnlessAsked(g: Goroutine): boolean {
-    if (!this.#channel.recvq.empty) return true;
+    if (this.hasReceiver) return true;
     park(g, (this.#unasked ??= new WaitQueue("chan send", this.#channel)));
     return false;
   }

@@ -16,7 +16,7 @@ import { operation, type Parked } from "../runtime/operation.ts";
 import { park, ready } from "../runtime/scheduler.ts";
 import type { Failure } from "../runtime/unreported-errors.ts";
 import { CALL, type WaitedOn, Waiter, WaitQueue } from "../runtime/waiter.ts";
-import type { Output } from "./stream.ts";
+import type { Output, Stream } from "./stream.ts";
 
 /** The broadcast, as its subscriptions see it. */
 export interface Publisher<T> extends WaitedOn {
@@ -27,6 +27,10 @@ export interface Publisher<T> extends WaitedOn {
 }
 
 export class Subscription<T> {
+  /** The stream that it feeds, which is made after it. */
+  stream: Stream<T> | null = null;
+  /** The broadcast's count of lulls when a value last found the reader waiting. */
+  waitedAt = -1;
   readonly #publisher: Publisher<T>;
   readonly #values = new Fifo<T>();
   readonly #waiting: WaitQueue;
@@ -40,8 +44,6 @@ export class Subscription<T> {
   #out: Output<T> | null = null;
   #hasEnded = false;
   #failure: Failure | null = null;
-  /** False from an overflow until the reader is found waiting again. */
-  #keepsUp = true;
 
   constructor(publisher: Publisher<T>, cancel: CancelSignal) {
     this.#publisher = publisher;
@@ -55,11 +57,6 @@ export class Subscription<T> {
     return this.#values.length;
   }
 
-  /** False if the reader has overflowed, and has not waited for a value since. */
-  get keepsUp(): boolean {
-    return this.#keepsUp;
-  }
-
   /** Hands `value` to the reader if that is waiting, and otherwise keeps it. */
   push(value: T): void {
     this.#values.push(value);
@@ -68,14 +65,11 @@ export class Subscription<T> {
 
   /** Hands `value` to the reader if that is waiting. Returns whether it was. */
   tryHand(value: T): boolean {
-    const isHanded = this.#values.length === 0 && this.#out?.channel.trySend(value) === true;
-    this.#keepsUp ||= isHanded;
-    return isHanded;
+    return this.#values.length === 0 && this.#out?.channel.trySend(value) === true;
   }
 
   /** Undoes the last `push`, since the reader has not made room for it. Returns that value. */
   takeBack(): T {
-    this.#keepsUp = false;
     const values = this.#values.takeAll();
     const newest = values.pop() as T;
     for (const value of values) this.#values.push(value);

@@ -1,6 +1,6 @@
 /**
- * Warnings about options that a function does not know. To refuse them would break programs, and to ignore them hides a
- * mistake such as `{ retries: 0 }`.
+ * Warnings about options that a function does not know, and about a context, a signal or options in the wrong place. To
+ * refuse them would break programs, and to ignore them hides a mistake such as `{ retries: 0 }` or `retry(fn, signal)`.
  *
  * Invariant: each function warns of each name once, so a server does not fill its log.
  */
@@ -11,8 +11,16 @@ import { node } from "./platform/host.ts";
 const MAX_WARNINGS = 100;
 let warned: Set<string> | undefined;
 
-/** Warns of each own property of `options` that is not in `known`. */
+/** Warns of each own property of `options` that is not in `known`, and if `options` is a signal or no object. */
 export function warnOfUnknown(caller: string, options: object, known: readonly string[]): void {
+  if (options === undefined || options === null) return;
+  if (typeof options !== "object" || isSignal(options)) {
+    const what = typeof options === "object" ? "signal" : typeof options;
+    warnOfIgnored(
+      `${caller}: a ${what} has no effect in place of the options, which are ${known.join(", ")}`,
+    );
+    return;
+  }
   for (const name in options) {
     if (!known.includes(name) && Object.hasOwn(options, name)) warn(caller, options, name, known);
   }
@@ -23,6 +31,35 @@ function warn(caller: string, options: object, name: string, known: readonly str
   if ("deadline" in options && "err" in options && known.includes("signal")) return;
   const text = `${caller}: the option "${name}" is unknown and has no effect; the options are ${known.join(", ")}`;
   warnOnce(text, "GOROUTINE_KIT_UNKNOWN_OPTION");
+}
+
+/**
+ * Warns if `extra`, which follows the last parameter, is a context, a signal or options. Other values are no mistake: array
+ * methods and event emitters pass them to any callback. Callers test `arguments.length` first, which costs nothing.
+ */
+export function warnOfExtra(caller: string, extra: unknown): void {
+  if (typeof extra !== "object" || extra === null) return;
+  if (isSignal(extra) || "signal" in extra || extra.constructor === Object)
+    warnOfIgnored(`${caller}: a context, a signal or options after its arguments have no effect`);
+}
+
+/** Warns of each of the options `names` that is in `cancel`, of which only the signal counts. */
+export function warnOfOptionsIn(caller: string, cancel: unknown, names: readonly string[]): void {
+  if (cancel?.constructor !== Object) return;
+  for (const name of names) {
+    if (name !== "signal" && Object.hasOwn(cancel, name))
+      warnOfIgnored(`${caller}: the option "${name}" has no effect in the argument that cancels`);
+  }
+}
+
+/** Warns of an argument in the wrong place. */
+export function warnOfIgnored(text: string): void {
+  warnOnce(text, "GOROUTINE_KIT_IGNORED_ARGUMENT");
+}
+
+// Not `instanceof`: it may be a signal of another realm or of a polyfill.
+function isSignal(value: object): boolean {
+  return "aborted" in value && "addEventListener" in value;
 }
 
 /** Emits a warning of the process, unless it has had this text. */

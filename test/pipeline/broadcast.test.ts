@@ -11,6 +11,7 @@ import {
   CapacityError,
   type Chan,
   chan,
+  Gosched,
   go,
   now,
   sleep,
@@ -253,6 +254,17 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
       expect(await got).toEqual(upTo(10));
       stream.stop();
     }));
+});
+
+it("a reader that was not waiting gets the latest value, even right after a burst", async () => {
+  const source = chan<number>();
+  using shared = broadcast(source, { capacity: 1, overflow: "dropOldest" });
+  const stream = shared.subscribe();
+  await Promise.all([stream.recv(), source.send(0)]);
+  for (let n = 0; n < 20; n++) await turn();
+  for (const value of [1, 2]) await source.send(value);
+  await Gosched();
+  expect(await stream.recv()).toBe(2);
 });
 
 describe("with keepOpen", () => {
