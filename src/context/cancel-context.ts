@@ -18,9 +18,11 @@
 import { Channel, chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import type { Polled } from "../csp/poll.ts";
+import { beginAnnouncing, endAnnouncing } from "../runtime/announcing.ts";
 import { CancelSignal, ownCancelSignal } from "../runtime/cancel.ts";
 import { allowManyListeners } from "../runtime/platform/host.ts";
 import { beforeAging } from "../runtime/waiter.ts";
+import { ChildRef, Children } from "./children.ts";
 import { type Context, DerivedContext, innermost } from "./context.ts";
 import { removeStacksSoon, restore } from "./errors.ts";
 import { faceOf, type Innermost } from "./face.ts";
@@ -31,74 +33,6 @@ import { faceOf, type Innermost } from "./face.ts";
  * @param readsClock false for a wait, which lets timers run anyway.
  */
 export type Poll = (readsClock: boolean) => void;
-
-/** The reference of parents to a child: strong while there are more calls of `hold` than of `release`. */
-class ChildRef {
-  readonly #weak: WeakRef<CancelContext>;
-  #strong: CancelContext | null = null;
-  #holds = 0;
-
-  constructor(child: CancelContext) {
-    this.#weak = new WeakRef(child);
-  }
-
-  get isStrong(): boolean {
-    return this.#strong !== null;
-  }
-
-  /** Returns whether the reference was weak. */
-  hold(child: CancelContext): boolean {
-    this.#strong = child;
-    return this.#holds++ === 0;
-  }
-
-  /** Returns whether the reference has become weak. */
-  release(): boolean {
-    // A hold may date from before the child had a parent.
-    if (this.#holds === 0 || --this.#holds > 0) return false;
-    this.#strong = null;
-    return true;
-  }
-
-  get child(): CancelContext | undefined {
-    return this.#strong ?? this.#weak.deref();
-  }
-}
-
-const FIRST_SWEEP = 64;
-
-/** The children of a context, in the order in which they were made. */
-class Children {
-  readonly #refs = new Set<ChildRef>();
-  #sweepAt = FIRST_SWEEP;
-
-  add(ref: ChildRef): void {
-    if (this.#refs.size >= this.#sweepAt) this.#sweep();
-    this.#refs.add(ref);
-  }
-
-  remove(ref: ChildRef): void {
-    this.#refs.delete(ref);
-  }
-
-  list(): CancelContext[] {
-    const live: CancelContext[] = [];
-    for (const { child } of this.#refs) {
-      if (child !== undefined) live.push(child);
-    }
-    return live;
-  }
-
-  // Removes the references to collected contexts. Runs when the number has doubled: O(1) amortized.
-  #sweep(): void {
-    for (const ref of this.#refs) {
-      const { child } = ref;
-      if (child === undefined) this.#refs.delete(ref);
-      else if (ref.isStrong) child.releaseIdleDone();
-    }
-    this.#sweepAt = Math.max(FIRST_SWEEP, this.#refs.size * 2);
-  }
-}
 
 // The done channel of contexts that ended before `done` was called.
 const closedDone: Chan<never> = chan<never>();
@@ -321,6 +255,15 @@ export class CancelContext extends DerivedContext {
   /** Ends this context and all below it with `err`, which is also the cause if none is given. */
   cancelTree(err: Error, cause?: unknown): void {
     if (this.#err !== undefined) return;
+    beginAnnouncing();
+    try {
+      this.#endTree(err, cause);
+    } finally {
+      endAnnouncing();
+    }
+  }
+
+  #endTree(err: Error, cause: unknown): void {
     if (this.#children === null) {
       this.endAlone(err, cause ?? err);
       this.announceEnd();

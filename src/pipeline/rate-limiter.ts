@@ -11,9 +11,11 @@
  * - Times are whole nanoseconds and tokens are computed as in Go, so that `allow` and `reserve` decide alike.
  */
 
-import { type Cancel, cancelWith, signalOf } from "../runtime/cancel.ts";
+import { afterAnnouncing } from "../runtime/announcing.ts";
+import { type Cancel, cancelWith, firstWanted, signalOf } from "../runtime/cancel.ts";
 import { type ClockTimer, now, startTimer } from "../runtime/clock.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { asyncWaiter, completed, park, ready } from "../runtime/scheduler.ts";
 import { VALUE, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { WAITING } from "../sync/operations.ts";
@@ -66,6 +68,7 @@ export class RateLimiter {
    * @throws {RateError} if `perSecond` is not a number from 0, or `burst` is not a whole number from 0.
    */
   constructor(perSecond: number, burst: number) {
+    if (arguments.length > 2) warnOfExtra("RateLimiter", arguments[2]);
     checkRate(perSecond);
     checkBurst(burst);
     this.#perSecond = perSecond;
@@ -187,14 +190,14 @@ export class RateLimiter {
         other.reservedBefore -= n;
       }
     }
-    this.#serve();
+    afterAnnouncing(() => this.#serve());
   }
 
   /** Wakes the waiters whose tokens are earned, and sets the timer for the next. */
   #serve(): void {
     this.#timer?.stop();
     this.#count(nowNs());
-    for (let w = this.#waiters.first; w !== null; w = this.#waiters.first) {
+    for (let w = firstWanted(this.#waiters); w !== null; w = firstWanted(this.#waiters)) {
       const ticket = w.value as Ticket;
       const delayNs = this.#nsUntil(ticket);
       if (delayNs > ROUNDING_NS) {
@@ -209,6 +212,7 @@ export class RateLimiter {
   }
 
   #serveIn(delayNs: number): void {
+    this.#timer?.stop();
     this.#timer = startTimer(delayNs / NANOSECONDS_PER_MS, () => this.#serve());
   }
 

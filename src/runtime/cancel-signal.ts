@@ -10,6 +10,7 @@
  * - On abort, listeners are called once, in the order in which they were added.
  */
 
+import { beginAnnouncing, endAnnouncing } from "./announcing.ts";
 import { describe } from "./describe.ts";
 import { awaitTimeout, hasTimeout } from "./platform/event-loop.ts";
 import { isolatesRequests } from "./platform/host.ts";
@@ -93,9 +94,14 @@ export abstract class CancelSignal {
 
   /** Calls all listeners after the signal has aborted. */
   fire(): void {
-    for (let listener = this.#first; listener !== null; listener = this.#first) {
-      this.#unlink(listener);
-      listener.abort();
+    beginAnnouncing();
+    try {
+      for (let listener = this.#first; listener !== null; listener = this.#first) {
+        this.#unlink(listener);
+        listener.abort();
+      }
+    } finally {
+      endAnnouncing();
     }
     this.#byFunction = null;
   }

@@ -7,6 +7,7 @@
  * - A cancelled wait has left its queue and received nothing.
  */
 
+import { beginAnnouncing, endAnnouncing } from "./announcing.ts";
 import type { Cancel, CancelSignal, Listener } from "./cancel-signal.ts";
 import * as signals from "./cancel-signal.ts";
 import { type ClockTimer, startTimer } from "./clock.ts";
@@ -34,6 +35,12 @@ const CALL = waiters.CALL;
 const CALL_FAILURE = waiters.CALL_FAILURE;
 const failureOf = waiters.failureOf;
 
+/** The `resume` of an interruptible waiter. It leads `firstWanted` to the wait, which saves a field in every waiter. */
+interface Resumer {
+  (): void;
+  wait?: Interruptible;
+}
+
 /** A parked wait that a signal or a timer can end. It intercepts the wake-up of its waiter, to disarm them. */
 class Interruptible implements Listener {
   earlier: Listener | null = null;
@@ -52,7 +59,9 @@ class Interruptible implements Listener {
     this.#signal = signal;
     this.#onInterrupt = onInterrupt;
     w.mode = CALL;
-    w.resume = this.woken.bind(this);
+    const resume: Resumer = this.woken.bind(this);
+    if (onInterrupt !== undefined) resume.wait = this;
+    w.resume = resume;
   }
 
   woken(): void {
@@ -67,6 +76,14 @@ class Interruptible implements Listener {
   abort(): void {
     const reason = this.#signal?.reason;
     if (this.interrupt(reason)) fail(this.#waiter, reason);
+  }
+
+  /** Ends the wait if its signal has aborted, although that has not called it yet. Returns whether it has. */
+  abortIfDue(): boolean {
+    if (this.#signal?.aborted !== true) return false;
+    this.#signal.remove(this);
+    this.abort();
+    return true;
   }
 
   /** Takes the waiter out of its queue. Returns false if it has none, since its simulation has ended. */
@@ -89,6 +106,24 @@ class Interruptible implements Listener {
  */
 export function cancelWith(w: Waiter, signal: CancelSignal, onCancel?: () => void): void {
   signal.add(new Interruptible(w, signal, onCancel));
+}
+
+/**
+ * Returns the first waiter of `queue`, after ending the waits before it whose signals have aborted. An earlier listener
+ * of such a signal may release a lock, which they must not get. It sees only waits that have an `onCancel`.
+ */
+export function firstWanted(queue: WaitQueue): Waiter | null {
+  if (queue.first?.mode === CALL) abortDue(queue);
+  return queue.first;
+}
+
+function abortDue(queue: WaitQueue): void {
+  beginAnnouncing();
+  try {
+    while ((queue.first?.resume as Resumer | undefined)?.wait?.abortIfDue());
+  } finally {
+    endAnnouncing();
+  }
 }
 
 /**

@@ -6,8 +6,9 @@
  * - No goroutine owns it: one may lock it and another unlock it, as in Go.
  */
 
+import { firstWanted } from "../runtime/cancel.ts";
 import { ready } from "../runtime/scheduler.ts";
-import { nextWaitedOnId } from "../runtime/waiter.ts";
+import { nextWaitedOnId, type Waiter } from "../runtime/waiter.ts";
 import { UnlockOfUnlockedMutexError } from "./errors.ts";
 import { Locker } from "./locker.ts";
 
@@ -48,9 +49,8 @@ export class Mutex extends Locker {
   /** @throws {UnlockOfUnlockedMutexError} if the mutex is not locked. */
   unlock(): void {
     if (!this.#locked) throw new UnlockOfUnlockedMutexError();
-    const next = this.waiters.shift();
-    if (next === null) this.#locked = false;
-    else ready(next);
+    if (firstWanted(this.waiters) === null) this.#locked = false;
+    else ready(this.waiters.shift() as Waiter);
   }
 
   describe(): string {

@@ -10,7 +10,8 @@
  * - Writers wait only while a writer or a reader holds the lock.
  */
 
-import type { Cancel } from "../runtime/cancel.ts";
+import { afterAnnouncing } from "../runtime/announcing.ts";
+import { type Cancel, firstWanted } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
 import { ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId, type Waiter } from "../runtime/waiter.ts";
@@ -115,10 +116,9 @@ export class RWMutex extends Locker {
 
   // Call this only while nobody holds the lock.
   #admitWriter(): void {
-    const writer = this.waiters.shift();
-    if (writer === null) return;
+    if (firstWanted(this.waiters) === null) return;
     this.#writing = true;
-    ready(writer);
+    ready(this.waiters.shift() as Waiter);
   }
 
   #admitReaders(): void {
@@ -130,7 +130,9 @@ export class RWMutex extends Locker {
 
   // The cancelled writer may have been the last one that blocked readers.
   protected override abandoned(): void {
-    if (!this.#blocksReaders()) this.#admitReaders();
+    afterAnnouncing(() => {
+      if (!this.#blocksReaders()) this.#admitReaders();
+    });
   }
 }
 
@@ -157,6 +159,6 @@ class ReadSide extends Locker {
 
   /** Removes all waiting readers from the queue and calls `wake` with each. */
   drain(wake: (reader: Waiter) => void): void {
-    this.waiters.drain(wake);
+    while (firstWanted(this.waiters) !== null) wake(this.waiters.shift() as Waiter);
   }
 }

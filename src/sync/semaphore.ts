@@ -9,14 +9,25 @@
  *   there when they are first in line; at a size of 0 the line stays as it is, so that a pause costs nothing.
  */
 
-import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
+import { afterAnnouncing } from "../runtime/announcing.ts";
+import {
+  type Cancel,
+  cancellable,
+  firstWanted,
+  parkCancellable,
+  rejected,
+} from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
+import { warnOfExtra, warnOfOptionsIn } from "../runtime/options.ts";
 import { completedWith, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "./errors.ts";
 import { Permit } from "./guard.ts";
 import { ACQUIRING, RANKING } from "./operations.ts";
+
+/** The options of `withLock` that `acquire` lacks. */
+const LOCK_OPTIONS = ["weight", "priority"];
 
 /**
  * A weighted semaphore, Go's semaphore.Weighted: limits how much of a resource is in use at a time.
@@ -54,6 +65,7 @@ export class Semaphore implements WaitedOn {
 
   /** @throws {SemaphoreSizeError} if `size` is not a non-negative integer. */
   constructor(size: number) {
+    if (arguments.length > 1) warnOfExtra("Semaphore", arguments[1]);
     this.size = checkedSize(size);
   }
 
@@ -103,6 +115,7 @@ export class Semaphore implements WaitedOn {
     this.#waiting++;
     const queue = this.#queueFor(weight);
     if (cancel === undefined) return parkAsync(queue, VALUE, permit);
+    warnOfOptionsIn("acquire", cancel, LOCK_OPTIONS);
     return parkCancellable(queue, VALUE, permit, cancel, this.#abandoned);
   }
 
@@ -116,6 +129,7 @@ export class Semaphore implements WaitedOn {
         g.value = new Permit(this, weight, priority, this.#arrivals++);
         if (this.#take(weight, priority)) return true;
         this.#waiting++;
+        warnOfOptionsIn("acquire", cancel, LOCK_OPTIONS);
         park(g, this.#queueFor(weight));
         return false;
       },
@@ -168,11 +182,11 @@ export class Semaphore implements WaitedOn {
 
   readonly #abandoned = (): void => {
     this.#waiting--;
-    this.#serve();
+    afterAnnouncing(() => this.#serve());
   };
 
   #serve(): void {
-    for (let w = this.#waiters.first; w !== null; w = this.#waiters.first) {
+    for (let w = firstWanted(this.#waiters); w !== null; w = firstWanted(this.#waiters)) {
       const { weight } = permitOf(w);
       const fits = weight <= this.size - this.#held;
       if (!fits && (weight <= this.size || this.size === 0)) return;

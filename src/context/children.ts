@@ -1,0 +1,71 @@
+/** The references from a context to its children, which are weak unless something depends on a child's end. */
+
+import type { CancelContext } from "./cancel-context.ts";
+
+/** The reference of parents to a child: strong while there are more calls of `hold` than of `release`. */
+export class ChildRef {
+  readonly #weak: WeakRef<CancelContext>;
+  #strong: CancelContext | null = null;
+  #holds = 0;
+
+  constructor(child: CancelContext) {
+    this.#weak = new WeakRef(child);
+  }
+
+  get isStrong(): boolean {
+    return this.#strong !== null;
+  }
+
+  /** Returns whether the reference was weak. */
+  hold(child: CancelContext): boolean {
+    this.#strong = child;
+    return this.#holds++ === 0;
+  }
+
+  /** Returns whether the reference has become weak. */
+  release(): boolean {
+    // A hold may date from before the child had a parent.
+    if (this.#holds === 0 || --this.#holds > 0) return false;
+    this.#strong = null;
+    return true;
+  }
+
+  get child(): CancelContext | undefined {
+    return this.#strong ?? this.#weak.deref();
+  }
+}
+
+const FIRST_SWEEP = 64;
+
+/** The children of a context, in the order in which they were made. */
+export class Children {
+  readonly #refs = new Set<ChildRef>();
+  #sweepAt = FIRST_SWEEP;
+
+  add(ref: ChildRef): void {
+    if (this.#refs.size >= this.#sweepAt) this.#sweep();
+    this.#refs.add(ref);
+  }
+
+  remove(ref: ChildRef): void {
+    this.#refs.delete(ref);
+  }
+
+  list(): CancelContext[] {
+    const live: CancelContext[] = [];
+    for (const { child } of this.#refs) {
+      if (child !== undefined) live.push(child);
+    }
+    return live;
+  }
+
+  // Removes the references to collected contexts. Runs when the number has doubled: O(1) amortized.
+  #sweep(): void {
+    for (const ref of this.#refs) {
+      const { child } = ref;
+      if (child === undefined) this.#refs.delete(ref);
+      else if (ref.isStrong) child.releaseIdleDone();
+    }
+    this.#sweepAt = Math.max(FIRST_SWEEP, this.#refs.size * 2);
+  }
+}
