@@ -141,11 +141,13 @@ export const innermost: unique symbol = Symbol.for(nameForCopies("CancelContext"
 export abstract class DerivedContext implements Context {
   readonly #parent: Context;
   readonly #source: Context;
+  readonly #deadlineAbove: Context;
 
   constructor(parent: Context) {
     this.#parent = parent;
     this.#source =
       parent instanceof DerivedContext && parent.endsWithParent ? parent.endSource : parent;
+    this.#deadlineAbove = deadlineSourceOf(parent);
     makeSpreadable(this);
   }
 
@@ -158,10 +160,13 @@ export abstract class DerivedContext implements Context {
     return this.#source;
   }
 
+  /** The nearest context, from this one upwards, that does not simply have the deadline of its parent. */
+  get deadlineSource(): Context {
+    return this.hasOwnDeadline ? this : this.#deadlineAbove;
+  }
+
   deadline(): number | undefined {
-    let ctx = this.endSource;
-    while (ctx instanceof DerivedContext && !ctx.hasOwnDeadline) ctx = ctx.endSource;
-    return ctx.deadline();
+    return this.#deadlineAbove.deadline();
   }
 
   done(): RecvChan<never> {
@@ -215,6 +220,11 @@ export abstract class DerivedContext implements Context {
 
   /** Its part of the name, as in Go: `WithCancel`. */
   protected abstract kindName(): string;
+}
+
+/** Returns the context that decides the deadline of `ctx`, in constant time. */
+export function deadlineSourceOf(ctx: Context): Context {
+  return ctx instanceof DerivedContext ? ctx.deadlineSource : ctx;
 }
 
 /** The name of a context, or of its class if it has none. */

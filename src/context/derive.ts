@@ -13,6 +13,7 @@ import { type GoroutineBody, go } from "../csp/go.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { type ClockTimer, skewMs, startTimer, wallTime } from "../runtime/clock.ts";
 import { startDateTimer, untilDate } from "../runtime/date-timer.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { listenForSignals } from "../runtime/platform/signals.ts";
 import { isMainThread } from "../runtime/threads.ts";
@@ -20,7 +21,13 @@ import { noteTaken } from "../runtime/unreported-errors.ts";
 import { checkDuration } from "../time/duration.ts";
 import { warnIfNowIsNoDate } from "../time/now.ts";
 import { CancelContext, causeOf } from "./cancel-context.ts";
-import { type Context, type ContextKey, ValueContext, WithoutCancel } from "./context.ts";
+import {
+  type Context,
+  type ContextKey,
+  deadlineSourceOf,
+  ValueContext,
+  WithoutCancel,
+} from "./context.ts";
 import { Canceled, DeadlineError, DeadlineExceeded, NilKeyError, SignalError } from "./errors.ts";
 import { asContext, propagate } from "./parents.ts";
 
@@ -51,6 +58,7 @@ export type CancelCauseFunc = ((cause?: unknown) => void) & Disposable;
  * ```
  */
 export function withCancel(parent: Context | Cancel): [ctx: Context, cancel: CancelFunc] {
+  if (arguments.length > 1) warnOfExtra("withCancel", arguments[1]);
   const ctx = new CancelContext(asContext("withCancel", parent));
   propagate(ctx);
   return [ctx, cancelFunc(ctx)];
@@ -63,6 +71,7 @@ export function withCancel(parent: Context | Cancel): [ctx: Context, cancel: Can
  * @throws {NilParentError} if `parent` is null or undefined.
  */
 export function withCancelCause(parent: Context | Cancel): [ctx: Context, cancel: CancelCauseFunc] {
+  if (arguments.length > 1) warnOfExtra("withCancelCause", arguments[1]);
   const ctx = new CancelContext(asContext("withCancelCause", parent));
   propagate(ctx);
   const cancel = ((cause?: unknown) => ctx.cancelTree(Canceled, cause)) as CancelCauseFunc;
@@ -106,6 +115,7 @@ export function withDeadline(
   parent: Context | Cancel,
   deadline: number | Date,
 ): [ctx: Context, cancel: CancelFunc] {
+  if (arguments.length > 2) warnOfExtra("withDeadline", arguments[2]);
   return withDeadlineCause(parent, deadline, undefined);
 }
 
@@ -149,6 +159,7 @@ export function withTimeout(
   parent: Context | Cancel,
   timeoutMs: number,
 ): [ctx: Context, cancel: CancelFunc] {
+  if (arguments.length > 2) warnOfExtra("withTimeout", arguments[2]);
   return withTimeoutCause(parent, timeoutMs, undefined);
 }
 
@@ -162,9 +173,10 @@ export function withTimeoutCause(
   const above = asContext("withTimeout", parent);
   if (timeoutMs === Number.POSITIVE_INFINITY) return withCancel(above);
   const dueMs = wallTime() + timeoutMs;
-  const isLater = endsBefore(above, dueMs);
+  const source = deadlineSourceOf(above);
+  const isLater = endsBefore(source, dueMs);
   // Two timeouts keep their order, so the later one needs no timer.
-  if (isLater && above.value(MOVABLE_DEADLINE) === undefined) return withCancel(above);
+  if (isLater && !mayMove(source)) return withCancel(above);
   const ctx = isLater ? new CancelContext(above) : new TimeoutContext(above, dueMs);
   propagate(ctx);
   expire(ctx, timeoutMs, cause);
@@ -176,6 +188,11 @@ function endsBefore(ctx: Context, dueMs: number): boolean {
   if (ctx instanceof TimeoutContext) return ctx.dueMs < dueMs;
   const deadlineMs = ctx.deadline();
   return deadlineMs !== undefined && deadlineMs < dueMs + skewMs();
+}
+
+/** Reports whether the deadline of `ctx` may become later. A timeout ends by its own timer, whatever is above it. */
+function mayMove(ctx: Context): boolean {
+  return !(ctx instanceof TimeoutContext) && ctx.value(MOVABLE_DEADLINE) !== undefined;
 }
 
 /** The key for which a context has a value if its deadline may move, so that later ones below it need their own timers. */
@@ -302,6 +319,7 @@ export function withValue<T, V extends T = T>(
  * @throws {NilParentError} if `parent` is null or undefined.
  */
 export function withoutCancel(parent: Context | Cancel): Context {
+  if (arguments.length > 1) warnOfExtra("withoutCancel", arguments[1]);
   return new WithoutCancel(asContext("withoutCancel", parent));
 }
 
@@ -321,6 +339,7 @@ export type StopFunc = (() => boolean) & Disposable;
  * @throws {NilParentError} if `ctx` is null or undefined.
  */
 export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopFunc {
+  if (arguments.length > 2) warnOfExtra("contextAfterFunc", arguments[2]);
   if (typeof fn !== "function") throw new NotAFunctionError("afterFunc", fn);
   // As in Go, the call is a child context: cancelling the child stops it.
   const call = new CancelContext(asContext("afterFunc", ctx));

@@ -2,6 +2,7 @@
 
 import { Session } from "node:inspector/promises";
 import { afterAll, expect, it } from "vitest";
+import type { Context } from "../../src/index.ts";
 
 const session = new Session();
 session.connect();
@@ -10,7 +11,8 @@ await session.post("Profiler.startPreciseCoverage", { callCount: true, detailed:
 afterAll(() => session.disconnect());
 
 // Only code that is compiled from now on has counters.
-const { background, chan, Gosched, WaitGroup, withCancel } = await import("../../src/index.ts");
+const { background, chan, Gosched, WaitGroup, withCancel, withDeadline, withTimeout, withValue } =
+  await import("../../src/index.ts");
 
 /** Returns how often the most frequent block of the sources runs for each of `count` items. */
 async function stepsPerItem(count: number, program: (count: number) => unknown): Promise<number> {
@@ -50,4 +52,32 @@ it.each(["oldest", "newest"])("waiting iterators of one channel, left %s first",
     expect((await Promise.all(waits)).filter(({ done }) => done)).toHaveLength(2 * count);
   });
   expect(steps).toBeLessThan(10);
+});
+
+const HOUR_MS = 3_600_000;
+
+it.each<[string, (parent: Context, n: number) => Context]>([
+  ["later", (parent) => withTimeout(parent, 2 * HOUR_MS)[0]],
+  [
+    "earlier and later in turn",
+    (parent, n) => withTimeout(parent, n % 2 === 0 ? HOUR_MS - 1000 * n : HOUR_MS)[0],
+  ],
+  [
+    "later, between other contexts",
+    (parent, n) => withTimeout(withValue(withCancel(parent)[0], "key", n), 2 * HOUR_MS)[0],
+  ],
+])("nested timeouts that are %s", async (_kind, derive) => {
+  for (const [root, cancel] of [
+    withTimeout(background(), HOUR_MS),
+    withDeadline(background(), Date.now() + HOUR_MS),
+  ]) {
+    const steps = await stepsPerItem(1000, (count) => {
+      let ctx = root;
+      for (let n = 0; n < count; n++) ctx = derive(ctx, n);
+      expect(ctx.deadline()).toBeLessThanOrEqual(root.deadline() as number);
+      cancel();
+      expect(ctx.err()).toBe(root.err());
+    });
+    expect(steps).toBeLessThan(20);
+  }
 });
