@@ -17,6 +17,7 @@ import { recv } from "../csp/operations.ts";
 import { selectOperation } from "../csp/select.ts";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { throwUncaught } from "../runtime/platform/exit.ts";
 import { listenUnwatched } from "../runtime/platform/signal-listeners.ts";
 import { anyInnermostOf, CancelContext, causeOf } from "./cancel-context.ts";
@@ -209,6 +210,7 @@ const joined = new WeakMap<AbortSignal, WeakMap<Context, Context>>();
  * @throws {NotAContextError} if `signal` is no AbortSignal, or `parent` no context.
  */
 export function contextFromSignal(signal: AbortSignal, parent?: Context | Cancel): Context {
+  if (arguments.length > 2) warnOfExtra("contextFromSignal", arguments[2]);
   const source = abortSignalOf("contextFromSignal", signal);
   if (parent === undefined) return contextOf(source);
   const above = asContext("contextFromSignal", parent);

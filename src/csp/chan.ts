@@ -19,6 +19,7 @@ import { Pace } from "../runtime/late.ts";
 import * as observers from "../runtime/observer.ts";
 import type { Parked } from "../runtime/operation.ts";
 import * as operations from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import * as state from "../runtime/sched.ts";
 import * as scheduler from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
@@ -68,6 +69,7 @@ const DRAINED: typeof polls.DRAINED = polls.DRAINED;
  * ```
  */
 export function chan<T>(capacity = 0): Chan<T> {
+  if (arguments.length > 1) warnOfExtra("chan", arguments[1]);
   return new Channel<T>(capacity);
 }
 

@@ -10,6 +10,7 @@
 
 import { isAsyncGenerator, isGenerator, isThenable, spawn } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { onEventLoopEmpty, onQuitSignal } from "../runtime/platform/event-loop.ts";
 import { exit, exitStatus } from "../runtime/platform/exit.ts";
@@ -50,6 +51,7 @@ const STATUS_DEADLOCK = 2;
  * ```
  */
 export function main(fn: () => GoroutineBody): void {
+  if (arguments.length > 1) warnOfExtra("main", arguments[1]);
   if (typeof fn !== "function") throw new NotAFunctionError("main", fn);
   if (!isMainThread) return;
   let hasFailed = false;

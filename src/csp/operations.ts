@@ -15,6 +15,7 @@ import {
 } from "../runtime/cancel.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { inherit, type Operation, operation } from "../runtime/operation.ts";
+import { warnOfIgnored } from "../runtime/options.ts";
 import { park } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import { GOROUTINE_OK, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
@@ -36,8 +37,8 @@ type Nil = null | undefined;
  * A receive from `ch`, as a select case or for a generator goroutine: `const v = yield* recv(ch)`. The result
  * is undefined once the channel is closed and drained.
  *
- * @param cancel ends the wait of a generator: its reason is thrown, and no value was taken. It has no effect
- * in a select, which has a `cancel` of its own.
+ * @param cancel ends the wait of a generator: its reason is thrown, and no value was taken. A select warns of
+ * it, and has a `cancel` of its own.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
  *
  * @example
@@ -83,8 +84,8 @@ function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
 /**
  * A send of `value` to `ch`, as a select case or for a generator goroutine: `yield* send(ch, v)`.
  *
- * @param cancel ends the wait of a generator: its reason is thrown, and nothing was sent. It has no effect in
- * a select, which has a `cancel` of its own.
+ * @param cancel ends the wait of a generator: its reason is thrown, and nothing was sent. A select warns of it,
+ * and has a `cancel` of its own.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
  * @throws {SendOnClosedError} if the channel is closed when the send is performed or selected.
  *
@@ -156,7 +157,7 @@ function cancellableCase<T>(of: Case<T>, cancel: Cancel | undefined): Case<T> {
 // oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `inherit` makes it true.
 interface CancellableCase<T> extends Case<T> {}
 
-/** A case that `cancel` can interrupt in a generator. A select treats it like the original. */
+/** A case that `cancel` can interrupt in a generator. A select, which alone calls `isReady`, treats it like the original. */
 class CancellableCase<T> {
   static {
     inherit(CancellableCase, Case);
@@ -183,6 +184,7 @@ class CancellableCase<T> {
   }
 
   isReady(): boolean {
+    warnOfIgnored("select: a context or signal has no effect in a case; pass it to select");
     return this.#of.isReady();
   }
 

@@ -11,7 +11,7 @@
  */
 
 import { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
-import { warnOfUnknown } from "../runtime/options.ts";
+import { warnOfExtra, warnOfUnknown } from "../runtime/options.ts";
 import { ErrorWatch, listenersOfSources } from "./error-listeners.ts";
 import { Feed, pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 
@@ -32,6 +32,7 @@ export function fromAsyncIterable<T>(
   iterable: AsyncIterable<T>,
   options: SourceOptions = {},
 ): Source<T> {
+  if (arguments.length > 2) warnOfExtra("fromAsyncIterable", arguments[2]);
   return pump<T>("fromAsyncIterable", options, iterable);
 }
 
@@ -65,6 +66,7 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
   name: string | symbol,
   options: EventOptions,
 ): Source<A> {
+  if (arguments.length > 3) warnOfExtra("fromEmitter", arguments[3]);
   return listen<A>("fromEmitter", name, options, (feed, take) => {
     const listeners: [name: string | symbol, listener: (...args: unknown[]) => void][] = [
       [name, (...args) => take(args as unknown as A)],
@@ -96,6 +98,7 @@ export function fromEventTarget<E extends Event = Event>(
   type: string,
   options: EventOptions & { readonly until?: string | undefined },
 ): Source<E> {
+  if (arguments.length > 3) warnOfExtra("fromEventTarget", arguments[3]);
   const { until } = options;
   return listen<E>("fromEventTarget", type, options, (feed, take) => {
     const onEvent = (event: Event) => take(event as E);

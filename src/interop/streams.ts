@@ -24,7 +24,7 @@ import { type Channel, isChannel } from "../csp/chan.ts";
 import { type RecvChan, type SendChan } from "../csp/directions.ts";
 import { NotAChannelError } from "../csp/errors.ts";
 import { signalOf } from "../runtime/cancel.ts";
-import { warnOfUnknown } from "../runtime/options.ts";
+import { warnOfExtra, warnOfUnknown } from "../runtime/options.ts";
 import { completed, park } from "../runtime/scheduler.ts";
 import { suppress } from "../runtime/unreported-errors.ts";
 import { CALL, Waiter } from "../runtime/waiter.ts";
@@ -45,6 +45,7 @@ export function fromReadableStream<T>(
   stream: ReadableStream<T>,
   options: SourceOptions = {},
 ): Source<T> {
+  if (arguments.length > 2) warnOfExtra("fromReadableStream", arguments[2]);
   return pump<T>("fromReadableStream", options, stream);
 }
 
@@ -76,6 +77,7 @@ export function toReadableStream<T>(
   ch: RecvChan<T>,
   options: ReadableOptions = {},
 ): ReadableStream<T> {
+  if (arguments.length > 2) warnOfExtra("toReadableStream", arguments[2]);
   if (typeof ch?.recvOk !== "function") throw new NotAChannelError("toReadableStream", ch);
   warnOfUnknown("toReadableStream", options, ["done", "cancel", "signal"]);
   return new ReadableStream<T>(new Reading<T>(ch, options), { highWaterMark: 0 });
@@ -211,6 +213,7 @@ export function toWritableStream<T>(
   ch: SendChan<T>,
   options: WritableOptions = {},
 ): WritableStream<T> {
+  if (arguments.length > 2) warnOfExtra("toWritableStream", arguments[2]);
   if (typeof ch?.send !== "function") throw new NotAChannelError("toWritableStream", ch);
   warnOfUnknown("toWritableStream", options, ["abort", "signal"]);
   let stopListening: (() => void) | undefined;

@@ -4,7 +4,7 @@ import type { Context } from "../context/index.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
-import { warnOfUnknown } from "../runtime/options.ts";
+import { warnOfOptionsIn, warnOfUnknown } from "../runtime/options.ts";
 import { suppress } from "../runtime/unreported-errors.ts";
 import { Cancellation } from "./cancelling.ts";
 import { ConcurrencyError } from "./errors.ts";
@@ -24,6 +24,8 @@ export interface MapOptions {
   /** Ends the stream, like the argument `cancel`. If both are given, either does. */
   readonly signal?: AbortSignal | undefined;
 }
+
+const OPTIONS = ["limit", "stopOnError", "signal"];
 
 /**
  * The function that `map` calls: async, a generator function or a plain one. `ctx` ends when another call has failed
@@ -86,7 +88,8 @@ function start<T, R>(
   if (!(limit >= 1 && (Number.isSafeInteger(limit) || limit === Number.POSITIVE_INFINITY))) {
     throw new ConcurrencyError(word, limit);
   }
-  warnOfUnknown(word, options, ["limit", "stopOnError", "signal"]);
+  warnOfUnknown(word, options, OPTIONS);
+  if (cancel !== options) warnOfOptionsIn(word, cancel, OPTIONS);
   const cancellation = new Cancellation(cancel, options);
   const reader = readerOf(word, source);
   const plan = {

@@ -12,7 +12,7 @@ import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { GIVEN_UP } from "../runtime/cancel-errors.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
-import { warnOfUnknown } from "../runtime/options.ts";
+import { warnOfOptionsIn, warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { randomUnit } from "../runtime/random.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
@@ -157,6 +157,7 @@ class Backoff {
   constructor(fn: unknown, options: RetryOptions, cancel: Cancel | undefined) {
     if (typeof fn !== "function") throw new NotAFunctionError("retry", fn);
     warnOfUnknown("retry", options, OPTIONS);
+    if (cancel !== options) warnOfOptionsIn("retry", cancel, OPTIONS);
     const { attemptTimeoutMs = Number.POSITIVE_INFINITY } = options;
     if (!(typeof attemptTimeoutMs === "number" && attemptTimeoutMs > 0))
       throw new RetryOptionError(

@@ -17,6 +17,7 @@ import {
 } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import {
   CALL,
@@ -57,6 +58,7 @@ export class Cond implements WaitedOn {
 
   /** @throws {NotALockerError} if `locker` is not a Locker. */
   constructor(locker: Locker) {
+    if (arguments.length > 1) warnOfExtra("Cond", arguments[1]);
     if (!isLocker(locker)) throw new NotALockerError("Cond", locker);
     this.L = locker;
   }
@@ -142,5 +144,6 @@ export class Cond implements WaitedOn {
  * @throws {NotALockerError} if `locker` is not a Locker.
  */
 export function newCond(locker: Locker): Cond {
+  if (arguments.length > 1) warnOfExtra("newCond", arguments[1]);
   return new Cond(locker);
 }

@@ -20,7 +20,7 @@ import type { GoroutineBody } from "../csp/go.ts";
 import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
-import { warnOfUnknown } from "../runtime/options.ts";
+import { warnOfExtra, warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { completed, fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
@@ -107,6 +107,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     ctx: Context | null = null,
     isCancellation?: GroupOptions["isCancellation"],
   ) {
+    warnOfExtra("errgroup.Group", cancel);
     this.#isCancellation = isCancellation;
     this.#ctx = ctx;
     this.#cancel = cancel;
@@ -140,6 +141,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    * @throws {GroupDisposedError} after the block of its `await using`.
    */
   tryGo(fn: MemberFunction<R>): boolean {
+    if (arguments.length > 1) warnOfExtra("errgroup.Group.tryGo", arguments[1]);
     if (typeof fn !== "function") throw notAFunction("tryGo", fn);
     if (this.#isDisposed) throw new GroupDisposedError();
     if (this.#active >= this.#limit) return false;

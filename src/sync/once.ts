@@ -16,6 +16,7 @@ import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { isGenerator } from "../runtime/goroutine.ts";
 import { nameOf } from "../runtime/live.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
@@ -125,6 +126,7 @@ type Steps<T> = Generator<Parked, T, unknown>;
 export function onceValue<T>(fn: () => Steps<T>): () => Operation<T>;
 export function onceValue<T>(fn: () => T): () => T;
 export function onceValue(fn: () => unknown): () => unknown {
+  if (arguments.length > 1) warnOfExtra("onceValue", arguments[1]);
   return repeat(fn);
 }
 
@@ -133,6 +135,7 @@ export function onceValues<T extends unknown[]>(fn: () => [...T]): () => [...T];
 export function onceValues<T extends unknown[]>(fn: () => Promise<[...T]>): () => Promise<[...T]>;
 export function onceValues<T extends unknown[]>(fn: () => Steps<[...T]>): () => Operation<[...T]>;
 export function onceValues(fn: () => unknown): () => unknown {
+  if (arguments.length > 1) warnOfExtra("onceValues", arguments[1]);
   return repeat(fn);
 }
 
@@ -141,6 +144,7 @@ export function onceFunc(fn: () => Steps<unknown>): () => Operation<void>;
 export function onceFunc(fn: () => Promise<unknown>): () => Promise<void>;
 export function onceFunc(fn: () => void): () => void;
 export function onceFunc(fn: () => unknown): () => unknown {
+  if (arguments.length > 1) warnOfExtra("onceFunc", arguments[1]);
   return repeat(fn);
 }
 

@@ -18,6 +18,7 @@ import { type Cancel, cancelWith, parkCancellable, rejected, signalOf } from "..
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { describe } from "../runtime/describe.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { fail, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { suppress } from "../runtime/unreported-errors.ts";
@@ -116,6 +117,7 @@ export class Group<K = string, V = unknown> {
    * @throws {NotAFunctionError} if `fn` is not a function.
    */
   doChan(key: K, fn: Fetch<V>): RecvChan<Result<V>> {
+    if (arguments.length > 2) warnOfExtra("singleflight.Group.doChan", arguments[2]);
     if (typeof fn !== "function") throw notAFunction("doChan", fn);
     const results = chan<Result<V>>(1);
     this.#join("doChan", key, fn).channels.push(results);

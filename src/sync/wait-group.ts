@@ -13,6 +13,7 @@ import { type Cancel, cancellable, parkCancellable, rejected } from "../runtime/
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { seeEpilogues } from "../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
@@ -44,6 +45,10 @@ export class WaitGroup implements WaitedOn {
   /** Shared by all goroutines of `go`; made by the first. */
   #completion: Completion | null = null;
   #counter = 0;
+
+  constructor() {
+    if (arguments.length > 0) warnOfExtra("WaitGroup", arguments[0]);
+  }
 
   /**
    * Adds `delta`, which may be negative, to the counter. When the counter reaches zero, all waiting

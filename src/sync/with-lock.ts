@@ -9,7 +9,7 @@ import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { describe } from "../runtime/describe.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
-import { warnOfUnknown, warnOnce } from "../runtime/options.ts";
+import { warnOfExtra, warnOfUnknown, warnOnce } from "../runtime/options.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { callAsync, callSteps, steps } from "./call.ts";
 import { NotALockerError } from "./errors.ts";
@@ -69,6 +69,7 @@ export async function withLock<T>(
   fn: Locked<T>,
   options?: LockOptions | Cancel,
 ): Promise<T> {
+  if (arguments.length > 3) warnOfExtra("withLock", arguments[3]);
   const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
   const methods = locker as unknown as Methods;
   const held = await (isSemaphore
@@ -87,6 +88,7 @@ export function withLockOperation<T>(
   fn: Locked<T>,
   options?: LockOptions | Cancel,
 ): Operation<T> {
+  if (arguments.length > 3) warnOfExtra("withLock", arguments[3]);
   const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
   return steps(function* () {
     const held: Disposable = isSemaphore

@@ -8,6 +8,7 @@ import "../runtime/dispose.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import { type GoroutineBody, go } from "../csp/go.ts";
 import { type ClockTimer, startTimer } from "../runtime/clock.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { checkDuration } from "./duration.ts";
 
@@ -55,6 +56,7 @@ export class FuncTimer implements Disposable {
  * @throws {NotAFunctionError} if `fn` is not a function.
  */
 export function afterFunc(durationMs: number, fn: () => GoroutineBody): FuncTimer {
+  if (arguments.length > 2) warnOfExtra("afterFunc", arguments[2]);
   checkDuration("afterFunc", durationMs);
   if (typeof fn !== "function") throw new NotAFunctionError("afterFunc", fn);
   return new FuncTimer(durationMs, fn);

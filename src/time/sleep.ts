@@ -9,6 +9,7 @@
 import { type Cancel, cancelWith, rejected, signalOf } from "../runtime/cancel.ts";
 import { startTimer } from "../runtime/clock.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { asyncWaiter, completed, park, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { checkDuration } from "./duration.ts";
@@ -29,6 +30,7 @@ import { checkDuration } from "./duration.ts";
  * ```
  */
 export function sleep(durationMs: number, cancel?: Cancel): Promise<void> {
+  if (arguments.length > 2) warnOfExtra("sleep", arguments[2]);
   try {
     checkDuration("sleep", durationMs);
   } catch (error) {
@@ -49,6 +51,7 @@ export function sleep(durationMs: number, cancel?: Cancel): Promise<void> {
  * @throws {DurationError} if `durationMs` is not a number.
  */
 export function sleepOperation(durationMs: number, cancel?: Cancel): Operation<void> {
+  if (arguments.length > 2) warnOfExtra("sleep", arguments[2]);
   checkDuration("sleep", durationMs);
   return operation<void>((g) => {
     const signal = cancel === undefined ? undefined : signalOf(cancel);

@@ -12,6 +12,7 @@ import "../runtime/dispose.ts";
 import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { type ClockTimer, now as monotonicMs, startTimer } from "../runtime/clock.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { checkDuration, IntervalError } from "./duration.ts";
 import { currentTime } from "./now.ts";
 
@@ -84,6 +85,7 @@ export class Ticker implements Disposable {
  * ```
  */
 export function newTicker(intervalMs: number): Ticker {
+  if (arguments.length > 1) warnOfExtra("newTicker", arguments[1]);
   return new Ticker(intervalMs);
 }
 
@@ -94,6 +96,7 @@ export function newTicker(intervalMs: number): Ticker {
  * @throws {DurationError} if `intervalMs` is not a number.
  */
 export function tick(intervalMs: number): RecvChan<number> {
+  if (arguments.length > 1) warnOfExtra("tick", arguments[1]);
   checkDuration("tick", intervalMs);
   return intervalMs > 0 ? new Ticker(intervalMs).c : chan<number>();
 }

@@ -10,6 +10,7 @@ import "../runtime/dispose.ts";
 import { Channel, chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { type ClockTimer, now as monotonicMs, startTimer } from "../runtime/clock.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { checkDuration } from "./duration.ts";
 import { currentTime } from "./now.ts";
@@ -67,6 +68,7 @@ export class Timer implements Disposable {
  * @throws {DurationError} if `durationMs` is not a number.
  */
 export function newTimer(durationMs: number): Timer {
+  if (arguments.length > 1) warnOfExtra("newTimer", arguments[1]);
   return new Timer(durationMs);
 }
 
@@ -85,6 +87,7 @@ export function newTimer(durationMs: number): Timer {
  * ```
  */
 export function after(durationMs: number): RecvChan<number> {
+  if (arguments.length > 1) warnOfExtra("after", arguments[1]);
   checkDuration("after", durationMs);
   return new DueChannel(monotonicMs() + durationMs);
 }
