@@ -42,7 +42,7 @@ export class Lull {
   }
 
   readonly #check = (): void => {
-    // Idle twice in a row, since `map` and buffered channels put off wake-ups until the promise jobs have run.
+    // Idle twice in a row, since a wake-up may be put off until the promise jobs have run, as by `process.nextTick`.
     const isQuiet = isIdle() && (this.#wasIdle || sched.stepping);
     this.#wasIdle = isIdle();
     if (isQuiet || ++this.#rounds > (sched.stepping ? MOST_STEPS : MOST_TURNS)) {

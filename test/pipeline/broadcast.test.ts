@@ -226,6 +226,16 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
     },
   );
 
+  it("reaches a reader that waits for a tick after each value, as Node's streams do", () => {
+    const all = async (stream: Stream<number>) => {
+      const values = [];
+      for await (const value of stream)
+        values.push(await new Promise<number>((resolve) => process.nextTick(resolve, value)));
+      return values;
+    };
+    return run([{ name: "with ticks", all }], 1, 100, turn);
+  });
+
   it("is not held back by a stuck reader in a program that is never idle", async () => {
     const program = async () => {
       let isBusy = true;
