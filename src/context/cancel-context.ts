@@ -61,15 +61,15 @@ export class CancelContext extends DerivedContext {
   #controller: AbortController | null = null;
   #cancelSignal: ContextSignal | null = null;
   #atEnd: (() => void)[] | null = null;
-  #children: Children | null = null;
+  #children: Children<CancelContext> | null = null;
   #cancelParents: readonly CancelContext[] = NO_PARENTS;
-  #ref: ChildRef | null = null;
+  #ref: ChildRef<CancelContext> | null = null;
 
-  get childContexts(): Children | null {
+  get childContexts(): Children<CancelContext> | null {
     return this.#children;
   }
 
-  set childContexts(children: Children | null) {
+  set childContexts(children: Children<CancelContext> | null) {
     this.#children = children;
   }
 
@@ -79,7 +79,7 @@ export class CancelContext extends DerivedContext {
   }
 
   /** The reference that they hold to this context. */
-  get childRef(): ChildRef | null {
+  get childRef(): ChildRef<CancelContext> | null {
     return this.#ref;
   }
 
@@ -184,7 +184,7 @@ export class CancelContext extends DerivedContext {
     }
     const poll = parent.endPoll;
     if (poll !== null) this.addPoll(poll);
-    this.#ref ??= new ChildRef(this);
+    this.#ref ??= new ChildRef<CancelContext>(this);
     // Not `push`, which would reserve room for 17.
     const others = this.#cancelParents;
     this.#cancelParents = others.length === 0 ? [parent] : [...others, parent];
@@ -195,7 +195,7 @@ export class CancelContext extends DerivedContext {
 
   /** Makes the holds count from now on, although the context has no parent yet. */
   protected countHolds(): void {
-    this.#ref ??= new ChildRef(this);
+    this.#ref ??= new ChildRef<CancelContext>(this);
   }
 
   /** Undoes `endWith(parent)`. */

@@ -1,14 +1,17 @@
 /** The references from a context to its children, which are weak unless something depends on a child's end. */
 
-import type { CancelContext } from "./cancel-context.ts";
+/** A child, as its parents see it. */
+interface Child {
+  releaseIdleDone(): void;
+}
 
 /** The reference of parents to a child: strong while there are more calls of `hold` than of `release`. */
-export class ChildRef {
-  readonly #weak: WeakRef<CancelContext>;
-  #strong: CancelContext | null = null;
+export class ChildRef<C extends Child> {
+  readonly #weak: WeakRef<C>;
+  #strong: C | null = null;
   #holds = 0;
 
-  constructor(child: CancelContext) {
+  constructor(child: C) {
     this.#weak = new WeakRef(child);
   }
 
@@ -17,7 +20,7 @@ export class ChildRef {
   }
 
   /** Returns whether the reference was weak. */
-  hold(child: CancelContext): boolean {
+  hold(child: C): boolean {
     this.#strong = child;
     return this.#holds++ === 0;
   }
@@ -30,7 +33,7 @@ export class ChildRef {
     return true;
   }
 
-  get child(): CancelContext | undefined {
+  get child(): C | undefined {
     return this.#strong ?? this.#weak.deref();
   }
 }
@@ -38,21 +41,21 @@ export class ChildRef {
 const FIRST_SWEEP = 64;
 
 /** The children of a context, in the order in which they were made. */
-export class Children {
-  readonly #refs = new Set<ChildRef>();
+export class Children<C extends Child> {
+  readonly #refs = new Set<ChildRef<C>>();
   #sweepAt = FIRST_SWEEP;
 
-  add(ref: ChildRef): void {
+  add(ref: ChildRef<C>): void {
     if (this.#refs.size >= this.#sweepAt) this.#sweep();
     this.#refs.add(ref);
   }
 
-  remove(ref: ChildRef): void {
+  remove(ref: ChildRef<C>): void {
     this.#refs.delete(ref);
   }
 
-  list(): CancelContext[] {
-    const live: CancelContext[] = [];
+  list(): C[] {
+    const live: C[] = [];
     for (const { child } of this.#refs) {
       if (child !== undefined) live.push(child);
     }
