@@ -175,6 +175,7 @@ class Hub<T> implements Publisher<T> {
   }
 
   advanced(subscription: Subscription<T>): void {
+    this.#lull.interrupt();
     if (subscription.length > this.#capacity || !this.#behind.delete(subscription)) return;
     if (this.#behind.size === 0) this.#waiting.drain(ready);
   }

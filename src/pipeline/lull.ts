@@ -35,6 +35,11 @@ export class Lull {
     this.#nextRound(afterMicrotasks);
   }
 
+  /** Records progress that the scheduler does not show, so the current round is no lull. */
+  interrupt(): void {
+    this.#wasIdle = false;
+  }
+
   #nextRound(outsideSimulation: (next: () => void) => void): void {
     if (sched.stepping) afterMicrotasks(this.#check);
     else if (sched.simulated) startTimer(0, this.#check);
