@@ -3,6 +3,7 @@
 import type { Suite } from "../src/measure/suite.ts";
 import { channelsSuite } from "./suites/channels/suite.ts";
 import { coresSuite } from "./suites/cores/suite.ts";
+import { everydaySuite } from "./suites/everyday/suite.ts";
 import { parallelSuite } from "./suites/parallel/suite.ts";
 import { raftSuite } from "./suites/raft/suite.ts";
 import { smallRaftSuite } from "./suites/small-raft/suite.ts";
@@ -16,6 +17,7 @@ export const SUITES: readonly Suite[] = [
   channelsSuite,
   parallelSuite,
   threadingSuite,
+  everydaySuite,
   weightSuite,
 ];
 

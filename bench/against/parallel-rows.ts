@@ -1,9 +1,10 @@
-/** The rows of `bench:against` that have worker threads: our programs of the suite `parallel`. */
+/** The rows of `bench:against` that have worker threads: our programs of the suites `parallel` and `everyday`. */
 
 import type { Peer } from "../suites/parallel/peer.ts";
 import { peer as awaits } from "../suites/parallel/peers/ours-async.ts";
 import { peer as blocks } from "../suites/parallel/peers/ours-blocking.ts";
 import { WORKLOADS } from "../suites/parallel/workload.ts";
+import { everydayRows } from "./everyday-rows.ts";
 import { type Row, type Rows, SIZE, timed } from "./row.ts";
 
 function rowsOf(group: string, { programs }: Peer): [string, Row][] {
@@ -26,4 +27,14 @@ function rowsOf(group: string, { programs }: Peer): [string, Row][] {
 export const PARALLEL_ROWS: Rows = new Map([
   ...rowsOf("await", awaits),
   ...rowsOf("blocking", blocks),
+  ...everydayRows(
+    "parallel/everyday",
+    "ours-worker",
+    () => import("../suites/everyday/peers/ours-worker.ts"),
+  ),
+  ...everydayRows(
+    "parallel/everyday",
+    "ours-sparse",
+    () => import("../suites/everyday/peers/ours-sparse.ts"),
+  ),
 ]);

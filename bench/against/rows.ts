@@ -1,10 +1,11 @@
-/** The rows of `bench:against` that have one thread: our programs of two suites, and uses.ts. */
+/** The rows of `bench:against` that have one thread: our programs of three suites, and uses.ts. */
 
 import { type Peer, programOf } from "../suites/channels/peer.ts";
 import { peer as awaits } from "../suites/channels/peers/ours-async.ts";
 import { peer as generators } from "../suites/channels/peers/ours-generator.ts";
 import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "../suites/channels/workload.ts";
 import { OPERATIONS, parkThreads, startAndJoin } from "../suites/threading/subjects.ts";
+import { everydayRows } from "./everyday-rows.ts";
 import { heap, type Row, type Rows, SIZE, summing, timed, waking } from "./row.ts";
 import { STORE_ROWS } from "./store-rows.ts";
 import { USES } from "./uses.ts";
@@ -42,5 +43,6 @@ export const ROWS: Rows = new Map([
   ["threading/start", summing(startAndJoin, THREADS)],
   ["threading/memory", heap(parkThreads, THREADS)],
   ...USES,
+  ...everydayRows("everyday", "ours", () => import("../suites/everyday/peers/ours.ts")),
   ...STORE_ROWS,
 ]);

@@ -25,8 +25,8 @@ const HELP = `usage: npm run bench:against -- [--commit HEAD] [--only ROW,...] [
 
 Prints the time or memory of the work tree relative to a commit, with its interval.
 
-  --only    rows, such as await/ping-pong, or groups: await, generator, threading, store, parallel, parallel/await,
-            parallel/blocking. By default all but parallel
+  --only    rows, such as await/ping-pong, or groups: await, generator, threading, everyday, store, parallel,
+            parallel/await, parallel/blocking, parallel/everyday. By default all but parallel
   --rounds  the number of new processes for each side; more give a narrower interval
   --smoke   run each row once to check its answers
 

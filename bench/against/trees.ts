@@ -2,7 +2,7 @@
 
 import { execFileSync, execSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 
 const root = join(import.meta.dirname, "../..");
@@ -14,13 +14,13 @@ export const PROGRAMS = {
   parallel: "parallel-rows.mjs",
 } as const;
 
-/** Workers import the module of their functions, so it stays a file of its own. */
-const BODIES = "bodies.mjs";
+/** Workers import the module of their functions, so that of each of these suites stays a file of its own. */
+const SUITES_WITH_BODIES = ["parallel", "everyday"];
 const bodiesApart: Plugin = {
   name: "bodies apart",
   setup: (bundler) => {
-    bundler.onResolve({ filter: /\/bodies\/ours\.ts$/ }, () => ({
-      path: `./${BODIES}`,
+    bundler.onResolve({ filter: /\/bodies\/ours\.ts$/ }, ({ resolveDir, path }) => ({
+      path: `./${basename(join(resolveDir, path, "../.."))}-bodies.mjs`,
       external: true,
     }));
   },
@@ -59,7 +59,11 @@ export async function buildTree(commit: string | null, into: string): Promise<st
       plugins: [bodiesApart],
     }),
     bundle("store-audience.mjs", { entryPoints: [join(import.meta.dirname, "store-audience.ts")] }),
-    bundle(BODIES, { entryPoints: [join(root, "bench/suites/parallel/bodies/ours.ts")] }),
+    ...SUITES_WITH_BODIES.map((suite) =>
+      bundle(`${suite}-bodies.mjs`, {
+        entryPoints: [join(root, `bench/suites/${suite}/bodies/ours.ts`)],
+      }),
+    ),
   ]);
   return into;
 }

@@ -1,0 +1,11 @@
+/** The functions that goroutine-kit calls on its worker. */
+
+import { parallel, transfer } from "goroutine-kit/parallel";
+
+export const copy = parallel(import.meta.url, function copy(value: unknown) {
+  return value;
+});
+
+export const move = parallel(import.meta.url, function move(bytes: Uint8Array<ArrayBuffer>) {
+  return transfer(bytes, [bytes.buffer]);
+});

@@ -1,0 +1,11 @@
+/** The functions that piscina calls on its worker. */
+
+import { Piscina } from "piscina";
+
+export default function copy(value: unknown): unknown {
+  return value;
+}
+
+export function move(bytes: Uint8Array<ArrayBuffer>): unknown {
+  return Piscina.move(bytes);
+}

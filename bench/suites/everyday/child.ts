@@ -1,0 +1,15 @@
+/** The measured process of the everyday suite. */
+
+import { runChild } from "../../harness/child.ts";
+import { BRIEF_PACE, FULL_PACE, HERE, measureOnce, measureSpeed } from "../../harness/measure.ts";
+import type { Program } from "../../harness/program.ts";
+import { oneEach } from "../../harness/size.ts";
+import type { Peer } from "./programs.ts";
+import { WORKLOADS, type WorkloadName } from "./workload.ts";
+
+await runChild(Object.keys(WORKLOADS) as WorkloadName[], async (peer: Peer, name, size, effort) => {
+  const workload = { size: WORKLOADS[name].size, operations: oneEach };
+  const program = peer[name] as Program;
+  if (effort === "quick") return measureOnce(program, workload, size, HERE.clock);
+  return measureSpeed(program, workload, size, effort === "full" ? FULL_PACE : BRIEF_PACE, HERE);
+});

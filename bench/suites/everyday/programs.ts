@@ -1,0 +1,101 @@
+/** The parts that the programs of all peers share, so that they do the same work. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Program } from "../../harness/program.ts";
+import { type EchoName, IN_FLIGHT, type WorkloadName } from "./workload.ts";
+
+/** The programs of a library. */
+export type Peer = Readonly<Partial<Record<WorkloadName, Program>>>;
+
+type Step = (n: number) => PromiseLike<number>;
+
+export const same = async (n: number): Promise<number> => n;
+
+export async function* counting(size: number): AsyncGenerator<number> {
+  for (let n = 0; n < size; n++) yield n;
+}
+
+export async function sumOf(values: AsyncIterable<number>): Promise<number> {
+  let sum = 0;
+  for await (const n of values) sum += n;
+  return sum;
+}
+
+/** Runs the steps in `lanes` concurrent loops. */
+export function inLanes(lanes: number, step: Step): Program {
+  return async (size) => {
+    let [next, sum] = [0, 0];
+    const lane = async () => {
+      while (next < size) {
+        const n = await step(next++);
+        sum += n;
+      }
+    };
+    await Promise.all(Array.from({ length: lanes }, lane));
+    return sum;
+  };
+}
+
+export function allAtOnce(step: Step): Program {
+  return async (size) => {
+    const numbers = await Promise.all(Array.from({ length: size }, (_, n) => step(n)));
+    return numbers.reduce((sum, n) => sum + n, 0);
+  };
+}
+
+export function priorityOf(n: number): number {
+  return (n * 7) % 10;
+}
+
+/** A worker that returns its argument. */
+export interface Echo {
+  copy<T>(value: T): Promise<T>;
+  move(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer>>;
+}
+
+export function sparseCalls(worker: Echo): Program {
+  return inLanes(1, async (n) => sleep(1, await worker.copy(n)));
+}
+
+// Split and joined, which gives a flat string, as reading a file does.
+const prose = (mark: string): string =>
+  `${"The quick brown fox jumps over the lazy dog. ".repeat(22)}and so on${mark}`
+    .repeat(100)
+    .split("")
+    .join("");
+
+const records = () =>
+  Array.from({ length: 1000 }, (_, id) => ({
+    id,
+    name: `user ${id}`,
+    email: `user${id}@example.com`,
+    active: true,
+    score: id / 7,
+    tags: ["a", "b"],
+    at: new Date(1.7e12 + id),
+  }));
+
+const megabyte = (): Uint8Array<ArrayBuffer> => new Uint8Array(1 << 20).fill(3);
+
+export function echoes(worker: Echo): Record<EchoName, Program> {
+  function copied<T>(make: () => T, sample: (value: T) => unknown): Program {
+    let value: T | undefined;
+    return inLanes(IN_FLIGHT, async (n) => {
+      value ??= make();
+      return sample(await worker.copy(value)) === sample(value) ? n : Number.NaN;
+    });
+  }
+  const lastCharacter = (text: string) => text.at(-1);
+  const spare: Uint8Array<ArrayBuffer>[] = [];
+  return {
+    "echo-ascii": copied(() => prose("."), lastCharacter),
+    "echo-text": copied(() => prose("€"), lastCharacter),
+    "echo-records": copied(records, (all) => all.at(-1)?.at.getTime()),
+    "echo-bytes": copied(megabyte, (bytes) => bytes.at(-1)),
+    "echo-transfer": inLanes(IN_FLIGHT, async (n) => {
+      const bytes = await worker.move(spare.pop() ?? megabyte());
+      spare.push(bytes);
+      return bytes.at(-1) === 3 ? n : Number.NaN;
+    }),
+  };
+}

@@ -1,0 +1,32 @@
+/** The everyday suite: common uses of the package, each beside the library that people would otherwise take. */
+
+import type { SubjectPlan, Suite } from "../../../src/measure/suite.ts";
+import { programSuite, type RosterEntry } from "../../harness/program-suite.ts";
+import { subjectsOf, WORKLOADS } from "./workload.ts";
+
+function entry(name: string, packageName: string, more: Partial<SubjectPlan> = {}): RosterEntry {
+  const side = packageName === "goroutine-kit" ? "ours" : "library";
+  return {
+    subject: { name, title: packageName, side, substrate: "event loop", ...more },
+    runtime: { kind: "node", packageName },
+  };
+}
+
+const threads = { substrate: "worker threads" } as const;
+
+export const everydaySuite: Suite = programSuite({
+  name: "everyday",
+  title: "everyday uses, beside their best-known libraries",
+  brief: {},
+  workloads: WORKLOADS,
+  roster: [
+    entry("ours", "goroutine-kit"),
+    entry("ours-worker", "goroutine-kit", { ...threads, hasManyCores: true }),
+    entry("ours-sparse", "goroutine-kit", threads),
+    entry("piscina-worker", "piscina", { ...threads, hasManyCores: true }),
+    entry("piscina-sparse", "piscina", threads),
+    ...["p-map", "p-retry", "p-queue", "effection"].map((name) => entry(name, name)),
+  ],
+  takesPart: (peer, name) => subjectsOf(name).includes(peer),
+  pairsOf: ([ours, peer]) => (ours && peer ? [{ one: ours.name, other: peer.name }] : []),
+});

@@ -1,0 +1,77 @@
+/** The workloads of the everyday suite. Each program returns the sum of the numbers below its size. */
+
+import { type Size, sumBelow, type Workload } from "../../harness/size.ts";
+
+function repeated(title: string, operation: string, count: number, of: string): Workload {
+  const size: Size = { kind: "fixed", quick: Math.min(count, 40), brief: count, full: count, of };
+  return { title, operation, unit: "ns", clock: "processor", size, expected: sumBelow };
+}
+
+function echo(value: string, count: number): Workload {
+  const operation = `${value}: to a worker and back, ${IN_FLIGHT} calls at a time`;
+  return repeated(`to a worker and back, ${value}`, operation, count, "calls");
+}
+
+/** The number of concurrent calls to a worker. */
+export const IN_FLIGHT = 4;
+
+const ECHOES = {
+  "echo-ascii": echo("100 kB of ASCII", 32),
+  "echo-text": echo("100 kB of text with a few €", 32),
+  "echo-records": echo("1,000 records with a Date", 8),
+  "echo-bytes": echo("1 MB, copied", 16),
+  "echo-transfer": echo("1 MB, transferred", 64),
+} as const;
+
+export const WORKLOADS = {
+  "map-source": repeated(
+    "map over an async source",
+    "a number from an async generator passes a map of 8 calls at a time, to a loop",
+    2000,
+    "numbers",
+  ),
+  "map-small": repeated(
+    "map of 4 items",
+    "a map of 4 items, 2 at a time, that can be cancelled",
+    500,
+    "maps",
+  ),
+  retry: repeated("retry that succeeds", "a call succeeds at its first attempt", 2000, "calls"),
+  priorities: repeated(
+    "a limit with priorities",
+    "a call with one of 10 priorities waits for one of 8 places",
+    10_000,
+    "calls at once",
+  ),
+  spawn: repeated(
+    "start and join, generators",
+    "a generator starts, adds its number and ends",
+    2000,
+    "generators",
+  ),
+  "ping-pong": repeated(
+    "ping-pong, generators",
+    "a number goes to another generator and back, over two buffered channels",
+    2000,
+    "numbers",
+  ),
+  "sparse-calls": repeated(
+    "a small call a millisecond",
+    "a number goes to a worker and back, then the caller sleeps for 1 ms",
+    20,
+    "calls",
+  ),
+  ...ECHOES,
+} as const satisfies Readonly<Record<string, Workload>>;
+
+export type WorkloadName = keyof typeof WORKLOADS;
+export type EchoName = keyof typeof ECHOES;
+
+/** Our subject and its peer in a row. */
+export function subjectsOf(name: WorkloadName): readonly [ours: string, peer: string] {
+  if (name in ECHOES) return ["ours-worker", "piscina-worker"];
+  if (name === "sparse-calls") return ["ours-sparse", "piscina-sparse"];
+  if (name === "retry") return ["ours", "p-retry"];
+  if (name === "priorities") return ["ours", "p-queue"];
+  return ["ours", name.startsWith("map") ? "p-map" : "effection"];
+}
