@@ -8,27 +8,38 @@
  * - The sender and the receiver each apply a rule, since the other may be of an earlier version.
  */
 
-import type { Message, NodeId } from "../rules/index.ts";
+import type { Message } from "../rules/index.ts";
 
-function isFromLeader({ kind }: Message): boolean {
-  return ["append", "heartbeat", "snapshotChunk", "timeoutNow", "removed"].includes(kind);
-}
+const bidsToLead: ReadonlySet<Message["kind"]> = new Set([
+  "preVote",
+  "vote",
+  "append",
+  "heartbeat",
+  "snapshotChunk",
+  "timeoutNow",
+  "removed",
+] as const);
 
 /**
- * Reports whether a message claims or seeks leadership. A node that has started with an empty log, and has no id yet,
+ * Reports whether a message seeks or claims leadership. A node that has started with an empty log, and has no id yet,
  * sends none to a node that has an id.
  */
-export function isBidToLead(message: Message): boolean {
-  return message.kind === "preVote" || message.kind === "vote" || isFromLeader(message);
+export function isBidToLead({ kind }: Message): boolean {
+  return bidsToLead.has(kind);
 }
 
 /**
  * Returns the reason why a node with an id refuses a message from one whose hello had none, or null if it accepts it.
  * The stream is then closed. A sender of the same cluster has learnt the id since, and names it in its next hello.
  */
-export function refusalOfUnproven(message: Message, members: ReadonlySet<NodeId>): string | null {
-  if (!isFromLeader(message)) return null;
-  const who = `node ${message.from} leads without naming the id of its cluster`;
-  if (!members.has(message.from)) return `${who}, and is not a member of this one`;
+export function refusalOfUnproven(
+  message: Message,
+  sender: { readonly isMember: boolean; readonly takesCalls: boolean },
+): string | null {
+  // A pre-vote changes nothing, and its answer tells a node that it was removed.
+  if (!isBidToLead(message) || message.kind === "preVote") return null;
+  const who = `node ${message.from} wants to lead without naming the id of its cluster`;
+  if (!sender.isMember) return `${who}, and is not a member of this one`;
+  if (!sender.takesCalls) return `${who}, and does not take this node's calls`;
   return message.kind === "append" && message.prevIndex === 0 ? `${who}, with a new log` : null;
 }

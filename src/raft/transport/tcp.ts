@@ -227,7 +227,10 @@ export class TcpTransport implements Transport {
     // The leader that gives this node its log also gives it the id.
     if (this.#clusterId === null) incoming.isUnproven = message.kind !== "append";
     else if (this.#members !== null) {
-      const refusal = refusalOfUnproven(message, this.#members);
+      const refusal = refusalOfUnproven(message, {
+        isMember: this.#members.has(message.from),
+        takesCalls: this.#links.get(message.from)?.connected ?? false,
+      });
       if (refusal !== null) throw new MessageError(refusal);
     }
   }

@@ -44,13 +44,17 @@ export class ServerCluster {
     return cluster;
   }
 
-  async start(id: NodeId, more: Partial<KvServerOptions> = {}): Promise<KvServer> {
+  diskOf(id: NodeId): MemoryDisk {
     const disk = this.#disks.get(id) ?? new MemoryDisk();
     this.#disks.set(id, disk);
+    return disk;
+  }
+
+  async start(id: NodeId, more: Partial<KvServerOptions> = {}): Promise<KvServer> {
     const server = new KvServer({
       id,
       makeNode: this.#makeNode,
-      storage: new MemoryStorage(disk),
+      storage: new MemoryStorage(this.diskOf(id)),
       listen: this.addresses.get(id) ?? { host: "127.0.0.1", port: 0 },
       http: { host: "127.0.0.1", port: 0 },
       peers: this.addresses,

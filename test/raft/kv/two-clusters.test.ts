@@ -99,20 +99,55 @@ it("a new cluster sends nothing to a node of another, which may be of an earlier
   expect(received.filter(({ kind }) => kind !== "preVote")).toEqual([]);
 });
 
+const heartbeat = { kind: "heartbeat", commit: 0, round: 1, sentMs: 0 } as const;
+
 it.each([
-  [9, { kind: "heartbeat", commit: 0, round: 1, sentMs: 0 }, "is not a member"],
+  [9, heartbeat, "is not a member"],
+  [9, { kind: "vote", lastIndex: 1, lastTerm: 1, cause: "transfer" }, "is not a member"],
   [9, { kind: "removed", configurationIndex: 5 }, "is not a member"],
+  [2, heartbeat, "does not take this node's calls"],
   [2, { kind: "append", prevIndex: 0, prevTerm: 0, entries: [], commit: 0 }, "with a new log"],
 ] as const)("node %i without a cluster id cannot send %j", async (from, message, reason) => {
   const { cluster, first, reported } = await established(2);
   await cluster.stop(2);
+  const takesCalls = message.kind === "append";
   const { transport, connected } = await bare(from, {
+    listen: takesCalls ? (cluster.addresses.get(2) ?? at()) : at(),
     peers: new Map([[1, first.transport.address]]),
   });
   await connected();
+  await eventually(() => expect(first.transport.peers()[0]?.connected).toBe(takesCalls));
   transport.send({ ...message, from, to: 1, term: 99 });
   await reported(reason);
   expect((await first.node.status()).term).toBeLessThan(99);
+});
+
+it("a member with a log may lead before it knows the id, which its storage has not kept", async () => {
+  const cluster = await ServerCluster.start(newNode, 3);
+  onTestFinished(() => cluster.stopAll());
+  await cluster.client().set("a", "1");
+  const [{ node }, lagging] = [await cluster.leader(), await cluster.follower()];
+  await eventually(() => expect(lagging.store.size).toBe(1));
+  await cluster.stop(lagging.node.id);
+  await cluster.client().set("b", "2");
+  await Promise.all([...cluster.servers.keys()].map((id) => cluster.stop(id)));
+  const memory = { clusterId: lagging.store.clusterId, keepClusterId: async () => {} };
+  const storage = Object.assign(new MemoryStorage(cluster.diskOf(lagging.node.id)), memory);
+  await Promise.all([cluster.start(node.id), cluster.start(lagging.node.id, { storage })]);
+  expect(await cluster.client().getText("b")).toBe("2");
+});
+
+it("a node that learns its id tells it to a node that has not called back", async () => {
+  let clusterId: string | null = null;
+  const left = vi.fn<() => void>();
+  const old = await bare(1, { clusterId: () => "old", observer: { left } });
+  old.transport.setPeer(2, at((await freePorts(1))[0]));
+  const peers = new Map([[1, old.transport.address]]);
+  const { transport, connected } = await bare(2, { clusterId: () => clusterId, peers });
+  await connected();
+  clusterId = "new";
+  transport.clusterIdKnown();
+  await eventually(() => expect(String(left.mock.calls)).toContain("founded separately"));
 });
 
 it("a node without a cluster id does not displace the member with its number", async () => {
