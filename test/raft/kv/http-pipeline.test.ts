@@ -141,7 +141,7 @@ it.each([
 it("a client is not blamed for the time in which the node does not read", async () => {
   const { dial, begun, release } = await start({ requestMs: 600 });
   const socket = dial();
-  const request = put("a", `x: ${"x".repeat(200)}`);
+  const request = put("a", `x: ${"x".repeat(2_000)}`);
   socket.end(request.repeat(400));
   await begun();
   const alone = dial();
