@@ -145,6 +145,8 @@ it.each([
   ["backup --output f --from http://NODE --token-file hunter2", {}, "path of a file"],
   ["backup --output f --from http://NODE", { RAFT_TOKEN: '"hunter2"' }, "has quotes"],
   ["backup --output f RAFT_TOKEN=hunter2", {}, "Unexpected argument"],
+  ["backup --output f http://hunter2@NODE", {}, "Unexpected argument"],
+  ["backup --output f me:hunter2@NODE", {}, "Unexpected argument"],
   ["backup --output f --token=hunter2", {}, "Unknown option"],
   ["backup --output f long-hunter2", { RAFT_TOKEN: "long-hunter2" }, "Unexpected argument"],
   [`${start},2=me:hunter2@NODE`, {}, "only host:port"],

@@ -5,10 +5,13 @@ const hidden = "***";
 /** Shorter tokens are also parts of ordinary words, and hiding those would reveal them. */
 const minTokenLength = 8;
 
-/** Returns a message without this token, and without private keys and assignments of a token. */
+/** Returns a message without this token, and without keys in PEM, passwords of URLs and `token=` values. */
 export function withoutSecrets(message: string, token = ""): string {
   const text = token.length < minTokenLength ? message : message.replaceAll(token, hidden);
-  return text.replace(/-----BEGIN[^]*/, hidden).replace(/(token=)[^\s'"]+/gi, `$1${hidden}`);
+  return text
+    .replace(/-----BEGIN[^]*/, hidden)
+    .replace(/(?<=:\/\/)\S*@|(?<=\w:)[^\s/\\]*@/g, `${hidden}@`)
+    .replace(/(?<=token=)[^\s'"]+/gi, hidden);
 }
 
 /** Returns an address or URL, valid or not, without its user, password and query. */
