@@ -1,7 +1,7 @@
 // Slips with the `raft` commands: repeated flags, paths that no shell has handled, outputs that are no files, runs that
 // overlap, and secrets in the wrong place.
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
@@ -91,11 +91,14 @@ describe.skipIf(process.platform === "win32")("a path", () => {
   });
 
   it("to anything else is refused as the output, and stays", async () => {
-    execFileSync("mkfifo", ["pipe"]);
-    fs.symlinkSync("pipe", "link");
+    // Node cannot make a named pipe.
+    const socket = createServer().listen(join(base, "socket"));
+    onTestFinished(() => void socket.close());
+    await once(socket, "listening");
+    fs.symlinkSync("socket", "link");
     fs.symlinkSync("loop", "loop");
     const from = `http://${await node()}`;
-    for (const path of ["pipe", "link", "loop", ".", "new/"])
+    for (const path of ["socket", "link", "loop", ".", "new/"])
       expect(await raft(`backup --from ${from} --output ${path}`)).toMatchObject({ status: 1 });
     const entries = fs.readdirSync(".", { withFileTypes: true });
     expect(entries.map((entry) => entry.isFile())).toEqual([false, false, false]);
