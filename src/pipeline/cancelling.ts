@@ -20,7 +20,8 @@ export class Cancellation {
     this.#cancel = cancel;
     const given = options as Cancel | undefined;
     this.#option = given !== undefined && isContext(given) ? given : (options?.signal ?? undefined);
-    this.#signals = [cancel, this.#option].filter((each) => each !== undefined).map(signalOf);
+    this.#signals = cancel === undefined ? [] : [signalOf(cancel)];
+    if (this.#option !== undefined) this.#signals.push(signalOf(this.#option));
   }
 
   /** A context that ends with either. */

@@ -171,11 +171,8 @@ class Backoff {
     }
     if (!(firstDelayMs >= 0)) throw new RetryOptionError("firstDelayMs", firstDelayMs);
     if (!(maxDelayMs >= 0)) throw new RetryOptionError("maxDelayMs", maxDelayMs);
-    for (const name of ["shouldRetry", "delayMs"] as const) {
-      const hook = options[name];
-      if (hook !== undefined && typeof hook !== "function")
-        throw new RetryOptionError(name, hook, "a function");
-    }
+    checkHook("shouldRetry", options.shouldRetry);
+    checkHook("delayMs", options.delayMs);
     this.#attempts = attempts;
     this.#attemptTimeoutMs = attemptTimeoutMs;
     this.#maxDelayMs = maxDelayMs;
@@ -222,6 +219,11 @@ class Backoff {
     this.#boundMs *= 2;
     return delayMs;
   }
+}
+
+function checkHook(name: string, hook: unknown): void {
+  if (hook !== undefined && typeof hook !== "function")
+    throw new RetryOptionError(name, hook, "a function");
 }
 
 // An error from another thread or another copy of the package is no instance of this class.

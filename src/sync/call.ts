@@ -20,13 +20,18 @@ import { VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 
 /**
- * Calls `fn` for an async function. If `fn` is a generator function, the caller is parked in `queue` while it
- * runs.
+ * Calls `fn` for an async function, which awaits what this returns. If `fn` is a generator function, the caller is parked
+ * in `queue` while it runs. Not async itself, which would wrap the promise of `fn` in another.
  */
-export async function callAsync(fn: GoroutineFunction, queue: WaitQueue): Promise<unknown> {
+export function callAsync(fn: GoroutineFunction, queue: WaitQueue): unknown {
   countCall();
-  const result = fn();
-  if (!isObject(result) || !isSteps(result)) return result;
+  let result: unknown;
+  try {
+    result = fn();
+  } catch (error) {
+    return Promise.reject(error);
+  }
+  if (!isObject(result) || result instanceof Promise || !isSteps(result)) return result;
   const { waiter, promise } = asyncWaiter<unknown>(VALUE);
   park(waiter, queue);
   goWithCompletion(() => result, [], wakes(waiter));

@@ -107,6 +107,10 @@ interface Checked extends Omit<LockOptions, "signal"> {
   readonly cancel: Cancel | undefined;
 }
 
+const LOCK_OPTIONS = ["signal"];
+const WEIGHTED_OPTIONS = ["weight", "signal"];
+const RANKED_OPTIONS = ["weight", "priority", "signal"];
+
 function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | undefined): Checked {
   const isSemaphore = has(locker, ACQUIRING);
   if (!isSemaphore && !has(locker, LOCKING)) throw new NotALockerError("withLock", locker);
@@ -114,8 +118,11 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
   if (!areOptions(options)) return { isSemaphore, weight: 1, cancel: options };
   const { weight, priority, signal } = options;
   const ranks = has(locker, RANKING);
-  const known = ranks ? ["weight", "priority"] : isSemaphore ? ["weight"] : [];
-  warnOfUnknown("withLock", options, [...known, "signal"]);
+  warnOfUnknown(
+    "withLock",
+    options,
+    ranks ? RANKED_OPTIONS : isSemaphore ? WEIGHTED_OPTIONS : LOCK_OPTIONS,
+  );
   if (!ranks || priority === undefined) return { isSemaphore, weight, cancel: signal };
   if (typeof priority !== "number" || Number.isNaN(priority)) {
     // No error, since the options of a `fetch`, whose priority is a string, may serve as these.
