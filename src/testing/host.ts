@@ -32,11 +32,6 @@ export function queueJob(job: () => void): void {
   READY.then(job);
 }
 
-/** Updates the named imports of Node's modules after a change to their exports. Deno 2.8 throws instead. */
-export function syncImports(): void {
-  attempt(() => node?.getBuiltinModule("node:module").syncBuiltinESMExports());
-}
-
 /**
  * Runs all ticks and promise jobs, and makes Node emit `unhandledRejection` for those that are due. Node itself does
  * so only when its tick queue is empty, which it never is during a run, and has no public function for it. Call it

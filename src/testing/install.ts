@@ -10,9 +10,9 @@
  */
 
 import { originals } from "../runtime/clock.ts";
-import { attempt } from "../runtime/platform/host.ts";
+import { attempt, syncImports } from "../runtime/platform/host.ts";
 import { macrotask } from "../runtime/platform/tasks.ts";
-import { node, syncImports, timerPromises, timers } from "./host.ts";
+import { node, timerPromises, timers } from "./host.ts";
 import {
   type Fn,
   notices,

@@ -67,8 +67,15 @@ export function signalNumbers(): object | undefined {
   return attempt(() => node?.getBuiltinModule("node:os").constants.signals);
 }
 
+/** Updates the named imports of Node's modules after a change to their exports. Deno 2.8 throws instead. */
+export function syncImports(): void {
+  attempt(() => node?.getBuiltinModule("node:module").syncBuiltinESMExports());
+}
+
 /** Returns the file system, if the platform has one. */
-export function fileSystem(): { writeFileSync(path: string, text: string): void } | undefined {
+export function fileSystem():
+  | { writeFileSync(path: string | number, text: string): void }
+  | undefined {
   return attempt(() => given.getBuiltinModule("node:fs"));
 }
 

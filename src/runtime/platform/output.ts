@@ -13,10 +13,12 @@ export function writeReport(text: string): void {
   }
 }
 
+const STANDARD_ERROR = 2;
+
 /** Like `writeReport`, for a worker thread. Its stream passes through the main thread, which may be about to exit. */
 export function writeReportNow(text: string): void {
   try {
-    (node as NodeJS.Process).getBuiltinModule("node:fs").writeFileSync(2, `${text}\n`);
+    writeFile(STANDARD_ERROR, `${text}\n`);
   } catch {
     writeReport(text);
   }
@@ -129,8 +131,8 @@ export class NoFilesError extends Error {
  * @throws {NoFilesError} if the platform has no file system.
  * @throws the platform's error if the file cannot be written.
  */
-export function writeFile(path: string, text: string): void {
+export function writeFile(path: string | typeof STANDARD_ERROR, text: string): void {
   const files = fileSystem();
-  if (files === undefined) throw new NoFilesError(path);
+  if (files === undefined) throw new NoFilesError(String(path));
   files.writeFileSync(path, text);
 }

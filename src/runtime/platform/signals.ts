@@ -7,7 +7,7 @@
  */
 
 import { onSignal } from "./event-loop.ts";
-import { attempt, type NodeProcess, node, realTimer, signalNumbers } from "./host.ts";
+import { attempt, type NodeProcess, node, realTimer, signalNumbers, syncImports } from "./host.ts";
 
 const setTimeout = /* @__PURE__ */ realTimer("setTimeout");
 const clearTimeout = /* @__PURE__ */ realTimer("clearTimeout");
@@ -56,8 +56,7 @@ function watchKill(process: NodeProcess): () => void {
   };
   const install = (replacement: NodeProcess["kill"]) => {
     process.kill = replacement;
-    // For `import { kill } from "node:process"`.
-    attempt(() => process.getBuiltinModule("node:module").syncBuiltinESMExports());
+    syncImports(); // for a program that imports `kill` by its name
   };
   install(watched);
   return () => {
