@@ -14,6 +14,7 @@ import type { Chan, Received } from "../csp/directions.ts";
 import { FOREIGN, type ForeignChannel } from "../csp/foreign.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import {
   currentAgent,
   makeChannel,
@@ -109,6 +110,7 @@ export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignC
  *   bytes per value.
  */
 export function sharedChan<T>(capacity = 0): SharedChan<T> {
+  if (arguments.length > 1) warnOfExtra("sharedChan", arguments[1]);
   const agent = currentAgent();
   const address = makeChannel(agent, capacity);
   return agent.handles.hold(new SharedChan<T>(agent, address), address);

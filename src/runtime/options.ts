@@ -52,6 +52,14 @@ export function warnOfOptionsIn(caller: string, cancel: unknown, names: readonly
   }
 }
 
+/** Warns of a context, a signal or options where `goroutine-kit/threading` takes a timeout. */
+export function warnOfObjectAsTimeout(timeoutMs: unknown): void {
+  if (typeof timeoutMs === "object" && timeoutMs !== null)
+    warnOfIgnored(
+      "threading: a timeout is a number of milliseconds, not a context, a signal or options",
+    );
+}
+
 /** Warns of an argument in the wrong place. */
 export function warnOfIgnored(text: string): void {
   warnOnce(text, "GOROUTINE_KIT_IGNORED_ARGUMENT");

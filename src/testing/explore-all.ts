@@ -9,6 +9,7 @@
  * - Anything that was left out makes `complete` false.
  */
 
+import { warnOfExtra } from "../runtime/options.ts";
 import { DroppedTimers } from "./dropped-timers.ts";
 import { OptionError, ScheduleError } from "./errors.ts";
 import { explainSchedule } from "./explain.ts";
@@ -65,6 +66,7 @@ export async function exploreAll<T>(
   fn: Program<T>,
   options: ExploreAllOptions = {},
 ): Promise<FullExploration> {
+  if (arguments.length > 2) warnOfExtra("exploreAll", arguments[2]);
   checkProgram("exploreAll", fn);
   const { maxSchedules = DEFAULT_MAX_SCHEDULES, from = [] } = options;
   if (!(maxSchedules >= 1)) throw new OptionError("maxSchedules", maxSchedules, "a number from 1");

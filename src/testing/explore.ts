@@ -7,6 +7,7 @@
  * - The event loop turns between seeds now and then, so a test runner can time out, and other calls get their turn.
  */
 
+import { warnOfExtra } from "../runtime/options.ts";
 import { DroppedTimers } from "./dropped-timers.ts";
 import { ExploreError, SeedsError } from "./errors.ts";
 import { explainSeed } from "./explain.ts";
@@ -61,6 +62,7 @@ export async function explore<T>(
   fn: Program<T>,
   options: SimulateOptions = {},
 ): Promise<Exploration> {
+  if (arguments.length > 3) warnOfExtra("explore", arguments[3]);
   checkProgram("explore", fn);
   warnOfOthers("explore", options);
   const checked = checkOptions(options, true);

@@ -4,6 +4,7 @@
  * Invariant: the same seed and program give the same run, to the byte.
  */
 
+import { warnOfExtra } from "../runtime/options.ts";
 import { NoSimulationError } from "./errors.ts";
 import { installStandIns } from "./install.ts";
 import { checkOptions, type ReplayOptions, warnOfOthers } from "./options.ts";
@@ -42,6 +43,7 @@ export async function simulate<T>(
   fn: Program<T>,
   options: ReplayOptions = {},
 ): Promise<T> {
+  if (arguments.length > 3) warnOfExtra("simulate", arguments[3]);
   return (await checkAndRun("simulate", seed, fn, options)).value;
 }
 
@@ -62,6 +64,7 @@ export async function record<T>(
   fn: Program<T>,
   options: ReplayOptions = {},
 ): Promise<Recording<T>> {
+  if (arguments.length > 3) warnOfExtra("record", arguments[3]);
   const lines: string[] = [];
   const transcript = (line: string) => {
     lines.push(line);

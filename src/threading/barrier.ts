@@ -11,7 +11,7 @@
 import { fail, parkAsync, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { BrokenBarrierError, NotCallableError, ValueError } from "./errors.ts";
-import { parkFor } from "./timeout.ts";
+import { mayWait, parkFor } from "./timeout.ts";
 
 /** The state of one round. */
 interface Round {
@@ -74,7 +74,7 @@ export class Barrier implements WaitedOn {
       await this.#finish(round);
       return index;
     }
-    if (timeoutMs !== undefined && !(timeoutMs > 0)) {
+    if (timeoutMs !== undefined && !mayWait(timeoutMs)) {
       this.abort();
       throw new BrokenBarrierError();
     }

@@ -16,7 +16,7 @@ import { CALL, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/w
 import { RuntimeError } from "./errors.ts";
 import { ACQUIRE_RESTORE, type Held, IS_OWNED, type Lockable, RELEASE_SAVE } from "./lockable.ts";
 import { RLock } from "./rlock.ts";
-import { endless } from "./timeout.ts";
+import { endless, mayWait } from "./timeout.ts";
 
 /** A condition variable: threads that hold its lock wait until another thread notifies them. */
 export class Condition implements WaitedOn {
@@ -95,7 +95,7 @@ export class Condition implements WaitedOn {
   #park(w: Waiter, timeoutMs: number | undefined): void {
     w.value = true;
     park(w, this.#queue);
-    if (!endless(timeoutMs)) timeOutWith(w, timeoutMs > 0 ? timeoutMs : 0, false);
+    if (!endless(timeoutMs)) timeOutWith(w, mayWait(timeoutMs) ? timeoutMs : 0, false);
   }
 
   /**

@@ -9,7 +9,7 @@
 
 import { completedWith, heldPromise, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
-import { parkFor } from "./timeout.ts";
+import { mayWait, parkFor } from "./timeout.ts";
 
 const SET: Promise<boolean> = Promise.resolve(true);
 
@@ -41,7 +41,7 @@ export class Event implements WaitedOn {
   wait(timeoutMs?: number): Promise<boolean> {
     if (this.#set) return proceed() ? SET : heldPromise(true);
     if (timeoutMs === undefined) return parkAsync(this.#queue, VALUE, true);
-    if (timeoutMs > 0) return parkFor(this.#queue, true, timeoutMs, false);
+    if (mayWait(timeoutMs)) return parkFor(this.#queue, true, timeoutMs, false);
     return completedWith(false);
   }
 

@@ -10,7 +10,7 @@ import { heldPromise, parkAsync, proceed, ready } from "../runtime/scheduler.ts"
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
 import { Held } from "./lockable.ts";
-import { parkFor } from "./timeout.ts";
+import { mayWait, parkFor } from "./timeout.ts";
 
 /** A counter that `acquire` decrements and `release` increments, and that is never negative. */
 export class Semaphore implements WaitedOn {
@@ -43,7 +43,8 @@ export class Semaphore implements WaitedOn {
       return proceed() ? Promise.resolve(new Held(this)) : heldPromise(new Held(this));
     }
     if (timeoutMs === undefined) return parkAsync(this.#queue, VALUE, new Held(this));
-    if (timeoutMs > 0) return parkFor<Held | false>(this.#queue, new Held(this), timeoutMs, false);
+    if (mayWait(timeoutMs))
+      return parkFor<Held | false>(this.#queue, new Held(this), timeoutMs, false);
     return Promise.resolve(false);
   }
 

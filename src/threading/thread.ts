@@ -19,7 +19,7 @@ import type { WaitedOn } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
 import { NotCallableError, RuntimeError } from "./errors.ts";
 import { calls, trackIfCheap } from "./identity.ts";
-import { parkFor } from "./timeout.ts";
+import { mayWait, parkFor } from "./timeout.ts";
 import "../runtime/trace.ts";
 
 const OPTIONS = ["target", "args", "name", "daemon"];
@@ -125,7 +125,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
     if (calls(activity)) {
       return Promise.reject(new RuntimeError("cannot join current thread"));
     }
-    if (activity.ended || (timeoutMs !== undefined && !(timeoutMs > 0))) {
+    if (activity.ended || (timeoutMs !== undefined && !mayWait(timeoutMs))) {
       return completed();
     }
     return parkFor<void>(activity.joiners(), undefined, timeoutMs, undefined);

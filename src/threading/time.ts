@@ -3,6 +3,7 @@
  */
 
 import { now } from "../runtime/clock.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { completed } from "../runtime/scheduler.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { NotCallableError, ValueError } from "./errors.ts";
@@ -16,6 +17,7 @@ import { parkFor } from "./timeout.ts";
  * @throws {ValueError} (as a rejection) if `durationMs` is negative or NaN.
  */
 export function sleep(durationMs: number): Promise<void> {
+  if (arguments.length > 1) warnOfExtra("sleep", arguments[1]);
   if (!(durationMs >= 0)) {
     return Promise.reject(
       new ValueError(`sleep length must be non-negative, not ${durationMs} ms`),

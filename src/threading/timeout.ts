@@ -7,6 +7,7 @@
  */
 
 import { timeOutWith } from "../runtime/cancel.ts";
+import { warnOfObjectAsTimeout } from "../runtime/options.ts";
 import { asyncWaiter, fail, park } from "../runtime/scheduler.ts";
 import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
@@ -14,6 +15,12 @@ import { ValueError } from "./errors.ts";
 /** Reports whether `timeoutMs` means no timeout. */
 export function endless(timeoutMs: number | undefined): timeoutMs is undefined {
   return timeoutMs === undefined || timeoutMs === Number.POSITIVE_INFINITY;
+}
+
+/** Reports whether `timeoutMs` leaves any time to wait. */
+export function mayWait(timeoutMs: number): boolean {
+  warnOfObjectAsTimeout(timeoutMs);
+  return timeoutMs > 0;
 }
 
 /**

@@ -6,7 +6,10 @@ import * as gen from "../../src/gen.ts";
 import * as kit from "../../src/index.ts";
 import * as events from "../../src/interop/events.ts";
 import * as streams from "../../src/interop/streams.ts";
+import * as parallel from "../../src/parallel/index.ts";
 import * as pipeline from "../../src/pipeline/index.ts";
+import * as testing from "../../src/testing/index.ts";
+import * as threading from "../../src/threading/index.ts";
 import { inGenerator } from "../pipeline/consumers.ts";
 
 // `main` would end the process.
@@ -293,4 +296,24 @@ it("does not warn of options that also serve to cancel", async () => {
   const options = { ...live, attempts: 1 };
   await pipeline.retry(nothing, options, options);
   expect(warnings).toEqual([]);
+});
+
+it.each<[string, unknown, unknown[]]>([
+  ["simulate", testing.simulate, [0, nothing, {}]],
+  ["record", testing.record, [0, nothing, {}]],
+  ["explore", testing.explore, [1, nothing, {}]],
+  ["exploreAll", testing.exploreAll, [nothing, {}]],
+  ["sharedChan", parallel.sharedChan, [1]],
+  ["shutdown", parallel.shutdown, []],
+])("%s of another entry point warns of a signal after its arguments", async (name, fn, args) => {
+  await (fn as Callable)(...args, ended.signal);
+  expect(warnings).toEqual([expect.stringContaining(`${name}: a context, a signal or options`)]);
+});
+
+it("threading warns of a signal as a timeout", async () => {
+  const event = new threading.Event();
+  const waited = event.wait(ended.signal as never);
+  event.set();
+  await waited;
+  expect(warnings).toEqual([expect.stringContaining("a timeout is a number of milliseconds")]);
 });

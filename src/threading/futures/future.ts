@@ -21,7 +21,7 @@ import {
   RuntimeError,
   TimeoutError,
 } from "../errors.ts";
-import { parkFor } from "../timeout.ts";
+import { mayWait, parkFor } from "../timeout.ts";
 import { traceback } from "../traceback.ts";
 
 /** The state of a Future; `cancelled and notified` if its executor has noticed the cancellation. */
@@ -105,7 +105,7 @@ export class Future<T> implements WaitedOn {
   #waitWithin(timeoutMs: number | undefined): Promise<void> {
     if (this.done()) return completed();
     if (timeoutMs === undefined) return parkAsync(this.#waiting, VALUE);
-    if (!(timeoutMs > 0)) return READY;
+    if (!mayWait(timeoutMs)) return READY;
     return parkFor<void>(this.#waiting, undefined, timeoutMs, undefined);
   }
 

@@ -11,9 +11,11 @@
  *   also refers to the handle, which keeps the shared object alive.
  */
 
+import { afterAnnouncing } from "../../runtime/announcing.ts";
 import { type Cancel, rejected, signalOf } from "../../runtime/cancel.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
+import { warnOfObjectAsTimeout } from "../../runtime/options.ts";
 import {
   asyncWaiter,
   fail,
@@ -214,6 +216,7 @@ export class BlockingOp<T> {
     const { thread } = this.#agent;
     const outcome = begin(thread, this.#monitor, this.#rules.step, waiter);
     if (outcome !== WAITS) return outcome;
+    warnOfObjectAsTimeout(timeoutMs);
     if (queued !== undefined) {
       try {
         queued();
@@ -254,8 +257,7 @@ export class BlockingOp<T> {
   }
 
   // Cancels the wait. Returns false if it has ended already and its outcome is being delivered.
-  #withdraw(waiter: number): boolean {
-    const { withdrawn = nobodyElse } = this.#rules;
+  #withdraw(waiter: number, withdrawn: Step = this.#rules.withdrawn ?? nobodyElse): boolean {
     const isWithdrawn = withdraw(this.#agent.thread, this.#monitor, waiter, withdrawn);
     if (isWithdrawn) this.#discard(waiter);
     return isWithdrawn;
@@ -280,18 +282,23 @@ export class BlockingOp<T> {
     waiter: number,
     { cancel, timeoutMs, late, parked }: Limits<T>,
   ): (() => void) | null {
-    const leave = (result: () => T): void => {
-      if (!this.#withdraw(waiter)) return;
+    const leave = (result: () => T, withdrawn?: Step): void => {
+      if (!this.#withdraw(waiter, withdrawn)) return;
       this.#agent.loop.forget(waiter);
       this.#resumeWith(w, result);
     };
     if (parked !== undefined) return parked(leave);
     if (cancel !== undefined) {
       const signal = signalOf(cancel);
-      const abort = () =>
+      const abort = () => {
         leave(() => {
           throw signal.reason;
-        });
+        }, nobodyElse);
+        // The same cancellation may be about to end the waits behind this one.
+        const { withdrawn } = this.#rules;
+        if (withdrawn !== undefined)
+          afterAnnouncing(() => attempt(this.#agent.thread, this.#monitor, withdrawn, 0));
+      };
       signal.addEventListener("abort", abort);
       return () => signal.removeEventListener("abort", abort);
     }
