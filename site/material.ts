@@ -13,7 +13,7 @@ export interface Material {
   readonly results: ResultSet;
   /** Metrics of the examples and of the two Raft nodes. */
   readonly comparisons: readonly Comparison[];
-  /** The lines of code that both Raft nodes use: the rules, and the parts of a node that do not wait. */
+  /** The lines of code that both Raft nodes use: the rules, and the shared parts of a node. */
   readonly sharedLines: number;
   readonly election: Trace;
   readonly failover: Trace;

@@ -47,14 +47,14 @@ const THREADS = "src/raft/threads";
 /** The cases of normal operation, in source order. */
 const CASES = {
   message: "Receives a message from another node",
-  batchReady: "Receives a batch of proposed commands and appends them to the log",
+  proposal: "Receives a proposed command; null while the leader has no room for it",
   request: "Receives any other client request: a read or a membership change",
   election: "The election timer has fired",
   heartbeat: "Time for the leader to send heartbeats",
-  persisted: "The disk has finished a write",
-  applied: "The state machine has applied a batch",
   write: "The writer is ready for a batch; null while there is nothing to write",
+  persisted: "The disk has finished a write",
   apply: "The applier is ready for work; null while there is none",
+  applied: "The state machine has applied a batch",
 } as const;
 
 type Source = Material["source"];
@@ -85,7 +85,7 @@ const THREADS_OF_NODE: readonly Entry[] = [
 
 export function nodeCode(source: Source): NodeCode {
   const owner = `${CSP}/owner.ts`;
-  const all = [...source(owner).matchAll(/^ +\w+: (?:recv\(|nil<)/gm)];
+  const all = [...source(owner).matchAll(/^ +\w+: .*\b(?:recv|send)\(/gm)];
   const cases = Object.entries(CASES).map(
     ([name, tip]): SelectCase => ({ name, tip, code: caseCode(source(owner), owner, name) }),
   );
@@ -107,13 +107,14 @@ function routineOf(
   const line = (marker: string) => markedIn(source, `${folder}/${file}.ts`, marker);
   const leads = name === "heartbeat" && { leads: line("leads") };
   const writes = name === "writer" && { pause: line("disk") };
-  return { name, tip, code: { "": line(name), ...leads, ...more, ...writes } };
+  const batches = name === "proposals" && { yield: line("yield"), "Condition.wait": line("room") };
+  return { name, tip, code: { "": line(name), ...leads, ...more, ...writes, ...batches } };
 }
 
 /** The active form of a case: `recv(…)` or `send(…)`. */
 function caseCode(text: string, path: string, name: string): string {
   const code = new RegExp(
-    `\\b${name}(?::| = \\w+ &&| = .* \\?) ((?:recv|send)\\(.*\\))(?: : null)?[,;]$`,
+    `^ +${name}: (?:.* (?:&&|\\?) )?((?:recv|send)\\(.*\\))(?: : null)?,$`,
     "m",
   ).exec(text)?.[1];
   if (code === undefined) throw new CodeMissingError(path, `${name}: recv(…)`);

@@ -18,6 +18,7 @@ const MESSAGES: Readonly<Record<string, string>> = {
 const GOES_ON: Readonly<Record<string, string>> = {
   "": "starts",
   pause: "has written to the disk",
+  yield: "has let the callers run",
   "Queue.get": "gets a message",
   "Lock.acquire": "gets the lock",
   "Condition.wait": "is notified and has the lock",
@@ -28,6 +29,7 @@ const GOES_ON: Readonly<Record<string, string>> = {
 const WAITS: Readonly<Record<string, string>> = {
   select: "waits in its select",
   pause: "waits for the disk",
+  yield: "lets the callers run",
   "Queue.get": "waits for the next message",
   "Lock.acquire": "waits for the lock",
   "Condition.wait": "releases the lock and waits",

@@ -55,7 +55,7 @@ export class Facts {
     return row && answerBetween(row, one, other);
   }
 
-  /** The share of a full node's lines that belong to its idiom. The rest are its rules and the parts that do not wait. */
+  /** The share of a full node's lines that belong to its idiom. The rest are its rules and the shared parts. */
   ownPercent(): number {
     const { whole } = this.codePairs();
     const own = whole === undefined ? 0 : (whole.go.lines.source + whole.threads.lines.source) / 2;

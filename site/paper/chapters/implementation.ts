@@ -113,8 +113,8 @@ function atFullSize(material: Material): readonly Block[] {
         material,
         "src/raft/csp/owner.ts",
         "Goroutines: `csp/owner.ts`",
-        "const cases = {",
-        "for (;;)",
+        "const event = await select({",
+        "switch (event.case)",
       ),
       linesListing(
         material,

@@ -5,14 +5,11 @@
  * Invariant: batches of work are carried out and reported one at a time, in order.
  */
 
-import { type Context, type RecvChan, recv, type SendChan, select, send } from "../../index.ts";
+import type { RecvChan, SendChan } from "../../index.ts";
 import type { Application, Applied, Work } from "../node/application.ts";
 
-/**
- * Returns when `toApply` is closed or the context ends, but not before the current batch has been carried out.
- */
+/** Returns when `toApply` is closed, but not before the current batch has been carried out. */
 export async function applyCommitted<Answer>(
-  ctx: Context,
   application: Application<Answer>,
   toApply: RecvChan<Work<Answer>>,
   applied: SendChan<Applied>,
@@ -20,7 +17,6 @@ export async function applyCommitted<Answer>(
   for await (const work of toApply) {
     // site: applier
     const report = await application.carryOut(work);
-    if (!applied.trySend(report))
-      await select({ sent: send(applied, report), stopped: recv(ctx.done()) });
+    await applied.send(report);
   }
 }

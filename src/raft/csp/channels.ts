@@ -5,8 +5,10 @@
  * Invariants:
  * - Only the owner sends on `toWrite`, `toApply`, `toSave` and `toRead`. It closes them when it ends,
  *   which also ends their receivers.
- * - The owner blocks only in its select, where it can both send and receive. So no two goroutines can block
- *   each other.
+ * - The owner waits for other goroutines only in its select, where it can both send and receive. So no two
+ *   goroutines can block each other.
+ * - The writer and the applier get no more work until the owner has received their report. So its buffer has room, even
+ *   after the owner has ended.
  */
 
 import { type Chan, chan } from "../../index.ts";
@@ -29,10 +31,10 @@ export type Request =
 export interface Channels<Answer> {
   /** From the network. Messages that do not fit are dropped, just as the network may drop them. */
   readonly inbox: Chan<Input>;
-  /** From callers. It always has room; node/batcher.ts says why. */
+  /** From callers. It always has room; node/batching.ts says why. */
   readonly proposals: Chan<Proposal<Answer>>;
-  /** Signals that the batch of proposals is complete. */
-  readonly batchReady: Chan<true>;
+  /** Signals that many callers have cancelled, whose commands may still be in `proposals`. */
+  readonly cancelled: Chan<true>;
   /** From callers, who wait while the buffer is full. */
   readonly requests: Chan<Request>;
   /** To the disk writer and back. */
@@ -57,7 +59,7 @@ export function newChannels<Answer>(
   return {
     inbox: chan(maxQueuedMessages),
     proposals: chan(UNLIMITED),
-    batchReady: chan(1),
+    cancelled: chan(1),
     requests: chan(maxQueuedRequests),
     toWrite: chan(),
     persisted: chan(1),

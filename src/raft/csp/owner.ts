@@ -4,37 +4,22 @@
  *
  * Invariants:
  * - Only this goroutine touches the Raft state and the pending requests.
- * - A turn handles one event, and all messages that have arrived by then, which share appends and writes.
- *   Proposals enter the log in batches (node/batcher.ts).
- * - Work goes to its worker at once if that is ready to receive. Otherwise it stays pending, and a case of the
- *   select offers it. That case is nil if there is no work, so the owner never blocks on a single
- *   goroutine.
- * - A case that cannot fire is nil too, since a select parks on every other case and pays for each.
+ * - A turn handles one event, and the messages and requests that have arrived by then. They share appends and writes.
+ * - A case is nil while it must not fire. So proposals wait while the leader has no room, and work for another goroutine
+ *   is offered only if there is some. The owner never blocks on a single goroutine.
  */
 
-import {
-  type Context,
-  newTimer,
-  type RecvCase,
-  recv,
-  type SendCase,
-  select,
-  send,
-  type Timer,
-} from "../../index.ts";
-import type { Applied } from "../node/application.ts";
-import type { ProposalBatcher, ProposalQueue } from "../node/batcher.ts";
+import { type Context, newTimer, recv, select, send, type Timer } from "../../index.ts";
+import { expectsMore, hasRoom, owesNotice } from "../node/batching.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import { statusOf } from "../node/node.ts";
 import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
-import type { PendingWork, SnapshotReport } from "../node/pending-work.ts";
-import type { Proposal } from "../node/proposals.ts";
-import type { Raft } from "../rules/index.ts";
+import type { PendingWork } from "../node/pending-work.ts";
+import { yieldToCallers } from "../node/yield.ts";
+import { broadcastCommit, type Raft } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
 import { Heartbeat } from "./heartbeat.ts";
-
-/** Returns a case that is nil for now. */
-const nil = <Case>(): Case | null => null;
+import { proposeBatch, sweep } from "./proposals.ts";
 
 export class Owner<Answer> {
   readonly #raft: Raft;
@@ -45,26 +30,12 @@ export class Owner<Answer> {
   readonly #election: Timer;
   readonly #heartbeat: Heartbeat;
   readonly #pending: PendingWork<Answer>;
-  readonly #batcher: ProposalBatcher<Answer>;
-  readonly #proposals: ProposalQueue<Answer>;
-  /** The number of snapshots to save and chunks to read that have been handed over, but not reported. */
-  #reportsDue = 0;
 
   constructor(
     pending: PendingWork<Answer>,
     options: CheckedNodeOptions<Answer>,
     channels: Channels<Answer>,
-    batcher: ProposalBatcher<Answer>,
   ) {
-    this.#batcher = batcher;
-    const { proposals } = channels;
-    this.#proposals = {
-      get length() {
-        return proposals.len;
-      },
-      shift: () => proposals.tryRecv() as Proposal<Answer>,
-      push: (proposal) => void proposals.trySend(proposal),
-    };
     this.#raft = pending.raft;
     this.#channels = channels;
     this.#maxTurnInputs = options.maxTurnInputs;
@@ -86,44 +57,41 @@ export class Owner<Answer> {
 
   async #loop(ctx: Context): Promise<void> {
     const [raft, pending, ch] = [this.#raft, this.#pending, this.#channels];
-    const cases = {
-      stopped: recv(ctx.done()),
-      message: recv(ch.inbox),
-      batchReady: recv(ch.batchReady),
-      request: recv(ch.requests),
-      election: recv(this.#election.c),
-      heartbeat: nil<RecvCase<number>>(),
-      persisted: nil<RecvCase<number>>(),
-      applied: nil<RecvCase<Applied>>(),
-      report: nil<RecvCase<SnapshotReport>>(),
-      write: nil<SendCase>(),
-      apply: nil<SendCase>(),
-      save: nil<SendCase>(),
-      read: nil<SendCase>(),
-    };
     for (;;) {
       const { batch, work, snapshot, requested } = pending;
-      cases.heartbeat = raft.role === "leader" ? recv(this.#heartbeat.c) : null;
-      cases.persisted = pending.isWriting ? recv(ch.persisted) : null;
-      cases.applied = pending.isApplying ? recv(ch.applied) : null;
-      cases.report = this.#reportsDue > 0 ? recv(ch.reports) : null;
-      cases.write = batch && send(ch.toWrite, batch);
-      cases.apply = work && send(ch.toApply, work);
-      cases.save = snapshot && send(ch.toSave, snapshot);
-      cases.read = requested && send(ch.toRead, requested);
-      const event = await select(cases);
-      const nowMs = this.#clock.now();
+      const event = await select({
+        stopped: recv(ctx.done()),
+        message: recv(ch.inbox),
+        proposal: hasRoom(raft) ? recv(ch.proposals) : null,
+        cancelled: hasRoom(raft) ? null : recv(ch.cancelled),
+        request: recv(ch.requests),
+        election: recv(this.#election.c),
+        heartbeat: raft.role === "leader" ? recv(this.#heartbeat.c) : null,
+        write: batch && send(ch.toWrite, batch),
+        persisted: pending.isWriting ? recv(ch.persisted) : null,
+        apply: work && send(ch.toApply, work),
+        applied: pending.isApplying ? recv(ch.applied) : null,
+        save: snapshot && send(ch.toSave, snapshot),
+        read: requested && send(ch.toRead, requested),
+        report: recv(ch.reports),
+      });
       switch (event.case) {
         case "stopped":
           return;
         case "message":
-          pending.receive(received(event), nowMs);
+          pending.receive(received(event), this.#clock.now());
           break;
-        case "batchReady":
-          this.#batcher.flush(raft, pending.proposals, this.#proposals);
+        case "proposal":
+          // If a notice is owed, `#sendNotice` has just yielded.
+          if (!owesNotice(raft))
+            await yieldToCallers(expectsMore(raft, 1 + ch.proposals.len, this.#maxTurnInputs));
+          proposeBatch(pending, received(event), ch.proposals, this.#maxTurnInputs);
+          break;
+        case "cancelled":
+          sweep(ch.proposals);
           break;
         case "request":
-          this.#begin(received(event), nowMs);
+          this.#begin(received(event));
           break;
         case "election":
           this.#timing.expired(pending);
@@ -132,51 +100,54 @@ export class Owner<Answer> {
         case "heartbeat":
           this.#heartbeat.fired(raft);
           break;
-        case "persisted":
-          pending.notePersisted(received(event), nowMs);
-          break;
-        case "applied":
-          pending.noteApplied(received(event));
-          break;
-        case "report":
-          this.#reportsDue--;
-          pending.noteSnapshot(received(event), nowMs);
-          break;
         case "write":
           pending.batchTaken();
+          break;
+        case "persisted":
+          pending.notePersisted(received(event), this.#clock.now());
           break;
         case "apply":
           pending.workTaken();
           break;
+        case "applied":
+          pending.noteApplied(received(event));
+          break;
         case "save":
-          this.#reportsDue++;
           pending.snapshotTaken();
           break;
         case "read":
-          this.#reportsDue++;
           pending.requestTaken();
+          break;
+        case "report":
+          pending.noteSnapshot(received(event), this.#clock.now());
       }
-      this.#takeMore(nowMs);
-      this.#dispatchEffects();
+      this.#takeMore();
+      if (event.case === "proposal" && owesNotice(raft)) broadcastCommit(raft);
+      this.#finishTurn();
+      if (owesNotice(raft)) await this.#sendNotice();
     }
   }
 
   /** Handles the input that has arrived meanwhile, so that it shares the effects of this turn. */
-  #takeMore(nowMs: number): void {
-    const ch = this.#channels;
+  #takeMore(): void {
+    const { inbox, requests, persisted } = this.#channels;
     for (let n = 1; n < this.#maxTurnInputs; n++) {
-      const message = ch.inbox.tryRecv();
+      const message = inbox.tryRecv();
       if (message === undefined) break;
-      this.#pending.receive(message, nowMs);
+      this.#pending.receive(message, this.#clock.now());
     }
-    const written = this.#pending.isWriting ? ch.persisted.tryRecv() : undefined;
-    if (written !== undefined) this.#pending.notePersisted(written, nowMs);
-    const applied = this.#pending.isApplying ? ch.applied.tryRecv() : undefined;
-    if (applied !== undefined) this.#pending.noteApplied(applied);
+    for (let n = 1; n < this.#maxTurnInputs; n++) {
+      const request = requests.tryRecv();
+      if (request === undefined) break;
+      this.#begin(request);
+    }
+    const written = persisted.tryRecv();
+    if (written !== undefined) this.#pending.notePersisted(written, this.#clock.now());
   }
 
-  #begin(request: Request, nowMs: number): void {
+  #begin(request: Request): void {
     const raft = this.#raft;
+    const nowMs = this.#clock.now();
     switch (request.kind) {
       case "read":
         this.#pending.reads.request(raft, request, nowMs);
@@ -195,25 +166,25 @@ export class Owner<Answer> {
     }
   }
 
-  #dispatchEffects(): void {
+  #finishTurn(): void {
     const roleChange = this.#pending.finishTurn();
     if (roleChange !== null) this.#heartbeat.follow(roleChange);
-    this.#handOver();
-    this.#batcher.endTurn(this.#raft);
   }
 
-  #handOver(): void {
-    const { toWrite, toApply } = this.#channels;
-    const { batch, work } = this.#pending;
-    if (batch !== null && toWrite.trySend(batch)) this.#pending.batchTaken();
-    if (work !== null && toApply.trySend(work)) this.#pending.workTaken();
+  /** Sends the commit index to the followers, unless a caller proposes again: then the next append carries it. */
+  async #sendNotice(): Promise<void> {
+    const raft = this.#raft;
+    const { proposals } = this.#channels;
+    await yieldToCallers(proposals.len === 0 && expectsMore(raft, 0, this.#maxTurnInputs));
+    if (proposals.len > 0) return;
+    broadcastCommit(raft);
+    this.#finishTurn();
   }
 
   #end(): void {
     const { toWrite, toApply, toSave, toRead } = this.#channels;
     this.#election.stop();
     this.#heartbeat.stop();
-    while (this.#proposals.length > 0) this.#proposals.shift();
     for (const channel of [toWrite, toApply, toSave, toRead]) channel.close();
   }
 }

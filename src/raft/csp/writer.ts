@@ -5,13 +5,12 @@
  * Invariant: batches are written and acknowledged one at a time, in order.
  */
 
-import { type Context, type RecvChan, recv, type SendChan, select, send } from "../../index.ts";
+import type { RecvChan, SendChan } from "../../index.ts";
 import type { DiskBatch } from "../node/pending-work.ts";
 import type { Storage } from "../storage/storage.ts";
 
-/** Returns when `toWrite` is closed or the context ends, but not before the current batch is durable. */
+/** Returns when `toWrite` is closed, but not before the current batch is durable. */
 export async function writeToDisk(
-  ctx: Context,
   storage: Storage,
   toWrite: RecvChan<DiskBatch>,
   persisted: SendChan<number>,
@@ -21,8 +20,7 @@ export async function writeToDisk(
     const last = writes.at(-1);
     if (last !== undefined) {
       await storage.write(writes); // site: disk
-      if (!persisted.trySend(last.number))
-        await select({ sent: send(persisted, last.number), stopped: recv(ctx.done()) });
+      await persisted.send(last.number);
     }
     if (purgeTo > 0) await storage.purge(purgeTo);
   }

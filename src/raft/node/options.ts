@@ -60,7 +60,7 @@ export interface NodeOptions<Answer> {
   /** The maximum number of queued messages. Further messages are dropped. Default: 4,096. */
   readonly maxQueuedMessages?: number | undefined;
   /**
-   * The maximum number of messages, and of commands, that the node handles in one turn. They share appends
+   * The maximum number of messages, of commands and of other requests that the node handles in one turn. They share appends
    * and writes. Default: 256. To turn off batching, set this and `limits.maxAppendEntries` to 1.
    */
   readonly maxTurnInputs?: number | undefined;

@@ -15,6 +15,7 @@ import { randomBelow } from "../../runtime/random.ts";
 import {
   applied,
   BadInputError,
+  broadcastCommit,
   type Chunk,
   type ChunkRequest,
   chunkRead,
@@ -45,6 +46,7 @@ import {
   isEmptyWork,
   type Work,
 } from "./application.ts";
+import { hasRoom, owesNotice } from "./batching.ts";
 import type { CheckedNodeOptions } from "./options.ts";
 import { Proposals } from "./proposals.ts";
 import { AppliedWaits, MembershipChanges, Reads, Transfers } from "./requests.ts";
@@ -206,6 +208,8 @@ export class PendingWork<Answer> {
   #takeEffects(): Effects {
     const raft = this.raft;
     this.membership.advance(raft);
+    // Without room, no append will come that could carry the commit index.
+    if (!hasRoom(raft) && owesNotice(raft)) broadcastCommit(raft);
     replicate(raft);
     const effects = takeEffects(raft);
     const { observer, transport } = this.#options;

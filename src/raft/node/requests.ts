@@ -137,6 +137,8 @@ export class MembershipChanges {
     } catch (error) {
       reply.reject(error);
     }
+    // At once, so that a second change in the same turn finds this one in progress.
+    this.advance(raft);
   }
 
   /** Advances each change as far as possible, and answers the callers of those that have ended. */

@@ -45,10 +45,10 @@ export class Inbox implements Receiver {
     }
   }
 
-  #handle<Answer>({ pending, clock, maxTurnInputs }: Monitor<Answer>, first: Input): void {
+  #handle<Answer>({ pending, clock, options }: Monitor<Answer>, first: Input): void {
     const nowMs = clock.now();
     pending.receive(first, nowMs);
-    for (let n = 1; n < maxTurnInputs && !this.#queue.empty(); n++)
+    for (let n = 1; n < options.maxTurnInputs && !this.#queue.empty(); n++)
       pending.receive(this.#queue.getNowait(), nowMs);
   }
 

@@ -4,17 +4,19 @@
  * that there is work for them.
  *
  * Invariants:
- * - Only the thread that holds the lock touches the Raft state, the pending work and the fields below.
+ * - Only the thread that holds the lock changes the Raft state, the pending work and the fields below. A queue needs
+ *   no lock.
  * - No thread waits for the disk or the network while it holds the lock.
  * - A turn that has changed the state calls `finishTurn` before it releases the lock.
  * - Once `stopping` is true, it stays true, all waiting threads have been woken, and no further turn begins.
  * - `failure` is the first error that stopped the node.
  */
 
-import { Condition, Event, type Held, Lock } from "../../threading/index.ts";
-import { ProposalBatcher } from "../node/batcher.ts";
+import { Condition, type Held, Lock, Queue } from "../../threading/index.ts";
+import { hasRoom, owesNotice } from "../node/batching.ts";
 import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
 import type { PendingWork } from "../node/pending-work.ts";
+import type { Proposal } from "../node/proposals.ts";
 import type { Raft } from "../rules/index.ts";
 
 /** The error that a node has failed with. A record, because any value can be thrown, even undefined. */
@@ -26,21 +28,21 @@ export class Monitor<Answer> {
   readonly raft: Raft;
   readonly pending: PendingWork<Answer>;
   readonly clock: NodeClock;
-  /** See NodeOptions. */
-  readonly maxTurnInputs: number;
+  readonly options: CheckedNodeOptions<Answer>;
+  /** The commands of callers. A null only wakes the thread that gets them. */
+  readonly proposals: Queue<Proposal<Answer> | null> = new Queue();
   readonly #lock: Lock = new Lock();
   /** Work for the disk writer, the applier, and the two threads for snapshots. */
   readonly toWrite: Condition = new Condition(this.#lock);
   readonly toApply: Condition = new Condition(this.#lock);
   readonly toSave: Condition = new Condition(this.#lock);
   readonly toRead: Condition = new Condition(this.#lock);
+  /** The leader has room for more commands. */
+  readonly roomMade: Condition = new Condition(this.#lock);
   /** The node has become leader or lost its leadership. */
   readonly roleChanged: Condition = new Condition(this.#lock);
   /** The node is stopping. The election thread waits here with a timeout, as its timer. */
   readonly stopped: Condition = new Condition(this.#lock);
-  /** Signals that the batch of proposals is complete. */
-  readonly batchReady: Event = new Event();
-  readonly batcher: ProposalBatcher<Answer>;
   stopping = false;
   failure: Failure | null = null;
 
@@ -48,8 +50,7 @@ export class Monitor<Answer> {
     this.raft = pending.raft;
     this.pending = pending;
     this.clock = options.clock;
-    this.maxTurnInputs = options.maxTurnInputs;
-    this.batcher = new ProposalBatcher(options, () => this.batchReady.set());
+    this.options = options;
   }
 
   /** Acquires the lock. */
@@ -101,7 +102,8 @@ export class Monitor<Answer> {
     if (work !== null) this.toApply.notify();
     if (snapshot !== null) this.toSave.notify();
     if (requested !== null) this.toRead.notify();
-    this.batcher.endTurn(this.raft);
+    if (hasRoom(this.raft)) this.roomMade.notify();
+    if (owesNotice(this.raft) && this.proposals.empty()) this.proposals.putNowait(null);
   }
 
   /** Waits until the node is stopping. */
@@ -120,9 +122,10 @@ export class Monitor<Answer> {
     if (this.stopping) return;
     this.stopping = true;
     this.failure = failure;
-    const { toWrite, toApply, toSave, toRead, roleChanged } = this;
-    for (const waited of [toWrite, toApply, toSave, toRead, roleChanged]) waited.notifyAll();
-    this.batchReady.set();
+    const { toWrite, toApply, toSave, toRead, roomMade, roleChanged } = this;
+    for (const waited of [toWrite, toApply, toSave, toRead, roomMade, roleChanged])
+      waited.notifyAll();
+    this.proposals.putNowait(null);
     this.stopped.notifyAll();
   }
 }

@@ -11,6 +11,7 @@
 import { type Cancel, signalOf } from "../../runtime/cancel.ts";
 import { Event, Future, Thread } from "../../threading/index.ts";
 import type { Application } from "../node/application.ts";
+import { Cancellations } from "../node/batching.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import { NotRunningError, OutcomeUnknownError, StartedTwiceError } from "../node/errors.ts";
 import { type NodeStatus, type RaftNode, type ReadConsistency, statusOf } from "../node/node.ts";
@@ -23,7 +24,7 @@ import { timeElections } from "./election.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { Inbox } from "./inbox.ts";
 import { Monitor } from "./monitor.ts";
-import { QueuedProposals } from "./proposals.ts";
+import { appendProposals, sweep } from "./proposals.ts";
 import { readChunks, saveSnapshots } from "./snapshots.ts";
 import { writeToDisk } from "./writer.ts";
 
@@ -41,10 +42,8 @@ const outcomeUnknown = (): Error => new OutcomeUnknownError("stopped");
 class Node<Answer> implements RaftNode<Answer> {
   readonly #options: CheckedNodeOptions<Answer>;
   readonly #inbox: Inbox;
-  readonly #proposals: QueuedProposals<Answer>;
-  readonly #pendingReplies: PendingReplies = new PendingReplies(() =>
-    this.#monitor?.batcher.noteCancelled(),
-  );
+  readonly #pendingReplies: PendingReplies = new PendingReplies(() => this.#noteCancelled());
+  readonly #cancellations: Cancellations;
   readonly #ended: Event = new Event();
   #monitor: Monitor<Answer> | null = null;
   #state: "new" | "started" | "stopped" = "new";
@@ -53,7 +52,7 @@ class Node<Answer> implements RaftNode<Answer> {
   constructor(options: CheckedNodeOptions<Answer>) {
     this.#options = options;
     this.#inbox = new Inbox(options.maxQueuedMessages);
-    this.#proposals = new QueuedProposals(options.maxQueuedRequests);
+    this.#cancellations = new Cancellations(options.maxQueuedRequests);
   }
 
   get id(): NodeId {
@@ -83,7 +82,7 @@ class Node<Answer> implements RaftNode<Answer> {
     const heartbeat = new Heartbeat(heartbeatMs);
     const threads = [
       this.#startThread("inbox", () => this.#inbox.run(monitor)),
-      this.#startThread("proposals", () => this.#proposals.run(monitor)),
+      this.#startThread("proposals", () => appendProposals(monitor, this.#notRunning)),
       this.#startThread("election", () => timeElections(monitor, timing)),
       this.#startThread("heartbeat", () => heartbeat.run(monitor)),
       this.#startThread("writer", () => writeToDisk(monitor, storage)),
@@ -93,7 +92,6 @@ class Node<Answer> implements RaftNode<Answer> {
     ];
     await monitor.untilStopped(); // site: node
     this.#inbox.close();
-    this.#proposals.close(this.#notRunning);
     for (const thread of threads) await thread.join();
     await this.#end(monitor.failure);
   }
@@ -144,16 +142,18 @@ class Node<Answer> implements RaftNode<Answer> {
   }
 
   propose(command: Uint8Array, cancel?: Cancel): Promise<Answer> {
-    try {
-      const monitor = this.#running(cancel);
-      const future = new Future<Answer>();
-      const reply = this.#pendingReplies.add(future, outcomeUnknown, cancel);
-      this.#proposals.push({ command, reply });
-      monitor.batcher.schedule();
-      return future.result();
-    } catch (error) {
-      return Promise.reject(error);
-    }
+    const future = new Future<Answer>();
+    const reply = this.#pendingReplies.add(future, outcomeUnknown, cancel);
+    const monitor = this.#monitorIfRunning;
+    if (monitor === null) reply.reject(this.#notRunning());
+    else if (!reply.settled) monitor.proposals.putNowait({ command, reply });
+    return future.result();
+  }
+
+  #noteCancelled(): void {
+    const monitor = this.#monitorIfRunning;
+    if (monitor !== null && this.#cancellations.add(monitor.proposals.qsize()))
+      monitor.turn(() => sweep(monitor)).catch((error: unknown) => monitor.stop({ error }));
   }
 
   read<T>(query: () => T, consistency: ReadConsistency = "quorum", cancel?: Cancel): Promise<T> {
@@ -207,9 +207,13 @@ class Node<Answer> implements RaftNode<Answer> {
   #running(cancel: Cancel | undefined): Monitor<Answer> {
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     if (signal?.aborted) throw signal.reason;
-    const monitor = this.#monitor;
-    if (this.#state !== "started" || monitor === null || monitor.stopping) throw this.#notRunning();
+    const monitor = this.#monitorIfRunning;
+    if (monitor === null) throw this.#notRunning();
     return monitor;
+  }
+
+  get #monitorIfRunning(): Monitor<Answer> | null {
+    return this.#state === "started" && this.#monitor?.stopping === false ? this.#monitor : null;
   }
 
   readonly #notRunning = (): NotRunningError => {

@@ -1,55 +1,68 @@
 /**
- * The queue of proposed commands, and the thread that appends them to the log once the batch is complete
- * (node/batcher.ts), so that they share appends and writes.
+ * The thread that gets commands from the queue `proposals`, and appends them to the log in batches (node/batching.ts).
  *
  * Invariants:
  * - Commands enter the log in the order in which they were proposed.
- * - While the leader has too many uncommitted bytes, commands and their callers wait in the queue. A command
- *   whose caller has cancelled is skipped.
+ * - While the leader has too many uncommitted bytes, commands wait in the queue. A command whose caller has
+ *   cancelled is skipped.
+ * - A null in the queue is no command. It only wakes the thread: to send the commit index, or to stop.
  */
 
-import { Queue } from "../../threading/index.ts";
-import type { ProposalQueue } from "../node/batcher.ts";
+import { expectsMore, hasRoom, owesNotice } from "../node/batching.ts";
 import type { Proposal } from "../node/proposals.ts";
+import { yieldToCallers } from "../node/yield.ts";
+import { broadcastCommit } from "../rules/index.ts";
 import type { Monitor } from "./monitor.ts";
 
-export class QueuedProposals<Answer> implements ProposalQueue<Answer> {
-  readonly #queue: Queue<Proposal<Answer>> = new Queue();
-  readonly #maxQueuedRequests: number;
-
-  constructor(maxQueuedRequests: number) {
-    this.#maxQueuedRequests = maxQueuedRequests;
+/** Runs until the node stops. `notRunning` makes the error for a command that the node never took. */
+export async function appendProposals<Answer>(
+  monitor: Monitor<Answer>,
+  notRunning: () => Error,
+): Promise<void> {
+  const { raft, proposals, roomMade } = monitor;
+  const { maxTurnInputs } = monitor.options;
+  for (;;) {
+    const first = await proposals.get(); // site: proposals
+    // Reads the state without the lock, but only for a hint.
+    await yieldToCallers(expectsMore(raft, 1 + proposals.qsize(), maxTurnInputs)); // site: yield
+    using _ = await monitor.acquire();
+    while (!monitor.stopping && !hasRoom(raft)) await roomMade.wait(); // site: room
+    if (monitor.stopping) return discard(monitor, first, notRunning);
+    proposeBatch(monitor, first);
+    if (owesNotice(raft)) broadcastCommit(raft);
+    monitor.finishTurn();
   }
+}
 
-  /** Runs until the node stops. */
-  async run(monitor: Monitor<Answer>): Promise<void> {
-    const { raft, pending, batchReady, batcher } = monitor;
-    const flush = () => {
-      batchReady.clear();
-      batcher.flush(raft, pending.proposals, this);
-    };
-    do
-      await batchReady.wait(); // site: proposals
-    while (monitor.tryTurn(flush) || (await monitor.turn(flush)));
+/** Proposes `first` and the commands behind it, up to the limits on a turn and on uncommitted bytes. */
+function proposeBatch<Answer>(monitor: Monitor<Answer>, first: Proposal<Answer> | null): void {
+  const { raft, pending, proposals, options } = monitor;
+  if (first !== null) pending.proposals.propose(raft, first);
+  let taken = first === null ? 0 : 1;
+  while (taken < options.maxTurnInputs && hasRoom(raft) && !proposals.empty()) {
+    const next = proposals.getNowait();
+    if (next === null) continue;
+    pending.proposals.propose(raft, next);
+    taken++;
   }
+}
 
-  get length(): number {
-    return this.#queue.qsize();
+/** Removes the cancelled commands. The others keep their order, since no caller runs meanwhile. */
+export function sweep<Answer>({ proposals }: Monitor<Answer>): void {
+  for (let left = proposals.qsize(); left > 0; left--) {
+    const proposal = proposals.getNowait();
+    if (proposal?.reply.settled !== true) proposals.putNowait(proposal);
   }
+}
 
-  push(proposal: Proposal<Answer>): void {
-    this.#queue.putNowait(proposal);
-  }
-
-  shift(): Proposal<Answer> {
-    return this.#queue.getNowait();
-  }
-
-  /** Discards the queued commands. Callers beyond `maxQueuedRequests` learn that the node never took theirs. */
-  close(notRunning: () => Error): void {
-    for (let place = 1; this.length > 0; place++) {
-      const { reply } = this.shift();
-      if (place > this.#maxQueuedRequests) reply.reject(notRunning());
-    }
-  }
+/** Empties the queue. Callers beyond `maxQueuedRequests` learn that the node never took their command. */
+function discard<Answer>(
+  { proposals, options }: Monitor<Answer>,
+  first: Proposal<Answer> | null,
+  notRunning: () => Error,
+): void {
+  const left = [first];
+  while (!proposals.empty()) left.push(proposals.getNowait());
+  const commands = left.filter((proposal) => proposal !== null);
+  for (const { reply } of commands.slice(options.maxQueuedRequests)) reply.reject(notRunning());
 }

@@ -79,9 +79,18 @@ function withResolvers(): { promise: Promise<void>; resolve(): void } {
   return { promise, resolve };
 }
 
-function propose(leader: RaftNode<number>, clients: number, each: number): Promise<unknown> {
+/** Each client does so many `awaits` of its own between two commands. */
+function propose(
+  leader: RaftNode<number>,
+  clients: number,
+  each: number,
+  awaits = 0,
+): Promise<unknown> {
   const client = async (): Promise<void> => {
-    for (let n = 0; n < each; n++) await leader.propose(new Uint8Array(16));
+    for (let n = 0; n < each; n++) {
+      await leader.propose(new Uint8Array(16));
+      for (let step = 0; step < awaits; step++) await Promise.resolve();
+    }
   };
   return Promise.all(Array.from({ length: clients }, client));
 }
@@ -97,6 +106,25 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
       expect(counts.messages).toBeLessThan(4 * batches * 1.5);
     },
   );
+
+  it.each([1, 16])(
+    "sends four messages a batch for %i clients that are many awaits away",
+    async (clients) => {
+      const { messages } = await count(newNode, (leader) => propose(leader, clients, 50, 20));
+      expect(messages).toBeGreaterThanOrEqual(4 * 50 - 2);
+      expect(messages).toBeLessThan(4 * 50 * 1.2);
+    },
+  );
+
+  it("answers all waiting reads within a few batches, however many commands wait", async () => {
+    await count(newNode, async (leader) => {
+      const load = propose(leader, 4_096, 2);
+      const { lastIndex } = await leader.status();
+      await Promise.all(Array.from({ length: 200 }, () => leader.read(() => 1)));
+      expect((await leader.status()).lastIndex - lastIndex).toBeLessThan(8 * 256);
+      await load;
+    });
+  });
 
   it("lets each of many callers wait once", async () => {
     const { waits } = await count(newNode, (leader) => propose(leader, 4_096, 2));

@@ -40,7 +40,37 @@ it.each([
   }),
 );
 
+it.each([
+  ["goroutines", "select", withGoroutines],
+  ["threads", "Queue.get", withThreads],
+])("a command itself wakes the node in %s from its %s", (_name, expected, newNode) =>
+  withCluster(newNode, {}, async (leader) => {
+    const woken: unknown[] = [];
+    const command = Uint8Array.of(7);
+    const stop = observe({ woken: ({ reason }, value) => void woken.push([reason, value]) });
+    // An observer hears only of waits that began after it did.
+    await leader.propose(Uint8Array.of(1));
+    await pause(10);
+    woken.length = 0;
+    const answer = leader.propose(command);
+    stop();
+    const proposal = expect.objectContaining({ command });
+    const value =
+      expected === "select" ? { case: "proposal", value: proposal, ok: true } : proposal;
+    expect([woken, await answer]).toEqual([[[expected, value]], 7]);
+  }),
+);
+
 describe.each(twins)("a node in %s", (_name, newNode) => {
+  it("refuses the second of two changes that arrive together", () =>
+    withCluster(newNode, {}, async (leader) => {
+      const changes = [3, 4].map((node) => leader.changeMembership([{ kind: "addLearner", node }]));
+      expect(await Promise.allSettled(changes)).toMatchObject([
+        { value: { learners: [3] } },
+        { reason: { name: "ChangePendingError" } },
+      ]);
+    }));
+
   it("serves callers that wait for room, except one that cancels", () =>
     withCluster(newNode, { maxQueuedRequests: 1 }, async (leader) => {
       const { lastIndex } = await leader.status();

@@ -28,5 +28,5 @@ export async function startPair(newNode: NewNode, options: Partial<NodeOptions<n
   const [leader, follower] = [nodeOf(1), nodeOf(2)];
   await Promise.all([leader.start(), follower.start()]);
   await pause(1_500);
-  return { leader, follower };
+  return { leader, follower, network };
 }

@@ -17,9 +17,9 @@ const collect = runInNewContext("gc") as () => void;
 const NARROW = { maxQueuedRequests: 4, limits: { maxCommandBytes: 16, maxUncommittedBytes: 16 } };
 
 describe.each(twins)("a node in %s", (_name, newNode) => {
-  it("forgets cancelled commands while it cannot commit, even if no other command arrives", async () => {
-    const commands: WeakRef<Uint8Array>[] = [];
-    const stalled = await simulate(1, async () => {
+  it("forgets cancelled commands while it cannot commit, even if no other command arrives", () =>
+    simulate(1, async () => {
+      const commands: WeakRef<Uint8Array>[] = [];
       const { leader, follower } = await startPair(newNode, NARROW);
       await follower.stop();
       const controllers = Array.from({ length: 200 }, () => new AbortController());
@@ -32,12 +32,27 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
       for (const controller of controllers.slice(10)) controller.abort("cancelled");
       await Promise.all(outcomes.slice(10));
       await pause(10);
-      return leader;
-    });
-    await new Promise((resolve) => setImmediate(resolve));
-    collect();
-    expect([stalled.id, commands.filter((command) => command.deref()).length]).toEqual([1, 10]);
-  });
+      collect();
+      expect(commands.filter((command) => command.deref())).toHaveLength(10);
+      await leader.stop();
+    }));
+
+  it("tells the follower of a commit that leaves it without room", () =>
+    simulate(1, async () => {
+      const limits = { maxCommandBytes: 1_000, maxUncommittedBytes: 1_500 };
+      const { leader, follower, network } = await startPair(newNode, { limits });
+      network.slow(1, 2, 10);
+      const small = leader.propose(new Uint8Array(1));
+      await pause(15);
+      const large = [1, 2].map(() => leader.propose(new Uint8Array(1_000)));
+      await small;
+      const { commitIndex } = await leader.status();
+      await pause(11);
+      expect((await leader.status()).commitIndex).toBe(commitIndex);
+      expect((await follower.status()).commitIndex).toBe(commitIndex);
+      await Promise.all(large);
+      await Promise.all([leader.stop(), follower.stop()]);
+    }));
 
   it("keeps the order of the commands between the cancelled ones", () =>
     simulate(1, async () => {

@@ -18,7 +18,7 @@ import (
 // etcd's raft. Each node is a goroutine that owns a RawNode and drives it as its documentation recommends,
 // which is the fastest way. Messages travel over channels, and the log is in memory (etcd_log.go).
 //
-// The library leaves batching to its user. This one batches as src/raft/node/batcher.ts does, so that a commit takes
+// The library leaves batching to its user. This one batches as src/raft/node/batching.ts says, so that a commit takes
 // as many messages as in the TypeScript Rafts.
 
 const (

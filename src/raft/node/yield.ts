@@ -1,0 +1,36 @@
+/**
+ * The one wait that both idioms share. `Gosched()` and `sleep(0)` are too short for a batch: they return before a
+ * caller that is several `await`s away, and before the event loop has read its sockets.
+ *
+ * Invariant: the wait lasts at most two rounds of the event loop, however busy that is.
+ */
+
+import { startTimer } from "../../runtime/clock.ts";
+import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
+import { sched } from "../../runtime/sched.ts";
+import { isIdle, parkAsync, ready } from "../../runtime/scheduler.ts";
+import { VALUE, WaitQueue } from "../../runtime/waiter.ts";
+
+/** The duration of a round in a simulation. */
+const SIMULATED_ROUND_MS = 0.01;
+
+/**
+ * Lets all callers that are ready run first, so that their commands can join a batch.
+ *
+ * @param readSockets also waits for the requests that this round of the event loop brings.
+ */
+export function yieldToCallers(readSockets: boolean): Promise<void> {
+  if (sched.simulated) return simulatedRound();
+  return new Promise((resolve) => {
+    const after = readSockets ? macrotask : afterMicrotasks;
+    // If the time slice is over, some callers are ready but run only in the next round.
+    after(() => (isIdle() ? resolve() : macrotask(resolve)));
+  });
+}
+
+/** A seed runs goroutines in any order, but time passes only once all of them wait. */
+function simulatedRound(): Promise<void> {
+  const queue = new WaitQueue("yield", { describe: () => "" });
+  startTimer(SIMULATED_ROUND_MS, () => queue.drain(ready));
+  return parkAsync(queue, VALUE);
+}
