@@ -32,6 +32,26 @@ const violations: [rule: string, sources: Record<string, string>, error: string]
     "new Promise",
   ],
   [
+    "a callback that the twins' shared code schedules",
+    { "src/raft/node/batcher.ts": `import { startTimer } from "../../runtime/clock.ts";` },
+    "startTimer of",
+  ],
+  [
+    "a callback that the twins' shared code gives to the platform",
+    { "src/raft/node/batcher.ts": "setImmediate(flush);" },
+    "setImmediate",
+  ],
+  [
+    "a shared wait that is not awaited",
+    { "src/raft/csp/owner.ts": "void yieldToCallers(true).then(flush);" },
+    "yieldToCallers(",
+  ],
+  [
+    "a second shared wait",
+    { "src/raft/node/yield.ts": "export function later(flush: () => void): void {}" },
+    "later",
+  ],
+  [
     "an import cycle, even of types",
     {
       "src/csp/chan.ts": `import type { S } from "./select.ts"; export type C = S;`,

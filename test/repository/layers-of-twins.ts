@@ -11,32 +11,55 @@ type Allowed = Readonly<Record<string, "all" | readonly string[]>>;
 /** Names that read a caller's signal. None of them waits. */
 const signals: Allowed = { "src/runtime/cancel.ts": ["Cancel", "CancelSignal", "signalOf"] };
 
+const SHARED = "src/raft/node/";
+
 const allowedIn: Readonly<Record<string, Allowed>> = {
   "src/raft/csp/": { "src/index.ts": "all" },
   "src/raft/threads/": { "src/threading/index.ts": "all", ...signals },
+  // The shared code may read the clock, but neither park, nor wake anyone, nor schedule a callback.
+  [SHARED]: {
+    ...signals,
+    "src/runtime/clock.ts": ["now"],
+    "src/runtime/fifo.ts": "all",
+    "src/runtime/options.ts": "all",
+    "src/runtime/random.ts": "all",
+  },
 };
 
-/** The shared code may read the clock and schedule a callback, but not park or wake anyone. */
-const waitingInShared: Allowed = {
-  ...signals,
-  "src/runtime/scheduler.ts": ["isIdle"],
-  "src/runtime/waiter.ts": [],
+/** The exception: a file whose only export is a wait that the twins await. */
+const sharedWait = {
+  path: "src/raft/node/yield.ts",
+  exports: "export function yieldToCallers(readSockets: boolean): Promise<void> {",
 };
+
+/** Ways to wait or to schedule a callback that need no import. */
+const platformWaits =
+  /\bnew Promise\b|\bPromise\.(race|any|withResolvers)\b|\b(set(Timeout|Interval|Immediate)|queueMicrotask|nextTick)\b/g;
 
 /** Returns a line for each shortcut in a file of the two Rafts; none for other files. */
 export function shortcutsOf(file: SourceFile): string[] {
-  const own = Object.entries(allowedIn).find(([folder]) => file.path.startsWith(folder))?.[1];
-  if (own === undefined && !file.path.startsWith("src/raft/node/")) return [];
+  const shortcuts = file.path === sharedWait.path ? otherExportsOf(file) : privateWaitsOf(file);
+  return shortcuts.map((what) => `${file.path}: ${what} is not part of the idiom`);
+}
+
+function otherExportsOf({ text }: SourceFile): string[] {
+  return (text.match(/^export .*/gm) ?? []).filter((line) => line !== sharedWait.exports);
+}
+
+function privateWaitsOf(file: SourceFile): string[] {
+  const allowedHere = Object.entries(allowedIn).find(([folder]) => file.path.startsWith(folder));
+  if (allowedHere === undefined) return [];
   const taken = imports(file).flatMap((specifier) => {
     const target = join(dirname(file.path), specifier);
     if (specifier.startsWith(".") && target.startsWith("src/raft/")) return [];
-    const allowed = own === undefined ? (waitingInShared[target] ?? "all") : (own[target] ?? []);
+    const allowed = allowedHere[1][target] ?? [];
     if (allowed === "all") return [];
     const names = namesFrom(file, specifier).filter((name) => !allowed.includes(name));
     return names.map((name) => `${name} of ${specifier}`);
   });
-  const promises = file.text.match(/\bnew Promise\b|\bPromise\.(race|any|withResolvers)\b/g) ?? [];
-  return [...taken, ...promises].map((what) => `${file.path}: ${what} is not part of the idiom`);
+  const unawaited = file.text.match(/(?<!await )yieldToCallers\(/g) ?? [];
+  const callbacks = file.path.startsWith(SHARED) ? (file.text.match(/\.then\(/g) ?? []) : [];
+  return [...taken, ...(file.text.match(platformWaits) ?? []), ...unawaited, ...callbacks];
 }
 
 /** The names in the import declarations for a module; "*" for any other way to import it. */
