@@ -37,8 +37,10 @@ export class Inbox implements Receiver {
     try {
       for (;;) {
         const first = await this.#queue.get(); // site: inbox
-        const handle = () => this.#handle(monitor, first);
-        if (!monitor.tryTurn(handle)) await monitor.turn(handle);
+        using _ = await monitor.acquire();
+        if (monitor.stopping) return;
+        this.#handle(monitor, first);
+        monitor.finishTurn();
       }
     } catch (error) {
       if (!(error instanceof ShutDown)) throw error;
