@@ -1,5 +1,6 @@
 // The work that the two implementations do under load, counted on the real event loop.
 
+import { setImmediate as nextRound } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { observe } from "../../../src/observe/index.ts";
 import { configurationOf, type NodeOptions, type RaftNode } from "../../../src/raft/node/index.ts";
@@ -16,7 +17,7 @@ interface Counts {
 /** Counts what three nodes do while `load` runs. No timer fires meanwhile. */
 async function count(
   newNode: NewNode,
-  load: (leader: RaftNode<number>) => Promise<unknown>,
+  load: (leader: RaftNode<number>, network: MemoryNetwork) => Promise<unknown>,
   options: Partial<NodeOptions<number>> = {},
 ): Promise<Counts> {
   const counts: Counts = { messages: 0, writes: 0, waits: 0 };
@@ -52,7 +53,7 @@ async function count(
   await leader.propose(new Uint8Array(1));
   Object.assign(counts, { messages: 0, writes: 0 });
   const stop = observe({ parked: () => void counts.waits++ });
-  await load(leader).finally(stop);
+  await load(leader, network).finally(stop);
   const result = { ...counts };
   for (const node of nodes) await node.stop();
   return result;
@@ -115,6 +116,23 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
       expect(messages).toBeLessThan(4 * 50 * 1.2);
     },
   );
+
+  it("makes one write for the commands of many callbacks, while an earlier one is uncommitted", async () => {
+    const { writes } = await count(newNode, async (leader, network) => {
+      await nextRound();
+      network.partition([1], [2, 3]);
+      const { lastIndex } = await leader.status();
+      const proposeOne = () => void leader.propose(new Uint8Array(1)).catch(String);
+      const untilAppended = async (commands: number) => {
+        while ((await leader.status()).lastIndex < lastIndex + commands) await nextRound();
+      };
+      proposeOne();
+      await untilAppended(1);
+      for (let n = 0; n < 10; n++) setImmediate(proposeOne);
+      await untilAppended(11);
+    });
+    expect(writes).toBe(2);
+  });
 
   it("answers all waiting reads within a few batches, however many commands wait", async () => {
     await count(newNode, async (leader) => {
