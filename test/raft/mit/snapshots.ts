@@ -5,7 +5,9 @@ import { type Lab, type LabCase, unreliable } from "./lab.ts";
 
 const SNAPSHOT_INTERVAL = 10;
 const MAX_LOG_BYTES = 2_000;
-const options = { snapshotEveryEntries: SNAPSHOT_INTERVAL, limits: { keptEntries: 0 } } as const;
+/** As in the lab, a leader keeps no entries for slow followers, nor for those that receive a snapshot. */
+const limits = { keptEntries: 0, maxCatchUpBytes: 1 } as const;
+const options = { snapshotEveryEntries: SNAPSHOT_INTERVAL, limits } as const;
 
 /** Makes a server miss commands. */
 interface Outage {
