@@ -99,6 +99,7 @@ const longStages: readonly Stage[] = [
       ["publint", "--strict", tarball],
       ["attw", tarball, "--no-emoji"],
       ["npm", "run", "test:package", "--", "--quick", "--package", tarball],
+      ["npm", "run", "test:package", "--", "--package", tarball, "clients"],
     ),
   },
   {

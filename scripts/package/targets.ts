@@ -276,6 +276,19 @@ const workerd: Target = {
   },
 };
 
+/** Libraries that report a cancellation in their own ways, leave listeners behind, or remember a timer. */
+const clients: Target = {
+  name: "clients",
+  tools: ["openai@6", "@grpc/grpc-js@1", "axios@1", "lodash@4"],
+  async *run({ folder }) {
+    const node = ["node", "--expose-gc"];
+    yield await attempt("a shutdown", folder, [...node, "shutdown.mjs"]);
+    for (const client of ["openai", "grpc", "axios"])
+      yield await attempt(`20,000 calls of ${client}`, folder, [...node, "growth.mjs", client]);
+    yield await attempt("lodash's debounce under explore", folder, [...node, "debounce.mjs"]);
+  },
+};
+
 /** Type-checks a program with one compiler, in each of its module modes. */
 function typescript(name: string, version: string, tools?: readonly string[]): Target {
   return {
@@ -314,6 +327,7 @@ export const targets: readonly Target[] = [
   next,
   jest,
   workerd,
+  clients,
   ...["20", "22", "24", "26"].map(nodeOf),
   runtime("bun", "bun", ["@oven", join("bin", "bun")], "run"),
   runtime("deno", "deno", ["@deno", "deno"], "run", "--allow-all", "--no-remote"),
