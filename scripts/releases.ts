@@ -1,4 +1,4 @@
-// `npm run test:releases`: checks that the programs of a release still work. It runs the release's own quick tests
+// `npm run test:releases`: checks that the programs of a release still work. It runs the release's own tests
 // against the packed package, through public names only, and compiles its tests and examples against the package's
 // types. Whatever passes with the release's own package must pass with this one, unless releases/corrections.ts lists it.
 

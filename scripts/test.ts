@@ -105,7 +105,7 @@ const longStages: readonly Stage[] = [
   {
     name: "releases",
     needs: "build",
-    run: each(["npm", "run", "test:releases", "--", "--package", tarball]),
+    run: eachWithin(vitestLimitMs, [["npm", "run", "test:releases", "--", "--package", tarball]]),
   },
   {
     name: "long-conformance",
@@ -129,11 +129,19 @@ const aliases = new Map([
  * commands, since a check that finds nothing to check is broken.
  */
 function each(...commands: readonly Command[]): () => Promise<Outcome> {
+  return eachWithin(undefined, commands);
+}
+
+/** As `each`, with another time limit for each command. */
+function eachWithin(
+  limitMs: number | undefined,
+  commands: readonly Command[],
+): () => Promise<Outcome> {
   return async () => {
     let failure = commands.length === 0 ? "found nothing to run" : "";
     let all = "";
     for (const command of commands) {
-      const { passed, output } = await runCommand(command);
+      const { passed, output } = await runCommand(command, process.cwd(), limitMs);
       all += `${output}\n`;
       if (!passed || (isCi && notRun(output) !== ""))
         failure += `$ ${command.join(" ")}\n${output}\n`;

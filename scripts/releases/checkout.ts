@@ -1,16 +1,28 @@
 // A release in a folder of its own, whose tests run and compile against any packed package.
 
-import { mkdir, readdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, realpath, rename, rm, writeFile } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
 import { type Command, runCommand } from "../command.ts";
 import { writeFacades } from "./facades.ts";
 
-/** The tests of the library. The others test the repository, its commands, or programs that may be missing. */
+/** The tests of the library, of which the quick ones run. */
 const libraryTests =
   /^test\/(conformance|context|csp|interop|observe|parallel|pipeline|raft|runtime|sync|testing|threading|time)\/.*(?<!\.long|\.seeds)\.test\.ts$/;
 
-/** Shorter than usual, since a test that uses an internal name often hangs. */
-const testTimeoutMs = 20_000;
+/** The tests of commands, NATS, workers and clusters, which run although they are long. Their neighbours use internal names, or take minutes. */
+const longTests: readonly RegExp[] = [
+  /^test\/cli\/(command-line|examples\/command|main|metrics|raft-[\w-]+|simulate)\.test\.ts$/,
+  /^test\/nats\/(lease|options|queue|refusals\.long)\.test\.ts$/,
+  /^test\/workers\/(hosts|program-worker|values)\/.*\.test\.ts$/,
+  /^test\/(parallel|threading\/os)\/(deadlock|death|process)\.test\.ts$/,
+  /^test\/raft\/processes\/(exits|faults|open-files)\.test\.ts$/,
+  /^test\/raft\/kv\/(cluster|cut-off|server-stop)\.test\.ts$/,
+];
+
+const isLong = (file: string): boolean => longTests.some((pattern) => pattern.test(file));
+
+/** The time limit of a test in each mode of vitest. Shorter than usual, since a test that uses an internal name often hangs. */
+const timeoutsMs = { quick: 20_000, all: 120_000 } as const;
 
 /** The results by name: null for a pass, otherwise the reason. A name starts with a file and ": ". */
 export type Results = ReadonlyMap<string, string | null>;
@@ -55,6 +67,10 @@ export class Checkout {
     await mustRun(["npm", "ci", "--ignore-scripts", "--prefer-offline", "--no-audit"], root);
     const tarball = await pack(root, join(scratch, "own"));
     writeFacades(root);
+    // Otherwise the package's name would mean the facades, to the compiler and to tsx.
+    await rename(join(root, "tsconfig.json"), join(root, "tsconfig.own.json"));
+    const config = { extends: "./tsconfig.own.json", compilerOptions: { paths: {} } };
+    await writeFile(join(root, "tsconfig.json"), JSON.stringify(config));
     return new Checkout(root, tarball);
   }
 
@@ -66,21 +82,31 @@ export class Checkout {
     await mustRun(["tar", "xzf", tarball, "--strip-components=1"], installed);
   }
 
-  /** Returns the files with tests of the library. */
+  /** Returns the files whose tests may run. */
   async testFiles(): Promise<string[]> {
     return (await readdir(join(this.#root, "test"), { recursive: true }))
       .map((file) => `test/${file.replaceAll(sep, "/")}`)
-      .filter((file) => libraryTests.test(file));
+      .filter((file) => libraryTests.test(file) || isLong(file));
   }
 
-  /** Runs the quick tests among `files`. A file that does not load has one result, with an empty name of a test. */
+  /** Runs the tests of `files`. A file that does not load has one result, with an empty name of a test. */
   async test(files: readonly string[]): Promise<Results> {
+    const others = files.filter((file) => !isLong(file));
+    const quick = await this.#runVitest("quick", others);
+    return new Map([...quick, ...(await this.#runVitest("all", files.filter(isLong)))]);
+  }
+
+  async #runVitest(mode: keyof typeof timeoutsMs, files: readonly string[]): Promise<Results> {
     const results = new Map<string, string | null>();
     if (files.length === 0) return results;
     const report = join(this.#root, "report.json");
     await rm(report, { force: true });
-    const vitest = [process.execPath, "node_modules/vitest/vitest.mjs", "run", "--mode=quick"];
-    const options = [`--testTimeout=${testTimeoutMs}`, "--reporter=json", `--outputFile=${report}`];
+    const vitest = [process.execPath, "node_modules/vitest/vitest.mjs", "run", `--mode=${mode}`];
+    const options = [
+      `--testTimeout=${timeoutsMs[mode]}`,
+      "--reporter=json",
+      `--outputFile=${report}`,
+    ];
     const { output } = await runCommand([...vitest, ...options, ...files], this.#root, 30 * 60_000);
     const text = await readFile(report, "utf8").catch(() => {
       throw new Error(`vitest wrote no report:\n${output}`);
@@ -105,7 +131,6 @@ export class Checkout {
   async typeErrors(): Promise<ReadonlyMap<string, string>> {
     const config = {
       extends: "./tsconfig.json",
-      compilerOptions: { paths: {} },
       include: ["test", "examples", "wrong.ts"],
     };
     await writeFile(join(this.#root, "tsconfig.uses.json"), JSON.stringify(config));

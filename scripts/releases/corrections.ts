@@ -2,7 +2,13 @@
 // which the entry names. For any other difference, mend the package.
 
 /** From the first to the last. */
-export const releases: readonly string[] = ["6f71040", "ed46f53", "98e291a", "f80b6e87"];
+export const releases: readonly string[] = [
+  "6f71040",
+  "ed46f53",
+  "98e291a",
+  "f80b6e87",
+  "701523bb",
+];
 
 export interface Correction {
   readonly wrongResult: string;
@@ -11,6 +17,18 @@ export interface Correction {
 }
 
 export const corrections: readonly Correction[] = [
+  {
+    wrongResult:
+      "An exploration refused a correct test whose module has a debounce or a sweeper, which it took for a cached clock.",
+    tests: {
+      "701523bb": ["explore", "exploreAll"].flatMap((name) =>
+        ["interval", "chain", "refresh"].map(
+          (timer) =>
+            `test/testing/dropped-timers.test.ts: ${name} refuses a clock that a dropped ${timer} updates`,
+        ),
+      ),
+    },
+  },
   {
     wrongResult:
       "An error that was no cancellation, such as a failed last flush, was dropped if it came after the end of a group's block or the stop of a source.",

@@ -1,12 +1,13 @@
 // Replaces the sources of a release by facades of the installed package, so that its tests reach only public names.
 //
 // Invariant: a facade has every export of its module. A public one comes from the package, and a constant made of
-// literals keeps its value. Any other throws when it is used, except for a few helpers of the tests.
+// literals keeps its value. Any other throws when it is used, except for the commands and a few helpers of the tests.
 
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import ts from "typescript-6";
 import { entryPoints } from "../api/surface.ts";
+import { commandFacades, commandModule } from "./commands.ts";
 
 /** The start of the error that the use of an internal name throws. */
 export const INTERNAL = "not public: ";
@@ -73,28 +74,37 @@ export function writeFacades(root: string): void {
     }
 
   const helper = join(src, "internal-name.ts");
+  const commands = join(src, "installed-command.ts");
   for (const file of files) {
     const lines = exportsOf(checker, moduleOf(file)).map(({ name, target }) => {
       const known = publicNames.get(target);
       if (known !== undefined) return publicExport(name, target, known);
       if (name === "swapPanicHandler") return swapPanicHandler;
+      const command = commandFacades.get(`${pathFrom(join(src, "cli"), file)} ${name}`);
+      if (command !== undefined)
+        return `import * as $command from "./${pathFrom(dirname(file), commands)}";\n${command}`;
       if (!keptHelpers.has(name)) return internalExport(name, target);
       const kept = file.replace(/\.ts$/, ".kept.ts");
       copyFileSync(file, kept);
       return `export { ${name} } from "./${basename(kept)}";`;
     });
-    const path = relative(dirname(file), helper).replaceAll(sep, "/");
+    const path = pathFrom(dirname(file), helper);
     writeFileSync(
       file,
       `import { internal as $internal } from "./${path}";\n${lines.join("\n")}\n`,
     );
   }
   writeFileSync(helper, internalModule);
+  writeFileSync(commands, commandModule);
 
   // Otherwise the package's name would still mean these sources.
   const manifest = join(root, "package.json");
   const fields = JSON.parse(readFileSync(manifest, "utf8")) as object;
   writeFileSync(manifest, JSON.stringify({ ...fields, name: "release", exports: {} }));
+}
+
+function pathFrom(folder: string, file: string): string {
+  return relative(folder, file).replaceAll(sep, "/");
 }
 
 interface Export {

@@ -1,11 +1,13 @@
 // The parts of `npm run test:releases` that decide what a release's tests see, and which failures count.
 
+import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { brokenTests, suspectFiles } from "../../scripts/releases/compare.ts";
 import { INTERNAL, writeFacades } from "../../scripts/releases/facades.ts";
+import { folderWith } from "../temporary-folder.ts";
 
 it("facades take public names from the package, and keep no code of the release", () => {
   const root = mkdtempSync(join(tmpdir(), "goroutine-kit-facades-"));
@@ -37,6 +39,25 @@ it("facades take public names from the package, and keep no code of the release"
   expect(read("src/a/door.ts")).not.toContain("old code");
   expect(read("src/group.ts")).toContain("export import Group = $Group.Group;");
   expect(JSON.parse(read("package.json")).exports).toEqual({});
+});
+
+it("a command's function runs the installed program", () => {
+  const root = folderWith({
+    "package.json": '{ "type": "module", "exports": {} }',
+    "src/cli/raft/backup.ts": "export const backup = () => 0;",
+    "node_modules/goroutine-kit/package.json": '{ "bin": { "goroutine-kit": "bin.cjs" } }',
+    "node_modules/goroutine-kit/bin.cjs":
+      "console.log(...process.argv.slice(2), process.env.RAFT_ID); process.exitCode = 3;",
+    "use.ts": `import { backup } from "./src/cli/raft/backup.ts";
+      const output = { out: (text: string) => process.stdout.write(text), err: console.error };
+      process.exitCode = await backup(["--help"], output, { RAFT_ID: "7" });`,
+  });
+  writeFacades(root);
+  const args = ["--import", "tsx", join(root, "use.ts")];
+  expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
+    status: 3,
+    stdout: "raft backup --help 7\n",
+  });
 });
 
 it("a test is broken if it passed with the release, and now fails or does not run", () => {
