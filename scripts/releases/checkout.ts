@@ -80,6 +80,9 @@ export class Checkout {
     await rm(installed, { recursive: true, force: true });
     await mkdir(installed);
     await mustRun(["tar", "xzf", tarball, "--strip-components=1"], installed);
+    // Tests expect the package to report the version of their own manifest.
+    const { version } = JSON.parse(await readFile(join(installed, "package.json"), "utf8"));
+    await mustRun(["npm", "pkg", "set", `version=${version}`], this.#root);
   }
 
   /** Returns the files whose tests may run. */

@@ -43,6 +43,10 @@ export function swapPanicHandler(handler: any): any {
   return before;
 }`;
 
+/** Tests compare the version in messages with this constant. */
+const version = `import $manifest from "goroutine-kit/package.json" with { type: "json" };
+export const VERSION = $manifest.version;`;
+
 /** The way to import a public name: `name` from `entry`, and then its `member` if it is a namespace. */
 interface PublicName {
   readonly entry: string;
@@ -80,6 +84,7 @@ export function writeFacades(root: string): void {
       const known = publicNames.get(target);
       if (known !== undefined) return publicExport(name, target, known);
       if (name === "swapPanicHandler") return swapPanicHandler;
+      if (name === "VERSION" && basename(file) === "copies.ts") return version;
       const command = commandFacades.get(`${pathFrom(join(src, "cli"), file)} ${name}`);
       if (command !== undefined)
         return `import * as $command from "./${pathFrom(dirname(file), commands)}";\n${command}`;
