@@ -18,6 +18,14 @@ export interface Correction {
 
 export const corrections: readonly Correction[] = [
   {
+    wrongResult: "A simulation failed where the named imports of Node's modules cannot be updated.",
+    tests: {
+      "701523bb": [
+        "test/workers/hosts/hosts.test.ts: a process that cannot open its standard output",
+      ],
+    },
+  },
+  {
     wrongResult:
       "An exploration refused a correct test whose module has a debounce or a sweeper, which it took for a cached clock.",
     tests: {

@@ -202,7 +202,7 @@ export const hosts: Readonly<Record<string, Host>> = {
   "a process that cannot open its standard output": {
     prepare: () => Object.defineProperty(process, "stdout", { get: refusal("stdout") }),
     // Node itself opens it for these.
-    fails: { ...noWorkers(/stdout is not/), simulations: /stdout is not/ },
+    fails: noWorkers(/stdout is not/),
   },
   "a process that may not read its environment or listen for signals": {
     prepare() {
