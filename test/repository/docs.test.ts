@@ -82,7 +82,7 @@ describe("the documents of the package", () => {
         return [name, ...versions.split(", ").map((version) => `${name} ${version}`)];
       },
     );
-    const notTools = ["weight", "git", "readme", "command"];
+    const notTools = ["weight", "git", "readme", "command", "clients"];
     expect(targets.map(({ name }) => name).filter((name) => !listed.includes(name))).toEqual(
       notTools,
     );
