@@ -18,6 +18,16 @@ export interface Correction {
 
 export const corrections: readonly Correction[] = [
   {
+    wrongResult:
+      "A signal that a process sent itself after `stop` did not end it. These tests send it in place of a launcher's copy.",
+    tests: {
+      "701523bb": [
+        "test/runtime/signals.test.ts: after notifyContext was stopped the copy of SIGINT that a launcher forwards is ignored",
+        "test/runtime/signals.test.ts: after notifyContext was stopped the copy of SIGTERM that a launcher forwards is ignored",
+      ],
+    },
+  },
+  {
     wrongResult: "A simulation failed where the named imports of Node's modules cannot be updated.",
     tests: {
       "701523bb": [

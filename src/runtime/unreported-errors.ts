@@ -15,7 +15,7 @@
 import { someCause } from "./cancel-errors.ts";
 import { observed } from "./observer.ts";
 import { textOf } from "./panic.ts";
-import { failLater, onExit, type Posted, reportAtExitOfMain } from "./platform/exit.ts";
+import { failLater, onExit, type Report, reportAtExitOfMain } from "./platform/exit.ts";
 import { type DiagnosticsChannel, diagnosticsChannel } from "./platform/host.ts";
 import { writeReport } from "./platform/output.ts";
 import { sched } from "./sched.ts";
@@ -24,11 +24,6 @@ import { isMainThread } from "./threads.ts";
 /** A thrown value, which may be undefined. */
 export interface Failure {
   readonly error: unknown;
-}
-
-interface Report {
-  print(): void;
-  withdraw?(): void;
 }
 
 const unreported = new Map<Failure, Report>();
@@ -50,13 +45,11 @@ export function noteFailure(holder: object, failure: Failure, heading: string): 
   // Reads the stack now: until then, an error keeps the objects on its call stack alive, the holder among them.
   const stack = error instanceof Error ? error.stack : undefined;
   const text = `${heading}:\n${stack ?? textOf(error)}`;
-  const posted: Posted | null = isMainThread ? null : reportAtExitOfMain(text);
   const print = () => {
+    writeReport(text);
     failLater();
-    if (posted === null) writeReport(text);
-    else posted.printNow();
   };
-  watch(holder, failure, { print, withdraw: () => posted?.withdraw() });
+  watch(holder, failure, isMainThread ? { print, withdraw() {} } : reportAtExitOfMain(text));
 }
 
 function watch(holder: object, failure: Failure, pending: Report): void {
@@ -90,14 +83,19 @@ export function warnOfDropped({ error }: Failure): void {
 export function noteDoubt(holder: object, failure: Failure): void {
   if (sched.simulated || typeof FinalizationRegistry !== "function") return;
   if (failure.error instanceof Error) void failure.error.stack; // see noteFailure
-  watch(holder, failure, { print: () => warnOfDropped(failure) });
+  watch(holder, failure, { print: () => warnOfDropped(failure), withdraw() {} });
 }
 
 /** Records that somebody gets the error, so that it need not be reported. */
 export function noteWait(failure: Failure): void {
   if (sched.simulated) unreportedInSimulation.delete(failure);
-  unreported.get(failure)?.withdraw?.();
+  take(failure)?.withdraw();
+}
+
+function take(failure: Failure): Report | undefined {
+  const pending = unreported.get(failure);
   if (unreported.delete(failure)) holders?.unregister(failure);
+  return pending;
 }
 
 /** Records that the program has taken `error` from elsewhere than its holder. */
@@ -107,8 +105,7 @@ export function noteTaken(error: unknown): void {
 }
 
 function report(failure: Failure): void {
-  unreported.get(failure)?.print();
-  noteWait(failure);
+  take(failure)?.print();
 }
 
 let suppressions: DiagnosticsChannel | undefined;

@@ -1,9 +1,9 @@
 /** The end of the process: its status, and the errors that must be raised before it. */
 
 import { hasOtherThreads, isMainThread, rawStartData } from "../threads.ts";
-import { claimTexts, FAILED, newBoard, post } from "./failure-board.ts";
+import { FAILED, newBoard, post, postedTexts, withdrawPrinted } from "./failure-board.ts";
 import { node, realTimer } from "./host.ts";
-import { flushOutput, isOutputWritten, writeReport, writeReportNow } from "./output.ts";
+import { flushOutput, isOutputWritten, printsThroughMain, writeReport } from "./output.ts";
 import { afterMicrotasks, macrotask } from "./tasks.ts";
 
 const setTimeout = realTimer("setTimeout");
@@ -90,22 +90,31 @@ export function failLater(): void {
   hasFailed = true;
 }
 
-/** A report that the main thread prints at the exit, unless it is withdrawn. */
-export interface Posted {
-  /** Prints it on this thread instead. Call `withdraw` afterwards. */
-  printNow(): void;
+/** A report that is due at the exit. Call one of its methods, once. */
+export interface Report {
+  /** Prints it now. */
+  print(): void;
   withdraw(): void;
 }
 
 /** On a worker thread: makes the main thread print `text` and fail when the process exits. */
-export function reportAtExitOfMain(text: string): Posted {
+export function reportAtExitOfMain(text: string): Report {
   const notice = post(workersBoard(), text);
   return {
-    printNow() {
-      if (notice.claim()) writeReportNow(text);
+    print() {
+      failLater();
+      const isForwarded = printsThroughMain();
+      if (isForwarded) notice.handOver();
+      writeReport(text);
+      if (!isForwarded) notice.withdraw();
     },
     withdraw: () => notice.withdraw(),
   };
+}
+
+/** Notes a part of a worker's standard error that this thread has passed on. */
+export function noteWorkerOutput(output: { toString(): string }): void {
+  if (isMainThread && failureFlag !== undefined) withdrawPrinted(failureFlag, output);
 }
 
 function workersBoard(): Int32Array {
@@ -118,7 +127,7 @@ export function sharedFailureFlag(): Int32Array {
   if (failureFlag !== undefined) return failureFlag;
   const board = newBoard();
   onExit(() => {
-    const texts = claimTexts(board);
+    const texts = postedTexts(board);
     for (const text of texts) writeReport(text);
     if (texts.length > 0 || Atomics.load(board, FAILED) !== 0) failAtExit();
   });

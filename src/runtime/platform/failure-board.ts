@@ -5,7 +5,8 @@
  * Invariants:
  * - `POSTED` counts every text that has not been taken back, also those for which no slot was free.
  * - The first word of a slot is 0 if it is free, `WRITING` while its text is incomplete, and then the text's length.
- * - A text in a slot is printed by exactly one thread: the one that has replaced its length with `PRINTING`.
+ * - A worker's output passes through the main thread, and is lost if that exits first. So a text that the worker prints
+ *   stays, with SENT added to its length, until the main thread has seen it pass.
  */
 
 /** The word that is 1 once the exit status must not be 0. Copies of version 0.3 know only this one. */
@@ -16,56 +17,66 @@ const SLOTS = 16;
 /** One for the length, and one for each character. */
 const SLOT_WORDS = 2048;
 const WRITING = -1;
-const PRINTING = -2;
-/** The longest time for which the exit waits for a worker that is printing. */
-const PRINTING_MS = 1000;
+const SENT = 1 << 31;
 const BOARD_WORDS = FIRST_SLOT + SLOTS * SLOT_WORDS;
 
 export function newBoard(): Int32Array {
   return new Int32Array(new SharedArrayBuffer(4 * BOARD_WORDS));
 }
 
-/** A text on the board. */
+/** A text on the board. Call one of its methods, once. */
 export interface Notice {
-  /** Returns true if the caller may print the text, and false if the main thread does. Call `withdraw` afterwards. */
-  claim(): boolean;
   withdraw(): void;
+  /** Leaves it to `withdrawPrinted` of the main thread. Call this before the text is printed. */
+  handOver(): void;
 }
 
 /** Posts a text, which must not be empty. */
 export function post(board: Int32Array, text: string): Notice {
   // The main thread may run an earlier version.
-  if (board.length !== BOARD_WORDS) return { claim: () => true, withdraw() {} };
+  if (board.length !== BOARD_WORDS) return { withdraw() {}, handOver() {} };
   Atomics.add(board, POSTED, 1);
-  const length = Math.min(text.length, SLOT_WORDS - 1);
   let at = FIRST_SLOT;
   while (at < BOARD_WORDS && Atomics.compareExchange(board, at, 0, WRITING) !== 0) at += SLOT_WORDS;
-  const hasSlot = at < BOARD_WORDS;
-  if (hasSlot) {
-    for (let i = 0; i < length; i++) board[at + 1 + i] = text.charCodeAt(i);
-    Atomics.store(board, at, length);
+  if (at >= BOARD_WORDS) {
+    const withdraw = () => void Atomics.sub(board, POSTED, 1);
+    return { withdraw, handOver: withdraw };
   }
-  return {
-    claim: () => !hasSlot || Atomics.compareExchange(board, at, length, PRINTING) === length,
-    withdraw() {
-      Atomics.sub(board, POSTED, 1);
-      if (!hasSlot) return;
-      Atomics.store(board, at, 0);
-      Atomics.notify(board, at);
-    },
-  };
+  const length = Math.min(text.length, SLOT_WORDS - 1);
+  for (let i = 0; i < length; i++) board[at + 1 + i] = text.charCodeAt(i);
+  Atomics.store(board, at, length);
+  return { withdraw: () => free(board, at), handOver: () => void Atomics.or(board, at, SENT) };
 }
 
-/** For the main thread at its exit: claims the texts that are posted, and adds a line about those that had no room. */
-export function claimTexts(board: Int32Array): string[] {
-  const texts: string[] = [];
-  for (let at = FIRST_SLOT; at < BOARD_WORDS; at += SLOT_WORDS) {
-    const length = Atomics.load(board, at);
-    const text = String.fromCharCode(...board.subarray(at + 1, at + 1 + Math.max(length, 0)));
-    if (length > 0 && Atomics.compareExchange(board, at, length, PRINTING) === length)
-      texts.push(text);
-    else Atomics.wait(board, at, PRINTING, PRINTING_MS);
+function free(board: Int32Array, at: number): void {
+  Atomics.sub(board, POSTED, 1);
+  Atomics.store(board, at, 0);
+}
+
+/** Returns the slots that have a text. */
+function slotsOf(board: Int32Array): { at: number; text: string; isSent: boolean }[] {
+  return Array.from({ length: SLOTS }, (_, n) => FIRST_SLOT + n * SLOT_WORDS).flatMap((at) => {
+    const word = Atomics.load(board, at);
+    if (word === 0 || word === WRITING) return [];
+    const text = String.fromCharCode(...board.subarray(at + 1, at + 1 + (word & ~SENT)));
+    return { at, text, isSent: (word & SENT) !== 0 };
+  });
+}
+
+/** Takes back the texts that were handed over and are in `output`, which a worker has printed. */
+export function withdrawPrinted(board: Int32Array, output: { toString(): string }): void {
+  if (Atomics.load(board, POSTED) === 0) return;
+  let rest = output.toString();
+  for (const { at, text, isSent } of slotsOf(board)) {
+    if (!isSent || !rest.includes(text)) continue;
+    rest = rest.replace(text, "");
+    free(board, at);
   }
+}
+
+/** Returns the texts that are posted, and a line about those that had no room. */
+export function postedTexts(board: Int32Array): string[] {
+  const texts = slotsOf(board).map(({ text }) => text);
   const more = Atomics.load(board, POSTED) - texts.length;
   if (more > 0) texts.push(`errors on worker threads that nobody waited for, not shown: ${more}`);
   return texts;

@@ -73,9 +73,7 @@ export function syncImports(): void {
 }
 
 /** Returns the file system, if the platform has one. */
-export function fileSystem():
-  | { writeFileSync(path: string | number, text: string): void }
-  | undefined {
+export function fileSystem(): { writeFileSync(path: string, text: string): void } | undefined {
   return attempt(() => given.getBuiltinModule("node:fs"));
 }
 

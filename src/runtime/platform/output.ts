@@ -13,17 +13,6 @@ export function writeReport(text: string): void {
   }
 }
 
-const STANDARD_ERROR = 2;
-
-/** Like `writeReport`, for a worker thread. Its stream passes through the main thread, which may be about to exit. */
-export function writeReportNow(text: string): void {
-  try {
-    writeFile(STANDARD_ERROR, `${text}\n`);
-  } catch {
-    writeReport(text);
-  }
-}
-
 /** Returns standard output and standard error, as far as they exist. Node throws if it cannot open one. */
 function standardStreams(): NodeJS.WriteStream[] {
   return (["stdout", "stderr"] as const)
@@ -98,9 +87,16 @@ const MAX_AHEAD = 10_000;
 
 // A worker thread of Node prints through the main thread. By default it sends a write only when the main thread has
 // asked for it, so most of what a busy or blocked thread prints would appear late, or never.
-if (!isMainThread)
-  for (const stream of standardStreams())
-    if ((stream as { fd?: number }).fd === undefined) sendAhead(stream);
+if (!isMainThread) for (const stream of forwardedStreams()) sendAhead(stream);
+
+function forwardedStreams(): NodeJS.WriteStream[] {
+  return standardStreams().filter((stream) => (stream as { fd?: number }).fd === undefined);
+}
+
+/** On a worker thread: reports whether its output passes through the main thread. */
+export function printsThroughMain(): boolean {
+  return forwardedStreams().length > 0;
+}
 
 /** Sends writes at once. Beyond `MAX_AHEAD` they wait, since more could keep the main thread busy forever. */
 function sendAhead(stream: NodeJS.WriteStream): void {
@@ -131,8 +127,8 @@ export class NoFilesError extends Error {
  * @throws {NoFilesError} if the platform has no file system.
  * @throws the platform's error if the file cannot be written.
  */
-export function writeFile(path: string | typeof STANDARD_ERROR, text: string): void {
+export function writeFile(path: string, text: string): void {
   const files = fileSystem();
-  if (files === undefined) throw new NoFilesError(String(path));
+  if (files === undefined) throw new NoFilesError(path);
   files.writeFileSync(path, text);
 }

@@ -1,6 +1,7 @@
 /** The start and end of threads: in Node, in a browser, or by the program's own worker script. */
 
 import { workerEnds, workerStarts } from "../../runtime/diagnostics.ts";
+import { noteWorkerOutput } from "../../runtime/platform/exit.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { START_DATA } from "../../runtime/threads.ts";
 import type { ProgramWorker, StartWorker } from "../../worker.ts";
@@ -79,6 +80,9 @@ function watchNodeWorker(worker: NodeWorker, onEnd: (end: HostEnd) => void): Hos
     failure = error;
   });
   worker.on("exit", (status) => onEnd({ error: failure, status }));
+  // Unless the program has started the worker to read that itself.
+  if (attempt(() => worker.stderr.readableFlowing) === true)
+    worker.stderr.on("data", noteWorkerOutput);
   worker.unref?.();
   return {
     terminate: async () => {
