@@ -1,17 +1,28 @@
-/** Tells whether the program's own listener has taken an emitter's error, which then needs no report. */
+/**
+ * Tells whether the program's own listener has taken an emitter's error, which then needs no report.
+ *
+ * Invariant: in doubt, an error is not taken. Libraries listen to the streams that they hand out, such as the body of a
+ * response, so of all streams only sockets and files are watched.
+ */
 
 type Listener = (...args: unknown[]) => void;
 
-/** The members that an emitter may have. `errorMonitor` is the event with which Node announces an error. */
-interface MaybeEmitter {
-  readonly constructor?: { readonly errorMonitor?: symbol };
-  on?(name: symbol, listener: Listener): unknown;
-  off?(name: symbol, listener: Listener): unknown;
-  listeners?(name: "error"): unknown;
+/** The members that are needed of an emitter. */
+interface Watchable {
+  listeners(name: "error"): unknown;
+  on(name: "error", listener: Listener): unknown;
+  off(name: "error", listener: Listener): unknown;
+  prependListener?(name: "error", listener: Listener): unknown;
 }
 
 /** The listeners with which sources receive errors. */
 export const listenersOfSources: WeakSet<Listener> = new WeakSet();
+
+function isWatchable(origin: object): origin is Watchable {
+  const has = (method: string) => typeof Reflect.get(origin, method) === "function";
+  // Only the streams of sockets and files have `pending`.
+  return ["listeners", "on", "off"].every(has) && (!has("pipe") || "pending" in origin);
+}
 
 function isOfProgram(listener: Listener): boolean {
   // Node's streams listen to themselves, for `pipe`, `for await` and their option `signal`, with functions of this name.
@@ -20,21 +31,21 @@ function isOfProgram(listener: Listener): boolean {
 
 /** Watches the origin of a source, which need not be an emitter, until `stop` is called. */
 export class ErrorWatch {
-  readonly #origin: MaybeEmitter;
-  readonly #monitor: symbol | undefined;
+  readonly #origin: Watchable | null;
   #taken: { readonly error: unknown } | null = null;
 
   constructor(origin: object) {
-    this.#origin = origin as MaybeEmitter;
-    const monitor = this.#origin.constructor?.errorMonitor;
-    this.#monitor = typeof monitor === "symbol" ? monitor : undefined;
-    // It comes before the listeners are called, which removes those that were added with `once`.
-    if (this.#monitor !== undefined) this.#origin.on?.(this.#monitor, this.notice);
+    this.#origin = isWatchable(origin) ? origin : null;
+    listenersOfSources.add(this.#notice);
+    // First if possible, since a listener that was added with `once` is gone after its call.
+    this.#origin?.[this.#origin.prependListener ? "prependListener" : "on"]?.(
+      "error",
+      this.#notice,
+    );
   }
 
-  /** Called while the origin emits `error`. */
-  readonly notice = (error: unknown): void => {
-    const listeners = this.#origin.listeners?.("error");
+  readonly #notice = (error: unknown): void => {
+    const listeners = this.#origin?.listeners("error");
     if (Array.isArray(listeners) && listeners.some(isOfProgram)) this.#taken = { error };
   };
 
@@ -43,6 +54,6 @@ export class ErrorWatch {
   }
 
   stop(): void {
-    if (this.#monitor !== undefined) this.#origin.off?.(this.#monitor, this.notice);
+    this.#origin?.off("error", this.#notice);
   }
 }

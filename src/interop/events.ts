@@ -56,7 +56,7 @@ export interface Emitter {
 /**
  * Sends the events of an emitter to a channel: the arguments of each event, as an array. An event `error` ends the
  * source with its first argument, unless `name` is `error`. If the program has a listener of its own for that event, the
- * error counts as handled, although it still rejects `done`.
+ * error counts as handled, although it still rejects `done`. Of streams, this holds only for sockets and files.
  *
  * @throws {CapacityError} if the capacity is not valid for a channel.
  * @throws {OverflowPolicyError} if `overflow` is none of the three policies.
@@ -72,10 +72,7 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
       [name, (...args) => take(args as unknown as A)],
     ];
     const errors = new ErrorWatch(emitter);
-    const fail = (error: unknown) => {
-      errors.notice(error);
-      feed.fail(error, errors.isTaken(error));
-    };
+    const fail = (error: unknown) => feed.fail(error, errors.isTaken(error));
     listenersOfSources.add(fail);
     if (name !== "error") listeners.push(["error", fail]);
     if (options.until !== undefined) listeners.push([options.until, () => feed.end()]);

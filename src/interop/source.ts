@@ -180,7 +180,7 @@ export function pump<T>(
   const feed = new Feed<T, Pull<T>>(options, () => {
     const stream = streamOpener<T>(from)?.();
     const iterator = stream ?? (from as AsyncIterable<T>)[Symbol.asyncIterator]();
-    errors = new ErrorWatch(from);
+    errors = new ErrorWatch(Object(from));
     const stop = (reason: unknown) =>
       stream === undefined ? iterator.return?.() : stream.return?.(reason);
     return { next: () => iterator.next(), stop, leave };

@@ -92,12 +92,13 @@ it.each([
   expect([status, stdout.length]).toEqual([0, 2_000_001]);
 });
 
-describe("the error of a stream whose source is read to its end", () => {
+describe("the error of a socket whose source is read to its end", () => {
   const EMITTER = 'fromEmitter(stream, "data", { capacity: 1, overflow: "fail" })';
   const read = (prepare: string, source: string) =>
     run(`
-      import { PassThrough } from "node:stream";
-      const stream = new PassThrough({ signal: new AbortController().signal });
+      import { Socket } from "node:net";
+      import { PassThrough, pipeline } from "node:stream";
+      let stream = new Socket({ signal: new AbortController().signal });
       new PassThrough().pipe(stream);
       ${prepare};
       const source = ${source};
@@ -117,9 +118,26 @@ describe("the error of a stream whose source is read to its end", () => {
       },
     );
 
+    it("is not handled by a library's listener on the body that it hands out", async () => {
+      const { status, stderr } = await read(
+        "stream = pipeline(stream, new PassThrough(), () => {})",
+        source,
+      );
+      expect([status, stderr]).toEqual([1, expect.stringContaining("unplugged")]);
+    });
+
     it("is not handled by the listeners of Node, nor by another source", async () => {
       const { status, stderr } = await read(`${EMITTER}.done.catch(() => {})`, source);
       expect([status, stderr]).toEqual([1, expect.stringContaining("unplugged")]);
     });
   });
+});
+
+it("a source takes the error of an emitter whose `listeners` is a field", async () => {
+  const ended = await run(`
+    const link = { listeners: new Map(), on(name, f) { this.listeners.set(name, f); }, off() {} };
+    const { done } = fromEmitter(link, "data", { capacity: 1, overflow: "fail" });
+    link.listeners.get("error")(error());
+    await done.catch(({ message }) => console.log(message));`);
+  expect(ended).toEqual({ status: 0, stdout: "unplugged\n", stderr: "" });
 });
