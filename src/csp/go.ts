@@ -51,8 +51,8 @@ export interface RemoteFunction {
  * value is discarded. An error that escapes it is an uncaught exception that names the goroutine. A function
  * made by `parallel` of `goroutine-kit/parallel` runs on a worker thread.
  *
- * No timer or I/O callback runs between the beginnings of goroutines that are started together, unless more than 1,024
- * goroutines are ready at once.
+ * Up to 64 goroutines that are started together begin before any timer or I/O callback, and up to 1,024 if that takes
+ * under 10 ms.
  *
  * @throws {NotAFunctionError} if `fn` is not a function.
  * @throws {CannotCrossError} if `fn` runs on a worker thread and an argument cannot be sent to one.

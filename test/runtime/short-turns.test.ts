@@ -177,8 +177,7 @@ function spin(ms: number): void {
 
 it.each([
   [10, 2],
-  [100, 0.2],
-  [1000, 0.02],
+  [64, 0.5],
 ])(
   "%d goroutines of %d ms that are started together begin before the event loop's turn",
   async (count, ms) => {
@@ -217,4 +216,15 @@ it("goroutines that each start the next let the event loop run", async () => {
   };
   for (let n = 0; n < 2; n++) await nextTurn(); // until a turn that is over has been followed by the next
   expect(await mostInATurn(chain, 0, 300)).toBeLessThanOrEqual(2 * 64);
+});
+
+it("many slow goroutines that are started together let the event loop run", async () => {
+  for (let n = 0; n < 2; n++) await nextTurn();
+  expect(
+    await mostInATurn(
+      inGroup((work) => work),
+      0,
+      400,
+    ),
+  ).toBeLessThanOrEqual(3 * 64);
 });
