@@ -39,13 +39,23 @@ function keepWhileReachable(result: object, ctx: CancelContext): () => void {
   return () => void calls.delete(ctx);
 }
 
-/** Returns the part of `result` that outlives the rest: programs often keep only the body of a Response. */
-function lastingPartOf(result: object): object {
-  // Not `instanceof`: on Node, the first use of `Response` loads all of `fetch`.
-  const isResponse =
-    (result as { [Symbol.toStringTag]?: string })[Symbol.toStringTag] === "Response";
-  const body: unknown = isResponse && (result as Response).body;
-  return isObject(body) ? body : result;
+/** Returns `result`, and its parts that may outlive it: programs often keep only the stream in it, or the body of a Response. */
+function lastingPartsOf(result: object): object[] {
+  const fields =
+    Object.getPrototypeOf(result) === Object.prototype
+      ? Object.values(Object.getOwnPropertyDescriptors(result))
+      : [];
+  const streams = fields
+    .map(({ value }): unknown => value)
+    .filter((value) => isAsyncIterable(value) || isResponse(value));
+  return [result, ...(streams as object[])].map((part) =>
+    isResponse(part) && isObject(part.body) ? part.body : part,
+  );
+}
+
+// Not `instanceof`: on Node, the first use of `Response` loads all of `fetch`.
+function isResponse(value: unknown): value is Response {
+  return isObject(value) && Reflect.get(value, Symbol.toStringTag) === "Response";
 }
 
 function isObject(value: unknown): value is object {
@@ -80,7 +90,10 @@ class LooseContext extends ListenedContext {
     const mayListenUnseen = hidesListeners() || isAsyncIterable(result);
     if (!isObject(result) || !(this.#hasListeners || mayListenUnseen) || !canEnd(this.#caller))
       return;
-    const leaveResult = keepWhileReachable(lastingPartOf(result), this);
+    const undos = lastingPartsOf(result).map((part) => keepWhileReachable(part, this));
+    const leaveResult = () => {
+      for (const undo of undos) undo();
+    };
     // A result in a cache must not keep the values of a request that has ended.
     this.atEnd(leaveResult);
     if (!mayListenUnseen) this.#leaveResult = leaveResult;

@@ -160,6 +160,18 @@ describe.each<[string, Open]>([
     expect(results.filter(({ signal }) => signal.aborted).length).toBe(CALLS);
   });
 
+  it("end with their parent while only the stream in their result is reachable", async () => {
+    const [parent, cancel] = withCancel(background());
+    const open = (ctx: Context) => ({
+      data: Object.assign(client(ctx), { async *[Symbol.asyncIterator]() {} }),
+    });
+    const { data } = await call(open, parent);
+    for (let n = 0; n < MOST_HELD; n++) await call((ctx) => void client(ctx), parent);
+    await collectGarbage();
+    cancel();
+    expect(data.signal.aborted).toBe(true);
+  });
+
   it("are not kept by their results once their listeners are removed", async () => {
     const [parent, cancel] = withCancel(background());
     using _ = cancel;
