@@ -61,6 +61,17 @@ export function isCancellation(error: unknown): boolean {
 const CUT_OFF =
   /^(ECONNRESET|EPIPE|UND_ERR_(SOCKET|CLOSED|DESTROYED)|ERR_(STREAM_(PREMATURE_CLOSE|DESTROYED)|SOCKET_CLOSED\w*|HTTP2_INVALID_S(TREAM|ESSION)))$/;
 
+/** The code of PostgreSQL for a query that was cancelled on request, or by the server's own timeout. */
+const QUERY_CANCELED = "57014";
+
+function codeOf(error: unknown): unknown {
+  try {
+    return (error as { code?: unknown }).code;
+  } catch {
+    return undefined;
+  }
+}
+
 /** A whole message that says nothing but that the work was cancelled, unlike "transaction aborted". */
 const ONLY_CANCELLED =
   /^((the|this) )?((operation|request|call|context) )?((was|has been) )?(aborted|cancell?ed)( by (the )?(user|caller|client))?[.!]?$/i;
@@ -82,8 +93,14 @@ export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
   if (reasons.includes(error)) return "cancellation";
   const isCancelled = (part: unknown) =>
     (part !== undefined && reasons.includes(part)) || looksCancelled(part) || saysCancelled(part);
-  if (!consistsOf(error, isCancelled)) return hasCancelledPart(error) ? "doubtful" : "failure";
-  const hasDeadline = (each: unknown) => someCause(each, isDeadline);
+  if (!consistsOf(error, isCancelled)) {
+    // The server's language may hide the reason of a cancelled query.
+    const mayBeRequested = codeOf(error) === QUERY_CANCELED && !/timeout/.test(String(error));
+    return mayBeRequested || hasCancelledPart(error) ? "doubtful" : "failure";
+  }
+  // ECONNABORTED is the timeout of axios.
+  const isTimeout = (part: unknown) => isDeadline(part) || codeOf(part) === "ECONNABORTED";
+  const hasDeadline = (each: unknown) => someCause(each, isTimeout);
   return hasDeadline(error) && !reasons.some(hasDeadline) ? "doubtful" : "cancellation";
 }
 
@@ -133,8 +150,7 @@ function saysCancelled(error: unknown): boolean {
     if (typeof message !== "string") return false;
     // The status CANCELLED of gRPC and Connect. The exit status of a child process may be a code of 1 too.
     if (code === 1) return /^(1 CANCELLED|\[canceled\])/.test(message);
-    // PostgreSQL's query_canceled, which it also reports when its own limit of time has passed.
-    if (code === "57014") return !message.includes("timeout");
+    if (code === QUERY_CANCELED) return message.includes("user request");
     return ONLY_CANCELLED.test(message);
   } catch {
     return false;

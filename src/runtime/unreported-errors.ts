@@ -98,8 +98,16 @@ function take(failure: Failure): Report | undefined {
   return pending;
 }
 
+let taken: WeakSet<object> | undefined;
+
+/** Reports whether `noteTaken` was called with `error`. True also for a primitive, which leaves no trace. */
+export function wasTaken(error: unknown): boolean {
+  return Object(error) !== error || taken?.has(error as object) === true;
+}
+
 /** Records that the program has taken `error` from elsewhere than its holder. */
 export function noteTaken(error: unknown): void {
+  if (Object(error) === error) (taken ??= new WeakSet()).add(error as object);
   for (const failure of (sched.simulated ? unreportedInSimulation : unreported).keys())
     if (failure.error === error) noteWait(failure);
 }

@@ -31,6 +31,7 @@ import {
   noteWait,
   suppress,
   warnOfDropped,
+  wasTaken,
 } from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { steps } from "./call.ts";
@@ -107,7 +108,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     ctx: Context | null = null,
     isCancellation?: GroupOptions["isCancellation"],
   ) {
-    warnOfExtra("errgroup.Group", cancel);
+    if (new.target === Group) warnOfExtra("errgroup.Group", cancel);
     this.#isCancellation = isCancellation;
     this.#ctx = ctx;
     this.#cancel = cancel;
@@ -287,17 +288,25 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     const ended = this.#ctx?.err();
     if (this.#ctx === null || ended === undefined) return "failure";
     if (error === ended) return "cancellation";
-    if (this.#isCancellation === undefined) {
-      const cause = causeOf(this.#ctx);
-      const isOwnFailure = this.#failure?.isCancellation === false && this.#failure.error === cause;
-      return judge(error, isOwnFailure ? [ended] : [ended, cause]);
-    }
+    if (this.#isCancellation === undefined)
+      return this.#judgeByDefault(error, ended, causeOf(this.#ctx));
     try {
       return this.#isCancellation.call(undefined, error) ? "cancellation" : "failure";
     } catch (ofTest) {
       suppress(ofTest);
       return "failure";
     }
+  }
+
+  #judgeByDefault(error: unknown, ended: Error, cause: unknown): Verdict {
+    const isOwnFailure = this.#failure?.isCancellation === false && this.#failure.error === cause;
+    const verdict = judge(error, [ended]);
+    if (isOwnFailure || verdict === "cancellation") return verdict;
+    const byCause = judge(error, [ended, cause]);
+    // Unless it has come from `cause(ctx)`, a goroutine may have failed with it, and cancelled the parent on its way out.
+    return verdict === "failure" && byCause !== "failure" && !wasTaken(cause)
+      ? "doubtful"
+      : byCause;
   }
 
   #endDoubt(isDropped: boolean): void {
@@ -331,11 +340,19 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
 }
 
 /**
+ * `withContext` with options.
+ *
+ * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
+ */
+export function withContext(
+  parent: Context | Cancel,
+  options: GroupOptions | undefined,
+): [group: Group, ctx: Context];
+/**
  * Returns a Group and a context derived from `parent`. The context is cancelled when the first goroutine of
  * the group fails, with that error as the cause, or when `wait` returns.
  *
  * @throws {NilParentError} if `parent` is null or undefined.
- * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
  *
  * @example
  * ```ts
@@ -345,6 +362,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
  * await group.wait().catch((error) => console.log(error.message)); // => disk full
  * ```
  */
+export function withContext(parent: Context | Cancel): [group: Group, ctx: Context];
 export function withContext(
   parent: Context | Cancel,
   options?: GroupOptions,
@@ -354,6 +372,15 @@ export function withContext(
   return [new Group(cancel, null, ctx, isCancellation), ctx];
 }
 
+/**
+ * `withResults` with options.
+ *
+ * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
+ */
+export function withResults<T>(
+  parent: Context | Cancel,
+  options: GroupOptions | undefined,
+): [group: Group<T[]>, ctx: Context];
 /**
  * Like `withContext`, but `wait` returns the results of the goroutines, in the order in which `go` was
  * called:
@@ -366,6 +393,7 @@ export function withContext(
  *
  * @throws {NilParentError} if `parent` is null or undefined.
  */
+export function withResults<T>(parent: Context | Cancel): [group: Group<T[]>, ctx: Context];
 export function withResults<T>(
   parent: Context | Cancel,
   options?: GroupOptions,
@@ -376,7 +404,8 @@ export function withResults<T>(
 }
 
 function testOf(caller: string, options: GroupOptions | undefined): GroupOptions["isCancellation"] {
-  if (typeof options !== "object" || options === null) return undefined;
+  // `parents.map(withContext)` passes a number.
+  if (options === undefined || options === null || typeof options === "number") return undefined;
   warnOfUnknown(caller, options, ["isCancellation"]);
   const { isCancellation } = options;
   if (isCancellation === undefined || typeof isCancellation === "function") return isCancellation;

@@ -4,6 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import {
   background,
   Canceled,
+  cause,
   DeadlineExceeded,
   errgroup,
   NotAFunctionError,
@@ -85,21 +86,20 @@ it.each<[string, () => unknown]>([
   expect(await isThrown(make())).toBe(true);
 });
 
-it.each<[string, (cause: Error) => unknown]>([
-  ["the cause", (cause) => cause],
-  ["a wrapped cause", (cause) => new Error("loading", { cause })],
+it.each<[string, (reason: Error) => unknown]>([
+  ["the cause", (reason) => reason],
+  ["a wrapped cause", (reason) => new Error("loading", { cause: reason })],
   ["a call of gRPC", () => saying("1 CANCELLED: Cancelled on client", 1)],
 ])("at a shutdown, %s does not take the place of Canceled", async (_name, make) => {
   const [running, shutDown] = withCancelCause(background());
   const [group, ctx] = errgroup.withContext(running);
-  const cause = new Error("deployment");
   await group.go(() => sleep(Number.POSITIVE_INFINITY, ctx));
   await group.go(async () => {
     await ctx.done().recv();
     await sleep(1);
-    throw make(cause);
+    throw make(cause(ctx) as Error);
   });
-  shutDown(cause);
+  shutDown(new Error("deployment"));
   await expect(group.wait()).rejects.toBe(Canceled);
 });
 

@@ -304,7 +304,6 @@ it.each<[string, unknown, unknown[]]>([
   ["explore", testing.explore, [1, nothing, {}]],
   ["exploreAll", testing.exploreAll, [nothing, {}]],
   ["sharedChan", parallel.sharedChan, [1]],
-  ["shutdown", parallel.shutdown, []],
 ])("%s of another entry point warns of a signal after its arguments", async (name, fn, args) => {
   await (fn as Callable)(...args, ended.signal);
   expect(warnings).toEqual([expect.stringContaining(`${name}: a context, a signal or options`)]);

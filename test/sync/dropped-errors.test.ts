@@ -52,6 +52,27 @@ it.each<[string, string, stdout: string, stderr: RegExp]>([
     /^Warning: .*disk full/s,
   ],
   [
+    "a failure with which its goroutine has cancelled the parent",
+    `const [parent, cancel] = kit.withCancelCause(kit.background());
+    const error = new Error("disk full");
+    await dispose(await flush([() => Promise.reject(error)], [parent, () => cancel(error)]));`,
+    "",
+    /^Warning: .*disk full/s,
+  ],
+  [
+    "no cause that a goroutine has asked its context for",
+    `const [parent, cancel] = kit.withCancelCause(kit.background());
+    await dispose(await flush([(ctx) => Promise.reject(kit.cause(ctx))], [parent, () => cancel(new Error("deployment"))]));`,
+    "",
+    /^$/,
+  ],
+  [
+    "a timeout of axios",
+    `await dispose(await flush([() => Promise.reject(Object.assign(new Error("40ms exceeded"), { code: "ECONNABORTED" }))]));`,
+    "",
+    /^Warning: .*40ms exceeded/s,
+  ],
+  [
     "no timeout that wait throws",
     "await wait(await flush([timedOut]));",
     "context deadline exceeded\n",
