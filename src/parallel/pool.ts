@@ -11,7 +11,6 @@
  * - The process stays alive exactly as long as calls or a shutdown are in progress.
  */
 
-import { warnOfExtra } from "../runtime/options.ts";
 import "./crossable.ts";
 import { describe } from "../runtime/describe.ts";
 import { PanicError } from "../runtime/panic.ts";
@@ -353,7 +352,6 @@ export function NumCPU(): number {
  * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
  */
 export async function shutdown(): Promise<void> {
-  if (arguments.length > 0) warnOfExtra("shutdown", arguments[0]);
   if (!isMainThread) throw new OnMainThreadOnlyError("shutdown");
   await thePool().shutdown();
 }

@@ -70,8 +70,8 @@ const POLICIES: readonly unknown[] = [undefined, "dropNewest", "dropOldest", "fa
  * subscribe all readers before that. It is released when the last one has left. If it fails, each reader gets the error
  * after the values before it. For readers that come and go, as in a chat room, set `keepOpen`.
  *
- * By default the slowest reader sets the pace. With `overflow`, a slow reader holds back nobody:
- * `{ capacity: 1, overflow: "dropOldest" }` gives a slow reader the latest value.
+ * By default the slowest reader sets the pace. With `overflow`, a reader that waits for a timer or I/O holds back nobody:
+ * `{ capacity: 1, overflow: "dropOldest" }` gives such a reader the latest value.
  *
  * @example
  * ```ts

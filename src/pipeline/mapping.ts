@@ -13,6 +13,7 @@
 import type { Context } from "../context/index.ts";
 import type { Received } from "../csp/directions.ts";
 import { signalOf } from "../runtime/cancel.ts";
+import { endingOf } from "../runtime/cancel-errors.ts";
 import { isThenable } from "../runtime/goroutine.ts";
 import { operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
@@ -70,6 +71,8 @@ export class Mapping<T, R> {
   #calls = 0;
   /** False once no further call will begin. */
   #isReading = true;
+  /** True once the stream was stopped or cancelled. */
+  #isStopped = false;
   /** Has the error of the source as its cause, if errors are collected. */
   #ofSource: ErrorOptions | undefined;
   /** The error that has cancelled the calls. The stream throws no later one. */
@@ -88,6 +91,7 @@ export class Mapping<T, R> {
     const signal = signalOf(ctx);
     if (signal.aborted) throw signal.reason;
     const stop = () => {
+      this.#isStopped = true;
       this.#results?.discard();
       this.#fail(signal.reason);
       for (const error of this.#errors.splice(0)) this.#suppress(error);
@@ -211,8 +215,10 @@ export class Mapping<T, R> {
   }
 
   #callFailed(value: T, error: unknown): void {
-    if (this.#failure !== null) this.#suppress(error);
-    else if (this.#plan.stopOnError) this.#fail(error);
+    if (this.#failure !== null) {
+      // One failure aborts many calls, which is no news to observers.
+      if (this.#isStopped || endingOf(error) !== "cancel") this.#suppress(error);
+    } else if (this.#plan.stopOnError) this.#fail(error);
     else {
       this.#errors.push(error);
       this.#failedValues.push(value);

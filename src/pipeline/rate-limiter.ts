@@ -68,7 +68,8 @@ export class RateLimiter {
    * @throws {RateError} if `perSecond` is not a number from 0, or `burst` is not a whole number from 0.
    */
   constructor(perSecond: number, burst: number) {
-    if (arguments.length > 2) warnOfExtra("RateLimiter", arguments[2]);
+    if (arguments.length > 2 && new.target === RateLimiter)
+      warnOfExtra("RateLimiter", arguments[2]);
     checkRate(perSecond);
     checkBurst(burst);
     this.#perSecond = perSecond;

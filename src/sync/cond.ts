@@ -58,7 +58,7 @@ export class Cond implements WaitedOn {
 
   /** @throws {NotALockerError} if `locker` is not a Locker. */
   constructor(locker: Locker) {
-    if (arguments.length > 1) warnOfExtra("Cond", arguments[1]);
+    if (arguments.length > 1 && new.target === Cond) warnOfExtra("Cond", arguments[1]);
     if (!isLocker(locker)) throw new NotALockerError("Cond", locker);
     this.L = locker;
   }

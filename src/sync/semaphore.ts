@@ -65,7 +65,7 @@ export class Semaphore implements WaitedOn {
 
   /** @throws {SemaphoreSizeError} if `size` is not a non-negative integer. */
   constructor(size: number) {
-    if (arguments.length > 1) warnOfExtra("Semaphore", arguments[1]);
+    if (arguments.length > 1 && new.target === Semaphore) warnOfExtra("Semaphore", arguments[1]);
     this.size = checkedSize(size);
   }
 

@@ -15,6 +15,7 @@ import { chan } from "../csp/chan.ts";
 import { type Chan, type RecvChan } from "../csp/directions.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import { type Cancel, cancelWith, parkCancellable, rejected, signalOf } from "../runtime/cancel.ts";
+import { endingOf } from "../runtime/cancel-errors.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { describe } from "../runtime/describe.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
@@ -195,7 +196,8 @@ class Call<K, V> implements Completion, WaitedOn {
     this.#remove();
     const { shared } = this;
     const isUnheard = this.waiters.empty && this.channels.length === 0;
-    if (isUnheard && error !== GOEXIT && error !== this.ctx?.err()) suppress(error);
+    const isCancellation = this.ctx?.err() !== undefined && endingOf(error) === "cancel";
+    if (isUnheard && error !== GOEXIT && !isCancellation) suppress(error);
     this.waiters.drain((w) => fail(w, error));
     const err = error === GOEXIT ? new GoexitCalledError() : error;
     for (const ch of this.channels) ch.trySend({ value: undefined, err, shared });

@@ -47,7 +47,7 @@ export class WaitGroup implements WaitedOn {
   #counter = 0;
 
   constructor() {
-    if (arguments.length > 0) warnOfExtra("WaitGroup", arguments[0]);
+    if (arguments.length > 0 && new.target === WaitGroup) warnOfExtra("WaitGroup", arguments[0]);
   }
 
   /**
