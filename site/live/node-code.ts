@@ -47,7 +47,8 @@ const THREADS = "src/raft/threads";
 /** The cases of normal operation, in source order. */
 const CASES = {
   message: "Receives a message from another node",
-  proposal: "Receives a proposed command; null while the leader has no room for it",
+  proposal: "Receives a proposed command; null during a batch, and while the leader has no room",
+  yielded: "The callers have run, so the batch is complete",
   request: "Receives any other client request: a read or a membership change",
   election: "The election timer has fired",
   heartbeat: "Time for the leader to send heartbeats",
@@ -70,6 +71,7 @@ const WORKERS: readonly Entry[] = [
 ];
 
 const GOROUTINES: readonly Entry[] = [
+  ["yielder", "proposals", "Lets the callers run, so that their commands join a batch"],
   ...WORKERS,
   ["node", "node", "Waits for the other goroutines to end"],
 ];
@@ -108,7 +110,12 @@ function routineOf(
   const leads = name === "heartbeat" && { leads: line("leads") };
   const writes = name === "writer" && { pause: line("disk") };
   const batches = name === "proposals" && { yield: line("yield"), "Condition.wait": line("room") };
-  return { name, tip, code: { "": line(name), ...leads, ...more, ...writes, ...batches } };
+  const yields = name === "yielder" && { yield: line("yield") };
+  return {
+    name,
+    tip,
+    code: { "": line(name), ...leads, ...more, ...writes, ...batches, ...yields },
+  };
 }
 
 /** The active form of a case: `recv(…)` or `send(…)`. */

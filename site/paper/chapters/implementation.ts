@@ -104,8 +104,8 @@ function atFullSize(material: Material): readonly Block[] {
   return [
     paragraph(
       "**Waiting for many things.** The two full Rafts, `src/raft/csp` and `src/raft/threads`, add disks, snapshots " +
-        "and changes of members. With goroutines, each new event is a case of the same `select`, and four more " +
-        "goroutines do the slow work. With threads, each source of events has a thread, and all of them change the " +
+        "and changes of members. With goroutines, each new event is a case of the same `select`, and five more " +
+        "goroutines do the waiting and the slow work. With threads, each source of events has a thread, and all of them change the " +
         "state. `src/raft/README.md` has a reading order for both.",
     ),
     pair(

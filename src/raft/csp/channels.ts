@@ -3,11 +3,11 @@
  * of each.
  *
  * Invariants:
- * - Only the owner sends on `toWrite`, `toApply`, `toSave` and `toRead`. It closes them when it ends,
+ * - Only the owner sends on `toYield`, `toWrite`, `toApply`, `toSave` and `toRead`. It closes them when it ends,
  *   which also ends their receivers.
  * - The owner waits for other goroutines only in its select, where it can both send and receive. So no two
  *   goroutines can block each other.
- * - The writer and the applier get no more work until the owner has received their report. So its buffer has room, even
+ * - The yielder, the writer and the applier get no more work until the owner has received their report. So its buffer has room, even
  *   after the owner has ended.
  */
 
@@ -37,6 +37,9 @@ export interface Channels<Answer> {
   readonly cancelled: Chan<true>;
   /** From callers, who wait while the buffer is full. */
   readonly requests: Chan<Request>;
+  /** To the yielder, with whether it is to wait for the sockets too, and back. */
+  readonly toYield: Chan<boolean>;
+  readonly yielded: Chan<true>;
   /** To the disk writer and back. */
   readonly toWrite: Chan<DiskBatch>;
   readonly persisted: Chan<number>;
@@ -61,6 +64,8 @@ export function newChannels<Answer>(
     proposals: chan(UNLIMITED),
     cancelled: chan(1),
     requests: chan(maxQueuedRequests),
+    toYield: chan(1),
+    yielded: chan(1),
     toWrite: chan(),
     persisted: chan(1),
     toApply: chan(),

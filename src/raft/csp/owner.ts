@@ -4,7 +4,8 @@
  *
  * Invariants:
  * - Only this goroutine touches the Raft state and the pending requests.
- * - A turn handles one event, and the messages and requests that have arrived by then. They share appends and writes.
+ * - It waits only in its select.
+ * - A turn handles one event, and the messages that have arrived by then. They share appends and writes.
  * - A case is nil while it must not fire. So proposals wait while the leader has no room, and work for another goroutine
  *   is offered only if there is some. The owner never blocks on a single goroutine.
  */
@@ -15,7 +16,7 @@ import { ElectionTiming } from "../node/election-timing.ts";
 import { statusOf } from "../node/node.ts";
 import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
 import type { PendingWork } from "../node/pending-work.ts";
-import { yieldToCallers } from "../node/yield.ts";
+import type { Proposal } from "../node/proposals.ts";
 import { broadcastCommit, type Raft } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
 import { Heartbeat } from "./heartbeat.ts";
@@ -30,6 +31,10 @@ export class Owner<Answer> {
   readonly #election: Timer;
   readonly #heartbeat: Heartbeat;
   readonly #pending: PendingWork<Answer>;
+  /** The first command of the next batch. */
+  #first: Proposal<Answer> | null = null;
+  /** True while the yielder lets the callers run, whose commands then gather in `proposals`. */
+  #isYielding = false;
 
   constructor(
     pending: PendingWork<Answer>,
@@ -62,8 +67,9 @@ export class Owner<Answer> {
       const event = await select({
         stopped: recv(ctx.done()),
         message: recv(ch.inbox),
-        proposal: hasRoom(raft) ? recv(ch.proposals) : null,
-        cancelled: hasRoom(raft) ? null : recv(ch.cancelled),
+        proposal: this.#mayBeginBatch ? recv(ch.proposals) : null,
+        yielded: this.#isYielding ? recv(ch.yielded) : null,
+        cancelled: recv(ch.cancelled),
         request: recv(ch.requests),
         election: recv(this.#election.c),
         heartbeat: raft.role === "leader" ? recv(this.#heartbeat.c) : null,
@@ -82,16 +88,16 @@ export class Owner<Answer> {
           pending.receive(received(event), this.#clock.now());
           break;
         case "proposal":
-          // If a notice is owed, `#sendNotice` has just yielded.
-          if (!owesNotice(raft))
-            await yieldToCallers(expectsMore(raft, 1 + ch.proposals.len, this.#maxTurnInputs));
-          proposeBatch(pending, received(event), ch.proposals, this.#maxTurnInputs);
+          this.#first = received(event);
+          break;
+        case "yielded":
+          this.#endBatch();
           break;
         case "cancelled":
           sweep(ch.proposals);
           break;
         case "request":
-          this.#begin(received(event));
+          this.#beginRequests(received(event));
           break;
         case "election":
           this.#timing.expired(pending);
@@ -122,27 +128,56 @@ export class Owner<Answer> {
           pending.noteSnapshot(received(event), this.#clock.now());
       }
       this.#takeMore();
-      if (event.case === "proposal" && owesNotice(raft)) broadcastCommit(raft);
       this.#finishTurn();
-      if (owesNotice(raft)) await this.#sendNotice();
+      this.#yieldIfDue();
     }
+  }
+
+  get #mayBeginBatch(): boolean {
+    return this.#first === null && !this.#isYielding && hasRoom(this.#raft);
+  }
+
+  /** Lets the callers run before a batch ends. So it does before it sends the commit index, which an append carries for free. */
+  #yieldIfDue(): void {
+    const [raft, ch] = [this.#raft, this.#channels];
+    const hasBatch = this.#first !== null && hasRoom(raft);
+    if (this.#isYielding || !(hasBatch || owesNotice(raft))) return;
+    this.#isYielding = true;
+    ch.toYield.trySend(expectsMore(raft, 1 + ch.proposals.len, this.#maxTurnInputs));
+  }
+
+  /** Appends the commands that have gathered. */
+  #endBatch(): void {
+    const [raft, { proposals }] = [this.#raft, this.#channels];
+    this.#isYielding = false;
+    if (hasRoom(raft)) {
+      const first = this.#first ?? proposals.tryRecv();
+      this.#first = null;
+      if (first !== undefined) proposeBatch(this.#pending, first, proposals, this.#maxTurnInputs);
+    }
+    if (owesNotice(raft)) broadcastCommit(raft);
   }
 
   /** Handles the input that has arrived meanwhile, so that it shares the effects of this turn. */
   #takeMore(): void {
-    const { inbox, requests, persisted } = this.#channels;
+    const { inbox, persisted } = this.#channels;
     for (let n = 1; n < this.#maxTurnInputs; n++) {
       const message = inbox.tryRecv();
       if (message === undefined) break;
       this.#pending.receive(message, this.#clock.now());
     }
+    const written = persisted.tryRecv();
+    if (written !== undefined) this.#pending.notePersisted(written, this.#clock.now());
+  }
+
+  /** Begins `first` and the requests behind it, which would otherwise need a turn each. */
+  #beginRequests(first: Request): void {
+    this.#begin(first);
     for (let n = 1; n < this.#maxTurnInputs; n++) {
-      const request = requests.tryRecv();
+      const request = this.#channels.requests.tryRecv();
       if (request === undefined) break;
       this.#begin(request);
     }
-    const written = persisted.tryRecv();
-    if (written !== undefined) this.#pending.notePersisted(written, this.#clock.now());
   }
 
   #begin(request: Request): void {
@@ -171,21 +206,11 @@ export class Owner<Answer> {
     if (roleChange !== null) this.#heartbeat.follow(roleChange);
   }
 
-  /** Sends the commit index to the followers, unless a caller proposes again: then the next append carries it. */
-  async #sendNotice(): Promise<void> {
-    const raft = this.#raft;
-    const { proposals } = this.#channels;
-    await yieldToCallers(proposals.len === 0 && expectsMore(raft, 0, this.#maxTurnInputs));
-    if (proposals.len > 0) return;
-    broadcastCommit(raft);
-    this.#finishTurn();
-  }
-
   #end(): void {
-    const { toWrite, toApply, toSave, toRead } = this.#channels;
+    const { toYield, toWrite, toApply, toSave, toRead } = this.#channels;
     this.#election.stop();
     this.#heartbeat.stop();
-    for (const channel of [toWrite, toApply, toSave, toRead]) channel.close();
+    for (const channel of [toYield, toWrite, toApply, toSave, toRead]) channel.close();
   }
 }
 

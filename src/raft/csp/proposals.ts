@@ -1,5 +1,6 @@
 /**
- * The owner's work on the channel `proposals`: it appends the commands to the log in batches (node/batching.ts).
+ * Batches of commands (node/batching.ts). The owner receives a first command from the channel `proposals`, the yielder lets
+ * the other callers run, and the owner appends all that they have sent.
  *
  * Invariants:
  * - Commands enter the log in the order in which they were proposed.
@@ -7,10 +8,24 @@
  *   cancelled is skipped.
  */
 
-import type { Chan } from "../../index.ts";
+import type { Chan, Context, RecvChan, SendChan } from "../../index.ts";
 import { hasRoom } from "../node/batching.ts";
 import type { PendingWork } from "../node/pending-work.ts";
 import type { Proposal } from "../node/proposals.ts";
+import { yieldToCallers } from "../node/yield.ts";
+
+/** The yielder. It waits in the owner's place, so that the owner goes on handling messages and timers. */
+export async function yieldOnRequest(
+  ctx: Context,
+  toYield: RecvChan<boolean>,
+  yielded: SendChan<true>,
+): Promise<void> {
+  for await (const readSockets of toYield) {
+    // site: yielder
+    await yieldToCallers(readSockets, ctx); // site: yield
+    yielded.trySend(true);
+  }
+}
 
 /** Proposes `first` and the commands behind it, up to the limits on a turn and on uncommitted bytes. */
 export function proposeBatch<Answer>(

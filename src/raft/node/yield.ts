@@ -5,10 +5,11 @@
  * Invariant: the wait lasts at most two rounds of the event loop, however busy that is.
  */
 
+import { type Cancel, parkCancellable, rejected } from "../../runtime/cancel.ts";
 import { startTimer } from "../../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/sched.ts";
-import { isIdle, parkAsync, ready } from "../../runtime/scheduler.ts";
+import { isIdle, ready } from "../../runtime/scheduler.ts";
 import { VALUE, WaitQueue } from "../../runtime/waiter.ts";
 
 /** The duration of a round in a simulation. */
@@ -18,9 +19,10 @@ const SIMULATED_ROUND_MS = 0.01;
  * Lets all callers that are ready run first, so that their commands can join a batch.
  *
  * @param readSockets also waits for the requests that this round of the event loop brings.
+ * @param stopped ends the wait in a simulation, so that a node stops without virtual time passing.
  */
-export function yieldToCallers(readSockets: boolean): Promise<void> {
-  if (sched.simulated) return simulatedRound();
+export function yieldToCallers(readSockets: boolean, stopped: Cancel): Promise<void> {
+  if (sched.simulated) return simulatedRound(stopped);
   return new Promise((resolve) => {
     const after = readSockets ? macrotask : afterMicrotasks;
     // If the time slice is over, some callers are ready but run only in the next round.
@@ -29,8 +31,9 @@ export function yieldToCallers(readSockets: boolean): Promise<void> {
 }
 
 /** A seed runs goroutines in any order, but time passes only once all of them wait. */
-function simulatedRound(): Promise<void> {
+function simulatedRound(stopped: Cancel): Promise<void> {
   const queue = new WaitQueue("yield", { describe: () => "" });
-  startTimer(SIMULATED_ROUND_MS, () => queue.drain(ready));
-  return parkAsync(queue, VALUE);
+  const timer = startTimer(SIMULATED_ROUND_MS, () => queue.drain(ready));
+  const round = rejected(stopped) ?? parkCancellable<void>(queue, VALUE, undefined, stopped);
+  return round.catch(() => void timer.stop());
 }

@@ -43,6 +43,8 @@ export class Monitor<Answer> {
   readonly roleChanged: Condition = new Condition(this.#lock);
   /** The node is stopping. The election thread waits here with a timeout, as its timer. */
   readonly stopped: Condition = new Condition(this.#lock);
+  /** Aborted when the node stops, for the one wait that is at no Condition. */
+  readonly interrupted: AbortController = new AbortController();
   stopping = false;
   failure: Failure | null = null;
 
@@ -112,6 +114,7 @@ export class Monitor<Answer> {
     for (const waited of [toWrite, toApply, toSave, toRead, roomMade, roleChanged])
       waited.notifyAll();
     this.proposals.putNowait(null);
+    this.interrupted.abort();
     this.stopped.notifyAll();
   }
 }

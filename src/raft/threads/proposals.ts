@@ -24,7 +24,8 @@ export async function appendProposals<Answer>(
   for (;;) {
     const first = await proposals.get(); // site: proposals
     // Reads the state without the lock, but only for a hint.
-    await yieldToCallers(expectsMore(raft, 1 + proposals.qsize(), maxTurnInputs)); // site: yield
+    const readSockets = expectsMore(raft, 1 + proposals.qsize(), maxTurnInputs);
+    await yieldToCallers(readSockets, monitor.interrupted); // site: yield
     using _ = await monitor.acquire();
     while (!monitor.stopping && !hasRoom(raft)) await roomMade.wait(); // site: room
     if (monitor.stopping) return discard(monitor, first, notRunning);

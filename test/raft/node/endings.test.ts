@@ -101,16 +101,16 @@ function requestsTo(node: RaftNode<RegisterAnswer>): Record<string, Promise<unkn
 async function outcomesOf(
   requests: Record<string, Promise<unknown>>,
 ): Promise<Map<string, Outcome>> {
-  const outcomes = Object.entries(requests).map(
-    async ([name, request]): Promise<[string, Outcome]> => [
+  const outcomes = new Map<string, Outcome>();
+  for (const [name, request] of Object.entries(requests))
+    outcomes.set(
       name,
       await request.then(
         (): Outcome => "answered",
         (error: Error) => error,
       ),
-    ],
-  );
-  return new Map(await Promise.all(outcomes));
+    );
+  return outcomes;
 }
 
 interface Ending {

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { newNode as withGoroutines } from "../../../src/raft/csp/index.ts";
 import { pause } from "../../../src/raft/simulation/waiting.ts";
 import { newNode as withThreads } from "../../../src/raft/threads/index.ts";
-import { explore, simulate } from "../../../src/testing/index.ts";
+import { allBlocked, explore, simulate } from "../../../src/testing/index.ts";
 import { twins } from "../twins.ts";
 import { startPair } from "./pair.ts";
 
@@ -115,3 +115,37 @@ it.each([
       ]);
     }),
 );
+
+describe.each(twins)("beside its batches, a node in %s", (_name, newNode) => {
+  it("forgets cancelled commands although it has room", () =>
+    simulate(1, async () => {
+      const commands: WeakRef<Uint8Array>[] = [];
+      const { leader, follower } = await startPair(newNode, {
+        maxQueuedRequests: 4,
+        maxTurnInputs: 2,
+      });
+      const controller = new AbortController();
+      const outcomes = Array.from({ length: 200 }, () => {
+        const command = new Uint8Array(16);
+        commands.push(new WeakRef(command));
+        return leader.propose(command, controller.signal).catch(String);
+      });
+      controller.abort("cancelled");
+      await Promise.all(outcomes);
+      await allBlocked();
+      collect();
+      expect(commands.filter((command) => command.deref()).length).toBeLessThanOrEqual(4);
+      await Promise.all([leader.stop(), follower.stop()]);
+    }));
+
+  it("answers a request while it yields to its callers", () =>
+    explore(10, async () => {
+      const { leader, follower } = await startPair(newNode, {});
+      const { lastIndex } = await leader.status();
+      const proposed = leader.propose(Uint8Array.of(1));
+      await allBlocked();
+      expect((await leader.status()).lastIndex).toBe(lastIndex);
+      await proposed;
+      await Promise.all([leader.stop(), follower.stop()]);
+    }));
+});
