@@ -101,7 +101,7 @@ describe("the paper", () => {
 
   it("says how small a part of a node its figures about the full Rafts describe", async () => {
     expect(textOf(await paper({}))).toMatch(
-      /only \d\d % of its lines.*6 goroutines, or 9 threads/s,
+      /only \d\d % of its lines.*7 goroutines, or 9 threads/s,
     );
   });
 
