@@ -22,7 +22,8 @@ const bidsToLead: ReadonlySet<Message["kind"]> = new Set([
 
 /**
  * Reports whether a message seeks or claims leadership. A node that has started with an empty log, and has no id yet,
- * sends none to a node that has an id.
+ * sends none to a node that has an id, unless that id is in its own log. A node without that entry could not get the
+ * other's vote anyway, since the entry is committed.
  */
 export function isBidToLead({ kind }: Message): boolean {
   return bidsToLead.has(kind);

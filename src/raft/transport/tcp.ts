@@ -42,6 +42,8 @@ export interface PeerStatus extends Readonly<Traffic> {
 export class TcpTransport implements Transport {
   /** @internal True if this node has started with an empty log. */
   isNewNode = false;
+  /** @internal Reports whether an entry of this node's log, committed or not, gives the cluster this id. */
+  isIdInLog: (clusterId: string) => boolean = () => false;
   readonly #options: CheckedTcpOptions;
   readonly #links: Map<NodeId, PeerLink> = new Map();
   /** The addresses from `setPeer`. */
@@ -107,7 +109,8 @@ export class TcpTransport implements Transport {
 
   send(message: Message): void {
     const isFounding = this.isNewNode && this.#clusterId === null && isBidToLead(message);
-    if (isFounding && (this.#streamFrom(message.to)?.clusterId ?? null) !== null) return;
+    const theirs = isFounding ? (this.#streamFrom(message.to)?.clusterId ?? null) : null;
+    if (theirs !== null && !this.isIdInLog(theirs)) return;
     this.#links.get(message.to)?.send(message);
   }
 

@@ -10,7 +10,7 @@ import { freePorts } from "../../free-ports.ts";
 import { ServerCluster } from "./servers.ts";
 
 const at = (port = 0) => ({ host: "127.0.0.1", port });
-const eventually = (check: () => unknown) => vi.waitFor(check, 20_000);
+const eventually = <T>(check: () => T | Promise<T>) => vi.waitFor(check, 20_000);
 
 /** Starts a cluster that has the key "a", and collects the reasons why its connections end. */
 async function established(count: number) {
@@ -135,6 +135,45 @@ it("a member with a log may lead before it knows the id, which its storage has n
   const storage = Object.assign(new MemoryStorage(cluster.diskOf(lagging.node.id)), memory);
   await Promise.all([cluster.start(node.id), cluster.start(lagging.node.id, { storage })]);
   expect(await cluster.client().getText("b")).toBe("2");
+});
+
+it("a new member may lead before it knows that the id in its log is committed", async () => {
+  // Joiners leave their disks empty.
+  const cluster = await ServerCluster.start(newNode, 3, { membership: "joiner" });
+  onTestFinished(() => cluster.stopAll());
+  await cluster.stopAll();
+  // Only node 1 learns that the id is committed.
+  let sent = (message: Message): Message | null => {
+    if (message.from !== 1 && message.kind === "preVote") return null;
+    return "commit" in message ? { ...message, commit: 0 } : message;
+  };
+  const { send } = TcpTransport.prototype;
+  using _ = vi.spyOn(TcpTransport.prototype, "send").mockImplementation(function (
+    this: TcpTransport,
+    message,
+  ) {
+    const changed = sent(message);
+    if (changed !== null) send.call(this, changed);
+  });
+  const [first, second] = await Promise.all([cluster.start(1), cluster.start(2), cluster.start(3)]);
+  await eventually(() => expect(first.store.clusterId).not.toBeNull());
+  const { clusterId } = first.store;
+  await cluster.stop(1);
+  // The next leader gets the best log, and nobody gets its entry.
+  sent = (message) => (message.kind === "append" ? null : message);
+  const leader = await eventually(async () => {
+    const status = await second.node.status();
+    expect([2, 3]).toContain(status.leader);
+    return status.leader as number;
+  });
+  await cluster.stop(leader === 2 ? 3 : 2);
+  const { node, store } = cluster.servers.get(leader) as KvServer;
+  await eventually(async () => expect((await node.status()).role).not.toBe("leader"));
+  expect(store.clusterId).toBeNull();
+  sent = (message) => message;
+  const memory = { clusterId, keepClusterId: async () => {} };
+  await cluster.start(1, { storage: Object.assign(new MemoryStorage(cluster.diskOf(1)), memory) });
+  await eventually(() => expect(store.clusterId).toBe(clusterId));
 });
 
 it("a node that learns its id tells it to a node that has not called back", async () => {

@@ -31,7 +31,7 @@ import { AddressError } from "../../transport/errors.ts";
 import { TcpTransport } from "../../transport/tcp.ts";
 import type { TcpObserver, TlsCertificates } from "../../transport/tcp-options.ts";
 import { defaultLimits, type KvLimits } from "../limits.ts";
-import type { KvAnswer } from "../store/commands.ts";
+import { encodeCommand, type KvAnswer } from "../store/commands.ts";
 import { KvStore } from "../store/store.ts";
 import { ClientConnection } from "./client-connection.ts";
 import { checkExposure } from "./http-request.ts";
@@ -134,6 +134,8 @@ export class KvServer {
   /** The HTTP address with its actual port; null until it listens. */
   #listening: Address | null = null;
   #leader: NodeId | null = null;
+  /** The node's log; null until its first turn. */
+  #log: Raft["log"] | null = null;
   /** The last committed configuration and the latest one, from which `#members` was made. */
   #committed: Configuration | undefined;
   #latest: Configuration | undefined;
@@ -168,6 +170,7 @@ export class KvServer {
       advertise: options.advertise,
       observer: options.observer,
     });
+    this.transport.isIdInLog = (clusterId) => this.#isIdInLog(clusterId);
     this.#memory = "keepClusterId" in options.storage ? options.storage : null;
     this.store = new KvStore({
       onMember: (node, address) => this.#memberChanged(node, address),
@@ -190,6 +193,7 @@ export class KvServer {
       snapshotEveryBytes: Math.max(1, Math.min(128 << 20, Math.floor(limits.maxUnsavedBytes / 2))),
       observer: {
         turned: (raft, { roleChange }) => {
+          this.#log = raft.log;
           this.service.noteLog(lastIndex(raft.log), raft.appliedIndex);
           this.#noteMembers(raft);
           this.#noteLeader(roleChange);
@@ -294,6 +298,11 @@ export class KvServer {
     const isWildcard = host === "0.0.0.0" || host === "::";
     const advertised = parseAddress(this.transport.advertised).host;
     return describeAddress({ host: isWildcard ? advertised : host, port });
+  }
+
+  #isIdInLog(id: string): boolean {
+    const command = encodeCommand({ kind: "cluster", id });
+    return this.#log?.entries.some(({ data }) => Buffer.compare(data, command) === 0) ?? false;
   }
 
   /** Tells the transport the members. A node stays one until its removal is committed. */
