@@ -42,8 +42,8 @@ export class HistoryGoneError extends Error {
 }
 
 /**
- * A node cannot tell whether it has the latest changes, so it serves no watches, and after a restart no local reads.
- * Use another node.
+ * A node cannot tell whether it has the latest changes, so it serves no watches. After a restart, it also refuses
+ * local lists, and local reads of keys that it does not find. Use another node.
  */
 export class CutOffError extends Error {
   override readonly name = "CutOffError";

@@ -1,4 +1,4 @@
-// A local read may be old, but shows no less than the node had before its restart.
+// A local read may be old, but does not deny a key that the node had before its restart.
 
 import { expect, it, onTestFinished, vi } from "vitest";
 import { newNode } from "../../../src/raft/csp/index.ts";
@@ -22,6 +22,21 @@ it("is refused after a restart until the node has applied its log, and not when 
   await eventually(async () => expect(await read("/kv/a")).toBe(200));
   await cluster.stop(2);
   expect([await read("/kv/a"), await read("/kv/b")]).toEqual([200, 404]);
+});
+
+it("returns a key of the snapshot after a restart without a majority", async () => {
+  const cluster = await ServerCluster.start(newNode, 2, { snapshotEveryEntries: 10 });
+  onTestFinished(() => cluster.stopAll());
+  const writer = cluster.client();
+  for (let count = 0; count < 12; count++) await writer.set(`k${count}`, "1");
+  const status = () => cluster.servers.get(1)?.node.status();
+  await eventually(async () => expect((await status())?.snapshotIndex).toBeGreaterThan(0));
+  await Promise.all([cluster.stop(1), cluster.stop(2)]);
+  const { httpAddress } = await cluster.start(1);
+  const read = async (path: string) =>
+    (await fetch(`http://127.0.0.1:${httpAddress?.port}${path}?consistency=local`)).status;
+  expect([await read("/kv/k0"), await read("/kv/k11"), await read("/kv")]).toEqual([200, 503, 503]);
+  expect(await cluster.client().getText("k0", "local")).toBe("1");
 });
 
 it("does not wait for entries that a new leader has removed from the log", async () => {

@@ -107,7 +107,8 @@ export class ClientConnection implements ValueHandler {
       clientWork.wrote(this.#send(query()));
       return true;
     };
-    let isAnswered = await this.#service.read(answer, request.consistency);
+    const key = request.kind === "get" ? request.key : undefined;
+    let isAnswered = await this.#service.read(answer, request.consistency, key);
     while (!isAnswered) {
       await this.#stall;
       isAnswered = await clientWork.run(answer);

@@ -7,7 +7,7 @@
  * - Commands are validated before they are appended to the log.
  * - Changes that are under way count towards the quota.
  * - The cluster gets its id before it answers the first change.
- * - After a restart, local reads are refused until the store has every change that it had before.
+ * - After a restart, no local read says that a key is absent until the store has every change that it had before.
  */
 
 import { now } from "../../../runtime/clock.ts";
@@ -229,7 +229,7 @@ export class KvService {
    * errors of `RaftNode.read`.
    */
   async get(key: string, consistency: KvConsistency): Promise<KvEntry | null> {
-    return this.read(this.entryQuery(key), consistency);
+    return this.read(this.entryQuery(key), consistency, key);
   }
 
   /** @internal Checks the arguments of `get`, and returns its query for `read`. */
@@ -265,15 +265,19 @@ export class KvService {
   /**
    * @internal Runs a query once the store is current. One round of the node can confirm thousands of reads, so some
    * wait for a later turn. They then see a later state, which is just as linearizable.
+   *
+   * @param key the only key that the query reads; undefined for a list.
    */
-  async read<T>(query: () => T, consistency: KvConsistency): Promise<T> {
+  async read<T>(query: () => T, consistency: KvConsistency, key?: string): Promise<T> {
     if (consistency !== "local") return this.node.read(() => clientWork.run(query), consistency);
-    if (!this.#hasAppliedRecovered) {
-      const { lastIndex, appliedIndex } = await this.node.status();
-      this.noteLog(lastIndex, appliedIndex);
-    }
-    if (!this.#hasAppliedRecovered) throw new CutOffError(this.node.id);
-    return clientWork.run(query);
+    if (this.#hasAppliedRecovered) return clientWork.run(query);
+    const { lastIndex, appliedIndex } = await this.node.status();
+    this.noteLog(lastIndex, appliedIndex);
+    return clientWork.run(() => {
+      const isHit = key !== undefined && this.#store.get(key) !== null;
+      if (!isHit && !this.#hasAppliedRecovered) throw new CutOffError(this.node.id);
+      return query();
+    });
   }
 
   /** @internal Takes note of the node's log. After a restart, the node applies it only once there is a leader. */
