@@ -11,6 +11,7 @@
  * - New files and directories are accessible only to their owner. On Windows they inherit the rights of their
  *   parent.
  * - `sync` of a file fails once its name leads to another file or none, since a restart would not find the data.
+ *   The real path from the time of opening counts too, so a link on the way can be replaced.
  * - The lock is the lock file with the highest number. It is held while a process listens on it.
  * - Only the holder removes files with lower numbers, and nobody removes the one with the highest. So if two
  *   processes try to take over an abandoned lock, only one can create the next number. A process so slow that
@@ -50,7 +51,9 @@ const codeOf = (error: unknown): string => (error as { code?: string }).code ?? 
 /** A file that tracks its own end, because Windows cannot truncate a file that is open for appending. */
 class NodeFile implements DiskFile {
   /** Changes when its directory renames it. */
-  path: string;
+  name: string;
+  /** The real path of its directory, and the given one. */
+  readonly #folders: readonly [string, string];
   readonly #handle: FileHandle;
   readonly #onClose: () => void;
   /** Null until the first write. */
@@ -58,8 +61,14 @@ class NodeFile implements DiskFile {
   /** Null until the first sync. */
   #inode: bigint | null = null;
 
-  constructor(path: string, handle: FileHandle, onClose: () => void) {
-    this.path = path;
+  constructor(
+    folders: readonly [string, string],
+    name: string,
+    handle: FileHandle,
+    onClose: () => void,
+  ) {
+    this.name = name;
+    this.#folders = folders;
     this.#handle = handle;
     this.#onClose = onClose;
   }
@@ -100,12 +109,14 @@ class NodeFile implements DiskFile {
 
   async #requireInPlace(): Promise<void> {
     this.#inode ??= (await this.#handle.stat({ bigint: true })).ino;
-    try {
-      if ((await stat(this.path, { bigint: true })).ino === this.#inode) return;
-    } catch (error) {
-      if (codeOf(error) !== "ENOENT") throw error;
-    }
-    throw new Error(`${this.path} was deleted, moved or replaced while it was in use`);
+    for (const folder of this.#folders)
+      try {
+        if ((await stat(join(folder, this.name), { bigint: true })).ino === this.#inode) return;
+      } catch (error) {
+        if (codeOf(error) !== "ENOENT") throw error;
+      }
+    const path = join(this.#folders[0], this.name);
+    throw new Error(`${path} was deleted, moved or replaced while it was in use`);
   }
 
   close(): Promise<void> {
@@ -120,8 +131,9 @@ export function nodeDirectory(path: string): Directory {
   const at = (name: string) => join(base, name);
   const files = new Set<NodeFile>();
   const openFile = async (name: string, flags: "w+" | "r+") => {
+    const folders = [await realpath(base), base] as const;
     const handle = await open(at(name), flags, ownerOnly.file);
-    const file: NodeFile = new NodeFile(at(name), handle, () => files.delete(file));
+    const file: NodeFile = new NodeFile(folders, name, handle, () => files.delete(file));
     files.add(file);
     return file;
   };
@@ -133,7 +145,7 @@ export function nodeDirectory(path: string): Directory {
     open: (name) => openFile(name, "r+"),
     async rename(from, to) {
       await onceUnused(() => rename(at(from), at(to)));
-      for (const file of files) if (file.path === at(from)) file.path = at(to);
+      for (const file of files) if (file.name === from) file.name = to;
     },
     remove: (name) => onceUnused(() => unlink(at(name))),
     sync: () => syncDirectory(base),

@@ -1,6 +1,6 @@
 // A log whose files are taken away acknowledges nothing more.
 
-import { cpSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -31,4 +31,23 @@ it.skipIf(process.platform === "win32").each([
     message: expect.stringContaining(`${segmentName(1)} was deleted, moved or replaced`),
   });
   await storage.close();
+});
+
+it.skipIf(process.platform === "win32")("writes go on while a link is replaced", async () => {
+  const base = mkdtempSync(join(tmpdir(), "goroutine-kit-lost-"));
+  onTestFinished(() => rmSync(base, { recursive: true }));
+  const link = join(base, "link");
+  mkdirSync(join(base, "volume"));
+  symlinkSync("volume", link);
+  const storage = new DiskStorage(nodeDirectory(join(link, "data")));
+  await storage.load();
+  rmSync(link);
+  await storage.write([write(1, { entries: [entry(1, 1)] })]);
+  renameSync(join(base, "volume"), join(base, "moved"));
+  symlinkSync("moved", link);
+  await storage.write([write(2, { entries: [entry(2, 1)] })]);
+  await storage.close();
+  const again = new DiskStorage(nodeDirectory(join(link, "data")));
+  expect((await again.load()).entries).toHaveLength(2);
+  await again.close();
 });
