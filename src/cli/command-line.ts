@@ -43,7 +43,10 @@ export interface Command<K extends Kinds> {
   readonly isFailure?: (error: Error) => boolean;
   /** Called for an option that is given with different values, of which the last one counts. */
   readonly repeated?: (option: string) => void;
-  /** Returns the message of an error as it may be printed. By default, it is printed as it is. */
+  /**
+   * Returns the message of an error as it may be printed. By default, it is printed as it is. A command that has this
+   * takes secrets, so a stray argument is named by its position.
+   */
   readonly redact?: (message: string) => string;
 }
 
@@ -99,7 +102,14 @@ function parse<K extends Kinds>(
     for (const name of new Set(overridden)) command.repeated?.(name);
     return { flags: values, positionals };
   } catch (error) {
-    throw error instanceof TypeError ? new UsageError(error.message) : error;
+    if (!(error instanceof TypeError)) throw error;
+    const isStray = "code" in error && error.code === "ERR_PARSE_ARGS_UNEXPECTED_POSITIONAL";
+    if (!isStray || command.redact === undefined) throw new UsageError(error.message);
+    const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
+    const position = (tokens.find(({ kind }) => kind === "positional")?.index ?? 0) + 1;
+    throw new UsageError(
+      `Unexpected argument at position ${position} after "${command.name}"; it is not shown in case it is a secret`,
+    );
   }
 }
 

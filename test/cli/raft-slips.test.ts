@@ -105,6 +105,37 @@ describe.skipIf(process.platform === "win32")("a path", () => {
   });
 });
 
+it("a backup does not replace a file of a node", async () => {
+  fs.writeFileSync("file", image);
+  await raft("restore --backup file --id 1 --peers 1=:0 --data d");
+  const contents = () => fs.readdirSync("d").map((name) => [name, fs.readFileSync(`d/${name}`)]);
+  const before = contents();
+  const from = `--from http://${await node()}`;
+  for (const source of ["--data d", from])
+    for (const name of fs.readdirSync("d"))
+      expect(await raft(`backup ${source} --output d/${name}`)).toMatchObject({
+        status: 1,
+        err: expect.stringContaining("is a file of a node"),
+      });
+  expect(contents()).toEqual(before);
+  for (const path of ["d/snapshot-monday", "identity", "identity"])
+    expect(await raft(`backup ${from} --output ${path}`)).toMatchObject({ status: 0 });
+});
+
+it.each(["n".repeat(251), "é".repeat(120)])("a backup can have a long name: %#", async (name) => {
+  const result = await raft(`backup --from http://${await node()} --output ${name}`);
+  expect([result.err, fs.readdirSync(".")]).toEqual(["", [name]]);
+});
+
+it("a mistyped file of a secret is named if its folder exists", async () => {
+  for (const path of [join(base, "tokn"), "./tokn"]) {
+    const { err } = await raft(
+      `backup --output f --from http://${await node()} --token-file ${path}`,
+    );
+    expect(err).toMatch(/ENOENT.*tokn/);
+  }
+});
+
 it("a backup that another one overtakes does not publish a part of that", async () => {
   const responses: ServerResponse[] = [];
   let arrived = () => {};
@@ -150,6 +181,11 @@ it.each([
   ["backup --output f RAFT_TOKEN=hunter2", {}, "Unexpected argument"],
   ["backup --output f http://hunter2@NODE", {}, "Unexpected argument"],
   ["backup --output f me:hunter2@NODE", {}, "Unexpected argument"],
+  ["backup --output f --token-file= hunter2", {}, "Unexpected argument at position 4"],
+  [`${start} --insecure hunter2`, {}, "Unexpected argument at position 8"],
+  ["backup --output f --from http://NODE --token-file /hunter2", {}, "path of a file"],
+  ["backup --output f --from http://NODE --token-file hunter2/", {}, "path of a file"],
+  ["backup --output f --from http://NODE --token-file x/hunter2", {}, "path of a file"],
   ["backup --output f --token=hunter2", {}, "Unknown option"],
   ["backup --output f long-hunter2", { RAFT_TOKEN: "long-hunter2" }, "Unexpected argument"],
   [`${start},2=me:hunter2@NODE`, {}, "only host:port"],

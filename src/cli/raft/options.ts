@@ -7,7 +7,7 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { parse, resolve } from "node:path";
 import { OptionError } from "../../raft/rules/index.ts";
 import { type Address, parseAddress } from "../../raft/transport/address.ts";
 import { AddressError } from "../../raft/transport/errors.ts";
@@ -193,8 +193,10 @@ export function fileOf(name: string, path: string): string {
     );
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
-    const mayBeSecret =
-      (secretOptions.has(name) || path.length > maxShownPathLength) && !existsSync(path);
+    const { dir, root } = parse(path);
+    // The root does not count as a folder, since a secret in Base64 may begin with a slash.
+    const isPath = existsSync(path) || (dir !== root && existsSync(dir));
+    const mayBeSecret = (secretOptions.has(name) || path.length > maxShownPathLength) && !isPath;
     const reason = mayBeSecret
       ? `${code}; it must be the path of a file, and is not shown in case it is the secret itself`
       : message;

@@ -2,11 +2,12 @@
  * The file that a command writes. It is written under a temporary name next to its place, and renamed when complete.
  *
  * Invariants:
- * - Only a regular file is replaced. A symbolic link stays, and the file that it leads to is written.
+ * - Only a regular file is replaced, and none of a node's. A symbolic link stays, and the file that it leads to is
+ *   written.
  * - Each run has a temporary file of its own, so the result is that of one run, however many there are at once.
  */
 
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { lstatSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { open, readdir, rename, rm, unlink } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
@@ -20,8 +21,10 @@ export async function writeAtomically<T>(
   check: (path: string) => Promise<T>,
 ): Promise<{ readonly bytes: number; readonly checked: T }> {
   const file = placeOf(path);
-  await removeLeftovers(file);
-  const temporary = `${file}.${process.pid}-${randomBytes(4).toString("hex")}.tmp`;
+  if (await isOfNode(file)) throw new Error(`${path} is a file of a node; name another one`);
+  const stem = stemOf(file);
+  await removeLeftovers(stem);
+  const temporary = `${stem}.${process.pid}-${randomBytes(4).toString("hex")}.tmp`;
   const handle = await open(temporary, "wx", 0o600);
   let bytes = 0;
   try {
@@ -53,16 +56,29 @@ function placeOf(path: string): string {
   return placeOf(isAbsolute(target) ? target : folder + sep + target);
 }
 
+/** Reports whether a file is in the directory of a node, under a name that the node uses. */
+async function isOfNode(file: string): Promise<boolean> {
+  if (!/^(identity|lock-\d+|(segment|snapshot)-\d{16})$/i.test(basename(file))) return false;
+  return (await readdir(dirname(file))).some((name) => /^segment-\d{16}$/.test(name));
+}
+
+/** Returns the start of the paths of a file's temporary files, whose names must fit into 255 bytes. */
+function stemOf(file: string): string {
+  const name = basename(file);
+  if (Buffer.byteLength(name) <= 200) return file;
+  return join(dirname(file), createHash("sha256").update(name).digest("hex"));
+}
+
 /**
  * Removes the temporary files of runs that were killed. A run in another container may look like one of those; it then
  * fails, and leaves the result to this one.
  */
-async function removeLeftovers(file: string): Promise<void> {
-  for (const name of await readdir(dirname(file))) {
+async function removeLeftovers(stem: string): Promise<void> {
+  for (const name of await readdir(dirname(stem))) {
     const [, of, pid] = /^(.*)\.(\d+)-[\da-f]{8}\.tmp$/.exec(name) ?? [];
-    if (of !== basename(file) || isAnotherProcess(Number(pid))) continue;
+    if (of !== basename(stem) || isAnotherProcess(Number(pid))) continue;
     // It may be gone already, or belong to another user.
-    await unlink(join(dirname(file), name)).catch(() => {});
+    await unlink(join(dirname(stem), name)).catch(() => {});
   }
 }
 
