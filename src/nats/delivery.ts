@@ -39,10 +39,7 @@ export type StoreAgain = (
  * before, so a handler that throws loses nothing.
  */
 export class Delivery<T> implements Disposable {
-  /**
-   * The number of deliveries of the value: 1 the first time. It may include those that another receiver has returned
-   * to a full server while this one was running. They never count towards `maxAttempts`.
-   */
+  /** The number of deliveries of the value: 1 the first time. */
   readonly attempt: number;
   /** The sequence number of the value in its queue. */
   readonly sequence: number;
@@ -54,7 +51,7 @@ export class Delivery<T> implements Disposable {
   #settled = false;
   /** The server's count of deliveries, and those among them that are no attempts. */
   readonly #deliveries: number;
-  #refunded = 0;
+  #refunded: Promise<number> | null = null;
 
   /** @internal */
   constructor(message: Msg, owner: Owner) {
@@ -129,10 +126,7 @@ export class Delivery<T> implements Disposable {
    * delivery stays unsettled.
    */
   async giveBack(storeAgain: StoreAgain, refunds: Refunds, cancel: Cancel): Promise<void> {
-    if (this.isRedelivered) {
-      refunds.lookUp();
-      await awaitUntil(this.deduct(refunds), cancel);
-    }
+    const refunded = await awaitUntil(this.deduct(refunds), cancel);
     const own = headers();
     for (const [name, values] of this.#message.headers ?? [])
       if (!name.startsWith("Nats-")) for (const value of values) own.append(name, value);
@@ -143,7 +137,7 @@ export class Delivery<T> implements Disposable {
       this.ack();
     } catch (error) {
       if (!isFull(error)) throw error;
-      await awaitUntil(refunds.record(this.storedAs, this.#refunded + 1), cancel);
+      await awaitUntil(refunds.record(this.storedAs, refunded + 1), cancel);
       this.nack();
     }
   }
@@ -153,12 +147,15 @@ export class Delivery<T> implements Disposable {
     return this.#deliveries > 1;
   }
 
-  /** @internal Deducts the refunded deliveries from `attempt`, each of them once. */
-  async deduct(refunds: Refunds): Promise<void> {
-    const count = Math.min(await refunds.countOf(this.storedAs), this.#deliveries - 1);
-    if (count <= this.#refunded) return;
-    Object.assign(this, { attempt: this.attempt + this.#refunded - count });
-    this.#refunded = count;
+  /** @internal Deducts the refunded deliveries from `attempt`, once, and returns their number. */
+  deduct(refunds: Refunds): Promise<number> {
+    if (!this.isRedelivered) return Promise.resolve(0);
+    this.#refunded ??= refunds.countOf(this.storedAs).then((recorded) => {
+      const count = Math.min(recorded, this.#deliveries - 1);
+      Object.assign(this, { attempt: this.attempt - count });
+      return count;
+    });
+    return this.#refunded;
   }
 
   /** @internal Reads the value; `decode` may refuse it. */

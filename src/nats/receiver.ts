@@ -107,7 +107,6 @@ export class Receiver<T> implements AsyncDisposable {
   #settledMs = now();
   #closed = false;
   #isRenewing = false;
-  #hasTaken = false;
   #error: Error | undefined;
 
   /** @internal Created by `queue.receiver`. */
@@ -329,9 +328,7 @@ export class Receiver<T> implements AsyncDisposable {
   // -------------------------------------------------------------------------------- what has come
 
   async #take(delivery: Delivery<T>): Promise<void> {
-    const { maxAttempts, refunds } = this.#origin;
-    const isFirst = !this.#hasTaken;
-    this.#hasTaken = true;
+    const { maxAttempts } = this.#origin;
     if (this.#closed && !this.#isReturned) {
       this.#unseen.push(delivery);
       return;
@@ -339,11 +336,8 @@ export class Receiver<T> implements AsyncDisposable {
     if (this.#closed) return this.#giveBack([delivery]);
     this.#opening.add(delivery);
     try {
-      if (this.#limitsAttempts && delivery.isRedelivered) {
-        // The values that an earlier receiver has returned come first.
-        if (isFirst || delivery.attempt > maxAttempts) refunds.lookUp();
-        await delivery.deduct(refunds);
-      }
+      if (this.#limitsAttempts && delivery.isRedelivered)
+        await delivery.deduct(this.#origin.refunds);
       if (delivery.attempt > maxAttempts) throw new AttemptsError(maxAttempts);
       await delivery.open((data) => this.#origin.decode(data));
     } catch (error) {

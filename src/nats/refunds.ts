@@ -4,8 +4,8 @@
  *
  * Invariants:
  * - A count that cannot be written or read costs attempts, but never a value.
- * - Most servers are never full. So counts are read only once `record` or `lookUp` has found the stream, and until then
- *   a retry makes no request.
+ * - Most servers are never full. So counts are read only once the stream has been found.
+ * - A count is recorded before its value is delivered again. So a look-up serves the deliveries that came before it began.
  */
 
 import { JetStreamApiCodes, type JetStreamManager, StorageType } from "@nats-io/jetstream";
@@ -23,7 +23,9 @@ export class Refunds {
   readonly #stream: string;
   readonly #replicas: number;
   #creating: Promise<unknown> | null = null;
-  #lookingUp: Promise<void> | null = null;
+  #lastLookUp: Promise<void> = Promise.resolve();
+  /** True until the last look-up begins. */
+  #isLookUpQueued = false;
   #mayExist = false;
   #mayList = true;
   #mayRead = true;
@@ -46,17 +48,9 @@ export class Refunds {
     await clientForAttempt(this.#connection, 3).publish(`${this.#subject}.${storedAs}`, `${count}`);
   }
 
-  /** Finds out whether another receiver has created the stream. Later calls of `countOf` wait for the answer. */
-  lookUp(): void {
-    if (this.#mayExist || !this.#mayRead) return;
-    this.#lookingUp = this.#mayBeListed().then((mayExist) => {
-      this.#mayExist ||= mayExist;
-    });
-  }
-
   /** Returns the number of a value's deliveries that do not count. Never rejects. */
   async countOf(storedAs: string): Promise<number> {
-    await this.#lookingUp;
+    if (!this.#mayExist && this.#mayRead) await this.#lookUp();
     if (!this.#mayExist || !this.#mayRead) return 0;
     try {
       const query = { last_by_subj: `${this.#subject}.${storedAs}` };
@@ -76,6 +70,17 @@ export class Refunds {
     await this.#streams()
       .then((streams) => streams.delete(this.#stream))
       .catch(() => {});
+  }
+
+  /** Finds out whether another receiver has created the stream. The calls during one request share the next. */
+  #lookUp(): Promise<void> {
+    if (this.#isLookUpQueued) return this.#lastLookUp;
+    this.#isLookUpQueued = true;
+    this.#lastLookUp = this.#lastLookUp.then(async () => {
+      this.#isLookUpQueued = false;
+      if (this.#mayExist || (await this.#mayBeListed())) this.#mayExist = true;
+    });
+    return this.#lastLookUp;
   }
 
   /** Asks for a list, since the server counts a request for a missing stream as an error of the account. */

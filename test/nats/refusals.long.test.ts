@@ -83,14 +83,18 @@ async function attemptsOf(
 }
 
 describe.skipIf(natsServer === null)("refunds on NATS", () => {
-  it("are not asked for by a retry", async () => {
+  it("are looked for once by the retries that arrive together", async () => {
     const [connection] = await start();
     const queue = await NatsQueue.open(connection, "jobs", { maxAttempts: 50 });
-    await queue.send(1);
+    for (let value = 0; value < 100; value++) await queue.send(value);
+    await using receiver = await queue.receiver({ window: 100 });
+    await vi.waitUntil(() => receiver.channel.len === 100, 10_000);
     using request = vi.spyOn(connection, "request");
-    await using receiver = await queue.receiver();
-    expect((await attemptsOf(receiver, 20, "nack")).at(-1)).toBe(20);
-    expect(request).not.toHaveBeenCalled();
+    await attemptsOf(receiver, 100, "nack");
+    expect(await attemptsOf(receiver, 100, "ack")).toEqual(Array(100).fill(2));
+    const subjects = request.mock.calls.map(([subject]) => subject);
+    expect(new Set(subjects)).toEqual(new Set(["$JS.API.STREAM.NAMES"]));
+    expect(subjects.length).toBeLessThan(50);
   });
 
   it("add no errors to the account when values fail or are returned", async () => {
@@ -110,15 +114,19 @@ describe.skipIf(natsServer === null)("refunds on NATS", () => {
     expect((await manager.getAccountInfo()).api.errors).toBe(errors);
   });
 
-  it.each([[[]], [["$JS.API.STREAM.NAMES"]]])(
-    "of another receiver keep a running one from failing values (denied: %j)",
-    async (deny) => {
+  it.each([
+    [1, []],
+    [2, []],
+    [2, ["$JS.API.STREAM.NAMES"]],
+  ])(
+    "of another receiver are deducted by a running one (maxAttempts: %i, denied: %j)",
+    async (maxAttempts, deny) => {
       const users = JSON.stringify([
         { user: "a", password: "a", permissions: { publish: { deny: ["x", ...deny] } } },
       ]);
       const settings = `jetstream { max_file_store: 200KB }\nauthorization { users: ${users} }`;
       const [connection] = await start(settings, { user: "a", pass: "a" });
-      const open = () => NatsQueue.open(connection, "jobs", { maxAttempts: 1 });
+      const open = () => NatsQueue.open(connection, "jobs", { maxAttempts });
       const queue = await open();
       const others = (await fill(queue)) - 1;
       await using running = await (await open()).receiver();
