@@ -37,7 +37,7 @@ export const corrections: readonly Correction[] = [
   },
   {
     wrongResult:
-      "An exploration refused a correct test whose module has a debounce or a sweeper, which it took for a cached clock.",
+      "An exploration refused a correct test whose module has a debounce or a sweeper, which it took for a cached clock. It cannot tell them apart, and warns of both.",
     tests: {
       "701523bb": ["explore", "exploreAll"].flatMap((name) =>
         ["interval", "chain", "refresh"].map(

@@ -3,57 +3,62 @@
  * is pending, and then never starts it again: a clock that it caches stands still in all later runs, which pass falsely.
  *
  * So an exploration repeats a run that drops a new kind of timer. If the repetition does not start that timer, it
- * belongs to state outside the program. The way it has fired in that run decides what happens:
- * - A timer that has fired and ended is fired once more, and so is its kind at the end of every later run.
- * - An interval is carried over into every later run.
- * - Any other stays dropped, with a warning if later runs may miss it.
+ * belongs to state outside the program:
+ * - A timeout is fired once a run has reached it: one of its kind has fired, or a later run has outlasted it. If it
+ *   then ends, its kind is fired at the end of every later run.
+ * - A timer that repeats or restarts itself stays dropped, with a warning. In a later run, its function would see the
+ *   objects of an earlier one and a clock that has gone back, and could fail a correct test.
  *
- * Invariant: a timer fires after the end only if its kind has fired during a run. Any other may be a watchdog that exits.
+ * Invariant: a timer that no run has reached never fires. It may be a watchdog that exits.
  */
 
 import { warnOnce } from "../runtime/options.ts";
+import { sleep } from "../time/index.ts";
+import { DeadlockError } from "./errors.ts";
 import { firedAtEnd, type Timeout } from "./event-loop.ts";
 import type { Options } from "./options.ts";
-import { type Attempt, attempt, current, type Program } from "./run.ts";
+import { type Attempt, attempt } from "./run.ts";
 import { seeded } from "./switches.ts";
 
 /** The check of the runs of one exploration. */
 export class DroppedTimers {
   readonly #options: Options;
   readonly #checked = new Set<string>();
-  readonly #carried: Timeout[] = [];
-  /** The remembered timers that stay dropped, each with the name of its run. */
-  readonly #unreached = new Map<Timeout, string>();
+  /** The remembered timeouts that no run has reached, each with the name of its run and its serial at that time. */
+  readonly #unreached = new Map<Timeout, { readonly name: string; readonly serial: number }>();
 
   constructor(options: Options) {
     this.#options = { ...options, transcript: null, leaks: "abandon" };
   }
 
-  /** Returns a program that takes over the intervals of earlier runs, and then calls `fn`. */
-  carryInto<T>(fn: Program<T>): Program<T> {
-    const program = () => {
-      for (const timer of this.#carried) if (timer.isPending) current()?.adopt(timer);
-      return fn();
-    };
-    // The report of a failure names the program.
-    return Object.defineProperty(program, "name", { value: fn.name });
+  /** Reports whether a run has outlasted a timeout of an earlier run, which `fireMissed` then deals with. */
+  hasMissed(ended: Attempt<unknown>): boolean {
+    return this.#unreached.size > 0 && this.#missedBy(ended).length > 0;
   }
 
-  /** Reports whether a run needs a `check`. */
-  needsCheck(ended: Attempt<unknown>): boolean {
-    return this.#unreached.size > 0 || this.#uncheckedOf(ended).length > 0;
+  /** Fires the timeouts that a run has outlasted. That run has lacked them, so the caller repeats it. */
+  async fireMissed(ended: Attempt<unknown>): Promise<void> {
+    for (const [timer, { name, serial }] of this.#missedBy(ended)) {
+      this.#unreached.delete(timer);
+      const atMs = Math.max(timer.dueMs, ended.elapsedMs);
+      // A timeout that later runs have refreshed may never have been due.
+      if (timer.serial !== serial) warn(name, timer);
+      else if (timer.isPending) await this.#fire(name, timer, timer.delayMs, atMs);
+    }
   }
 
-  /** Checks the timers that the run called `name`, which has passed, has dropped or missed. */
+  /** Reports whether a run has dropped a kind of timer that needs a `check`. */
+  hasNewKind(ended: Attempt<unknown>): boolean {
+    return this.#uncheckedOf(ended).length > 0;
+  }
+
+  /** Checks the timers that the run called `name`, which has passed, has dropped. */
   async check(
     name: string,
     ended: Attempt<unknown>,
     replay: () => Promise<Attempt<unknown>>,
   ): Promise<void> {
-    for (const [timer, startedBy] of this.#unreached)
-      if (timer.isPending && timer.dueMs <= ended.elapsedMs) warn(startedBy, timer);
     const unchecked = this.#uncheckedOf(ended);
-    if (unchecked.length === 0) return;
     for (const { kind } of unchecked) this.#checked.add(kind);
     const again = await replay();
     // State that makes a run fail cannot cause a false pass, and repeat.ts reports it.
@@ -63,25 +68,38 @@ export class DroppedTimers {
       if (timer.isPending && !restarted.has(timer.kind)) await this.#makeUpFor(name, timer);
   }
 
+  #missedBy(ended: Attempt<unknown>) {
+    // A run that is in a deadlock would have waited for any referenced timer.
+    const isWaiting = "error" in ended && ended.error instanceof DeadlockError;
+    return [...this.#unreached].filter(
+      ([timer]) =>
+        timer.isPending && (timer.dueMs <= ended.elapsedMs || (isWaiting && timer.hasRef())),
+    );
+  }
+
   #uncheckedOf({ dropped }: Attempt<unknown>): Timeout[] {
     return dropped.filter(({ kind }) => kind !== "" && !this.#checked.has(kind));
   }
 
   async #makeUpFor(name: string, timer: Timeout): Promise<void> {
-    const { kind, firings } = timer;
-    if (firings === undefined && !timer.repeats) {
-      this.#unreached.set(timer, name);
-      return;
-    }
-    if (timer.hasRepeated) this.#carried.push(timer);
-    else if (firings?.hasStartedTimer === false && timer.delayMs <= firings.longestDelayMs) {
-      const { dropped } = await attempt(seeded(0), () => timer.fire(), this.#options);
-      if (!timer.isPending && !dropped.some((each) => each.kind === kind)) {
-        firedAtEnd.set(kind, firings.longestDelayMs);
-        return;
-      }
-    }
-    warn(name, timer);
+    const { firings, serial } = timer;
+    if (timer.repeats) warn(name, timer);
+    else if (firings === undefined) this.#unreached.set(timer, { name, serial });
+    else if (firings.hasStartedTimer || timer.delayMs > firings.longestDelayMs) warn(name, timer);
+    else await this.#fire(name, timer, firings.longestDelayMs, 0);
+  }
+
+  /** Fires a timeout at `atMs` in a run of its own. If it ends cleanly, later runs fire its kind up to `reachedMs`. */
+  async #fire(name: string, timer: Timeout, reachedMs: number, atMs: number): Promise<void> {
+    const { kind } = timer;
+    const fire = async () => {
+      await sleep(atMs);
+      timer.fire();
+    };
+    const ended = await attempt(seeded(0), fire, this.#options);
+    const isRestarted = timer.isPending || ended.dropped.some((each) => each.kind === kind);
+    if (isRestarted || "error" in ended) warn(name, timer);
+    else firedAtEnd.set(kind, reachedMs);
   }
 }
 

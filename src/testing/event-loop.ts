@@ -53,9 +53,8 @@ export class EventLoop {
   readonly numbered: Map<number, Timeout> = new Map();
   /** The number of times that an interval has fired. */
   beats = 0;
-  /** The number of timeouts that were started, and of times that the program has read a clock. */
+  /** The number of timeouts that were started. */
   starts = 0;
-  clockReadings = 0;
   /** By the kind of timer. */
   readonly firings: Map<string, Firings> = new Map();
   #checkedBeats = 0;
@@ -208,10 +207,7 @@ export class Timeout implements Due {
   readonly repeats: boolean;
   /** The function that the program has given to `setTimeout` or `setInterval`. */
   given: { readonly name: string } | null = null;
-  /** True if it was pending again after it last fired: an interval, or a timeout that refreshes itself. */
-  hasRepeated = false;
-  #readsClock = false;
-  #loop: EventLoop;
+  readonly #loop: EventLoop;
   readonly #callback: () => void;
   readonly #number: number;
   #isClosed = false;
@@ -258,24 +254,14 @@ export class Timeout implements Due {
 
   fire(): void {
     const loop = this.#loop;
-    const { starts, clockReadings } = loop;
+    const { starts } = loop;
     loop.remove(this);
     this.#callback();
     if (this.repeats) {
       loop.beats++;
       this.refresh();
     }
-    this.hasRepeated = this.isPending;
-    this.#readsClock = loop.clockReadings !== clockReadings;
     loop.fired(this, loop.starts !== starts);
-  }
-
-  /** Starts it again in a later run. Time has gone back, so it fires at once if it may keep a copy of the clock. */
-  moveTo(loop: EventLoop): void {
-    this.#loop.remove(this);
-    this.#loop = loop;
-    this.refresh();
-    if (this.#readsClock) this.fire();
   }
 
   refresh(): this {

@@ -73,9 +73,15 @@ export async function exploreAll<T>(
   const start = Path.from(from);
   warnOfOthers("exploreAll", options, "maxSchedules", "from");
   const checked = checkOptions(options, true);
-  const explorer = new Explorer(fn, checked, maxSchedules, from);
-  await exclusively("exploreAll", 0, checked, () => explorer.tryAllFrom(start));
-  const { schedules, complete, outcomes } = explorer;
+  const dropped = new DroppedTimers(checked);
+  async function tryAll(path: Path): Promise<Explorer<T>> {
+    const explorer = new Explorer(fn, checked, maxSchedules, from, dropped);
+    await explorer.tryAllFrom(path);
+    return explorer.hasMissedTimer ? tryAll(Path.from(from)) : explorer;
+  }
+  const { schedules, complete, outcomes } = await exclusively("exploreAll", 0, checked, () =>
+    tryAll(start),
+  );
   return { schedules, complete, outcomes: outcomes.byText() };
 }
 
@@ -85,6 +91,8 @@ class Explorer<T> {
   readonly outcomes = new Outcomes<{ count: number; readonly schedule: readonly number[] }>();
   schedules = 0;
   complete: boolean;
+  /** True if it has stopped at a run that lacked a dropped timer. With that timer, the schedules may be others. */
+  hasMissedTimer = false;
   readonly #fn: Program<T>;
   readonly #options: Options;
   readonly #maxSchedules: number;
@@ -95,12 +103,18 @@ class Explorer<T> {
   readonly #traits: Traits = new Set();
   #wasCutOff = false;
 
-  constructor(fn: Program<T>, options: Options, maxSchedules: number, from: readonly number[]) {
+  constructor(
+    fn: Program<T>,
+    options: Options,
+    maxSchedules: number,
+    from: readonly number[],
+    dropped: DroppedTimers,
+  ) {
+    this.#fn = fn;
     this.#options = options;
     this.#maxSchedules = maxSchedules;
     this.#from = from;
-    this.#dropped = new DroppedTimers(options);
-    this.#fn = this.#dropped.carryInto(fn);
+    this.#dropped = dropped;
     // The times of steps are too many to enumerate.
     this.complete = from.length === 0 && options.stepMs === 0;
   }
@@ -113,7 +127,7 @@ class Explorer<T> {
       if (isIdleMachine || (this.#hasGaps && !this.#wasCutOff))
         await this.#tryAll(new Path(search));
     }
-    await checkReplay(FIRST_RUN, this.#firstSummary, this.#replayFirst);
+    if (!this.hasMissedTimer) await checkReplay(FIRST_RUN, this.#firstSummary, this.#replayFirst);
   }
 
   /** Tries the schedule of `first` and all after it. The real order has its own limit, so that it is never left out. */
@@ -125,6 +139,7 @@ class Explorer<T> {
       (search.order === "real" ? runs : this.schedules) < this.#maxSchedules;
       runs++
     ) {
+      if (this.hasMissedTimer) return;
       const traits = this.#traits.size;
       await this.#tryOne(path);
       await nextTurn();
@@ -151,6 +166,10 @@ class Explorer<T> {
     const seeksGaps = order === "overlap" || (order === "steps" && !this.#hasGaps);
     const gapFinder = seeksGaps ? new GapFinder(this.#traits, found) : undefined;
     const ended = await attempt(path.direction(gapFinder), this.#fn, this.#options);
+    if (this.#dropped.hasMissed(ended)) {
+      this.hasMissedTimer = true;
+      return this.#dropped.fireMissed(ended);
+    }
     path.checkFollowed("error" in ended);
     if ("error" in ended) {
       if (this.#firstSummary !== "") await checkBlame(FIRST_RUN, ended, this.#replayFirst);
@@ -158,7 +177,7 @@ class Explorer<T> {
       const text = await explainSchedule(direction, ended, this.#fn, this.#options);
       throw new ScheduleError(schedule, this.schedules, ended.error, text);
     }
-    if (this.#dropped.needsCheck(ended))
+    if (this.#dropped.hasNewKind(ended))
       await this.#dropped.check("exploreAll: a schedule", ended, () => this.#replay(schedule));
     this.#firstSummary ||= summaryOf(ended);
     if (ended.isInexact || gapFinder?.hasMissed) this.complete = false;

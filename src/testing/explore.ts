@@ -69,31 +69,30 @@ export async function explore<T>(
   return await exclusively("explore", 0, checked, () => trySeeds(seeds, fn, checked));
 }
 
-async function trySeeds<T>(
-  seeds: Seeds,
-  given: Program<T>,
-  options: Options,
-): Promise<Exploration> {
+async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Promise<Exploration> {
   const outcomes = new Outcomes<{ count: number; readonly seed: number }>();
   const further: Record<"overlap" | "real", number[]> = { overlap: [], real: [] };
   let first: { readonly seed: number; readonly summary: string } | undefined;
   let [tried, steps, elapsedMs] = [0, 0, 0];
   let stepsToTurn = 0;
   const dropped = new DroppedTimers(options);
-  const fn = dropped.carryInto(given);
   const replay = (seed: number) => () =>
     attempt(seeded(seed), fn, { ...options, transcript: null });
 
   async function trySeed(seed: number, isGiven: boolean): Promise<void> {
     const defersIOCheck = tried > 0 && orderOf(seed) !== "real" && options.transcript === null;
     const ended = await attempt(seeded(seed, defersIOCheck), fn, options);
+    if (dropped.hasMissed(ended)) {
+      await dropped.fireMissed(ended);
+      return trySeed(seed, isGiven);
+    }
     if ("error" in ended) {
       if (first !== undefined)
         await checkBlame(`explore: seed ${first.seed}`, ended, replay(first.seed));
       const { text, switches } = await explainSeed(seed, ended, fn, options);
       throw new ExploreError(seed, tried, ended.error, text, switches);
     }
-    if (dropped.needsCheck(ended))
+    if (dropped.hasNewKind(ended))
       await dropped.check(`explore: seed ${seed}`, ended, replay(seed));
     first ??= { seed, summary: summaryOf(ended) };
     outcomes.add(ended.texts, { count: 1, seed }, isGiven);

@@ -139,11 +139,6 @@ export class Simulation<T> {
     return this.#platform.loop?.pending() ?? [];
   }
 
-  /** Takes over a repeating timer that an earlier run has dropped. */
-  adopt(timer: Timeout): void {
-    timer.moveTo(this.#platform.useLoop());
-  }
-
   /** Runs the program to its end. */
   run(mainOf: MainOf<T>): Promise<Outcome<T>> {
     return new Promise((resolve) => {

@@ -63,7 +63,6 @@ export class VirtualPlatform {
 
   /** The milliseconds since the start of the run. */
   now(): number {
-    if (this.loop !== null) this.loop.clockReadings++;
     if (++this.#readings > BUSY_READINGS && this.#readings % BUSY_READINGS_PER_MS === 0)
       this.#busyMs++;
     return this.#clock.now() + this.#busyMs;

@@ -117,25 +117,112 @@ describe.each<[string, (program: Program<unknown>) => Promise<unknown>]>([
     );
   });
 
-  it.each(["interval", "refresh"] as const)("carries over a clock's %s", async (repeat) => {
-    await expect(tryAll(expiring(tickingClock(repeat)))).rejects.toThrow("expired twice");
-    await expect(tryAll(expiring(tickingClock(repeat), -1))).resolves.toBeDefined();
+  it.each([
+    ["interval", 710],
+    ["refresh", 720],
+    ["chain", 730],
+  ] as const)("warns of a clock that a dropped %s updates", async (repeat, delayMs) => {
+    await tryAll(expiring(tickingClock(repeat, delayMs)));
+    expect(warnings()).toEqual([expect.stringContaining(`of ${delayMs} ms pending`)]);
   });
 
-  it("warns of a clock that a chain of timeouts updates", async () => {
-    await tryAll(expiring(tickingClock("chain", 730)));
-    expect(warnings()).toEqual([expect.stringContaining("left a timeout of 730 ms pending")]);
-  });
-
-  it("warns of a timer that only a later run is long enough to miss", async () => {
-    const clock = forgettingClock(false, 800);
-    let runs = 0;
+  it("never calls an interval's function after the run that started it", async () => {
+    let timer: unknown;
+    const lateBeats = vi.fn<() => void>();
     await tryAll(async () => {
-      clock();
-      if (++runs > 4) await wait(900);
-      return randomBelow(8);
+      let isClosed = false;
+      const beat = unique(() => isClosed && lateBeats());
+      timer ??= setInterval(beat, 100).unref();
+      await wait(250);
+      isClosed = true;
     });
-    expect(warnings()).toEqual([expect.stringContaining("left a timeout of 800 ms pending")]);
+    expect(lateBeats).not.toHaveBeenCalled();
+  });
+
+  it("reports a deadlock after a run that has left a referenced interval", async () => {
+    let timer: unknown;
+    let runs = 0;
+    const beat = unique(() => {});
+    const program = async () => {
+      timer ??= setInterval(beat, 100);
+      await wait(350);
+      if (++runs === 3) await new Promise(() => {});
+      return randomBelow(8);
+    };
+    await expect(tryAll(program)).rejects.toThrow(/deadlock/i);
+  });
+
+  it("keeps a clock running whose timer only a later run is long enough to reach", async () => {
+    const clock = forgettingClock(false);
+    const program = expiring(clock, 1);
+    let runs = 0;
+    await expect(
+      tryAll(() => (++runs > 2 ? program() : (clock(), randomBelow(8)))),
+    ).rejects.toThrow("expired twice");
+  });
+
+  it("repeats the run that has missed such a timer", async () => {
+    const clock = forgettingClock(false);
+    let first: number | undefined;
+    let hasExpired = false;
+    await tryAll(async () => {
+      const [start, choice] = [clock(), randomBelow(8)];
+      if (choice === (first ??= choice)) return;
+      await wait(1500);
+      hasExpired = clock() > start;
+      expect(hasExpired).toBe(true);
+    });
+    expect(hasExpired).toBe(true);
+    expect(warnings()).toEqual([]);
+  });
+
+  it("accepts a run that waits for a timeout which the first run has left", async () => {
+    let batch: (() => void)[] = [];
+    const flush = unique(() => {
+      for (const resolve of batch) resolve();
+      batch = [];
+    });
+    const log = () =>
+      new Promise<void>((resolve) => {
+        if (batch.push(resolve) === 1) setTimeout(flush, 50);
+      });
+    let first: number | undefined;
+    await tryAll(async () => {
+      const [written, choice] = [log(), randomBelow(8)];
+      if (choice !== (first ??= choice)) await written;
+    });
+    expect(warnings()).toEqual([]);
+  });
+
+  it.each(Object.entries(watchdogs).slice(1))(
+    "never fires a watchdog that %s, if the first run is short",
+    async (_, make) => {
+      const bark = vi.fn<() => void>();
+      const kick = make(bark);
+      let first: number | undefined;
+      await tryAll(() => {
+        const choice = randomBelow(8);
+        return calling(kick, choice === (first ??= choice) ? 1 : 15, 1000)();
+      });
+      expect(bark).not.toHaveBeenCalled();
+    },
+  );
+
+  it("accepts a module's timeout whose function throws after its run", async () => {
+    let timer: unknown;
+    let isOpen = false;
+    const flush = unique(() => {
+      timer = undefined;
+      if (!isOpen) throw new Error("flushed after the close");
+    });
+    const program = async () => {
+      isOpen = true;
+      await calling(() => (timer ??= setTimeout(flush, 740).unref()), 2, 500)();
+      timer ??= setTimeout(flush, 740).unref();
+      isOpen = false;
+    };
+    await tryAll(program);
+    expect(warnings()).toEqual([expect.stringContaining("of 740 ms pending")]);
   });
 
   it("accepts a module's debounced function in silence, if no run waits for it", async () => {
