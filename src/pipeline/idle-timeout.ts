@@ -29,7 +29,7 @@ import { type Output, Stream } from "./stream.ts";
  * import { idleTimeout } from "goroutine-kit/pipeline";
  *
  * const silent = chan<string>();
- * await idleTimeout(silent, 10).catch((error) => console.log(error.name)); // => IdleTimeoutError
+ * await idleTimeout(silent, 10).catch((error) => console.log((error as Error).name)); // => IdleTimeoutError
  * ```
  *
  * @param cancel ends the stream, which fails with the signal's reason.
