@@ -343,7 +343,8 @@ export class Stream<T>
   async #collect(): Promise<T[]> {
     const values: T[] = [];
     if (this.#start !== null) this.#all = values;
-    for await (const value of this) values.push(value);
+    for (let next = await this.recvOk(); next.ok; next = await this.recvOk())
+      values.push(next.value);
     return values;
   }
 

@@ -29,7 +29,7 @@ const doubleBytes = new Uint8Array(8);
 const double = new DataView(doubleBytes.buffer);
 
 /** The length up to which reading characters one by one is faster. */
-const SHORT = 16;
+const SHORT = 24;
 /** For each short length, room for the character codes of a string. */
 const codesByLength: number[][] = Array.from({ length: SHORT + 1 }, (_, length) =>
   Array.from({ length }, () => 0),
