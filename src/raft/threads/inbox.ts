@@ -37,10 +37,8 @@ export class Inbox implements Receiver {
     try {
       for (;;) {
         const first = await this.#queue.get(); // site: inbox
-        using _ = await monitor.acquire();
-        if (monitor.stopping) return;
-        this.#handle(monitor, first);
-        monitor.finishTurn();
+        const handle = () => this.#handle(monitor, first);
+        if (!monitor.tryTurn(handle)) await monitor.turn(handle);
       }
     } catch (error) {
       if (!(error instanceof ShutDown)) throw error;

@@ -65,11 +65,25 @@ export class Monitor<Answer> {
    * the node is stopping. Throws what `change` throws.
    */
   async turn(change: () => void): Promise<boolean> {
-    using _ = await this.#lock.acquire();
-    if (this.stopping) return false;
-    change();
-    this.finishTurn();
-    return true;
+    await this.#lock.acquire();
+    return this.#turnAndRelease(change);
+  }
+
+  /** Like `turn`, but never waits: also returns false if another thread holds the lock. */
+  tryTurn(change: () => void): boolean {
+    return this.#lock.tryAcquire() !== false && this.#turnAndRelease(change);
+  }
+
+  // Without `using`, which is compiled to code that allocates in every turn.
+  #turnAndRelease(change: () => void): boolean {
+    try {
+      if (this.stopping) return false;
+      change();
+      this.finishTurn();
+      return true;
+    } finally {
+      this.#lock.release();
+    }
   }
 
   /** Ends a turn by carrying out its effects. The caller must hold the lock. An error stops the node. */
