@@ -159,22 +159,18 @@ export class CallContext extends LooseContext {
   }
 }
 
-function looseChildOf(parent: Context): LooseContext {
-  const ctx = new LooseContext(parent);
-  propagate(ctx);
-  return ctx;
-}
-
 /** The contexts of one `map`. */
 export class CallContexts {
-  // Following a parent of another kind takes a goroutine, so only one context between it and the calls does.
-  readonly #base: Context;
+  // Following a parent of another kind takes a goroutine, so only this context does.
+  readonly #base: CancelContext;
   /** Ends when the calls are cancelled. */
   readonly all: CancelContext;
 
   constructor(parent: Context) {
-    this.#base = parent instanceof CancelContext ? parent : looseChildOf(parent);
-    this.all = looseChildOf(this.#base);
+    this.#base = new LooseContext(parent);
+    propagate(this.#base);
+    this.all = new LooseContext(this.#base);
+    propagate(this.all);
   }
 
   create(): CallContext {
