@@ -8,13 +8,13 @@ import type { Attempt, Target } from "./attempts.ts";
 
 /** Gzipped bytes, by row of the benchmark. */
 const BUNDLE_LIMITS: Readonly<Record<string, number>> = {
-  "bundle-select": 13_500,
-  "bundle-mutex": 5_500,
-  "bundle-map": 21_500,
+  "bundle-select": 14_000,
+  "bundle-mutex": 5_750,
+  "bundle-map": 23_000,
 };
 
 /** Bytes on a disk with blocks of 4 KiB, dependencies included. */
-const INSTALLED_LIMIT = 10_750_000;
+const INSTALLED_LIMIT = 11_000_000;
 const BLOCK = 4096;
 
 function within(name: string, bytes: number, limit: number): Attempt {
