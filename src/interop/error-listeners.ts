@@ -1,27 +1,29 @@
 /**
- * Tells whether the program's own listener has taken an emitter's error, which then needs no report.
+ * Tells whether the program's own listener takes an emitter's error, which then needs no report.
  *
  * Invariant: in doubt, an error is not taken. Libraries listen to the streams that they hand out, such as the body of a
- * response, so of all streams only sockets and files are watched.
+ * response, so of all streams only sockets and files count.
  */
 
 type Listener = (...args: unknown[]) => void;
 
 /** The members that are needed of an emitter. */
-interface Watchable {
-  listeners(name: "error"): unknown;
+export interface ErrorEmitter {
   on(name: "error", listener: Listener): unknown;
   off(name: "error", listener: Listener): unknown;
-  prependListener?(name: "error", listener: Listener): unknown;
 }
 
-/** The listeners with which sources receive errors. */
-export const listenersOfSources: WeakSet<Listener> = new WeakSet();
+const listenersOfSources = new WeakSet<Listener>();
 
-function isWatchable(origin: object): origin is Watchable {
-  const has = (method: string) => typeof Reflect.get(origin, method) === "function";
-  // Only the streams of sockets and files have `pending`.
-  return ["listeners", "on", "off"].every(has) && (!has("pipe") || "pending" in origin);
+function has(origin: unknown, method: string): boolean {
+  return typeof Reflect.get(Object(origin), method) === "function";
+}
+
+/** Reports whether `origin` is Node's stream of a socket or a file. Only those have `pending`. */
+export function isSocketOrFile(origin: unknown): origin is ErrorEmitter {
+  return (
+    ["pipe", "on", "off"].every((method) => has(origin, method)) && "pending" in (origin as object)
+  );
 }
 
 function isOfProgram(listener: Listener): boolean {
@@ -29,31 +31,29 @@ function isOfProgram(listener: Listener): boolean {
   return !listenersOfSources.has(listener) && listener.name !== "onerror";
 }
 
-/** Watches the origin of a source, which need not be an emitter, until `stop` is called. */
-export class ErrorWatch {
-  readonly #origin: Watchable | null;
-  #taken: { readonly error: unknown } | null = null;
+function programListens(emitter: ErrorEmitter): boolean {
+  if (!has(emitter, "listeners") || (has(emitter, "pipe") && !isSocketOrFile(emitter)))
+    return false;
+  const listeners: unknown = Reflect.get(emitter, "listeners").call(emitter, "error");
+  return Array.isArray(listeners) && listeners.some(isOfProgram);
+}
 
-  constructor(origin: object) {
-    this.#origin = isWatchable(origin) ? origin : null;
-    listenersOfSources.add(this.#notice);
-    // First if possible, since a listener that was added with `once` is gone after its call.
-    this.#origin?.[this.#origin.prependListener ? "prependListener" : "on"]?.(
-      "error",
-      this.#notice,
-    );
-  }
+function hasOnceListener(emitter: ErrorEmitter): boolean {
+  if (!has(emitter, "rawListeners") || !has(emitter, "prependListener")) return false;
+  const listeners: unknown = Reflect.get(emitter, "rawListeners").call(emitter, "error");
+  return Array.isArray(listeners) && listeners.some((each) => has(each, "listener"));
+}
 
-  readonly #notice = (error: unknown): void => {
-    const listeners = this.#origin?.listeners("error");
-    if (Array.isArray(listeners) && listeners.some(isOfProgram)) this.#taken = { error };
-  };
-
-  isTaken(error: unknown): boolean {
-    return this.#taken !== null && this.#taken.error === error;
-  }
-
-  stop(): void {
-    this.#origin?.off("error", this.#notice);
-  }
+/** Calls `onError` with each error of `emitter`, and whether the program takes it. Returns a function that undoes this. */
+export function listenForErrors(
+  emitter: ErrorEmitter,
+  onError: (error: unknown, isTaken: boolean) => void,
+): () => void {
+  const listener = (error: unknown) => onError(error, programListens(emitter));
+  listenersOfSources.add(listener);
+  // A listener that was added with `once` is gone after its call, so this one must come before it.
+  if (hasOnceListener(emitter))
+    Reflect.get(emitter, "prependListener").call(emitter, "error", listener);
+  else emitter.on("error", listener);
+  return () => void emitter.off("error", listener);
 }

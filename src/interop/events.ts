@@ -12,7 +12,7 @@
 
 import { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
 import { warnOfExtra, warnOfUnknown } from "../runtime/options.ts";
-import { ErrorWatch, listenersOfSources } from "./error-listeners.ts";
+import { listenForErrors } from "./error-listeners.ts";
 import { Feed, pump, SOURCE_OPTIONS, type Source, type SourceOptions } from "./source.ts";
 
 export { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overflow.ts";
@@ -71,14 +71,14 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
     const listeners: [name: string | symbol, listener: (...args: unknown[]) => void][] = [
       [name, (...args) => take(args as unknown as A)],
     ];
-    const errors = new ErrorWatch(emitter);
-    const fail = (error: unknown) => feed.fail(error, errors.isTaken(error));
-    listenersOfSources.add(fail);
-    if (name !== "error") listeners.push(["error", fail]);
     if (options.until !== undefined) listeners.push([options.until, () => feed.end()]);
     for (const [event, listener] of listeners) emitter.on(event, listener);
+    const stopErrors =
+      name === "error"
+        ? null
+        : listenForErrors(emitter, (error, isTaken) => feed.fail(error, isTaken));
     return () => {
-      errors.stop();
+      stopErrors?.();
       for (const [event, listener] of listeners) emitter.off(event, listener);
     };
   });

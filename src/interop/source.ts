@@ -26,7 +26,7 @@ import { streamOpener } from "../runtime/iterators.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { countCall } from "../runtime/turn.ts";
 import { type Failure, noteFailure, noteWait, suppress } from "../runtime/unreported-errors.ts";
-import { ErrorWatch } from "./error-listeners.ts";
+import { isSocketOrFile, listenForErrors } from "./error-listeners.ts";
 
 /** A channel that is fed from outside, with its end. `using` stops it at the end of the block. */
 export interface Source<T> extends Disposable {
@@ -175,12 +175,14 @@ export function pump<T>(
   from: AsyncIterable<T> | ReadableStream<T>,
 ): Source<T> {
   warnOfUnknown(caller, options, SOURCE_OPTIONS);
-  let errors: ErrorWatch | undefined;
-  const leave = () => errors?.stop();
+  /** The errors that the program's own listener has taken. */
+  const taken = new Set<unknown>();
   const feed = new Feed<T, Pull<T>>(options, () => {
     const stream = streamOpener<T>(from)?.();
     const iterator = stream ?? (from as AsyncIterable<T>)[Symbol.asyncIterator]();
-    errors = new ErrorWatch(Object(from));
+    const leave = isSocketOrFile(from)
+      ? listenForErrors(from, (error, isTaken) => isTaken && taken.add(error))
+      : () => {};
     const stop = (reason: unknown) =>
       stream === undefined ? iterator.return?.() : stream.return?.(reason);
     return { next: () => iterator.next(), stop, leave };
@@ -195,7 +197,7 @@ export function pump<T>(
         await Promise.resolve(feed.origin.next()).then(pass);
       }
     } catch (error) {
-      feed.fail(error, errors?.isTaken(error));
+      feed.fail(error, taken.has(error));
     }
   });
   return feed;

@@ -141,3 +141,13 @@ it("a source takes the error of an emitter whose `listeners` is a field", async 
     await done.catch(({ message }) => console.log(message));`);
   expect(ended).toEqual({ status: 0, stdout: "unplugged\n", stderr: "" });
 });
+
+it("a source adds one listener for errors to its emitter, and none to an iterable", async () => {
+  const ended = await run(`
+    const [emitter, iterable] = [new EventEmitter(), new EventEmitter()];
+    iterable[Symbol.asyncIterator] = async function* () {};
+    fromEmitter(emitter, "data", { capacity: 1, overflow: "fail" });
+    fromAsyncIterable(iterable);
+    console.log(emitter.listenerCount("error"), iterable.listenerCount("error"));`);
+  expect(ended).toEqual({ status: 0, stdout: "1 0\n", stderr: "" });
+});
