@@ -18,6 +18,7 @@ import { ListenedContext } from "../context/listened-context.ts";
 import { asContext, isContext, propagate } from "../context/parents.ts";
 import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
 import { type ClockTimer, skewMs, wallTime } from "../runtime/clock.ts";
+import { attempt } from "../runtime/platform/host.ts";
 import { hidesListeners } from "../runtime/platform/signal-listeners.ts";
 import { isMainThread } from "../runtime/threads.ts";
 
@@ -90,7 +91,10 @@ class LooseContext extends ListenedContext {
     const mayListenUnseen = hidesListeners() || isAsyncIterable(result);
     if (!isObject(result) || !(this.#hasListeners || mayListenUnseen) || !canEnd(this.#caller))
       return;
-    const undos = lastingPartsOf(result).map((part) => keepWhileReachable(part, this));
+    // A field may be a proxy that throws.
+    const undos = (attempt(() => lastingPartsOf(result)) ?? [result]).map((part) =>
+      keepWhileReachable(part, this),
+    );
     const leaveResult = () => {
       for (const undo of undos) undo();
     };

@@ -240,3 +240,13 @@ it("a stream that begins to listen when it is read ends with the context of its 
   cancel();
   expect((await stream.next()).value).toBe(parent.err());
 });
+
+it("an attempt succeeds although a field of its result cannot be inspected", async () => {
+  const [parent, cancel] = withCancel(background());
+  using _ = cancel;
+  const { proxy, revoke } = Proxy.revocable({}, {});
+  revoke();
+  const result = { proxy };
+  const open = ({ signal }: Context) => (signal.addEventListener("abort", ignore), result);
+  expect((await attempt(open, parent)) === result).toBe(true);
+});
