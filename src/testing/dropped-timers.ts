@@ -12,8 +12,8 @@
  * Invariant: a timer that no run has reached never fires. It may be a watchdog that exits.
  */
 
+import { startTimer } from "../runtime/clock.ts";
 import { warnOnce } from "../runtime/options.ts";
-import { sleep } from "../time/index.ts";
 import { DeadlockError } from "./errors.ts";
 import { firedAtEnd, type Timeout } from "./event-loop.ts";
 import type { Options } from "./options.ts";
@@ -93,7 +93,7 @@ export class DroppedTimers {
   async #fire(name: string, timer: Timeout, reachedMs: number, atMs: number): Promise<void> {
     const { kind } = timer;
     const fire = async () => {
-      await sleep(atMs);
+      if (atMs > 0) await new Promise<void>((resolve) => startTimer(atMs, resolve));
       timer.fire();
     };
     const ended = await attempt(seeded(0), fire, this.#options);
