@@ -51,8 +51,8 @@ export interface RemoteFunction {
  * value is discarded. An error that escapes it is an uncaught exception that names the goroutine. A function
  * made by `parallel` of `goroutine-kit/parallel` runs on a worker thread.
  *
- * Up to 64 goroutines that are started together begin before any timer or I/O callback, and up to 1,024 if that takes
- * under 10 ms.
+ * Goroutines that are started together begin before any timer or I/O callback, if at most 64 goroutines are ready; or up
+ * to 1,024, if they take under 10 ms in all.
  *
  * @throws {NotAFunctionError} if `fn` is not a function.
  * @throws {CannotCrossError} if `fn` runs on a worker thread and an argument cannot be sent to one.
