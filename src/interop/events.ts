@@ -68,18 +68,20 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
 ): Source<A> {
   if (arguments.length > 3) warnOfExtra("fromEmitter", arguments[3]);
   return listen<A>("fromEmitter", name, options, (feed, take) => {
-    const listeners: [name: string | symbol, listener: (...args: unknown[]) => void][] = [
-      [name, (...args) => take(args as unknown as A)],
-    ];
-    if (options.until !== undefined) listeners.push([options.until, () => feed.end()]);
-    for (const [event, listener] of listeners) emitter.on(event, listener);
+    const { until } = options;
+    const onEvent = (...args: unknown[]) => take(args as unknown as A);
+    const onEnd = () => feed.end();
+    emitter.on(name, onEvent);
     const stopErrors =
       name === "error"
         ? null
         : listenForErrors(emitter, (error, isTaken) => feed.fail(error, isTaken));
+    // Last, since `until` may be "error" too.
+    if (until !== undefined) emitter.on(until, onEnd);
     return () => {
+      emitter.off(name, onEvent);
       stopErrors?.();
-      for (const [event, listener] of listeners) emitter.off(event, listener);
+      if (until !== undefined) emitter.off(until, onEnd);
     };
   });
 }

@@ -151,3 +151,12 @@ it("a source adds one listener for errors to its emitter, and none to an iterabl
     console.log(emitter.listenerCount("error"), iterable.listenerCount("error"));`);
   expect(ended).toEqual({ status: 0, stdout: "1 0\n", stderr: "" });
 });
+
+it('a source that lasts until "error" fails with that error', async () => {
+  const ended = await run(`
+    const emitter = new EventEmitter();
+    const { done } = fromEmitter(emitter, "data", { capacity: 1, overflow: "fail", until: "error" });
+    emitter.emit("error", error());
+    await done.catch(({ message }) => console.log(message));`);
+  expect(ended).toEqual({ status: 0, stdout: "unplugged\n", stderr: "" });
+});
