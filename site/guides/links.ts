@@ -9,7 +9,7 @@ export type Links = (from: string, href: string) => string | undefined;
 /** The pages by the paths of the repository. The first match counts. */
 const PAGES: readonly (readonly [path: RegExp, page: string])[] = [
   [/^docs\/paper\.md$/, "paper.html"],
-  [/^docs\/([\w-]+)\.md$/, "guides/$1.html"],
+  [/^docs\/(?:extras\/)?([\w-]+)\.md$/, "guides/$1.html"],
   [/^examples(\/README\.md)?$/, "examples/index.html"],
   [/^examples\/(\d\d-[\w-]+)(\/.*)?$/, "examples/$1.html"],
   [/^src\/raft(\/(README\.md|csp|threads))?$/, "raft/index.html"],

@@ -1,7 +1,7 @@
-/** The guides: the documents of the folder `docs` as pages of the site. */
+/** The guides: the documents of `docs` and `docs/extras` as pages of the site. */
 
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
+import { basename, join } from "node:path";
 import { readText } from "../../src/tools/root.ts";
 import { inline, type Page } from "../layout/layout.ts";
 import type { Links } from "./links.ts";
@@ -9,35 +9,36 @@ import { renderMarkdown } from "./markdown.ts";
 
 /** The guides by group, in order. Others follow at the end. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  Learn: [
+  "Core: first steps": [
     "tutorial",
     "from-promises",
     "go-to-typescript",
     "python-to-typescript",
     "common-mistakes",
   ],
-  Use: [
+  "Core: in your programs": [
     "api",
     "cancellation",
     "services",
     "pipelines",
-    "streaming-client",
     "generators",
     "adapters",
     "testing-with-seeds",
     "observing",
     "worker-threads",
-    "bundlers",
     "where-it-works",
     "commands",
   ],
-  "Raft and NATS": ["raft", "raft-paper", "raft-http", "raft-operations", "nats"],
-  Inside: ["benchmarks", "code-metrics", "how-it-works", "design"],
+  "Core: the two Rafts": ["raft", "raft-paper"],
+  "Core: inside": ["how-it-works", "benchmarks"],
+  Extras: ["store", "store-http", "store-operations", "nats", "code-metrics"],
 };
 
 const ORDER = Object.values(GROUPS).flat();
 
 interface Guide {
+  /** The path of its document in the repository. */
+  readonly path: string;
   readonly name: string;
   readonly title: string;
   /** The first paragraph, as a line of Markdown. */
@@ -46,10 +47,11 @@ interface Guide {
 }
 
 export function guidePages(root: string, links: Links): Page[] {
-  const home = join(root, "docs");
-  const guides = readdirSync(home)
-    .filter((name) => name.endsWith(".md") && name !== "paper.md") // the paper has a page of its own
-    .map((name) => guideOf(name.replace(/\.md$/, ""), readText(join(home, name))))
+  const guides = ["docs", "docs/extras"]
+    .filter((folder) => existsSync(join(root, folder)))
+    .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))
+    .filter((path) => path.endsWith(".md") && path !== "docs/paper.md") // the paper has a page of its own
+    .map((path) => guideOf(path, readText(join(root, path))))
     .sort((a, b) => placeOf(a) - placeOf(b));
   return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, links))];
 }
@@ -59,13 +61,14 @@ function placeOf({ name }: Guide): number {
   return place === -1 ? ORDER.length : place;
 }
 
-function guideOf(name: string, text: string): Guide {
+function guideOf(path: string, text: string): Guide {
+  const name = basename(path, ".md");
   const [heading = "", opening = ""] = text
     .split(/\n{2,}/)
     .map((part) => part.replaceAll("\n", " "));
   // A last sentence with a colon introduces what follows.
   const whole = opening.replace(/(?<=\.) [^.]*:$/, "");
-  return { name, title: heading.replace(/^# /, ""), opening: whole, text };
+  return { path, name, title: heading.replace(/^# /, ""), opening: whole, text };
 }
 
 function groupOf({ name }: Guide): string {
@@ -98,8 +101,8 @@ function plain(markdown: string): string {
   return withoutLinks(markdown).replace(/[`*]/g, "");
 }
 
-function pageOf({ name, title, opening, text }: Guide, links: Links): Page {
+function pageOf({ path, name, title, opening, text }: Guide, links: Links): Page {
   const file = `guides/${name}.html`;
-  const body = renderMarkdown(text, (href) => links(`docs/${name}.md`, href));
+  const body = renderMarkdown(text, (href) => links(path, href));
   return { file, title, description: plain(opening), kind: "guide", body };
 }

@@ -40,10 +40,12 @@ function blocksOf(page: string): Block[] {
 
 /** The README and the guides, by their paths from `root`. */
 export function pagesIn(root: string): string[] {
-  const guides = readdirSync(join(root, "docs")).filter(
-    (name) => name.endsWith(".md") && name !== "paper.md",
+  const guides = ["docs", join("docs", "extras")].flatMap((folder) =>
+    readdirSync(join(root, folder))
+      .filter((name) => name.endsWith(".md") && name !== "paper.md")
+      .map((name) => join(folder, name)),
   );
-  return ["README.md", ...guides.map((name) => join("docs", name))];
+  return ["README.md", ...guides];
 }
 
 /** The programs in `page`, in order. */

@@ -51,7 +51,7 @@ describe("the documents of the package", () => {
 
   it("are all listed in the README", () => {
     const guides = [...shipped].filter((path) => /^docs\/.*\.md$/.test(path));
-    expect(guides).toContain("docs/design.md");
+    expect(guides).toContain("docs/extras/store.md");
     expect(guides.filter((path) => !read("README.md").includes(`](${path})`))).toEqual([]);
   });
 

@@ -142,7 +142,7 @@ describe.runIf(isInstalled("openssl"))("with the guide's certificates", () => {
   const urlOf = ({ httpAddress }: KvServer) => `https://localhost:${httpAddress?.port}`;
 
   beforeAll(async () => {
-    const guide = readFileSync("docs/raft-operations.md", "utf8");
+    const guide = readFileSync("docs/extras/store-operations.md", "utf8");
     const commands = /^ *openssl req -x509[^`]*/m.exec(guide)?.[0] ?? "false";
     execSync(`set -e\n${commands.replaceAll("raft-1", "localhost").replace(",IP:127.0.0.1", "")}`, {
       cwd: folder,
