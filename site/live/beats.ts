@@ -7,7 +7,7 @@
 
 import type { GoroutineInfo, Observer, WaitInfo } from "../../src/observe/index.ts";
 import { now } from "../../src/runtime/clock.ts";
-import { heldAt, heldCount } from "../../src/runtime/scheduler.ts";
+import { postponedAt, postponedCount } from "../../src/runtime/scheduler.ts";
 import { Waiter } from "../../src/runtime/waiter.ts";
 import { Held } from "../../src/threading/lockable.ts";
 import type { Beat } from "./recording.ts";
@@ -130,8 +130,8 @@ export class BeatRecorder implements Observer {
 
 /** The value with which a ready goroutine will resume; undefined if it is not ready. */
 function readyValue(goroutine: GoroutineInfo): unknown {
-  for (let i = 0; i < heldCount(); i++) {
-    const w = heldAt(i);
+  for (let i = 0; i < postponedCount(); i++) {
+    const w = postponedAt(i);
     if (w instanceof Waiter && w.owner === goroutine) return w.value ?? null;
   }
   return undefined;

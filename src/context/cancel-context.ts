@@ -41,11 +41,11 @@ closedDone.close();
 /** Keeps a context alive as long as its done channel. */
 const contextOfDone = new WeakMap<object, CancelContext>();
 /** The contexts that are held because a wait for their done channel has aged. */
-const heldByDone = new WeakSet<CancelContext>();
+const keptByDone = new WeakSet<CancelContext>();
 beforeAging(({ on }) => {
   const ctx = contextOfDone.get(on);
-  if (ctx === undefined || heldByDone.has(ctx)) return;
-  heldByDone.add(ctx);
+  if (ctx === undefined || keptByDone.has(ctx)) return;
+  keptByDone.add(ctx);
   ctx.holdAlive();
 });
 
@@ -236,7 +236,7 @@ export class CancelContext extends DerivedContext {
 
   /** Undoes the hold for its done channel, if nobody waits for that any more. */
   releaseIdleDone(): void {
-    if (this.#done?.recvq.empty === true && heldByDone.delete(this)) this.releaseHold();
+    if (this.#done?.recvq.empty === true && keptByDone.delete(this)) this.releaseHold();
   }
 
   /**

@@ -127,8 +127,8 @@ export class NotAContextError extends TypeError {
 /** The parent of a context is null or undefined. */
 export class NilParentError extends TypeError {
   override readonly name = "NilParentError";
-  constructor(word: string) {
-    super(`${word}: cannot create context from nil parent`);
+  constructor(caller: string) {
+    super(`${caller}: cannot create context from nil parent`);
   }
 }
 
@@ -143,8 +143,10 @@ export class NilKeyError extends TypeError {
 /** A deadline is neither a number of milliseconds nor a Date. */
 export class DeadlineError extends RangeError {
   override readonly name = "DeadlineError";
-  constructor(word: string, deadline: unknown) {
+  constructor(caller: string, deadline: unknown) {
     const shown = deadline instanceof Date ? "an invalid Date" : describe(deadline);
-    super(`${word}: ${shown} is neither a number of milliseconds since the Unix epoch nor a Date`);
+    super(
+      `${caller}: ${shown} is neither a number of milliseconds since the Unix epoch nor a Date`,
+    );
   }
 }

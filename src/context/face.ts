@@ -28,7 +28,7 @@ interface Faced {
   releaseHold(): void;
 }
 
-interface EarlierChildren {
+interface OldReleaseChildren {
   list(): { cancel(err: Error | undefined, cause: unknown): void }[];
 }
 
@@ -43,7 +43,7 @@ export function faceOf(context: Faced): Innermost<Faced> {
 
 class Face implements Innermost<Faced> {
   readonly context: Faced;
-  #children: EarlierChildren | null = null;
+  #children: OldReleaseChildren | null = null;
 
   constructor(context: Faced) {
     this.context = context;
@@ -61,12 +61,12 @@ class Face implements Innermost<Faced> {
     return this.context.err();
   }
 
-  get children(): EarlierChildren | null {
+  get children(): OldReleaseChildren | null {
     return this.#children;
   }
 
   /** Set once, for the first child of an earlier version. */
-  set children(children: EarlierChildren) {
+  set children(children: OldReleaseChildren) {
     this.#children = children;
     const cancelAll = (): void => {
       for (const child of children.list()) child.cancel(this.err(), this.cause);

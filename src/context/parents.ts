@@ -59,7 +59,7 @@ function follow(child: CancelContext, parent: Context): void {
   const isOurs = inner?.done() === parent.done();
   if (isOurs && inner.context !== undefined) child.endWith(inner.context);
   else if (parent.err() !== undefined) endAs(child, parent);
-  else if (isOurs) child.endWith(proxyOf(inner as unknown as EarlierContext));
+  else if (isOurs) child.endWith(proxyOf(inner as unknown as OldReleaseContext));
   else if (hasAfterFunc(parent)) {
     const stop = parent.afterFunc(() => endAs(child, parent));
     // Not by `atEnd`, which must not run user code.
@@ -74,7 +74,7 @@ function follow(child: CancelContext, parent: Context): void {
 }
 
 /** A context from before 0.3. */
-interface EarlierContext extends Context {
+interface OldReleaseContext extends Context {
   atEnd(step: () => void): void;
   hold(): void;
   release(): void;
@@ -82,9 +82,9 @@ interface EarlierContext extends Context {
 
 /** The parent of this version's children of an earlier context, which cannot end them itself. */
 class ProxyContext extends CancelContext {
-  readonly #earlier: EarlierContext;
+  readonly #earlier: OldReleaseContext;
 
-  constructor(earlier: EarlierContext) {
+  constructor(earlier: OldReleaseContext) {
     super(earlier);
     this.#earlier = earlier;
     // Its signal would keep it alive for good. So listeners below this context run while the earlier tree is still ending.
@@ -108,9 +108,9 @@ class ProxyContext extends CancelContext {
   }
 }
 
-const proxies = new WeakMap<EarlierContext, ProxyContext>();
+const proxies = new WeakMap<OldReleaseContext, ProxyContext>();
 
-function proxyOf(earlier: EarlierContext): ProxyContext {
+function proxyOf(earlier: OldReleaseContext): ProxyContext {
   const proxy = proxies.get(earlier) ?? new ProxyContext(earlier);
   proxies.set(earlier, proxy);
   return proxy;
@@ -148,24 +148,24 @@ class JoinedContext extends ListenedContext {
 }
 
 /**
- * The context of the signal of a ListenedContext. Its listener is never removed, so that does not hold the owner of the
- * signal; whatever holds this context does.
+ * The context of the signal of a ListenedContext. Its listener is never removed, so that does not hold the listened
+ * context; whatever holds this context does.
  */
 class OwnSignalContext extends JoinedContext {
-  readonly #owners: readonly [CancelContext];
+  readonly #listened: readonly [CancelContext];
 
-  constructor(owner: CancelContext) {
+  constructor(listened: CancelContext) {
     super(background());
-    this.#owners = [owner];
+    this.#listened = [listened];
     this.countHolds();
   }
 
   override get cancelParents(): readonly CancelContext[] {
-    return this.#owners;
+    return this.#listened;
   }
 
   override get isLoose(): boolean {
-    return this.#owners[0].isLoose;
+    return this.#listened[0].isLoose;
   }
 }
 
@@ -175,12 +175,13 @@ const contexts = new WeakMap<AbortSignal, CancelContext>();
 function contextOf(signal: AbortSignal): CancelContext {
   const known = contexts.get(signal);
   if (known !== undefined) return known;
-  const owner = listenedContexts.get(signal);
-  const ctx = owner === undefined ? new SignalContext(background()) : new OwnSignalContext(owner);
+  const listened = listenedContexts.get(signal);
+  const ctx =
+    listened === undefined ? new SignalContext(background()) : new OwnSignalContext(listened);
   contexts.set(signal, ctx);
   const end = () => ctx.cancelTree(errorOf(signal.reason), signal.reason);
   if (signal.aborted) end();
-  else if (owner === undefined) signalOf(signal).addEventListener("abort", end);
+  else if (listened === undefined) signalOf(signal).addEventListener("abort", end);
   else listenUnwatched(signal, end);
   // The own property is that of `polledSignal`: reading it calls the listener if the signal is due to abort.
   if (Object.hasOwn(signal, "aborted")) ctx.addPoll(() => void signal.aborted);

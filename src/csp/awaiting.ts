@@ -7,7 +7,7 @@
 
 import { type Cancel, cancellable } from "../runtime/cancel.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
-import { fail, inTurn, park, ready } from "../runtime/scheduler.ts";
+import { fail, park, ready, withinSlice } from "../runtime/scheduler.ts";
 import { type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { promiseCase } from "./one-shot.ts";
 
@@ -41,14 +41,14 @@ export function parkUntilSettled(w: Waiter, queue: WaitQueue, promise: PromiseLi
   // A thenable may call back at once, or more than once; a promise does not.
   Promise.resolve(promise).then(
     (value) =>
-      inTurn(() => {
+      withinSlice(() => {
         if (w.queue !== queue) return;
         queue.remove(w);
         w.value = value;
         ready(w);
       }),
     (error) =>
-      inTurn(() => {
+      withinSlice(() => {
         if (w.queue !== queue) return;
         queue.remove(w);
         fail(w, error);

@@ -15,16 +15,16 @@ import { type Cancel, parkCancellable, rejected } from "../runtime/cancel.ts";
 import { MAKER, type Maker, nameForCopies, thisCopy } from "../runtime/copies.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { type ChannelIterator, iterateUntil } from "../runtime/iterators.ts";
-import { Pace } from "../runtime/late.ts";
 import * as observers from "../runtime/observer.ts";
 import type { Parked } from "../runtime/operation.ts";
 import * as operations from "../runtime/operation.ts";
 import { warnOfExtra } from "../runtime/options.ts";
-import * as state from "../runtime/sched.ts";
+import * as state from "../runtime/running.ts";
 import * as scheduler from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import * as waiters from "../runtime/waiter.ts";
+import { WakeDelay } from "../runtime/wake-delay.ts";
 import { Case, type CaseResult } from "./case.ts";
 import type { Chan, Received } from "./directions.ts";
 import { CapacityError, CloseOfClosedError, MAX_CAPACITY, SendOnClosedError } from "./errors.ts";
@@ -92,17 +92,17 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   #ring: (T | undefined)[] = NO_RING;
   #head = 0;
   #count = 0;
-  // Null for channels whose waiters cannot fall behind; see `Pace`.
-  readonly #receiverPace: Pace | null;
-  readonly #senderPace: Pace | null;
+  // Null for channels whose waiters cannot fall behind; see `WakeDelay`.
+  readonly #receiverDelay: WakeDelay | null;
+  readonly #senderDelay: WakeDelay | null;
 
   constructor(capacity: number) {
     if (!Number.isInteger(capacity) || capacity < 0 || capacity > MAX_CAPACITY) {
       throw new CapacityError(capacity, MAX_CAPACITY);
     }
     this.cap = capacity;
-    this.#receiverPace = capacity > 1 ? new Pace() : null;
-    this.#senderPace = capacity > 1 ? new Pace() : null;
+    this.#receiverDelay = capacity > 1 ? new WakeDelay() : null;
+    this.#senderDelay = capacity > 1 ? new WakeDelay() : null;
   }
 
   send(value: T, cancel?: Cancel): Promise<void> {
@@ -225,8 +225,8 @@ export class Channel<T> implements Chan<T>, WaitedOn {
     observed.watch?.passed(this, "caller", receiver, value);
     receiver.value = value;
     receiver.ok = true;
-    if (this.#receiverPace === null) ready(receiver);
-    else this.#receiverPace.ready(receiver);
+    if (this.#receiverDelay === null) ready(receiver);
+    else this.#receiverDelay.ready(receiver);
     return true;
   }
 
@@ -243,14 +243,14 @@ export class Channel<T> implements Chan<T>, WaitedOn {
   #sendToBuffer(value: T): void {
     observed.watch?.passed(this, "caller", "buffer", value);
     this.#put(value);
-    this.#receiverPace?.runAhead(this.#count === this.cap >>> 1);
+    this.#receiverDelay?.runAhead(this.#count === this.cap >>> 1);
   }
 
   #recvFromBuffer(): T {
     const value = this.#take();
     observed.watch?.passed(this, "buffer", "caller", value);
     if (this.sendq.first !== null) this.#refill();
-    else this.#senderPace?.runAhead(this.#count === this.cap >>> 1);
+    else this.#senderDelay?.runAhead(this.#count === this.cap >>> 1);
     return value;
   }
 
@@ -261,8 +261,8 @@ export class Channel<T> implements Chan<T>, WaitedOn {
     observed.watch?.passed(this, sender, "buffer", sender.value);
     this.#put(sender.value as T);
     sender.value = undefined;
-    if (this.#senderPace === null) ready(sender);
-    else this.#senderPace.ready(sender);
+    if (this.#senderDelay === null) ready(sender);
+    else this.#senderDelay.ready(sender);
   }
 
   #put(value: T): void {

@@ -70,7 +70,7 @@ export class NoCasesError extends Error {
 /** `go` or a similar call was given something other than a function. */
 export class NotAFunctionError extends TypeError {
   override readonly name = "NotAFunctionError";
-  constructor(word: string, value: unknown) {
-    super(`${word}: ${describe(value)} is not a function`);
+  constructor(caller: string, value: unknown) {
+    super(`${caller}: ${describe(value)} is not a function`);
   }
 }

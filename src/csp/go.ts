@@ -8,12 +8,12 @@
 
 import { nameForCopies } from "../runtime/copies.ts";
 import { seeEpilogues, spawn } from "../runtime/goroutine.ts";
-import { callLate } from "../runtime/late.ts";
 import { liveCount } from "../runtime/live.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { completed, makeRunnable } from "../runtime/scheduler.ts";
+import { resumeDelayed } from "../runtime/wake-delay.ts";
 import { NotAFunctionError } from "./errors.ts";
 import "../runtime/trace.ts";
 
@@ -102,7 +102,7 @@ export function Goexit(): never {
  * Gosched()` of `goroutine-kit/gen`.
  */
 export function Gosched(): Promise<void> {
-  callLate();
+  resumeDelayed();
   // Ready goroutines are already in the microtask queue, or the job that runs them is.
   return completed();
 }
@@ -113,7 +113,7 @@ export function goschedOperation(): Operation<void> {
 }
 
 const gosched = /* @__PURE__ */ operation<void>((g) => {
-  callLate();
+  resumeDelayed();
   makeRunnable(g);
   return false;
 });

@@ -10,7 +10,7 @@
 import { type CancelSignal, signalOf } from "../runtime/cancel.ts";
 import { MAKER } from "../runtime/copies.ts";
 import { type Goroutine, isThenable } from "../runtime/goroutine.ts";
-import { fail, inTurn, park, ready } from "../runtime/scheduler.ts";
+import { fail, park, ready, withinSlice } from "../runtime/scheduler.ts";
 import { type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { Case, type CaseResult } from "./case.ts";
 
@@ -78,11 +78,11 @@ class PromiseCase<T> extends OneShot<T> {
     Promise.resolve(promise).then(
       (value) => {
         this.#outcome = { value };
-        inTurn(() => readyAll(this.queue, value));
+        withinSlice(() => readyAll(this.queue, value));
       },
       (error: unknown) => {
         this.#outcome = { error };
-        inTurn(() => this.queue.drain((w) => fail(w, error)));
+        withinSlice(() => this.queue.drain((w) => fail(w, error)));
       },
     );
   }

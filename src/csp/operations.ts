@@ -197,9 +197,9 @@ class CancellableCase<T> {
   }
 }
 
-function nilCase<T>(ch: unknown, word: string, reason: string): Case<T> {
+function nilCase<T>(ch: unknown, caller: string, reason: string): Case<T> {
   if (ch === null || ch === undefined) return new NilCase<T>(reason);
-  throw new NotAChannelError(word, ch);
+  throw new NotAChannelError(caller, ch);
 }
 
 const nothing: WaitedOn = { describe: () => "" };

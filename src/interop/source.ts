@@ -24,7 +24,7 @@ import { type Cancel, type CancelSignal, signalOf } from "../runtime/cancel.ts";
 import { judge } from "../runtime/cancel-errors.ts";
 import { streamOpener } from "../runtime/iterators.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
-import { countCall } from "../runtime/turn.ts";
+import { countCall } from "../runtime/time-slice.ts";
 import { type Failure, noteFailure, noteWait, suppress } from "../runtime/unreported-errors.ts";
 import { isSocketOrFile, listenForErrors } from "./error-listeners.ts";
 

@@ -203,9 +203,9 @@ export function sendTo<T>(to: object, value: T): SendCase {
   return new ForeignSend<T>(sender, value, queuesOf(to)) as unknown as SendCase;
 }
 
-function member<M>(of: object, symbol: symbol, word: string): M {
+function member<M>(of: object, symbol: symbol, caller: string): M {
   const get = (of as Record<symbol, unknown> | null)?.[symbol];
-  if (typeof get !== "function") throw new NotAChannelError(word, of);
+  if (typeof get !== "function") throw new NotAChannelError(caller, of);
   return get.call(of) as M;
 }
 

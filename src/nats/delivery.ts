@@ -7,7 +7,7 @@ import { isFull } from "./refusals.ts";
 import { awaitUntil } from "./waiting.ts";
 
 /** The receiver, as used by its deliveries. */
-export interface Owner {
+export interface ReceiverLink {
   /** Called when a delivery was settled: it no longer counts against the window. */
   release(delivery: Delivery<unknown>): void;
   /** Sends an answer and waits until the server has taken it. */
@@ -46,7 +46,7 @@ export class Delivery<T> implements Disposable {
   /** @internal Identifies the value, also among those of an earlier queue of the same name. */
   readonly storedAs: string;
   readonly #message: Msg;
-  readonly #owner: Owner;
+  readonly #receiver: ReceiverLink;
   #value: T | undefined;
   #settled = false;
   /** The server's count of deliveries, and those among them that are no attempts. */
@@ -54,9 +54,9 @@ export class Delivery<T> implements Disposable {
   #refunded: Promise<number> | null = null;
 
   /** @internal */
-  constructor(message: Msg, owner: Owner) {
+  constructor(message: Msg, receiver: ReceiverLink) {
     this.#message = message;
-    this.#owner = owner;
+    this.#receiver = receiver;
     const [attempt, sequence, storedAs] = readReply(message.reply ?? "");
     this.#deliveries = attempt;
     this.attempt = attempt + countIn(message, attemptsHeader);
@@ -83,7 +83,7 @@ export class Delivery<T> implements Disposable {
    * @param cancel ends the wait with its reason; the value may or may not have been removed.
    */
   async doubleAck(cancel?: Cancel): Promise<void> {
-    if (this.#settle()) await this.#owner.request(this.#message.reply ?? "", ACK, cancel);
+    if (this.#settle()) await this.#receiver.request(this.#message.reply ?? "", ACK, cancel);
   }
 
   /** Returns the value to the queue. It is delivered again at once, or after `delayMs` milliseconds. */
@@ -101,7 +101,7 @@ export class Delivery<T> implements Disposable {
     if (this.#settled) return;
     this.#settled = true; // by this call, which may outlast the block of the delivery
     try {
-      await this.#owner.moveToFailed(this, this.#message.data, reason);
+      await this.#receiver.moveToFailed(this, this.#message.data, reason);
     } catch (error) {
       this.#settled = false;
       this[Symbol.dispose]();
@@ -171,7 +171,7 @@ export class Delivery<T> implements Disposable {
   #settle(): boolean {
     if (this.#settled) return false;
     this.#settled = true;
-    this.#owner.release(this);
+    this.#receiver.release(this);
     return true;
   }
 }

@@ -24,9 +24,9 @@ import { recv } from "../csp/operations.ts";
 import { select } from "../csp/select.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { now } from "../runtime/clock.ts";
-import { spend } from "../runtime/turn.ts";
+import { spend } from "../runtime/time-slice.ts";
 import { newTicker, newTimer, sleep } from "../time/index.ts";
-import { Delivery, type Owner, type StoreAgain } from "./delivery.ts";
+import { Delivery, type ReceiverLink, type StoreAgain } from "./delivery.ts";
 import { AttemptsError, ConnectionClosedError, PullRefusedError } from "./errors.ts";
 import { checkCount, nanos } from "./options.ts";
 import { PullSize } from "./pull-size.ts";
@@ -84,10 +84,10 @@ const slowHandlerMs = 1;
 /** Receives the values of a queue by a channel. */
 export class Receiver<T> implements AsyncDisposable {
   readonly #origin: Origin<T>;
-  readonly #owner: Owner;
+  readonly #link: ReceiverLink;
   readonly #window: number;
   readonly #channel: Chan<Delivery<T>>;
-  readonly #held = new Set<Delivery<unknown>>();
+  readonly #unsettled = new Set<Delivery<unknown>>();
   readonly #size: PullSize;
   /** The held values that no handler will get. */
   readonly #unseen: Delivery<T>[] = [];
@@ -115,7 +115,7 @@ export class Receiver<T> implements AsyncDisposable {
     this.#origin = origin;
     this.#window = window;
     this.#channel = chan<Delivery<T>>(window);
-    this.#owner = {
+    this.#link = {
       release: (delivery) => this.#release(delivery),
       request: async (subject, answer, cancel) => {
         const answered = origin.connection.request(subject, answer, { timeout: closeMs });
@@ -267,7 +267,7 @@ export class Receiver<T> implements AsyncDisposable {
 
   /** Requests as many values as there is room for, unless that is too few to be worth a request. */
   #pull(): void {
-    const free = this.#window - this.#held.size;
+    const free = this.#window - this.#unsettled.size;
     if (this.#request.left > 0) return;
     if (this.#closed) this.#requestEnded.trySend();
     if (this.#closed || free < Math.max(1, this.#window >> 2)) return;
@@ -287,8 +287,8 @@ export class Receiver<T> implements AsyncDisposable {
     if (message.subject !== request.inbox) {
       request.left--;
       this.#size.received(message.data.length);
-      const delivery = new Delivery<T>(message, this.#owner);
-      this.#held.add(delivery);
+      const delivery = new Delivery<T>(message, this.#link);
+      this.#unsettled.add(delivery);
       this.#take(delivery).catch((error: Error) => this.#fail(error));
       this.#pull();
       return;
@@ -351,7 +351,7 @@ export class Receiver<T> implements AsyncDisposable {
 
   #release(delivery: Delivery<unknown>): void {
     this.#afterHandler();
-    this.#held.delete(delivery);
+    this.#unsettled.delete(delivery);
     this.#pull();
     this.#stopWatch();
   }
@@ -369,9 +369,9 @@ export class Receiver<T> implements AsyncDisposable {
     const { connection, ackWaitMs } = this.#origin;
     if (now() - this.#keptAliveMs < ackWaitMs / 3 || isClosed(connection)) return;
     this.#keptAliveMs = now();
-    for (const delivery of this.#held) delivery.keepAlive();
+    for (const delivery of this.#unsettled) delivery.keepAlive();
     // The client would write only after the handlers that are ready have run. `#watch` reports a lost connection.
-    if (this.#held.size > 0) connection.flush().catch(() => {});
+    if (this.#unsettled.size > 0) connection.flush().catch(() => {});
   }
 
   /** Keeps the deliveries alive, and detects a lost server or connection. */
@@ -383,7 +383,7 @@ export class Receiver<T> implements AsyncDisposable {
       (await select({ tick: recv(ticker.c), stopped: recv(stopped.done()) })).case === "tick"
     ) {
       if (connection.isClosed()) {
-        this.#held.clear();
+        this.#unsettled.clear();
         this.#fail(new ConnectionClosedError(`queue ${name}`, await connection.closed()));
         return;
       }
@@ -396,6 +396,6 @@ export class Receiver<T> implements AsyncDisposable {
   }
 
   #stopWatch(): void {
-    if (this.#isReturned && this.#held.size === 0) this.#stopped[1]();
+    if (this.#isReturned && this.#unsettled.size === 0) this.#stopped[1]();
   }
 }

@@ -17,8 +17,8 @@ import { textOf } from "../runtime/panic.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
 import { onSignal } from "../runtime/platform/event-loop.ts";
 import { writeFile, writeReport } from "../runtime/platform/output.ts";
-import { followOwners, sched } from "../runtime/sched.ts";
-import type { Owner, WaitedOn } from "../runtime/waiter.ts";
+import { followGoroutines, sched } from "../runtime/running.ts";
+import type { AnyGoroutine, WaitedOn } from "../runtime/waiter.ts";
 import { type FlightEvent, traceOf } from "./trace-events.ts";
 
 /** The options of a flight recorder. */
@@ -167,7 +167,7 @@ export class FlightRecorder implements Disposable {
 export function flightRecorder(options: FlightRecorderOptions = {}): FlightRecorder {
   const recorder = new FlightRecorder(options);
   if (asyncLocalIsCheap && sched.ambient === null && liveCount() === 0) {
-    followOwners(asyncLocal<Owner>() ?? null);
+    followGoroutines(asyncLocal<AnyGoroutine>() ?? null);
   }
   return recorder;
 }

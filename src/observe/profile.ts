@@ -9,7 +9,7 @@ import type { GoroutineLeak } from "../runtime/observer.ts";
 import { startStack } from "../runtime/panic.ts";
 import { secondsWaited } from "../runtime/report.ts";
 import { selectOf } from "../runtime/selecting.ts";
-import { type Owner, occupiedQueues } from "../runtime/waiter.ts";
+import { type AnyGoroutine, occupiedQueues } from "../runtime/waiter.ts";
 
 /** The waits with the same reason. */
 export interface WaitTotals {
@@ -61,7 +61,7 @@ interface Wait {
  */
 export function goroutineProfile(): GoroutineProfile {
   const live = liveGoroutines();
-  const living = new Set<Owner>(live);
+  const living = new Set<AnyGoroutine>(live);
   const { known, unknown } = parkedWaits(living);
   const goroutines = new Totals<GoroutineTotals>();
   for (const g of live) {
@@ -81,8 +81,11 @@ export function goroutineProfile(): GoroutineProfile {
   };
 }
 
-function parkedWaits(living: ReadonlySet<Owner>): { known: Map<Owner, Wait>; unknown: Wait[] } {
-  const known = new Map<Owner, Wait>();
+function parkedWaits(living: ReadonlySet<AnyGoroutine>): {
+  known: Map<AnyGoroutine, Wait>;
+  unknown: Wait[];
+} {
+  const known = new Map<AnyGoroutine, Wait>();
   const unknown: Wait[] = [];
   const selects = new Set<unknown>();
   const now = coarseSecond();
@@ -95,8 +98,9 @@ function parkedWaits(living: ReadonlySet<Owner>): { known: Map<Owner, Wait>; unk
       }
       const reason = select === undefined ? queue.reason : "select";
       const wait = { reason, seconds: secondsWaited(w, now) };
-      const { owner } = w;
-      if (owner !== null && living.has(owner) && !known.has(owner)) known.set(owner, wait);
+      const goroutine = w.owner;
+      if (goroutine !== null && living.has(goroutine) && !known.has(goroutine))
+        known.set(goroutine, wait);
       else unknown.push(wait);
     }
   }

@@ -6,7 +6,13 @@
  * - The address of an Int64 is even, as the 64-bit view of the shared memory requires.
  */
 
-import { KIND, registerShared, SharedObject, type Site, siteOf } from "../workers/index.ts";
+import {
+  KIND,
+  locationOf,
+  registerShared,
+  type SharedLocation,
+  SharedObject,
+} from "../workers/index.ts";
 import { NotAnIntegerError } from "./errors.ts";
 
 const plan32 = { kind: KIND.int32, words: 1 };
@@ -22,7 +28,7 @@ export class AtomicInt32 extends SharedObject {
    * @throws {NotAnIntegerError} if `value` is not an integer.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(value = 0, at?: Site) {
+  constructor(value = 0, at?: SharedLocation) {
     checkInt32("AtomicInt32", value);
     super(at, {
       ...plan32,
@@ -30,7 +36,7 @@ export class AtomicInt32 extends SharedObject {
         words[address] = value;
       },
     });
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     this.#words = agent.heap.words;
     this.#address = address;
   }
@@ -86,8 +92,8 @@ export class AtomicInt32 extends SharedObject {
   }
 }
 
-function checkInt32(word: string, value: number): void {
-  if (!Number.isInteger(value)) throw new NotAnIntegerError(word, value);
+function checkInt32(caller: string, value: number): void {
+  if (!Number.isInteger(value)) throw new NotAnIntegerError(caller, value);
 }
 
 registerShared(plan32, (at) => new AtomicInt32(0, at));
@@ -117,7 +123,7 @@ export class AtomicInt64 extends SharedObject {
    * @throws {NotAnIntegerError} if `value` is not a bigint.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(value = 0n, at?: Site) {
+  constructor(value = 0n, at?: SharedLocation) {
     checkInt64("AtomicInt64", value);
     super(at, {
       ...plan64,
@@ -125,7 +131,7 @@ export class AtomicInt64 extends SharedObject {
         viewOf(words)[address >> 1] = value;
       },
     });
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     this.#words = viewOf(agent.heap.words);
     this.#index = address >> 1;
   }
@@ -182,8 +188,8 @@ export class AtomicInt64 extends SharedObject {
   }
 }
 
-function checkInt64(word: string, value: bigint): void {
-  if (typeof value !== "bigint") throw new NotAnIntegerError(word, value, "bigint");
+function checkInt64(caller: string, value: bigint): void {
+  if (typeof value !== "bigint") throw new NotAnIntegerError(caller, value, "bigint");
 }
 
 registerShared(plan64, (at) => new AtomicInt64(0n, at));

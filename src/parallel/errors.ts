@@ -57,15 +57,15 @@ export class TooManyCallsError extends RangeError {
 /** A function of the main thread was called on a worker. */
 export class OnMainThreadOnlyError extends Error {
   override readonly name = "OnMainThreadOnlyError";
-  constructor(word: string) {
-    super(`${word} can only be called on the main thread`);
+  constructor(caller: string) {
+    super(`${caller} can only be called on the main thread`);
   }
 }
 
 /** An atomic integer was given something other than an integer. */
 export class NotAnIntegerError extends TypeError {
   override readonly name = "NotAnIntegerError";
-  constructor(word: string, value: unknown, kind = "whole number") {
-    super(`atomic: ${word}: ${describe(value)} is not a ${kind}`);
+  constructor(caller: string, value: unknown, kind = "whole number") {
+    super(`atomic: ${caller}: ${describe(value)} is not a ${kind}`);
   }
 }

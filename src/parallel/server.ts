@@ -12,7 +12,7 @@
 
 import { liveCount, liveGoroutines, lives } from "../runtime/live.ts";
 import { GOEXIT, startStack, swapPanicHandler } from "../runtime/panic.ts";
-import type { Owner } from "../runtime/waiter.ts";
+import type { AnyGoroutine } from "../runtime/waiter.ts";
 import { goWithCompletion } from "../sync/completion.ts";
 import {
   CANCEL,
@@ -60,7 +60,7 @@ class Server implements Dispatcher, Runner {
 
   constructor(channels: CallChannels) {
     this.#server = new CallServer(this.agent, channels, this);
-    swapPanicHandler((owner, error) => this.#postPanic(owner, error));
+    swapPanicHandler((goroutine, error) => this.#postPanic(goroutine, error));
     new KeepAlive().set(true); // until the thread is closed
     this.#server.serve(channels);
   }
@@ -129,9 +129,9 @@ class Server implements Dispatcher, Runner {
     caller?.answered(answer, "    at another worker");
   }
 
-  #postPanic(owner: Owner, thrown: unknown): void {
-    const { id, name } = owner;
-    const started = startStack(owner) ?? null;
+  #postPanic(goroutine: AnyGoroutine, thrown: unknown): void {
+    const { id, name } = goroutine;
+    const started = startStack(goroutine) ?? null;
     const toBody = (error: unknown): Panic => ({ id, name, started, error });
     this.#server.postError(PANICKED, 0, thrown, toBody);
   }
@@ -155,7 +155,7 @@ const CHECK_MS = 100;
 /** Tells the main thread whether goroutines live on this worker after their calls have returned. */
 class Tenants {
   readonly #report: (isInhabited: boolean) => void;
-  #ofModules: Owner[] = [];
+  #ofModules: AnyGoroutine[] = [];
   /** The calls that are running, each of which is one goroutine. */
   #calls = 0;
   #isInhabited = false;

@@ -20,10 +20,10 @@ import {
   condition,
   ImmediateOp,
   KIND,
+  locationOf,
   registerShared,
+  SharedLocation,
   SharedObject,
-  Site,
-  siteOf,
 } from "../workers/index.ts";
 import { type SharedLocker, SharedMutex } from "./shared-mutex.ts";
 import { ReadSide, SharedRWMutex } from "./shared-rw-mutex.ts";
@@ -49,19 +49,19 @@ export class SharedCond extends SharedObject implements Waitable {
    * @throws {NotALockerError} if `locker` is none of these.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(locker: SharedLocker | Site) {
-    const at = locker instanceof Site ? locker : undefined;
-    const made = locker instanceof Site ? null : partOf(locker);
+  constructor(locker: SharedLocker | SharedLocation) {
+    const at = locker instanceof SharedLocation ? locker : undefined;
+    const made = locker instanceof SharedLocation ? null : partOf(locker);
     super(at, {
       ...plan,
       init: (words, address) => {
-        words[address + LOCKER] = siteOf((made as Part).whole).address;
+        words[address + LOCKER] = locationOf((made as Part).whole).address;
         words[address + IS_READ_SIDE] = (made as Part).isReadSide ? 1 : 0;
       },
     });
-    const { agent, address } = siteOf(this);
-    if (made !== null) agent.handles.refer(siteOf(made.whole).address);
-    this.L = locker instanceof Site ? lockerOf(locker) : locker;
+    const { agent, address } = locationOf(this);
+    if (made !== null) agent.handles.refer(locationOf(made.whole).address);
+    this.L = locker instanceof SharedLocation ? lockerOf(locker) : locker;
     this.#waiting = new BlockingOp<void>(agent, address, new WaitQueue("sync.Cond.Wait", this), {
       step: condition.waitForNotify,
       conclude: () => {},
@@ -115,7 +115,7 @@ export class SharedCond extends SharedObject implements Waitable {
   }
 
   describe(): string {
-    return `shared cond ${siteOf(this).address} (${this.L.describe()})`;
+    return `shared cond ${locationOf(this).address} (${this.L.describe()})`;
   }
 
   [WAITING](cancel?: Cancel): Operation<void> {
@@ -158,7 +158,7 @@ function partOf(locker: SharedLocker): Part {
   throw new NotALockerError("SharedCond", locker);
 }
 
-function lockerOf({ agent, address }: Site): SharedLocker {
+function lockerOf({ agent, address }: SharedLocation): SharedLocker {
   const { words } = agent.heap;
   const of = words[address + LOCKER] as number;
   agent.handles.refer(of);

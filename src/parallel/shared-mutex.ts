@@ -18,11 +18,11 @@ import {
   DONE,
   ImmediateOp,
   KIND,
+  locationOf,
   mutex,
   registerShared,
+  type SharedLocation,
   SharedObject,
-  type Site,
-  siteOf,
 } from "../workers/index.ts";
 
 /** A SharedMutex, a SharedRWMutex (for writing), or the `rLocker()` of one. */
@@ -54,10 +54,10 @@ export class SharedMutex extends SharedObject implements SharedLocker {
    * @param at internal: the location of an existing SharedMutex.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(at?: Site) {
+  constructor(at?: SharedLocation) {
     super(at, plan);
-    const { agent, address } = siteOf(this);
-    this.#thread = agent.thread.owner;
+    const { agent, address } = locationOf(this);
+    this.#thread = agent.thread.threadNumber;
     this.#locking = new BlockingOp(agent, address, new WaitQueue("sync.Mutex.Lock", this), {
       step: mutex.lockMutex,
       conclude: () => new Guard(this),
@@ -111,12 +111,12 @@ export class SharedMutex extends SharedObject implements SharedLocker {
    * that the guarded state may be half changed. (POSIX reports EOWNERDEAD for robust mutexes.)
    */
   get ownerDied(): boolean {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + mutex.OWNER_DIED) === 1;
   }
 
   describe(): string {
-    return `shared mutex ${siteOf(this).address}`;
+    return `shared mutex ${locationOf(this).address}`;
   }
 
   [LOCKING](cancel?: Cancel): Operation<Guard> {

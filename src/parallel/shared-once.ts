@@ -19,11 +19,11 @@ import {
   BlockingOp,
   ImmediateOp,
   KIND,
+  locationOf,
   once,
   registerShared,
+  type SharedLocation,
   SharedObject,
-  type Site,
-  siteOf,
 } from "../workers/index.ts";
 
 const plan = { kind: KIND.once, words: once.ONCE_WORDS };
@@ -46,10 +46,10 @@ export class SharedOnce
    * @param at internal: the location of an existing SharedOnce.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(at?: Site) {
+  constructor(at?: SharedLocation) {
     super(at, plan);
-    const { agent, address } = siteOf(this);
-    this.#thread = agent.thread.owner;
+    const { agent, address } = locationOf(this);
+    this.#thread = agent.thread.threadNumber;
     this.#entering = new BlockingOp(agent, address, this.#queue, {
       step: once.enterOnce,
       conclude: (outcome) => outcome === once.MUST_RUN,
@@ -104,7 +104,7 @@ export class SharedOnce
   }
 
   describe(): string {
-    return `shared once ${siteOf(this).address}`;
+    return `shared once ${locationOf(this).address}`;
   }
 
   [DOING](fn: () => GoroutineBody, cancel?: Cancel): Operation<void> {

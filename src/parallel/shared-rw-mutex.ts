@@ -20,11 +20,11 @@ import {
   ImmediateOp,
   joinHolders,
   KIND,
+  locationOf,
   registerShared,
   rwMutex,
+  type SharedLocation,
   SharedObject,
-  type Site,
-  siteOf,
 } from "../workers/index.ts";
 import type { SharedLocker } from "./shared-mutex.ts";
 
@@ -41,18 +41,18 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
    * @param at internal: the location of an existing SharedRWMutex.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(at?: Site) {
+  constructor(at?: SharedLocation) {
     super(at, plan);
-    const site = siteOf(this);
-    const { agent, address } = site;
-    this.#thread = agent.thread.owner;
+    const location = locationOf(this);
+    const { agent, address } = location;
+    this.#thread = agent.thread.threadNumber;
     this.#writing = new BlockingOp(agent, address, new WaitQueue("sync.RWMutex.Lock", this), {
       step: rwMutex.lockForWriting,
       withdrawn: rwMutex.writerWithdrawn,
       conclude: () => new Guard(this),
     });
     this.#unlocking = new ImmediateOp(agent, address, rwMutex.unlockWriter);
-    this.#readSide = new ReadSide(site, this);
+    this.#readSide = new ReadSide(location, this);
   }
 
   #request(): number {
@@ -142,12 +142,12 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
    * may be half changed.
    */
   get ownerDied(): boolean {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + rwMutex.OWNER_DIED) === 1;
   }
 
   describe(): string {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     const { words } = agent.heap;
     const writes = Atomics.load(words, address + rwMutex.WRITER) !== 0;
     const readers = Atomics.load(words, address + rwMutex.READERS);
@@ -170,7 +170,7 @@ export class ReadSide implements SharedLocker, WaitedOn {
   readonly #unlocking: ImmediateOp;
   readonly #holder: number;
 
-  constructor({ agent, address }: Site, rw: SharedRWMutex) {
+  constructor({ agent, address }: SharedLocation, rw: SharedRWMutex) {
     this.rw = rw;
     this.#holder = joinHolders(agent, address, rwMutex.HOLDERS);
     this.#reading = new BlockingOp(agent, address, new WaitQueue("sync.RWMutex.RLock", this), {

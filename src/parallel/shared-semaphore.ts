@@ -21,11 +21,11 @@ import {
   ImmediateOp,
   joinHolders,
   KIND,
+  locationOf,
   registerShared,
+  SharedLocation,
   SharedObject,
-  Site,
   semaphore,
-  siteOf,
 } from "../workers/index.ts";
 
 const plan = { kind: KIND.semaphore, words: semaphore.SEMAPHORE_WORDS };
@@ -43,14 +43,14 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
    * @throws {SemaphoreSizeError} if `size` is not a whole number from 0 to 2,147,483,647.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(size: number | Site) {
-    if (!(size instanceof Site)) checkSize(size);
-    super(size instanceof Site ? size : undefined, {
+  constructor(size: number | SharedLocation) {
+    if (!(size instanceof SharedLocation)) checkSize(size);
+    super(size instanceof SharedLocation ? size : undefined, {
       ...plan,
       init: (words, address) =>
         semaphore.initSemaphore(words, address, size as number, size as number),
     });
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     this.size = agent.heap.words[address + semaphore.LIMIT] as number;
     this.#holder = joinHolders(agent, address, semaphore.HOLDERS);
     this.#acquiring = new BlockingOp(agent, address, new WaitQueue("semaphore.Acquire", this), {
@@ -113,7 +113,7 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   }
 
   describe(): string {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     const free = Atomics.load(agent.heap.words, address + semaphore.FREE);
     return `shared semaphore ${address} (${this.size - free} of ${this.size} held)`;
   }

@@ -21,10 +21,10 @@ import {
   DONE,
   ImmediateOp,
   KIND,
+  locationOf,
   registerShared,
+  type SharedLocation,
   SharedObject,
-  type Site,
-  siteOf,
 } from "../workers/index.ts";
 
 const plan = { kind: KIND.waitGroup, words: counter.COUNTER_WORDS };
@@ -40,9 +40,9 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
    * @param at internal: the location of an existing SharedWaitGroup.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(at?: Site) {
+  constructor(at?: SharedLocation) {
     super(at, plan);
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("sync.WaitGroup.Wait", this), {
       step: counter.waitForZero,
       conclude: (outcome) => {
@@ -53,7 +53,7 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
   }
 
   get #count(): number {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + counter.COUNT);
   }
 
@@ -117,7 +117,7 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
   }
 
   describe(): string {
-    return `shared wait group ${siteOf(this).address} (counter ${this.#count})`;
+    return `shared wait group ${locationOf(this).address} (counter ${this.#count})`;
   }
 
   [WAITING](cancel?: Cancel): Operation<void> {

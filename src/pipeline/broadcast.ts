@@ -20,7 +20,7 @@ import { operation, type Parked } from "../runtime/operation.ts";
 import { warnOfOptionsIn, warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { park, ready } from "../runtime/scheduler.ts";
-import { countCall } from "../runtime/turn.ts";
+import { countCall } from "../runtime/time-slice.ts";
 import { type Failure, suppress } from "../runtime/unreported-errors.ts";
 import { nextWaitedOnId, WaitQueue } from "../runtime/waiter.ts";
 import { Cancellation } from "./cancelling.ts";

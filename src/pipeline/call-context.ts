@@ -6,7 +6,7 @@
  * - A context ends with the caller's context. That of `map` also ends when the calls are cancelled before its result was
  *   handed over, and that of `retry` when its attempt fails or takes too long.
  * - Otherwise it never ends. The caller's context keeps it alive only while something waits for it or listens to its signal.
- * - Many clients never remove their listeners, so a caller's context holds only the latest MOST_HELD calls that have one.
+ * - Many clients never remove their listeners, so a caller's context holds only the latest MOST_KEPT calls that have one.
  *   Beyond those, the result keeps its call alive, unless it is certain that nobody listens.
  */
 
@@ -23,8 +23,8 @@ import { hidesListeners } from "../runtime/platform/signal-listeners.ts";
 import { isMainThread } from "../runtime/threads.ts";
 
 /** The calls that each caller's context holds for their listeners, the oldest first. */
-const heldCalls = new WeakMap<CancelContext, Set<LooseContext>>();
-const MOST_HELD = 1000;
+const keptCalls = new WeakMap<CancelContext, Set<LooseContext>>();
+const MOST_KEPT = 1000;
 
 /** The contexts that each result keeps alive, the oldest first. */
 const callsOfResults = new WeakMap<object, Set<CancelContext>>();
@@ -69,8 +69,8 @@ function isAsyncIterable(value: unknown): boolean {
 
 class LooseContext extends ListenedContext {
   #hasListeners = false;
-  /** The set of `heldCalls` in which it is; null if it is not held for its listeners. */
-  #heldIn: Set<LooseContext> | null = null;
+  /** The set of `keptCalls` in which it is; null if it is not kept for its listeners. */
+  #keptIn: Set<LooseContext> | null = null;
   /** Makes its result stop keeping it alive; null unless that does so only for its listeners. */
   #leaveResult: (() => void) | null = null;
 
@@ -117,20 +117,20 @@ class LooseContext extends ListenedContext {
 
   #holdAsLatest(): void {
     if (this.hasEnded) return;
-    if (this.#heldIn === null) this.holdAlive();
-    else this.#heldIn.delete(this);
+    if (this.#keptIn === null) this.holdAlive();
+    else this.#keptIn.delete(this);
     const caller = this.#caller;
-    const calls = heldCalls.get(caller) ?? new Set();
-    heldCalls.set(caller, calls.add(this));
-    this.#heldIn = calls;
-    if (calls.size <= MOST_HELD) return;
+    const calls = keptCalls.get(caller) ?? new Set();
+    keptCalls.set(caller, calls.add(this));
+    this.#keptIn = calls;
+    if (calls.size <= MOST_KEPT) return;
     const [oldest] = calls;
     (oldest as LooseContext).#dropHold();
   }
 
   #dropHold(): void {
-    if (this.#heldIn?.delete(this)) this.releaseHold();
-    this.#heldIn = null;
+    if (this.#keptIn?.delete(this)) this.releaseHold();
+    this.#keptIn = null;
   }
 
   /** The nearest context above that has a cancel function, so that nested calls share one bound; or else the topmost. */

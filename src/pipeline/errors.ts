@@ -6,16 +6,16 @@ import { textOf } from "../runtime/panic.ts";
 /** A source is neither a channel nor iterable. */
 export class SourceError extends TypeError {
   override readonly name = "SourceError";
-  constructor(word: string, source: unknown) {
-    super(`${word}: ${describe(source)} is neither a channel nor iterable`);
+  constructor(caller: string, source: unknown) {
+    super(`${caller}: ${describe(source)} is neither a channel nor iterable`);
   }
 }
 
 /** The limit of calls at a time is neither a whole number from 1 nor Infinity. */
 export class ConcurrencyError extends RangeError {
   override readonly name = "ConcurrencyError";
-  constructor(word: string, limit: unknown) {
-    super(`${word}: limit ${describe(limit)} is neither a whole number from 1 nor Infinity`);
+  constructor(caller: string, limit: unknown) {
+    super(`${caller}: limit ${describe(limit)} is neither a whole number from 1 nor Infinity`);
   }
 }
 
@@ -61,8 +61,8 @@ export class RateError extends RangeError {
 /** A number of events is not a whole number from 0. */
 export class EventsError extends RangeError {
   override readonly name = "EventsError";
-  constructor(word: string, n: unknown) {
-    super(`RateLimiter.${word}: n is ${describe(n)}, not a whole number from 0`);
+  constructor(caller: string, n: unknown) {
+    super(`RateLimiter.${caller}: n is ${describe(n)}, not a whole number from 0`);
   }
 }
 

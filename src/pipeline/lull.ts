@@ -2,18 +2,18 @@
  * A lull: the moment at which all that was ready has run, and only timers and I/O can wake anything.
  *
  * Invariants:
- * - It comes before the next timer or I/O callback, unless the scheduler has ended a turn meanwhile.
+ * - It comes before the next timer or I/O callback, unless the scheduler has ended a time slice meanwhile.
  * - In a program that is never idle, it is declared after a limited number of rounds.
  * - In a simulation it takes no time, and comes before `allBlocked` returns.
  */
 
 import { startTimer } from "../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../runtime/platform/tasks.ts";
-import { sched } from "../runtime/sched.ts";
+import { sched } from "../runtime/running.ts";
 import { isIdle } from "../runtime/scheduler.ts";
 
-/** A round is a turn or, in a simulation that takes steps, about one step. */
-const MOST_TURNS = 8;
+/** A round is a time slice or, in a simulation that takes steps, about one step. */
+const MOST_SLICES = 8;
 const MOST_STEPS = 1000;
 
 export class Lull {
@@ -50,7 +50,7 @@ export class Lull {
     // Idle twice in a row, since a wake-up may be put off until the promise jobs have run, as by `process.nextTick`.
     const isQuiet = isIdle() && (this.#wasIdle || sched.stepping);
     this.#wasIdle = isIdle();
-    if (isQuiet || ++this.#rounds > (sched.stepping ? MOST_STEPS : MOST_TURNS)) {
+    if (isQuiet || ++this.#rounds > (sched.stepping ? MOST_STEPS : MOST_SLICES)) {
       this.#isAwaited = false;
       this.#onLull();
     } else this.#nextRound(this.#wasIdle ? afterMicrotasks : macrotask);

@@ -77,26 +77,26 @@ export function mapUnordered<T, R>(
 }
 
 function start<T, R>(
-  word: "map" | "mapUnordered",
+  caller: "map" | "mapUnordered",
   source: Source<T>,
   fn: Mapper<T, R>,
   options: MapOptions,
   cancel: Cancel | undefined,
 ): Stream<R> {
-  if (typeof fn !== "function") throw new NotAFunctionError(word, fn);
+  if (typeof fn !== "function") throw new NotAFunctionError(caller, fn);
   const limit = options?.limit;
   if (!(limit >= 1 && (Number.isSafeInteger(limit) || limit === Number.POSITIVE_INFINITY))) {
-    throw new ConcurrencyError(word, limit);
+    throw new ConcurrencyError(caller, limit);
   }
-  warnOfUnknown(word, options, OPTIONS);
-  if (cancel !== options) warnOfOptionsIn(word, cancel, OPTIONS);
+  warnOfUnknown(caller, options, OPTIONS);
+  if (cancel !== options) warnOfOptionsIn(caller, cancel, OPTIONS);
   const cancellation = new Cancellation(cancel, options);
-  const reader = readerOf(word, source);
+  const reader = readerOf(caller, source);
   const plan = {
     reader,
     fn,
     limit,
-    isOrdered: word === "map",
+    isOrdered: caller === "map",
     stopOnError: options.stopOnError ?? true,
   };
   const mapping: Producer<R> = (out, ctx) => new Mapping(plan, out).run(ctx);

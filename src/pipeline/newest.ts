@@ -40,15 +40,15 @@ export function debounce<T>(source: Source<T>, quietMs: number, cancel?: Cancel)
 
 /** Emits nothing for `pauseMs` milliseconds after a value was sent, or received, whichever `pauseAfter` says. */
 function newest<T>(
-  word: string,
+  caller: string,
   source: Source<T>,
   pauseMs: number,
   pauseAfter: "sent" | "received",
   cancel: Cancel | undefined,
 ): Stream<T> {
-  checkDuration(word, pauseMs);
-  const values = channelOf(word, source);
-  const inputs = [readerOf(word, values)];
+  checkDuration(caller, pauseMs);
+  const values = channelOf(caller, source);
+  const inputs = [readerOf(caller, values)];
   return new Stream<T>(inputs, new Cancellation(cancel), function* (out, ctx) {
     const timer = newTimer(Number.POSITIVE_INFINITY);
     let open = true;

@@ -226,8 +226,8 @@ export class RateLimiter {
     return this.#awaited + this.#reserved - first.reservedBefore;
   }
 
-  #reserve(word: string, n: number, withinMs: number): Reservation | null {
-    if (!Number.isSafeInteger(n) || n < 0) throw new EventsError(word, n);
+  #reserve(caller: string, n: number, withinMs: number): Reservation | null {
+    if (!Number.isSafeInteger(n) || n < 0) throw new EventsError(caller, n);
     const atNs = nowNs();
     if (this.#perSecond === Number.POSITIVE_INFINITY) return new Reservation(atNs, () => {});
     if (!this.#waiters.empty && this.#tokensAt(atNs) >= 0) this.#serve(); // their timer is late

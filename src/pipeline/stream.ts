@@ -27,7 +27,7 @@ import { GOEXIT } from "../runtime/panic.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { fail, park, ready } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
-import { countCall } from "../runtime/turn.ts";
+import { countCall } from "../runtime/time-slice.ts";
 import type { Failure } from "../runtime/unreported-errors.ts";
 import { CALL, WaitQueue } from "../runtime/waiter.ts";
 import { wait } from "../sync/operations.ts";

@@ -7,34 +7,34 @@
  * alive: a reachable channel, a timer, a pending promise.
  *
  * Invariants:
- * - The HELD oldest and the newest entries of each list never age. Reports of small programs are therefore
+ * - The OLDEST_KEPT oldest and the newest entries of each list never age. Reports of small programs are therefore
  *   complete, and short-lived goroutines cost nothing extra.
  * - Nothing ages during a simulation, whose seeds must replay, or during a leak check.
  */
 
 import { onCollection } from "./platform/tasks.ts";
-import { sched } from "./sched.ts";
+import { sched } from "./running.ts";
 
 /** The number of oldest entries in each list that never age. */
-export const HELD = 1000;
+export const OLDEST_KEPT = 1000;
 /** The number of entries that age at once. Creating a WeakRef costs about as much as starting a goroutine. */
 export const BATCH = 1000;
 
 // Cloudflare's workerd has neither class before compatibility date 2025-05-05.
-let holds = typeof WeakRef === "function" && typeof FinalizationRegistry === "function" ? 0 : 1;
+let pauses = typeof WeakRef === "function" && typeof FinalizationRegistry === "function" ? 0 : 1;
 
 /** Whether entries may age now. */
 export function mayAge(): boolean {
-  return holds === 0 && !sched.simulated;
+  return pauses === 0 && !sched.simulated;
 }
 
 /** Disables aging until the returned function is called. */
-export function holdAll(): () => void {
-  let holding = true;
-  holds++;
+export function pauseAging(): () => void {
+  let isPaused = true;
+  pauses++;
   return () => {
-    if (holding) holds--;
-    holding = false;
+    if (isPaused) pauses--;
+    isPaused = false;
   };
 }
 

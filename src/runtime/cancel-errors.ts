@@ -107,17 +107,17 @@ export function judge(error: unknown, reasons: readonly unknown[]): Verdict {
 /** Reports whether `test` holds for `error`, or else in this way for each error that it wraps. */
 function consistsOf(error: unknown, test: (error: unknown) => boolean): boolean {
   const found = new Set([error]);
-  let hasHeld = false;
+  let hasPassed = false;
   for (const each of found) {
     if (test(each)) {
-      hasHeld = true;
+      hasPassed = true;
       continue;
     }
     const wrapped = wrappedBy(each);
     if (wrapped.length === 0) return false;
     for (const inner of wrapped) found.add(inner);
   }
-  return hasHeld;
+  return hasPassed;
 }
 
 function hasCancelledPart(error: unknown): boolean {
@@ -137,7 +137,7 @@ function looksCancelled(error: unknown): boolean {
   try {
     const { name, message, code, constructor: kind } = error as Error & { code?: unknown };
     if (message === GIVEN_UP) return false;
-    const saysSo = (word: unknown) => typeof word === "string" && /abort|cancel/i.test(word);
+    const saysSo = (text: unknown) => typeof text === "string" && /abort|cancel/i.test(text);
     return [name, kind?.name, code].some(saysSo) || CUT_OFF.test(String(code));
   } catch {
     return false;

@@ -162,7 +162,7 @@ let readClock: () => number = monotonicMs;
 let overdue: RealTimer[] = [];
 
 /**
- * Installs another clock and returns the previous one. The owner of the new clock must call `clockMoved` each
+ * Installs another clock and returns the previous one. The caller must call `clockMoved` each
  * time it advances.
  */
 export function swapClock(next: Clock): Clock {

@@ -6,7 +6,7 @@
  */
 
 import { diagnosticsChannel } from "./platform/host.ts";
-import type { Owner, Waiter } from "./waiter.ts";
+import type { AnyGoroutine, Waiter } from "./waiter.ts";
 
 /** A goroutine or thread has started: `{ goroutine }`, with its id and name. */
 export const starts = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:start");
@@ -29,12 +29,12 @@ export const workerStarts = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:wo
 export const workerEnds = /* @__PURE__ */ diagnosticsChannel("goroutine-kit:worker:end");
 
 /** The identity of a goroutine, as events contain it. */
-export function identityOf({ id, name }: Owner): Owner {
+export function identityOf({ id, name }: AnyGoroutine): AnyGoroutine {
   return { id, name };
 }
 
 /** Publishes that the wait of `w`, which is still parked, is about to be cancelled or to time out. */
 export function publishInterrupt(w: Waiter, reason: string, on: string, error: unknown): void {
-  const { owner } = w;
-  interrupts.publish({ goroutine: owner && identityOf(owner), reason, on, error });
+  const goroutine = w.owner;
+  interrupts.publish({ goroutine: goroutine && identityOf(goroutine), reason, on, error });
 }

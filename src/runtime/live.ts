@@ -13,13 +13,20 @@
  *   Any that disappear without ending were collected.
  */
 
-import { afterCollection, BATCH, collections, countCollections, HELD, mayAge } from "./aging.ts";
+import {
+  afterCollection,
+  BATCH,
+  collections,
+  countCollections,
+  mayAge,
+  OLDEST_KEPT,
+} from "./aging.ts";
 import { ends, identityOf, leaks, starts } from "./diagnostics.ts";
 import { type GoroutineLeak, observed } from "./observer.ts";
 import { startStack } from "./panic.ts";
+import type { Live } from "./running.ts";
 import { type GoroutineFunction, runQueueLength } from "./runqueue.ts";
-import type { Live } from "./sched.ts";
-import { type Owner, recentQueues } from "./waiter.ts";
+import { type AnyGoroutine, recentQueues } from "./waiter.ts";
 
 /** The id of every Kind. */
 const AGED = -1;
@@ -134,7 +141,7 @@ let list: Live = emptyList();
 let count = 0;
 let aged = new Aged();
 /** The length of the list at which goroutines start to age. */
-let ageAt = HELD + 2 * BATCH;
+let ageAt = OLDEST_KEPT + 2 * BATCH;
 let lastId = 0;
 let numbers: Map<string, number> = new Map();
 
@@ -207,8 +214,8 @@ function publishEnd(g: Live): void {
 }
 
 /** Whether the goroutine has not ended yet. */
-export function lives(owner: Owner): boolean {
-  return "newer" in owner && owner.newer !== null;
+export function lives(goroutine: AnyGoroutine): boolean {
+  return "newer" in goroutine && goroutine.newer !== null;
 }
 
 /** The number of goroutines that have started and not ended. */
@@ -217,23 +224,23 @@ export function liveCount(): number {
 }
 
 /** All live goroutines, oldest first. */
-export function liveGoroutines(): Owner[] {
-  const all: Owner[] = [];
+export function liveGoroutines(): AnyGoroutine[] {
+  const all: AnyGoroutine[] = [];
   for (let g = list.older; g !== null; g = g.older) all.push(g);
   const old = aged.list();
   return old.length === 0 ? all.reverse() : all.concat(old).sort((a, b) => a.id - b.id);
 }
 
-/** Ages goroutines between the BATCH newest and the HELD oldest. */
+/** Ages goroutines between the BATCH newest and the OLDEST_KEPT oldest. */
 function age(): void {
   ageAt = count + BATCH;
   countCollections();
   // After a burst of starts, wait to see which goroutines are long-lived.
   if (!mayAge() || runQueueLength() > BATCH) return;
-  const reasons = new Map<Owner, string>();
+  const reasons = new Map<AnyGoroutine, string>();
   const waiters = findWaitReasons(reasons);
   let place = 0;
-  const oldest = count - HELD;
+  const oldest = count - OLDEST_KEPT;
   for (let g = list.older; g !== null && place < oldest; place++) {
     const { older, newer } = g;
     if (place >= BATCH && g.stays !== true) {
@@ -250,20 +257,20 @@ function age(): void {
 }
 
 /** Adds the wait reasons of the goroutines that may age to `reasons`. Returns the number of waiters that it has visited. */
-function findWaitReasons(reasons: Map<Owner, string>): number {
+function findWaitReasons(reasons: Map<AnyGoroutine, string>): number {
   let waiters = 0;
   for (const queue of recentQueues()) {
     for (let w = queue.first; w !== null; w = w.later) {
       waiters++;
-      const owner = w.owner as Live | null;
-      if (owner?.older) reasons.set(owner, w.isCase ? "select" : queue.reason);
+      const goroutine = w.owner as Live | null;
+      if (goroutine?.older) reasons.set(goroutine, w.isCase ? "select" : queue.reason);
     }
   }
   return waiters;
 }
 
 afterCollection(() => {
-  if (count >= HELD + 2 * BATCH) age();
+  if (count >= OLDEST_KEPT + 2 * BATCH) age();
   aged.count();
 });
 
@@ -305,7 +312,7 @@ export function swapWorld(world: World): World {
   lastId = world.lastId;
   numbers = world.numbers;
   aged = world.aged;
-  ageAt = Math.max(HELD + BATCH, count) + BATCH;
+  ageAt = Math.max(OLDEST_KEPT + BATCH, count) + BATCH;
   return before;
 }
 

@@ -8,8 +8,8 @@
  */
 
 import { failLater, throwUncaught } from "./platform/exit.ts";
-import { currentOwner } from "./sched.ts";
-import type { Owner, WaitedOn, Waiter } from "./waiter.ts";
+import { currentGoroutine } from "./running.ts";
+import type { AnyGoroutine, WaitedOn, Waiter } from "./waiter.ts";
 import { CALL_FAILURE, FAILURE, THROW } from "./waiter.ts";
 
 /** A goroutine, or a thread of `goroutine-kit/threading`. */
@@ -98,7 +98,7 @@ export interface Observer {
 
 /** A WaitInfo with the waiter it describes. */
 export class Wait implements WaitInfo {
-  readonly goroutine: Owner | null;
+  readonly goroutine: AnyGoroutine | null;
   readonly reason: string;
   readonly waiter: Waiter;
   readonly #on: readonly WaitedOn[];
@@ -139,8 +139,8 @@ function emit<E extends keyof Observer>(
 /** One end of a value's passage through a channel. */
 type Party = Waiter | "caller" | "buffer";
 
-function ownerOf(party: Party): Owner | "buffer" | null {
-  if (party === "caller") return currentOwner();
+function goroutineOf(party: Party): AnyGoroutine | "buffer" | null {
+  if (party === "caller") return currentGoroutine();
   return party === "buffer" ? party : party.owner;
 }
 
@@ -148,15 +148,15 @@ function ownerOf(party: Party): Owner | "buffer" | null {
 class Watch {
   readonly #waits = new WeakMap<Waiter, Wait>();
 
-  started(g: Owner): void {
+  started(g: AnyGoroutine): void {
     emit("started", g);
   }
 
-  ended(g: Owner): void {
+  ended(g: AnyGoroutine): void {
     emit("ended", g);
   }
 
-  panicked(g: Owner, error: unknown): void {
+  panicked(g: AnyGoroutine, error: unknown): void {
     emit("panicked", g, error);
   }
 
@@ -184,15 +184,15 @@ class Watch {
   }
 
   passed(channel: WaitedOn, from: Party, to: Party, value: unknown): void {
-    emit("passed", { channel, from: ownerOf(from), to: ownerOf(to), value });
+    emit("passed", { channel, from: goroutineOf(from), to: goroutineOf(to), value });
   }
 
-  stepped(g: Owner | null): void {
+  stepped(g: AnyGoroutine | null): void {
     emit("stepped", g);
   }
 }
 
-/** `watch` forwards events to the observers; null if there are none. A field, for the reason given in sched.ts. */
+/** `watch` forwards events to the observers; null if there are none. A field, for the reason given in running.ts. */
 export const observed: { watch: Watch | null } = { watch: null };
 
 /** Registers an observer of this thread's goroutines. Returns a function that removes it. */

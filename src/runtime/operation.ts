@@ -20,15 +20,15 @@
 
 import { MAKER, type Maker, sharedByCopies, thisCopy } from "./copies.ts";
 import type { Goroutine } from "./goroutine.ts";
-import * as state from "./sched.ts";
-import { hold } from "./scheduler.ts";
-import * as turns from "./turn.ts";
-import type { Owner } from "./waiter.ts";
+import * as state from "./running.ts";
+import { postpone } from "./scheduler.ts";
+import * as slices from "./time-slice.ts";
+import type { AnyGoroutine } from "./waiter.ts";
 import * as waiters from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const sched = state.sched;
-const spend = turns.spend;
+const spend = slices.spend;
 const GOROUTINE = waiters.GOROUTINE;
 
 declare const parked: unique symbol;
@@ -104,7 +104,7 @@ export function performer(): Goroutine {
 }
 
 // Returns the running goroutine of each copy of this package.
-const runningByCopy = sharedByCopies<(() => Owner | null)[]>("running", () => []);
+const runningByCopy = sharedByCopies<(() => AnyGoroutine | null)[]>("running", () => []);
 runningByCopy.push(() => sched.running);
 
 function performerOfOtherCopy(): Goroutine {
@@ -124,10 +124,10 @@ export function performed<T>(g: Goroutine, completed: boolean): Iterator<Parked,
 
 function holdParked(g: Goroutine): void {
   g.parking = true;
-  hold(g);
+  postpone(g);
 }
 
-/** Like `performed`, for a completed operation that need not count towards the turn. */
+/** Like `performed`, for a completed operation that need not count towards the time slice. */
 export function resultOf<T>(g: Goroutine): Iterator<Parked, T, unknown> {
   return g as unknown as Iterator<Parked, T, unknown>;
 }

@@ -10,7 +10,7 @@ import { isCancellation } from "./cancel-errors.ts";
 import { identityOf, panics } from "./diagnostics.ts";
 import { observed } from "./observer.ts";
 import { throwUncaught } from "./platform/exit.ts";
-import type { Owner } from "./waiter.ts";
+import type { AnyGoroutine } from "./waiter.ts";
 
 const CANCELLATION_ADVICE =
   "\nA cancellation must not escape a goroutine. Start it with group.go() of an errgroup, or catch the error: if (!errorIs(error, ctx.err())) throw error;";
@@ -22,15 +22,18 @@ export class PanicError extends Error {
   readonly goroutine: number;
 
   /** `note` is appended to the message; a simulation uses it to name its seed. */
-  constructor(owner: Owner, cause: unknown, note = "") {
+  constructor(goroutine: AnyGoroutine, cause: unknown, note = "") {
     const what = textOf(cause);
-    const started = startStack(owner);
+    const started = startStack(goroutine);
     const where = started === undefined ? "" : `\nstarted by\n${started}`;
     const advice = isCancellation(cause) ? CANCELLATION_ADVICE : "";
-    super(`panic: ${what} [goroutine ${owner.id} (${owner.name})]${where}${note}${advice}`, {
-      cause,
-    });
-    this.goroutine = owner.id;
+    super(
+      `panic: ${what} [goroutine ${goroutine.id} (${goroutine.name})]${where}${note}${advice}`,
+      {
+        cause,
+      },
+    );
+    this.goroutine = goroutine.id;
   }
 }
 
@@ -43,9 +46,9 @@ export function textOf(thrown: unknown): string {
   }
 }
 
-type PanicHandler = (owner: Owner, cause: unknown) => void;
+type PanicHandler = (goroutine: AnyGoroutine, cause: unknown) => void;
 
-let onPanic: PanicHandler = (owner, cause) => throwUncaught(new PanicError(owner, cause));
+let onPanic: PanicHandler = (goroutine, cause) => throwUncaught(new PanicError(goroutine, cause));
 
 /** Installs the handler for errors that escape goroutines and returns the previous one. */
 export function swapPanicHandler(handler: PanicHandler): PanicHandler {
@@ -57,12 +60,12 @@ export function swapPanicHandler(handler: PanicHandler): PanicHandler {
 /** Thrown by Goexit: ends a goroutine and runs its `finally` blocks. */
 export const GOEXIT: unique symbol = Symbol("Goexit");
 
-/** Reports an error that `owner` has thrown. */
-export function panic(owner: Owner, cause: unknown): void {
+/** Reports an error that `goroutine` has thrown. */
+export function panic(goroutine: AnyGoroutine, cause: unknown): void {
   if (cause === GOEXIT) return;
-  onPanic(owner, cause); // first, so that the error of an observer does not hide it
-  if (observed.watch !== null) observed.watch.panicked(owner, cause);
-  if (panics.hasSubscribers) panics.publish({ goroutine: identityOf(owner), error: cause });
+  onPanic(goroutine, cause); // first, so that the error of an observer does not hide it
+  if (observed.watch !== null) observed.watch.panicked(goroutine, cause);
+  if (panics.hasSubscribers) panics.publish({ goroutine: identityOf(goroutine), error: cause });
 }
 
 // ----------------------------------------------------------------------------------- where it was
@@ -86,7 +89,7 @@ export function callerStack(): string {
   return (callers.length > 0 ? callers : frames).join("\n");
 }
 
-let startStacks: WeakMap<Owner, string> | null = null;
+let startStacks: WeakMap<AnyGoroutine, string> | null = null;
 
 /** Starts recording where goroutines are started. */
 export function recordStarts(): void {
@@ -98,12 +101,12 @@ export function recordingStarts(): boolean {
   return startStacks !== null;
 }
 
-/** Records `stack` as the place where `owner` was started. */
-export function recordStart(owner: Owner, stack: string): void {
-  startStacks?.set(owner, stack);
+/** Records `stack` as the place where `goroutine` was started. */
+export function recordStart(goroutine: AnyGoroutine, stack: string): void {
+  startStacks?.set(goroutine, stack);
 }
 
-/** The stack with which `owner` was started, if recorded. */
-export function startStack(owner: Owner): string | undefined {
-  return startStacks?.get(owner);
+/** The stack with which `goroutine` was started, if recorded. */
+export function startStack(goroutine: AnyGoroutine): string | undefined {
+  return startStacks?.get(goroutine);
 }

@@ -15,7 +15,7 @@ import { startStack } from "./panic.ts";
 import { selectOf } from "./selecting.ts";
 import { otherThreads } from "./threads.ts";
 import { tracing, waitStack } from "./trace.ts";
-import { type Owner, occupiedQueues, type Waiter } from "./waiter.ts";
+import { type AnyGoroutine, occupiedQueues, type Waiter } from "./waiter.ts";
 
 /** One parked wait. */
 export interface ParkedWait {
@@ -56,11 +56,11 @@ export interface Snapshot {
  */
 export function snapshot(isAtRest = true): Snapshot {
   const live = liveGoroutines();
-  const waits = new Map<Owner, ParkedWait[]>(live.map((g) => [g, []]));
+  const waits = new Map<AnyGoroutine, ParkedWait[]>(live.map((g) => [g, []]));
   const unattributed: ParkedWait[] = [];
-  for (const { owner, wait } of parkedWaits()) {
+  for (const { goroutine, wait } of parkedWaits()) {
     // A wait whose goroutine has ended belongs to nobody.
-    const those = owner === null ? undefined : waits.get(owner);
+    const those = goroutine === null ? undefined : waits.get(goroutine);
     (those ?? unattributed).push(wait);
   }
   const silent = live.filter((g) => waits.get(g)?.length === 0 && !(g instanceof Goroutine));
@@ -78,8 +78,8 @@ export function snapshot(isAtRest = true): Snapshot {
   return { goroutines, unattributed };
 }
 
-function parkedWaits(): { owner: Owner | null; wait: ParkedWait }[] {
-  const waits: { owner: Owner | null; wait: ParkedWait }[] = [];
+function parkedWaits(): { goroutine: AnyGoroutine | null; wait: ParkedWait }[] {
+  const waits: { goroutine: AnyGoroutine | null; wait: ParkedWait }[] = [];
   const seen = new Set<unknown>();
   for (const queue of occupiedQueues()) {
     for (let w = queue.first; w !== null; w = w.later) {
@@ -88,10 +88,13 @@ function parkedWaits(): { owner: Owner | null; wait: ParkedWait }[] {
         if (seen.has(select)) continue;
         seen.add(select);
         const on = select.waitedOn().join(", ");
-        const stack = waitStack(select.owner);
-        waits.push({ owner: w.owner, wait: { ...describeWait(w, "select", on), stack } });
+        const stack = waitStack(select.waiter);
+        waits.push({ goroutine: w.owner, wait: { ...describeWait(w, "select", on), stack } });
       } else {
-        waits.push({ owner: w.owner, wait: describeWait(w, queue.reason, queue.on.describe()) });
+        waits.push({
+          goroutine: w.owner,
+          wait: describeWait(w, queue.reason, queue.on.describe()),
+        });
       }
     }
   }

@@ -4,10 +4,10 @@
  * these two functions.
  *
  * Invariants:
- * - A ready waiter is in exactly one place: resolved, in the run queue, or held.
- * - A waiter is held if it becomes ready after its turn is over. It resumes in the next turn or, in a
+ * - A ready waiter is in exactly one place: resolved, in the run queue, or postponed.
+ * - A waiter is postponed if it becomes ready after its time slice is over. It resumes in the next slice or, in a
  *   simulation, when the seed selects it.
- * - Outside a simulation, waiters resume in the order in which they became ready. A delayed one (late.ts)
+ * - Outside a simulation, waiters resume in the order in which they became ready. A delayed one (wake-delay.ts)
  *   becomes ready at the end of its delay.
  * - Waking a waiter never runs user code synchronously.
  */
@@ -16,11 +16,11 @@ import { coarseSecond, second } from "./clock.ts";
 import * as observers from "./observer.ts";
 import { isolatesRequests } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
+import * as state from "./running.ts";
 import type { Runnable } from "./runqueue.ts";
 import * as runQueue from "./runqueue.ts";
-import * as state from "./sched.ts";
-import * as turns from "./turn.ts";
-import { beginSimulatedTurns, endSimulatedTurns, onTurn } from "./turn.ts";
+import * as slices from "./time-slice.ts";
+import { beginSimulatedSlices, endSimulatedSlices, onSlice } from "./time-slice.ts";
 import * as waiters from "./waiter.ts";
 import {
   failureOf,
@@ -35,8 +35,8 @@ import {
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const observed = observers.observed;
 const sched = state.sched;
-const currentOwner = state.currentOwner;
-const spend = turns.spend;
+const currentGoroutine = state.currentGoroutine;
+const spend = slices.spend;
 const enqueue = runQueue.enqueue;
 const promiseResolved = runQueue.promiseResolved;
 const runOne = runQueue.runOne;
@@ -50,55 +50,55 @@ const LocalWaiter = waiters.Waiter;
 /** The promise shared by all completed waits without a value. */
 export const READY: Promise<void> = /* @__PURE__ */ Promise.resolve();
 
-// ------------------------------------------------------------------------------------------- held
+// ------------------------------------------------------------------------------------------- postponed
 
-/** A goroutine or waiter that can be held. */
+/** A goroutine or waiter that can be postponed. */
 export type Wakeable = Waiter | Runnable;
 
-let held: Wakeable[] = [];
+let postponed: Wakeable[] = [];
 
-/** Counts an operation that completed without waiting. Returns false if it must be held nevertheless. */
+/** Counts an operation that completed without waiting. Returns false if it must be postponed nevertheless. */
 export function proceed(): boolean {
   return spend();
 }
 
 /** Returns the promise of an operation that completed without waiting. */
 export function completed(): Promise<void> {
-  return spend() ? READY : heldPromise(undefined);
+  return spend() ? READY : postponedPromise(undefined);
 }
 
 /** Returns the promise of an operation that completed with `value` without waiting. */
 export function completedWith<T>(value: T): Promise<T> {
-  return spend() ? Promise.resolve(value) : heldPromise(value);
+  return spend() ? Promise.resolve(value) : postponedPromise(value);
 }
 
-/** Holds an operation that has completed with `value` until the next turn. */
-export function heldPromise<T>(value: T): Promise<T> {
+/** Postpones an operation that has completed with `value` until the next time slice. */
+export function postponedPromise<T>(value: T): Promise<T> {
   const { waiter, promise } = asyncWaiter<T>(VALUE);
   waiter.value = value;
-  hold(waiter);
+  postpone(waiter);
   return promise;
 }
 
 /**
- * Calls `wake` now, or in the next turn if this one is over. For promise jobs that wake a generator goroutine, which
+ * Calls `wake` now, or in the next slice if this one is over. For promise jobs that wake a generator goroutine, which
  * the run queue counts only in batches.
  */
-export function inTurn(wake: () => void): void {
+export function withinSlice(wake: () => void): void {
   if (sched.stepping || spend()) wake();
-  else hold(new Waiter(VALUE, wake));
+  else postpone(new Waiter(VALUE, wake));
 }
 
-/** Holds a waiter that is in no queue. */
-export function hold(w: Wakeable): void {
+/** Postpones a waiter that is in no queue. */
+export function postpone(w: Wakeable): void {
   if (isolatesRequests && !sched.simulated) macrotask(() => resume(w));
-  else held.push(w);
-  onHold?.(w);
+  else postponed.push(w);
+  onPostponed?.(w);
 }
 
-onTurn(() => {
-  const batch = held;
-  held = [];
+onSlice(() => {
+  const batch = postponed;
+  postponed = [];
   for (const w of batch) resume(w);
 });
 
@@ -122,7 +122,7 @@ export function parkAsync<T>(queue: WaitQueue, mode: WakeMode, value?: unknown):
   const promise = new Promise<T>((settled) => {
     resolve = settled;
   });
-  const waiter = new LocalWaiter(mode, resolve, currentOwner());
+  const waiter = new LocalWaiter(mode, resolve, currentGoroutine());
   waiter.value = value;
   park(waiter, queue);
   return promise;
@@ -135,7 +135,7 @@ export function asyncWaiter<T>(mode: WakeMode): { waiter: Waiter; promise: Promi
   const promise = new Promise<T>((settled) => {
     resolve = settled as Resume;
   });
-  return { waiter: new LocalWaiter(mode, resolve, currentOwner()), promise };
+  return { waiter: new LocalWaiter(mode, resolve, currentGoroutine()), promise };
 }
 
 /** Resumes `w` with the `value` and `ok` already written into it. This is the only way to wake a waiter. */
@@ -149,12 +149,12 @@ export function ready(w: Waiter): void {
 
 function readyPromise(w: Waiter): void {
   if (spend(1) === true) settle(w);
-  else settleAfterTurn(w);
+  else settleInNextSlice(w);
 }
 
-function settleAfterTurn(w: Waiter): void {
+function settleInNextSlice(w: Waiter): void {
   if (isolatesRequests && !sched.simulated) settle(w);
-  else held.push(w);
+  else postponed.push(w);
 }
 
 /** Resumes `w` by throwing `error` at the point where it waits. */
@@ -164,9 +164,9 @@ export function fail(w: Waiter, error: unknown): void {
   ready(w);
 }
 
-/** Makes a goroutine runnable. The run queue counts it towards the turn when it runs. */
+/** Makes a goroutine runnable. The run queue counts it towards the time slice when it runs. */
 export function makeRunnable(g: Runnable): void {
-  if (sched.stepping === true) hold(g);
+  if (sched.stepping === true) postpone(g);
   else enqueue(g);
 }
 
@@ -188,50 +188,50 @@ function outcomeOf({ mode, value, ok }: Waiter): unknown {
 
 // -------------------------------------------------------------------------------------- simulation
 
-let heldOutside: Wakeable[] = [];
+let postponedOutside: Wakeable[] = [];
 let runnableOutside: Runnable[] = [];
-let onHold: ((w: Wakeable) => void) | null = null;
+let onPostponed: ((w: Wakeable) => void) | null = null;
 
-/** Calls `listener` when a goroutine, or an operation that did not wait, is held; null ends that. */
-export function watchHolds(listener: ((w: Wakeable) => void) | null): void {
-  onHold = listener;
+/** Calls `listener` when a goroutine, or an operation that did not wait, is postponed; null ends that. */
+export function watchPostponed(listener: ((w: Wakeable) => void) | null): void {
+  onPostponed = listener;
 }
 
-/** Sets aside all that is ready. If the simulation `takesSteps`, every operation is held for it to choose from. */
+/** Sets aside all that is ready. If the simulation `takesSteps`, every operation is postponed for it to choose from. */
 export function beginSimulation(takesSteps: boolean): void {
-  beginSimulatedTurns(takesSteps);
-  heldOutside = held;
-  held = [];
+  beginSimulatedSlices(takesSteps);
+  postponedOutside = postponed;
+  postponed = [];
   runnableOutside = swapRunQueue([]);
 }
 
-/** Returns to real turns and drops whatever the simulation still held. */
+/** Returns to real time slices and drops whatever the simulation still postponed. */
 export function endSimulation(): void {
-  held = heldOutside;
-  heldOutside = [];
+  postponed = postponedOutside;
+  postponedOutside = [];
   swapRunQueue(runnableOutside.splice(0));
-  endSimulatedTurns();
+  endSimulatedSlices();
 }
 
 /** Whether nothing is ready once promise jobs have run: all goroutines are waiting. */
 export function isIdle(): boolean {
-  return held.length === 0 && runQueueLength() === 0;
+  return postponed.length === 0 && runQueueLength() === 0;
 }
 
-/** The number of held waiters. */
-export function heldCount(): number {
-  return held.length;
+/** The number of postponed waiters. */
+export function postponedCount(): number {
+  return postponed.length;
 }
 
-export function heldAt(index: number): Wakeable {
-  return held[index] as Wakeable;
+export function postponedAt(index: number): Wakeable {
+  return postponed[index] as Wakeable;
 }
 
-/** Resumes the held waiter at `index`; used by simulations. */
-export function release(index: number): void {
-  const w = held[index] as Wakeable;
-  const end = held.pop() as Wakeable;
-  if (w !== end) held[index] = end;
+/** Resumes the postponed waiter at `index`; used by simulations. */
+export function resumePostponed(index: number): void {
+  const w = postponed[index] as Wakeable;
+  const end = postponed.pop() as Wakeable;
+  if (w !== end) postponed[index] = end;
   if (w.mode <= START) runOne(w as Runnable);
   else settle(w as Waiter);
 }

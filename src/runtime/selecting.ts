@@ -16,7 +16,7 @@ import * as observers from "./observer.ts";
 import { randomBelow } from "./random.ts";
 import * as scheduler from "./scheduler.ts";
 import * as waiters from "./waiter.ts";
-import { CLAIM, type Owner, Waiter, type WaitQueue } from "./waiter.ts";
+import { type AnyGoroutine, CLAIM, Waiter, type WaitQueue } from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const observed = observers.observed;
@@ -45,7 +45,7 @@ export interface RemoteSelect {
 /** A parked select. */
 export class SelectWait {
   /** The waiter of the goroutine. Its value becomes the event of the winning case. */
-  owner: Waiter = nobody;
+  waiter: Waiter = nobody;
   /** Set if a signal can end the wait. */
   cancellation: SelectCancellation | null = null;
   /** Set by the first case that other threads can complete. */
@@ -55,10 +55,10 @@ export class SelectWait {
   /** Its waiters in each queue that has several of them, in the order of the queue. */
   #neighbours: Map<WaitQueue | null, CaseWaiter[]> | null = null;
 
-  /** Returns a select without cases on behalf of `owner`. */
-  static of(owner: Waiter): SelectWait {
+  /** Returns a select without cases on behalf of `waiter`. */
+  static of(waiter: Waiter): SelectWait {
     const select = pool.pop() ?? new SelectWait();
-    select.owner = owner;
+    select.waiter = waiter;
     return select;
   }
 
@@ -109,7 +109,7 @@ export class SelectWait {
     const cases = this.#waiters.slice(0, this.#count).map(({ key, queue }) => ({
       describe: () => (queue === null ? key : `${key}: ${queue.on.describe()}`),
     }));
-    observed.watch.parked(this.owner, "select", cases);
+    observed.watch.parked(this.waiter, "select", cases);
   }
 
   /** Starts to wait on other threads as well. From now on, the waiters on this thread must be claimed. */
@@ -139,7 +139,7 @@ export class SelectWait {
     this.remote = null;
     if (this.cancellation !== null) this.cancellation.disarm();
     this.cancellation = null;
-    this.owner = nobody;
+    this.waiter = nobody;
     this.#count = 0;
     this.#neighbours = null;
     if (pool.length < LARGEST_POOL) pool.push(this);
@@ -165,8 +165,8 @@ export class CaseWaiter extends Waiter {
     this.select = select;
   }
 
-  override get owner(): Owner | null {
-    return this.select.owner.owner;
+  override get owner(): AnyGoroutine | null {
+    return this.select.waiter.owner;
   }
 
   override get isCase(): boolean {
@@ -180,14 +180,14 @@ export class CaseWaiter extends Waiter {
 
 function fired(w: CaseWaiter): void {
   const { select, key, value, ok, mode } = w;
-  const { owner } = select;
+  const { waiter } = select;
   select.end();
   if (mode === CALL_FAILURE) {
-    fail(owner, value);
+    fail(waiter, value);
     return;
   }
-  owner.value = { case: key, value, ok };
-  ready(owner);
+  waiter.value = { case: key, value, ok };
+  ready(waiter);
 }
 
 /**
@@ -208,13 +208,13 @@ class SelectCancellation implements Listener {
   abort(): void {
     const select = this.#select;
     if (!select.claim()) return; // what another thread has decided stays decided
-    const { owner } = select;
+    const { waiter } = select;
     const { reason } = this.#signal;
     if (interrupts.hasSubscribers) {
-      publishInterrupt(owner, "select", select.waitedOn().join(", "), reason);
+      publishInterrupt(waiter, "select", select.waitedOn().join(", "), reason);
     }
     select.end();
-    fail(owner, reason);
+    fail(waiter, reason);
   }
 
   disarm(): void {

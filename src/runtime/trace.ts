@@ -7,8 +7,8 @@ import { observe, type Wait } from "./observer.ts";
 import { callerStack, recordStarts } from "./panic.ts";
 import { asyncLocal } from "./platform/async-context.ts";
 import { environment } from "./platform/host.ts";
-import { followOwners, sched } from "./sched.ts";
-import type { Owner, Waiter } from "./waiter.ts";
+import { followGoroutines, sched } from "./running.ts";
+import type { AnyGoroutine, Waiter } from "./waiter.ts";
 
 let waitStacks: WeakMap<Waiter, string> | null = null;
 
@@ -22,7 +22,7 @@ export function trace(): void {
   const stacks = new WeakMap<Waiter, string>();
   waitStacks = stacks;
   recordStarts();
-  followOwners(sched.ambient ?? asyncLocal<Owner>() ?? null);
+  followGoroutines(sched.ambient ?? asyncLocal<AnyGoroutine>() ?? null);
   observe({ parked: (wait) => void stacks.set((wait as Wait).waiter, callerStack()) });
 }
 

@@ -1,8 +1,8 @@
 /**
  * Reports errors that nobody has asked for, much like unhandled rejections.
  *
- * A rejected promise must be handled by the end of the turn, but an errgroup or a source of a channel may be asked long
- * after it has failed. So its error is reported only when it is garbage-collected or the process exits.
+ * A rejected promise must be handled in the same turn of the event loop, but an errgroup or a source of a channel
+ * may be asked long after it has failed. So its error is reported only when it is garbage-collected or the process exits.
  * docs/cancellation.md has the rule for which errors count.
  *
  * Invariants:
@@ -18,7 +18,7 @@ import { textOf } from "./panic.ts";
 import { failLater, onExit, type Report, reportAtExitOfMain } from "./platform/exit.ts";
 import { type DiagnosticsChannel, diagnosticsChannel } from "./platform/host.ts";
 import { writeReport } from "./platform/output.ts";
-import { sched } from "./sched.ts";
+import { sched } from "./running.ts";
 import { isMainThread } from "./threads.ts";
 
 /** A thrown value, which may be undefined. */

@@ -13,10 +13,10 @@
  *   wait.
  */
 
-import { afterCollection, BATCH, countCollections, HELD, mayAge } from "./aging.ts";
-import type { Owner } from "./sched.ts";
+import { afterCollection, BATCH, countCollections, mayAge, OLDEST_KEPT } from "./aging.ts";
+import type { AnyGoroutine } from "./running.ts";
 
-export type { Owner };
+export type { AnyGoroutine };
 
 /** Resumes a generator goroutine, which is its own waiter, with `value`. */
 export const GOROUTINE = 0;
@@ -70,7 +70,7 @@ export interface WaitedOn {
 export type Resume = (value: unknown) => void;
 
 export class Waiter {
-  /** Its neighbours in the queue. */
+  /** The next and the previous waiter in the queue. Other copies use these names (copies.ts). */
   later: Waiter | null = null;
   earlier: Waiter | null = null;
   queue: WaitQueue | null = null;
@@ -81,18 +81,18 @@ export class Waiter {
   resume: unknown;
   /** When it parked, in seconds of the coarse clock. */
   since: number;
-  readonly #owner: Owner | null;
+  readonly #goroutine: AnyGoroutine | null;
 
-  constructor(mode: WakeMode, resume: unknown, owner: Owner | null = null) {
+  constructor(mode: WakeMode, resume: unknown, goroutine: AnyGoroutine | null = null) {
     this.mode = mode;
     this.resume = resume;
     this.since = 0;
-    this.#owner = owner;
+    this.#goroutine = goroutine;
   }
 
-  /** The waiting goroutine, if known. */
-  get owner(): Owner | null {
-    return this.#owner;
+  /** The waiting goroutine, if known. Other copies use this name (copies.ts). */
+  get owner(): AnyGoroutine | null {
+    return this.#goroutine;
   }
 
   /** Whether this is one case of a select, which waits as a whole. */
@@ -219,7 +219,7 @@ function sweep(): void {
     else occupied[kept++] = queue;
   }
   occupied.length = kept;
-  if (kept >= HELD + YOUNG + BATCH && mayAge()) age();
+  if (kept >= OLDEST_KEPT + YOUNG + BATCH && mayAge()) age();
   sweepAt = nextSweep();
 }
 
@@ -229,16 +229,16 @@ function nextSweep(): number {
 }
 
 /**
- * Ages the queues between the HELD oldest and the YOUNG newest, except those in which the oldest goroutines
+ * Ages the queues between the OLDEST_KEPT oldest and the YOUNG newest, except those in which the oldest goroutines
  * wait, because `main` is one of them. Whoever can wake a waiter also references its queue.
  */
 function age(): void {
   const young = occupied.length - YOUNG;
-  let kept = HELD;
-  for (let i = HELD; i < occupied.length; i++) {
+  let kept = OLDEST_KEPT;
+  for (let i = OLDEST_KEPT; i < occupied.length; i++) {
     const queue = occupied[i] as WaitQueue;
     const id = queue.first?.owner?.id ?? Number.POSITIVE_INFINITY;
-    if (i >= young || id <= HELD) occupied[kept++] = queue;
+    if (i >= young || id <= OLDEST_KEPT) occupied[kept++] = queue;
     else {
       for (const listener of agingListeners) listener(queue);
       aged.push(new WeakRef(queue));

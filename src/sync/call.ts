@@ -15,7 +15,7 @@ import { isGenerator, isThenable } from "../runtime/goroutine.ts";
 import { Operation, operation, type Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { asyncWaiter, fail, park, ready } from "../runtime/scheduler.ts";
-import { countCall } from "../runtime/turn.ts";
+import { countCall } from "../runtime/time-slice.ts";
 import { VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 

@@ -58,9 +58,9 @@ export class RUnlockOfUnlockedRWMutexError extends Error {
 /** A lock was expected, and something else was given. */
 export class NotALockerError extends TypeError {
   override readonly name = "NotALockerError";
-  constructor(word: string, value: unknown) {
+  constructor(caller: string, value: unknown) {
     super(
-      `${word}: ${describe(value)} is not a Locker: a Mutex, an RWMutex or the result of its rLocker()`,
+      `${caller}: ${describe(value)} is not a Locker: a Mutex, an RWMutex or the result of its rLocker()`,
     );
   }
 }
@@ -94,9 +94,9 @@ export class NotASemaphoreError extends TypeError {
 /** `goInGroup` was given something other than an errgroup.Group, or `doContext` other than a singleflight.Group. */
 export class NotAGroupError extends TypeError {
   override readonly name = "NotAGroupError";
-  constructor(value: unknown, word: "goInGroup" | "doContext" = "goInGroup") {
-    const kind = word === "goInGroup" ? "an errgroup" : "a singleflight";
-    super(`${word}: ${describe(value)} is not ${kind}.Group`);
+  constructor(value: unknown, caller: "goInGroup" | "doContext" = "goInGroup") {
+    const kind = caller === "goInGroup" ? "an errgroup" : "a singleflight";
+    super(`${caller}: ${describe(value)} is not ${kind}.Group`);
   }
 }
 
@@ -127,9 +127,9 @@ export class SemaphoreSizeError extends RangeError {
 /** A weight is not a non-negative integer. */
 export class WeightError extends RangeError {
   override readonly name = "WeightError";
-  constructor(word: string, weight: unknown, most?: number) {
+  constructor(caller: string, weight: unknown, most?: number) {
     super(
-      `semaphore: ${word}: weight ${describe(weight)} is not a whole number ${rangeUpTo(most)}`,
+      `semaphore: ${caller}: weight ${describe(weight)} is not a whole number ${rangeUpTo(most)}`,
     );
   }
 }

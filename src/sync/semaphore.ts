@@ -54,12 +54,12 @@ export class Semaphore implements WaitedOn {
   readonly #id = nextWaitedOnId();
   #waiters: WaitQueue = new WaitQueue("semaphore.Acquire", this);
   readonly #oversized: WaitQueue = new WaitQueue("semaphore.Acquire (more than its size)", this);
-  #held = 0;
+  #inUse = 0;
   #waiting = 0;
   #arrivals = 0;
 
   static {
-    defineCount(this.prototype, "held", (semaphore) => semaphore.#held);
+    defineCount(this.prototype, "held", (semaphore) => semaphore.#inUse);
     defineCount(this.prototype, "waiting", (semaphore) => semaphore.#waiting);
   }
 
@@ -163,20 +163,20 @@ export class Semaphore implements WaitedOn {
    */
   release(weight = 1): void {
     if (!isWeight(weight)) throw new WeightError("release", weight);
-    if (weight > this.#held) throw new ReleasedMoreThanHeldError();
-    this.#held -= weight;
+    if (weight > this.#inUse) throw new ReleasedMoreThanHeldError();
+    this.#inUse -= weight;
     this.#serve();
   }
 
   describe(): string {
-    return `semaphore ${this.#id} (${this.#held} of ${this.size} held)`;
+    return `semaphore ${this.#id} (${this.#inUse} of ${this.size} held)`;
   }
 
   #take(weight: number, priority: number): boolean {
     const { first } = this.#waiters;
-    if (weight > this.size - this.#held) return false;
+    if (weight > this.size - this.#inUse) return false;
     if (first !== null && permitOf(first).priority >= priority) return false;
-    this.#held += weight;
+    this.#inUse += weight;
     return true;
   }
 
@@ -188,11 +188,11 @@ export class Semaphore implements WaitedOn {
   #serve(): void {
     for (let w = firstWanted(this.#waiters); w !== null; w = firstWanted(this.#waiters)) {
       const { weight } = permitOf(w);
-      const fits = weight <= this.size - this.#held;
+      const fits = weight <= this.size - this.#inUse;
       if (!fits && (weight <= this.size || this.size === 0)) return;
       this.#waiters.shift();
       if (fits) {
-        this.#held += weight;
+        this.#inUse += weight;
         this.#waiting--;
         ready(w);
       } else this.#oversized.push(w);

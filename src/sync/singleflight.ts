@@ -130,28 +130,28 @@ export class Group<K = string, V = unknown> {
     this.#calls.delete(key);
   }
 
-  #wait(word: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Promise<Flight<V>> {
-    if (typeof fn !== "function") return Promise.reject(notAFunction(word, fn));
+  #wait(caller: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Promise<Flight<V>> {
+    if (typeof fn !== "function") return Promise.reject(notAFunction(caller, fn));
     const refused = cancel !== undefined && rejected(cancel);
     if (refused) return refused;
-    const call = this.#join(word, key, fn, cancel);
+    const call = this.#join(caller, key, fn, cancel);
     if (cancel === undefined) return parkAsync(call.waiters, VALUE);
     return parkCancellable(call.waiters, VALUE, undefined, cancel, () => call.left());
   }
 
-  #waiting(word: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Operation<Flight<V>> {
-    if (typeof fn !== "function") throw new NotAFunctionError(word, fn);
+  #waiting(caller: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Operation<Flight<V>> {
+    if (typeof fn !== "function") throw new NotAFunctionError(caller, fn);
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     return operation((g) => {
       if (signal?.aborted === true) throw signal.reason;
-      const call = this.#join(word, key, fn, cancel);
+      const call = this.#join(caller, key, fn, cancel);
       park(g, call.waiters);
       if (signal !== undefined) cancelWith(g, signal, () => call.left());
       return false;
     });
   }
 
-  #join(word: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Call<K, V> {
+  #join(caller: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Call<K, V> {
     const inFlight = this.#calls.get(key);
     if (inFlight !== undefined) {
       inFlight.shared = true;
@@ -159,7 +159,7 @@ export class Group<K = string, V = unknown> {
     }
     const call = new Call<K, V>(this.#calls, key);
     this.#calls.set(key, call);
-    if (word === "doContext") call.ctx = new FlightContext(cancel);
+    if (caller === "doContext") call.ctx = new FlightContext(cancel);
     goWithCompletion(fn, call.ctx === null ? [] : [call.ctx], call);
     return call;
   }

@@ -187,9 +187,9 @@ export class SeedsError extends RangeError {
 /** A simulation was started inside another. */
 export class ConcurrentSimulationError extends Error {
   override readonly name = "ConcurrentSimulationError";
-  constructor(word: string, seed: number, running: number) {
+  constructor(caller: string, seed: number, running: number) {
     super(
-      `${word}: seed ${seed} cannot start while the simulation of seed ${running} is running: a thread has one clock and one schedule; start it outside the program`,
+      `${caller}: seed ${seed} cannot start while the simulation of seed ${running} is running: a thread has one clock and one schedule; start it outside the program`,
     );
   }
 }
@@ -207,16 +207,16 @@ export class LeakCheckInSimulationError extends Error {
 /** A seed is not a whole number from 0 to 4,294,967,295, nor one that `explore` has named. */
 export class SeedError extends RangeError {
   override readonly name = "SeedError";
-  constructor(word: string, seed: unknown) {
-    super(`${word}: seed ${describe(seed)} is not a whole number from 0 to 4294967295`);
+  constructor(caller: string, seed: unknown) {
+    super(`${caller}: seed ${describe(seed)} is not a whole number from 0 to 4294967295`);
   }
 }
 
 /** The program to simulate is not a function. */
 export class ProgramError extends TypeError {
   override readonly name = "ProgramError";
-  constructor(word: string, program: unknown) {
-    super(`${word}: ${describe(program)} is not a function`);
+  constructor(caller: string, program: unknown) {
+    super(`${caller}: ${describe(program)} is not a function`);
   }
 }
 

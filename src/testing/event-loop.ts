@@ -11,8 +11,8 @@
 
 import type { ClockTimer } from "../runtime/clock.ts";
 import { bindScope } from "../runtime/platform/async-context.ts";
-import { sched } from "../runtime/sched.ts";
-import { heldAt, heldCount, type Wakeable } from "../runtime/scheduler.ts";
+import { sched } from "../runtime/running.ts";
+import { postponedAt, postponedCount, type Wakeable } from "../runtime/scheduler.ts";
 import { START } from "../runtime/waiter.ts";
 import type { Due, VirtualClock } from "./virtual-clock.ts";
 
@@ -129,7 +129,7 @@ export class EventLoop {
 
   /** Returns the callbacks that may run next, in the order that Node prefers. */
   candidates(): Timeout[] {
-    for (let i = heldCount() - 1; i >= 0; i--) if (heldAt(i).mode === START) return [];
+    for (let i = postponedCount() - 1; i >= 0; i--) if (postponedAt(i).mode === START) return [];
     const found = this.isInBatch ? [] : [...this.#due].sort((a, b) => a.serial - b.serial);
     const immediate = first(this.#immediates);
     if (immediate !== undefined && this.#ahead.size === 0) found.push(immediate);
@@ -167,7 +167,8 @@ export class EventLoop {
     const { delayMs } = timeout;
     if (delayMs === IMMEDIATE) {
       this.#immediates.add(timeout);
-      if (sched.stepping) for (let i = heldCount() - 1; i >= 0; i--) this.#ahead.add(heldAt(i));
+      if (sched.stepping)
+        for (let i = postponedCount() - 1; i >= 0; i--) this.#ahead.add(postponedAt(i));
       return;
     }
     this.starts++;

@@ -11,8 +11,8 @@ import { NotRepeatableError, StepLimitError } from "./errors.ts";
 import { type Options, optionsText } from "./options.ts";
 import { kindOf, summaryOf } from "./repeat.ts";
 import { type Attempt, attempt, type Program } from "./run.ts";
+import { yieldBetweenRuns } from "./run-tickets.ts";
 import { following, seeded } from "./switches.ts";
-import { nextTurn } from "./turns.ts";
 
 /** The steps of the longest run that is explained. Each step costs a stack trace. */
 const LONGEST_RUN = 5000;
@@ -48,7 +48,7 @@ export async function explainSeed(
   if (kindOf(again) !== kindOf(failed)) return { text: notRepeated(again) };
   const runs = Math.min(SHRINK_RUNS, SHRINK_STEPS / failed.steps);
   const few = await shrink(all, runs, async (some) => {
-    await nextTurn();
+    await yieldBetweenRuns();
     const taken: string[] = [];
     const ended = await attempt(following(seed, some, taken), fn, bounded);
     return kindOf(ended) === kindOf(failed) ? taken : null;

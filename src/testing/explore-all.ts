@@ -19,7 +19,7 @@ import { Outcomes } from "./outcomes.ts";
 import { Path, SEARCHES } from "./path.ts";
 import { checkBlame, checkReplay, summaryOf } from "./repeat.ts";
 import { attempt, checkProgram, exclusively, type Program } from "./run.ts";
-import { nextTurn } from "./turns.ts";
+import { yieldBetweenRuns } from "./run-tickets.ts";
 
 /** The options of `exploreAll`. */
 export interface ExploreAllOptions extends SimulateOptions {
@@ -142,7 +142,7 @@ class Explorer<T> {
       if (this.hasMissedTimer) return;
       const traits = this.#traits.size;
       await this.#tryOne(path);
-      await nextTurn();
+      await yieldBetweenRuns();
       // The runs so far have passed over gaps that count after all.
       if (this.#traits.size > traits && search.order === "overlap") path = new Path(search);
       else if (!path.advance()) return;

@@ -15,9 +15,9 @@ import { checkOptions, type Options, type SimulateOptions, warnOfOthers } from "
 import { Outcomes } from "./outcomes.ts";
 import { checkBlame, checkReplay, summaryOf } from "./repeat.ts";
 import { attempt, checkProgram, checkSeed, exclusively, type Program } from "./run.ts";
+import { yieldBetweenRuns } from "./run-tickets.ts";
 import { CALLERS, orderOf, seedIn } from "./schedule.ts";
 import { seeded } from "./switches.ts";
-import { nextTurn } from "./turns.ts";
 
 /** The seeds to try: those below a number, a range with both ends included, or an iterable. */
 export type Seeds = number | { readonly from: number; readonly to: number } | Iterable<number>;
@@ -104,7 +104,7 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
     stepsToTurn -= STEPS_PER_RUN + ended.steps;
     if (stepsToTurn > 0) return;
     stepsToTurn = STEPS_PER_TURN;
-    await nextTurn();
+    await yieldBetweenRuns();
   }
 
   for (const seed of seedsOf(seeds)) {

@@ -13,13 +13,13 @@
  */
 
 import { collectEpilogues, type Epilogues } from "../runtime/goroutine.ts";
-import { heldAt, heldCount, READY } from "../runtime/scheduler.ts";
+import { postponedAt, postponedCount, READY } from "../runtime/scheduler.ts";
 import { START } from "../runtime/waiter.ts";
 import { queueJob, watchPromises } from "./host.ts";
 import { ROUNDS, TICKS } from "./schedule.ts";
 
-function isRunnableHeld(): boolean {
-  for (let i = heldCount() - 1; i >= 0; i--) if (heldAt(i).mode <= START) return true;
+function isRunnablePostponed(): boolean {
+  for (let i = postponedCount() - 1; i >= 0; i--) if (postponedAt(i).mode <= START) return true;
   return false;
 }
 
@@ -85,14 +85,14 @@ export class GapFinder {
   /** Watches the promise jobs of a step, then calls `done`. */
   follow(beginning: Beginning, hasTicks: () => boolean, done: () => void): void {
     const open: number[] = [];
-    const isOvertaken = this.#traits.has("queues jobs at once") && isRunnableHeld();
+    const isOvertaken = this.#traits.has("queues jobs at once") && isRunnablePostponed();
     let pieces = beginning === "job" ? 0 : 1;
     /** The number of rounds up to the last piece that another step may precede. */
     let lastBusy = 0;
     this.#young.clear();
     this.#awaitsOlder = false;
     const startRound = (round: number) => {
-      if (heldCount() > 0) open.push(round);
+      if (postponedCount() > 0) open.push(round);
       [this.#jobs, this.#pieces] = [0, 0];
       queueJob(() => endRound(round + 1));
     };
@@ -115,6 +115,6 @@ export class GapFinder {
 
   /** Notes that `batches` batches of ticks have run since the step, and that their jobs have not. */
   ticked(batches: number): void {
-    if (heldCount() > 0) this.#found(TICKS + batches);
+    if (postponedCount() > 0) this.#found(TICKS + batches);
   }
 }

@@ -8,7 +8,7 @@
  */
 
 import "../runtime/dispose.ts";
-import { holdAll } from "../runtime/aging.ts";
+import { pauseAging } from "../runtime/aging.ts";
 import { liveGoroutines } from "../runtime/live.ts";
 import { afterMicrotasks, macrotask } from "../runtime/platform/tasks.ts";
 import { dumpOf, type Snapshot, snapshot } from "../runtime/report.ts";
@@ -24,7 +24,7 @@ const TURNS_FOR_THE_PLATFORM = 1000;
 export class LeakCheck implements AsyncDisposable {
   readonly #before: ReadonlySet<number>;
   // Keeps leaked goroutines from being garbage-collected, since they would not be found then.
-  readonly #releaseAll: () => void = holdAll();
+  readonly #releaseAll: () => void = pauseAging();
 
   constructor() {
     this.#before = new Set(liveGoroutines().map((g) => g.id));

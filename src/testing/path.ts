@@ -15,7 +15,7 @@ import { CALLERS, DRAINED } from "./schedule.ts";
 /** One tree of choices. */
 export type Search = Pick<Direction, "order" | "caller" | "pauses">;
 
-/** The pauses (steps.ts) in one run. A real turn that follows one has a whole millisecond, so a third is rare. */
+/** The pauses (steps.ts) in one run. A real slice that follows one has a whole millisecond, so a third is rare. */
 const PAUSES = 2;
 
 export const SEARCHES: readonly Search[] = [

@@ -9,10 +9,10 @@ import type { Timeout } from "./event-loop.ts";
 import { removeFakes } from "./install.ts";
 import type { Options } from "./options.ts";
 import type { Texts } from "./outcomes.ts";
+import { withTicket } from "./run-tickets.ts";
 import { streamOf } from "./schedule.ts";
 import { Simulation } from "./simulation.ts";
 import { isExternal } from "./stand-ins.ts";
-import { withTurn } from "./turns.ts";
 
 /** A program to simulate: an async function, a generator function of operations or a plain one. */
 export type Program<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;
@@ -36,32 +36,32 @@ export function current(): Simulation<unknown> | null {
   return running?.isActive && !isExternal() ? running : null;
 }
 
-/** @throws {ProgramError} if `fn` is not a function. `word` is the name of the called function, for the message. */
-export function checkProgram(word: string, fn: unknown): void {
-  if (typeof fn !== "function") throw new ProgramError(word, fn);
+/** @throws {ProgramError} if `fn` is not a function. `caller` is the name of the called function, for the message. */
+export function checkProgram(caller: string, fn: unknown): void {
+  if (typeof fn !== "function") throw new ProgramError(caller, fn);
 }
 
 /** @throws {SeedError} if `seed` is not valid. */
-export function checkSeed(word: string, seed: number): void {
+export function checkSeed(caller: string, seed: number): void {
   if (!Number.isInteger(seed) || seed < 0 || streamOf(seed) > LARGEST_SEED)
-    throw new SeedError(word, seed);
+    throw new SeedError(caller, seed);
 }
 
 /**
- * Calls `runs` once it is the caller's turn (turns.ts).
+ * Calls `runs` once no other call simulates (run-tickets.ts).
  *
  * @throws {ConcurrentSimulationError} in a simulation, which would wait for itself.
  */
 export async function exclusively<R>(
-  word: string,
+  caller: string,
   seed: number,
   { signal }: Options,
   runs: () => Promise<R>,
 ): Promise<R> {
   if (running !== null && (running.isActive || isExternal())) {
-    throw new ConcurrentSimulationError(word, seed, running.seed);
+    throw new ConcurrentSimulationError(caller, seed, running.seed);
   }
-  return await withTurn(signal, runs);
+  return await withTicket(signal, runs);
 }
 
 /** A run that has ended, well or not. */

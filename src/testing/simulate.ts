@@ -76,19 +76,19 @@ export async function record<T>(
 
 /** Runs one seed. Async, so that invalid arguments reject. */
 export async function checkAndRun<T>(
-  word: string,
+  caller: string,
   seed: number,
   fn: Program<T>,
   options: ReplayOptions,
 ): Promise<Run<T>> {
-  checkProgram(word, fn);
-  warnOfOthers(word, options, "switches");
+  checkProgram(caller, fn);
+  warnOfOthers(caller, options, "switches");
   const checked = checkOptions(options);
-  checkSeed(word, seed);
+  checkSeed(caller, seed);
   const { switches } = options;
   const direction =
     switches === undefined ? seeded(seed) : following(seed, parseSwitches(switches));
-  const ended = await exclusively(word, seed, checked, () => attempt(direction, fn, checked));
+  const ended = await exclusively(caller, seed, checked, () => attempt(direction, fn, checked));
   if ("error" in ended) throw ended.error;
   return { value: ended.value, steps: ended.steps, elapsedMs: ended.elapsedMs };
 }

@@ -19,7 +19,6 @@
  */
 
 import { spawn } from "../runtime/goroutine.ts";
-import { hasLateJobs } from "../runtime/late.ts";
 import { liveCount } from "../runtime/live.ts";
 import { observed } from "../runtime/observer.ts";
 import { PanicError } from "../runtime/panic.ts";
@@ -28,11 +27,12 @@ import { writeReport } from "../runtime/platform/output.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { randomState } from "../runtime/random.ts";
 import { dump, snapshot } from "../runtime/report.ts";
+import { followGoroutinesForNow, sched } from "../runtime/running.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
-import { followOwnersForNow, sched } from "../runtime/sched.ts";
-import { heldCount, isIdle, parkAsync, ready, release } from "../runtime/scheduler.ts";
+import { isIdle, parkAsync, postponedCount, ready, resumePostponed } from "../runtime/scheduler.ts";
 import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
-import { type Owner, VALUE, WaitQueue } from "../runtime/waiter.ts";
+import { type AnyGoroutine, VALUE, WaitQueue } from "../runtime/waiter.ts";
+import { hasDelayedJobs } from "../runtime/wake-delay.ts";
 import { type Direction, seedOf } from "./direction.ts";
 import {
   DeadlockError,
@@ -70,7 +70,7 @@ const LEAST_TICKS = 100_000;
 const UNREFERENCED_JUMPS = 10_000;
 const JUMPS_PER_CHECK = 256;
 
-const CALLBACK: Owner = { id: 0, name: "a callback" };
+const CALLBACK: AnyGoroutine = { id: 0, name: "a callback" };
 const NOTHING = { describe: () => "" };
 
 /** Returns the function of the main goroutine, which calls `finish` with the program's result. */
@@ -147,7 +147,7 @@ export class Simulation<T> {
         const main = mainOf((value) => {
           this.#outcome ??= { value };
         });
-        if (this.#direction.order === "real") this.#steps.beginTurns();
+        if (this.#direction.order === "real") this.#steps.beginSlices();
         this.#start(main);
         this.#drain();
       });
@@ -157,12 +157,12 @@ export class Simulation<T> {
   #start(main: GoroutineFunction): void {
     const { caller } = this.#direction;
     if (caller === "goroutine") return spawn(main, []);
-    // Held and released, it runs without the run queue, like a function that is called.
+    // Postponed and resumed, it runs without the run queue, like a function that is called.
     sched.stepping = true;
     spawn(main, []);
     sched.stepping = false;
-    if (caller === "callback") release(0);
-    else queueJob(() => release(0));
+    if (caller === "callback") resumePostponed(0);
+    else queueJob(() => resumePostponed(0));
   }
 
   // ------------------------------------------------------------------------------------ the world
@@ -174,13 +174,13 @@ export class Simulation<T> {
       seed: streamOf(this.seed),
       chooser,
       takesSteps: order !== "real",
-      panicked: (owner, cause) => this.#panicked(owner, cause),
+      panicked: (goroutine, cause) => this.#panicked(goroutine, cause),
     });
     this.#steps.schedule = this.#direction.schedule();
     const random = randomState();
     const stops = [this.#transcript?.start(), gapFinder?.start()];
     if (order !== "steps" && (explains || observed.watch !== null))
-      stops.push(followOwnersForNow(asyncLocal()));
+      stops.push(followGoroutinesForNow(asyncLocal()));
     this.#setActive(true);
     this.#leave = () => {
       this.isInexact = this.#platform.drew || randomState() !== random || this.#clock.hadCloseRace;
@@ -228,8 +228,8 @@ export class Simulation<T> {
     this.#fail((origin) => error(origin, text));
   }
 
-  #panicked(owner: Owner, cause: unknown): void {
-    this.#fail((origin) => new PanicError(owner, cause, `\n(${replay(origin)})`));
+  #panicked(goroutine: AnyGoroutine, cause: unknown): void {
+    this.#fail((origin) => new PanicError(goroutine, cause, `\n(${replay(origin)})`));
   }
 
   #rejected(reason: unknown, note?: string): void {
@@ -254,7 +254,7 @@ export class Simulation<T> {
       if (this.#gap === DRAINED) this.#direction.gapFinder?.ticked(this.#tickBatches);
       if (this.#gap === TICKS + this.#tickBatches) this.#overlap();
       else this.#drain();
-    } else if (this.#direction.order === "real" && hasLateJobs()) this.#drain();
+    } else if (this.#direction.order === "real" && hasDelayedJobs()) this.#drain();
     else {
       sched.running = null;
       this.#takeSteps();
@@ -308,7 +308,7 @@ export class Simulation<T> {
   /** Runs a goroutine although jobs of the step before may be left. */
   #overlap(): void {
     const mayStep = this.#external.empty && !this.#over() && this.steps < this.#options.maxSteps;
-    if (!mayStep || heldCount() === 0) return this.#drain();
+    if (!mayStep || postponedCount() === 0) return this.#drain();
     this.#steps.takeOverlapping();
     this.#unreferencedJumps = 0;
     this.#awaitGap("overlap");

@@ -1,6 +1,6 @@
 /**
  * Chooses and takes the steps of a run. A step runs one ready goroutine until it waits again or ends, or fires one
- * timer. In the real order, a step fires one timer or begins a turn, and goroutines run as soon as they are ready.
+ * timer. In the real order, a step fires one timer or begins a slice, and goroutines run as soon as they are ready.
  *
  * Invariants:
  * - The candidates are numbered: ready goroutines, then due timers, then callbacks of the event loop.
@@ -8,33 +8,33 @@
  * - No time passes while a timer is due, and none beyond `maxTimeMs`.
  *
  * Terms:
- * - A pause is the early end of a turn. A real turn ends by the clock, so on a busy machine at any operation.
+ * - A pause is the early end of a slice. A real slice ends by the clock, so on a busy machine at any operation.
  */
 
 import { Goroutine } from "../runtime/goroutine.ts";
 import { observed } from "../runtime/observer.ts";
 import { randomBelow, randomUnit } from "../runtime/random.ts";
+import { sched } from "../runtime/running.ts";
 import type { Runnable } from "../runtime/runqueue.ts";
-import { sched } from "../runtime/sched.ts";
-import { heldAt, heldCount, isIdle, release } from "../runtime/scheduler.ts";
-import { nextSimulatedTurn, spend } from "../runtime/turn.ts";
+import { isIdle, postponedAt, postponedCount, resumePostponed } from "../runtime/scheduler.ts";
+import { nextSimulatedSlice, spend } from "../runtime/time-slice.ts";
 import { START, type Waiter } from "../runtime/waiter.ts";
 import { type Direction, seedOf } from "./direction.ts";
 import { IMMEDIATE, type Timeout } from "./event-loop.ts";
 import type { Options } from "./options.ts";
 import { SideStream } from "./random.ts";
 import { even, type Order, type Schedule, streamOf } from "./schedule.ts";
-import { ownerOf, type Transcript } from "./transcript.ts";
+import { goroutineOf, type Transcript } from "./transcript.ts";
 import type { Due, VirtualClock } from "./virtual-clock.ts";
 import type { VirtualPlatform } from "./virtual-platform.ts";
 
 /** The kinds of steps. `"start"` and `"resumption"` are those of async goroutines. */
-export type Step = "generator" | "start" | "resumption" | "timer" | "callback" | "turn";
+export type Step = "generator" | "start" | "resumption" | "timer" | "callback" | "slice";
 
-/** The length of a turn in the real order: about the work of a millisecond. */
-const OPERATIONS_PER_TURN = 8192;
-/** The steps that a used-up turn counts for, so that `maxSteps` ends a livelock. Fewer than it would take singly. */
-const STEPS_PER_TURN = OPERATIONS_PER_TURN / 4;
+/** The length of a time slice in the real order: about the work of a millisecond. */
+const OPERATIONS_PER_SLICE = 8192;
+/** The steps that a used-up slice counts for, so that `maxSteps` ends a livelock. Fewer than it would take singly. */
+const STEPS_PER_SLICE = OPERATIONS_PER_SLICE / 4;
 /** The latest wake-up of the event loop, as a multiple of `stepMs`. */
 const LATEST_STEPS = 3;
 const NO_CALLBACKS: readonly Timeout[] = [];
@@ -49,8 +49,8 @@ export class Steps {
   readonly #clock: VirtualClock;
   readonly #platform: VirtualPlatform;
   readonly #transcript: Transcript | null;
-  /** In the real order: the serial that follows the timers that come before the next turn; null while a turn lasts. */
-  #turnAt: number | null = null;
+  /** In the real order: the serial that follows the timers that come before the next slice; null while a slice lasts. */
+  #sliceAt: number | null = null;
   /** Whether a timer has fired since the last immediate. Immediates then come before later timers. */
   #followsTimer = false;
   /** The pauses that the run may still choose; undefined if it has none at all. */
@@ -81,7 +81,7 @@ export class Steps {
   get isIdle(): boolean {
     return (
       isIdle() &&
-      this.#turnAt === null &&
+      this.#sliceAt === null &&
       this.#clock.dueCount === 0 &&
       this.#platform.loop?.isIdle !== false
     );
@@ -92,8 +92,8 @@ export class Steps {
     return this.#platform.loop !== null || this.isIdle;
   }
 
-  /** Begins the first turn of the real order. It may be over before the program starts. */
-  beginTurns(): void {
+  /** Begins the first time slice of the real order. It may be over before the program starts. */
+  beginSlices(): void {
     this.take(false);
     if (this.#pauses !== undefined) spend();
   }
@@ -118,32 +118,32 @@ export class Steps {
     if (this.#order === "real") return this.#takeInRealOrder();
     if (this.#options.stepMs > 0 && takesTime) this.#passStepTime();
     const callbacks = loop?.isIdle === false ? loop.candidates() : NO_CALLBACKS;
-    const held = heldCount();
-    const own = held + this.#clock.dueCount;
+    const postponed = postponedCount();
+    const own = postponed + this.#clock.dueCount;
     const choice = this.schedule.choose(own + callbacks.length, goroutineAt);
-    if (choice < held) return this.#run(choice, false);
+    if (choice < postponed) return this.#run(choice, false);
     return choice < own
-      ? this.#fire(choice - held)
+      ? this.#fire(choice - postponed)
       : this.#call(callbacks[choice - own] as Timeout);
   }
 
   /** Runs a ready goroutine. Timers never fire among promise jobs. */
   takeOverlapping(): void {
     this.count++;
-    this.#run(this.schedule.choose(heldCount(), goroutineAt), true);
+    this.#run(this.schedule.choose(postponedCount(), goroutineAt), true);
   }
 
   #takeInRealOrder(): Step {
     if (this.count === 1) this.schedule.choose(1, goroutineAt); // for the random numbers of the other orders
     const clock = this.#clock;
     const { loop } = this.#platform;
-    if (!isIdle() && this.#turnAt === null) {
-      this.#turnAt = clock.nextSerial();
-      this.count += STEPS_PER_TURN;
-      this.#pass(this.#options.stepMs * STEPS_PER_TURN);
+    if (!isIdle() && this.#sliceAt === null) {
+      this.#sliceAt = clock.nextSerial();
+      this.count += STEPS_PER_SLICE;
+      this.#pass(this.#options.stepMs * STEPS_PER_SLICE);
     }
     const isNext = (due: Due | undefined) =>
-      due !== undefined && due.serial < (this.#turnAt ?? Number.POSITIVE_INFINITY);
+      due !== undefined && due.serial < (this.#sliceAt ?? Number.POSITIVE_INFINITY);
     if (this.#pauses !== undefined && !this.isIdle) return this.#takeAny(isNext);
     const callback = loop?.candidates().find(isNext);
     const oldest = clock.dueCount - 1;
@@ -154,7 +154,7 @@ export class Steps {
         clock.dueAt(oldest).serial < callback.serial;
       if (isFirst) return this.#fire(oldest);
     }
-    return callback === undefined ? this.#beginTurn() : this.#call(callback);
+    return callback === undefined ? this.#beginSlice() : this.#call(callback);
   }
 
   /** Takes any step that a real event loop could: timers of one instant are not really due at the same time. */
@@ -164,42 +164,42 @@ export class Steps {
     const callbacks = (loop?.candidates() ?? []).filter(
       (each) => each.delayMs !== IMMEDIATE || isNext(each),
     );
-    const turns = this.#turnAt === null || callbacks.at(-1)?.delayMs === IMMEDIATE ? 0 : 1;
-    const choice = randomBelow(timers + callbacks.length + turns);
+    const slices = this.#sliceAt === null || callbacks.at(-1)?.delayMs === IMMEDIATE ? 0 : 1;
+    const choice = randomBelow(timers + callbacks.length + slices);
     if (choice < timers) return this.#fire(choice);
     const callback = callbacks[choice - timers];
-    return callback === undefined ? this.#beginTurn() : this.#call(callback);
+    return callback === undefined ? this.#beginSlice() : this.#call(callback);
   }
 
-  #beginTurn(): Step {
-    this.#turnAt = null;
+  #beginSlice(): Step {
+    this.#sliceAt = null;
     this.#operations = 0;
-    this.#transcript?.turnStep(this.count, this.#clock.now());
-    if (this.#pauses === undefined) nextSimulatedTurn(OPERATIONS_PER_TURN);
-    else nextSimulatedTurn(0, this.#allowsOperation);
-    return "turn";
+    this.#transcript?.sliceStep(this.count, this.#clock.now());
+    if (this.#pauses === undefined) nextSimulatedSlice(OPERATIONS_PER_SLICE);
+    else nextSimulatedSlice(0, this.#allowsOperation);
+    return "slice";
   }
 
   readonly #allowsOperation = (): boolean => {
-    if (this.#turnAt !== null || ++this.#operations > OPERATIONS_PER_TURN) return false;
+    if (this.#sliceAt !== null || ++this.#operations > OPERATIONS_PER_SLICE) return false;
     if (!this.#pauses || randomBelow(2) === 0) return true;
     this.#pauses--;
-    this.#turnAt = this.#clock.nextSerial();
+    this.#sliceAt = this.#clock.nextSerial();
     return false;
   };
 
   #run(index: number, overlaps: boolean): Step {
-    const w = heldAt(index);
+    const w = postponedAt(index);
     const platform = this.#platform;
     this.#transcript?.goroutineStep(this.count, this.#clock.now(), w, overlaps);
-    if (observed.watch !== null) observed.watch.stepped(ownerOf(w));
+    if (observed.watch !== null) observed.watch.stepped(goroutineOf(w));
     platform.loop?.released(w);
     platform.isInGoroutine = true;
-    release(index);
+    resumePostponed(index);
     platform.isInGoroutine = false;
     if (w instanceof Goroutine) return "generator";
     // Unless steps overlap, only this goroutine runs until the promise jobs are done, so all of them belong to it.
-    if (sched.ambient === null && this.#order === "steps") sched.running = ownerOf(w);
+    if (sched.ambient === null && this.#order === "steps") sched.running = goroutineOf(w);
     return w.mode === START ? "start" : "resumption";
   }
 
@@ -245,8 +245,8 @@ export class Steps {
 
 /** Returns the goroutine id of the candidate at `index`; 0 for timers and callbacks. */
 function goroutineAt(index: number): number {
-  if (index >= heldCount()) return 0;
-  const w = heldAt(index);
+  if (index >= postponedCount()) return 0;
+  const w = postponedAt(index);
   // The same as ownerOf, but cheaper.
   return (w.mode <= START ? (w as Runnable) : (w as Waiter).owner)?.id ?? 0;
 }

@@ -9,14 +9,14 @@
 import { liveGoroutines, lives } from "../runtime/live.ts";
 import { observe, type Wait as Parked } from "../runtime/observer.ts";
 import { callerStack } from "../runtime/panic.ts";
-import { type Wakeable, watchHolds } from "../runtime/scheduler.ts";
-import { type Owner, START, Waiter } from "../runtime/waiter.ts";
+import { type Wakeable, watchPostponed } from "../runtime/scheduler.ts";
+import { type AnyGoroutine, START, Waiter } from "../runtime/waiter.ts";
 
 /** Called with each line of a transcript. */
 export type LineWriter = (line: string) => void;
 
 /** Returns the goroutine that `w` starts or resumes, or null if it is unknown. */
-export function ownerOf(w: Wakeable): Owner | null {
+export function goroutineOf(w: Wakeable): AnyGoroutine | null {
   return w instanceof Waiter ? w.owner : w;
 }
 
@@ -56,7 +56,7 @@ export class Transcript {
   /** The waits that began in the current step. */
   readonly #begun: Map<Waiter, Wait> = new Map();
   #line: string | null = null;
-  #owner: Owner | null = null;
+  #goroutine: AnyGoroutine | null = null;
   /** The place where each waiter will go on; null unless the lines show it. */
   readonly #sites: WeakMap<Wakeable, string | undefined> | null;
 
@@ -68,11 +68,11 @@ export class Transcript {
   /** Starts to observe waits. Returns a function that stops it. */
   start(): () => void {
     const stop = observe({ parked: (wait) => this.#parked(wait as Parked) });
-    watchHolds((w) => {
+    watchPostponed((w) => {
       if (!this.#waits.has(w)) this.#sites?.set(w, siteOfCaller());
     });
     return () => {
-      watchHolds(null);
+      watchPostponed(null);
       stop();
     };
   }
@@ -81,18 +81,19 @@ export class Transcript {
     this.#begin(step, timeMs, null, `${name} fires${site === undefined ? "" : `, set at ${site}`}`);
   }
 
-  turnStep(step: number, timeMs: number): void {
+  sliceStep(step: number, timeMs: number): void {
     this.#begin(step, timeMs, null, "all ready goroutines run");
   }
 
   goroutineStep(step: number, timeMs: number, w: Wakeable, overlaps: boolean): void {
-    const owner = ownerOf(w);
-    const who = owner === null ? "a goroutine" : `goroutine ${owner.id} (${owner.name})`;
+    const goroutine = goroutineOf(w);
+    const who =
+      goroutine === null ? "a goroutine" : `goroutine ${goroutine.id} (${goroutine.name})`;
     const what = `${who} ${this.#continuationOf(w)}${at(this.#sites?.get(w))}`;
     this.#begin(
       step,
       timeMs,
-      owner,
+      goroutine,
       overlaps ? `${what}, during the plain awaits of step ${step - 1}` : what,
     );
   }
@@ -101,18 +102,18 @@ export class Transcript {
   endStep(): void {
     if (this.#line === null) return;
     const waits = [...this.#begun.values()].map(
-      (wait) => `${waitText(wait)}${this.#owner === null ? at(wait.site) : ""}`,
+      (wait) => `${waitText(wait)}${this.#goroutine === null ? at(wait.site) : ""}`,
     );
     if (waits.length > 0) this.#line += `; waits: ${waits.join(" and ")}`;
-    else if (this.#owner !== null && hasEnded(this.#owner)) this.#line += "; ends";
+    else if (this.#goroutine !== null && hasEnded(this.#goroutine)) this.#line += "; ends";
     this.#begun.clear();
     this.#write(this.#line);
     this.#line = null;
   }
 
-  #begin(step: number, timeMs: number, owner: Owner | null, what: string): void {
+  #begin(step: number, timeMs: number, goroutine: AnyGoroutine | null, what: string): void {
     this.endStep();
-    this.#owner = owner;
+    this.#goroutine = goroutine;
     this.#line = `${step}  ${timeMs} ms  ${what}`;
   }
 
@@ -132,8 +133,8 @@ export class Transcript {
 }
 
 // Compares ids, since the record changes if the goroutine's function returns a generator.
-function hasEnded(owner: Owner): boolean {
-  return !lives(owner) && !liveGoroutines().some((g) => g.id === owner.id);
+function hasEnded(goroutine: AnyGoroutine): boolean {
+  return !lives(goroutine) && !liveGoroutines().some((g) => g.id === goroutine.id);
 }
 
 function waitText({ reason, on }: Wait): string {

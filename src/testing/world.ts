@@ -14,14 +14,14 @@ import { type Chooser, restoreRandom, seedRandom, swapChooser } from "../runtime
 import { beginSimulation, endSimulation } from "../runtime/scheduler.ts";
 import { selectOf } from "../runtime/selecting.ts";
 import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
-import { type Owner, occupiedQueues, swapWaits, type Waiter } from "../runtime/waiter.ts";
+import { type AnyGoroutine, occupiedQueues, swapWaits, type Waiter } from "../runtime/waiter.ts";
 
 interface WorldOptions {
   readonly clock: Clock;
   readonly seed: number;
   readonly chooser: Chooser | null;
   readonly takesSteps: boolean;
-  readonly panicked: (owner: Owner, cause: unknown) => void;
+  readonly panicked: (goroutine: AnyGoroutine, cause: unknown) => void;
 }
 
 /** Replaces the clock, the random numbers, the goroutines and the waits. Returns a function that restores them. */

@@ -8,7 +8,7 @@
  */
 
 import { liveGoroutines } from "../runtime/live.ts";
-import type { Owner } from "../runtime/waiter.ts";
+import type { AnyGoroutine } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
 import { RuntimeError } from "./errors.ts";
 import { caller, mainActivity } from "./identity.ts";
@@ -31,14 +31,14 @@ class DummyThread extends Thread {
   }
 }
 
-const dummies = new WeakMap<Owner, Thread>();
+const dummies = new WeakMap<AnyGoroutine, Thread>();
 
-function dummyOf(owner: Owner): Thread {
-  let dummy = dummies.get(owner);
+function dummyOf(goroutine: AnyGoroutine): Thread {
+  let dummy = dummies.get(goroutine);
   if (dummy === undefined) {
-    dummy = new DummyThread({ name: `Dummy-${owner.id}`, daemon: true });
-    attach(dummy, new Activity(dummy, owner.id));
-    dummies.set(owner, dummy);
+    dummy = new DummyThread({ name: `Dummy-${goroutine.id}`, daemon: true });
+    attach(dummy, new Activity(dummy, goroutine.id));
+    dummies.set(goroutine, dummy);
   }
   return dummy;
 }
@@ -54,8 +54,8 @@ function dummyOf(owner: Owner): Thread {
  *   when tracking began, or the platform (a browser) has no AsyncLocalStorage.
  */
 export function currentThread(): Thread {
-  const owner = caller();
-  return owner instanceof Activity ? (owner.thread as Thread) : dummyOf(owner);
+  const goroutine = caller();
+  return goroutine instanceof Activity ? (goroutine.thread as Thread) : dummyOf(goroutine);
 }
 
 /**
@@ -76,7 +76,7 @@ export function mainThread(): Thread {
  * Returns the live threads: the main thread first, then the others in the order in which they were started.
  */
 export function enumerate(): Thread[] {
-  const started = liveGoroutines().filter((owner) => owner instanceof Activity);
+  const started = liveGoroutines().filter((goroutine) => goroutine instanceof Activity);
   const others = started.filter((activity) => activity !== mainActivity);
   const all = others.map((activity) => activity.thread as Thread);
   return mainActivity.ended ? all : [theMainThread, ...all];

@@ -22,8 +22,8 @@ export class ValueError extends RangeError {
 /** Python's TypeError for a target, a callback or an initializer that is not a function. */
 export class NotCallableError extends TypeError {
   override readonly name = "NotCallableError";
-  constructor(word: string, value: unknown) {
-    super(`${word} must be callable, not ${describe(value)}`);
+  constructor(caller: string, value: unknown) {
+    super(`${caller} must be callable, not ${describe(value)}`);
   }
 }
 

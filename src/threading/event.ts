@@ -7,7 +7,13 @@
  *   runs.
  */
 
-import { completedWith, heldPromise, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
+import {
+  completedWith,
+  parkAsync,
+  postponedPromise,
+  proceed,
+  ready,
+} from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { mayWait, parkFor } from "./timeout.ts";
 
@@ -39,7 +45,7 @@ export class Event implements WaitedOn {
    * out. With a timeout of 0 or less it does not wait.
    */
   wait(timeoutMs?: number): Promise<boolean> {
-    if (this.#set) return proceed() ? SET : heldPromise(true);
+    if (this.#set) return proceed() ? SET : postponedPromise(true);
     if (timeoutMs === undefined) return parkAsync(this.#queue, VALUE, true);
     if (mayWait(timeoutMs)) return parkFor(this.#queue, true, timeoutMs, false);
     return completedWith(false);

@@ -20,8 +20,8 @@
 import { Goroutine } from "../runtime/goroutine.ts";
 import { liveGoroutines } from "../runtime/live.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
-import { currentOwner, followOwners, sched } from "../runtime/sched.ts";
-import type { Owner, Waiter } from "../runtime/waiter.ts";
+import { currentGoroutine, followGoroutines, sched } from "../runtime/running.ts";
+import type { AnyGoroutine, Waiter } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
 import { ThreadIdentityError } from "./errors.ts";
 
@@ -35,7 +35,7 @@ export const mainActivity: Activity = new Activity(
 );
 
 let tracking = false;
-let untracked: readonly Owner[] = [];
+let untracked: readonly AnyGoroutine[] = [];
 
 /** Starts to track threads if that costs nothing. */
 export function trackIfCheap(): void {
@@ -46,27 +46,27 @@ export function trackIfCheap(): void {
 export function track(): void {
   if (tracking) return;
   tracking = true;
-  const local = sched.ambient ?? asyncLocal<Owner>();
+  const local = sched.ambient ?? asyncLocal<AnyGoroutine>();
   if (local === undefined) return;
   if (sched.running instanceof Activity && sched.running.untracked) sched.running.enter(local);
   // While goroutines are traced, they are tracked from their start.
   const mayBeUntracked = sched.ambient === null ? isUntracked : isUntrackedThread;
   untracked = liveGoroutines().filter(mayBeUntracked);
-  followOwners(local);
+  followGoroutines(local);
 }
 
-function isUntrackedThread(owner: Owner): boolean {
-  return owner instanceof Activity && owner.untracked;
+function isUntrackedThread(goroutine: AnyGoroutine): boolean {
+  return goroutine instanceof Activity && goroutine.untracked;
 }
 
-function isUntracked(owner: Owner): boolean {
-  if (owner instanceof Activity) return owner.untracked && owner !== mainActivity;
-  return !(owner instanceof Goroutine) && !isRoot(owner);
+function isUntracked(goroutine: AnyGoroutine): boolean {
+  if (goroutine instanceof Activity) return goroutine.untracked && goroutine !== mainActivity;
+  return !(goroutine instanceof Goroutine) && !isRoot(goroutine);
 }
 
 /** The main goroutine of a simulation is its main thread. */
-function isRoot(owner: Owner): boolean {
-  return owner.id === 1 && sched.simulated;
+function isRoot(goroutine: AnyGoroutine): boolean {
+  return goroutine.id === 1 && sched.simulated;
 }
 
 /**
@@ -74,10 +74,10 @@ function isRoot(owner: Owner): boolean {
  *
  * @throws {ThreadIdentityError} if it is not known.
  */
-export function caller(): Owner {
+export function caller(): AnyGoroutine {
   track();
-  const owner = currentOwner();
-  if (owner !== null) return isRoot(owner) ? mainActivity : owner;
+  const goroutine = currentGoroutine();
+  if (goroutine !== null) return isRoot(goroutine) ? mainActivity : goroutine;
   const unknown = untrackedAlive();
   if (unknown.length > 0) {
     throw new ThreadIdentityError(
@@ -90,21 +90,21 @@ export function caller(): Owner {
 
 /** Reports whether `activity` is known to be the caller. Does not start to track threads. */
 export function calls(activity: Activity): boolean {
-  const owner = currentOwner();
-  if (owner === null) return activity === mainActivity && untrackedAlive().length === 0;
-  return (isRoot(owner) ? mainActivity : owner) === activity;
+  const goroutine = currentGoroutine();
+  if (goroutine === null) return activity === mainActivity && untrackedAlive().length === 0;
+  return (isRoot(goroutine) ? mainActivity : goroutine) === activity;
 }
 
 /** Returns the thread or goroutine that `w` belongs to, as known when it parked. */
-export function ownerOf(w: Waiter): Owner {
-  const owner = w.owner;
-  return owner === null || isRoot(owner) ? mainActivity : owner;
+export function goroutineOf(w: Waiter): AnyGoroutine {
+  const goroutine = w.owner;
+  return goroutine === null || isRoot(goroutine) ? mainActivity : goroutine;
 }
 
-function untrackedAlive(): readonly Owner[] {
+function untrackedAlive(): readonly AnyGoroutine[] {
   if (sched.ambient === null) return liveGoroutines().filter(isUntracked);
   if (untracked.length === 0) return untracked;
   const living = new Set(liveGoroutines());
-  untracked = untracked.filter((owner) => living.has(owner) && isUntracked(owner));
+  untracked = untracked.filter((goroutine) => living.has(goroutine) && isUntracked(goroutine));
   return untracked;
 }

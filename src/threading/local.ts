@@ -7,7 +7,7 @@
  * - Making a local starts to track threads, since it needs to know the caller (identity.ts).
  */
 
-import type { Owner } from "../runtime/waiter.ts";
+import type { AnyGoroutine } from "../runtime/waiter.ts";
 import { caller, track } from "./identity.ts";
 
 /**
@@ -25,13 +25,13 @@ import { caller, track } from "./identity.ts";
  */
 export function local<T extends object>(init?: () => T): T {
   track();
-  const own = new WeakMap<Owner, T>();
+  const own = new WeakMap<AnyGoroutine, T>();
   const mine = (): T => {
-    const owner = caller();
-    let object = own.get(owner);
+    const goroutine = caller();
+    let object = own.get(goroutine);
     if (object === undefined) {
       object = init === undefined ? ({} as T) : init();
-      own.set(owner, object);
+      own.set(goroutine, object);
     }
     return object;
   };

@@ -8,7 +8,7 @@
  * - The lock has no owner: any thread may release it. So it does not need to know the calling thread.
  */
 
-import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
+import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
 import { ACQUIRE_RESTORE, Held, IS_OWNED, Lockable, RELEASE_SAVE } from "./lockable.ts";
@@ -40,7 +40,7 @@ export class Lock extends Lockable implements WaitedOn {
     if (timeoutMs !== undefined) return this.#acquireWithin(timeoutMs);
     if (this.#locked) return parkAsync(this.#queue, VALUE, new Held(this));
     this.#locked = true;
-    return proceed() ? Promise.resolve(new Held(this)) : heldPromise(new Held(this));
+    return proceed() ? Promise.resolve(new Held(this)) : postponedPromise(new Held(this));
   }
 
   async #acquireWithin(timeoutMs: number): Promise<Held | false> {

@@ -8,10 +8,16 @@
  * - Making one starts to track threads, since it needs to know the caller (identity.ts).
  */
 
-import { heldPromise, park, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
-import { type Owner, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
+import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
+import {
+  type AnyGoroutine,
+  VALUE,
+  type WaitedOn,
+  type Waiter,
+  WaitQueue,
+} from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
-import { caller, ownerOf, track } from "./identity.ts";
+import { caller, goroutineOf, track } from "./identity.ts";
 import { ACQUIRE_RESTORE, Held, IS_OWNED, Lockable, RELEASE_SAVE } from "./lockable.ts";
 import { checkLockTimeout, parkFor } from "./timeout.ts";
 
@@ -23,7 +29,7 @@ import { checkLockTimeout, parkFor } from "./timeout.ts";
  */
 export class RLock extends Lockable implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("RLock.acquire", this);
-  #owner: Owner | null = null;
+  #owner: AnyGoroutine | null = null;
   #depth = 0;
   // The depths to restore for waiters that return from a Condition; all others get 1.
   readonly #depths: Map<Waiter, number> = new Map();
@@ -47,7 +53,7 @@ export class RLock extends Lockable implements WaitedOn {
   override acquire(timeoutMs: number | undefined): Promise<Held | false>;
   override async acquire(timeoutMs?: number): Promise<Held | false> {
     if (timeoutMs !== undefined) checkLockTimeout(timeoutMs);
-    if (this.#take()) return proceed() ? new Held(this) : heldPromise(new Held(this));
+    if (this.#take()) return proceed() ? new Held(this) : postponedPromise(new Held(this));
     if (timeoutMs === undefined) return parkAsync<Held>(this.#queue, VALUE, new Held(this));
     return timeoutMs === 0
       ? false
@@ -92,7 +98,7 @@ export class RLock extends Lockable implements WaitedOn {
   }
 
   #grant(w: Waiter): void {
-    this.#owner = ownerOf(w);
+    this.#owner = goroutineOf(w);
     this.#depth = this.#depths.get(w) ?? 1;
     this.#depths.delete(w);
     ready(w);

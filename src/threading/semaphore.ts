@@ -6,7 +6,7 @@
  * - `release` hands permits to the threads that have waited longest, and adds the rest to the value.
  */
 
-import { heldPromise, parkAsync, proceed, ready } from "../runtime/scheduler.ts";
+import { parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
 import { Held } from "./lockable.ts";
@@ -40,7 +40,7 @@ export class Semaphore implements WaitedOn {
   acquire(timeoutMs?: number): Promise<Held | false> {
     if (this.#value > 0) {
       this.#value--;
-      return proceed() ? Promise.resolve(new Held(this)) : heldPromise(new Held(this));
+      return proceed() ? Promise.resolve(new Held(this)) : postponedPromise(new Held(this));
     }
     if (timeoutMs === undefined) return parkAsync(this.#queue, VALUE, new Held(this));
     if (mayWait(timeoutMs))

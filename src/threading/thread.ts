@@ -13,7 +13,7 @@ import { enlist, nextId, nextNumber } from "../runtime/live.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
 import { captureScope } from "../runtime/platform/async-context.ts";
-import { currentOwner } from "../runtime/sched.ts";
+import { currentGoroutine } from "../runtime/running.ts";
 import { completed, makeRunnable } from "../runtime/scheduler.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import { Activity } from "./activity.ts";
@@ -185,6 +185,6 @@ function defaultName(target: ((...args: never[]) => unknown) | undefined): strin
 }
 
 function madeByDaemon(): boolean {
-  const maker = currentOwner();
+  const maker = currentGoroutine();
   return maker instanceof Activity && maker.thread.daemon;
 }

@@ -9,22 +9,22 @@ import { describe } from "../runtime/describe.ts";
 /** A duration is not a number of milliseconds. Zero, negative and infinite durations are valid. */
 export class DurationError extends RangeError {
   override readonly name = "DurationError";
-  constructor(word: string, durationMs: unknown) {
-    super(`${word}: ${describe(durationMs)} is not a number of milliseconds`);
+  constructor(caller: string, durationMs: unknown) {
+    super(`${caller}: ${describe(durationMs)} is not a number of milliseconds`);
   }
 }
 
 /** An interval is not greater than 0. The message begins as Go's in `time/tick.go`. */
 export class IntervalError extends RangeError {
   override readonly name = "IntervalError";
-  constructor(word: string, intervalMs: unknown) {
-    super(`non-positive interval for ${word}: ${describe(intervalMs)} is not more than 0 ms`);
+  constructor(caller: string, intervalMs: unknown) {
+    super(`non-positive interval for ${caller}: ${describe(intervalMs)} is not more than 0 ms`);
   }
 }
 
-/** @throws {DurationError} if `durationMs` is not a number; `word` is the function that was given it. */
-export function checkDuration(word: string, durationMs: number): void {
+/** @throws {DurationError} if `durationMs` is not a number; `caller` is the function that was given it. */
+export function checkDuration(caller: string, durationMs: number): void {
   if (typeof durationMs !== "number" || Number.isNaN(durationMs)) {
-    throw new DurationError(word, durationMs);
+    throw new DurationError(caller, durationMs);
   }
 }

@@ -101,8 +101,8 @@ export function tick(intervalMs: number): RecvChan<number> {
   return intervalMs > 0 ? new Ticker(intervalMs).c : chan<number>();
 }
 
-function checkInterval(word: string, intervalMs: number): void {
+function checkInterval(caller: string, intervalMs: number): void {
   if (typeof intervalMs !== "number" || !(intervalMs > 0)) {
-    throw new IntervalError(word, intervalMs);
+    throw new IntervalError(caller, intervalMs);
   }
 }

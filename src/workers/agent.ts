@@ -37,8 +37,8 @@ export class Agent {
     const { heap } = this;
     const allocate = (words: number) => heap.allocateToWait(words);
     const spins = { lock: LOCK_SPINS, ready: READY_SPINS };
-    const record = recordOf(heap.words, heap.owner);
-    this.thread = new Thread(heap.words, record, heap.owner, allocate, spins);
+    const record = recordOf(heap.words, heap.threadNumber);
+    this.thread = new Thread(heap.words, record, heap.threadNumber, allocate, spins);
     this.loop = new EventLoop(this.thread, (notice) => heap.freeNotice(notice));
     this.handles = new Handles(this);
     this.slots = new Slots(heap, this.handles);

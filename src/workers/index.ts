@@ -60,11 +60,11 @@ export * as rwMutex from "./sync/rw-mutex.ts";
 export * as semaphore from "./sync/semaphore.ts";
 export {
   ImmediateOp,
+  locationOf,
   type Plan,
   registerShared,
+  SharedLocation,
   SharedObject,
-  Site,
-  siteOf,
 } from "./sync/shared-object.ts";
 export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
 export { transfer } from "./wire/attachments.ts";
@@ -76,4 +76,4 @@ export {
   unpackError,
 } from "./wire/error-parts.ts";
 export { registerThreadLocal } from "./wire/refusal.ts";
-export { copySlot, newSlot } from "./wire/slot.ts";
+export { copySlot, newSlot } from "./wire/slot-layout.ts";

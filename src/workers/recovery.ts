@@ -10,7 +10,7 @@
 
 import type { Agent } from "./agent.ts";
 import * as channel from "./channel/channel.ts";
-import { heldBy, KIND } from "./memory/object-head.ts";
+import { handledObjects, KIND } from "./memory/object-head.ts";
 import {
   livingThreads,
   markDead,
@@ -81,7 +81,7 @@ export function recoverFromDeath(agent: Agent, dead: number): void {
   markDead(words, dead);
   const record = recordOf(words, dead);
   // A thread can only wait on, and hold, objects of which it has a handle.
-  for (const { address, kind } of heldBy(words, record)) {
+  for (const { address, kind } of handledObjects(words, record)) {
     const rule = rules[kind];
     if (rule !== undefined) recoverAt(agent, address, rule, dead);
   }

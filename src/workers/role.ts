@@ -62,7 +62,7 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
     const { heap } = currentAgent();
     if (typeof MessageChannel !== "function") throw new Error(NO_PORTS);
     const number = enrol(heap.words);
-    setParent(heap.words, number, heap.owner);
+    setParent(heap.words, number, heap.threadNumber);
     const memory = heap.words.buffer as SharedArrayBuffer;
     const url = urlOf(entry) ?? "goroutine-kit";
     const loader = loaderOf(url);

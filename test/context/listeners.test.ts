@@ -46,7 +46,7 @@ const listeners: Record<string, (signal: AbortSignal, heard: () => void) => unkn
 };
 
 const ignore = () => {};
-const MOST_HELD = 1000;
+const MOST_KEPT = 1000;
 
 /** Uses of a signal that leave no listener. */
 const uses: ((signal: AbortSignal) => unknown)[] = [
@@ -99,7 +99,7 @@ describe.each(Object.entries(calls))("the context of %s", (_name, call) => {
     const [parent, cancel] = withCancel(background());
     let isHeard = false;
     await call((ctx) => ctx.signal.addEventListener("abort", () => (isHeard = true)), parent);
-    for (let n = 0; n < 2 * MOST_HELD; n++)
+    for (let n = 0; n < 2 * MOST_KEPT; n++)
       await call((ctx) => addAbortListener(ctx.signal, ignore)[Symbol.dispose](), parent);
     await collectGarbage();
     cancel();
@@ -127,7 +127,7 @@ describe.each<[string, Open]>([
     (open, parent) => attempt(open, contextFromSignal(new AbortController().signal, parent)),
   ],
 ])("finished calls of %s, whose client never removes its listener,", (_name, call) => {
-  const CALLS = 2 * MOST_HELD;
+  const CALLS = 2 * MOST_KEPT;
 
   function client({ signal }: Context): AbortController {
     const controller = new AbortController();
@@ -145,7 +145,7 @@ describe.each<[string, Open]>([
       await call((ctx) => (clients.push(new WeakRef(client(ctx))), result), parent);
     await collectGarbage();
     const kept = clients.flatMap((ref) => ref.deref() ?? []);
-    expect(kept.length).toBe(MOST_HELD);
+    expect(kept.length).toBe(MOST_KEPT);
     expect(kept.at(-1)).toBe(clients.at(-1)?.deref());
     cancel();
     expect(kept.every(({ signal }) => signal.aborted)).toBe(true);
@@ -166,7 +166,7 @@ describe.each<[string, Open]>([
       data: Object.assign(client(ctx), { async *[Symbol.asyncIterator]() {} }),
     });
     const { data } = await call(open, parent);
-    for (let n = 0; n < MOST_HELD; n++) await call((ctx) => void client(ctx), parent);
+    for (let n = 0; n < MOST_KEPT; n++) await call((ctx) => void client(ctx), parent);
     await collectGarbage();
     cancel();
     expect(data.signal.aborted).toBe(true);
@@ -204,13 +204,13 @@ it("a map without a context keeps only its latest calls", async () => {
   let kept = 0;
   const call = async (n: number, { signal }: Context) => {
     signal.addEventListener("abort", ignore);
-    if (signals.push(new WeakRef(signal)) < 2 * MOST_HELD) return n;
+    if (signals.push(new WeakRef(signal)) < 2 * MOST_KEPT) return n;
     await collectGarbage();
     kept = signals.filter((ref) => ref.deref() !== undefined).length;
     return n;
   };
-  await map(Array(2 * MOST_HELD).keys(), call, { limit: 1 });
-  expect(kept).toBe(MOST_HELD);
+  await map(Array(2 * MOST_KEPT).keys(), call, { limit: 1 });
+  expect(kept).toBe(MOST_KEPT);
 });
 
 it("a Response keeps the context of its call where the listeners of fetch cannot be seen", async () => {

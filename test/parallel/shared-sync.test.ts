@@ -17,7 +17,7 @@ import {
   shutdown,
   WorkerDiedError,
 } from "../../src/parallel/index.ts";
-import { type SharedObject, siteOf } from "../../src/workers/index.ts";
+import { locationOf, type SharedObject } from "../../src/workers/index.ts";
 import * as worker from "./sync-functions.ts";
 
 const modes: readonly worker.Mode[] = ["async", "blocking"];
@@ -300,7 +300,7 @@ describe("after the death of a thread", () => {
   it("an object whose internal lock it held throws WorkerDiedError", async () => {
     // Puts the object into the state that a thread leaves if it dies while it holds the internal lock.
     const broken = <S extends SharedObject>(object: S): S => {
-      const { agent, address } = siteOf(object);
+      const { agent, address } = locationOf(object);
       agent.heap.words[address] = -1;
       return object;
     };

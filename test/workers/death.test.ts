@@ -17,15 +17,15 @@ import {
 import {
   Agent,
   currentAgent,
+  locationOf,
   makeHeap,
+  SharedLocation,
   type SharedObject,
-  Site,
-  siteOf,
   TooManyThreadsError,
   WorkerDiedError,
 } from "../../src/workers/index.ts";
 import { enrol } from "../../src/workers/memory/heap.ts";
-import { heldBy } from "../../src/workers/memory/object-head.ts";
+import { handledObjects } from "../../src/workers/memory/object-head.ts";
 import { livingThreads, setParent } from "../../src/workers/memory/thread-records.ts";
 import { notify, recoverFromDeath } from "../../src/workers/recovery.ts";
 import { collectGarbage } from "../runtime/garbage.ts";
@@ -54,10 +54,10 @@ function actUntil(step: number, act: () => void): boolean {
 
 /** Returns a handle of `object` that belongs to `agent`. */
 function handleOf<T extends SharedObject>(agent: Agent, object: T): T {
-  const { address } = siteOf(object);
+  const { address } = locationOf(object);
   agent.handles.refer(address);
-  const revive = object.constructor as new (at: Site) => T;
-  return agent.handles.hold(new revive(new Site(agent, address)), address);
+  const revive = object.constructor as new (at: SharedLocation) => T;
+  return agent.handles.hold(new revive(new SharedLocation(agent, address)), address);
 }
 
 /** A lock, and how to use it. */
@@ -106,7 +106,7 @@ it.each([
     expect(lock.tryAcquire(theirs)).toBeTruthy();
     const waiting = lock.acquire(mine);
     hasDied = actUntil(step, () => lock.release(theirs));
-    recoverFromDeath(here, there.heap.owner);
+    recoverFromDeath(here, there.heap.threadNumber);
     try {
       await waiting;
       passedOn++;
@@ -126,14 +126,16 @@ it("a queue that is broken by a death can be collected", async () => {
     const queue = new SharedQueue<number>();
     queue.putNowait(1);
     const dead = enrol(heap.words);
-    heap.words[siteOf(queue).address] = dead << 1; // it holds the lock
+    heap.words[locationOf(queue).address] = dead << 1; // it holds the lock
     recoverFromDeath(currentAgent(), dead);
     expect(() => queue.getNowait()).toThrow(WorkerDiedError);
-    return siteOf(queue).address;
+    return locationOf(queue).address;
   })();
   // Disposing of it must not throw, which would end the process.
   for (let rounds = 0; rounds < 4; rounds++) await collectGarbage();
-  expect(heldBy(heap.words, thread.record).map((held) => held.address)).not.toContain(address);
+  expect(handledObjects(heap.words, thread.record).map((held) => held.address)).not.toContain(
+    address,
+  );
 });
 
 describe("a condition that is broken by a death", () => {
@@ -154,7 +156,7 @@ describe("a condition that is broken by a death", () => {
       else broken.acquireSync();
       const dead = enrol(heap.words);
       const die = () => {
-        heap.words[siteOf(broken).address] = dead << 1; // it holds the lock of the monitor
+        heap.words[locationOf(broken).address] = dead << 1; // it holds the lock of the monitor
         recoverFromDeath(currentAgent(), dead);
       };
       const wakeUp = thread.await;
@@ -182,12 +184,12 @@ it("a lock passes on even if its owner's parent dies while it cleans up after th
       Agent,
       Agent,
     ];
-    setParent(words, child.heap.owner, parent.heap.owner);
+    setParent(words, child.heap.threadNumber, parent.heap.threadNumber);
     const mutex = new SharedMutex();
     handleOf(child, mutex).lockSync();
     const waiting = mutex.lock();
-    expect(actUntil(step, () => recoverFromDeath(parent, child.heap.owner))).toBe(true);
-    recoverFromDeath(here, parent.heap.owner);
+    expect(actUntil(step, () => recoverFromDeath(parent, child.heap.threadNumber))).toBe(true);
+    recoverFromDeath(here, parent.heap.threadNumber);
     await waiting.catch((error) => expect(error).toBeInstanceOf(WorkerDiedError));
   }
 });
@@ -198,8 +200,8 @@ it("a death can be cleaned up after even if a thread has been refused since ther
   expect(() => {
     for (;;) enrol(here.heap.words);
   }).toThrow(TooManyThreadsError);
-  recoverFromDeath(here, there.heap.owner);
-  expect(livingThreads(here.heap.words)).not.toContain(there.heap.owner);
+  recoverFromDeath(here, there.heap.threadNumber);
+  expect(livingThreads(here.heap.words)).not.toContain(there.heap.threadNumber);
 });
 
 it("notices leave nothing in shared memory once they were received", () => {

@@ -144,7 +144,7 @@ it("receives the value of a thread that died after sending it, soon after anothe
   const received = channel.recv();
   recoverFromDeath(here, enrol(here.heap.words));
   expect(new SharedChannel<number>(sender, channel.address).trySend(7)).toBe(true);
-  recoverFromDeath(here, sender.heap.owner);
+  recoverFromDeath(here, sender.heap.threadNumber);
   expect(await received).toBe(7);
 });
 

@@ -16,7 +16,7 @@ import {
   type Storage,
   statePieces,
 } from "../storage/storage.ts";
-import { WorkTurn } from "../storage/work-turn.ts";
+import { WorkSlice } from "../storage/work-slice.ts";
 import { OutcomeUnknownError } from "./errors.ts";
 import type { StateMachine } from "./node.ts";
 import type { CheckedNodeOptions } from "./options.ts";
@@ -74,25 +74,25 @@ export class Application<Answer> {
   /** Carries out the work, yielding to the event loop now and then. Returns the progress. */
   async carryOut({ restore, entries, replies, reads }: Work<Answer>): Promise<Applied> {
     if (restore) await this.restore();
-    const turn = new WorkTurn();
+    const slice = new WorkSlice();
     for (const entry of entries) {
       this.#apply(entry, replies);
-      if (turn.isOver) await turn.next();
+      if (slice.isOver) await slice.next();
     }
     for (const { read } of this.#dueReads(reads)) {
       answerRead(read);
-      if (turn.isOver) await turn.next();
+      if (slice.isOver) await slice.next();
     }
     return { index: this.#index, capture: this.#captureIfDue() };
   }
 
   /**
    * Like `carryOut`, for work without a restore, and without yielding. If the state machine or the queries are slow,
-   * it stops after a turn's time, and leaves the rest in `work`.
+   * it stops after a time slice, and leaves the rest in `work`.
    */
   carryOutNow(work: Work<Answer>): Applied {
-    work.entries = forOneTurn(work.entries, (entry) => this.#apply(entry, work.replies));
-    work.reads = forOneTurn(this.#dueReads(work.reads), ({ read }) => answerRead(read));
+    work.entries = forOneSlice(work.entries, (entry) => this.#apply(entry, work.replies));
+    work.reads = forOneSlice(this.#dueReads(work.reads), ({ read }) => answerRead(read));
     return { index: this.#index, capture: this.#captureIfDue() };
   }
 
@@ -151,13 +151,13 @@ export class Application<Answer> {
   }
 }
 
-/** Calls `step` with one item after another until the turn is over. Returns the items that are left. */
-function forOneTurn<T>(items: readonly T[], step: (item: T) => void): T[] {
+/** Calls `step` with one item after another until the time slice is over. Returns the items that are left. */
+function forOneSlice<T>(items: readonly T[], step: (item: T) => void): T[] {
   // The clock costs as much as a quick step, so it is read only after every eighth.
-  const turn = items.length > 1 ? new WorkTurn() : null;
+  const slice = items.length > 1 ? new WorkSlice() : null;
   for (let at = 0; at < items.length; at++) {
     step(items[at] as T);
-    if (at % 8 === 0 && turn?.isOver) return items.slice(at + 1);
+    if (at % 8 === 0 && slice?.isOver) return items.slice(at + 1);
   }
   return [];
 }

@@ -8,7 +8,7 @@
 import { type Cancel, parkCancellable, rejected } from "../../runtime/cancel.ts";
 import { startTimer } from "../../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
-import { sched } from "../../runtime/sched.ts";
+import { sched } from "../../runtime/running.ts";
 import { isIdle, ready } from "../../runtime/scheduler.ts";
 import { VALUE, WaitQueue } from "../../runtime/waiter.ts";
 

@@ -16,7 +16,7 @@
 import { crc32c } from "./checksum.ts";
 import { DamagedFileError } from "./errors.ts";
 import { encodeRecords, type LogRecord } from "./record.ts";
-import { WorkTurn } from "./work-turn.ts";
+import { WorkSlice } from "./work-slice.ts";
 
 const segmentHeaderBytes = 16;
 const frameHeaderBytes = 20;
@@ -75,10 +75,10 @@ export async function readFrames(
       `its version is ${view.getUint32(4, true)}, not ${version}`,
     );
   const payloads: { offset: number; payload: Uint8Array }[] = [];
-  const turn = new WorkTurn();
+  const slice = new WorkSlice();
   let at = segmentHeaderBytes;
   for (;;) {
-    if (turn.isOver) await turn.next();
+    if (slice.isOver) await slice.next();
     const payload = payloadAt(view, bytes, segment, at);
     if (payload === null) break;
     payloads.push({ offset: at, payload });

@@ -18,7 +18,7 @@ import { DamagedFileError } from "./errors.ts";
 import { readFrames } from "./frame.ts";
 import { decodeRecords, isEmptyRecord, type LogRecord } from "./record.ts";
 import { checkSnapshot, type SnapshotFile, snapshotName } from "./snapshot-file.ts";
-import { WorkTurn } from "./work-turn.ts";
+import { WorkSlice } from "./work-slice.ts";
 
 export interface Segment {
   readonly number: number;
@@ -73,7 +73,7 @@ export async function recover(directory: Directory): Promise<RecoveredLog> {
   let snapshotNumber = 0;
   let tornTail: TornTail | null = null;
   let sealed = true;
-  const turn = new WorkTurn();
+  const slice = new WorkSlice();
   if (numbers.length === 0 && numbersOf(names, "snapshot").length > 0)
     throw new DamagedFileError(segmentName(1), 0, "it is missing, but there is a snapshot");
   for (const number of numbers) {
@@ -95,7 +95,7 @@ export async function recover(directory: Directory): Promise<RecoveredLog> {
       tornTail = { file, offset: end, bytesCut: bytes.length - end };
     }
     for (const { offset, payload } of payloads) {
-      if (turn.isOver) await turn.next();
+      if (slice.isOver) await slice.next();
       const records = recordsAt(file, offset, payload);
       sealed = offset === payloads[0]?.offset || records.every(isEmptyRecord);
       for (const record of records) {

@@ -49,9 +49,9 @@ export const asyncHooks = /* @__PURE__ */ attempt(() => given.getBuiltinModule("
 // Jest leaves this module alone when it fakes or, for jsdom, removes the global timers.
 const timers = attempt(() => node?.getBuiltinModule("node:timers")) ?? globalThis;
 
-/** Returns `owner[name]`, or the original if the fake timers of Jest, Vitest or Sinon have replaced it. */
-export function unfaked<T, Name extends keyof T & string>(owner: T, name: Name): T[Name] {
-  const found = owner[name] as { readonly clock?: Record<string, unknown> } | undefined;
+/** Returns `object[name]`, or the original if the fake timers of Jest, Vitest or Sinon have replaced it. */
+export function unfaked<T, Name extends keyof T & string>(object: T, name: Name): T[Name] {
+  const found = object[name] as { readonly clock?: Record<string, unknown> } | undefined;
   return (found?.clock?.[`_${name}`] ?? found) as T[Name];
 }
 

@@ -7,27 +7,27 @@ const setImmediate = realTimer("setImmediate");
 const setTimeout = realTimer("setTimeout");
 const nextTick = node && unfaked(node, "nextTick").bind(node);
 
-/** Runs `turn` as a macrotask, after pending timers and I/O have had a chance to run. */
-export const macrotask: (turn: () => void) => void = isolatesRequests
+/** Runs `task` as a macrotask, after pending timers and I/O have had a chance to run. */
+export const macrotask: (task: () => void) => void = isolatesRequests
   ? timerMacrotask
   : typeof setImmediate === "function"
-    ? (turn) => {
-        setImmediate(turn);
+    ? (task) => {
+        setImmediate(task);
       }
     : messageChannelMacrotask();
 
-function timerMacrotask(turn: () => void): void {
-  setTimeout(turn, 0);
+function timerMacrotask(task: () => void): void {
+  setTimeout(task, 0);
 }
 
 // Browsers clamp nested setTimeout calls to 4 ms but do not clamp message ports.
-function messageChannelMacrotask(): (turn: () => void) => void {
+function messageChannelMacrotask(): (task: () => void) => void {
   const channel = attempt(() => new MessageChannel());
   if (channel === undefined) return timerMacrotask;
-  const turns: (() => void)[] = [];
-  channel.port1.onmessage = () => turns.shift()?.();
-  return (turn) => {
-    turns.push(turn);
+  const tasks: (() => void)[] = [];
+  channel.port1.onmessage = () => tasks.shift()?.();
+  return (task) => {
+    tasks.push(task);
     channel.port2.postMessage(null);
   };
 }

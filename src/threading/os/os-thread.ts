@@ -22,6 +22,7 @@ import {
   currentAgent,
   type HostEnd,
   KeepAlive,
+  locationOf,
   type Message,
   message,
   newSlot,
@@ -29,7 +30,6 @@ import {
   placeOf,
   READY,
   RUN_NO_RESULT,
-  siteOf,
   takeAnswer,
   WorkerDiedError,
 } from "../../workers/index.ts";
@@ -147,7 +147,9 @@ class Worker implements CallThreadListener {
     this.#ended = ended;
     this.#waiting = new WaitQueue("OsThread", thread);
     this.#worker = new CallThread(this.#agent, this, (channels, onEnd) =>
-      startOsThread({ name, channels, end: siteOf(ended).address }, name, onEnd, () => ended.set()),
+      startOsThread({ name, channels, end: locationOf(ended).address }, name, onEnd, () =>
+        ended.set(),
+      ),
     );
     this.#worker.post(message(RUN_NO_RESULT, 0, args, addressOf(this.#agent.heap, target)));
     this.#agent.slots.sent(args, 0);

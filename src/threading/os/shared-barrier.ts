@@ -13,10 +13,10 @@ import {
   barrier,
   ImmediateOp,
   KIND,
+  locationOf,
   registerShared,
+  SharedLocation,
   SharedObject,
-  Site,
-  siteOf,
 } from "../../workers/index.ts";
 import { BrokenBarrierError, ValueError } from "../errors.ts";
 import { endless } from "../timeout.ts";
@@ -51,16 +51,16 @@ export class SharedBarrier extends SharedObject {
    *   from 0.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(parties: number | Site, timeoutMs?: number) {
-    if (!(parties instanceof Site)) check(parties, timeoutMs);
-    super(parties instanceof Site ? parties : undefined, {
+  constructor(parties: number | SharedLocation, timeoutMs?: number) {
+    if (!(parties instanceof SharedLocation)) check(parties, timeoutMs);
+    super(parties instanceof SharedLocation ? parties : undefined, {
       ...plan,
       init: (words, at) => {
         words[at + barrier.PARTIES] = parties as number;
         words[at + TIMEOUT_MS] = endless(timeoutMs) ? NO_TIMEOUT : timeoutMs;
       },
     });
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     this.parties = this.#word(barrier.PARTIES);
     const statedMs = this.#word(TIMEOUT_MS);
     this.#timeoutMs = statedMs === NO_TIMEOUT ? undefined : statedMs;
@@ -74,7 +74,7 @@ export class SharedBarrier extends SharedObject {
   }
 
   #word(offset: number): number {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + offset);
   }
 
@@ -133,7 +133,7 @@ export class SharedBarrier extends SharedObject {
   }
 
   override describe(): string {
-    return `shared barrier ${siteOf(this).address}`;
+    return `shared barrier ${locationOf(this).address}`;
   }
 }
 

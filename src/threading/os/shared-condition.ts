@@ -14,10 +14,10 @@ import {
   condition,
   ImmediateOp,
   KIND,
+  locationOf,
   registerShared,
+  SharedLocation,
   SharedObject,
-  Site,
-  siteOf,
 } from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
 import {
@@ -48,18 +48,19 @@ export class SharedCondition extends SharedObject {
    *   SharedRLock())`.)
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(lock: SharedLockable | Site = new SharedLock()) {
-    super(lock instanceof Site ? lock : undefined, {
+  constructor(lock: SharedLockable | SharedLocation = new SharedLock()) {
+    super(lock instanceof SharedLocation ? lock : undefined, {
       ...plan,
       init: (words, at) => {
-        words[at + LOCK] = siteOf(lock as SharedLockable).address;
+        words[at + LOCK] = locationOf(lock as SharedLockable).address;
       },
     });
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     const of = agent.heap.words[address + LOCK] as number;
     // A new condition keeps this reference to its lock. For a received one, `arrive` takes it over.
     agent.handles.refer(of);
-    this.#lock = lock instanceof Site ? (agent.handles.arrive(of) as SharedLockable) : lock;
+    this.#lock =
+      lock instanceof SharedLocation ? (agent.handles.arrive(of) as SharedLockable) : lock;
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("Condition.wait", this), {
       step: condition.waitForNotify,
       conclude: () => true,
@@ -200,7 +201,7 @@ export class SharedCondition extends SharedObject {
   }
 
   override describe(): string {
-    return `shared condition ${siteOf(this).address}`;
+    return `shared condition ${locationOf(this).address}`;
   }
 }
 

@@ -14,10 +14,10 @@ import {
   counter,
   ImmediateOp,
   KIND,
+  locationOf,
   registerShared,
+  type SharedLocation,
   SharedObject,
-  type Site,
-  siteOf,
 } from "../../workers/index.ts";
 
 const plan = {
@@ -38,9 +38,9 @@ export class SharedEvent extends SharedObject {
    * @param at for internal use: the address of an existing event.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(at?: Site) {
+  constructor(at?: SharedLocation) {
     super(at, plan);
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     this.#waiting = new BlockingOp(agent, address, new WaitQueue("Event.wait", this), {
       step: counter.waitForZero,
       conclude: () => true,
@@ -50,7 +50,7 @@ export class SharedEvent extends SharedObject {
 
   /** Whether the flag is set. */
   isSet(): boolean {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + counter.COUNT) === 0;
   }
 
@@ -86,7 +86,7 @@ export class SharedEvent extends SharedObject {
   }
 
   override describe(): string {
-    return `shared event ${siteOf(this).address}`;
+    return `shared event ${locationOf(this).address}`;
   }
 }
 

@@ -9,7 +9,14 @@
  *   thread dies.
  */
 
-import { DONE, KIND, mutex, registerShared, type Site, siteOf } from "../../workers/index.ts";
+import {
+  DONE,
+  KIND,
+  locationOf,
+  mutex,
+  registerShared,
+  type SharedLocation,
+} from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
 import { ACQUIRE_RESTORE, ACQUIRE_RESTORE_SYNC, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
 import { SharedLockable } from "./shared-lockable.ts";
@@ -37,7 +44,7 @@ export class SharedLock extends SharedLockable {
    * @param at for internal use: the address of an existing lock.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(at?: Site) {
+  constructor(at?: SharedLocation) {
     super(at, plan, steps);
   }
 
@@ -69,7 +76,7 @@ export class SharedLock extends SharedLockable {
   }
 
   override describe(): string {
-    return `shared lock ${siteOf(this).address}`;
+    return `shared lock ${locationOf(this).address}`;
   }
 
   // A lock without an owner counts as held by the caller, as in CPython's Condition.

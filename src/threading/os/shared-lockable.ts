@@ -6,11 +6,11 @@ import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,
   ImmediateOp,
+  locationOf,
   type Plan,
+  type SharedLocation,
   SharedObject,
-  type Site,
   type Step,
-  siteOf,
 } from "../../workers/index.ts";
 import {
   type ACQUIRE_RESTORE,
@@ -41,10 +41,10 @@ export abstract class SharedLockable extends SharedObject {
   protected readonly thread: number;
   readonly #depth: 0 | 1;
 
-  constructor(at: Site | undefined, plan: Plan, steps: LockSteps) {
+  constructor(at: SharedLocation | undefined, plan: Plan, steps: LockSteps) {
     super(at, plan);
-    const { agent, address } = siteOf(this);
-    this.thread = agent.thread.owner;
+    const { agent, address } = locationOf(this);
+    this.thread = agent.thread.threadNumber;
     this.#depth = steps.depth;
     const queue = new WaitQueue(steps.reason, this);
     this.acquiring = new BlockingOp<Held | false>(agent, address, queue, {
@@ -100,7 +100,7 @@ export abstract class SharedLockable extends SharedObject {
 
   /** Reads a word of the lock's shared memory. */
   protected word(offset: number): number {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + offset);
   }
 

@@ -18,12 +18,12 @@ import {
   entryOf,
   ImmediateOp,
   KIND,
+  locationOf,
   queue,
   registerShared,
   SECOND_VALUE,
+  SharedLocation,
   SharedObject,
-  Site,
-  siteOf,
 } from "../../workers/index.ts";
 import { Empty, Full, ShutDown, ValueError } from "../errors.ts";
 import { checkTimeout } from "../timeout.ts";
@@ -48,17 +48,17 @@ export class SharedQueue<T> extends SharedObject {
    * @throws {ValueError} if `maxsize` is not an integer up to 2,147,483,647.
    * @throws {SharedMemoryError} if the process has no shared memory left for the queue.
    */
-  constructor(maxsize: number | Site = 0) {
-    if (!(maxsize instanceof Site) && !(Number.isInteger(maxsize) && maxsize <= MOST)) {
+  constructor(maxsize: number | SharedLocation = 0) {
+    if (!(maxsize instanceof SharedLocation) && !(Number.isInteger(maxsize) && maxsize <= MOST)) {
       throw new ValueError(`maxsize must be a whole number up to ${MOST}, not ${maxsize}`);
     }
-    super(maxsize instanceof Site ? maxsize : undefined, {
+    super(maxsize instanceof SharedLocation ? maxsize : undefined, {
       ...plan,
       init: (words, address) => {
         words[address + queue.MAXSIZE] = Math.max(0, maxsize as number);
       },
     });
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     this.#putting = new BlockingOp<void>(agent, address, new WaitQueue("Queue.put", this), {
       step: queue.put,
       discard: (entry) => freeCell(agent, amountOf(agent.heap.words, entry)),
@@ -125,7 +125,7 @@ export class SharedQueue<T> extends SharedObject {
 
   /** Stores `value` in a new cell, and returns a waiter that will put it. */
   #preparePut(value: T): number {
-    const { heap, slots } = siteOf(this).agent;
+    const { heap, slots } = locationOf(this).agent;
     const cell = heap.allocate(queue.CELL_WORDS);
     try {
       slots.put(value, heap.words, cell);
@@ -207,7 +207,7 @@ export class SharedQueue<T> extends SharedObject {
   shutdown({ immediate = false }: { readonly immediate?: boolean | undefined } = {}): void {
     this.#shutting.take();
     if (!immediate) return;
-    const { agent } = siteOf(this);
+    const { agent } = locationOf(this);
     for (let cell = -this.#discarding.take(); cell > 0; cell = -this.#discarding.take()) {
       freeCell(agent, cell);
     }
@@ -239,7 +239,7 @@ export class SharedQueue<T> extends SharedObject {
   }
 
   #word(offset: number): number {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + offset);
   }
 
@@ -249,7 +249,7 @@ export class SharedQueue<T> extends SharedObject {
   }
 
   override describe(): string {
-    return `shared queue ${siteOf(this).address}`;
+    return `shared queue ${locationOf(this).address}`;
   }
 }
 

@@ -7,7 +7,14 @@
  *   functions, or the Threads, of one OS thread.
  */
 
-import { DONE, KIND, registerShared, rLock, type Site, siteOf } from "../../workers/index.ts";
+import {
+  DONE,
+  KIND,
+  locationOf,
+  registerShared,
+  rLock,
+  type SharedLocation,
+} from "../../workers/index.ts";
 import { RuntimeError } from "../errors.ts";
 import { ACQUIRE_RESTORE, ACQUIRE_RESTORE_SYNC, IS_OWNED, RELEASE_SAVE } from "../lockable.ts";
 import { SharedLockable } from "./shared-lockable.ts";
@@ -29,7 +36,7 @@ export class SharedRLock extends SharedLockable {
    * @param at for internal use: the address of an existing lock.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(at?: Site) {
+  constructor(at?: SharedLocation) {
     super(at, plan, steps);
   }
 
@@ -65,7 +72,7 @@ export class SharedRLock extends SharedLockable {
   }
 
   override describe(): string {
-    return `shared rlock ${siteOf(this).address}`;
+    return `shared rlock ${locationOf(this).address}`;
   }
 
   override [IS_OWNED](): boolean {

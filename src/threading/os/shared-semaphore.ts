@@ -18,11 +18,11 @@ import {
   joinHolders,
   KIND,
   type Kind,
+  locationOf,
   registerShared,
+  SharedLocation,
   SharedObject,
-  Site,
   semaphore,
-  siteOf,
 } from "../../workers/index.ts";
 import { ValueError } from "../errors.ts";
 import { Held } from "../lockable.ts";
@@ -35,9 +35,9 @@ abstract class AnySemaphore extends SharedObject {
   readonly #releasing: ImmediateOp;
   readonly #holder: number;
 
-  constructor(value: number | Site, kind: Kind, limit: (value: number) => number) {
-    if (!(value instanceof Site)) checkValue(value);
-    super(value instanceof Site ? value : undefined, {
+  constructor(value: number | SharedLocation, kind: Kind, limit: (value: number) => number) {
+    if (!(value instanceof SharedLocation)) checkValue(value);
+    super(value instanceof SharedLocation ? value : undefined, {
       kind,
       words: semaphore.SEMAPHORE_WORDS,
       init: (words, address) => {
@@ -45,7 +45,7 @@ abstract class AnySemaphore extends SharedObject {
         semaphore.initSemaphore(words, address, free, limit(free));
       },
     });
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     this.#holder =
       this.limit === semaphore.NO_LIMIT ? 0 : joinHolders(agent, address, semaphore.HOLDERS);
     const queue = new WaitQueue("Semaphore.acquire", this);
@@ -68,7 +68,7 @@ abstract class AnySemaphore extends SharedObject {
   }
 
   #word(offset: number): number {
-    const { agent, address } = siteOf(this);
+    const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + offset);
   }
 
@@ -125,7 +125,7 @@ export class SharedSemaphore extends AnySemaphore {
    * @throws {ValueError} if `value` is not an integer from 0 to 2,147,483,647.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(value: number | Site = 1) {
+  constructor(value: number | SharedLocation = 1) {
     super(value, KIND.countingSemaphore, () => semaphore.NO_LIMIT);
   }
 
@@ -134,7 +134,7 @@ export class SharedSemaphore extends AnySemaphore {
   }
 
   override describe(): string {
-    return `shared semaphore ${siteOf(this).address}`;
+    return `shared semaphore ${locationOf(this).address}`;
   }
 }
 
@@ -145,7 +145,7 @@ export class SharedBoundedSemaphore extends AnySemaphore {
    * @throws {ValueError} if `value` is not an integer from 0 to 2,147,483,647.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.
    */
-  constructor(value: number | Site = 1) {
+  constructor(value: number | SharedLocation = 1) {
     super(value, KIND.boundedSemaphore, (free) => free);
   }
 
@@ -154,7 +154,7 @@ export class SharedBoundedSemaphore extends AnySemaphore {
   }
 
   override describe(): string {
-    return `shared bounded semaphore ${siteOf(this).address}`;
+    return `shared bounded semaphore ${locationOf(this).address}`;
   }
 }
 

@@ -18,7 +18,7 @@ import type { Agent } from "../agent.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { type Place, type PortableFunction, placeAt } from "../portable.ts";
 import { describeThrown, type PackedError, packError } from "../wire/error-parts.ts";
-import { newSlot } from "../wire/slot.ts";
+import { newSlot } from "../wire/slot-layout.ts";
 import { listen, Outbox } from "./mailbox.ts";
 import {
   bodyOf,

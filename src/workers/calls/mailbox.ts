@@ -12,7 +12,7 @@
 
 import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
-import { spend } from "../../runtime/turn.ts";
+import { spend } from "../../runtime/time-slice.ts";
 import type { Agent } from "../agent.ts";
 import { CLOSED, receive, send } from "../channel/channel.ts";
 import { freeBuffer } from "../channel/shared-channel.ts";

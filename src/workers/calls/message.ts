@@ -11,7 +11,7 @@
 
 import type { Agent } from "../agent.ts";
 import { type PackedError, unpackError } from "../wire/error-parts.ts";
-import { copySlot, newSlot, SLOT_WORDS } from "../wire/slot.ts";
+import { copySlot, newSlot, SLOT_WORDS } from "../wire/slot-layout.ts";
 
 /** Runs a function and returns its result. The body has the arguments; see `bodyOf`. */
 export const RUN = 1;

@@ -9,12 +9,12 @@
 
 import { type Cancel, rejected } from "../../runtime/cancel.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
-import { heldPromise, proceed } from "../../runtime/scheduler.ts";
+import { postponedPromise, proceed } from "../../runtime/scheduler.ts";
 import { BatchSizeError, diedError, MustNotBlockError } from "../errors.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { attempt, DONE, type Step } from "../sync/monitor.ts";
 import { DIED } from "../waiting/shared-waiter.ts";
-import { SLOT_WORDS } from "../wire/slot.ts";
+import { SLOT_WORDS } from "../wire/slot-layout.ts";
 import type { Slots } from "../wire/slots.ts";
 import { CLOSED, receiveMany, sendMany, takeSpareBuffer } from "./channel.ts";
 import { freeBuffer, type SharedChannel } from "./shared-channel.ts";
@@ -97,7 +97,7 @@ export async function sendBatch<T>(
   const refused = cancel && rejected(cancel);
   if (refused) return refused;
   for (const waiter of sendAll(channel, values)) await channel.sending.enter(waiter, { cancel });
-  if (!proceed()) await heldPromise(undefined);
+  if (!proceed()) await postponedPromise(undefined);
 }
 
 /** Implements `SharedChan.sendBatchSync`. */
@@ -149,7 +149,7 @@ export async function recvBatch<T>(
     if (received < MAX_BATCH || values.length === most) break;
     received = receiveSlots(channel, most - values.length);
   }
-  if (!proceed()) await heldPromise(undefined);
+  if (!proceed()) await postponedPromise(undefined);
   return values;
 }
 

@@ -11,7 +11,7 @@
 import { DONE, MONITOR_WORDS, wake, wakeAll } from "../sync/monitor.ts";
 import { VALUE } from "../waiting/shared-waiter.ts";
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
-import { copySlot, SLOT_WORDS } from "../wire/slot.ts";
+import { copySlot, SLOT_WORDS } from "../wire/slot-layout.ts";
 
 const IS_CLOSED: number = MONITOR_WORDS;
 const CAPACITY: number = IS_CLOSED + 1;

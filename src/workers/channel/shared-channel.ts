@@ -24,7 +24,7 @@ import { KIND } from "../memory/object-head.ts";
 import { BlockingOp, type OpRules } from "../sync/blocking-op.ts";
 import { attempt, begin, DONE, enter, leave } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE } from "../waiting/shared-waiter.ts";
-import { copySlot } from "../wire/slot.ts";
+import { copySlot } from "../wire/slot-layout.ts";
 import {
   bufferWords,
   CHANNEL_WORDS,

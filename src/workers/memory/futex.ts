@@ -74,23 +74,23 @@ export function lockOrTakeOver(
  * Decides what becomes of a lock whose owner has died. `held` is its value. Returns whether the caller holds
  * it now.
  */
-type OnOwnerDeath = (words: Int32Array, at: number, held: number, mine: number) => boolean;
+type OnOwnerDeath = (words: Int32Array, at: number, lockWord: number, mine: number) => boolean;
 
-const breakLock: OnOwnerDeath = (words, at, held) => {
-  if (Atomics.compareExchange(words, at, held, BROKEN) === held) Atomics.notify(words, at);
+const breakLock: OnOwnerDeath = (words, at, lockWord) => {
+  if (Atomics.compareExchange(words, at, lockWord, BROKEN) === lockWord) Atomics.notify(words, at);
   return false;
 };
 
-const takeOver: OnOwnerDeath = (words, at, held, mine) =>
-  Atomics.compareExchange(words, at, held, mine | 1) === held;
+const takeOver: OnOwnerDeath = (words, at, lockWord, mine) =>
+  Atomics.compareExchange(words, at, lockWord, mine | 1) === lockWord;
 
 /** Breaks the lock at `at` if its owner has died. Returns whether it is broken. */
 export function breakIfDead(words: Int32Array, at: number): boolean {
   for (;;) {
-    const held = Atomics.load(words, at);
-    if (held === BROKEN) return true;
-    if (held === 0 || !isDead(words, held >> 1)) return false;
-    breakLock(words, at, held, 0);
+    const lockWord = Atomics.load(words, at);
+    if (lockWord === BROKEN) return true;
+    if (lockWord === 0 || !isDead(words, lockWord >> 1)) return false;
+    breakLock(words, at, lockWord, 0);
   }
 }
 
@@ -108,18 +108,21 @@ function lockContended(
     if (Atomics.compareExchange(words, at, 0, mine) === 0) return LOCKED;
   }
   for (;;) {
-    const held = Atomics.load(words, at);
-    if (held === BROKEN) return BROKEN;
-    if (held === 0) {
+    const lockWord = Atomics.load(words, at);
+    if (lockWord === BROKEN) return BROKEN;
+    if (lockWord === 0) {
       if (Atomics.compareExchange(words, at, 0, mine | 1) === 0) return LOCKED;
-    } else if ((held & 1) === 1 || Atomics.compareExchange(words, at, held, held | 1) === held) {
+    } else if (
+      (lockWord & 1) === 1 ||
+      Atomics.compareExchange(words, at, lockWord, lockWord | 1) === lockWord
+    ) {
       // A thread that must not block can only check again.
-      const changed = mayBlock && Atomics.wait(words, at, held | 1, PROBE_MS) !== "timed-out";
+      const changed = mayBlock && Atomics.wait(words, at, lockWord | 1, PROBE_MS) !== "timed-out";
       if (changed) continue;
       // The owner may itself wait for the lock of a child of this thread.
       markEndedChildren(words);
-      if (!hasDied(words, held >> 1)) continue;
-      if (onOwnerDeath(words, at, held | 1, mine)) return TAKEN_OVER;
+      if (!hasDied(words, lockWord >> 1)) continue;
+      if (onOwnerDeath(words, at, lockWord | 1, mine)) return TAKEN_OVER;
     }
   }
 }

@@ -29,13 +29,13 @@ import { KindError } from "../errors.ts";
 import type { SharedObjects } from "../wire/attachments.ts";
 import type { SharedHeap } from "./heap.ts";
 import {
+  HANDLES_PART_WORDS,
   HEAD_WORDS,
-  HELD_PART_WORDS,
   KIND_WORD,
   type Kind,
   REFERENCES_WORD,
 } from "./object-head.ts";
-import { HELD } from "./thread-records.ts";
+import { HANDLES } from "./thread-records.ts";
 
 /** The name of the method by which a handle returns the address of its object. */
 export const ADDRESS: unique symbol = Symbol("address");
@@ -186,15 +186,15 @@ export class Handles implements SharedObjects {
   /** Drops the references of a dead thread's handles. `record` is the address of its record. */
   dropAllOf(record: number): void {
     const { heap } = this.#agent;
-    let part = heap.words[record + HELD] as number;
-    heap.words[record + HELD] = 0;
+    let part = heap.words[record + HANDLES] as number;
+    heap.words[record + HANDLES] = 0;
     while (part !== 0) {
       const next = heap.words[part] as number;
-      for (let place = part + 1; place < part + HELD_PART_WORDS; place++) {
+      for (let place = part + 1; place < part + HANDLES_PART_WORDS; place++) {
         const address = heap.words[place] as number;
         if (address !== 0) this.drop(address);
       }
-      heap.free(part, HELD_PART_WORDS);
+      heap.free(part, HANDLES_PART_WORDS);
       part = next;
     }
   }
@@ -219,10 +219,10 @@ export class Handles implements SharedObjects {
 
   #newPlace(): number {
     const { heap, thread } = this.#agent;
-    const part = heap.allocateZeroed(HELD_PART_WORDS);
-    heap.words[part] = heap.words[thread.record + HELD] as number;
-    heap.words[thread.record + HELD] = part;
-    for (let place = part + HELD_PART_WORDS - 1; place > part + 1; place--)
+    const part = heap.allocateZeroed(HANDLES_PART_WORDS);
+    heap.words[part] = heap.words[thread.record + HANDLES] as number;
+    heap.words[thread.record + HANDLES] = part;
+    for (let place = part + HANDLES_PART_WORDS - 1; place > part + 1; place--)
       this.#places.push(place);
     return part + 1;
   }

@@ -17,7 +17,7 @@
 
 import { SharedMemoryError, TooManyThreadsError } from "../errors.ts";
 import { LOCK_SPINS, lockOrTakeOver, unlock } from "./futex.ts";
-import { heldBy, KIND } from "./object-head.ts";
+import { handledObjects, KIND } from "./object-head.ts";
 import { classOf, RESERVES, Segments, SMALLEST } from "./segments.ts";
 import {
   countThread,
@@ -77,7 +77,7 @@ export class SharedHeap {
   readonly words: Int32Array;
   readonly bytes: Uint8Array;
   /** The number of this thread, from 1. */
-  readonly owner: number;
+  readonly threadNumber: number;
   readonly #segments: Segments;
   readonly #largestKept: number;
   // The address of this thread's stocks, which are ordered by the class of their blocks.
@@ -86,19 +86,19 @@ export class SharedHeap {
   /**
    * Joins this thread to the memory. Called once per thread.
    *
-   * @param owner the number that was assigned to this thread by the one that started it. Without it, a new
+   * @param threadNumber the number that was assigned to this thread by the one that started it. Without it, a new
    *   number is assigned.
    * @throws {TooManyThreadsError} if there is no number left.
    */
-  constructor(buffer: SharedArrayBuffer, owner?: number) {
+  constructor(buffer: SharedArrayBuffer, threadNumber?: number) {
     this.words = new Int32Array(buffer);
     this.bytes = new Uint8Array(buffer);
-    this.owner = owner ?? enrol(this.words);
+    this.threadNumber = threadNumber ?? enrol(this.words);
     this.#segments = new Segments(this.words, firstRecord(this.words));
     this.#largestKept = Math.min(LARGEST_KEPT, this.#segments.largest);
     this.#stocks = this.#takeOrThrow(STOCKS_WORDS, this.#segments.end - 1);
     this.words.fill(0, this.#stocks, this.#stocks + STOCKS_WORDS);
-    this.words[recordOf(this.words, this.owner) + STOCKS] = this.#stocks;
+    this.words[recordOf(this.words, this.threadNumber) + STOCKS] = this.#stocks;
   }
 
   /**
@@ -170,7 +170,7 @@ export class SharedHeap {
   }
 
   #lock(): void {
-    if (lockOrTakeOver(this.words, LOCK, this.owner, LOCK_SPINS)) this.#segments.repair();
+    if (lockOrTakeOver(this.words, LOCK, this.threadNumber, LOCK_SPINS)) this.#segments.repair();
   }
 
   /** Like `allocate`, but returns 0 if shared memory is full. */
@@ -267,15 +267,15 @@ function describeUse(
     .join(", ");
   const threads: string[] = [];
   for (const number of livingThreads(words)) {
-    const held = describeHeld(words, recordOf(words, number));
-    if (held !== "") threads.push(`thread ${number} refers to ${held}`);
+    const handles = describeHandles(words, recordOf(words, number));
+    if (handles !== "") threads.push(`thread ${number} refers to ${handles}`);
   }
   return [`blocks in use: ${listed}`, ...threads.slice(0, MAX_LISTED)].join("; ");
 }
 
-function describeHeld(words: Int32Array, record: number): string {
+function describeHandles(words: Int32Array, record: number): string {
   const counts = new Map<string, number>();
-  for (const { kind } of heldBy(words, record)) {
+  for (const { kind } of handledObjects(words, record)) {
     const name = names.get(kind);
     if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
   }

@@ -3,7 +3,7 @@
  * thread has handles of. The head is the two words before the object's address.
  */
 
-import { HELD } from "./thread-records.ts";
+import { HANDLES } from "./thread-records.ts";
 
 export const KIND = {
   channel: 1,
@@ -38,10 +38,10 @@ export const KIND_WORD: number = -1;
  * The size of one part of a thread's list: the address of the next part, then places that contain an address
  * or 0.
  */
-export const HELD_PART_WORDS = 64;
+export const HANDLES_PART_WORDS = 64;
 
 /** A shared object that a thread has a handle of. */
-export interface Held {
+export interface HandledObject {
   readonly address: number;
   readonly kind: number;
 }
@@ -50,13 +50,13 @@ export interface Held {
  * Returns the objects that a thread has handles of. `record` is the address of its record. The thread should
  * not change its handles meanwhile.
  */
-export function heldBy(words: Int32Array, record: number): Held[] {
-  const held: Held[] = [];
-  for (let part = words[record + HELD] as number; part !== 0; part = words[part] as number) {
-    for (let place = part + 1; place < part + HELD_PART_WORDS; place++) {
+export function handledObjects(words: Int32Array, record: number): HandledObject[] {
+  const objects: HandledObject[] = [];
+  for (let part = words[record + HANDLES] as number; part !== 0; part = words[part] as number) {
+    for (let place = part + 1; place < part + HANDLES_PART_WORDS; place++) {
       const address = words[place] as number;
-      if (address !== 0) held.push({ address, kind: words[address + KIND_WORD] as number });
+      if (address !== 0) objects.push({ address, kind: words[address + KIND_WORD] as number });
     }
   }
-  return held;
+  return objects;
 }

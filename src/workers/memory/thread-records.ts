@@ -15,7 +15,7 @@ export const READY = 0;
 /** 1 while the thread sleeps or is about to. Atomic. */
 export const ASLEEP = 1;
 /** The list of the shared objects that the thread has handles of; see handles.ts. */
-export const HELD = 2;
+export const HANDLES = 2;
 /** The stage of the thread's life. Atomic. */
 const STAGE = 3;
 /** The number of the thread that started this one, or 0. */

@@ -9,21 +9,21 @@ import { node } from "./node.ts";
 const setInterval = realTimer("setInterval");
 const setTimeout = realTimer("setTimeout");
 
-/** Keeps the process alive while it is held, until the platform has delivered something. */
+/** Keeps the process alive while it is on, until the platform has delivered something. */
 export class Hold {
   #handle: { ref?: () => void; unref?: () => void } | null = null;
-  #held = false;
+  #isOn = false;
 
-  /** Holds or releases. The timer is made once, since making one costs more than `ref` and `unref`. */
-  set(held: boolean): void {
-    if (held === this.#held) return;
-    this.#held = held;
+  /** Switches it on or off. The timer is made once, since making one costs more than `ref` and `unref`. */
+  set(isOn: boolean): void {
+    if (isOn === this.#isOn) return;
+    this.#isOn = isOn;
     if (this.#handle === null) {
       const timer: unknown = setInterval(() => {}, LONGEST_INTERVAL_MS);
       // In a browser a timer is a number and keeps nothing alive.
       this.#handle = typeof timer === "object" ? (timer as { ref?: () => void }) : {};
     }
-    if (held) this.#handle.ref?.();
+    if (isOn) this.#handle.ref?.();
     else this.#handle.unref?.();
   }
 }
@@ -33,28 +33,28 @@ export class Hold {
  * releases all of these for a moment to see whether anything else keeps it alive; see deadlock.ts.
  */
 export class KeepAlive {
-  static readonly #allHeld: Set<KeepAlive> = new Set();
+  static readonly #allOn: Set<KeepAlive> = new Set();
   static #areIdle = false;
   // One for all, since the timer of a Hold is never cleared.
   static readonly #hold: Hold = new Hold();
 
-  /** True if any KeepAlive of this thread is held. */
-  static get isAnyHeld(): boolean {
-    return KeepAlive.#allHeld.size > 0;
+  /** True if any KeepAlive of this thread is on. */
+  static get isAnyOn(): boolean {
+    return KeepAlive.#allOn.size > 0;
   }
 
   /** If true, no KeepAlive of this thread has an effect until it is set to false again. */
   static set areIdle(idle: boolean) {
     if (idle === KeepAlive.#areIdle) return;
     KeepAlive.#areIdle = idle;
-    KeepAlive.#hold.set(KeepAlive.isAnyHeld && !idle);
+    KeepAlive.#hold.set(KeepAlive.isAnyOn && !idle);
   }
 
-  /** Holds or releases. */
-  set(held: boolean): void {
-    if (held) KeepAlive.#allHeld.add(this);
-    else if (KeepAlive.#allHeld.delete(this) && !KeepAlive.isAnyHeld) stayForOutput();
-    KeepAlive.#hold.set(KeepAlive.isAnyHeld && !KeepAlive.#areIdle);
+  /** Switches it on or off. */
+  set(isOn: boolean): void {
+    if (isOn) KeepAlive.#allOn.add(this);
+    else if (KeepAlive.#allOn.delete(this) && !KeepAlive.isAnyOn) stayForOutput();
+    KeepAlive.#hold.set(KeepAlive.isAnyOn && !KeepAlive.#areIdle);
   }
 }
 

@@ -19,8 +19,8 @@ import { warnOfObjectAsTimeout } from "../../runtime/options.ts";
 import {
   asyncWaiter,
   fail,
-  heldPromise,
   park,
+  postponedPromise,
   proceed,
   READY,
   ready,
@@ -113,12 +113,12 @@ export class BlockingOp<T> {
   }
 
   /**
-   * Returns a waiter that requests `amount` for `owner`. The meaning of both depends on the kind of monitor.
+   * Returns a waiter that requests `amount` for `requester`. The meaning of both depends on the kind of monitor.
    */
-  request(owner = 0, amount = 0): number {
+  request(requester = 0, amount = 0): number {
     const { thread } = this.#agent;
     const waiter = thread.waiter();
-    setRequest(thread.words, entryOf(waiter), owner, amount);
+    setRequest(thread.words, entryOf(waiter), requester, amount);
     return waiter;
   }
 
@@ -152,7 +152,7 @@ export class BlockingOp<T> {
     }
     try {
       const result = this.#end(waiter, outcome, limits);
-      if (!proceed()) return heldPromise(result) as Promise<T>;
+      if (!proceed()) return postponedPromise(result) as Promise<T>;
       if (this.#rules.arrival !== undefined) return Promise.resolve(result);
       if (result !== this.#result) {
         this.#result = result as T;
@@ -191,14 +191,14 @@ export class BlockingOp<T> {
   /**
    * Performs the operation and blocks the thread while it waits.
    *
-   * @param word the name of the operation, for the error message.
+   * @param caller the name of the operation, for the error message.
    * @throws {MustNotBlockError} on a thread that must not block, unless `timeoutMs` is 0.
    */
-  block(word: string, waiter: number, limits: Limits<T> = NO_LIMITS): T {
+  block(caller: string, waiter: number, limits: Limits<T> = NO_LIMITS): T {
     if (!mayBlock && limits.timeoutMs === 0) return this.tryNow(waiter, limits.late as () => T);
     if (!mayBlock) {
       this.#discard(waiter);
-      throw new MustNotBlockError(word);
+      throw new MustNotBlockError(caller);
     }
     const tried = this.#rules.lingers?.(this.#agent, this.#monitor) ? this.#linger(waiter) : WAITS;
     return this.finish(waiter, tried === WAITS ? this.#begin(waiter, limits) : tried, limits);

@@ -69,8 +69,8 @@ export function joinHolders({ heap, thread }: Agent, monitor: number, list: numb
     thread,
     monitor,
     (words) => {
-      holder = holderOf(words, monitor + list, thread.owner);
-      if (holder === 0) addHolder(words, monitor + list, fresh, thread.owner);
+      holder = holderOf(words, monitor + list, thread.threadNumber);
+      if (holder === 0) addHolder(words, monitor + list, fresh, thread.threadNumber);
       return DONE;
     },
     0,

@@ -44,7 +44,7 @@ export const MONITOR_WORDS = 3;
 
 /** The words of a request that is not a value: how much is requested, and by whom. */
 const AMOUNT: number = VALUE;
-const OWNER: number = VALUE + 1;
+const REQUESTER: number = VALUE + 1;
 
 /**
  * The outcome of a completed request. Outcomes below it are refusals or results, depending on the kind of
@@ -75,10 +75,15 @@ export function wakeAll(words: Int32Array, monitor: number, queue: number, outco
   }
 }
 
-/** Writes a request to an entry. `owner` is a thread's number or an address. */
-export function setRequest(words: Int32Array, entry: number, owner: number, amount: number): void {
+/** Writes a request to an entry. `requester` is a thread's number or an address. */
+export function setRequest(
+  words: Int32Array,
+  entry: number,
+  requester: number,
+  amount: number,
+): void {
   words[entry + AMOUNT] = amount;
-  words[entry + OWNER] = owner;
+  words[entry + REQUESTER] = requester;
 }
 
 /** For steps: returns the requested amount. */
@@ -86,14 +91,14 @@ export function amountOf(words: Int32Array, entry: number): number {
   return words[entry + AMOUNT] as number;
 }
 
-/** For steps: returns the owner in the request. */
-export function ownerOf(words: Int32Array, entry: number): number {
-  return words[entry + OWNER] as number;
+/** For steps: returns the requester in the request. */
+export function requesterOf(words: Int32Array, entry: number): number {
+  return words[entry + REQUESTER] as number;
 }
 
 /** Locks a monitor. Returns false if it is broken. */
-export function enter({ words, owner, lockSpins }: Thread, monitor: number): boolean {
-  return lock(words, monitor + LOCK, owner, lockSpins);
+export function enter({ words, threadNumber, lockSpins }: Thread, monitor: number): boolean {
+  return lock(words, monitor + LOCK, threadNumber, lockSpins);
 }
 
 /** Unlocks a monitor, then delivers the waiters that were woken meanwhile, in order. */

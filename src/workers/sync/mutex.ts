@@ -8,7 +8,7 @@
  */
 
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
-import { DONE, MONITOR_WORDS, ownerOf, wake } from "./monitor.ts";
+import { DONE, MONITOR_WORDS, requesterOf, wake } from "./monitor.ts";
 
 /** The number of the thread that has locked it, or 0. */
 export const OWNER: number = MONITOR_WORDS;
@@ -23,7 +23,7 @@ export const NOT_LOCKED = -1;
 /** Locks the mutex for the requesting thread. */
 export function lockMutex(words: Int32Array, mutex: number, entry: number): number {
   if (words[mutex + OWNER] !== 0) return mutex + WAITING;
-  words[mutex + OWNER] = ownerOf(words, entry);
+  words[mutex + OWNER] = requesterOf(words, entry);
   return DONE;
 }
 
@@ -37,7 +37,7 @@ export function unlockMutex(words: Int32Array, mutex: number): number {
 
 function handOver(words: Int32Array, mutex: number): void {
   const next = dequeue(words, mutex + WAITING);
-  words[mutex + OWNER] = next === 0 ? 0 : ownerOf(words, next);
+  words[mutex + OWNER] = next === 0 ? 0 : requesterOf(words, next);
   if (next !== 0) wake(words, mutex, next, DONE);
 }
 

@@ -9,7 +9,7 @@
  */
 
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
-import { DONE, MONITOR_WORDS, ownerOf, wake, wakeAll } from "./monitor.ts";
+import { DONE, MONITOR_WORDS, requesterOf, wake, wakeAll } from "./monitor.ts";
 
 /** FRESH, RUNNING or FINISHED. */
 const STAGE: number = MONITOR_WORDS;
@@ -31,7 +31,7 @@ export function enterOnce(words: Int32Array, once: number, entry: number): numbe
   if (words[once + STAGE] === FINISHED) return DONE;
   if (words[once + STAGE] === RUNNING) return once + WAITING;
   words[once + STAGE] = RUNNING;
-  words[once + RUNNER] = ownerOf(words, entry);
+  words[once + RUNNER] = requesterOf(words, entry);
   return MUST_RUN;
 }
 
@@ -50,6 +50,6 @@ export function recoverOnce(words: Int32Array, once: number, dead: number): void
     words[once + STAGE] = FRESH;
     return;
   }
-  words[once + RUNNER] = ownerOf(words, next);
+  words[once + RUNNER] = requesterOf(words, next);
   wake(words, once, next, MUST_RUN);
 }

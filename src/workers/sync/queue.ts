@@ -11,7 +11,7 @@
  */
 
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
-import { SLOT_WORDS } from "../wire/slot.ts";
+import { SLOT_WORDS } from "../wire/slot-layout.ts";
 import { amountOf, DONE, MONITOR_WORDS, wake, wakeAll } from "./monitor.ts";
 
 /** The word of a cell that links it to the next one. The slot comes first. */

@@ -8,7 +8,7 @@
  */
 
 import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
-import { amountOf, DONE, MONITOR_WORDS, ownerOf, wake } from "./monitor.ts";
+import { amountOf, DONE, MONITOR_WORDS, requesterOf, wake } from "./monitor.ts";
 
 /** The number of the thread that holds it, or 0. */
 export const OWNER: number = MONITOR_WORDS;
@@ -25,15 +25,15 @@ export const NOT_OWNED = -1;
 /** Acquires the lock as many times as requested. */
 export function acquireRLock(words: Int32Array, lock: number, entry: number): number {
   const owner = words[lock + OWNER] as number;
-  if (owner !== 0 && owner !== ownerOf(words, entry)) return lock + WAITING;
-  words[lock + OWNER] = ownerOf(words, entry);
+  if (owner !== 0 && owner !== requesterOf(words, entry)) return lock + WAITING;
+  words[lock + OWNER] = requesterOf(words, entry);
   words[lock + DEPTH] = (words[lock + DEPTH] as number) + amountOf(words, entry);
   return DONE;
 }
 
 /** Releases the lock as many times as requested. The thread must have acquired it at least that often. */
 export function releaseRLock(words: Int32Array, lock: number, entry: number): number {
-  if (words[lock + OWNER] !== ownerOf(words, entry)) return NOT_OWNED;
+  if (words[lock + OWNER] !== requesterOf(words, entry)) return NOT_OWNED;
   words[lock + DEPTH] = (words[lock + DEPTH] as number) - amountOf(words, entry);
   if (words[lock + DEPTH] !== 0) return DONE;
   words[lock + OWNER_DIED] = 0;
@@ -50,7 +50,7 @@ export function recoverRLock(words: Int32Array, lock: number, dead: number): voi
 
 function handOver(words: Int32Array, lock: number): void {
   const next = dequeue(words, lock + WAITING);
-  words[lock + OWNER] = next === 0 ? 0 : ownerOf(words, next);
+  words[lock + OWNER] = next === 0 ? 0 : requesterOf(words, next);
   words[lock + DEPTH] = next === 0 ? 0 : amountOf(words, next);
   if (next !== 0) wake(words, lock, next, DONE);
 }

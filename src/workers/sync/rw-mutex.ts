@@ -7,7 +7,7 @@
  *   readers.
  * - Readers wait only while a writer holds the lock or waits. Writers wait only while a writer or a reader
  *   holds it.
- * - READERS is the sum of the holders' amounts. The owner in a reader's request is the address of its holder;
+ * - READERS is the sum of the holders' amounts. The requester in a reader's request is the address of its holder;
  *   in a writer's, the number of its thread.
  * - OWNER_DIED is 1 from the death of a writer until the next one unlocks. A reader that dies has changed
  *   nothing.
@@ -15,7 +15,7 @@
 
 import { dequeue, firstOf, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { giveBack, hold, holderOf, takeAll } from "./holders.ts";
-import { DONE, MONITOR_WORDS, ownerOf, wake } from "./monitor.ts";
+import { DONE, MONITOR_WORDS, requesterOf, wake } from "./monitor.ts";
 
 /** The number of the thread that has locked it for writing, or 0. */
 export const WRITER: number = MONITOR_WORDS;
@@ -33,7 +33,7 @@ export const NOT_LOCKED = -1;
 
 export function lockForWriting(words: Int32Array, rw: number, entry: number): number {
   if (words[rw + WRITER] !== 0 || words[rw + READERS] !== 0) return rw + WAITING_WRITERS;
-  words[rw + WRITER] = ownerOf(words, entry);
+  words[rw + WRITER] = requesterOf(words, entry);
   return DONE;
 }
 
@@ -47,7 +47,7 @@ export function unlockWriter(words: Int32Array, rw: number): number {
 
 export function lockForReading(words: Int32Array, rw: number, entry: number): number {
   if (holdsBackReaders(words, rw)) return rw + WAITING_READERS;
-  admit(words, rw, ownerOf(words, entry));
+  admit(words, rw, requesterOf(words, entry));
   return DONE;
 }
 
@@ -56,7 +56,7 @@ export function unlockReader(words: Int32Array, rw: number, entry: number): numb
   const readers = words[rw + READERS] as number;
   if (readers === 0) return NOT_LOCKED;
   words[rw + READERS] = readers - 1;
-  giveBack(words, rw + HOLDERS, ownerOf(words, entry), 1);
+  giveBack(words, rw + HOLDERS, requesterOf(words, entry), 1);
   if (readers === 1) admitWriter(words, rw);
   return DONE;
 }
@@ -100,7 +100,7 @@ function admit(words: Int32Array, rw: number, holder: number): void {
 function admitReaders(words: Int32Array, rw: number): void {
   const queue = rw + WAITING_READERS;
   for (let entry = dequeue(words, queue); entry !== 0; entry = dequeue(words, queue)) {
-    admit(words, rw, ownerOf(words, entry));
+    admit(words, rw, requesterOf(words, entry));
     wake(words, rw, entry, DONE);
   }
 }
@@ -108,6 +108,6 @@ function admitReaders(words: Int32Array, rw: number): void {
 function admitWriter(words: Int32Array, rw: number): void {
   const next = dequeue(words, rw + WAITING_WRITERS);
   if (next === 0) return;
-  words[rw + WRITER] = ownerOf(words, next);
+  words[rw + WRITER] = requesterOf(words, next);
   wake(words, rw, next, DONE);
 }

@@ -12,7 +12,7 @@
 import { commit } from "../waiting/shared-waiter.ts";
 import { firstOf, QUEUE_WORDS, unlink } from "../waiting/wait-queue.ts";
 import { giveBack, hold, holderOf, takeAll } from "./holders.ts";
-import { amountOf, DONE, MONITOR_WORDS, ownerOf, wake } from "./monitor.ts";
+import { amountOf, DONE, MONITOR_WORDS, requesterOf, wake } from "./monitor.ts";
 
 export const FREE: number = MONITOR_WORDS;
 /** The size of the semaphore, or NO_LIMIT. */
@@ -56,7 +56,7 @@ export function release(words: Int32Array, sem: number, entry: number): number {
   const room = (limit === NO_LIMIT ? MOST : limit) - (words[sem + FREE] as number);
   if (amount > room) return TOO_MUCH;
   words[sem + FREE] = (words[sem + FREE] as number) + amount;
-  if (limit !== NO_LIMIT) giveBack(words, sem + HOLDERS, ownerOf(words, entry), amount);
+  if (limit !== NO_LIMIT) giveBack(words, sem + HOLDERS, requesterOf(words, entry), amount);
   return serve(words, sem);
 }
 
@@ -83,5 +83,5 @@ export function recoverSemaphore(words: Int32Array, sem: number, dead: number): 
 function take(words: Int32Array, sem: number, entry: number): void {
   const amount = amountOf(words, entry);
   words[sem + FREE] = (words[sem + FREE] as number) - amount;
-  if (words[sem + LIMIT] !== NO_LIMIT) hold(words, ownerOf(words, entry), amount);
+  if (words[sem + LIMIT] !== NO_LIMIT) hold(words, requesterOf(words, entry), amount);
 }

@@ -14,7 +14,7 @@ import { DIED, entryOf } from "../waiting/shared-waiter.ts";
 import { attempt, type Step, setRequest } from "./monitor.ts";
 
 /** The address of a shared object, with the agent of a thread that has a handle of it. */
-export class Site {
+export class SharedLocation {
   readonly agent: Agent;
   readonly address: number;
 
@@ -34,42 +34,42 @@ export interface Plan {
   readonly init?: (words: Int32Array, address: number) => void;
 }
 
-/** Returns the site of `object`. For subclasses in other files. */
-export let siteOf: (object: SharedObject) => Site;
+/** Returns the location of `object`. For subclasses in other files. */
+export let locationOf: (object: SharedObject) => SharedLocation;
 
 /**
  * A handle of a shared object. The object exists as long as a thread has a handle of it or a value in transit
  * refers to it.
  */
 export abstract class SharedObject implements Handle, WaitedOn {
-  readonly #site: Site;
+  readonly #location: SharedLocation;
 
   static {
-    siteOf = (object) => object.#site;
+    locationOf = (object) => object.#location;
   }
 
   /**
    * @param at the location of an existing object. Without it, a new one is made by `plan`.
    * @throws {SharedMemoryError} if the shared memory of the process is full.
    */
-  constructor(at: Site | undefined, plan: Plan) {
-    this.#site = at ?? make(plan);
-    if (at === undefined) this.#site.agent.handles.hold(this, this.#site.address);
+  constructor(at: SharedLocation | undefined, plan: Plan) {
+    this.#location = at ?? make(plan);
+    if (at === undefined) this.#location.agent.handles.hold(this, this.#location.address);
   }
 
   [ADDRESS](): number {
-    return this.#site.address;
+    return this.#location.address;
   }
 
   /** Its name in reports. */
   abstract describe(): string;
 }
 
-function make({ kind, words, init }: Plan): Site {
+function make({ kind, words, init }: Plan): SharedLocation {
   const agent = currentAgent();
   const address = agent.handles.allocate(kind, words);
   init?.(agent.heap.words, address);
-  return new Site(agent, address);
+  return new SharedLocation(agent, address);
 }
 
 /**
@@ -78,11 +78,11 @@ function make({ kind, words, init }: Plan): Site {
  */
 export function registerShared(
   { kind, words }: Plan,
-  revive: (at: Site) => SharedObject,
+  revive: (at: SharedLocation) => SharedObject,
   dispose: (agent: Agent, address: number) => void = () => {},
 ): void {
   registerKind<Agent>(kind, {
-    revive: (agent, address) => revive(new Site(agent, address)),
+    revive: (agent, address) => revive(new SharedLocation(agent, address)),
     dispose: (agent, address) => {
       dispose(agent, address);
       agent.handles.free(address, words);
@@ -107,10 +107,10 @@ export class ImmediateOp {
    *
    * @throws {WorkerDiedError} if the death of a thread has broken the monitor.
    */
-  take(owner = 0, amount = 0): number {
+  take(requester = 0, amount = 0): number {
     const { thread } = this.#agent;
     const waiter = thread.waiter();
-    setRequest(thread.words, entryOf(waiter), owner, amount);
+    setRequest(thread.words, entryOf(waiter), requester, amount);
     const outcome = attempt(thread, this.#monitor, this.#step, entryOf(waiter));
     thread.putBack(waiter);
     if (outcome === DIED) throw diedError();

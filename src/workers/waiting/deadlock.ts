@@ -78,7 +78,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     this.#agent = agent;
     this.#words = agent.heap.words;
     this.#own = agent.thread.record;
-    this.#isMain = agent.heap.owner === MAIN;
+    this.#isMain = agent.heap.threadNumber === MAIN;
     agent.thread.sleeper = this;
     agent.loop.sleeper = this;
     if (this.#isMain) {
@@ -167,7 +167,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   // Ignores the event if this thread was not trying, or if nothing here waits for another thread. A thread that waits
   // for the timeout of an AbortSignal is not idle, although Node does not keep the loop alive for it.
   #ranEmpty(): void {
-    if (this.#isProbing && KeepAlive.isAnyHeld && !staysForTimeout()) this.#staysAlive();
+    if (this.#isProbing && KeepAlive.isAnyOn && !staysForTimeout()) this.#staysAlive();
   }
 
   // Called when the loop has run empty. Keeps it alive and returns true, unless there is a deadlock. In that
@@ -232,7 +232,8 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     const question = takeQuestion(this.#words, this.#own);
     if (question !== REPORT_QUERY) return question === IDLE_QUERY;
     const { heap } = this.#agent;
-    const title = how === "" ? `thread ${heap.owner}` : `thread ${heap.owner}, ${how}`;
+    const title =
+      how === "" ? `thread ${heap.threadNumber}` : `thread ${heap.threadNumber}, ${how}`;
     const report = threadReport();
     const text = report === "" ? `${title}: no goroutines` : `${title}:\n\n${report}`;
     try {
@@ -245,8 +246,8 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   }
 
   #reports(): string[] {
-    const { owner } = this.#agent.heap;
-    const numbers = livingThreads(this.#words).filter((number) => number !== owner);
+    const { threadNumber } = this.#agent.heap;
+    const numbers = livingThreads(this.#words).filter((number) => number !== threadNumber);
     for (const number of numbers) this.#ask(recordOf(this.#words, number), REPORT_QUERY);
     const endMs = performance.now() + ANSWER_MS;
     return numbers.map((number) => {

@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - While a goroutine waits, no delivery is missed. Either a check is due, after the current microtasks or,
- *   during a long spin, in the next turn; or the loop has marked itself as asleep and a `waitAsync` on its
+ *   during a long spin, in the next macrotask; or the loop has marked itself as asleep and a `waitAsync` on its
  *   futex is pending.
  * - Checking delays timers and I/O by a few microseconds at most. Only a thread with nothing else to do
  *   blocks, for a few milliseconds, because waking it from that is cheaper than waking its event loop.
@@ -27,7 +27,7 @@ import type { Thread } from "./thread.ts";
 const IDLE_BLOCK_MS = 5;
 
 /** The maximum delay of timers and I/O before it blocks again. */
-const TURN_MS = 5;
+const SLICE_MS = 5;
 
 /** Receives the sleeps of an event loop. */
 export interface LoopSleeper {
@@ -64,8 +64,8 @@ export class EventLoop {
   #asleepSinceMs = 0;
   // The end of the current long spin; 0 if there is none.
   #spinEndsMs = 0;
-  // When timers and I/O last had a turn before this thread blocked.
-  #turnedMs = 0;
+  // When timers and I/O last ran before this thread blocked.
+  #sliceBeganMs = 0;
 
   /** @param free frees the memory of a notice that was received. */
   constructor(thread: Thread, free: (notice: number) => void) {
@@ -136,7 +136,7 @@ export class EventLoop {
   }
 
   // Uses a macrotask, so that timers and I/O run in between.
-  #schedulePollNextTurn(): void {
+  #schedulePollInMacrotask(): void {
     this.#pollIsDue = true;
     macrotask(this.#poll);
   }
@@ -155,7 +155,7 @@ export class EventLoop {
     }
     if (this.#goroutines === 0 && isAwaited && this.isIdle() && this.#blocks()) return;
     if (isAwaited && this.#spinsOn()) {
-      this.#schedulePollNextTurn();
+      this.#schedulePollInMacrotask();
       return;
     }
     if (this.#goroutines === 0) this.#keepAlive.set(false);
@@ -173,9 +173,9 @@ export class EventLoop {
   #blocks(): boolean {
     const { words, record } = this.#thread;
     const nowMs = performance.now();
-    if (nowMs - this.#turnedMs > TURN_MS) {
-      this.#turnedMs = nowMs;
-      this.#schedulePollNextTurn();
+    if (nowMs - this.#sliceBeganMs > SLICE_MS) {
+      this.#sliceBeganMs = nowMs;
+      this.#schedulePollInMacrotask();
       return true;
     }
     sleep(words, record, IDLE_BLOCK_MS);

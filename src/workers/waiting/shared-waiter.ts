@@ -2,7 +2,7 @@
  * A shared waiter: one wait of one goroutine, in shared memory, where other threads can end it. It
  * corresponds to Go's sudog and its `selectDone` word (`runtime/runtime2.go`), for many threads. It consists
  * of a head and an entry for each queue that it is in. An entry holds the request: a value to send, or an
- * amount and its owner. A received value replaces the request.
+ * amount and its requester. A received value replaces the request.
  *
  * Invariants:
  * - The first thread that moves STATE from ARMED ends the wait; nobody changes it after that. So one
@@ -11,11 +11,11 @@
  * - Between that operation and `deliver`, OUTCOME and NEXT belong to the thread that ended the wait. Before
  *   and after, they belong to the waiter's thread.
  * - An entry in a queue is accessed only under the lock of that queue. It is removed, and its QUEUE negated, by
- *   the thread that commits it or finds its wait ended, or by its owner.
+ *   the thread that commits it or finds its wait ended, or by its own thread.
  * - A waiter is reused only after it was delivered or cancelled and all its entries have left their queues.
  */
 
-import { SLOT_WORDS } from "../wire/slot.ts";
+import { SLOT_WORDS } from "../wire/slot-layout.ts";
 
 /** ARMED, CANCELLED, NOTICE, or the committed entry and the thread that committed it. Atomic. */
 export const STATE = 0;
@@ -91,8 +91,8 @@ export function lockOf(queue: number): number {
 export function commit(words: Int32Array, entry: number): boolean {
   const waiter = words[entry + WAITER] as number;
   // The committing thread holds the lock, so the lock word contains its number.
-  const held = Atomics.load(words, lockOf(words[entry + QUEUE] as number)); // atomic: waiters set bit 0
-  const committer = (held >> 1) & COMMITTERS;
+  const lockWord = Atomics.load(words, lockOf(words[entry + QUEUE] as number)); // atomic: waiters set bit 0
+  const committer = (lockWord >> 1) & COMMITTERS;
   const state = (committer << OFFSET_BITS) | (entry - waiter);
   return Atomics.compareExchange(words, waiter + STATE, ARMED, state) === ARMED;
 }

@@ -30,7 +30,7 @@ export class Thread {
   /** The address of the thread's record. */
   readonly record: number;
   /** The thread's number, from 1, by which it owns locks. */
-  readonly owner: number;
+  readonly threadNumber: number;
   /** The number of checks of a lock before it sleeps. */
   readonly lockSpins: number;
   /** The minimum number of checks for deliveries before it sleeps. */
@@ -57,13 +57,13 @@ export class Thread {
   constructor(
     words: Int32Array,
     record: number,
-    owner: number,
+    threadNumber: number,
     allocate: (words: number) => number,
     spins: { readonly lock: number; readonly ready: number },
   ) {
     this.words = words;
     this.record = record;
-    this.owner = owner;
+    this.threadNumber = threadNumber;
     this.#allocate = allocate;
     this.lockSpins = spins.lock;
     this.readySpins = spins.ready;

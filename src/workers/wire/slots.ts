@@ -301,9 +301,9 @@ export class Slots {
       this.#heap.free(block, wordsFor(packed.size, attachments));
       throw error;
     }
-    const { words, owner } = this.#heap;
+    const { words, threadNumber } = this.#heap;
     words[block + OBJECTS] = addresses.length;
-    words[block + FROM] = owner;
+    words[block + FROM] = threadNumber;
     words[block + TRANSFER] = transfer;
     words.set(addresses, block + ADDRESSES);
     packed.copyToBlock(this.#heap, block + ADDRESSES + wordsOfAddresses(addresses.length));

@@ -112,7 +112,7 @@ export class Transfers implements Transport {
     const packed = this.#packed.get(transfer);
     if (packed === undefined) return; // already received on this thread
     this.#packed.delete(transfer);
-    const key = keyOf(this.#agent.heap.owner, transfer);
+    const key = keyOf(this.#agent.heap.threadNumber, transfer);
     try {
       if (this.#up === null) this.#take(key, copied(packed));
       else bring(this.#up, key, packed.objects, packed.given);
@@ -209,7 +209,7 @@ export class Transfers implements Transport {
 
   // Whether this thread has received its own value before the transfer was sent.
   #isOwn(from: number, transfer: number): boolean {
-    return from === this.#agent.heap.owner && this.#packed.has(transfer);
+    return from === this.#agent.heap.threadNumber && this.#packed.has(transfer);
   }
 
   #isLost(key: string): boolean {

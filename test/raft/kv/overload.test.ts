@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { newNode } from "../../../src/raft/csp/index.ts";
 import type { KvServer } from "../../../src/raft/kv/index.ts";
 import { frameOfChange, valueOfResponse } from "../../../src/raft/kv/protocol.ts";
-import { WorkTurn } from "../../../src/raft/storage/work-turn.ts";
+import { WorkSlice } from "../../../src/raft/storage/work-slice.ts";
 import { Descriptors } from "../../../src/raft/transport/descriptors.ts";
 import { frameOf } from "../../../src/raft/transport/frames.ts";
 import { ServerCluster } from "./servers.ts";
@@ -66,12 +66,12 @@ it("a watch that waits to start is woken once, however many turns the others tak
   const { service, store } = await cluster.leader();
   // A turn ends after ten starts.
   let turnEnd = 0;
-  const { next } = WorkTurn.prototype;
+  const { next } = WorkSlice.prototype;
   const isOver = vi
-    .spyOn(WorkTurn.prototype, "isOver", "get")
+    .spyOn(WorkSlice.prototype, "isOver", "get")
     .mockImplementation(() => store.watchers >= turnEnd);
-  const turns = vi.spyOn(WorkTurn.prototype, "next").mockImplementation(async function (
-    this: WorkTurn,
+  const turns = vi.spyOn(WorkSlice.prototype, "next").mockImplementation(async function (
+    this: WorkSlice,
   ) {
     await next.call(this);
     if (store.watchers >= turnEnd) turnEnd += 10;

@@ -9,7 +9,7 @@ import { sendChanges } from "../../../src/raft/kv/server/watches.ts";
 import { encodeCommand, type KvAnswer } from "../../../src/raft/kv/store/commands.ts";
 import { Application, emptyWork } from "../../../src/raft/node/application.ts";
 import { MemoryDisk, MemoryStorage, wholeState } from "../../../src/raft/storage/memory.ts";
-import { WorkQueue } from "../../../src/raft/storage/work-turn.ts";
+import { WorkQueue } from "../../../src/raft/storage/work-slice.ts";
 import { twins } from "../twins.ts";
 import { ServerCluster } from "./servers.ts";
 

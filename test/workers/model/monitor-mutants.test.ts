@@ -32,7 +32,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
   "an unlock leaves the mutex free before the next waiter has it": {
     program: "two threads lock a mutex twice",
     file: "sync/mutex.ts",
-    original: "words[mutex + OWNER] = next === 0 ? 0 : ownerOf(words, next);",
+    original: "words[mutex + OWNER] = next === 0 ? 0 : requesterOf(words, next);",
     replacement: "words[mutex + OWNER] = 0;",
     fault: /counted|locked/,
   },
@@ -132,9 +132,9 @@ const mutations: Readonly<Record<string, Mutation>> = {
     program: "one thread acquires all of a semaphore and two acquire a part",
     file: "sync/semaphore.ts",
     original:
-      "  if (limit !== NO_LIMIT) giveBack(words, sem + HOLDERS, ownerOf(words, entry), amount);\n  return serve(words, sem);",
+      "  if (limit !== NO_LIMIT) giveBack(words, sem + HOLDERS, requesterOf(words, entry), amount);\n  return serve(words, sem);",
     replacement:
-      "  if (limit !== NO_LIMIT) giveBack(words, sem + HOLDERS, ownerOf(words, entry), amount);\n  return DONE;",
+      "  if (limit !== NO_LIMIT) giveBack(words, sem + HOLDERS, requesterOf(words, entry), amount);\n  return DONE;",
     fault: /sleeps forever/,
   },
   "a thread waits at a counter that is already 0": {
@@ -197,7 +197,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
   "a reentrant lock admits every thread": {
     program: "three threads acquire a reentrant lock",
     file: "sync/r-lock.ts",
-    original: "if (owner !== 0 && owner !== ownerOf(words, entry)) return lock + WAITING;",
+    original: "if (owner !== 0 && owner !== requesterOf(words, entry)) return lock + WAITING;",
     replacement: "",
     fault: /counted|not owned/,
   },

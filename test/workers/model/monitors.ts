@@ -61,8 +61,8 @@ export interface Actor {
   readonly t: ThreadModule.Thread;
   /** The address of the thread's holder. */
   readonly holder: number;
-  /** The address of the record of the thread numbered `owner`. */
-  readonly recordOf: (owner: number) => number;
+  /** The address of the record of the thread numbered `threadNumber`. */
+  readonly recordOf: (threadNumber: number) => number;
 }
 
 /** An operation of a thread. Returns its result. */
@@ -101,10 +101,10 @@ export function run(p: Monitors, program: Program, granularity: Granularity): Ex
         waiter += waiterWords;
         return waiter;
       };
-      const recordOf = (owner: number) => firstRecord + (owner - 1) * RECORD_WORDS;
-      const owner = thread + 1;
+      const recordOf = (threadNumber: number) => firstRecord + (threadNumber - 1) * RECORD_WORDS;
+      const threadNumber = thread + 1;
       const spins = { lock: 0, ready: 0 };
-      const t = new p.thread.Thread(words, recordOf(owner), owner, allocate, spins);
+      const t = new p.thread.Thread(words, recordOf(threadNumber), threadNumber, allocate, spins);
       return action({ p, words, t, holder: holderAt(p, thread), recordOf });
     }),
   );
@@ -151,9 +151,9 @@ function faultOf(p: Monitors, program: Program, end: State): string | null {
 // -------------------------------------------------------------------------------------------- actions
 
 /** Makes a waiter with a request. */
-function request({ p, t }: Actor, owner: number, amount: number): number {
+function request({ p, t }: Actor, requester: number, amount: number): number {
   const waiter = t.waiter();
-  p.monitor.setRequest(t.words, p["shared-waiter"].entryOf(waiter), owner, amount);
+  p.monitor.setRequest(t.words, p["shared-waiter"].entryOf(waiter), requester, amount);
   return waiter;
 }
 

@@ -31,7 +31,7 @@ const files = [
   "waiting/shared-waiter",
   "waiting/thread",
   "waiting/wait-queue",
-  "wire/slot",
+  "wire/slot-layout",
 ];
 
 /**

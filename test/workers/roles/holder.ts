@@ -15,7 +15,7 @@ export interface Request {
 export const startHolder = role<Request>("test/holder", import.meta.url, (request) => {
   const { locked, next, ready } = request;
   const agent = currentAgent();
-  const { owner, words } = agent.heap;
+  const { threadNumber: owner, words } = agent.heap;
   lock(words, locked, owner, 0);
   new SharedChannel<boolean>(agent, ready).sendSync(true);
   if (next !== undefined) {

@@ -12,7 +12,7 @@
  *   client can still continue on another node from a recent version.
  */
 
-import { clientWork, WorkQueue } from "../../storage/work-turn.ts";
+import { clientWork, WorkQueue } from "../../storage/work-slice.ts";
 import type { FramedStream, ValueHandler } from "../../transport/framed-stream.ts";
 import { KvInputError } from "../errors.ts";
 import {

@@ -22,7 +22,7 @@ import {
   NotLeaderError,
   RefusedError,
 } from "../../rules/index.ts";
-import { clientWork } from "../../storage/work-turn.ts";
+import { clientWork } from "../../storage/work-slice.ts";
 import { describeAddress, parseAddress } from "../../transport/address.ts";
 import type { PeerStatus, TcpTransport } from "../../transport/tcp.ts";
 import { CommandError, CutOffError, KvBusyError, KvInputError, QuotaError } from "../errors.ts";

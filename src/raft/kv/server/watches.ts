@@ -11,7 +11,7 @@
 import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
 import { NotRunningError } from "../../node/errors.ts";
 import type { RaftNode } from "../../node/node.ts";
-import { clientWork, WorkTurn } from "../../storage/work-turn.ts";
+import { clientWork, WorkSlice } from "../../storage/work-slice.ts";
 import { CutOffError, HistoryGoneError, KvBusyError } from "../errors.ts";
 import type { Refusal } from "../protocol.ts";
 import { type Change, type ChangeFeed, changeBytes, type Keys } from "../store/change-feed.ts";
@@ -27,8 +27,8 @@ export interface RoamingWatcher {
   readonly clusterId: string | undefined;
 }
 
-/** The turn in which all watches start, since together they can have seconds of work. */
-let starting: WorkTurn | null = null;
+/** The time slice in which all watches start, since together they can have seconds of work. */
+let starting: WorkSlice | null = null;
 
 /** The number of queued changes that a watch sends in one step, so that one system call carries many. */
 const changesPerStep = 32;
@@ -66,7 +66,7 @@ export class Watches {
   #timer: ClockTimer | null = null;
   /** The reads that have not begun yet, and that further watches can join. */
   readonly #nextReads: Map<"once" | "retry", Promise<number>> = new Map();
-  /** Watches start one after another, so that a new turn wakes only the first that waits. */
+  /** Watches start one after another, so that a new time slice wakes only the first that waits. */
   #lastStart: Promise<void> = Promise.resolve();
 
   constructor(node: RaftNode<KvAnswer>, store: KvStore, electionTimeoutMs: number) {
@@ -89,7 +89,7 @@ export class Watches {
     if (after !== null && after > version && after > (await this.#node.status()).commitIndex)
       throw new HistoryGoneError(after, "foreign");
     this.#lastStart = this.#lastStart.then(() => {
-      starting ??= new WorkTurn();
+      starting ??= new WorkSlice();
       return starting.isOver ? starting.next() : undefined;
     });
     await this.#lastStart;

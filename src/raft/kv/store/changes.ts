@@ -8,7 +8,7 @@
  * - A change costs nothing for the feeds of other keys.
  */
 
-import { WorkTurn } from "../../storage/work-turn.ts";
+import { WorkSlice } from "../../storage/work-slice.ts";
 import { HistoryGoneError } from "../errors.ts";
 import { type Change, ChangeFeed, changeBytes, type Keys } from "./change-feed.ts";
 
@@ -59,10 +59,10 @@ export class Changes {
    */
   async restore(image: HistoryImage, published: number): Promise<void> {
     this.#history.restore(image);
-    const turn = new WorkTurn();
+    const slice = new WorkSlice();
     for (const feed of this.#feeds) {
       feed.catchUp(published);
-      if (turn.isOver) await turn.next();
+      if (slice.isOver) await slice.next();
     }
   }
 

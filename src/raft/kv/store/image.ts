@@ -10,7 +10,7 @@
 
 import type { NodeId, SessionsImage } from "../../rules/index.ts";
 import { crc32c } from "../../storage/checksum.ts";
-import { type WorkQueue, WorkTurn } from "../../storage/work-turn.ts";
+import { type WorkQueue, WorkSlice } from "../../storage/work-slice.ts";
 import { FrameError } from "../../transport/errors.ts";
 import { FrameReader, frameOf } from "../../transport/frames.ts";
 import { bytesOf, listOf, textOf, valueOf, wholeOf } from "../../transport/unpack.ts";
@@ -167,7 +167,7 @@ async function decodeFrames(
   frames: AsyncIterable<unknown>,
   entries: Entries,
 ): Promise<DecodedImage | null> {
-  const turn = new WorkTurn();
+  const slice = new WorkSlice();
   let bytes = 0;
   const sessions: SessionImage[] = [];
   const changes: Change[] = [];
@@ -175,7 +175,7 @@ async function decodeFrames(
   let after: number | null = null;
   let head: Pick<KvImage, "version" | "members"> | null = null;
   for await (const frame of frames) {
-    if (turn.isOver) await turn.next();
+    if (slice.isOver) await slice.next();
     const [kind, first, second, third] = listOf(frame, "frame");
     if (kind === "head") head = headOf(first, second, third);
     else if (kind === "entries") bytes += addEntries(entries, first);

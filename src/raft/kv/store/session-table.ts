@@ -1,12 +1,12 @@
 /**
  * The client sessions of a store. They can hold millions of responses, so neither a capture nor a restore copies them
- * all in one turn.
+ * all in one time slice.
  *
  * Invariant: a session that a capture shares is replaced by a copy before it changes.
  */
 
 import { newSessions, type Sessions } from "../../rules/index.ts";
-import { WorkTurn } from "../../storage/work-turn.ts";
+import { WorkSlice } from "../../storage/work-slice.ts";
 import type { KvOutcome } from "./commands.ts";
 import type { SessionImage } from "./image.ts";
 
@@ -24,10 +24,10 @@ export class SessionTable {
   /** Returns the table of a snapshot. Yields to the event loop now and then. */
   static async of(images: Iterable<SessionImage>): Promise<SessionTable> {
     const table = new SessionTable();
-    const turn = new WorkTurn();
+    const slice = new WorkSlice();
     for (const { id, firstUnacknowledged, responses } of images) {
       table.all.byId.set(id, { firstUnacknowledged, responses: new Map(responses) });
-      if (turn.isOver) await turn.next();
+      if (slice.isOver) await slice.next();
     }
     return table;
   }

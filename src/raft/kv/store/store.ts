@@ -18,7 +18,7 @@ import {
   type SessionCommand,
 } from "../../rules/index.ts";
 import { wholeState } from "../../storage/memory.ts";
-import { clientWork, WorkQueue } from "../../storage/work-turn.ts";
+import { clientWork, WorkQueue } from "../../storage/work-slice.ts";
 import { CommandError, HistoryGoneError } from "../errors.ts";
 import type { ChangeFeed, Keys } from "./change-feed.ts";
 import { Changes } from "./changes.ts";

@@ -25,7 +25,7 @@ const readAtZero: Action = (a) => {
   return readGuarded(a);
 };
 const doOnce: Action = (a) => {
-  if (perform(a, a.p.once.enterOnce, a.t.owner) === a.p.once.MUST_RUN) {
+  if (perform(a, a.p.once.enterOnce, a.t.threadNumber) === a.p.once.MUST_RUN) {
     increment(a);
     attempt(a, a.p.once.leaveOnce, 0);
   }
@@ -33,7 +33,7 @@ const doOnce: Action = (a) => {
 };
 const doOnceOrCancel: Action = (a) => {
   const { enterOnce, leaveOnce, MUST_RUN } = a.p.once;
-  const outcome = performOrCancel(a, enterOnce, a.p.monitor.nobodyElse, a.t.owner);
+  const outcome = performOrCancel(a, enterOnce, a.p.monitor.nobodyElse, a.t.threadNumber);
   if (outcome === CANCELLED) return CANCELLED;
   if (outcome === MUST_RUN) {
     increment(a);

@@ -14,7 +14,8 @@ import {
   waitFor,
 } from "../monitors.ts";
 
-const lockSecond: Action = (a) => perform(a, a.p.mutex.lockMutex, a.t.owner, 0, SECOND_MONITOR);
+const lockSecond: Action = (a) =>
+  perform(a, a.p.mutex.lockMutex, a.t.threadNumber, 0, SECOND_MONITOR);
 const unlockSecond: Action = (a) => attempt(a, a.p.mutex.unlockMutex, 0, 0, SECOND_MONITOR);
 const waitForFlag: Action = (a) => {
   const { p, words } = a;

@@ -16,7 +16,7 @@ import {
 } from "../monitors.ts";
 import { increments } from "./results.ts";
 
-const lock: Action = (a) => perform(a, a.p.mutex.lockMutex, a.t.owner);
+const lock: Action = (a) => perform(a, a.p.mutex.lockMutex, a.t.threadNumber);
 const unlock: Action = (a) => attempt(a, a.p.mutex.unlockMutex, 0);
 const lockAndIncrement: Action = (a) => {
   lock(a);
@@ -24,13 +24,13 @@ const lockAndIncrement: Action = (a) => {
   return unlock(a);
 };
 const tryLockAndIncrement: Action = (a) => {
-  if (attempt(a, a.p.mutex.lockMutex, a.t.owner) !== a.p.monitor.DONE) return CANCELLED;
+  if (attempt(a, a.p.mutex.lockMutex, a.t.threadNumber) !== a.p.monitor.DONE) return CANCELLED;
   increment(a);
   return unlock(a);
 };
 const lockOrCancelAndIncrement: Action = (a) => {
   const { lockMutex } = a.p.mutex;
-  if (performOrCancel(a, lockMutex, a.p.monitor.nobodyElse, a.t.owner) === CANCELLED)
+  if (performOrCancel(a, lockMutex, a.p.monitor.nobodyElse, a.t.threadNumber) === CANCELLED)
     return CANCELLED;
   increment(a);
   return unlock(a);
@@ -50,7 +50,7 @@ const die: Action = ({ words }) => {
 };
 /** Waits in the queue, and dies before it is woken. */
 const waitAndDie: Action = (a) => {
-  enqueue(a, a.p.mutex.lockMutex, a.t.owner);
+  enqueue(a, a.p.mutex.lockMutex, a.t.threadNumber);
   return die(a);
 };
 /** Recovers the mutex if the thread with owner number 1 is dead. */

@@ -12,9 +12,11 @@ import {
 } from "../monitors.ts";
 import { increments } from "./results.ts";
 
-const acquire: Action = (a) => perform(a, a.p["r-lock"].acquireRLock, a.t.owner, 1);
+const acquire: Action = (a) => perform(a, a.p["r-lock"].acquireRLock, a.t.threadNumber, 1);
 const release: Action = (a) =>
-  attempt(a, a.p["r-lock"].releaseRLock, a.t.owner, 1) === a.p.monitor.DONE ? 0 : "not owned";
+  attempt(a, a.p["r-lock"].releaseRLock, a.t.threadNumber, 1) === a.p.monitor.DONE
+    ? 0
+    : "not owned";
 const acquireAndIncrement: Action = (a) => {
   acquire(a);
   increment(a);

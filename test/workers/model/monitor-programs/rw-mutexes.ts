@@ -20,13 +20,13 @@ import { increments, valuesRead } from "./results.ts";
 
 const write: Action = (a) => {
   const rw = a.p["rw-mutex"];
-  perform(a, rw.lockForWriting, a.t.owner);
+  perform(a, rw.lockForWriting, a.t.threadNumber);
   increment(a);
   return attempt(a, rw.unlockWriter, 0);
 };
 const writeOrCancel: Action = (a) => {
   const rw = a.p["rw-mutex"];
-  const outcome = performOrCancel(a, rw.lockForWriting, rw.writerWithdrawn, a.t.owner);
+  const outcome = performOrCancel(a, rw.lockForWriting, rw.writerWithdrawn, a.t.threadNumber);
   if (outcome === CANCELLED) return CANCELLED;
   increment(a);
   return attempt(a, rw.unlockWriter, 0);

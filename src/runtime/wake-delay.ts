@@ -5,8 +5,8 @@
  * each value.
  *
  * Invariants:
- * - A delayed waiter already has its value; only its resumption is postponed.
- * - It resumes when the microtask queue is empty at the latest, which includes the end of each turn, or when
+ * - A delayed waiter already has its value; only its resumption is delayed.
+ * - It resumes when the microtask queue is empty at the latest, which includes the end of each time slice, or when
  *   anyone calls Gosched.
  * - Delayed waiters resume in the order in which they became ready.
  * - Only async functions are delayed, because goroutines in the run queue run ahead anyway. Nothing is
@@ -16,7 +16,7 @@
 
 import { isolatesRequests } from "./platform/host.ts";
 import { afterMicrotasks } from "./platform/tasks.ts";
-import { sched } from "./sched.ts";
+import { sched } from "./running.ts";
 import { ready } from "./scheduler.ts";
 import { CALL, START, type Waiter } from "./waiter.ts";
 
@@ -29,7 +29,7 @@ const BACK_OFF = -256;
  * Decides when to delay the waiters on one side of a buffer: receivers while it is empty, or senders while it
  * is full.
  */
-export class Pace {
+export class WakeDelay {
   /** The number of consecutive values that went directly to a waiter. */
   #streak = 0;
   /** Whether the other side has run ahead since a waiter was delayed. */
@@ -41,7 +41,7 @@ export class Pace {
       this.#streak++;
       this.#ranAhead = false;
       ready(w);
-    } else readyLate(w, this);
+    } else readyDelayed(w, this);
   }
 
   /**
@@ -51,7 +51,7 @@ export class Pace {
   runAhead(halfway: boolean): void {
     this.#ranAhead = true;
     if (this.#streak < LOCKSTEP) this.#streak = 0;
-    else if (halfway) callLate();
+    else if (halfway) resumeDelayed();
   }
 
   /** Everything else stopped while a waiter was delayed. */
@@ -61,40 +61,40 @@ export class Pace {
   }
 }
 
-let late: Waiter[] = [];
-const paces: Set<Pace> = new Set();
+let delayed: Waiter[] = [];
+const delays: Set<WakeDelay> = new Set();
 let watching = false;
 let hasRunDry = false;
 
-function readyLate(w: Waiter, pace: Pace): void {
+function readyDelayed(w: Waiter, delay: WakeDelay): void {
   if (sched.stepping || isolatesRequests || w.mode <= START || w.mode >= CALL) {
     ready(w);
     return;
   }
-  late.push(w);
-  paces.add(pace);
+  delayed.push(w);
+  delays.add(delay);
   if (watching) return;
   watching = true;
   afterMicrotasks(() => {
     watching = false;
     hasRunDry = true;
-    for (const each of paces) each.runDry();
-    callLate();
+    for (const each of delays) each.runDry();
+    resumeDelayed();
   });
 }
 
 /** Whether delayed waiters will resume, or have since the last call. A simulation must then await more jobs. */
-export function hasLateJobs(): boolean {
+export function hasDelayedJobs(): boolean {
   const has = watching || hasRunDry;
   hasRunDry = false;
   return has;
 }
 
 /** Resumes all delayed waiters. */
-export function callLate(): void {
-  if (late.length === 0) return;
-  const waiters = late;
-  late = [];
-  paces.clear();
+export function resumeDelayed(): void {
+  if (delayed.length === 0) return;
+  const waiters = delayed;
+  delayed = [];
+  delays.clear();
   for (const w of waiters) ready(w);
 }

@@ -6,19 +6,19 @@
 import type { AsyncLocal } from "./platform/async-context.ts";
 
 /** A goroutine, or a thread of `goroutine-kit/threading`. */
-export interface Owner {
+export interface AnyGoroutine {
   readonly id: number;
   readonly name: string;
 }
 
 interface Sched {
   /** The running goroutine or thread; null if not known. */
-  running: Owner | null;
-  /** Follows owners across awaits; null while they are not followed. */
-  ambient: AsyncLocal<Owner> | null;
-  /** True during a simulation (turn.ts). */
+  running: AnyGoroutine | null;
+  /** Follows goroutines across awaits; null while they are not followed. */
+  ambient: AsyncLocal<AnyGoroutine> | null;
+  /** True during a simulation (time-slice.ts). */
   simulated: boolean;
-  /** True while a simulation decides who runs (turn.ts). */
+  /** True while a simulation decides who runs (time-slice.ts). */
   stepping: boolean;
 }
 
@@ -32,57 +32,57 @@ const state: Sched = {
 
 export const sched: Sched = state;
 
-// ------------------------------------------------------------------------------------------ owners
+// ------------------------------------------------------------------------------------------ goroutines
 
 // The goroutine or thread whose code is running.
 //
 // Invariant: `running` is the current goroutine or thread, or null if not known. An async function that
-// resumes after an `await` cannot be identified unless owners are followed, which costs an async context
+// resumes after an `await` cannot be identified unless goroutines are followed, which costs an async context
 // each.
 
 /** Returns the caller's goroutine or thread, if known. */
-export function currentOwner(): Owner | null {
+export function currentGoroutine(): AnyGoroutine | null {
   const { running, ambient } = state;
-  return running !== null || ambient === null ? running : followedOwner(ambient);
+  return running !== null || ambient === null ? running : followedGoroutine(ambient);
 }
 
-function followedOwner(ambient: AsyncLocal<Owner>): Owner | null {
+function followedGoroutine(ambient: AsyncLocal<AnyGoroutine>): AnyGoroutine | null {
   return ambient.get() ?? null;
 }
 
-/** Makes `currentOwner` follow async functions across their awaits; null turns this off. */
-export function followOwners(local: AsyncLocal<Owner> | null): void {
+/** Makes `currentGoroutine` follow async functions across their awaits; null turns this off. */
+export function followGoroutines(local: AsyncLocal<AnyGoroutine> | null): void {
   sched.ambient = local;
   isTemporary = false;
 }
 
 let isTemporary = false;
 
-/** Follows owners until the returned function is called, or longer if `followOwners` asks for that. */
-export function followOwnersForNow(local: AsyncLocal<Owner> | undefined): () => void {
+/** Follows goroutines until the returned function is called, or longer if `followGoroutines` asks for that. */
+export function followGoroutinesForNow(local: AsyncLocal<AnyGoroutine> | undefined): () => void {
   if (sched.ambient !== null || local === undefined) return () => {};
   sched.ambient = local;
   isTemporary = true;
   return () => {
     if (!isTemporary) return;
-    followOwners(null);
+    followGoroutines(null);
     local.disable();
   };
 }
 
-/** Calls `fn` as `owner`. If owners are followed, this includes everything that `fn` awaits. */
-export function runAs<R>(owner: Owner, fn: () => R): R {
+/** Calls `fn` as `goroutine`. If goroutines are followed, this includes everything that `fn` awaits. */
+export function runAs<R>(goroutine: AnyGoroutine, fn: () => R): R {
   const before = sched.running;
-  sched.running = owner;
+  sched.running = goroutine;
   try {
-    return sched.ambient === null ? fn() : sched.ambient.run(owner, fn);
+    return sched.ambient === null ? fn() : sched.ambient.run(goroutine, fn);
   } finally {
     sched.running = before;
   }
 }
 
 /** A goroutine's or thread's record in the list of live ones (live.ts), linked by `older` and `newer`. */
-export interface Live extends Owner {
+export interface Live extends AnyGoroutine {
   older: Live | null;
   newer: Live | null;
   /** Whether it stays in reports as long as it lives, even if nothing can wake it. */

@@ -2,23 +2,23 @@
  * The queue of calls that want to simulate.
  *
  * Invariants:
- * - At most one call has the turn, since the clock, the random numbers and the schedule belong to the thread. The
- *   platform's stand-ins are installed for as long as it has.
- * - Calls get their turn in the order in which they asked. An exploration gives it up between its runs if another call
- *   waits, so one that a test runner has given up holds up nobody.
+ * - At most one ticket is served, since the clock, the random numbers and the schedule belong to the thread. The
+ *   platform's stand-ins are installed for as long as it is.
+ * - Tickets are served in the order in which they were taken. An exploration takes a new one between its runs if
+ *   another call waits, so one that a test runner has given up holds up nobody.
  */
 
 import { sharedByCopies } from "../runtime/copies.ts";
 import { macrotask } from "../runtime/platform/tasks.ts";
 import { installStandIns } from "./install.ts";
 
-let holder: Turn | null = null;
+let holder: Ticket | null = null;
 
 function queue(): { last: Promise<void> } {
   return sharedByCopies("simulations", () => ({ last: Promise.resolve() }));
 }
 
-class Turn {
+class Ticket {
   readonly #signal: AbortSignal | undefined;
   #ended: Promise<void> | null = null;
   #leave: (() => void) | null = null;
@@ -37,7 +37,7 @@ class Turn {
     this.#ended = queue().last = new Promise((resolve) => {
       end = resolve;
     });
-    // Until the turn has come, the next call still has to wait for the earlier one.
+    // Until this ticket is served, the next call still has to wait for the earlier one.
     this.#leave = () => end(earlier);
     await (this.#signal === undefined ? earlier : unlessAborted(earlier, this.#signal));
     const restore = installStandIns();
@@ -69,25 +69,25 @@ function unlessAborted(promise: Promise<void>, signal: AbortSignal): Promise<voi
 }
 
 /**
- * Waits for the turn, and calls `runs`.
+ * Takes a ticket, waits until it is served, and calls `runs`.
  *
  * @throws the reason of `signal` if that ends the wait.
  */
-export async function withTurn<R>(
+export async function withTicket<R>(
   signal: AbortSignal | undefined,
   runs: () => Promise<R>,
 ): Promise<R> {
-  const turn = new Turn(signal);
+  const ticket = new Ticket(signal);
   try {
-    await turn.take();
+    await ticket.take();
     return await runs();
   } finally {
-    turn.leave();
+    ticket.leave();
   }
 }
 
-/** Lets the event loop turn between two runs, and the waiting calls have their turn. Call it within `withTurn`. */
-export async function nextTurn(): Promise<void> {
+/** Lets the event loop turn between two runs, and the waiting calls simulate. Call it within `withTicket`. */
+export async function yieldBetweenRuns(): Promise<void> {
   const yielding = holder?.isWanted ? holder : null;
   yielding?.leave();
   await new Promise<void>((resolve) => macrotask(resolve));

@@ -1,25 +1,25 @@
 /**
- * Divides long work into turns, between which the node can handle timers, messages and requests. In a
- * simulation, which cannot wait for the real event loop, there is only one turn.
+ * Divides long work into time slices, between which the node can handle timers, messages and requests. In a
+ * simulation, which cannot wait for the real event loop, there is only one slice.
  */
 
 import { now } from "../../runtime/clock.ts";
 import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
-import { sched } from "../../runtime/sched.ts";
+import { sched } from "../../runtime/running.ts";
 
-const maxTurnMs = 5;
+const maxSliceMs = 5;
 
-export class WorkTurn {
+export class WorkSlice {
   #beganMs = now();
   #next: Promise<void> | null = null;
 
   /** True once it is time to await `next`. */
   get isOver(): boolean {
-    return !sched.simulated && now() - this.#beganMs >= maxTurnMs;
+    return !sched.simulated && now() - this.#beganMs >= maxSliceMs;
   }
 
-  /** Waits for the next turn. Several callers share it. */
+  /** Waits for the next slice. Several callers share it. */
   next(): Promise<void> {
     this.#next ??= new Promise<void>(macrotask).then(() => {
       this.#next = null;
@@ -33,15 +33,15 @@ export class WorkTurn {
 const bytesPerMs = 1 << 20;
 
 /**
- * Divides the steps of many parties into turns. With a `WorkTurn`, each party would take a step in every turn, so the
- * length of a turn would grow with their number.
+ * Divides the steps of many parties into slices. With a `WorkSlice`, each party would take a step in every slice, so the
+ * length of a slice would grow with their number.
  */
 export class WorkQueue {
   readonly #steps: Fifo<() => void> = new Fifo();
   #spentMs = 0;
-  #isInTurn = false;
+  #isInSlice = false;
 
-  /** Runs a step at once if this turn has time left, otherwise in a later one, in the order of the calls. */
+  /** Runs a step at once if this slice has time left, otherwise in a later one, in the order of the calls. */
   run<T>(step: () => T): T | Promise<T> {
     if (sched.simulated) return step();
     if (this.#steps.length === 0 && !this.isOver) return this.#timed(step);
@@ -56,16 +56,16 @@ export class WorkQueue {
     });
   }
 
-  /** True if this turn has no time left. */
+  /** True if this slice has no time left. */
   get isOver(): boolean {
-    return this.#spentMs >= maxTurnMs;
+    return this.#spentMs >= maxSliceMs;
   }
 
   /** Counts the estimated time of work that is not done within a step. */
   spend(durationMs: number): void {
     if (sched.simulated) return;
-    if (!this.#isInTurn) macrotask(this.#nextTurn);
-    this.#isInTurn = true;
+    if (!this.#isInSlice) macrotask(this.#nextSlice);
+    this.#isInSlice = true;
     this.#spentMs += durationMs;
   }
 
@@ -83,8 +83,8 @@ export class WorkQueue {
     }
   }
 
-  readonly #nextTurn = (): void => {
-    [this.#spentMs, this.#isInTurn] = [0, false];
+  readonly #nextSlice = (): void => {
+    [this.#spentMs, this.#isInSlice] = [0, false];
     while (this.#steps.length > 0 && !this.isOver) this.#steps.shift()?.();
   };
 }
