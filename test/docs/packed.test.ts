@@ -1,24 +1,29 @@
-// The service of docs/services.md, run as it is printed there, with the packed package and real clients on loopback.
-// The packed package also serves to check its types and `using` for a web page.
+// The packed package in an empty project, which the commands of docs/tutorial.md set up. The tutorial's steps run there as
+// it tells its readers to run them, and the service of docs/services.md as it is printed, with real clients on loopback.
+// The project also serves to check the package's types and `using` for a web page.
 
-import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { Agent, createServer, get } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { promisify } from "node:util";
+import { basename, delimiter, join } from "node:path";
 import { runInNewContext } from "node:vm";
+import crossSpawn from "cross-spawn";
 import { buildSync } from "esbuild";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { runCommand } from "../../scripts/command.ts";
-import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+import { type Ended, programFolder, root, typeErrors, writeProgram } from "./programs.ts";
+import { commandBlocksOf, snippetsOf } from "./snippets.ts";
 
 const REQUESTS = 100_000;
 const ROUNDS = 10;
 const CLIENTS = 200;
+
+const tutorial = await readFile(join(root, "docs/tutorial.md"), "utf8");
+const [setUp = [], [runStep = []] = []] = commandBlocksOf(tutorial);
 
 const page = await readFile(join(root, "docs/services.md"), "utf8");
 const source = /^```ts.*\n([\s\S]*?)^```$/m.exec(page)?.[1] ?? "";
@@ -33,7 +38,28 @@ const PROBE = `
     process.send({ goroutines: NumGoroutine(), heapBytes: process.memoryUsage().heapUsed });
   });`;
 
-const project = await mkdtemp(join(tmpdir(), "goroutine-kit-service-"));
+const scratch = await mkdtemp(join(tmpdir(), "goroutine-kit-packed-"));
+const project = join(scratch, "project");
+/** A folder of ES modules, which leaves the project's own package.json as the tutorial has made it. */
+const modules = join(project, "modules");
+
+/** Runs a command as a reader would: without the tools and the settings that npm gives to this repository's scripts. */
+function runInProject([program = "", ...args]: readonly string[]): Ended {
+  const own = Object.entries(process.env).filter(
+    ([name]) => !/^(path|node_path|npm_config_local_prefix)$/i.test(name),
+  );
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
+  const env = {
+    ...Object.fromEntries(own),
+    PATH: folders.filter((folder) => basename(folder) !== ".bin").join(delimiter),
+    npm_config_prefer_offline: "true",
+    npm_config_audit: "false",
+    npm_config_update_notifier: "false",
+  };
+  const options = { cwd: project, env, encoding: "utf8", timeout: 120_000 } as const;
+  const { status, stdout, stderr } = crossSpawn.sync(program, args, options);
+  return { status: status ?? -1, stdout, stderr };
+}
 
 /** Answers 2 for "EUR", an error for "XXX", and never for anything else. */
 const rates = createServer(({ url }, response) => {
@@ -43,30 +69,45 @@ const rates = createServer(({ url }, response) => {
 
 // Packs a copy, since packing rebuilds the folder dist, which other tests may be using.
 beforeAll(async () => {
-  const copy = join(project, "copy");
+  const copy = join(scratch, "copy");
   const configs = ["base", "build", "examples"].map((name) => `tsconfig.${name}.json`);
   for (const path of ["src", "scripts", "examples", "package.json", "tsconfig.json", ...configs])
     await cp(join(root, path), join(copy, path), { recursive: true });
   await symlink(join(root, "node_modules"), join(copy, "node_modules"), "junction");
   const packed = await runCommand(["npm", "pack"], copy);
-  const tarball = /\S+\.tgz/.exec(packed.output)?.[0];
-  if (!packed.passed || tarball === undefined) throw new Error(packed.output);
-  const installed = join(project, "node_modules/goroutine-kit");
-  await mkdir(installed, { recursive: true });
-  await promisify(execFile)("tar", ["-xzf", join(copy, tarball), "--strip-components=1"], {
-    cwd: installed,
-  });
-  await writeFile(join(project, "package.json"), '{ "type": "module" }');
-  await writeFile(join(project, "probe.js"), PROBE);
-  writeProgram(join(project, "service.ts"), source);
+  if (!packed.passed) throw new Error(packed.output);
+  await mkdir(project);
+  for (const command of setUp) {
+    const words = command.map((word) => word.replace("/path/to/goroutine-kit", copy));
+    const { status, stderr } = runInProject(words);
+    if (status !== 0) throw new Error(`${words.join(" ")}: ${stderr}`);
+  }
+  await mkdir(modules);
+  await writeFile(join(modules, "package.json"), '{ "type": "module" }');
+  await writeFile(join(modules, "probe.js"), PROBE);
+  writeProgram(join(modules, "service.ts"), source);
   await once(rates.listen(0, "127.0.0.1"), "listening");
 }, 300_000);
 
 afterAll(async () => {
   rates.close();
   rates.closeAllConnections();
-  await rm(project, { recursive: true });
+  await rm(scratch, { recursive: true });
 });
+
+it("finds the tutorial's nine steps, of which one is a deadlock", () => {
+  expect(snippetsOf(tutorial).map(({ status }) => status)).toEqual([0, 0, 2, 0, 0, 0, 0, 0, 0]);
+});
+
+it.for(snippetsOf(tutorial))(
+  "prints the output that the tutorial shows for the step at line $line",
+  { timeout: 120_000 },
+  async (step) => {
+    await writeFile(join(project, "step.mts"), step.source);
+    const expected = { status: step.status, stdout: "", stderr: "", [step.stream]: step.output };
+    expect(runInProject(runStep)).toEqual(expected);
+  },
+);
 
 interface Ask {
   readonly path: string;
@@ -79,7 +120,7 @@ interface Ask {
 async function startService(env: Record<string, string> = {}) {
   const RATES_URL = `http://127.0.0.1:${(rates.address() as AddressInfo).port}`;
   const child = spawn(process.execPath, ["--expose-gc", "--import", "./probe.js", "service.js"], {
-    cwd: project,
+    cwd: modules,
     env: { ...process.env, PORT: "0", RATES_URL, ...env },
     stdio: ["pipe", "pipe", "pipe", "ipc"],
   }) as ChildProcessWithoutNullStreams;
@@ -137,7 +178,7 @@ const MIX = KINDS.flatMap(([count, ask, outcome]) =>
   Array.from({ length: count }, () => ({ ask, outcome })),
 );
 
-it("compiles", async () => {
+it("compiles the service", async () => {
   const folder = programFolder();
   onTestFinished(() => rm(folder, { recursive: true }));
   writeProgram(join(folder, "service.ts"), source);
@@ -213,12 +254,12 @@ it("has types that need only the library of the DOM", async () => {
     strict: true,
     noEmit: true,
   };
-  await writeFile(join(project, "page.ts"), imports.join("\n"));
+  await writeFile(join(modules, "page.ts"), imports.join("\n"));
   await writeFile(
-    join(project, "tsconfig.json"),
+    join(modules, "tsconfig.json"),
     JSON.stringify({ compilerOptions, files: ["page.ts"] }),
   );
-  expect(await typeErrors(project)).toBe("");
+  expect(await typeErrors(modules)).toBe("");
 });
 
 it.each([

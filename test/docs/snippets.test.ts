@@ -33,7 +33,8 @@ describe("the programs in the docs", () => {
     expect(await typeErrors(folder)).toBe("");
   });
 
-  it.for(programs)(
+  // packed.test.ts runs the tutorial, with its own commands.
+  it.for(programs.filter(({ title }) => !title.includes("tutorial.md")))(
     "$title prints the output shown on the page",
     { timeout: 120_000 },
     async (program, { skip }) => {

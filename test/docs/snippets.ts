@@ -48,6 +48,18 @@ export function pagesIn(root: string): string[] {
   return ["README.md", ...guides];
 }
 
+/** The commands of each `sh` block in `page`, as their words. */
+export function commandBlocksOf(page: string): string[][][] {
+  return blocksOf(page)
+    .filter(({ language }) => language === "sh")
+    .map(({ text }) =>
+      text
+        .trimEnd()
+        .split("\n")
+        .map((line) => line.split(" ")),
+    );
+}
+
 /** The programs in `page`, in order. */
 export function snippetsOf(page: string): Snippet[] {
   const blocks = blocksOf(page);
