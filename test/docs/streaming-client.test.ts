@@ -1,4 +1,4 @@
-// The client of docs/streaming-client.md, run as it is printed there, against a server on loopback.
+// The client of docs/services.md, run as it is printed there, against a server on loopback.
 
 import { execFile } from "node:child_process";
 import { once } from "node:events";
@@ -10,8 +10,8 @@ import { text } from "node:stream/consumers";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
 
-const page = await readFile(join(root, "docs/streaming-client.md"), "utf8");
-const source = /^```ts.*\n([\s\S]*?)^```$/m.exec(page)?.[1] ?? "";
+const page = await readFile(join(root, "docs/services.md"), "utf8");
+const source = /^## A streaming client$.*?^```ts fragment\n(.*?)^```$/ms.exec(page)?.[1] ?? "";
 const folder = programFolder();
 writeProgram(join(folder, "client.ts"), source);
 afterAll(() => rm(folder, { recursive: true }));
