@@ -1,4 +1,4 @@
-/** docs/commands.md has a section for each command, with the options of its help and no others. */
+/** docs/commands.md lists each command, and the pages about the commands name only options that their help has. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,6 +7,7 @@ import { main } from "../../src/cli/main.ts";
 import type { Terminal } from "../../src/cli/terminal.ts";
 import { runCaptured } from "../run-captured.ts";
 import { root } from "./programs.ts";
+import { pagesIn } from "./snippets.ts";
 
 async function helpOf(...words: string[]): Promise<string> {
   const run = await runCaptured((output) =>
@@ -15,17 +16,23 @@ async function helpOf(...words: string[]): Promise<string> {
   return run.out;
 }
 
-const page = readFileSync(join(root, "docs/commands.md"), "utf8");
+const read = (page: string) => readFileSync(join(root, page), "utf8");
 const commands = (await helpOf()).match(/(?<=^ {2})[a-z]+( [a-z]+)?(?= {2})/gm) ?? [];
-const optionsIn = (lines: readonly string[] | null) =>
-  new Set(lines?.join().match(/--(?!help)[a-z-]+/g));
+const optionsIn = (text: string): string[] => text.match(/--[a-z][a-z-]*/g) ?? [];
 
-it("the commands are found", () => {
+it("the page has a row for each command, and for no other", () => {
   expect(commands).toContain("raft serve");
+  expect(new Set(read("docs/commands.md").match(/(?<=^\| `)[a-z ]+(?=` \|)/gm))).toEqual(
+    new Set(commands),
+  );
 });
 
-it.each(commands)("%s has its options on the page", async (command) => {
-  const section = page.split("\n## ").find((each) => each.startsWith(`${command}\n`)) ?? "";
-  const help = await helpOf(...command.split(" "));
-  expect(optionsIn(section.match(/^\| `--[^|]*/gm))).toEqual(optionsIn(help.match(/^ {2}--\S+/gm)));
+it.each(commands)("the guides call %s only with options of its help", async (command) => {
+  const known = optionsIn(await helpOf(...command.split(" ")));
+  const call = new RegExp(`(goroutine-kit |\`)${command} [^\`\\n]*`, "g");
+  const calls = pagesIn(root).flatMap(
+    (page) => read(page).replaceAll("\\\n", "").match(call) ?? [],
+  );
+  expect(known).toContain("--help");
+  expect(calls.flatMap(optionsIn).filter((option) => !known.includes(option))).toEqual([]);
 });

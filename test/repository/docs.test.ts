@@ -25,6 +25,13 @@ const shipped = new Set(
   ),
 );
 
+/** True for the links that may need a clone: to a README in `src`, and from the main README to the Rafts. */
+function leadsToSources(page: string, target: string): boolean {
+  return (
+    /^src\/.*\/README\.md$/.test(target) || (page === "README.md" && target.startsWith("src/raft/"))
+  );
+}
+
 describe("the documents of the package", () => {
   it.each([...shipped].filter((path) => /^(README|docs\/.*)\.md$/.test(path)))(
     "%s links only to files in the package",
@@ -32,15 +39,7 @@ describe("the documents of the package", () => {
       const links = [...read(path).matchAll(/\]\((?!\w+:|#)([^)#\s]+)[^)]*\)/g)];
       const missing = links
         .map(([, target = ""]) => join(dirname(path), target))
-        // The README also leads to the sources of the Rafts, which only a clone has.
-        .filter(
-          (target) =>
-            !(
-              path === "README.md" &&
-              target.startsWith("src/raft/") &&
-              existsSync(join(root, target))
-            ),
-        )
+        .filter((target) => !(leadsToSources(path, target) && existsSync(join(root, target))))
         .filter(
           (target) =>
             ![...shipped].some((file) => file === target || file.startsWith(`${target}/`)),
@@ -53,6 +52,13 @@ describe("the documents of the package", () => {
     const guides = [...shipped].filter((path) => /^docs\/.*\.md$/.test(path));
     expect(guides).toContain("docs/extras/store.md");
     expect(guides.filter((path) => !read("README.md").includes(`](${path})`))).toEqual([]);
+  });
+
+  it("mark each entry point as core or extra", () => {
+    const rows = read("docs/how-it-works.md").match(/^\|[^|]*(?=\| (core|extra) \|)/gm) ?? [];
+    const marked = rows.join().match(/(?<=`)\/[\w/-]+/g) ?? [];
+    const entries = Object.keys(manifest.exports).filter((entry) => /^\.\/[^.]+$/.test(entry));
+    expect(marked.map((name) => `.${name}`).sort()).toEqual(entries.sort());
   });
 
   it("have badges that agree with package.json", () => {
