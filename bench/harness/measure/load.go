@@ -16,6 +16,16 @@ type Cluster struct {
 	Traffic func() (messages, drops uint64)
 	// Sequences has the number of commands of each client so far.
 	Sequences []int
+
+	// By client: the number of commands in its next turn. The goroutine of a client stays from turn to turn, since a
+	// new one would have to grow its stack again.
+	orders  []chan int
+	running sync.WaitGroup
+	failed  atomic.Bool
+	err     error
+	// The mutex guards the latencies of this turn.
+	mutex       sync.Mutex
+	latenciesUs []float64
 }
 
 // Commits is the line that a process prints for each load.
@@ -68,36 +78,44 @@ func (c *Cluster) FollowOrders(warm, run time.Duration) ([]Commits, error) {
 	return lines, nil
 }
 
-// Load lets each client propose so many commands, and returns the wall time and some latencies.
+// Load lets each client propose so many commands. It returns the wall time, and some latencies that are valid until the
+// next call.
 func (c *Cluster) Load(clients, each int) (wall time.Duration, latenciesUs []float64, err error) {
-	var running sync.WaitGroup
-	var mutex sync.Mutex
-	var failed atomic.Bool
-	began := time.Now()
-	running.Add(clients)
-	for client := 0; client < clients; client++ {
-		go func(client int) {
-			defer running.Done()
-			for i := 0; i < each && !failed.Load(); i++ {
-				c.Sequences[client]++
-				var at time.Time
-				if (client+c.Sequences[client])%sampledEvery == 0 {
-					at = time.Now()
-				}
-				if failure := c.Propose(client, c.Sequences[client]); failure != nil {
-					if !failed.Swap(true) {
-						err = failure
-					}
-				} else if !at.IsZero() {
-					mutex.Lock()
-					latenciesUs = append(latenciesUs, time.Since(at).Seconds()*1e6)
-					mutex.Unlock()
-				}
-			}
-		}(client)
+	for client := len(c.orders); client < clients; client++ {
+		c.orders = append(c.orders, make(chan int, 1))
+		go c.serve(client, c.orders[client])
 	}
-	running.Wait()
-	return time.Since(began), latenciesUs, err
+	c.latenciesUs = c.latenciesUs[:0]
+	began := time.Now()
+	c.running.Add(clients)
+	for _, orders := range c.orders[:clients] {
+		orders <- each
+	}
+	c.running.Wait()
+	return time.Since(began), c.latenciesUs, c.err
+}
+
+// serve is the goroutine of a client.
+func (c *Cluster) serve(client int, orders <-chan int) {
+	for each := range orders {
+		for i := 0; i < each && !c.failed.Load(); i++ {
+			c.Sequences[client]++
+			var at time.Time
+			if (client+c.Sequences[client])%sampledEvery == 0 {
+				at = time.Now()
+			}
+			if err := c.Propose(client, c.Sequences[client]); err != nil {
+				if !c.failed.Swap(true) {
+					c.err = err
+				}
+			} else if !at.IsZero() {
+				c.mutex.Lock()
+				c.latenciesUs = append(c.latenciesUs, time.Since(at).Seconds()*1e6)
+				c.mutex.Unlock()
+			}
+		}
+		c.running.Done()
+	}
 }
 
 // Proposed returns the number of commands of all clients so far.

@@ -44,13 +44,16 @@ cluster.network = (message) => {
 const clients = new Clients(Number(values.clients));
 
 /** Runs the clients as goroutines or as threads. */
-const runAll: RunAll = async (all) => {
+const runAll: RunAll = async (count, client) => {
   if (idiom === "csp") {
     const running = new WaitGroup();
-    for (const client of all) running.go(client);
+    for (let id = 0; id < count; id++) running.go(() => client(id));
     return running.wait();
   }
-  const threads = all.map((target) => new Thread({ target }));
+  const threads = Array.from(
+    { length: count },
+    (_, id) => new Thread({ target: () => client(id) }),
+  );
   for (const thread of threads) thread.start();
   for (const thread of threads) await thread.join();
 };

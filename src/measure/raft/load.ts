@@ -65,12 +65,19 @@ const SAMPLED_EVERY = 17;
 /** Proposes the command number `sequence` of a client, and resolves once it is applied. */
 export type Propose = (client: number, sequence: number) => Promise<unknown>;
 
-/** Runs the clients of an order side by side. */
-export type RunAll = (clients: readonly (() => Promise<void>)[]) => Promise<unknown>;
+/** Runs `client` side by side for each number below `count`. */
+export type RunAll = (count: number, client: (id: number) => Promise<void>) => Promise<unknown>;
 
-const asPromises: RunAll = (clients) => Promise.all(clients.map((client) => client()));
+const asPromises: RunAll = (count, client) => {
+  const running: Promise<void>[] = [];
+  for (let id = 0; id < count; id++) running.push(client(id));
+  return Promise.all(running);
+};
 
-/** Clients that continue their sequence numbers from turn to turn. */
+/**
+ * Clients that continue their sequence numbers from turn to turn. Unlike a goroutine in Go, an async function has no stack
+ * to grow, so each turn calls it anew.
+ */
 export class Clients {
   /** The number of commands that each client has proposed. */
   readonly sequences: number[];
@@ -83,15 +90,15 @@ export class Clients {
   async run({ clients, each }: Order, propose: Propose, runAll = asPromises): Promise<Loaded> {
     const { sequences } = this;
     const latenciesMs: number[] = [];
-    const all = Array.from({ length: clients }, (_, client) => async (): Promise<void> => {
+    const runClient = async (client: number): Promise<void> => {
       for (let i = 0; i < each; i++) {
         const beganMs = this.#proposed++ % SAMPLED_EVERY === 0 ? performance.now() : 0;
         await propose(client, ++(sequences[client] as number));
         if (beganMs > 0) latenciesMs.push(performance.now() - beganMs);
       }
-    });
+    };
     const beganMs = performance.now();
-    await runAll(all);
+    await runAll(clients, runClient);
     return { wallMs: performance.now() - beganMs, latenciesMs };
   }
 }
