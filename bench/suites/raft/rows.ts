@@ -67,6 +67,15 @@ const longCommands: Topic = throughput(
   { commandBytes: 128 },
 );
 
+const plainCommands: Topic = throughput(
+  {
+    name: "commit-throughput-128-bytes-plain",
+    title: "commits, 256 clients, commands of 128 bytes, each allocated by itself",
+    note: "Each command is a new Uint8Array or a make. The other rows cut their commands from slabs of 8 kB.",
+  },
+  { commandBytes: 128, allocation: "plain" },
+);
+
 const tunedCollectors: Topic = throughput(
   {
     name: "commit-throughput-tuned-gc",
@@ -156,6 +165,7 @@ const TOPICS: readonly Topic[] = [
   fewClients,
   manyClients,
   longCommands,
+  plainCommands,
   tunedCollectors,
   durable,
   workers,
@@ -170,6 +180,11 @@ const TOPICS: readonly Topic[] = [
   ...series("disk", "on"),
   ...series("disk", "off"),
 ];
+
+/** The rows that have only these subjects, at any effort. */
+const ONLY: ReadonlyMap<Topic, readonly string[]> = new Map([
+  [plainCommands, ["csp-event-loop", "etcd-raft"]],
+]);
 
 /** The rows for this effort. A row that measures the same as an earlier one reuses its measurements. */
 export function rowsOf(effort: Effort, styles: Styles): readonly RaftRow[] {
@@ -199,6 +214,7 @@ function subjectsOf(topic: Topic): readonly SubjectPlan[] {
       cannot(question) === null || (question.batching === "off" && name === "hashicorp-raft"),
   )
     .filter(({ substrate }) => topic !== workers || substrate === "worker threads")
+    .filter(({ name }) => ONLY.get(topic)?.includes(name) ?? true)
     .map(({ cannot: _cannot, start: _start, needs: _needs, ...subject }) => subject);
 }
 

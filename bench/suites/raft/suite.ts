@@ -36,6 +36,7 @@ export const raftSuite: Suite = {
   },
   reference: [
     "commit-throughput-128-bytes",
+    "commit-throughput-128-bytes-plain",
     "commit-throughput-tuned-gc",
     "failover",
     ...[256, 1].map((clients) => `throughput-${clients}-clients-delayed`),

@@ -215,6 +215,7 @@ function flagsOf(question: Question, attempt: number): Flags {
     clients,
     batching,
     "command-bytes": question.commandBytes,
+    allocation: question.allocation,
     "delay-ms": question.delayMs,
     "election-ms": measure === "failover" ? FAILOVER_ELECTION_MS : electionMs,
     // A failover is mostly a random timeout, which would hide any difference unless both twins drew the same.

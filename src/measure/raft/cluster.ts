@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { NotLeaderError, NotRunningError, OutcomeUnknownError } from "../../raft/node/index.ts";
-import type { Tally } from "./ledger.ts";
+import type { Allocation, Tally } from "./ledger.ts";
 import type { Loadable, Loaded, Order, Traffic } from "./load.ts";
 
 export type Idiom = "csp" | "threads";
@@ -22,6 +22,8 @@ export interface ClusterSettings {
   readonly batching: Batching;
   /** The length of a command, on an event loop. Default: COMMAND_BYTES. */
   readonly commandBytes?: number;
+  /** The memory of a command, on an event loop. Default: "slab". */
+  readonly allocation?: Allocation;
   /** The time that a message takes, on an event loop. */
   readonly delayMs: number;
   readonly electionTimeoutMs: number;

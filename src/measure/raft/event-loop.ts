@@ -54,9 +54,9 @@ export class EventLoopCluster implements Cluster {
 
   load(order: Order): Promise<Loaded> {
     const { node } = this.#leading();
-    const { commandBytes } = this.settings;
+    const { commandBytes, allocation } = this.settings;
     return this.#clients.run(order, (client, sequence) =>
-      node.propose(commandOf(client, sequence, commandBytes)),
+      node.propose(commandOf(client, sequence, commandBytes, allocation)),
     );
   }
 

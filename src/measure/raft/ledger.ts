@@ -61,13 +61,34 @@ export class Ledger implements StateMachine<number> {
   }
 }
 
+/**
+ * The memory of a command: a part of a slab, or an array of its own. `new Uint8Array` gives each command an ArrayBuffer,
+ * and beyond 64 bytes a block outside the heap, which costs almost as much as the rest of its commit.
+ */
+export type Allocation = "slab" | "plain";
+
+/** As large as the pool of Node's Buffers. A command keeps its whole slab alive. */
+const SLAB_BYTES = 8_192;
+let slab = new ArrayBuffer(0);
+let slabLeft = 0;
+
+function cutFromSlab(bytes: number): Uint8Array {
+  if (bytes > slabLeft) {
+    slabLeft = Math.max(SLAB_BYTES, bytes);
+    slab = new ArrayBuffer(slabLeft);
+  }
+  slabLeft -= bytes;
+  return new Uint8Array(slab, slabLeft, bytes);
+}
+
 /** Encodes the command number `sequence` of a client. Numbers start at 1. */
 export function commandOf(
   client: number,
   sequence: number,
   bytes: number = COMMAND_BYTES,
+  allocation: Allocation = "slab",
 ): Uint8Array {
-  const command = new Uint8Array(bytes);
+  const command = allocation === "slab" ? cutFromSlab(bytes) : new Uint8Array(bytes);
   putWord(command, 0, client);
   putWord(command, 4, sequence);
   return command;

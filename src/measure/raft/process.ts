@@ -20,7 +20,7 @@ import {
   type StorageKind,
   type Substrate,
 } from "./cluster.ts";
-import { COMMAND_BYTES, commandOf, settled } from "./ledger.ts";
+import { type Allocation, COMMAND_BYTES, commandOf, settled } from "./ledger.ts";
 import { type CommitsLine, followOrders, type LoadAlone, type Order } from "./load.ts";
 
 export type NewCluster = (settings: ClusterSettings) => Cluster;
@@ -42,6 +42,7 @@ export async function measureAndExit(
       clients: { type: "string", default: "256" },
       batching: { type: "string", default: "on" },
       "command-bytes": { type: "string", default: `${COMMAND_BYTES}` },
+      allocation: { type: "string", default: "slab" },
       "delay-ms": { type: "string", default: "0" },
       "election-ms": { type: "string", default: "400" },
       "warm-ms": { type: "string", default: "500" },
@@ -57,6 +58,7 @@ export async function measureAndExit(
     clients: Number(values.clients),
     batching: values.batching as Batching,
     commandBytes: Number(values["command-bytes"]),
+    allocation: values.allocation as Allocation,
     delayMs: Number(values["delay-ms"]),
     electionTimeoutMs: Number(values["election-ms"]),
     seed: Number(values.seed),

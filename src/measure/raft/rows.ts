@@ -2,7 +2,7 @@
 
 import type { Pair, RowPlan, SubjectPlan } from "../suite.ts";
 import type { Batching, StorageKind } from "./cluster.ts";
-import { COMMAND_BYTES } from "./ledger.ts";
+import { type Allocation, COMMAND_BYTES } from "./ledger.ts";
 
 /** The measurement of a row, for all its subjects. */
 export interface Question {
@@ -12,6 +12,7 @@ export interface Question {
   readonly clients: number;
   readonly batching: Batching;
   readonly commandBytes: number;
+  readonly allocation: Allocation;
   /** The settings of the garbage collectors. */
   readonly collectors: "default" | "tuned";
   /** The time that a message takes. */
@@ -34,6 +35,7 @@ export const USUAL: Question = {
   clients: 256,
   batching: "on",
   commandBytes: COMMAND_BYTES,
+  allocation: "slab",
   collectors: "default",
   delayMs: 0,
   where: "one process",

@@ -77,8 +77,37 @@ func (l *ledger) restore(state []byte) {
 // The length of a command. Its first eight bytes are the client and the sequence number.
 var commandBytes int
 
+// The memory of a command: "slab" or "plain", as in src/measure/raft/ledger.ts.
+var allocation string
+
+const slabBytes = 8_192
+
+// A slab is memory for the commands of all clients.
+type slab struct {
+	bytes []byte
+	used  atomic.Int64
+}
+
+var currentSlab atomic.Pointer[slab]
+
+func cutFromSlab(length int) []byte {
+	for {
+		if s := currentSlab.Load(); s != nil {
+			if end := int(s.used.Add(int64(length))); end <= len(s.bytes) {
+				return s.bytes[end-length : end : end]
+			}
+		}
+		currentSlab.Store(&slab{bytes: make([]byte, slabBytes)})
+	}
+}
+
 func commandOf(client int, sequence uint32) []byte {
-	command := make([]byte, commandBytes)
+	var command []byte
+	if allocation == "slab" && commandBytes <= slabBytes {
+		command = cutFromSlab(commandBytes)
+	} else {
+		command = make([]byte, commandBytes)
+	}
 	binary.LittleEndian.PutUint32(command, uint32(client))
 	binary.LittleEndian.PutUint32(command[4:], sequence)
 	return command

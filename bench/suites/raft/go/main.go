@@ -62,6 +62,7 @@ func main() {
 	runMs := flag.Int("run-ms", 1000, "the duration of the measurement in milliseconds")
 	snapshotEvery := flag.Int("snapshot-every", 10_000, "the number of entries between two snapshots")
 	flag.IntVar(&commandBytes, "command-bytes", 16, "the length of a command, at least 8")
+	flag.StringVar(&allocation, "allocation", "slab", "the memory of a command: slab or plain")
 	flag.Parse()
 
 	c := newCluster(settings{
