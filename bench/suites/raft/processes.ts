@@ -20,6 +20,7 @@ import { commandOf, sequenceOf, type Tally } from "../../../src/measure/raft/led
 import { Clients, type Loaded, type Order } from "../../../src/measure/raft/load.ts";
 
 const MANIFEST = fileURLToPath(import.meta.resolve("goroutine-kit/package.json"));
+const WITH_PARENT = new URL("../../harness/with-parent.js", import.meta.url).href;
 
 export class ProcessesCluster implements Cluster {
   readonly settings: ClusterSettings;
@@ -41,7 +42,8 @@ export class ProcessesCluster implements Cluster {
     this.#processes = addresses.map((_, i) => {
       const id = `${i + 1}`;
       const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--twin", idiom];
-      return spawn(process.execPath, [program, "raft", "serve", ...args], { stdio: "ignore" });
+      const command = ["--import", WITH_PARENT, program, "raft", "serve", ...args];
+      return spawn(process.execPath, command, { stdio: ["pipe", "ignore", "ignore"] });
     });
     this.#connections.push(
       new KvClient({ nodes: addresses, timeoutMs: 30_000, maxOutstanding: 256 }),

@@ -124,7 +124,6 @@ const etcdServer: RosterEntry = {
   needs: ETCD_SERVER,
   cannot: ({ where }) => (where === "processes" ? null : OTHER_PLACE),
   start() {
-    if (!onPath("etcd")) return { kind: "not installed", what: "etcd", debian: "etcd-server" };
     const program = programs.get(ETCD_SERVER) ?? NO_GO;
     return "kind" in program ? program : { command: program.command, env: {} };
   },
@@ -163,7 +162,7 @@ export function startOf(
   const placed = question.collectors === "tuned" ? withTunedCollector(entry, start) : start;
   if (entry.side === "ours") return withFlags(placed, flags);
   // The others have one kind of storage, and draw their own timeouts.
-  const { storage: _storage, folder: _folder, seed, "delay-ms": _delay, ...common } = flags;
+  const { storage: _storage, seed, "delay-ms": _delay, ...common } = flags;
   const snapshots = { "snapshot-every": snapshotIntervalOf(Number(seed)) };
   return { ...withFlags(placed, { ...common, ...snapshots }), compiles: false };
 }
@@ -186,6 +185,8 @@ export async function buildLibraries(
 }
 
 async function build(go: GoLibrary, signal: AbortSignal): Promise<Toolchain | Unavailable> {
+  if (go === ETCD_SERVER && !onPath("etcd"))
+    return { kind: "not installed", what: "etcd", debian: "etcd-server" };
   const path = goPaths().find((base) => existsSync(join(base, "src", go.folder)));
   if (path === undefined) return { kind: "not installed", what: go.title, debian: go.packageName };
   const folder = fileURLToPath(new URL("go", import.meta.url));

@@ -95,13 +95,6 @@ const delayed: readonly Topic[] = [256, 1].map((clients) =>
   ),
 );
 
-/** The rows that the processes of an earlier row measure too. */
-const HOSTS: ReadonlyMap<Topic, Topic> = new Map([
-  [oneLatency, main],
-  [oneClient, main],
-  [manyClients, fewClients],
-]);
-
 const unbatched: Topic = throughput(
   { name: "commit-throughput-unbatched", title: "commits, 256 clients, without batching" },
   { batching: "off" },
@@ -112,16 +105,21 @@ const durable: Topic = throughput(
   { storage: "disk" },
 );
 
-const processes: readonly Topic[] = [1, 16, 256].map((clients) =>
-  throughput(
+/** A point of the curve of the key-value store. */
+function storePoint(clients: number): Topic {
+  return throughput(
     {
       name: `commit-throughput-processes-${clients}`,
       title: `durable commits, three processes over TCP, ${clients} client${clients === 1 ? "" : "s"}`,
       scale: { series: "Durable commits over TCP by clients", axis: "clients", at: clients },
     },
     { storage: "disk", where: "processes", clients },
-  ),
-);
+  );
+}
+
+const storeOne: Topic = storePoint(1);
+const storeFew: Topic = storePoint(16);
+const storeMany: Topic = storePoint(256);
 
 /** Rows that vary one number, first the clients, then the nodes. */
 function series(storage: StorageKind, batching: Batching): Topic[] {
@@ -172,7 +170,9 @@ const TOPICS: readonly Topic[] = [
   leaderStopped,
   ...delayed,
   unbatched,
-  ...processes,
+  storeOne,
+  storeFew,
+  storeMany,
   memory,
   largest,
   ...series("memory", "on"),
@@ -180,6 +180,15 @@ const TOPICS: readonly Topic[] = [
   ...series("disk", "on"),
   ...series("disk", "off"),
 ];
+
+/** The rows that the processes of an earlier row measure too. */
+const HOSTS: ReadonlyMap<Topic, Topic> = new Map([
+  [oneLatency, main],
+  [oneClient, main],
+  [manyClients, fewClients],
+  [storeFew, storeOne],
+  [storeMany, storeOne],
+]);
 
 /** The rows that have only these subjects, at any effort. */
 const ONLY: ReadonlyMap<Topic, readonly string[]> = new Map([
@@ -218,10 +227,14 @@ function subjectsOf(topic: Topic): readonly SubjectPlan[] {
     .map(({ cannot: _cannot, start: _start, needs: _needs, ...subject }) => subject);
 }
 
-/** A brief run has the twins on one substrate in each row. All but the default run have etcd's raft on the curve of clients. */
+/**
+ * A brief run has the twins on one substrate in each row, and only the one with goroutines against etcd's server. All but
+ * the default run have etcd's raft on the curve of clients.
+ */
 function isUsual({ name, substrate }: SubjectPlan, topic: Topic, styles: Styles): boolean {
   const isOnCurve = topic.question.nodes === USUAL.nodes && topic !== leaderStopped;
   if (substrate === "goroutines") return name === "etcd-raft" && isOnCurve && styles !== "main";
+  if (substrate === "processes") return name !== "threads-processes";
   return substrate !== "worker threads" || topic === workers;
 }
 

@@ -40,6 +40,7 @@ export const raftSuite: Suite = {
     "commit-throughput-tuned-gc",
     "failover",
     ...[256, 1].map((clients) => `throughput-${clients}-clients-delayed`),
+    ...[1, 16, 256].map((clients) => `commit-throughput-processes-${clients}`),
     ...[3, 7, 15, 51].map((nodes) => `throughput-${nodes}-nodes`),
   ],
   rows: ROWS.map(({ plan }) => plan.name),

@@ -184,8 +184,10 @@ function paceOf({ question, subjects }: Asking, clusters: Clusters): Pace {
   if (!waits(question) && !hasWorkers) return pace;
   // A single client would spend its warm-up waiting for a disk, a network or another thread.
   const compileCommits = [pace.compileCommits[0] * 6, 0] as const;
-  const moreMs = question.where === "processes" ? PROCESSES_WARM_MS : 0;
-  return { ...pace, compileCommits, compileMs: pace.compileMs + moreMs };
+  if (question.where !== "processes") return { ...pace, compileCommits };
+  // One client commits only hundreds of commands a second, and starting the servers takes most of a round anyway.
+  const runMs = 2 * pace.runMs;
+  return { ...pace, compileCommits, compileMs: pace.compileMs + PROCESSES_WARM_MS, runMs };
 }
 
 /** Returns why a process has no figures. A quick run only checks answers, so it takes them even after an election. */

@@ -21,7 +21,7 @@ class Substrate:
     start: Callable[..., Any]  # a Thread or a Process
     queue: Callable[[int], Any]
     simple_queue: Callable[[], Any]  # faster, but without a bound
-    pool: Callable[[int], Executor]
+    pool: Callable[..., Executor]
 
 
 SUBSTRATES = {
@@ -35,10 +35,14 @@ SUBSTRATES = {
 # The functions to start. They are at the top level because a new process may look them up by name.
 
 
-def serve(sizes: Any, body: Callable[..., None], *args: object) -> None:
+def end_with_parent() -> None:
+    """A parent that is killed cannot end its processes, so each watches it."""
     if (parent := multiprocessing.parent_process()) is not None:
-        # A parent that is killed cannot end its daemons.
         threading.Thread(target=lambda: (parent.join(), os._exit(0)), daemon=True).start()
+
+
+def serve(sizes: Any, body: Callable[..., None], *args: object) -> None:
+    end_with_parent()
     while True:
         body(*args, sizes.get())
 
@@ -158,7 +162,7 @@ class Pools:
 
     def of(self, workers: int) -> Executor:
         if workers not in self._made:
-            self._made[workers] = self._on.pool(workers)
+            self._made[workers] = self._on.pool(workers, initializer=end_with_parent)
         return self._made[workers]
 
     def shutdown(self) -> None:

@@ -24,19 +24,18 @@ func init() {
 
 type etcdServers struct {
 	settings  settings
-	folder    string
 	endpoints []string
 	client    *clientv3.Client
 	first     int64
+	term      uint64
 	counted   traffic
 }
 
 func (c *etcdServers) start() error {
-	folder, err := os.MkdirTemp(filepath.Dir(os.Args[0]), "etcd-")
+	folder, err := os.MkdirTemp(c.settings.folder, "etcd-")
 	if err != nil {
 		return err
 	}
-	c.folder = folder
 	var members, peers []string
 	for i := 1; i <= c.settings.nodes; i++ {
 		c.endpoints = append(c.endpoints, "http://"+freeAddress())
@@ -55,8 +54,7 @@ func (c *etcdServers) start() error {
 			return err
 		}
 	}
-	c.client, err = clientv3.New(clientv3.Config{Endpoints: c.endpoints, DialTimeout: waitTimeout})
-	if err != nil {
+	if err := c.connect(c.endpoints...); err != nil {
 		return err
 	}
 	return c.awaitLeader()
@@ -78,11 +76,16 @@ func (c *etcdServers) propose(client int, command []byte) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
+	if response.Header.RaftTerm != c.term {
+		return 0, errLeaderLost
+	}
 	return uint64(response.Header.Revision - c.first), nil
 }
 
 func (c *etcdServers) stopLeader() { panic("failover is not measured with processes") }
 
+// awaitLeader also leaves the client connected to the leader alone, as ours is. Otherwise two of three commands would go
+// by way of a follower.
 func (c *etcdServers) awaitLeader() error {
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
@@ -91,7 +94,23 @@ func (c *etcdServers) awaitLeader() error {
 		return err
 	}
 	c.first = response.Header.Revision
-	return nil
+	for _, endpoint := range c.endpoints {
+		status, err := c.client.Status(ctx, endpoint)
+		if err != nil {
+			return err
+		}
+		if status.Leader == status.Header.MemberId {
+			c.term = status.RaftTerm
+			_ = c.client.Close()
+			return c.connect(endpoint)
+		}
+	}
+	return errLeaderLost
+}
+
+func (c *etcdServers) connect(endpoints ...string) (err error) {
+	c.client, err = clientv3.New(clientv3.Config{Endpoints: endpoints, DialTimeout: waitTimeout})
+	return err
 }
 
 // ledgers computes one ledger from all keys: each has the sequence number of its client's latest applied
@@ -109,9 +128,6 @@ func (c *etcdServers) ledgers() []*ledger {
 	}
 	if l.count != uint64(response.Header.Revision-c.first) {
 		l.disorder++
-	}
-	if err := os.RemoveAll(c.folder); err != nil {
-		panic(err)
 	}
 	return []*ledger{l}
 }

@@ -47,6 +47,8 @@ type settings struct {
 	snapshotEvery int
 	// The heartbeat interval is a third of this.
 	electionTimeout time.Duration
+	// The directory for the nodes' files. The caller removes it.
+	folder string
 }
 
 // Set by the file with the selected build tag.
@@ -61,6 +63,7 @@ func main() {
 	warmMs := flag.Int("warm-ms", 500, "the duration of the warm-up in milliseconds")
 	runMs := flag.Int("run-ms", 1000, "the duration of the measurement in milliseconds")
 	snapshotEvery := flag.Int("snapshot-every", 10_000, "the number of entries between two snapshots")
+	folder := flag.String("folder", ".", "the directory for the nodes' files")
 	flag.IntVar(&commandBytes, "command-bytes", 16, "the length of a command, at least 8")
 	flag.StringVar(&allocation, "allocation", "slab", "the memory of a command: slab or plain")
 	flag.Parse()
@@ -71,6 +74,7 @@ func main() {
 		batching:        *batching == "on",
 		snapshotEvery:   *snapshotEvery,
 		electionTimeout: time.Duration(*electionMs) * time.Millisecond,
+		folder:          *folder,
 	})
 	lines, err := run(c, *what, *clients, *warmMs, *runMs)
 	if errors.Is(err, errLeaderLost) {
