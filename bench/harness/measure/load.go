@@ -2,7 +2,9 @@ package measure
 
 import (
 	"fmt"
+	"os"
 	"sort"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -37,6 +39,7 @@ type Commits struct {
 	Messages       uint64    `json:"messages"`
 	Drops          uint64    `json:"drops"`
 	Bytes          uint64    `json:"bytes,omitempty"`
+	PeakBytes      uint64    `json:"peakBytes,omitempty"`
 	LatencyUs      []float64 `json:"latencyUs"`
 }
 
@@ -136,6 +139,7 @@ type window struct {
 
 func (w *window) close(c *Cluster) Commits {
 	spent := ProcessorTime() - w.began
+	peak := peakBytes()
 	messages, drops := c.Traffic()
 	sort.Float64s(w.latenciesUs)
 	quantiles := make([]float64, len(latencyShares))
@@ -147,7 +151,18 @@ func (w *window) close(c *Cluster) Commits {
 	return Commits{
 		Clients: w.clients, Commits: w.commits, CommitsASecond: float64(w.commits) / w.wall.Seconds(),
 		ProcessorMs: spent.Seconds() * 1000, Messages: messages - w.messages, Drops: drops - w.drops, LatencyUs: quantiles,
+		PeakBytes: peak,
 	}
+}
+
+// peakBytes returns the most resident memory that this process has had so far, or 0 outside Linux. The figure of
+// getrusage would not do, since it starts at the size of the parent.
+func peakBytes() uint64 {
+	status, _ := os.ReadFile("/proc/self/status")
+	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	var kibibytes uint64
+	_, _ = fmt.Sscan(rest, &kibibytes)
+	return 1024 * kibibytes
 }
 
 func ownOrders(clients int, warm, run time.Duration) func() (string, bool) {

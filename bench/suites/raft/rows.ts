@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import { peakBytes } from "../../../src/measure/processes/turn.ts";
 import type { Batching, StorageKind } from "../../../src/measure/raft/cluster.ts";
 import {
   beside,
@@ -37,6 +38,22 @@ const memory: Topic = {
   },
   question: { ...USUAL, measure: "memory", clients: 1 },
 };
+
+const peakMemory: Topic = {
+  plan: {
+    name: "peak-memory",
+    title: "peak memory, 256 clients",
+    operation: "the most resident memory of the process that runs three nodes and their clients",
+    unit: "B",
+    better: "lower",
+  },
+  question: USUAL,
+};
+
+/** The rows that this system cannot measure, and why. */
+export const IMPOSSIBLE: ReadonlyMap<string, string> = new Map(
+  peakBytes() === undefined ? [[peakMemory.plan.name, "needs /proc, which takes Linux"]] : [],
+);
 
 const largest: Topic = {
   plan: {
@@ -160,6 +177,7 @@ const TOPICS: readonly Topic[] = [
   main,
   oneLatency,
   oneClient,
+  peakMemory,
   fewClients,
   manyClients,
   longCommands,
@@ -185,6 +203,7 @@ const TOPICS: readonly Topic[] = [
 const HOSTS: ReadonlyMap<Topic, Topic> = new Map([
   [oneLatency, main],
   [oneClient, main],
+  [peakMemory, main],
   [manyClients, fewClients],
   [storeFew, storeOne],
   [storeMany, storeOne],
@@ -193,6 +212,7 @@ const HOSTS: ReadonlyMap<Topic, Topic> = new Map([
 /** The rows that have only these subjects, at any effort. */
 const ONLY: ReadonlyMap<Topic, readonly string[]> = new Map([
   [plainCommands, ["csp-event-loop", "etcd-raft"]],
+  [peakMemory, ["csp-event-loop", "threads-event-loop", "etcd-raft"]],
 ]);
 
 /** The rows for this effort. A row that measures the same as an earlier one reuses its measurements. */
@@ -206,7 +226,7 @@ export function rowsOf(effort: Effort, styles: Styles): readonly RaftRow[] {
       PAIRS,
     );
   const rows = topics.map((topic) => {
-    const host = HOSTS.get(topic);
+    const host = IMPOSSIBLE.has(topic.plan.name) ? undefined : HOSTS.get(topic);
     return host === undefined ? rowFor(topic) : beside(rowFor(host), rowFor(topic));
   });
   return rows.map((row) => {

@@ -17,7 +17,7 @@ import { ONE_OPERATION, workOf } from "../../../src/measure/work.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import type { MemoryLine } from "./memory.ts";
 import { buildLibraries, startOf, versions } from "./roster.ts";
-import { rowsOf } from "./rows.ts";
+import { IMPOSSIBLE, rowsOf } from "./rows.ts";
 
 const ROWS = rowsOf("full", "all");
 
@@ -35,6 +35,7 @@ export const raftSuite: Suite = {
     "commit-throughput-workers": { ms: 32_000, rounds: 10 },
   },
   reference: [
+    "peak-memory",
     "commit-throughput-128-bytes",
     "commit-throughput-128-bytes-plain",
     "commit-throughput-tuned-gc",
@@ -58,6 +59,8 @@ export const raftSuite: Suite = {
 
 function measure(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
   return async (row, subjects, signal, lane) => {
+    const reason = IMPOSSIBLE.get(row.name);
+    if (reason !== undefined) return subjects.map(() => ({ kind: "cannot", reason }));
     const { question } = ROWS.find(({ plan }) => plan.name === row.name) as RaftRow;
     const asking = { question, loads: [question.clients], subjects, lane, signal };
     const sampled = (sample: number): Outcome => ({

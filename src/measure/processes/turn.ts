@@ -5,6 +5,7 @@
  * gives it the turn, and may hold an order. The end of its input ends the measurement. Go and Python do the same.
  */
 
+import { existsSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 /** The environment of a process that takes turns with others. */
@@ -40,6 +41,18 @@ export function printResult(line: object): Promise<void> {
 export function processorMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
+}
+
+const STATUS = "/proc/self/status";
+
+/**
+ * The most resident memory that this process has had so far, in bytes; undefined outside Linux. `maxRSS`
+ * would not do, since it starts at the size of the parent.
+ */
+export function peakBytes(): number | undefined {
+  if (!existsSync(STATUS)) return undefined;
+  const [, kibibytes] = /^VmHWM:\s*(\d+) kB$/m.exec(readFileSync(STATUS, "utf8")) ?? [];
+  return kibibytes === undefined ? undefined : 1_024 * Number(kibibytes);
 }
 
 /** The warm-up ends after this many parts that brought no progress. */

@@ -88,7 +88,7 @@ export function withFlags({ command, env }: Start, flags: Flags): Start {
   return { command: [...command, ...args], env };
 }
 
-/** Measures these rows of commits, latency or failover. A row also measures the wanted ones that are the same as it. */
+/** Measures these rows of commits, latency, peak memory or failover. A row also measures the wanted ones that it hosts. */
 export function measureClusters(
   rows: readonly RaftRow[],
   wanted: readonly RowPlan[],
@@ -106,6 +106,7 @@ export function measureClusters(
         const line = (lines as CommitsLine[]).find(
           ({ clients }) => clients === questionOf(each).clients,
         );
+        if (each.unit === "B") return ofPeakMemory(line as CommitsLine);
         return ofCommits(line as CommitsLine, each.unit, clockOf(each, subject));
       };
       const also = Object.fromEntries(others.map((other) => [other.name, outcomeIn(other)]));
@@ -254,6 +255,12 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured
     distribution: LATENCY_SHARES.map((share) => ({ share, value: usAt(share) / 1_000 })),
     beside: [p99],
   };
+}
+
+/** The loads of a process come in rising order, so the peak at the end of one has seen none with more clients. */
+function ofPeakMemory({ peakBytes, clients }: CommitsLine): Measured {
+  if (peakBytes === undefined) throw new Error("a process did not report its peak memory");
+  return { kind: "measured", samples: [peakBytes], work: [workOf("clients", clients)] };
 }
 
 function ofFailover({ electMs, failoverMs }: FailoverLine, { nodes }: Question): Outcome {

@@ -6,7 +6,7 @@
  * and its garbage collector do between turns.
  */
 
-import { isAlone, processorMs, turn } from "../processes/turn.ts";
+import { isAlone, peakBytes, processorMs, turn } from "../processes/turn.ts";
 
 /** The load of a turn. As a line it is `warm 256 10` or `run 256 10`. */
 export interface Order {
@@ -50,6 +50,8 @@ export interface CommitsLine extends Traffic {
   readonly processorMs: number;
   /** The size of the messages over TCP; missing if they have no encoding. */
   readonly bytes?: number;
+  /** The peak resident memory of the process up to the end of this load; missing outside Linux. */
+  readonly peakBytes?: number | undefined;
   /** At each of LATENCY_SHARES. */
   readonly latencyUs: readonly number[];
 }
@@ -147,6 +149,8 @@ class Window {
   }
 
   close(endedMs: number, { messages, drops }: Traffic): CommitsLine {
+    // Read first, since sorting the latencies takes memory too.
+    const peak = peakBytes();
     const wallMs = this.#turns.reduce((sum, turn) => sum + turn.wallMs, 0);
     const sorted = Float64Array.from(this.#turns.flatMap((turn) => turn.latenciesMs)).sort();
     return {
@@ -156,6 +160,7 @@ class Window {
       processorMs: endedMs - this.#beganMs,
       messages: messages - this.#before.messages,
       ...(drops !== undefined && { drops: drops - (this.#before.drops ?? 0) }),
+      peakBytes: peak,
       latencyUs: LATENCY_SHARES.map(
         (share) => 1_000 * (sorted[Math.floor(share * (sorted.length - 1))] ?? 0),
       ),
