@@ -1,6 +1,6 @@
 /**
- * The measured process for TypeScript: `child.js event-loop` or `child.js workers`. An order is `LIMIT PARTS MS`: count
- * the primes in so many goroutines, again and again for so long. It prints a line for each order.
+ * The measured process for TypeScript: `child.js event-loop` or `child.js workers`. An order is `LIMIT PARTS`: count
+ * the primes in so many goroutines. It prints a line for each order.
  */
 
 import { WaitGroup } from "goroutine-kit";
@@ -24,11 +24,9 @@ async function countInParts(limit: number, parts: number): Promise<number> {
 }
 
 for (let order = await turn(); order; order = await turn()) {
-  const [limit = 0, parts = 0, lengthMs = 0] = order.split(" ").map(Number);
+  const [limit = 0, parts = 0] = order.split(" ").map(Number);
   const beganMs = performance.now();
-  let [runs, sum] = [0, 0];
-  for (; runs === 0 || performance.now() - beganMs < lengthMs; runs++)
-    sum += await countInParts(limit, parts);
-  await printResult({ parts, ms: (performance.now() - beganMs) / runs, answer: sum / runs });
+  const answer = await countInParts(limit, parts);
+  await printResult({ ms: performance.now() - beganMs, answer });
 }
 process.exit(0);

@@ -34,20 +34,26 @@ interface Job {
   readonly primes: number;
 }
 
-/** Each job takes tens of milliseconds, so that waking a thread hardly counts. */
-function jobOf(program: string): Job {
-  return program.endsWith("python")
-    ? { limit: 50_000, primes: 5_132 }
-    : { limit: 300_000, primes: 25_996 };
+/** The jobs of a program. The long one takes 100 ms or more on one core, so that waking a second core hardly counts. */
+interface Jobs {
+  readonly short: Job;
+  readonly long: Job;
 }
 
-const TURN_MS = 30;
+function jobsOf(program: string): Jobs {
+  if (program.endsWith("python"))
+    return { short: { limit: 20_000, primes: 2_261 }, long: { limit: 120_000, primes: 11_300 } };
+  const short = { limit: 300_000, primes: 25_996 };
+  if (program === "go") return { short, long: { limit: 1_400_000, primes: 107_125 } };
+  return { short, long: { limit: 1_000_000, primes: 78_497 } };
+}
+
 const TIMEOUT_MS = 30_000;
 
-/** The first turns are the warm-up. They start both workers, and let V8 compile on each. */
-const WARM_TURNS = 2;
-/** The measured turns of each way. */
-const TURNS: Readonly<Record<Effort, number>> = { quick: 1, brief: 4, full: 20 };
+/** The first turns are the warm-up, with the short job. They start both workers, and let V8 compile on each. */
+const WARM_TURNS = 3;
+/** The measured turns of each way. A turn is one job. */
+const TURNS: Readonly<Record<Effort, number>> = { quick: 1, brief: 2, full: 6 };
 
 /** A program, and the unit that it splits the work into. */
 const PROGRAMS = [
@@ -68,7 +74,7 @@ const ROW: RowPlan = {
   name: "computation",
   title: "counting primes",
   operation: "count the primes below a limit by trial division",
-  note: "The limit is 50,000 in Python and 300,000 elsewhere, so compare each program only with itself.",
+  note: "The limit is 120,000 in Python, 1,000,000 in TypeScript and 1,400,000 in Go, so compare each program only with itself.",
   unit: "ms",
   better: "lower",
   subjects: PROGRAMS.flatMap(({ name, title, unit, ...rest }): SubjectPlan[] => [
@@ -86,7 +92,6 @@ const MAIN_ROW: RowPlan = {
 };
 
 interface Line {
-  readonly parts: number;
   readonly ms: number;
   readonly answer: number;
 }
@@ -96,7 +101,7 @@ let languages: Languages = NO_LANGUAGES;
 export const coresSuite: Suite = {
   name: "cores",
   title: "one computation on two cores",
-  brief: { computation: { ms: 22_000, rounds: 10 } },
+  brief: { computation: { ms: 22_000, rounds: 6 } },
   rows: [ROW.name],
   async prepare(_rows, signal) {
     const freePython = await findFreePython(
@@ -115,7 +120,7 @@ function measure(effort: Effort): MeasureRound {
     const programOf = ({ name }: SubjectPlan): string => name.replace(/-2$/, "");
     const plans = new Map(subjects.map(programOf).map((name) => [name, startOf(name)]));
     const starts = [...plans.values()].filter((plan) => "command" in plan);
-    const jobs = [...plans].flatMap(([name, plan]) => ("command" in plan ? jobOf(name) : []));
+    const jobs = [...plans].flatMap(([name, plan]) => ("command" in plan ? jobsOf(name) : []));
     const ended = await runInTurn<Line>(starts, TIMEOUT_MS, signal, ordersOf(jobs, effort));
     return subjects.map((subject) => {
       const plan = plans.get(programOf(subject)) as Start | Unavailable;
@@ -123,18 +128,33 @@ function measure(effort: Effort): MeasureRound {
       return judge(
         ended[starts.indexOf(plan)] as Ended<Line>,
         subject.name.endsWith("-2") ? 2 : 1,
-        jobOf(programOf(subject)),
+        turnsOf(jobsOf(programOf(subject)), effort),
       );
     });
   };
 }
 
-function* ordersOf(jobs: readonly Job[], effort: Effort): Script {
-  const order = (parts: number): string[] =>
-    jobs.map(({ limit }) => `${limit} ${parts} ${TURN_MS}`);
-  for (let i = 0; i < WARM_TURNS; i++) yield order(2);
-  // 1 2 2 1, so that a drift favours neither.
-  for (let i = 0; i < 2 * TURNS[effort]; i++) yield order(i % 4 === 0 || i % 4 === 3 ? 1 : 2);
+/** A job, and the number of parts to split it into. */
+type Turn = Job & { readonly parts: number };
+
+/** The turns of a process. A quick run has only short jobs. */
+function turnsOf({ short, long }: Jobs, effort: Effort): readonly Turn[] {
+  const job = effort === "quick" ? short : long;
+  return [
+    ...Array.from({ length: WARM_TURNS }, () => ({ ...short, parts: 2 })),
+    // 1 2 2 1, so that a drift favours neither.
+    ...Array.from({ length: 2 * TURNS[effort] }, (_, i) => ({
+      ...job,
+      parts: i % 4 === 0 || i % 4 === 3 ? 1 : 2,
+    })),
+  ];
+}
+
+function* ordersOf(jobs: readonly Jobs[], effort: Effort): Script {
+  const orders = jobs.map((each) =>
+    turnsOf(each, effort).map(({ limit, parts }) => `${limit} ${parts}`),
+  );
+  for (const i of orders[0]?.keys() ?? []) yield orders.map((own) => own[i] ?? null);
 }
 
 function startOf(name: string): Start | Unavailable {
@@ -150,11 +170,14 @@ function startOf(name: string): Start | Unavailable {
   return onTwoCores({ command: program.command, env });
 }
 
-function judge({ lines, trouble }: Ended<Line>, parts: number, { primes }: Job): Outcome {
+function judge({ lines, trouble }: Ended<Line>, parts: number, turns: readonly Turn[]): Outcome {
   if (trouble !== "") return { kind: "failed", reason: trouble };
-  const wrong = lines.find(({ answer }) => answer !== primes);
-  if (wrong !== undefined)
-    return { kind: "failed", reason: `wrong answer: ${wrong.answer} instead of ${primes}` };
-  const times = lines.slice(WARM_TURNS).flatMap((line) => (line.parts === parts ? line.ms : []));
-  return { kind: "measured", samples: [geometricMean(times)], work: ONE_OPERATION };
+  for (const [i, { primes }] of turns.entries()) {
+    const answer = lines[i]?.answer;
+    if (answer !== primes)
+      return { kind: "failed", reason: `wrong answer: ${answer} instead of ${primes}` };
+  }
+  const measured = lines.filter((_, i) => i >= WARM_TURNS && turns[i]?.parts === parts);
+  const ms = geometricMean(measured.map((line) => line.ms));
+  return { kind: "measured", samples: [ms], work: ONE_OPERATION };
 }

@@ -39,12 +39,10 @@ func countInParts(limit, parts int) (total int) {
 func main() {
 	for order, _ := measure.Turn(); order != ""; order, _ = measure.Turn() {
 		var limit, parts int
-		var lengthMs, runs, sum, ms float64
-		_, _ = fmt.Sscan(order, &limit, &parts, &lengthMs)
-		for began := time.Now(); runs == 0 || ms < lengthMs; runs++ {
-			sum += float64(countInParts(limit, parts))
-			ms = time.Since(began).Seconds() * 1000
-		}
-		_ = json.NewEncoder(os.Stdout).Encode(map[string]any{"parts": parts, "ms": ms / runs, "answer": sum / runs})
+		_, _ = fmt.Sscan(order, &limit, &parts)
+		began := time.Now()
+		answer := countInParts(limit, parts)
+		ms := time.Since(began).Seconds() * 1000
+		_ = json.NewEncoder(os.Stdout).Encode(map[string]any{"ms": ms, "answer": answer})
 	}
 }

@@ -38,9 +38,7 @@ def count_in_parts(limit: int, parts: int) -> int:
 
 
 while order := turn():
-    limit, parts, length_ms = map(int, order.split())
-    began, runs, total, ms = perf_counter(), 0, 0, 0.0
-    while runs == 0 or ms < length_ms:
-        runs, total = runs + 1, total + count_in_parts(limit, parts)
-        ms = (perf_counter() - began) * 1000
-    print(json.dumps({"parts": parts, "ms": ms / runs, "answer": total / runs}), flush=True)
+    limit, parts = map(int, order.split())
+    began = perf_counter()
+    answer = count_in_parts(limit, parts)
+    print(json.dumps({"ms": (perf_counter() - began) * 1000, "answer": answer}), flush=True)
