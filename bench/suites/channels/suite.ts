@@ -18,11 +18,12 @@ export const channelsSuite: Suite = programSuite({
     "ping-pong": { ms: 12_000, rounds: 8 },
     "stream-128": { ms: 8_000, rounds: 6 },
   },
-  reference: ["select-2", "spawn", "memory"],
+  reference: ["select-2", "spawn", "spawn-100", "memory"],
   workloads: WORKLOADS,
   roster: ROSTER,
   takesPart(peer, name) {
     if (peer === "thi-ng-csp-try") return name === "stream-128";
+    if (peer === "p-limit" && name === "spawn") return false;
     return WITH_USES.test(peer) || WORKLOADS[name].kind !== "use";
   },
   isUsual: (peer, name, effort, styles) =>
@@ -35,8 +36,7 @@ function isUsual(peer: string, name: WorkloadName, effort: Effort): boolean {
   if (name === "stream-128" && ["ours-async-try", "thi-ng-csp-try"].includes(peer)) return true;
   if (VARIANTS.includes(peer)) return false;
   if (effort !== "brief") return true;
-  if (peer === "async-mutex") return name.startsWith("mutex");
-  if (peer === "p-limit") return name.startsWith("mutex") || name === "spawn";
+  if (peer === "async-mutex" || peer === "p-limit") return name.startsWith("mutex");
   if (["thi-ng-csp", "medium", "csp-ts"].includes(peer)) return name !== "spawn";
   if (peer === "effect") return name === "ping-pong" || name === "spawn";
   return name === "ping-pong" || (peer !== "js-csp" && peer !== "python");

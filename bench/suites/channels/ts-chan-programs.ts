@@ -79,6 +79,7 @@ export function tsChanPeer(safety: Safety): Peer {
     "ping-pong-context": cannot("ts-chan has no contexts"),
     "ping-pong-signal": (size: number) => pingPongUnder(new AbortController().signal, size, safety),
     request: (size: number) => request(size, safety),
+    "spawn-100": cannot("ts-chan has no goroutines"),
   };
   return { ...peer, uses };
 }

@@ -22,6 +22,9 @@ export interface Workload<K extends Kind = Kind> extends Judged {
 /** The number of goroutines that contend for a mutex. */
 export const CONTENDERS = 10;
 
+/** The number of goroutines that `spawn-100` starts before it waits for them. */
+export const GROUP = 100;
+
 /** By default, a workload sends the numbers below its size, and finds that size itself. */
 function workload<K extends Kind>(
   kind: K,
@@ -117,6 +120,12 @@ export const WORKLOADS = {
     "spawn + WaitGroup",
     "start a goroutine that adds a number, and wait for it",
     { size: fixed(100_000, 10_000, 80, "at once") },
+  ),
+  "spawn-100": workload(
+    "use",
+    `spawn + WaitGroup, in groups of ${GROUP}`,
+    `start a goroutine that adds a number, and wait for it with the rest of its group of ${GROUP}`,
+    { size: fixed(100_000, 10_000, 200, "in all") },
   ),
   sieve: workload("speed", "prime sieve", "a number is handed to the next filter", {
     size: fixed(2_000, 200, 20, "primes found"),

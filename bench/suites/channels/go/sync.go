@@ -6,18 +6,24 @@ import (
 	"sync/atomic"
 )
 
-// spawn starts goroutines that each add a number, and waits for all.
-func spawn(size int) int {
+func spawnAtOnce(size int) int { return spawn(size, size) }
+
+func spawnByHundreds(size int) int { return spawn(size, 100) }
+
+// spawn starts goroutines that each add a number, and waits for them after each group.
+func spawn(size, group int) int {
 	var all sync.WaitGroup
 	var sum atomic.Int64
-	for i := 0; i < size; i++ {
-		all.Add(1)
-		go func(i int) {
-			sum.Add(int64(i))
-			all.Done()
-		}(i)
+	for first := 0; first < size; first += group {
+		for i := first; i < first+group; i++ {
+			all.Add(1)
+			go func(i int) {
+				sum.Add(int64(i))
+				all.Done()
+			}(i)
+		}
+		all.Wait()
 	}
-	all.Wait()
 	return int(sum.Load())
 }
 

@@ -7,7 +7,7 @@ import { withContext } from "../context.ts";
 import { open } from "../open.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
 import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
-import { CONTENDERS } from "../workload.ts";
+import { CONTENDERS, GROUP } from "../workload.ts";
 
 /** Runs the main goroutine of a program to its end. */
 export function run(program: () => Promise<number>): Promise<number> {
@@ -131,7 +131,8 @@ function selectSixteen(senders: Senders): Program {
     });
 }
 
-const spawn: Program = (size) =>
+/** Starts goroutines, and waits for them after each `group`. */
+const spawn = (size: number, group: number): Promise<number> =>
   run(async () => {
     const all = new WaitGroup();
     let sum = 0;
@@ -139,11 +140,13 @@ const spawn: Program = (size) =>
       sum += i;
       all.done();
     };
-    for (let i = 0; i < size; i++) {
-      all.add(1);
-      go(add, i);
+    for (let first = 0; first < size; first += group) {
+      for (let i = first; i < first + group; i++) {
+        all.add(1);
+        go(add, i);
+      }
+      await all.wait();
     }
-    await all.wait();
     return sum;
   });
 
@@ -259,7 +262,7 @@ export const peer: Peer = {
     "select-16": selectSixteen(oneSenderEach),
     "select-2-one-sender": selectTwo(oneSenderInTurn),
     "select-16-one-sender": selectSixteen(oneSenderInTurn),
-    spawn,
+    spawn: (size) => spawn(size, size),
     sieve,
     mutex: mutexUncontended,
     "mutex-contended": mutexContended,
@@ -268,6 +271,7 @@ export const peer: Peer = {
     "ping-pong-context": (size) => withContext((ctx) => pingPongUnder(ctx, size)),
     "ping-pong-signal": (size) => pingPongUnder(new AbortController().signal, size),
     request,
+    "spawn-100": (size) => spawn(size, GROUP),
   },
   park,
   pingPongUntil,

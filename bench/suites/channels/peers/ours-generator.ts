@@ -8,7 +8,7 @@ import { withContext } from "../context.ts";
 import { open } from "../open.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
 import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
-import { CONTENDERS } from "../workload.ts";
+import { CONTENDERS, GROUP } from "../workload.ts";
 
 export type Goroutine<Result> = Generator<Parked, Result, unknown>;
 
@@ -133,7 +133,8 @@ function selectSixteen(senders: Senders): Program {
     });
 }
 
-const spawn: Program = (size) =>
+/** Starts goroutines, and waits for them after each `group`. */
+const spawn = (size: number, group: number): Promise<number> =>
   run(function* (done) {
     const all = new WaitGroup();
     let sum = 0;
@@ -142,11 +143,13 @@ const spawn: Program = (size) =>
       sum += i;
       all.done();
     }
-    for (let i = 0; i < size; i++) {
-      all.add(1);
-      go(add, i);
+    for (let first = 0; first < size; first += group) {
+      for (let i = first; i < first + group; i++) {
+        all.add(1);
+        go(add, i);
+      }
+      yield* wait(all);
     }
-    yield* wait(all);
     done(sum);
   });
 
@@ -266,7 +269,7 @@ export const peer: Peer = {
     "select-16": selectSixteen(oneSenderEach),
     "select-2-one-sender": selectTwo(oneSenderInTurn),
     "select-16-one-sender": selectSixteen(oneSenderInTurn),
-    spawn,
+    spawn: (size) => spawn(size, size),
     sieve,
     mutex: mutexUncontended,
     "mutex-contended": mutexContended,
@@ -275,6 +278,7 @@ export const peer: Peer = {
     "ping-pong-context": (size) => withContext((ctx) => pingPongUnder(ctx, size)),
     "ping-pong-signal": (size) => pingPongUnder(new AbortController().signal, size),
     request,
+    "spawn-100": (size) => spawn(size, GROUP),
   },
   park,
   pingPongUntil,

@@ -1,4 +1,4 @@
-/** p-limit 7: a limit of 1 is a mutex; a limit that is never reached starts and awaits functions. */
+/** p-limit 7: a limit of 1 is a mutex. */
 
 import pLimit from "p-limit";
 import { type Program } from "../../../harness/program.ts";
@@ -33,18 +33,4 @@ const contended: Program = async (size) => {
   return counter;
 };
 
-const spawn: Program = async (size) => {
-  const limit = pLimit(size);
-  let sum = 0;
-  const add = (i: number) => {
-    sum += i;
-  };
-  const ends: Promise<void>[] = [];
-  for (let i = 0; i < size; i++) ends.push(limit(add, i));
-  await Promise.all(ends);
-  return sum;
-};
-
-const locks = locksOnly("p-limit", uncontended, contended);
-
-export const peer: Peer = { ...locks, programs: { ...locks.programs, spawn } };
+export const peer: Peer = locksOnly("p-limit", uncontended, contended);
