@@ -14,6 +14,8 @@ import (
 type Cluster struct {
 	// Propose returns once the client's command with this number is applied.
 	Propose func(client, sequence int) error
+	// RunAll, if set, takes the place of Propose and of the clients' goroutines. It returns some latencies.
+	RunAll func(clients, each int) (latenciesUs []float64)
 	// Traffic returns the messages so far, and how many of them found an inbox full.
 	Traffic func() (messages, drops uint64)
 	// Sequences has the number of commands of each client so far.
@@ -84,6 +86,11 @@ func (c *Cluster) FollowOrders(warm, run time.Duration) ([]Commits, error) {
 // Load lets each client propose so many commands. It returns the wall time, and some latencies that are valid until the
 // next call.
 func (c *Cluster) Load(clients, each int) (wall time.Duration, latenciesUs []float64, err error) {
+	if c.RunAll != nil {
+		began := time.Now()
+		latenciesUs = c.RunAll(clients, each)
+		return time.Since(began), latenciesUs, nil
+	}
 	for client := len(c.orders); client < clients; client++ {
 		c.orders = append(c.orders, make(chan int, 1))
 		go c.serve(client, c.orders[client])

@@ -1,6 +1,6 @@
 /**
  * The small Raft suite: the programs of examples/27-raft, in three languages and two idioms. Two more tell the kind of
- * thread from the language, and one row gives Go and Python a second core.
+ * thread from the language, two run the rules alone, and one row gives Go and Python a second core.
  */
 
 import { writeFile } from "node:fs/promises";
@@ -75,6 +75,12 @@ const OTHER_THREADS: readonly SubjectPlan[] = [
   },
 ];
 
+/** The rules of the programs with a lock, with no threads, locks or timers. */
+const RULES: readonly SubjectPlan[] = [
+  { side: "language", name: "go-rules", title: "Go, the rules alone" },
+  { side: "language", name: "python-rules", title: "Python, the rules alone" },
+];
+
 const PAIRS: readonly Pair[] = [
   { one: "go", other: "python" },
   { one: "go", other: "go-mutex" },
@@ -85,6 +91,9 @@ const PAIRS: readonly Pair[] = [
   { one: "go-os-threads", other: "go-mutex" },
   { one: "go-os-threads", other: "python" },
   { one: "python-asyncio", other: "python-queue" },
+  { one: "go-rules", other: "python-rules" },
+  { one: "go-rules", other: "go" },
+  { one: "python-rules", other: "python-asyncio" },
 ];
 
 /** The languages that can spread a cluster over cores. */
@@ -123,7 +132,7 @@ const NO_WINNER =
 
 function rowsOf(styles: Styles): readonly RaftRow[] {
   const subjects = styles === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
-  const first = rowOf(commits, subjects, PAIRS);
+  const first = rowOf(commits, styles === "main" ? subjects : [...subjects, ...RULES], PAIRS);
   return [
     first,
     beside(first, rowOf(latency(), subjects, PAIRS)),
@@ -148,6 +157,8 @@ const MUTEX_PROGRAM = new URL("../../../examples/27-raft/variants/raft_mutex.go"
 
 let languages: Languages = NO_LANGUAGES;
 let goWithMutex: Toolchain | Unavailable = NO_LANGUAGES.go;
+let goRules: Toolchain | Unavailable = NO_LANGUAGES.go;
+let pythonRules: Toolchain | Unavailable = NO_LANGUAGES.python;
 
 export const smallRaftSuite: Suite = {
   name: "small-raft",
@@ -160,7 +171,7 @@ export const smallRaftSuite: Suite = {
   },
   reference: ["two-cores", "failover"],
   rows: ROWS.map(({ plan }) => plan.name),
-  async prepare(_rows, signal) {
+  async prepare(rows, signal) {
     await buildPrograms(signal);
     for (const idiom of ["csp", "threads"] as const)
       await writeFile(translated(idiom), translate(sourceOf(idiom)));
@@ -174,6 +185,10 @@ export const smallRaftSuite: Suite = {
     goWithMutex = await builtWithGo(() =>
       buildGoDriver(`${folder}-mutex`, { program: MUTEX_PROGRAM, signal }),
     );
+    if (!rows.some(({ subjects }) => subjects.some(isRules))) return;
+    const rules = { driver: new URL("rules.go", import.meta.url), program: MUTEX_PROGRAM, signal };
+    goRules = await builtWithGo(() => buildGoDriver(`${folder}-rules`, rules));
+    pythonRules = await findPython(fileURLToPath(new URL("rules.py", import.meta.url)));
   },
   plan: (_effort, styles) => rowsOf(styles).map(({ plan }) => plan),
   measure(effort, wanted) {
@@ -198,8 +213,25 @@ function paceOf(pace: Pace, subjects: readonly SubjectPlan[]): Pace {
   return { ...pace, compileCommits: [many / 2, one / 2], runMs: pace.runMs * 1.2 };
 }
 
-function startOf({ name, hasManyCores }: SubjectPlan, all: Flags): ClusterStart | Outcome {
+function isRules({ name }: SubjectPlan): boolean {
+  return RULES.some((subject) => subject.name === name);
+}
+
+/** The rules of a language get as many commands as its programs, so that their logs are equally long. */
+function startOfRules(
+  { name }: SubjectPlan,
+  { measure: _measure, ...flags }: Flags,
+): ClusterStart | Outcome {
+  const [program, share] = name === "go-rules" ? [goRules, 1] : [pythonRules, SLOW_SHARE];
+  if ("kind" in program) return program;
+  const start = { command: program.command, env: { GOMAXPROCS: "1", PYTHON_GIL: "1" } };
+  return { ...withFlags(start, flags), compiles: false, share };
+}
+
+function startOf(subject: SubjectPlan, all: Flags): ClusterStart | Outcome {
+  const { name, hasManyCores } = subject;
   const flags = Object.fromEntries(Object.entries(all).filter(([flag]) => FLAGS.includes(flag)));
+  if (isRules(subject)) return startOfRules(subject, flags);
   if (name === "csp" || name === "threads") {
     const command = [...NODE, join(BUILT_SUITES, "small-raft", "load.js")];
     return withFlags({ command, env: {} }, { ...flags, idiom: name, translated: translated(name) });
