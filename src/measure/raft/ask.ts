@@ -21,7 +21,7 @@ import {
   type SubjectPlan,
   type Unit,
 } from "../suite.ts";
-import { BYTES, DROPS, IN_FLIGHT, MESSAGES, workOf } from "../work.ts";
+import { BYTES, DROPS, IN_FLIGHT, MESSAGES, ONE_OPERATION, workOf } from "../work.ts";
 import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
 import type { FailoverLine } from "./process.ts";
 import { type Question, type RaftRow, waits } from "./rows.ts";
@@ -258,9 +258,9 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured
 }
 
 /** The loads of a process come in rising order, so the peak at the end of one has seen none with more clients. */
-function ofPeakMemory({ peakBytes, clients }: CommitsLine): Measured {
+function ofPeakMemory({ peakBytes }: CommitsLine): Measured {
   if (peakBytes === undefined) throw new Error("a process did not report its peak memory");
-  return { kind: "measured", samples: [peakBytes], work: [workOf("clients", clients)] };
+  return { kind: "measured", samples: [peakBytes], work: ONE_OPERATION };
 }
 
 function ofFailover({ electMs, failoverMs }: FailoverLine, { nodes }: Question): Outcome {
