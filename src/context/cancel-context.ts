@@ -21,7 +21,7 @@ import type { Polled } from "../csp/poll.ts";
 import { beginAnnouncing, endAnnouncing } from "../runtime/announcing.ts";
 import { CancelSignal, ownCancelSignal } from "../runtime/cancel.ts";
 import { allowManyListeners } from "../runtime/platform/host.ts";
-import { beforeAging } from "../runtime/waiter.ts";
+import { beforeAging } from "../runtime/wait-registry.ts";
 import { ChildRef, Children } from "./children.ts";
 import { type Context, DerivedContext, innermost } from "./context.ts";
 import { removeStacksSoon, restore } from "./errors.ts";

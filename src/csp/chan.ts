@@ -9,6 +9,9 @@
  *
  * Every operation takes the same three steps: hand the value to a waiter, else use the buffer, else park. Each step
  * is a method of its own, since V8 inlines by the size of a function, whether or not its branches run.
+ *
+ * `send` and `recv` serve async functions. Selects and generators take the same steps from chan-cases.ts, and
+ * `for await` from range.ts.
  */
 
 import { type Cancel, parkCancellable, rejected } from "../runtime/cancel.ts";
@@ -16,16 +19,14 @@ import { MAKER, type Maker, nameForCopies, thisCopy } from "../runtime/copies.ts
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { type ChannelIterator, iterateUntil } from "../runtime/iterators.ts";
 import * as observers from "../runtime/observer.ts";
-import type { Parked } from "../runtime/operation.ts";
-import * as operations from "../runtime/operation.ts";
 import { warnOfExtra } from "../runtime/options.ts";
 import * as state from "../runtime/running.ts";
 import * as scheduler from "../runtime/scheduler.ts";
-import type { CaseWaiter } from "../runtime/selecting.ts";
+import { nextWaitedOnId } from "../runtime/wait-registry.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import * as waiters from "../runtime/waiter.ts";
 import { WakeDelay } from "../runtime/wake-delay.ts";
-import { Case, type CaseResult } from "./case.ts";
+import { Receive } from "./chan-cases.ts";
 import type { Chan, Received } from "./directions.ts";
 import { CapacityError, CloseOfClosedError, MAX_CAPACITY, SendOnClosedError } from "./errors.ts";
 import * as polls from "./poll.ts";
@@ -34,9 +35,6 @@ import { ChanIterator } from "./range.ts";
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const observed = observers.observed;
 const sched = state.sched;
-const performed = operations.performed;
-const performer = operations.performer;
-const resultOf = operations.resultOf;
 const completed = scheduler.completed;
 const completedWith = scheduler.completedWith;
 const fail = scheduler.fail;
@@ -44,7 +42,6 @@ const park = scheduler.park;
 const parkAsync = scheduler.parkAsync;
 const READY = scheduler.READY;
 const ready = scheduler.ready;
-const nextWaitedOnId = waiters.nextWaitedOnId;
 const VALUE = waiters.VALUE;
 const VALUE_OK = waiters.VALUE_OK;
 const WaitQueue = waiters.WaitQueue;
@@ -338,99 +335,4 @@ function doubled<T>(full: readonly T[], head: number): (T | undefined)[] {
 /** Reports whether `ch` is a channel of this thread, made by this copy of the package or another. */
 export function isChannel<T>(ch: unknown): ch is Channel<T> {
   return (ch as { [CHANNEL]?: true } | null | undefined)?.[CHANNEL] === true;
-}
-
-// --------------------------------------------------------------- for select, and for generators
-
-// These two replace Operation's iterator, so that each call has a single target and V8 need not allocate a Send.
-function performReceive<T>(channel: Channel<T>): Iterator<Parked, T | undefined, unknown> {
-  const g = performer();
-  const done = channel.receiveFor(g);
-  return done === true && channel.handsOver ? resultOf(g) : performed(g, done);
-}
-
-function performSend<T>(channel: Channel<T>, value: T): Iterator<Parked, void, unknown> {
-  const g = performer();
-  const done = channel.sendFor(g, value);
-  return done === true && channel.handsOver ? resultOf(g) : performed(g, done);
-}
-
-/** A receive from a channel, as a select case and as an operation. */
-export class Receive<T> extends Case<T | undefined> {
-  readonly channel: Channel<T>;
-  override readonly value = undefined;
-
-  constructor(channel: Channel<T>) {
-    super();
-    this.channel = channel;
-  }
-
-  override [Symbol.iterator](): Iterator<Parked, T | undefined, unknown> {
-    return performReceive(this.channel);
-  }
-
-  perform(g: Goroutine): boolean {
-    return this.channel.receiveFor(g);
-  }
-
-  isReady(): boolean {
-    const { channel } = this;
-    return channel.len > 0 || !channel.sendq.empty || channel.closed;
-  }
-
-  complete(into: CaseResult): boolean {
-    const value = this.channel.poll();
-    if (value === EMPTY) return false;
-    into.ok = value !== DRAINED;
-    into.value = value === DRAINED ? undefined : value;
-    return true;
-  }
-
-  enqueue(w: CaseWaiter): void {
-    park(w, this.channel.recvq);
-  }
-}
-
-// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `inherit` makes it true.
-export interface Send<T> extends Case<void> {
-  channel: Channel<T>;
-  value: T;
-}
-
-/** A send to a channel, as a select case and as an operation. */
-export class Send<T> {
-  static {
-    operations.inherit(Send, Case);
-  }
-
-  constructor(channel: Channel<T>, value: T) {
-    this.channel = channel;
-    this.value = value;
-  }
-
-  [Symbol.iterator](): Iterator<Parked, void, unknown> {
-    return performSend(this.channel, this.value);
-  }
-
-  perform(g: Goroutine): boolean {
-    return this.channel.sendFor(g, this.value);
-  }
-
-  isReady(): boolean {
-    const { channel } = this;
-    return channel.len < channel.cap || !channel.recvq.empty || channel.closed;
-  }
-
-  complete(into: CaseResult): boolean {
-    if (this.channel.closed) throw new SendOnClosedError();
-    if (!this.channel.offer(this.value)) return false;
-    into.value = undefined;
-    into.ok = true;
-    return true;
-  }
-
-  enqueue(w: CaseWaiter): void {
-    w.value = this.value;
-    park(w, this.channel.sendq);
-  }
 }

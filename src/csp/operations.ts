@@ -21,6 +21,7 @@ import type { CaseWaiter } from "../runtime/selecting.ts";
 import { GOROUTINE_OK, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { Case, type CaseResult, type OneShotCase, type RecvCase, type SendCase } from "./case.ts";
 import * as channels from "./chan.ts";
+import * as cases from "./chan-cases.ts";
 import { type Received, type RecvChan, type SendChan } from "./directions.ts";
 import { CloseOfNilError, NotAChannelError } from "./errors.ts";
 import { isForeign } from "./foreign.ts";
@@ -29,7 +30,7 @@ import { oneShotCase } from "./one-shot.ts";
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const Channel = channels.Channel;
 const isChannel = channels.isChannel;
-const Send = channels.Send;
+const Send = cases.Send;
 
 type Nil = null | undefined;
 

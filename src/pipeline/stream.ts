@@ -14,7 +14,8 @@
 import "../runtime/dispose.ts";
 import { type CancelFunc, type Context, withCancel } from "../context/index.ts";
 import { Case, type CaseResult } from "../csp/case.ts";
-import { Channel, Send } from "../csp/chan.ts";
+import { Channel } from "../csp/chan.ts";
+import { Send } from "../csp/chan-cases.ts";
 import type { Received, RecvChan } from "../csp/directions.ts";
 import { FOREIGN, type ForeignChannel } from "../csp/foreign.ts";
 import { go } from "../csp/go.ts";

@@ -58,7 +58,7 @@ export function snapshot(isAtRest = true): Snapshot {
   const live = liveGoroutines();
   const waits = new Map<AnyGoroutine, ParkedWait[]>(live.map((g) => [g, []]));
   const unattributed: ParkedWait[] = [];
-  for (const { goroutine, wait } of parkedWaits()) {
+  for (const [goroutine, wait] of parkedWaits()) {
     // A wait whose goroutine has ended belongs to nobody.
     const those = goroutine === null ? undefined : waits.get(goroutine);
     (those ?? unattributed).push(wait);
@@ -78,8 +78,8 @@ export function snapshot(isAtRest = true): Snapshot {
   return { goroutines, unattributed };
 }
 
-function parkedWaits(): { goroutine: AnyGoroutine | null; wait: ParkedWait }[] {
-  const waits: { goroutine: AnyGoroutine | null; wait: ParkedWait }[] = [];
+function parkedWaits(): [goroutine: AnyGoroutine | null, wait: ParkedWait][] {
+  const waits: [goroutine: AnyGoroutine | null, wait: ParkedWait][] = [];
   const seen = new Set<unknown>();
   for (const queue of occupiedQueues()) {
     for (let w = queue.first; w !== null; w = w.later) {
@@ -89,12 +89,9 @@ function parkedWaits(): { goroutine: AnyGoroutine | null; wait: ParkedWait }[] {
         seen.add(select);
         const on = select.waitedOn().join(", ");
         const stack = waitStack(select.waiter);
-        waits.push({ goroutine: w.owner, wait: { ...describeWait(w, "select", on), stack } });
+        waits.push([w.owner, { ...describeWait(w, "select", on), stack }]);
       } else {
-        waits.push({
-          goroutine: w.owner,
-          wait: describeWait(w, queue.reason, queue.on.describe()),
-        });
+        waits.push([w.owner, describeWait(w, queue.reason, queue.on.describe())]);
       }
     }
   }

@@ -5,16 +5,15 @@
  * Invariants:
  * - A waiter is in at most one queue; `waiter.queue` is that queue. Otherwise it is null, and so are its links.
  * - push, shift and remove take constant time, because the waiters themselves form a linked list.
- * - Every queue that holds a waiter is in `occupied`, so that reports can list all parked waits. Empty queues
- *   are swept out later. If there are very many queues, most of them are aged (aging.ts).
+ * - `push` lists its queue in the registry (wait-registry.ts), so that reports find all parked waits.
  * - `value` and `ok` are written by whoever readies the waiter, before readying it, and not changed
  *   afterwards.
  * - If other threads can also end a wait (mode CLAIM), `shift` returns the waiter only after claiming the
  *   wait.
  */
 
-import { afterCollection, BATCH, countCollections, mayAge, OLDEST_KEPT } from "./aging.ts";
 import type { AnyGoroutine } from "./running.ts";
+import { allOccupied, type ListedQueue, list, occupied } from "./wait-registry.ts";
 
 export type { AnyGoroutine };
 
@@ -106,25 +105,13 @@ export class Waiter {
   }
 }
 
-// Each world has its own array, whose identity tells a queue whether it is listed in the current world.
-let occupied: WaitQueue[] = [];
-let sweepAt = 64;
-/** Aged queues. Each stays here until it is collected, whether or not it holds a waiter. */
-let aged: WeakRef<WaitQueue>[] = [];
-/**
- * The number of newest queues that do not age. It is larger than for goroutines, whose wait reasons must
- * still be known when they age.
- */
-const YOUNG = 4 * BATCH;
-let lastId = 0;
-
 // A local constant for speed; see "Hot paths" in docs/how-it-works.md.
 const LOCAL_CLAIM = CLAIM;
 
 export class WaitQueue {
   first: Waiter | null = null;
   last: Waiter | null = null;
-  #listedIn: WaitQueue[] | null = null;
+  #listedIn: ListedQueue[] | null = null;
   /** Go's wait reason, for instance `chan receive`. */
   readonly reason: string;
   readonly on: WaitedOn;
@@ -187,17 +174,10 @@ export class WaitQueue {
     w.queue = null;
   }
 
-  /** Called only by `sweep`. */
+  /** Called only by the registry, when it sweeps this queue out. */
   unlist(): void {
     this.#listedIn = null;
   }
-}
-
-/** Adds `queue` to the occupied ones, and returns them. */
-function list(queue: WaitQueue): WaitQueue[] {
-  if (occupied.length >= sweepAt) sweep();
-  if (occupied.push(queue) === 1) countCollections();
-  return occupied;
 }
 
 /** `shift` for a queue with several waiters, or with one that must be claimed. */
@@ -209,86 +189,12 @@ function shiftFrom(queue: WaitQueue, first: Waiter): Waiter | null {
   return null;
 }
 
-// A sweep takes time proportional to the length of the list and at least doubles the number of additions
-// before the next one. So listing a queue takes amortised constant time, and at most half of a long list is
-// stale.
-function sweep(): void {
-  let kept = 0;
-  for (const queue of occupied) {
-    if (queue.empty) queue.unlist();
-    else occupied[kept++] = queue;
-  }
-  occupied.length = kept;
-  if (kept >= OLDEST_KEPT + YOUNG + BATCH && mayAge()) age();
-  sweepAt = nextSweep();
-}
-
-// Goroutines that alternate between a few queues each must not have them swept out and listed again all the time.
-function nextSweep(): number {
-  return Math.max(64, occupied.length * 2, Math.min(occupied.length * 8, YOUNG));
-}
-
-/**
- * Ages the queues between the OLDEST_KEPT oldest and the YOUNG newest, except those in which the oldest goroutines
- * wait, because `main` is one of them. Whoever can wake a waiter also references its queue.
- */
-function age(): void {
-  const young = occupied.length - YOUNG;
-  let kept = OLDEST_KEPT;
-  for (let i = OLDEST_KEPT; i < occupied.length; i++) {
-    const queue = occupied[i] as WaitQueue;
-    const id = queue.first?.owner?.id ?? Number.POSITIVE_INFINITY;
-    if (i >= young || id <= OLDEST_KEPT) occupied[kept++] = queue;
-    else {
-      for (const listener of agingListeners) listener(queue);
-      aged.push(new WeakRef(queue));
-    }
-  }
-  occupied.length = kept;
-}
-
-const agingListeners: ((queue: WaitQueue) => void)[] = [];
-
-/** Calls `listener` before a queue ages. What refers weakly to those who can wake its waiters must keep them then. */
-export function beforeAging(listener: (queue: WaitQueue) => void): void {
-  agingListeners.push(listener);
-}
-
-afterCollection(() => {
-  // Also in a quiet program, since an empty queue keeps its channel and the values in its buffer alive.
-  if (mayAge()) sweep();
-  aged = aged.filter((ref) => ref.deref() !== undefined);
-});
+// Only WaitQueues list themselves. The registry cannot name this class, since that would be an import cycle.
 
 /** The queues that may hold a waiter, without the aged ones. */
 export function recentQueues(): readonly WaitQueue[] {
-  return occupied;
+  return occupied as WaitQueue[];
 }
 
 /** All queues that hold a waiter. */
-export function occupiedQueues(): WaitQueue[] {
-  const old = aged.map((ref) => ref.deref()).filter((queue) => queue !== undefined);
-  return old.concat(occupied).filter((queue) => !queue.empty);
-}
-
-/** Returns the next number for naming objects in reports: 1, 2, 3 ... in each world. */
-export function nextWaitedOnId(): number {
-  return ++lastId;
-}
-
-/** The occupied queues and the last number assigned, saved while a simulation runs. */
-export interface Waits {
-  readonly occupied: WaitQueue[];
-  readonly lastId: number;
-  readonly aged?: WeakRef<WaitQueue>[];
-}
-
-/** Installs the waits of another world and returns the previous ones. */
-export function swapWaits(waits: Waits): Waits {
-  const before: Waits = { occupied, lastId, aged };
-  occupied = waits.occupied;
-  aged = waits.aged ?? [];
-  lastId = waits.lastId;
-  sweepAt = nextSweep();
-  return before;
-}
+export const occupiedQueues = allOccupied as () => WaitQueue[];

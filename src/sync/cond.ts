@@ -19,11 +19,11 @@ import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
 import { warnOfExtra } from "../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
+import { nextWaitedOnId } from "../runtime/wait-registry.ts";
 import {
   CALL,
   CALL_FAILURE,
   failureOf,
-  nextWaitedOnId,
   VALUE,
   type WaitedOn,
   Waiter,

@@ -33,7 +33,8 @@ import {
   warnOfDropped,
   wasTaken,
 } from "../runtime/unreported-errors.ts";
-import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
+import { nextWaitedOnId } from "../runtime/wait-registry.ts";
+import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { steps } from "./call.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 import { GroupDisposedError, LimitError, LimitInUseError } from "./errors.ts";

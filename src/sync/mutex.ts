@@ -8,7 +8,8 @@
 
 import { firstWanted } from "../runtime/cancel.ts";
 import { ready } from "../runtime/scheduler.ts";
-import { nextWaitedOnId, type Waiter } from "../runtime/waiter.ts";
+import { nextWaitedOnId } from "../runtime/wait-registry.ts";
+import { type Waiter } from "../runtime/waiter.ts";
 import { UnlockOfUnlockedMutexError } from "./errors.ts";
 import { Locker } from "./locker.ts";
 

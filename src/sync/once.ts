@@ -19,7 +19,8 @@ import { type Operation, operation, type Parked } from "../runtime/operation.ts"
 import { warnOfExtra } from "../runtime/options.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
-import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
+import { nextWaitedOnId } from "../runtime/wait-registry.ts";
+import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { callAsync, callSteps, steps } from "./call.ts";
 import { OnceWithinItselfError } from "./errors.ts";
 import { DOING } from "./operations.ts";

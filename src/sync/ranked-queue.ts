@@ -4,6 +4,8 @@
  * Invariants:
  * - `first` is the waiter of the highest priority and, among equals, the earliest. The others are linked in any order.
  * - All waiters are also in a binary heap, so `push` and `remove` take logarithmic time.
+ *
+ * The heap is not that of threading's PriorityQueue: this one removes from any place, and its comparison cannot throw.
  */
 
 import { type Waiter, WaitQueue } from "../runtime/waiter.ts";

@@ -16,7 +16,8 @@ import { type Operation, operation, type Parked } from "../runtime/operation.ts"
 import { warnOfExtra } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
-import { nextWaitedOnId, VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
+import { nextWaitedOnId } from "../runtime/wait-registry.ts";
+import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { steps } from "./call.ts";
 import { type Completion, goWithCompletion } from "./completion.ts";
 import { DeltaError, NegativeCounterError, WaitGroupReusedError } from "./errors.ts";

@@ -14,7 +14,8 @@ import { type Chooser, restoreRandom, seedRandom, swapChooser } from "../runtime
 import { beginSimulation, endSimulation } from "../runtime/scheduler.ts";
 import { selectOf } from "../runtime/selecting.ts";
 import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
-import { type AnyGoroutine, occupiedQueues, swapWaits, type Waiter } from "../runtime/waiter.ts";
+import { swapWaits } from "../runtime/wait-registry.ts";
+import { type AnyGoroutine, occupiedQueues, type Waiter } from "../runtime/waiter.ts";
 
 interface WorldOptions {
   readonly clock: Clock;
