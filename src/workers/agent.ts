@@ -6,11 +6,11 @@
  */
 
 import { LOCK_SPINS } from "./memory/futex.ts";
-import { Handles } from "./memory/handles.ts";
 import { SharedHeap } from "./memory/heap.ts";
 import { recordOf } from "./memory/thread-records.ts";
 import { EventLoop } from "./waiting/event-loop.ts";
 import { Thread } from "./waiting/thread.ts";
+import { Handles } from "./wire/handles.ts";
 import { Slots } from "./wire/slots.ts";
 
 /** The minimum number of checks for deliveries before a thread sleeps. They take about two microseconds. */

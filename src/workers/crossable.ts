@@ -3,8 +3,8 @@
  * at run time by a CannotCrossError, which names the value and its path.
  */
 
-import type { Handle } from "./memory/handles.ts";
 import type { Port } from "./platform/start-data.ts";
+import type { Handle } from "./wire/handles.ts";
 
 /** Types that cross as a whole. A layer above adds its own: `More`. */
 type Whole =

@@ -22,15 +22,7 @@ export {
   SharedChannel,
   type SharedReceived,
 } from "./channel/shared-channel.ts";
-export { currentAgent } from "./current-agent.ts";
 export * from "./errors.ts";
-export {
-  ADDRESS,
-  type Handle,
-  type Rules,
-  registerConversion,
-  registerKind,
-} from "./memory/handles.ts";
 export { makeHeap } from "./memory/heap.ts";
 export { KIND, type Kind } from "./memory/object-head.ts";
 export { cores } from "./platform/cores.ts";
@@ -45,7 +37,14 @@ export {
   type PortableFunction,
   placeOf,
 } from "./portable.ts";
-export { role, type Start, type StartedThread } from "./role.ts";
+export {
+  ImmediateOp,
+  locationOf,
+  type Plan,
+  registerShared,
+  SharedLocation,
+  SharedObject,
+} from "./shared-object.ts";
 export * as barrier from "./sync/barrier.ts";
 export { BlockingOp, type Limits } from "./sync/blocking-op.ts";
 export * as condition from "./sync/condition.ts";
@@ -58,14 +57,8 @@ export * as queue from "./sync/queue.ts";
 export * as rLock from "./sync/r-lock.ts";
 export * as rwMutex from "./sync/rw-mutex.ts";
 export * as semaphore from "./sync/semaphore.ts";
-export {
-  ImmediateOp,
-  locationOf,
-  type Plan,
-  registerShared,
-  SharedLocation,
-  SharedObject,
-} from "./sync/shared-object.ts";
+export { currentAgent } from "./threads/current-agent.ts";
+export { role, type Start, type StartedThread } from "./threads/role.ts";
 export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
 export { transfer } from "./wire/attachments.ts";
 export {
@@ -75,5 +68,12 @@ export {
   registerSentinel,
   unpackError,
 } from "./wire/error-parts.ts";
+export {
+  ADDRESS,
+  type Handle,
+  type Rules,
+  registerConversion,
+  registerKind,
+} from "./wire/handles.ts";
 export { registerThreadLocal } from "./wire/refusal.ts";
 export { copySlot, newSlot } from "./wire/slot-layout.ts";

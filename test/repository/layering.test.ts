@@ -1,8 +1,9 @@
 // src follows the rules of layers.ts, and a violation of each rule is reported.
 
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { folderWith } from "../temporary-folder.ts";
-import { layeringErrors } from "./layers.ts";
+import { layeringErrors, workersOrder } from "./layers.ts";
 import { root, sourceFiles } from "./sources.ts";
 
 /** For each rule: sources that break it, and a part of the error. */
@@ -59,6 +60,15 @@ const violations: [rule: string, sources: Record<string, string>, error: string]
     },
     "import cycle",
   ],
+  [
+    "an import that points upwards in src/workers, even of a type",
+    {
+      "src/workers/memory/heap.ts": `import type { Agent } from "../agent.ts";`,
+      "src/workers/agent.ts": "",
+    },
+    "imports src/workers/agent.ts, which is higher",
+  ],
+  ["a folder of src/workers without a place", { "src/workers/misc/thing.ts": "" }, "has no place"],
   ["a folder without a rule", { "src/misc/thing.ts": "" }, `no rule for "misc"`],
   [
     "a file outside src",
@@ -84,6 +94,12 @@ describe("the rules of layering", () => {
   it("hold for src", () => {
     expect(sourceFiles(root, ["src"]).length).toBeGreaterThan(0);
     expect(layeringErrors(root)).toEqual([]);
+  });
+
+  it("have the order that the README of src/workers shows", () => {
+    const readme = readFileSync(`${root}/src/workers/README.md`, "utf8");
+    const rows = Array.from(readme.matchAll(/^\| \[`([\w.-]+)`\]/gm), ([, name]) => name);
+    expect(rows).toEqual(workersOrder);
   });
 
   it.each(violations)("forbid %s", (_, sources, error) => {

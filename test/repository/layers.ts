@@ -5,6 +5,7 @@
 // - The wings of goroutines and of threads never import each other, not even indirectly. Otherwise a comparison of
 //   them would mean nothing.
 // - The two Rafts wait only through the entry point of their wing, as a user's program would.
+// - Within src/workers, imports point only downwards in the order of its README.
 // - There are no import cycles, not even of types.
 // - Each other package is imported in one place, and node: modules by one file per module, so that the rest also
 //   runs in a browser.
@@ -46,6 +47,24 @@ const dependencies: Readonly<Record<string, readonly string[]>> = {
   "gen.ts": [...goWing, "pipeline"],
 };
 
+/** The folders and files of src/workers, lowest first. Each may import only those before it. */
+export const workersOrder: readonly string[] = [
+  "platform",
+  "errors.ts",
+  "memory",
+  "wire",
+  "waiting",
+  "agent.ts",
+  "sync",
+  "channel",
+  "threads",
+  "shared-object.ts",
+  "portable.ts",
+  "calls",
+  "crossable.ts",
+  "index.ts",
+];
+
 /** The modules of each wing. */
 const wings: readonly (readonly string[])[] = [
   [...goWing, "pipeline", "parallel", "raft/csp", "index.ts", "gen.ts"],
@@ -75,6 +94,7 @@ export function layeringErrors(base: string): string[] {
   return [
     ...files.flatMap((file) => checkFile(file, graph.get(file.path) ?? [])),
     ...files.flatMap(shortcutsOf),
+    ...upwardImportsInWorkers(graph),
     ...spreadNodeImports(graph),
     ...importsBetweenWings(graph),
     ...cycles(graph),
@@ -118,6 +138,17 @@ function checkFile(file: SourceFile, specifiers: readonly string[]): string[] {
       errors.push(`${file.path}: ${module} may not import ${imported} (${specifier})`);
   }
   return errors;
+}
+
+function upwardImportsInWorkers(graph: ReadonlyMap<string, readonly string[]>): string[] {
+  const isInWorkers = (path: string) => moduleOf(path) === "workers";
+  const rankOf = (path: string) => workersOrder.indexOf(path.split("/")[2] ?? "");
+  return [...graph.keys()].filter(isInWorkers).flatMap((path) => {
+    if (rankOf(path) < 0) return `${path}: has no place in the order of src/workers`;
+    return importedFiles(graph, path)
+      .filter((target) => isInWorkers(target) && rankOf(target) > rankOf(path))
+      .map((target) => `${path}: imports ${target}, which is higher in the order of src/workers`);
+  });
 }
 
 function spreadNodeImports(graph: ReadonlyMap<string, readonly string[]>): string[] {

@@ -27,7 +27,7 @@ import {
 import { enrol } from "../../src/workers/memory/heap.ts";
 import { handledObjects } from "../../src/workers/memory/object-head.ts";
 import { livingThreads, setParent } from "../../src/workers/memory/thread-records.ts";
-import { notify, recoverFromDeath } from "../../src/workers/recovery.ts";
+import { notify, recoverFromDeath } from "../../src/workers/threads/recovery.ts";
 import { collectGarbage } from "../runtime/garbage.ts";
 
 const died = new Error("the thread has died");

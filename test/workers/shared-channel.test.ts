@@ -10,7 +10,7 @@ import {
   WorkerDiedError,
 } from "../../src/workers/index.ts";
 import { enrol } from "../../src/workers/memory/heap.ts";
-import { recoverFromDeath } from "../../src/workers/recovery.ts";
+import { recoverFromDeath } from "../../src/workers/threads/recovery.ts";
 import { newChannel } from "./new-channel.ts";
 
 function make<T>(capacity = 0): SharedChannel<T> {

@@ -14,16 +14,16 @@ import {
   CloseOfClosedError,
   SendOnClosedError,
 } from "../../runtime/channel-errors.ts";
-import { type ChannelIterator, channelIterator, iterateUntil } from "../../runtime/iterators.ts";
+import { type ChannelIterator, iterateUntil } from "../../runtime/iterators.ts";
 import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import type { Agent } from "../agent.ts";
 import { diedError } from "../errors.ts";
 import { mayBlock } from "../memory/futex.ts";
-import { ADDRESS, type Handle, registerKind } from "../memory/handles.ts";
 import { KIND } from "../memory/object-head.ts";
 import { BlockingOp, type OpRules } from "../sync/blocking-op.ts";
 import { attempt, begin, DONE, enter, leave } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE } from "../waiting/shared-waiter.ts";
+import { ADDRESS, type Handle, registerKind } from "../wire/handles.ts";
 import { copySlot } from "../wire/slot-layout.ts";
 import {
   bufferWords,
@@ -36,6 +36,7 @@ import {
   receive,
   send,
 } from "./channel.ts";
+import { channelIterator } from "./iterator.ts";
 
 /** The outcome of a receive. `ok` is false once the channel is closed and drained. */
 export type SharedReceived<T> = { value: T; ok: true } | { value: undefined; ok: false };

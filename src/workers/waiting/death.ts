@@ -11,7 +11,7 @@
  * - An ended wait has an outcome if the thread that ended it has released the lock since.
  *
  * Invariants:
- * - The thread that started the dead one cleans up after it (../recovery.ts) and delivers a notice to every
+ * - The thread that started the dead one cleans up after it (../threads/recovery.ts) and delivers a notice to every
  *   thread. Each thread then ends its own lost waits, with their outcome or else with DIED. So no wait stays
  *   lost, and no thread touches the waits of another living thread.
  * - A notice names the dead thread, and arrives after everything that this thread has delivered. Whatever is

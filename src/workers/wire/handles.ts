@@ -26,16 +26,16 @@
  */
 
 import { KindError } from "../errors.ts";
-import type { SharedObjects } from "../wire/attachments.ts";
-import type { SharedHeap } from "./heap.ts";
+import type { SharedHeap } from "../memory/heap.ts";
 import {
   HANDLES_PART_WORDS,
   HEAD_WORDS,
   KIND_WORD,
   type Kind,
   REFERENCES_WORD,
-} from "./object-head.ts";
-import { HANDLES } from "./thread-records.ts";
+} from "../memory/object-head.ts";
+import { HANDLES } from "../memory/thread-records.ts";
+import type { SharedObjects } from "./attachments.ts";
 
 /** The name of the method by which a handle returns the address of its object. */
 export const ADDRESS: unique symbol = Symbol("address");

@@ -1,5 +1,5 @@
 /**
- * Detects deadlocks among the threads of a process, that is, that all of them wait for each other (idle.ts).
+ * Detects deadlocks among the threads of a process, that is, that all of them wait for each other (waiting/idle.ts).
  *
  * When all threads have slept for a while, each one finds out whether it is idle. A thread that blocks is
  * idle. A thread with an event loop stops keeping the loop alive on behalf of other threads. If the loop has
@@ -25,8 +25,7 @@ import { SharedMemoryError } from "../errors.ts";
 import { publish, published } from "../memory/heap.ts";
 import { isAnyDying, livingThreads, recordOf } from "../memory/thread-records.ts";
 import { hasEmptyLoopEvent, KeepAlive, laterIfAlive, onLoopEmpty } from "../platform/keep-alive.ts";
-import { notify } from "../recovery.ts";
-import type { LoopSleeper } from "./event-loop.ts";
+import type { LoopSleeper } from "../waiting/event-loop.ts";
 import {
   answer,
   areIdleForGood,
@@ -40,9 +39,10 @@ import {
   REPORT_QUERY,
   setBlocked,
   takeQuestion,
-} from "./idle.ts";
-import { isAsleep } from "./parker.ts";
-import type { Sleeper } from "./thread.ts";
+} from "../waiting/idle.ts";
+import { isAsleep } from "../waiting/parker.ts";
+import type { Sleeper } from "../waiting/thread.ts";
+import { notify } from "./recovery.ts";
 
 /** The time for which all threads must have slept before one checks whether it is idle. */
 const IDLE_CHECK_MS = 100;

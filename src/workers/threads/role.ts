@@ -9,15 +9,15 @@
  * - A started thread does not keep the process alive by itself.
  */
 
-import { sharedFailureFlag } from "../runtime/platform/exit.ts";
+import { sharedFailureFlag } from "../../runtime/platform/exit.ts";
+import { addChild, recoverChild } from "../memory/children.ts";
+import { enrol } from "../memory/heap.ts";
+import { markEnding, setParent } from "../memory/thread-records.ts";
+import { type Host, type HostEnd, startHost } from "../platform/host.ts";
+import { loaderOf, urlOf } from "../platform/modules.ts";
+import { node, watchOtherEnd } from "../platform/node.ts";
+import { startData } from "../platform/start-data.ts";
 import { currentAgent, currentTransfers } from "./current-agent.ts";
-import { addChild, recoverChild } from "./memory/children.ts";
-import { enrol } from "./memory/heap.ts";
-import { markEnding, setParent } from "./memory/thread-records.ts";
-import { type Host, type HostEnd, startHost } from "./platform/host.ts";
-import { loaderOf, urlOf } from "./platform/modules.ts";
-import { node, watchOtherEnd } from "./platform/node.ts";
-import { startData } from "./platform/start-data.ts";
 import { recoverFromDeath } from "./recovery.ts";
 
 const NO_PORTS =

@@ -1,5 +1,5 @@
 /**
- * Cleans up after a thread that has died. This is done by the thread that started it; see death.ts.
+ * Cleans up after a thread that has died. This is done by the thread that started it; see waiting/death.ts.
  *
  * Invariants:
  * - Afterwards, the dead thread is in no queue and has no locks and no references. Whatever it held has
@@ -8,29 +8,29 @@
  * - The threads started by a dead thread have died with it.
  */
 
-import type { Agent } from "./agent.ts";
-import * as channel from "./channel/channel.ts";
-import { handledObjects, KIND } from "./memory/object-head.ts";
+import type { Agent } from "../agent.ts";
+import * as channel from "../channel/channel.ts";
+import { handledObjects, KIND } from "../memory/object-head.ts";
 import {
   livingThreads,
   markDead,
   markRecovered,
   recordOf,
   startedBy,
-} from "./memory/thread-records.ts";
-import * as barrier from "./sync/barrier.ts";
-import * as condition from "./sync/condition.ts";
-import * as counter from "./sync/counter.ts";
-import { attempt, DONE } from "./sync/monitor.ts";
-import * as mutex from "./sync/mutex.ts";
-import * as once from "./sync/once.ts";
-import * as queue from "./sync/queue.ts";
-import * as rLock from "./sync/r-lock.ts";
-import * as rw from "./sync/rw-mutex.ts";
-import * as semaphore from "./sync/semaphore.ts";
-import { deliverNotice } from "./waiting/parker.ts";
-import { makeNotice, VALUE, waiterWords } from "./waiting/shared-waiter.ts";
-import { removeAllOf } from "./waiting/wait-queue.ts";
+} from "../memory/thread-records.ts";
+import * as barrier from "../sync/barrier.ts";
+import * as condition from "../sync/condition.ts";
+import * as counter from "../sync/counter.ts";
+import { attempt, DONE } from "../sync/monitor.ts";
+import * as mutex from "../sync/mutex.ts";
+import * as once from "../sync/once.ts";
+import * as queue from "../sync/queue.ts";
+import * as rLock from "../sync/r-lock.ts";
+import * as rw from "../sync/rw-mutex.ts";
+import * as semaphore from "../sync/semaphore.ts";
+import { deliverNotice } from "../waiting/parker.ts";
+import { makeNotice, VALUE, waiterWords } from "../waiting/shared-waiter.ts";
+import { removeAllOf } from "../waiting/wait-queue.ts";
 
 /** The recovery of one kind of monitor. */
 interface Rule {

@@ -21,8 +21,8 @@ import { Hold } from "../platform/keep-alive.ts";
 import { canTakeMessages, takeMessage } from "../platform/node.ts";
 import { isShared } from "../platform/shared-memory.ts";
 import type { Port } from "../platform/start-data.ts";
-import { notify } from "../recovery.ts";
-import type { Transport } from "./attachments.ts";
+import type { Transport } from "../wire/attachments.ts";
+import { notify } from "./recovery.ts";
 
 /**
  * `bring` carries a transfer, from its sender or to the thread that wants it. `want` asks for one. `lost` says that it

@@ -4,14 +4,14 @@
  * operations that never wait: unlock, release, add, notify and the like.
  */
 
-import type { WaitedOn } from "../../runtime/waiter.ts";
-import type { Agent } from "../agent.ts";
-import { currentAgent } from "../current-agent.ts";
-import { diedError } from "../errors.ts";
-import { ADDRESS, type Handle, registerKind } from "../memory/handles.ts";
-import type { Kind } from "../memory/object-head.ts";
-import { DIED, entryOf } from "../waiting/shared-waiter.ts";
-import { attempt, type Step, setRequest } from "./monitor.ts";
+import type { WaitedOn } from "../runtime/waiter.ts";
+import type { Agent } from "./agent.ts";
+import { diedError } from "./errors.ts";
+import type { Kind } from "./memory/object-head.ts";
+import { attempt, type Step, setRequest } from "./sync/monitor.ts";
+import { currentAgent } from "./threads/current-agent.ts";
+import { DIED, entryOf } from "./waiting/shared-waiter.ts";
+import { ADDRESS, type Handle, registerKind } from "./wire/handles.ts";
 
 /** The address of a shared object, with the agent of a thread that has a handle of it. */
 export class SharedLocation {

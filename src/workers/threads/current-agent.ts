@@ -5,13 +5,13 @@
  * address means the same on all of them.
  */
 
-import { Agent } from "./agent.ts";
-import { NoSharedMemoryError } from "./errors.ts";
-import { makeHeap } from "./memory/heap.ts";
-import { canShareMemory, isShared } from "./platform/shared-memory.ts";
-import { startData } from "./platform/start-data.ts";
-import { detectDeadlocks } from "./waiting/deadlock.ts";
-import { Transfers } from "./wire/transfers.ts";
+import { Agent } from "../agent.ts";
+import { NoSharedMemoryError } from "../errors.ts";
+import { makeHeap } from "../memory/heap.ts";
+import { canShareMemory, isShared } from "../platform/shared-memory.ts";
+import { startData } from "../platform/start-data.ts";
+import { detectDeadlocks } from "./deadlock.ts";
+import { Transfers } from "./transfers.ts";
 
 let agent: Agent | undefined;
 let transfers: Transfers | undefined;

@@ -1,0 +1,37 @@
+/** `for await` over a shared channel. */
+
+import { type ChannelIterator, END } from "../../runtime/iterators.ts";
+
+type Step<T> = IteratorResult<T, undefined>;
+type End<T> = (result: () => Step<T>) => void;
+
+/** The option of a receive that keeps the function that can end its wait. */
+interface Endable<T> {
+  /** Returns a function to call once the wait has ended in another way. */
+  readonly parked: (end: End<T>) => () => void;
+}
+
+/** An iterator that calls `next` for each value until the loop is left. That ends the waits of `next`. */
+export function channelIterator<T>(
+  next: (endable: Endable<T>) => Promise<Step<T>>,
+): ChannelIterator<T> {
+  let left = false;
+  const waits = new Set<End<T>>();
+  const endable: Endable<T> = {
+    parked: (end) => {
+      waits.add(end);
+      return () => waits.delete(end);
+    },
+  };
+  const iterator: ChannelIterator<T> = {
+    next: () => (left ? Promise.resolve(END) : next(endable)),
+    return: () => {
+      left = true;
+      for (const end of waits) end(() => END);
+      waits.clear();
+      return Promise.resolve(END);
+    },
+    [Symbol.asyncIterator]: () => iterator,
+  };
+  return iterator;
+}
