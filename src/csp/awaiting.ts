@@ -11,7 +11,7 @@ import { fail, park, ready, withinSlice } from "../runtime/scheduler.ts";
 import { type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { promiseCase } from "./one-shot.ts";
 
-const outside: WaitedOn = { describe: () => "" };
+const unnamed: WaitedOn = { describe: () => "" };
 
 /**
  * `await promise` for generator goroutines: `const response = yield* awaiting(fetch(url))`. Throws the reason
@@ -26,7 +26,7 @@ export function awaiting<T>(promise: PromiseLike<T>, cancel?: Cancel): Operation
     return operation(cancellable((g) => settled.perform(g), cancel));
   }
   return operation<Awaited<T>>((g) => {
-    parkUntilSettled(g, new WaitQueue("await", outside), promise);
+    parkUntilSettled(g, new WaitQueue("await", unnamed), promise);
     return false;
   });
 }

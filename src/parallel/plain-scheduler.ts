@@ -89,14 +89,14 @@ export class PlainScheduler extends Scheduler {
   }
 
   schedule(): void {
-    if (this.#hasStalls) for (const worker of this.workers) this.#relieve(worker);
+    if (this.#hasStalls) for (const worker of this.workers) this.#moveStalledCalls(worker);
     this.offerQueued();
     if (this.workers.length > 1) for (const worker of this.workers) this.#stealFor(worker);
     this.retire(isUsable);
   }
 
   /** Moves the waiting calls of a stuck worker, or of a stalled one if another may be started. */
-  #relieve(worker: PoolWorker): void {
+  #moveStalledCalls(worker: PoolWorker): void {
     const stall = this.#stallOf(worker);
     const { length } = this.workers;
     const isOvertaken = stall !== undefined && this.#answers - stall.answers >= OVERTAKEN * length;

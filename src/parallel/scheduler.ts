@@ -18,7 +18,7 @@ export interface SchedulerHost {
   /** GOMAXPROCS. */
   readonly processors: number;
   startWorker(isDedicated: boolean): PoolWorker;
-  /** Whether the call has not ended. */
+  /** Reports whether the call has not ended. */
   isWanted(call: Call): boolean;
   /** Fails a call that has not begun and is on offer to no worker. */
   refuse(call: Call, error: unknown): void;
@@ -43,7 +43,7 @@ export abstract class Scheduler {
   /** Gives waiting calls to the workers that can take them, and retires those that are not needed. */
   abstract schedule(): void;
 
-  /** Whether any call has not begun. */
+  /** True if any call has not begun. */
   get hasUnbegun(): boolean {
     return this.#queue.length > 0 || this.workers.some(({ tickets }) => tickets.open > 0);
   }

@@ -81,7 +81,7 @@ export class SharedCond extends SharedObject implements Waitable {
   async wait(cancel?: Cancel): Promise<void> {
     const refused = cancel && rejected(cancel);
     if (refused) return refused;
-    const unlock = this.#unlocking();
+    const unlock = this.#makeUnlock();
     try {
       await this.#waiting.enter(this.#waiting.request(), { cancel, queued: unlock });
     } finally {
@@ -96,7 +96,7 @@ export class SharedCond extends SharedObject implements Waitable {
    * @throws what `L.unlock` throws if `L` is not locked.
    */
   waitSync(): void {
-    const unlock = this.#unlocking();
+    const unlock = this.#makeUnlock();
     try {
       this.#waiting.block("waitSync", this.#waiting.request(), { queued: unlock });
     } finally {
@@ -123,7 +123,7 @@ export class SharedCond extends SharedObject implements Waitable {
   }
 
   *#waitSteps(cancel?: Cancel): Generator<Parked, void, unknown> {
-    const unlock = this.#unlocking();
+    const unlock = this.#makeUnlock();
     try {
       yield* this.#waiting.operation(() => this.#waiting.request(), { cancel, queued: unlock });
     } finally {
@@ -134,7 +134,7 @@ export class SharedCond extends SharedObject implements Waitable {
   /**
    * Returns a function that unlocks `L` and records that it did, since `L` must be locked again only then.
    */
-  #unlocking(): (() => void) & { isDone: boolean } {
+  #makeUnlock(): (() => void) & { isDone: boolean } {
     const unlock = () => {
       this.L.unlock();
       unlock.isDone = true;

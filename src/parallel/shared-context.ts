@@ -97,7 +97,7 @@ function share(agent: Agent, value: Context | AbortSignal): number {
   words[address + FLAGS] = (ctx === value ? 0 : IS_SIGNAL) | (neverEnds ? NEVER_ENDS : 0);
   words[address + counter.COUNT] = 1;
   putDeadline(words, address, ctx.deadline() ?? Number.POSITIVE_INFINITY);
-  handles.hold(value, address, abandoning(agent, address));
+  handles.hold(value, address, makeAbandon(agent, address));
   if (neverEnds) return address;
   // The shared memory lives as long as `value`. `holdAlive` makes the parents of `ctx` keep it alive until it ends.
   const follower = new CancelContext(ctx);
@@ -119,7 +119,7 @@ function announce(agent: Agent, address: number, ended: CancelContext): void {
 
 // Returns the function to call when the original has been garbage-collected. It ends the watches of other threads,
 // which would otherwise keep their signals alive forever. (Made here, so that it does not refer to the original.)
-function abandoning({ heap, thread }: Agent, address: number): () => void {
+function makeAbandon({ heap, thread }: Agent, address: number): () => void {
   const { words } = heap;
   return () => {
     if (words[address + counter.COUNT] === 0) return;
@@ -144,15 +144,15 @@ function putCause({ heap, slots }: Agent, cause: unknown, at: number): void {
 }
 
 const double = new Float64Array(1);
-const halves = new Int32Array(double.buffer);
+const doubleWords = new Int32Array(double.buffer);
 
 function putDeadline(words: Int32Array, address: number, deadlineMs: number): void {
   double[0] = deadlineMs;
-  words.set(halves, address + DEADLINE);
+  words.set(doubleWords, address + DEADLINE);
 }
 
 function deadlineOf(words: Int32Array, address: number): number | undefined {
-  halves.set(words.subarray(address + DEADLINE, address + DEADLINE + 2));
+  doubleWords.set(words.subarray(address + DEADLINE, address + DEADLINE + 2));
   return double[0] === Number.POSITIVE_INFINITY ? undefined : double[0];
 }
 
@@ -187,7 +187,7 @@ class ReceivedContext extends CancelContext {
 }
 
 // Stops the watch for a context that has been garbage-collected.
-let forgotten: FinalizationRegistry<() => void> | undefined;
+let collectedContexts: FinalizationRegistry<() => void> | undefined;
 
 function revive(agent: Agent, address: number): object {
   const { words } = agent.heap;
@@ -215,8 +215,8 @@ function revive(agent: Agent, address: number): object {
   ctx.endWith(source);
   const stop = neverEnds ? () => {} : watch(agent, address, end);
   if (controller === null) {
-    forgotten ??= new FinalizationRegistry((stopWatching) => stopWatching());
-    forgotten.register(ctx, stop);
+    collectedContexts ??= new FinalizationRegistry((stopWatching) => stopWatching());
+    collectedContexts.register(ctx, stop);
     return ctx;
   }
   addressesOf(agent).set(controller.signal, address);

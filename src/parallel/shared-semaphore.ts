@@ -37,7 +37,6 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   readonly #acquiring: BlockingOp<Permit>;
   readonly #releasing: ImmediateOp;
   readonly #holder: number;
-  // Most requests have the weight 1, so their permit is made once.
 
   /**
    * @throws {SemaphoreSizeError} if `size` is not a whole number from 0 to 2,147,483,647.

@@ -23,7 +23,7 @@ export const BATCH = 1000;
 // Cloudflare's workerd has neither class before compatibility date 2025-05-05.
 let pauses = typeof WeakRef === "function" && typeof FinalizationRegistry === "function" ? 0 : 1;
 
-/** Whether entries may age now. */
+/** Reports whether entries may age now. */
 export function mayAge(): boolean {
   return pauses === 0 && !sched.simulated;
 }

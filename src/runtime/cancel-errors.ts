@@ -43,7 +43,7 @@ function isDeadline(error: unknown): boolean {
   );
 }
 
-/** What `error` itself stands for; undefined for an ordinary error. */
+/** Returns the kind of ending that `error` itself stands for; undefined for an ordinary error. */
 export function endingOf(error: unknown): "cancel" | "deadline" | undefined {
   if (isDeadline(error)) return "deadline";
   const name = nameOf(error);

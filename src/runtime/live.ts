@@ -213,7 +213,7 @@ function publishEnd(g: Live): void {
   if (ends.hasSubscribers) ends.publish({ goroutine: identityOf(g) });
 }
 
-/** Whether the goroutine has not ended yet. */
+/** Reports whether the goroutine has not ended yet. */
 export function lives(goroutine: AnyGoroutine): boolean {
   return "newer" in goroutine && goroutine.newer !== null;
 }

@@ -96,7 +96,7 @@ export function recordStarts(): void {
   startStacks ??= new WeakMap();
 }
 
-/** Whether the places where goroutines start are being recorded. */
+/** Reports whether the places where goroutines start are being recorded. */
 export function recordingStarts(): boolean {
   return startStacks !== null;
 }

@@ -85,6 +85,6 @@ export function runAs<R>(goroutine: AnyGoroutine, fn: () => R): R {
 export interface Live extends AnyGoroutine {
   older: Live | null;
   newer: Live | null;
-  /** Whether it stays in reports as long as it lives, even if nothing can wake it. */
+  /** True if it stays in reports as long as it lives, even if nothing can wake it. */
   readonly stays?: boolean;
 }

@@ -213,7 +213,7 @@ export function endSimulation(): void {
   endSimulatedSlices();
 }
 
-/** Whether nothing is ready once promise jobs have run: all goroutines are waiting. */
+/** Reports whether nothing is ready once promise jobs have run: all goroutines are waiting. */
 export function isIdle(): boolean {
   return postponed.length === 0 && runQueueLength() === 0;
 }

@@ -26,7 +26,7 @@ export function trace(): void {
   observe({ parked: (wait) => void stacks.set((wait as Wait).waiter, callerStack()) });
 }
 
-/** Whether tracing is on. */
+/** Reports whether tracing is on. */
 export function tracing(): boolean {
   return waitStacks !== null;
 }

@@ -78,7 +78,7 @@ export class Waiter {
   mode: WakeMode;
   /** Depending on `mode`: the promise's resolve function, the function to call, or the generator. */
   resume: unknown;
-  /** When it parked, in seconds of the coarse clock. */
+  /** The time at which it parked, in seconds of the coarse clock. */
   since: number;
   readonly #goroutine: AnyGoroutine | null;
 
@@ -94,7 +94,7 @@ export class Waiter {
     return this.#goroutine;
   }
 
-  /** Whether this is one case of a select, which waits as a whole. */
+  /** True if this is one case of a select, which waits as a whole. */
   get isCase(): boolean {
     return false;
   }

@@ -32,7 +32,7 @@ const BACK_OFF = -256;
 export class WakeDelay {
   /** The number of consecutive values that went directly to a waiter. */
   #streak = 0;
-  /** Whether the other side has run ahead since a waiter was delayed. */
+  /** True if the other side has run ahead since a waiter was delayed. */
   #ranAhead = false;
 
   /** Readies `w`, with a delay if this side is in lockstep. */
@@ -83,7 +83,7 @@ function readyDelayed(w: Waiter, delay: WakeDelay): void {
   });
 }
 
-/** Whether delayed waiters will resume, or have since the last call. A simulation must then await more jobs. */
+/** Reports whether delayed waiters will resume, or have since the last call. A simulation must then await more jobs. */
 export function hasDelayedJobs(): boolean {
   const has = watching || hasRunDry;
   hasRunDry = false;

@@ -135,7 +135,7 @@ export class Barrier implements WaitedOn {
     return this.#round.full || this.#round.broken ? 0 : this.#round.count;
   }
 
-  /** Whether the barrier is broken. */
+  /** True if the barrier is broken. */
   get broken(): boolean {
     return this.#round.broken;
   }

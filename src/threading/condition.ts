@@ -16,7 +16,7 @@ import { CALL, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/w
 import { RuntimeError } from "./errors.ts";
 import { ACQUIRE_RESTORE, type Held, IS_OWNED, type Lockable, RELEASE_SAVE } from "./lockable.ts";
 import { RLock } from "./rlock.ts";
-import { endless, mayWait } from "./timeout.ts";
+import { isEndless, mayWait } from "./timeout.ts";
 
 /** A condition variable: threads that hold its lock wait until another thread notifies them. */
 export class Condition implements WaitedOn {
@@ -59,7 +59,7 @@ export class Condition implements WaitedOn {
     this.#lock.release();
   }
 
-  /** Whether the lock is held. */
+  /** Reports whether the lock is held. */
   locked(): boolean {
     return this.#lock.locked();
   }
@@ -95,7 +95,7 @@ export class Condition implements WaitedOn {
   #park(w: Waiter, timeoutMs: number | undefined): void {
     w.value = true;
     park(w, this.#queue);
-    if (!endless(timeoutMs)) timeOutWith(w, mayWait(timeoutMs) ? timeoutMs : 0, false);
+    if (!isEndless(timeoutMs)) timeOutWith(w, mayWait(timeoutMs) ? timeoutMs : 0, false);
   }
 
   /**

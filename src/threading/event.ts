@@ -24,7 +24,7 @@ export class Event implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("Event.wait", this);
   #set = false;
 
-  /** Whether the flag is set. */
+  /** Reports whether the flag is set. */
   isSet(): boolean {
     return this.#set;
   }

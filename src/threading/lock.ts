@@ -70,7 +70,7 @@ export class Lock extends Lockable implements WaitedOn {
     else ready(next);
   }
 
-  /** Whether the lock is held. */
+  /** Reports whether the lock is held. */
   override locked(): boolean {
     return this.#locked;
   }

@@ -24,12 +24,12 @@ export abstract class Lockable {
   abstract tryAcquire(): Held | false;
   /** Undoes one acquire. */
   abstract release(): void;
-  /** Whether the lock is held. */
+  /** Reports whether the lock is held. */
   abstract locked(): boolean;
   /** Describes the lock like Python's `repr`: its kind and whether it is locked. */
   abstract toString(): string;
 
-  /** Whether the caller may release the lock. */
+  /** Reports whether the caller may release the lock. */
   abstract [IS_OWNED](): boolean;
   /** Releases the lock completely, and returns how often it was acquired. */
   abstract [RELEASE_SAVE](): number;

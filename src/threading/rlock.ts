@@ -104,7 +104,7 @@ export class RLock extends Lockable implements WaitedOn {
     ready(w);
   }
 
-  /** Whether the lock is held. */
+  /** Reports whether the lock is held. */
   override locked(): boolean {
     return this.#owner !== null;
   }

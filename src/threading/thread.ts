@@ -131,7 +131,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
     return parkFor<void>(activity.joiners(), undefined, timeoutMs, undefined);
   }
 
-  /** Whether the thread was started and has not ended. */
+  /** Reports whether the thread was started and has not ended. */
   isAlive(): boolean {
     return this.#activity !== null && !this.#activity.ended;
   }

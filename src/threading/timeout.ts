@@ -13,7 +13,7 @@ import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
 
 /** Reports whether `timeoutMs` means no timeout. */
-export function endless(timeoutMs: number | undefined): timeoutMs is undefined {
+export function isEndless(timeoutMs: number | undefined): timeoutMs is undefined {
   return timeoutMs === undefined || timeoutMs === Number.POSITIVE_INFINITY;
 }
 
@@ -43,32 +43,32 @@ export function checkLockTimeout(timeoutMs: number): void {
   throw new ValueError(`timeout value must be positive, not ${timeoutMs} ms`);
 }
 
-/** Parks the caller. Returns `value`, or `late` if nothing woke it in time. */
+/** Parks the caller. Returns `value`, or `timeoutValue` if nothing woke it in time. */
 export function parkFor<T>(
   queue: WaitQueue,
   value: T,
   timeoutMs: number | undefined,
-  late: T,
+  timeoutValue: T,
 ): Promise<T> {
   const { waiter, promise } = asyncWaiter<T>(VALUE);
   waiter.value = value;
   park(waiter, queue);
-  if (!endless(timeoutMs)) timeOutWith(waiter, timeoutMs, late);
+  if (!isEndless(timeoutMs)) timeOutWith(waiter, timeoutMs, timeoutValue);
   return promise;
 }
 
-/** Parks the caller with `value`. Throws the result of `late` if nothing woke it in time. */
+/** Parks the caller with `value`. Throws the result of `timeoutError` if nothing woke it in time. */
 export function parkOrThrow<T>(
   queue: WaitQueue,
   value: unknown,
   timeoutMs: number | undefined,
-  late: () => Error,
+  timeoutError: () => Error,
 ): Promise<T> {
   const { waiter, promise } = asyncWaiter<T>(VALUE);
   waiter.value = value;
   park(waiter, queue);
-  if (!endless(timeoutMs)) {
-    timeOutWith(waiter, timeoutMs, undefined, () => failNext(waiter, late));
+  if (!isEndless(timeoutMs)) {
+    timeOutWith(waiter, timeoutMs, undefined, () => failNext(waiter, timeoutError));
   }
   return promise;
 }
@@ -76,12 +76,12 @@ export function parkOrThrow<T>(
 /**
  * Turns the next wake-up of `w` into a failure. Only then is the error made, since most waits end in time.
  */
-function failNext(w: Waiter, late: () => Error): void {
+function failNext(w: Waiter, timeoutError: () => Error): void {
   const { mode, resume } = w;
   w.mode = CALL;
   w.resume = () => {
     w.mode = mode;
     w.resume = resume;
-    fail(w, late());
+    fail(w, timeoutError());
   };
 }

@@ -13,7 +13,7 @@ import { Fifo } from "../../runtime/fifo.ts";
 import { bindScope } from "../../runtime/platform/async-context.ts";
 import type { Failure } from "../../runtime/unreported-errors.ts";
 import { ValueError } from "../errors.ts";
-import { endless } from "../timeout.ts";
+import { isEndless } from "../timeout.ts";
 import type { Future } from "./future.ts";
 
 /** An iterable for each parameter of a function. */
@@ -32,9 +32,9 @@ export interface MapOptions {
 
 /** The options of `shutdown`. */
 export interface ShutdownOptions {
-  /** Whether to wait until all calls have ended; true by default. */
+  /** Waits until all calls have ended; true by default. */
   readonly wait?: boolean | undefined;
-  /** Whether to cancel calls that have not begun. By default they still run. */
+  /** Cancels the calls that have not begun. By default they still run. */
   readonly cancelFutures?: boolean | undefined;
 }
 
@@ -85,7 +85,7 @@ export abstract class Executor implements AsyncDisposable {
     if (buffersize !== undefined && !(Number.isInteger(buffersize) && buffersize > 0)) {
       throw new ValueError(`buffersize must be a whole number from 1, not ${describe(buffersize)}`);
     }
-    const endMs = endless(timeoutMs) ? undefined : now() + timeoutMs;
+    const endMs = isEndless(timeoutMs) ? undefined : now() + timeoutMs;
     const submit = (args: unknown[]) => this.submit(fn, ...(args as unknown as A));
     const rows = buffersize === undefined ? [...zip(iterables)] : zip(iterables);
     return new Results(submitEach(rows, submit), buffersize ?? Number.POSITIVE_INFINITY, endMs);

@@ -39,9 +39,9 @@ export interface Observer {
 export let observe: (future: Future<unknown>, observer: Observer) => void;
 /** Undoes `observe`. */
 export let unobserve: (future: Future<unknown>, observer: Observer) => void;
-/** Whether the future is completed: finished, or cancelled and notified. */
+/** Reports whether the future is completed: finished, or cancelled and notified. */
 export let isCompleted: (future: Future<unknown>) => boolean;
-/** Whether the call has thrown an error. */
+/** Reports whether the call has thrown an error. */
 export let hasFailed: (future: Future<unknown>) => boolean;
 
 /**
@@ -121,17 +121,17 @@ export class Future<T> implements WaitedOn {
     return true;
   }
 
-  /** Whether the call was cancelled. */
+  /** Reports whether the call was cancelled. */
   cancelled(): boolean {
     return this.#state === "cancelled" || this.#state === "cancelled and notified";
   }
 
-  /** Whether the call is running. */
+  /** Reports whether the call is running. */
   running(): boolean {
     return this.#state === "running";
   }
 
-  /** Whether the call has ended or was cancelled. */
+  /** Reports whether the call has ended or was cancelled. */
   done(): boolean {
     return this.#state === "finished" || this.cancelled();
   }

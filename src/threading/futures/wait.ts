@@ -12,7 +12,7 @@ import { warnOfUnknown } from "../../runtime/options.ts";
 import { Empty, TimeoutError, ValueError } from "../errors.ts";
 import { Event } from "../event.ts";
 import { SimpleQueue } from "../queue/simple-queue.ts";
-import { endless } from "../timeout.ts";
+import { isEndless } from "../timeout.ts";
 import {
   type Future,
   hasFailed,
@@ -118,7 +118,7 @@ export function asCompleted<F extends Future<unknown>>(
   futures: Iterable<F>,
   { timeoutMs }: { readonly timeoutMs?: number | undefined } = {},
 ): AsyncIterableIterator<F> {
-  return take(new Set(futures), endless(timeoutMs) ? undefined : now() + timeoutMs);
+  return take(new Set(futures), isEndless(timeoutMs) ? undefined : now() + timeoutMs);
 }
 
 async function* take<F extends Future<unknown>>(

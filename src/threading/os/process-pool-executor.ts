@@ -119,7 +119,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     this.#waiting.set(future, call);
     this.#line.push(future);
     future.addDoneCallback(this.#dropIfCancelled);
-    this.#manage();
+    this.#startManager();
     try {
       this.#assignCalls();
     } catch (error) {
@@ -160,7 +160,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     return [...this.#workers].some((worker) => worker.call !== null);
   }
 
-  /** Whether an answer or the end of a worker is due. */
+  /** True if an answer or the end of a worker is due. */
   get #isAwaited(): boolean {
     return this.#isBusy || (this.#state !== "open" && this.#workers.size > 0);
   }
@@ -241,7 +241,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     if (this.#workers.size === 0) this.#gone.set();
   }
 
-  #manage(): void {
+  #startManager(): void {
     if (this.#manager !== null) return;
     const target = async () => void (await this.#gone.wait());
     this.#manager = new Thread({ target, name: `${this.#name}_manager`, daemon: false });

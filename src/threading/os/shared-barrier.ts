@@ -19,7 +19,7 @@ import {
   SharedObject,
 } from "../../workers/index.ts";
 import { BrokenBarrierError, ValueError } from "../errors.ts";
-import { endless } from "../timeout.ts";
+import { isEndless } from "../timeout.ts";
 
 /** The default timeout of `wait` in milliseconds, or NO_TIMEOUT. */
 const TIMEOUT_MS = barrier.BARRIER_WORDS;
@@ -28,7 +28,7 @@ const NO_TIMEOUT = -1;
 const MOST = 0x7fff_ffff;
 const plan = { kind: KIND.barrier, words: TIMEOUT_MS + 1 };
 
-const late = (): number => {
+const onTimeout = (): number => {
   throw new BrokenBarrierError();
 };
 
@@ -57,7 +57,7 @@ export class SharedBarrier extends SharedObject {
       ...plan,
       init: (words, at) => {
         words[at + barrier.PARTIES] = parties as number;
-        words[at + TIMEOUT_MS] = endless(timeoutMs) ? NO_TIMEOUT : timeoutMs;
+        words[at + TIMEOUT_MS] = isEndless(timeoutMs) ? NO_TIMEOUT : timeoutMs;
       },
     });
     const { agent, address } = locationOf(this);
@@ -92,7 +92,7 @@ export class SharedBarrier extends SharedObject {
    *   wait.
    */
   wait(timeoutMs: number | undefined = this.#timeoutMs): Promise<number> {
-    return this.#waiting.enter(this.#waiting.request(), { timeoutMs, late });
+    return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
   /**
@@ -101,7 +101,7 @@ export class SharedBarrier extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block; {BrokenBarrierError} like `wait`.
    */
   waitSync(timeoutMs: number | undefined = this.#timeoutMs): number {
-    return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, late });
+    return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
   /** Returns the barrier to its initial state. Waiting threads throw BrokenBarrierError. */
@@ -122,7 +122,7 @@ export class SharedBarrier extends SharedObject {
     return this.#word(barrier.COUNT);
   }
 
-  /** Whether the barrier is broken. */
+  /** True if the barrier is broken. */
   get broken(): boolean {
     return this.#word(barrier.IS_BROKEN) !== 0;
   }
@@ -141,7 +141,7 @@ function check(parties: number, timeoutMs: number | undefined): void {
   if (!Number.isInteger(parties) || parties < 1 || parties > MOST) {
     throw new ValueError(`parties must be >= 1, not ${parties}`);
   }
-  if (endless(timeoutMs)) return;
+  if (isEndless(timeoutMs)) return;
   if (!Number.isInteger(timeoutMs) || timeoutMs < 0 || timeoutMs > MOST) {
     throw new ValueError(`'timeout' must be a whole number from 0 to ${MOST} ms, not ${timeoutMs}`);
   }

@@ -34,7 +34,7 @@ import { type SharedLockable } from "./shared-lockable.ts";
 const LOCK = condition.CONDITION_WORDS;
 
 const plan = { kind: KIND.condition, words: LOCK + 1 };
-const late = () => false;
+const onTimeout = () => false;
 
 /** A condition variable: threads that hold its lock wait until another thread notifies them. */
 export class SharedCondition extends SharedObject {
@@ -101,7 +101,7 @@ export class SharedCondition extends SharedObject {
     this.#lock.release();
   }
 
-  /** Whether the lock is held. */
+  /** Reports whether the lock is held. */
   locked(): boolean {
     return this.#lock.locked();
   }
@@ -113,8 +113,8 @@ export class SharedCondition extends SharedObject {
    * @throws {RuntimeError} (as a rejection) if the lock is not held.
    */
   async wait(timeoutMs?: number): Promise<boolean> {
-    const release = this.#releasing();
-    const limits = { timeoutMs, late, queued: release };
+    const release = this.#makeRelease();
+    const limits = { timeoutMs, onTimeout, queued: release };
     try {
       return await this.#waiting.enter(this.#waiting.request(), limits);
     } finally {
@@ -128,8 +128,8 @@ export class SharedCondition extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block; {RuntimeError} if the lock is not held.
    */
   waitSync(timeoutMs?: number): boolean {
-    const release = this.#releasing();
-    const limits = { timeoutMs, late, queued: release };
+    const release = this.#makeRelease();
+    const limits = { timeoutMs, onTimeout, queued: release };
     try {
       return this.#waiting.block("waitSync", this.#waiting.request(), limits);
     } finally {
@@ -138,7 +138,7 @@ export class SharedCondition extends SharedObject {
   }
 
   /** Returns a function that releases the lock and stores in `depth` how often it was acquired, at first 0. */
-  #releasing(): (() => void) & { depth: number } {
+  #makeRelease(): (() => void) & { depth: number } {
     if (!this.#lock[IS_OWNED]()) throw new RuntimeError("cannot wait on un-acquired lock");
     const release = () => {
       release.depth = this.#lock[RELEASE_SAVE]();

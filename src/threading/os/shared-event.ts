@@ -27,7 +27,7 @@ const plan = {
     words[address + counter.COUNT] = 1;
   },
 };
-const late = () => false;
+const onTimeout = () => false;
 
 /** A flag that threads can wait for. */
 export class SharedEvent extends SharedObject {
@@ -48,7 +48,7 @@ export class SharedEvent extends SharedObject {
     this.#setting = new ImmediateOp(agent, address, counter.setCount);
   }
 
-  /** Whether the flag is set. */
+  /** Reports whether the flag is set. */
   isSet(): boolean {
     const { agent, address } = locationOf(this);
     return Atomics.load(agent.heap.words, address + counter.COUNT) === 0;
@@ -69,7 +69,7 @@ export class SharedEvent extends SharedObject {
    * out. With a timeout of 0 or less it does not wait.
    */
   wait(timeoutMs?: number): Promise<boolean> {
-    return this.#waiting.enter(this.#waiting.request(), { timeoutMs, late });
+    return this.#waiting.enter(this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
   /**
@@ -78,7 +78,7 @@ export class SharedEvent extends SharedObject {
    * @throws {MustNotBlockError} if the calling thread must not block.
    */
   waitSync(timeoutMs?: number): boolean {
-    return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, late });
+    return this.#waiting.block("waitSync", this.#waiting.request(), { timeoutMs, onTimeout });
   }
 
   override toString(): string {

@@ -57,7 +57,7 @@ export class SharedLock extends SharedLockable {
     if (this.releasing.take() !== DONE) throw new RuntimeError("release unlocked lock");
   }
 
-  /** Whether the lock is held. */
+  /** Reports whether the lock is held. */
   override locked(): boolean {
     return this.word(mutex.OWNER) !== 0;
   }

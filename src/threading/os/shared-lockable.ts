@@ -31,7 +31,7 @@ export interface LockSteps {
   readonly reason: string;
 }
 
-const late = () => false as const;
+const onTimeout = () => false as const;
 
 /** A lock that a SharedCondition can use: a SharedLock or a SharedRLock. */
 export abstract class SharedLockable extends SharedObject {
@@ -69,7 +69,7 @@ export abstract class SharedLockable extends SharedObject {
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   async acquire(timeoutMs?: number): Promise<Held | false> {
     if (timeoutMs !== undefined) checkLockTimeout(timeoutMs);
-    return this.acquiring.enter(this.#request(), { timeoutMs, late });
+    return this.acquiring.enter(this.#request(), { timeoutMs, onTimeout });
   }
 
   /**
@@ -82,17 +82,17 @@ export abstract class SharedLockable extends SharedObject {
   acquireSync(timeoutMs: number | undefined): Held | false;
   acquireSync(timeoutMs?: number): Held | false {
     if (timeoutMs !== undefined) checkLockTimeout(timeoutMs);
-    return this.acquiring.block("acquireSync", this.#request(), { timeoutMs, late });
+    return this.acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
   }
 
   /** Acquires the lock if that is possible without waiting; returns false otherwise. */
   tryAcquire(): Held | false {
-    return this.acquiring.tryNow(this.#request(), late);
+    return this.acquiring.tryNow(this.#request(), onTimeout);
   }
 
   /** Undoes one acquire. */
   abstract release(): void;
-  /** Whether the lock is held. */
+  /** Reports whether the lock is held. */
   abstract locked(): boolean;
   /** True if a thread died while it held the lock, until the next release. */
   abstract get ownerDied(): boolean;
@@ -104,7 +104,7 @@ export abstract class SharedLockable extends SharedObject {
     return Atomics.load(agent.heap.words, address + offset);
   }
 
-  /** Whether the caller may release the lock. */
+  /** Reports whether the caller may release the lock. */
   abstract [IS_OWNED](): boolean;
   /** Releases the lock completely, and returns how often it was acquired. */
   abstract [RELEASE_SAVE](): number;

@@ -96,7 +96,7 @@ export class SharedQueue<T> extends SharedObject {
    */
   async put(value: T, timeoutMs?: number): Promise<void> {
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
-    return this.#putting.enter(this.#preparePut(value), { timeoutMs, late: this.#isFull });
+    return this.#putting.enter(this.#preparePut(value), { timeoutMs, onTimeout: this.#isFull });
   }
 
   /**
@@ -106,7 +106,7 @@ export class SharedQueue<T> extends SharedObject {
    */
   putSync(value: T, timeoutMs?: number): void {
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
-    this.#putting.block("putSync", this.#preparePut(value), { timeoutMs, late: this.#isFull });
+    this.#putting.block("putSync", this.#preparePut(value), { timeoutMs, onTimeout: this.#isFull });
   }
 
   /**
@@ -148,7 +148,7 @@ export class SharedQueue<T> extends SharedObject {
    */
   async get(timeoutMs?: number): Promise<T> {
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
-    return this.#getting.enter(this.#getting.request(), { timeoutMs, late: isEmpty });
+    return this.#getting.enter(this.#getting.request(), { timeoutMs, onTimeout: isEmpty });
   }
 
   /**
@@ -158,7 +158,10 @@ export class SharedQueue<T> extends SharedObject {
    */
   getSync(timeoutMs?: number): T {
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
-    return this.#getting.block("getSync", this.#getting.request(), { timeoutMs, late: isEmpty });
+    return this.#getting.block("getSync", this.#getting.request(), {
+      timeoutMs,
+      onTimeout: isEmpty,
+    });
   }
 
   /**
@@ -213,7 +216,7 @@ export class SharedQueue<T> extends SharedObject {
     }
   }
 
-  /** Whether the queue was shut down. */
+  /** True if the queue was shut down. */
   get isShutdown(): boolean {
     return this.#word(queue.IS_SHUT) === 1;
   }
@@ -223,12 +226,12 @@ export class SharedQueue<T> extends SharedObject {
     return this.#word(queue.STORED);
   }
 
-  /** Whether the queue is empty. */
+  /** Reports whether the queue is empty. */
   empty(): boolean {
     return this.qsize() === 0;
   }
 
-  /** Whether the queue is full. */
+  /** Reports whether the queue is full. */
   full(): boolean {
     return this.maxsize > 0 && this.qsize() >= this.maxsize;
   }

@@ -55,7 +55,7 @@ export class SharedRLock extends SharedLockable {
     }
   }
 
-  /** Whether the lock is held. */
+  /** Reports whether the lock is held. */
   override locked(): boolean {
     return this.word(rLock.OWNER) !== 0;
   }

@@ -27,7 +27,7 @@ import {
 import { ValueError } from "../errors.ts";
 import { Held } from "../lockable.ts";
 
-const late = () => false as const;
+const onTimeout = () => false as const;
 
 /** The base class of both semaphores. */
 abstract class AnySemaphore extends SharedObject {
@@ -84,7 +84,7 @@ abstract class AnySemaphore extends SharedObject {
    */
   acquire(timeoutMs: number | undefined): Promise<Held | false>;
   acquire(timeoutMs?: number): Promise<Held | false> {
-    return this.#acquiring.enter(this.#request(), { timeoutMs, late });
+    return this.#acquiring.enter(this.#request(), { timeoutMs, onTimeout });
   }
 
   /**
@@ -95,12 +95,12 @@ abstract class AnySemaphore extends SharedObject {
   acquireSync(): Held;
   acquireSync(timeoutMs: number | undefined): Held | false;
   acquireSync(timeoutMs?: number): Held | false {
-    return this.#acquiring.block("acquireSync", this.#request(), { timeoutMs, late });
+    return this.#acquiring.block("acquireSync", this.#request(), { timeoutMs, onTimeout });
   }
 
   /** Decrements the value if it is above 0; returns false otherwise. */
   tryAcquire(): Held | false {
-    return this.#acquiring.tryNow(this.#request(), late);
+    return this.#acquiring.tryNow(this.#request(), onTimeout);
   }
 
   /**

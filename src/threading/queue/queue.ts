@@ -226,7 +226,7 @@ export class Queue<T> implements WaitedOn {
     if (this.#unfinished === 0) this.#releaseJoiners();
   }
 
-  /** Whether the queue was shut down. */
+  /** True if the queue was shut down. */
   get isShutdown(): boolean {
     return this.#isShutdown;
   }
@@ -238,12 +238,12 @@ export class Queue<T> implements WaitedOn {
     return this.stored();
   }
 
-  /** Whether the queue is empty. */
+  /** Reports whether the queue is empty. */
   empty(): boolean {
     return this.stored() === 0;
   }
 
-  /** Whether the queue is full. */
+  /** Reports whether the queue is full. */
   full(): boolean {
     return this.#maxsize > 0 && this.stored() >= this.#maxsize;
   }

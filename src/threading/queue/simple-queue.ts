@@ -62,7 +62,7 @@ export class SimpleQueue<T> implements WaitedOn {
     return this.#ring.shift() as T;
   }
 
-  /** Whether the queue is empty. */
+  /** Reports whether the queue is empty. */
   empty(): boolean {
     return this.#ring.length === 0;
   }

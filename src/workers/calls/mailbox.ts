@@ -82,7 +82,7 @@ export class Outbox {
   readonly #waiting: Fifo<Message> = new Fifo();
   readonly #tickets: Tickets | undefined;
   #waits = false;
-  // When the first message began to wait for shared memory; 0 if none waits for that.
+  // The time at which the first message began to wait for shared memory; 0 if none waits for that.
   #waitsForMemorySinceMs = 0;
 
   /** @param onRoom called when all waiting messages have been sent. */
@@ -140,14 +140,14 @@ export class Outbox {
   #sendWaiting(): void {
     this.#waits = false;
     while (!this.#waits && this.#waiting.length > 0)
-      this.#send(this.#stripped(this.#waiting.shift() as Message));
+      this.#send(this.#withoutRevokedBody(this.#waiting.shift() as Message));
     if (!this.#waits) this.#onRoom();
     // Messages that had queued up share one time limit. Later ones get a new one.
     if (!this.#waits) this.#waitsForMemorySinceMs = 0;
   }
 
   // Removes the body of a call that was taken back while it waited here.
-  #stripped(message: Message): Message {
+  #withoutRevokedBody(message: Message): Message {
     const isRevoked = message.ticket !== 0 && this.#tickets?.isOpen(message.ticket) === false;
     return isRevoked ? { ...message, body: null } : message;
   }

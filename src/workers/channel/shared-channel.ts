@@ -92,7 +92,7 @@ export function freeBuffer({ heap }: Agent, outcome: number): void {
   if (outcome < CLOSED && outcome !== DIED) heap.free(-outcome, heap.words[-outcome] as number);
 }
 
-// Whether to wait a moment for several values, or for several free places, before joining the queue for one.
+// Decides whether to wait a moment for several values, or for several free places, before joining the queue for one.
 // If both sides queued for each single value, they would run at the speed at which a cache line moves between
 // cores. This pays only if recent waits were short, that is, if the other side is active.
 const lingers = ({ thread }: Agent, ch: number): boolean =>

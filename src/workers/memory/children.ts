@@ -9,7 +9,7 @@ import { isDead, markDead, parentOf } from "./thread-records.ts";
 
 /** A thread, as seen by the one that has started it. */
 export interface Child {
-  /** Whether it has ended. Always false on platforms that report this only as an event. */
+  /** Reports whether it has ended. Always false on platforms that report this only as an event. */
   hasEnded(): boolean;
   /** Cleans up after it. Must not run user code. */
   recover(): void;

@@ -17,7 +17,7 @@
 import { hasDied, markEndedChildren } from "./children.ts";
 import { isDead } from "./thread-records.ts";
 
-/** Whether this thread may block. The main thread of a browser may not: `Atomics.wait` throws there. */
+/** True if this thread may block. The main thread of a browser may not: `Atomics.wait` throws there. */
 export const mayBlock: boolean = (() => {
   try {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0);

@@ -71,7 +71,7 @@ export function countThread(words: Int32Array): number {
 
 /** The number of threads that have joined, including dead ones. It is also the highest number. */
 function threadCount(words: Int32Array): number {
-  // Those that were refused have been counted, too.
+  // The count includes threads that were refused a record.
   return Math.min(Atomics.load(words, THREADS), recordCount(words));
 }
 

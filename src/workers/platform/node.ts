@@ -27,7 +27,7 @@ export const builtIn = {
     attempt(() => node?.getBuiltinModule("node:url")),
 };
 
-/** Whether `takeMessage` works on this platform. */
+/** True if `takeMessage` works on this platform. */
 export const canTakeMessages: boolean = workerThreads !== undefined;
 
 /**

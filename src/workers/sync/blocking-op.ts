@@ -57,7 +57,7 @@ export interface OpRules<T> {
   readonly arrival?: (outcome: number, entry: number, agent: Agent) => Promise<void> | null;
   /** The step to take when a wait is cancelled. None by default. */
   readonly withdrawn?: Step;
-  /** Whether a blocking call should retry a few times, with pauses, before it joins the queue. */
+  /** Reports whether a blocking call should retry a few times, with pauses, before it joins the queue. */
   readonly lingers?: (agent: Agent, monitor: number) => boolean;
 }
 
@@ -66,11 +66,11 @@ export interface Limits<T> {
   /** Ends the wait: the operation fails with its reason. */
   readonly cancel?: Cancel | undefined;
   /**
-   * Ends the wait after this time, in milliseconds. The result is then that of `late`, which may throw. With
+   * Ends the wait after this time, in milliseconds. The result is then that of `onTimeout`, which may throw. With
    * zero or less, the operation is tried once.
    */
   readonly timeoutMs?: number | undefined;
-  readonly late?: () => T;
+  readonly onTimeout?: () => T;
   /**
    * Called once the waiter is in its queue. If it throws, the operation is cancelled and throws the same
    * error.
@@ -86,7 +86,7 @@ export interface Limits<T> {
 const NO_LIMITS: Limits<never> = {};
 
 /** Takes the place of an outcome if the time has run out. Distinct from all outcomes. */
-const LATE: number = DIED + 1;
+const TIMED_OUT: number = DIED + 1;
 
 const LINGERS = 4;
 const LINGER_MS = 0.002;
@@ -122,13 +122,13 @@ export class BlockingOp<T> {
     return waiter;
   }
 
-  /** Performs the operation if that is possible without waiting, else returns the result of `late`. */
-  tryNow<L>(waiter: number, late: () => L): T | L {
+  /** Performs the operation if that is possible without waiting, else returns the result of `otherwise`. */
+  tryNow<L>(waiter: number, otherwise: () => L): T | L {
     const { thread } = this.#agent;
     const outcome = attempt(thread, this.#monitor, this.#rules.step, entryOf(waiter));
     if (outcome === WAITS) {
       this.#discard(waiter);
-      return late();
+      return otherwise();
     }
     if (outcome === DIED) markUnused(thread.words, waiter);
     return this.#conclude(waiter, outcome);
@@ -195,7 +195,8 @@ export class BlockingOp<T> {
    * @throws {MustNotBlockError} on a thread that must not block, unless `timeoutMs` is 0.
    */
   block(caller: string, waiter: number, limits: Limits<T> = NO_LIMITS): T {
-    if (!mayBlock && limits.timeoutMs === 0) return this.tryNow(waiter, limits.late as () => T);
+    if (!mayBlock && limits.timeoutMs === 0)
+      return this.tryNow(waiter, limits.onTimeout as () => T);
     if (!mayBlock) {
       this.#discard(waiter);
       throw new MustNotBlockError(caller);
@@ -207,7 +208,7 @@ export class BlockingOp<T> {
   /** Blocks the thread until the operation that `begin` has begun with `outcome` has ended. */
   finish(waiter: number, outcome: number, limits: Limits<T> = NO_LIMITS): T {
     const ended = outcome === WAITS ? this.#sleep(waiter, limits) : outcome;
-    return ended === LATE ? (limits.late as () => T)() : this.#conclude(waiter, ended);
+    return ended === TIMED_OUT ? (limits.onTimeout as () => T)() : this.#conclude(waiter, ended);
   }
 
   // ------------------------------------------------------------------------------- beginning and ending
@@ -225,11 +226,13 @@ export class BlockingOp<T> {
         throw error;
       }
     }
-    return timeoutMs !== undefined && !(timeoutMs > 0) && this.#withdraw(waiter) ? LATE : WAITS;
+    return timeoutMs !== undefined && !(timeoutMs > 0) && this.#withdraw(waiter)
+      ? TIMED_OUT
+      : WAITS;
   }
 
-  #end(waiter: number, outcome: number, { late }: Limits<T>): T | Promise<T> {
-    if (outcome === LATE) return (late as () => T)();
+  #end(waiter: number, outcome: number, { onTimeout }: Limits<T>): T | Promise<T> {
+    if (outcome === TIMED_OUT) return (onTimeout as () => T)();
     const { arrival } = this.#rules;
     if (arrival === undefined || outcome === DIED) return this.#conclude(waiter, outcome);
     const isHere = arrival(outcome, entryOf(waiter), this.#agent);
@@ -280,7 +283,7 @@ export class BlockingOp<T> {
   #arm(
     w: Waiter,
     waiter: number,
-    { cancel, timeoutMs, late, parked }: Limits<T>,
+    { cancel, timeoutMs, onTimeout, parked }: Limits<T>,
   ): (() => void) | null {
     const leave = (result: () => T, withdrawn?: Step): void => {
       if (!this.#withdraw(waiter, withdrawn)) return;
@@ -303,7 +306,7 @@ export class BlockingOp<T> {
       return () => signal.removeEventListener("abort", abort);
     }
     if (timeoutMs === undefined || timeoutMs === Number.POSITIVE_INFINITY) return null;
-    const timer = startTimer(timeoutMs, () => leave(late as () => T));
+    const timer = startTimer(timeoutMs, () => leave(onTimeout as () => T));
     return () => timer.stop();
   }
 
@@ -344,7 +347,7 @@ export class BlockingOp<T> {
     const isLate = !hasEnded && this.#withdraw(waiter);
     if (!hasEnded && !isLate) thread.await(waiter); // its outcome is being delivered
     thread.blockedIn = null;
-    return isLate ? LATE : outcomeOf(thread.words, waiter);
+    return isLate ? TIMED_OUT : outcomeOf(thread.words, waiter);
   }
 
   #linger(waiter: number): number {

@@ -149,7 +149,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   }
 
   #checkIdle(): void {
-    const others = this.#others();
+    const others = this.#otherRecords();
     if (!others.every((record) => isAsleep(this.#words, record))) return;
     if (this.#isMain && !others.every((record) => isIdle(this.#words, record))) this.#askNext();
     else this.#probe();
@@ -198,16 +198,16 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     becomeBusy(this.#words, this.#own);
   }
 
-  // Whether there is a deadlock. There is none before somebody has cleaned up after every dead thread, since that may
-  // wake others; nor if blocked threads hold calls that others could run, which are moved then.
+  // Reports whether there is a deadlock. There is none before somebody has cleaned up after every dead thread, since
+  // that may wake others; nor if blocked threads hold calls that others could run, which are moved then.
   #isDeadlocked(): boolean {
-    if (!areIdleForGood(this.#words, [this.#own, ...this.#others()])) return false;
+    if (!areIdleForGood(this.#words, [this.#own, ...this.#otherRecords()])) return false;
     if (isAnyDying(this.#words)) return false;
     return !this.#agent.reassignBlocked();
   }
 
   /** Returns the records of the other living threads, the main thread's last. */
-  #others(): number[] {
+  #otherRecords(): number[] {
     const records = livingThreads(this.#words).map((number) => recordOf(this.#words, number));
     return records.filter((record) => record !== this.#own).reverse();
   }
@@ -216,7 +216,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   // case, since it decides about all of them together.
   #askNext(): void {
     const first = recordOf(this.#words, MAIN);
-    const others = this.#others().filter((record) => record !== first);
+    const others = this.#otherRecords().filter((record) => record !== first);
     const busy = others.filter((record) => !isIdle(this.#words, record));
     const next = busy.find((record) => isAsleep(this.#words, record));
     if (next !== undefined) this.#ask(next, IDLE_QUERY);

@@ -38,8 +38,8 @@ interface Packed {
 }
 
 /** The interval at which a blocked thread checks its ports. */
-const SLICE_MS = 1;
-const FIRST_SLICE_MS = 0.02;
+const POLL_MS = 1;
+const FIRST_POLL_MS = 0.02;
 
 /** The number of the main thread, which has made the memory. */
 const MAIN = 1;
@@ -114,7 +114,7 @@ export class Transfers implements Transport {
     this.#packed.delete(transfer);
     const key = keyOf(this.#agent.heap.threadNumber, transfer);
     try {
-      if (this.#up === null) this.#take(key, copied(packed));
+      if (this.#up === null) this.#take(key, cloneObjects(packed));
       else bring(this.#up, key, packed.objects, packed.given);
     } catch {
       // One of the objects was transferred elsewhere after the value had been put into a slot.
@@ -167,11 +167,11 @@ export class Transfers implements Transport {
     if (!mayBlock || !canTakeMessages) return false;
     const endMs = performance.now() + blockMs;
     for (
-      let sliceMs = FIRST_SLICE_MS;
+      let pollMs = FIRST_POLL_MS;
       performance.now() < endMs;
-      sliceMs = Math.min(2 * sliceMs, SLICE_MS)
+      pollMs = Math.min(2 * pollMs, POLL_MS)
     ) {
-      pause(sliceMs);
+      sleepFor(pollMs);
       this.#drainAll();
       if (this.#isDecided(key)) return true;
     }
@@ -182,7 +182,7 @@ export class Transfers implements Transport {
     if (this.#isOwn(from, transfer)) {
       const packed = this.#packed.get(transfer) as Packed;
       this.#packed.delete(transfer);
-      return copied(packed);
+      return cloneObjects(packed);
     }
     const key = keyOf(from, transfer);
     for (let hasAsked = false; ; hasAsked = true) {
@@ -203,11 +203,11 @@ export class Transfers implements Transport {
       throw new MustNotBlockError("receiving transferred objects that have not arrived yet");
     }
     if (this.#agent.thread.poll()) return;
-    pause(SLICE_MS);
+    sleepFor(POLL_MS);
     if (childHasEnded()) recoverChildren();
   }
 
-  // Whether this thread has received its own value before the transfer was sent.
+  // Reports whether this thread has received its own value before the transfer was sent.
   #isOwn(from: number, transfer: number): boolean {
     return from === this.#agent.heap.threadNumber && this.#packed.has(transfer);
   }
@@ -266,11 +266,11 @@ export class Transfers implements Transport {
   }
 }
 
-let neverNotified: Int32Array | undefined;
+let wordToSleepOn: Int32Array | undefined;
 
-function pause(ms: number): void {
-  neverNotified ??= new Int32Array(new SharedArrayBuffer(4));
-  Atomics.wait(neverNotified, 0, 0, ms);
+function sleepFor(ms: number): void {
+  wordToSleepOn ??= new Int32Array(new SharedArrayBuffer(4));
+  Atomics.wait(wordToSleepOn, 0, 0, ms);
 }
 
 function post(port: Port, message: Message): void {
@@ -303,7 +303,7 @@ function mustMove(object: object): boolean {
 }
 
 // Shared memory needs no clone, and WebKit's would be a copy that is no longer shared.
-function copied({ objects, given }: Packed): readonly object[] {
+function cloneObjects({ objects, given }: Packed): readonly object[] {
   const others = objects.map((object) => (isSharedMemory(object) ? null : object));
   const clones = structuredClone(others, { transfer: given as Transferable[] });
   return objects.map((object, at) => clones[at] ?? object);

@@ -51,7 +51,7 @@ function hasOutcome(words: Int32Array, waiter: number, state: number): boolean {
   return state !== ARMED && !breakIfDead(words, lockOf(queueOfWinner(words, waiter, state)));
 }
 
-// Whether the waiter is in a queue whose lock is broken; cancels it if so. (If another thread commits the
+// Reports whether the waiter is in a queue whose lock is broken; cancels it if so. (If another thread commits the
 // waiter meanwhile, NEXT may no longer be the number of entries, but then `cancel` fails.)
 function isStranded(words: Int32Array, waiter: number): boolean {
   const entries = words[waiter + NEXT] as number;

@@ -57,14 +57,14 @@ export class EventLoop {
   #goroutines = 0;
   readonly #keepAlive: KeepAlive = new KeepAlive();
   readonly #poll: () => void = () => this.#pollOnce();
-  // Whether to listen for deliveries even if nothing waits.
+  // True to listen for deliveries even if nothing waits.
   #alwaysListens = false;
   #pollIsDue = false;
   #waitIsPending = false;
   #asleepSinceMs = 0;
   // The end of the current long spin; 0 if there is none.
   #spinEndsMs = 0;
-  // When timers and I/O last ran before this thread blocked.
+  // The time at which timers and I/O last ran before this thread blocked.
   #sliceBeganMs = 0;
 
   /** @param free frees the memory of a notice that was received. */
@@ -184,7 +184,7 @@ export class EventLoop {
     return true;
   }
 
-  // Whether to begin or continue a long spin.
+  // Decides whether to begin or continue a long spin.
   #spinsOn(): boolean {
     const { spin } = this.#thread;
     // Uses the real clock even in a simulation, since a wake-up takes real time.

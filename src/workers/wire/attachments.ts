@@ -111,7 +111,7 @@ export class Attachments {
 
 const lists = new WeakMap<object, readonly object[]>();
 // Avoids a lookup for each value in the many programs that never call `transfer`.
-let anything = false;
+let isTransferUsed = false;
 
 /**
  * Marks the objects in `list` to be transferred with `value` when it is sent through a shared channel or
@@ -120,7 +120,7 @@ let anything = false;
  */
 export function transfer<T extends object>(value: T, list: readonly object[]): T {
   lists.set(value, [...list]);
-  anything = true;
+  isTransferUsed = true;
   return value;
 }
 
@@ -129,7 +129,7 @@ export function transfer<T extends object>(value: T, list: readonly object[]): T
  * elements; null if there are none.
  */
 export function transferOf(value: unknown): readonly object[] | null {
-  if (!anything || typeof value !== "object" || value === null) return null;
+  if (!isTransferUsed || typeof value !== "object" || value === null) return null;
   const own = lists.get(value);
   if (own !== undefined || !Array.isArray(value)) return own ?? null;
   const all = new Set(value.flatMap((inner) => lists.get(inner as object) ?? []));

@@ -99,7 +99,7 @@ export function partsOf(error: Error, describesCause: boolean): Part[] {
 
 const BUILT_IN = [Map, Set, Date, RegExp, ArrayBuffer];
 
-/** Whether `value` can cross without the platform's help. Errors in it can, since they leave out what cannot. */
+/** Reports whether `value` can cross without the platform's help. Errors in it can, since they leave out what cannot. */
 function isData(value: unknown): boolean {
   let needsPlatform = false;
   try {

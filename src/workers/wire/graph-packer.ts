@@ -74,7 +74,7 @@ export class GraphPacker extends Writer {
     if (Array.isArray(value)) return this.#array(value);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === Object.prototype) return this.#properties(value);
-    if (prototype === Date.prototype) return this.#dated(value as Date);
+    if (prototype === Date.prototype) return this.#date(value as Date);
     const shared = this.#attachments.share(value);
     if (shared >= 0) this.tagged(TAG.shared, shared);
     else if (prototype === this.#ordinary) this.#properties(value);
@@ -82,7 +82,7 @@ export class GraphPacker extends Writer {
   }
 
   #builtIn(value: object): boolean {
-    if (value instanceof Date) this.#dated(value);
+    if (value instanceof Date) this.#date(value);
     else if (value instanceof RegExp) this.#regexp(value);
     else if (value instanceof Map) this.#map(value);
     else if (value instanceof Set) this.#set(value);
@@ -134,7 +134,7 @@ export class GraphPacker extends Writer {
     }
   }
 
-  #dated(value: Date): void {
+  #date(value: Date): void {
     this.byte(TAG.date);
     this.number(value.getTime());
   }

@@ -17,7 +17,7 @@ const threadLocalClasses: Class[] = [Promise, WeakMap, WeakSet];
 if (typeof WeakRef === "function") threadLocalClasses.push(WeakRef);
 
 /** Classes of which only the value is copied, without added properties. */
-const opaque: readonly Class[] = [
+const copiedByValue: readonly Class[] = [
   ...[Date, RegExp, ArrayBuffer],
   ...[Number, String, Boolean, BigInt as unknown as Class],
 ];
@@ -62,7 +62,7 @@ class Search {
     else if (value instanceof Set) this.#set(path, value);
     else if (value instanceof Error) this.walk(`${path}.cause`, value.cause);
     else if (ArrayBuffer.isView(value)) this.walk(`${path}.buffer`, value.buffer);
-    else if (!opaque.some((plain) => value instanceof plain)) this.#properties(path, value);
+    else if (!copiedByValue.some((plain) => value instanceof plain)) this.#properties(path, value);
   }
 
   #map(path: string, value: ReadonlyMap<unknown, unknown>): void {
@@ -104,7 +104,7 @@ export function categoryOf(value: object): Category {
   }
   let category = categories.get(prototype);
   if (category === undefined) {
-    category = isOrdinary(value) ? "data" : tried(value);
+    category = isOrdinary(value) ? "data" : classifyByCloning(value);
     categories.set(prototype, category);
   }
   return category;
@@ -124,7 +124,7 @@ function isOrdinary(value: object): boolean {
 
 // Classifies an object by cloning it. Structured clone refuses objects that must be transferred or cannot
 // cross.
-function tried(value: object): Category {
+function classifyByCloning(value: object): Category {
   const clone = structuredClone; // its absence is no fault of the value
   try {
     return Object.getPrototypeOf(clone(value)) === Object.prototype ? "data" : "platform";

@@ -25,7 +25,7 @@ const IN_ARRAY = 64;
 const scratch = new ArrayBuffer(16);
 const double = new Float64Array(scratch, 0, 1);
 const long = new BigInt64Array(scratch, 0, 1);
-const thirds = new Int32Array(scratch);
+const scratchWords = new Int32Array(scratch);
 const characters = new Uint8Array(scratch);
 
 export function putNumber(value: number, slots: Int32Array, at: number): void {
@@ -90,15 +90,15 @@ function putString(value: string, slots: Int32Array, at: number): boolean {
 
 function putWords(type: number, slots: Int32Array, at: number): void {
   slots[at] = type;
-  slots[at + 1] = thirds[0] as number;
-  slots[at + 2] = thirds[1] as number;
-  slots[at + 3] = thirds[2] as number;
+  slots[at + 1] = scratchWords[0] as number;
+  slots[at + 2] = scratchWords[1] as number;
+  slots[at + 3] = scratchWords[2] as number;
 }
 
 function takeWords(slots: Int32Array, at: number): void {
-  thirds[0] = slots[at + 1] as number;
-  thirds[1] = slots[at + 2] as number;
-  thirds[2] = slots[at + 3] as number;
+  scratchWords[0] = slots[at + 1] as number;
+  scratchWords[1] = slots[at + 2] as number;
+  scratchWords[2] = slots[at + 3] as number;
 }
 
 /** Returns the value in the slot at `at`, which must hold one of these types. */

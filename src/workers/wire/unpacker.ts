@@ -276,7 +276,7 @@ function oneOf<T>(list: readonly T[]): T {
 }
 
 /** Like `new Array(length)`, which would reserve memory for millions of gaps. */
-function gaps(length: number): unknown[] {
+function sparseArray(length: number): unknown[] {
   if (length < 1024) return new Array(length);
   const array: unknown[] = [];
   array[length - 1] = undefined;
@@ -314,7 +314,7 @@ class Graph {
         return this.#array();
       case TAG.sparse:
         input.next++;
-        return this.#properties(this.is(gaps(varint())));
+        return this.#properties(this.is(sparseArray(varint())));
       case TAG.object:
         input.next++;
         return this.#properties(this.is({}));

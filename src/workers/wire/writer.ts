@@ -107,7 +107,7 @@ export class Writer {
       return;
     }
     this.byte(TAG.double);
-    this.#room(8);
+    this.#reserve(8);
     this.#view.setFloat64(this.#length, value);
     this.#length += 8;
   }
@@ -121,7 +121,7 @@ export class Writer {
       return;
     }
     this.byte(TAG.int64);
-    this.#room(8);
+    this.#reserve(8);
     this.#view.setBigInt64(this.#length, value);
     this.#length += 8;
   }
@@ -153,7 +153,7 @@ export class Writer {
     this.tagged(TAG.utf16, length);
     if ((this.size & 1) === 1) this.byte(0);
     if (length >= LONG) return this.#addLong(value, length * 2);
-    this.#room(length * 2);
+    this.#reserve(length * 2);
     writeWideString(value, this.#buffer, this.#length);
     this.#length += length * 2;
   }
@@ -162,7 +162,7 @@ export class Writer {
   #text(tag: number, value: string): boolean {
     const { length } = value;
     if (length >= LONG) return this.#longText(tag, value);
-    this.#room(length + 6);
+    this.#reserve(length + 6);
     const bytes = this.#buffer;
     bytes[this.#length] = tag;
     const at = putVarint(length, bytes, this.#length + 1);
@@ -197,34 +197,34 @@ export class Writer {
   protected raw(value: Uint8Array): void {
     this.varint(value.length);
     if (value.length >= ALIGNED) {
-      this.#room(8);
+      this.#reserve(8);
       while ((this.size & 7) !== 0) this.#buffer[this.#length++] = 0;
     }
     if (value.length >= LONG) return this.#addLong(value, value.length);
-    this.#room(value.length);
+    this.#reserve(value.length);
     this.#buffer.set(value, this.#length);
     this.#length += value.length;
   }
 
   protected byte(value: number): void {
-    this.#room(1);
+    this.#reserve(1);
     this.#buffer[this.#length++] = value;
   }
 
   /** Writes an integer from 0 to 2 ** 32 - 1. */
   protected varint(value: number): void {
-    this.#room(5);
+    this.#reserve(5);
     this.#length = putVarint(value, this.#buffer, this.#length);
   }
 
   /** Like `byte(tag)` and `varint(value)`. */
   protected tagged(tag: number, value: number): void {
-    this.#room(6);
+    this.#reserve(6);
     this.#buffer[this.#length] = tag;
     this.#length = putVarint(value, this.#buffer, this.#length + 1);
   }
 
-  #room(more: number): void {
+  #reserve(more: number): void {
     if (this.#length + more > this.#buffer.length) this.#grow(this.#length + more);
   }
 
