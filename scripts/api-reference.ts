@@ -1,8 +1,25 @@
-// `npm run docs:api`: writes docs/api.md from the doc comments of the main entry point.
+// `npm run docs:api`: writes docs/api.md from the doc comments of the main entry point. `-- --check` changes nothing,
+// and fails if the page is out of date.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../src/tools/root.ts";
+import { readArguments } from "../src/cli/command-line.ts";
+import { ROOT, readText } from "../src/tools/root.ts";
 import { referenceOf } from "./api/reference.ts";
 
-writeFileSync(join(ROOT, "docs/api.md"), referenceOf(ROOT));
+const isCheck = await readArguments(
+  {
+    name: "docs:api",
+    help: "usage: npm run docs:api -- [--check]\n",
+    options: { check: "boolean" },
+  },
+  ({ check }) => check,
+);
+const file = join(ROOT, "docs/api.md");
+const page = referenceOf(ROOT);
+
+if (!isCheck) writeFileSync(file, page);
+else if (readText(file) !== page) {
+  console.error("docs/api.md does not match the sources. Run: npm run docs:api");
+  process.exitCode = 1;
+}

@@ -1,9 +1,11 @@
 // `npm run check`, to run while editing: format, lint, types, the tests of the sources themselves, and the
-// tests of all folders changed since the last commit, without the long runs over many seeds. `npm run check
-// -- src/csp` selects folders. `npm test` and `npm run test:long` run the rest.
+// tests of all folders changed since the last commit, without the long runs over many seeds. After a change
+// in src, it also checks the files that are generated from the API. `npm run check -- src/csp` selects folders.
+// `npm test` and `npm run test:long` run the rest.
 
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { posix } from "node:path";
 import { readArguments, UsageError } from "../src/cli/command-line.ts";
 import { type Command, runCommand } from "./command.ts";
 
@@ -27,6 +29,12 @@ function testsOf(path: string): string[] {
   return [];
 }
 
+/** Returns true if a change to the file or folder can make test/api or docs/api.md stale. */
+function affectsApi(path: string): boolean {
+  const normal = posix.normalize(path.replaceAll("\\", "/"));
+  return /^(\.\/?$|src\b|(scripts|test|docs)\/api|package\.json)/.test(normal);
+}
+
 const asked = await readArguments(
   { name: "check", help: "usage: npm run check -- [FOLDER ...]\n", options: {}, positionals: true },
   (_, paths) => {
@@ -35,13 +43,21 @@ const asked = await readArguments(
     return paths;
   },
 );
-const places = asked.length > 0 ? asked : changedFiles().filter((path) => existsSync(path));
+const changed = asked.length > 0 ? asked : changedFiles();
+const places = changed.filter((path) => existsSync(path));
 const tests = [...new Set(["test/repository", ...places.flatMap(testsOf)])];
 const code = places.filter((path) => !/\.\w+$/.test(path) || /\.[cm]?[jt]s$/.test(path));
 const cache = "node_modules/.cache/check.tsbuildinfo";
 
+type Step = readonly [name: string, command: Command];
+
+const generated: readonly Step[] = [
+  ["test/api", ["tsx", "scripts/api.ts", "--check"]],
+  ["docs/api.md", ["tsx", "scripts/api-reference.ts", "--check"]],
+];
+
 /** Runs steps in order and prints a line for each, with the output of those that fail. */
-async function inTurn(...steps: readonly (readonly [name: string, command: Command])[]) {
+async function inOrder(...steps: readonly Step[]) {
   for (const [name, command] of steps) {
     const begun = performance.now();
     const { passed, output } = await runCommand(command);
@@ -54,10 +70,12 @@ async function inTurn(...steps: readonly (readonly [name: string, command: Comma
 }
 
 await Promise.all([
-  inTurn(
+  inOrder(
     ["format", ["biome", "ci", "--colors=off", "--no-errors-on-unmatched", ...places]],
     ["lint", ["oxlint", ...code]],
     ["types", ["tsc", "--incremental", "--tsBuildInfoFile", cache]],
+    // Without a change, the steps above check everything, and so do these.
+    ...(changed.length === 0 || changed.some(affectsApi) ? generated : []),
   ),
-  inTurn([tests.join(" "), ["vitest", "run", "--project", "!seeds", ...tests]]),
+  inOrder([tests.join(" "), ["vitest", "run", "--project", "!seeds", ...tests]]),
 ]);
