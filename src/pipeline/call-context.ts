@@ -69,8 +69,8 @@ function isAsyncIterable(value: unknown): boolean {
 
 class LooseContext extends ListenedContext {
   #hasListeners = false;
-  /** The set of `keptCalls` in which it is; null if it is not kept for its listeners. */
-  #keptIn: Set<LooseContext> | null = null;
+  /** The sets of `keptCalls` in which it is; null if it is not kept for its listeners. */
+  #keptIn: Set<LooseContext>[] | null = null;
   /** Makes its result stop keeping it alive; null unless that does so only for its listeners. */
   #leaveResult: (() => void) | null = null;
 
@@ -89,8 +89,8 @@ class LooseContext extends ListenedContext {
     if (this.#hasListeners) this.#holdAsLatest();
     // A stream may begin to listen only when it is read.
     const mayListenUnseen = hidesListeners() || isAsyncIterable(result);
-    if (!isObject(result) || !(this.#hasListeners || mayListenUnseen) || !canEnd(this.#caller))
-      return;
+    if (!isObject(result) || !(this.#hasListeners || mayListenUnseen)) return;
+    if (!callersOf(this).some(canEnd)) return;
     // A field may be a proxy that throws.
     const undos = (attempt(() => lastingPartsOf(result)) ?? [result]).map((part) =>
       keepWhileReachable(part, this),
@@ -118,28 +118,37 @@ class LooseContext extends ListenedContext {
   #holdAsLatest(): void {
     if (this.hasEnded) return;
     if (this.#keptIn === null) this.holdAlive();
-    else this.#keptIn.delete(this);
-    const caller = this.#caller;
-    const calls = keptCalls.get(caller) ?? new Set();
-    keptCalls.set(caller, calls.add(this));
-    this.#keptIn = calls;
-    if (calls.size <= MOST_KEPT) return;
-    const [oldest] = calls;
-    (oldest as LooseContext).#dropHold();
+    for (const calls of this.#keptIn ?? []) calls.delete(this);
+    this.#keptIn = callersOf(this).map((caller) => {
+      const calls = keptCalls.get(caller) ?? new Set();
+      keptCalls.set(caller, calls.add(this));
+      if (calls.size > MOST_KEPT) (calls.values().next().value as LooseContext).#dropHold();
+      return calls;
+    });
   }
 
   #dropHold(): void {
-    if (this.#keptIn?.delete(this)) this.releaseHold();
+    if (this.#keptIn === null) return;
+    for (const calls of this.#keptIn) calls.delete(this);
     this.#keptIn = null;
+    this.releaseHold();
   }
+}
 
-  /** The nearest context above that has a cancel function, so that nested calls share one bound; or else the topmost. */
-  get #caller(): CancelContext {
-    let ctx: CancelContext = this;
-    while (ctx instanceof ListenedContext && ctx.cancelParents.length > 0)
-      ctx = ctx.cancelParents.at(-1) as CancelContext;
-    return ctx;
+/**
+ * Returns the nearest contexts above `ctx` that have a cancel function, so that nested calls share their bounds; or else
+ * the topmost. A call that has both a context and a signal has two, and either may be the one that lives long.
+ */
+function callersOf(ctx: CancelContext): CancelContext[] {
+  const callers: CancelContext[] = [];
+  // A set visits what is added to it meanwhile, and each context once.
+  const above = new Set([ctx]);
+  for (const each of above) {
+    const parents = each instanceof ListenedContext ? each.cancelParents : [];
+    if (parents.length === 0) callers.push(each);
+    for (const parent of parents) above.add(parent);
   }
+  return callers;
 }
 
 /** Reports whether anything outside the calls can end `caller`. */

@@ -126,6 +126,10 @@ describe.each<[string, Open]>([
     "retry below a context of each request's signal",
     (open, parent) => attempt(open, contextFromSignal(new AbortController().signal, parent)),
   ],
+  [
+    "retry with a signal as its option, and each request's signal",
+    (open, { signal }) => retry((_, ctx) => open(ctx), { signal }, new AbortController().signal),
+  ],
 ])("finished calls of %s, whose client never removes its listener,", (_name, call) => {
   const CALLS = 2 * MOST_KEPT;
 
