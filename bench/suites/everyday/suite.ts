@@ -18,6 +18,7 @@ export const everydaySuite: Suite = programSuite({
   name: "everyday",
   title: "everyday uses, beside their best-known libraries",
   brief: {},
+  reference: Object.keys(WORKLOADS),
   workloads: WORKLOADS,
   roster: [
     entry("ours", "goroutine-kit"),

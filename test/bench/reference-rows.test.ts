@@ -1,0 +1,68 @@
+/** The rows that only the reference run has. */
+
+import { describe, expect, it } from "vitest";
+import { SUITES } from "../../bench/suites.ts";
+import { runComparison } from "../../src/measure/comparison.ts";
+import type { Measured, Styles, Suite } from "../../src/measure/suite.ts";
+import { MESSAGES } from "../../src/measure/work.ts";
+
+function find(id: string, styles: Styles = "usual") {
+  const [suiteName, name = ""] = id.split("/");
+  const suite = SUITES.find((each) => each.name === suiteName) as Suite;
+  const row = suite.plan("brief", styles).find((each) => each.name === name);
+  return { suite, name, row, subjects: row?.subjects.map((subject) => subject.name) };
+}
+
+/** Measures one round, and returns the outcomes of a row by subject. Those that are not installed are missing. */
+async function measured(id: string, peers: readonly string[], beside: readonly string[] = []) {
+  const { signal } = new AbortController();
+  const only = [id, ...beside];
+  const { suites } = await runComparison(
+    { effort: "brief", styles: "usual", rounds: 1, only, peers, signal },
+    SUITES,
+  );
+  const subjects = suites[0]?.rows.find(({ name }) => name === find(id).name)?.subjects ?? [];
+  const installed = subjects.filter(({ outcome }) => outcome.kind !== "not installed");
+  for (const { outcome } of installed) expect(outcome).toMatchObject({ kind: "measured" });
+  return installed.map(({ outcome }) => outcome as Measured);
+}
+
+describe("the reference run", { timeout: 300_000 }, () => {
+  it.each([
+    ["raft/peak-memory", ["csp-event-loop", "threads-event-loop", "etcd-raft"]],
+    ["raft/commit-throughput-128-bytes-plain", ["csp-event-loop", "etcd-raft"]],
+    ["raft/commit-throughput-processes-1", ["csp-processes", "etcd-server"]],
+    ["raft/commit-throughput-processes-16", ["csp-processes", "etcd-server"]],
+    ["raft/commit-throughput-processes-256", ["csp-processes", "etcd-server"]],
+    ["channels/spawn-100", ["ours-async", "ours-generator", "go-1", "ts-chan-unsafe"]],
+    ["everyday/spawn", ["ours", "effection"]],
+    ["everyday/ping-pong", ["ours", "effection"]],
+  ])("has %s with %j", (id, expected) => {
+    const { suite, name, subjects } = find(id);
+    expect(suite.reference).toContain(name);
+    expect(subjects).toEqual(expected);
+  });
+
+  it("has the rules alone, unlike the default run", async () => {
+    const rules = ["go-rules", "python-rules"];
+    const id = "small-raft/commit-throughput";
+    expect(find(id).subjects?.slice(-2)).toEqual(rules);
+    expect(find(id, "main").subjects?.filter((name) => rules.includes(name))).toEqual([]);
+    for (const { work } of await measured(id, rules))
+      expect(work.find(({ what }) => what === MESSAGES)?.samples).toEqual([4]);
+  });
+
+  it.runIf(process.platform === "linux")(
+    "has the peak memory of a Raft's own process, and not that of its parent",
+    async () => {
+      const ballast = Buffer.alloc(400e6, 1);
+      const peers = ["csp-event-loop", "etcd-raft"];
+      const outcomes = await measured("raft/peak-memory", peers, ["raft/commit-throughput"]);
+      expect(outcomes.length).toBeGreaterThan(0);
+      for (const { samples } of outcomes) {
+        expect(samples[0]).toBeGreaterThan(5e6);
+        expect(samples[0]).toBeLessThan(ballast.length);
+      }
+    },
+  );
+});
