@@ -107,7 +107,7 @@ func (c *etcdCluster) newNode(id uint64, peers []raft.Peer) (*etcdNode, error) {
 	raw, err := raft.NewRawNode(&raft.Config{
 		ID:                       id,
 		ElectionTick:             int(c.settings.electionTimeout / tick),
-		HeartbeatTick:            int(c.settings.electionTimeout / tick / 3),
+		HeartbeatTick:            int((c.settings.electionTimeout / 3).Round(tick) / tick),
 		Storage:                  storage,
 		MaxSizePerMsg:            maxSize,
 		MaxCommittedSizePerReady: math.MaxUint64,
