@@ -9,6 +9,8 @@
  * is checked. Exits with 1 if a sum is wrong or ours takes more than 1.3 times as long.
  */
 
+import { spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { AckPolicy, jetstream, jetstreamManager, RetentionPolicy } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { WaitGroup } from "../../../src/index.ts";
@@ -147,6 +149,12 @@ function outcomeOf(times: Times, row: string): Measured {
   return { ...of(row), also: Object.fromEntries(ROWS.map(({ name }) => [name, of(name)])) };
 }
 
+/** Starts a server that ends with this process, if the system can see to that. */
+function startServer(): Promise<Server> {
+  if (spawnSync("setpriv", ["--pdeathsig", "KILL", "true"]).status !== 0) return Server.start();
+  return Server.startProgram(fileURLToPath(new URL("with-parent.sh", import.meta.url)));
+}
+
 let server: Server | undefined;
 const sides = new Map<string, Side>();
 
@@ -157,7 +165,7 @@ const suite: Suite = {
   reference: ROWS.map(({ name }) => name),
   rows: ROWS.map(({ name }) => name),
   async prepare() {
-    server = await Server.start();
+    server = await startServer();
     const connection = await server.connect();
     sides.set("ours", await ours(connection)).set("plain", await plain(connection));
   },
