@@ -55,6 +55,8 @@ function runInProject([program = "", ...args]: readonly string[]): Ended {
     npm_config_prefer_offline: "true",
     npm_config_audit: "false",
     npm_config_update_notifier: "false",
+    // Warnings about the settings of npm would mix with the output of a step.
+    npm_config_loglevel: "error",
   };
   const options = { cwd: project, env, encoding: "utf8", timeout: 120_000 } as const;
   const { status, stdout, stderr } = crossSpawn.sync(program, args, options);
