@@ -1,10 +1,13 @@
 // The pages of the Rafts' sources, and where the links of the repository's documents lead on the site.
 
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { siteLinks } from "../../site/guides/links.ts";
 import { guidePages } from "../../site/guides/pages.ts";
 import { raftPages } from "../../site/raft/pages.ts";
 import { sourcePages } from "../../site/raft/sources.ts";
+import { ROOT } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const repository = () =>
@@ -52,6 +55,8 @@ describe("a link", () => {
     ["docs/one.md", "../src/raft/README.md", "../raft/index.html"],
     ["docs/one.md", "../examples/27-raft/raft.go", "../examples/27-raft.html"],
     ["docs/one.md", "../bench/README.md", undefined],
+    ["docs/one.md", "extras/store.md#limits", "../guides/store.html#limits"],
+    ["docs/extras/store.md", "../one.md", "../guides/one.html"],
   ])("from %s to %s leads to %s", (from, href, address) => {
     expect(siteLinks(repository())(from, href)).toBe(address);
   });
@@ -62,4 +67,15 @@ describe("a link", () => {
     expect(pages.map(({ file }) => file)).toEqual(["guides/index.html", "guides/one.html"]);
     expect(pages[1]?.body).toContain('href="../paper.html#speed"');
   });
+});
+
+it("the index of the guides has those of docs/extras as extras, and all others as core", () => {
+  const [index] = guidePages(ROOT, siteLinks(ROOT));
+  const [core = "", extras = ""] = index?.body.split("<h2>Extras</h2>") ?? [];
+  expect(core.match(/<h2>(?!Core).*?</g)).toBeNull();
+  expect(extras.match(/(?<=href=")[\w-]+(?=\.html)/g)?.sort()).toEqual(
+    readdirSync(join(ROOT, "docs/extras"))
+      .map((name) => name.replace(/\.md$/, ""))
+      .sort(),
+  );
 });
