@@ -17,8 +17,14 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 /** The folder of the compiled sources. */
 export const compiledRoot: string = join(root, "node_modules/.cache/goroutine-kit");
 
-/** The library, and the tests whose files run on worker threads. */
-const folders = ["src", "test/parallel", "test/threading", "test/workers"];
+/** The library, and the tests whose files run on worker threads or in processes. */
+const folders = [
+  "src",
+  "test/runtime/private-parts",
+  "test/parallel",
+  "test/threading",
+  "test/workers",
+];
 /** Not compiled: these tests plant bugs in copies of the TypeScript sources, and start no threads. */
 const excluded = "test/workers/model";
 

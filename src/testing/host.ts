@@ -76,8 +76,8 @@ export function unlistedWork(): Unlisted[] {
   const dns = node.getBuiltinModule("node:dns");
   const queries = Object.keys(dns).filter((name) => /^(resolve|reverse)/.test(name));
   // The base class of all compression streams.
-  let zlib: object = node.getBuiltinModule("node:zlib").Gzip.prototype;
-  while (!Object.hasOwn(zlib, "_transform")) zlib = Object.getPrototypeOf(zlib);
+  let zlib: object | null = node.getBuiltinModule("node:zlib").Gzip.prototype;
+  while (zlib !== null && !Object.hasOwn(zlib, "_transform")) zlib = Object.getPrototypeOf(zlib);
   return [
     {
       kind: "a socket",
@@ -105,7 +105,7 @@ export function unlistedWork(): Unlisted[] {
       .flatMap((on) => [on, on.Resolver.prototype])
       .map((on) => ({ kind: "DNS", on, names: queries })),
     { kind: "vm.measureMemory", on: node.getBuiltinModule("node:vm"), names: ["measureMemory"] },
-    { kind: "zlib", on: zlib, names: ["_transform"] },
+    { kind: "zlib", on: zlib ?? undefined, names: ["_transform"] },
     {
       kind: "crypto",
       on: crypto,

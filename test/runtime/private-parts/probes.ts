@@ -1,0 +1,343 @@
+// A probe for each row of src/runtime/platform/README.md. Each runs in a process of its own, with its part present or
+// hidden, and returns what a program sees. It imports the package only after it has hidden the part.
+
+import { once } from "node:events";
+import { stat } from "node:fs";
+import { createServer as createHttpServer, request } from "node:http";
+import { type AddressInfo, BlockList, connect, createServer, Socket } from "node:net";
+import { finished } from "node:stream";
+import { runInThisContext } from "node:vm";
+import { Worker } from "node:worker_threads";
+import { createGzip } from "node:zlib";
+import { hideMember, hideSymbols } from "./hiding.ts";
+
+export interface Probe {
+  run(isHidden: boolean): Promise<string>;
+  /** The output of the process with the part, and without it. */
+  readonly present: RegExp;
+  readonly hidden: RegExp;
+}
+
+const { setImmediate, clearImmediate, setTimeout } = globalThis;
+const ignore = () => {};
+
+/** Lets the event loop pass its phase of immediates, which lies between I/O and timers, without using one. */
+async function passImmediates(): Promise<void> {
+  await new Promise((resolve) => stat(".", resolve));
+  await new Promise((resolve) => setTimeout(resolve, 1));
+}
+
+const kept: unknown[] = [];
+
+/** Adds a listener by `listen` to a context that nothing refers to, keeps the result, and cancels the parent. */
+async function cancelUnreferenced(
+  listen: (signal: AbortSignal, listener: () => void) => unknown,
+): Promise<string> {
+  const { background, contextFromSignal, withCancel } = await import("goroutine-kit/context");
+  const { collectGarbage } = await import("../garbage.ts");
+  const [parent, cancel] = withCancel(background());
+  let outcome = "missed";
+  const unreferenced = () => contextFromSignal(new AbortController().signal, parent).signal;
+  kept.push(listen(unreferenced(), () => (outcome = "heard")));
+  await collectGarbage();
+  await collectGarbage();
+  cancel();
+  return outcome;
+}
+
+function timeoutProbe(description: string, makeSignal: () => AbortSignal): Probe {
+  return {
+    async run(isHidden) {
+      if (isHidden) hideSymbols(new RegExp(description));
+      const { chan, main } = await import("goroutine-kit");
+      return await new Promise((resolve) => {
+        main(() =>
+          chan()
+            .recv(makeSignal())
+            .then(ignore, () => resolve("timed out")),
+        );
+      });
+    },
+    present: /^timed out$/,
+    hidden: /deadlock/,
+  };
+}
+
+/** Simulates a program that calls `start` and then sleeps. Returns the first line of its error. */
+async function simulateAfter(start: () => unknown): Promise<string> {
+  const { simulate } = await import("goroutine-kit/testing");
+  const { sleep } = await import("goroutine-kit");
+  const program = async () => {
+    start();
+    await sleep(1000);
+  };
+  return await simulate(1, program).then(
+    () => "passed",
+    (error: Error) => `${error.name}: ${error.message.split("\n")[0]}`,
+  );
+}
+
+async function listening<S extends ReturnType<typeof createServer>>(server: S): Promise<number> {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+async function connectedSocket(): Promise<Socket> {
+  const socket = connect(await listening(createServer()), "127.0.0.1");
+  await once(socket, "connect");
+  return socket;
+}
+
+async function throughSharedChannel(value: unknown): Promise<unknown> {
+  const { sharedChan } = await import("goroutine-kit/parallel");
+  const channel = sharedChan<never>(1);
+  await channel.send(value as never);
+  return await channel.recv();
+}
+
+/** The probes, by the first name in their row. */
+export const probes: Readonly<Record<string, Probe>> = {
+  addEventListener: {
+    run: (isHidden) =>
+      cancelUnreferenced((signal, listener) => {
+        const { addEventListener } = isHidden ? EventTarget.prototype : signal;
+        addEventListener.call(signal, "abort", listener);
+      }),
+    present: /^heard$/,
+    hidden: /^missed$/,
+  },
+  kDependantSignals: {
+    run(isHidden) {
+      if (isHidden) hideSymbols(/kDependantSignals/);
+      return cancelUnreferenced((signal, listener) => {
+        const derived = AbortSignal.any([signal]);
+        derived.addEventListener("abort", listener);
+        return derived;
+      });
+    },
+    present: /^heard$/,
+    hidden: /^missed$/,
+  },
+  kTimeout: timeoutProbe("kTimeout", () => AbortSignal.timeout(500)),
+  // Later versions of Node also copy `kTimeout` to such a signal.
+  kSourceSignals: timeoutProbe("kSourceSignals|kTimeout", () => {
+    const timeout = AbortSignal.timeout(500);
+    // Node 20 collects a timeout that only `any` refers to.
+    timeout.addEventListener("abort", ignore);
+    return AbortSignal.any([timeout]);
+  }),
+  "process.kill": {
+    async run(isHidden) {
+      if (isHidden) Object.defineProperty(process, "kill", { writable: false });
+      const { listenForSignals } = await import("../../../src/runtime/platform/signals.ts");
+      setInterval(ignore, 1000);
+      return await new Promise((resolve) => {
+        const stop = listenForSignals(["SIGTERM"], () => {
+          stop();
+          process.stdout.write("caught\n", () => {
+            process.kill(process.pid, "SIGTERM");
+            resolve("ignored");
+          });
+        });
+        process.kill(process.pid, "SIGTERM");
+      });
+    },
+    present: /^caught$/,
+    hidden: /^caught\nignored$/,
+  },
+  _writev: {
+    async run(isHidden) {
+      const source = `(async () => {
+        const { hideMember } = await import(${JSON.stringify(import.meta.resolve("./hiding.js"))});
+        if (${isHidden}) hideMember(process.stdout, "_writev");
+        await import(${JSON.stringify(import.meta.resolve("../../../src/runtime/platform/output.js"))});
+        process.stdout.write("one");
+        process.stdout.write("two");
+        require("node:worker_threads").parentPort.postMessage(process.stdout.writableLength);
+      })();`;
+      const boot = `globalThis[Symbol.for("goroutine-kit/start-data")] = {};`;
+      const worker = new Worker(boot + source, { eval: true, stdout: true });
+      const [waitingBytes] = await once(worker, "message");
+      return waitingBytes === 0 ? "sent" : "waits";
+    },
+    present: /^sent$/,
+    hidden: /^waits$/,
+  },
+  socket: {
+    async run(isHidden) {
+      const { streamOpener } = await import("../../../src/runtime/stream-iterators.ts");
+      const server = createHttpServer((incoming, response) => {
+        if (isHidden) Object.defineProperty(incoming, "socket", { writable: false });
+        const body = streamOpener(incoming)?.();
+        body?.return?.().then(() => response.end(), console.error);
+      });
+      const outgoing = request({ host: "127.0.0.1", port: await listening(server), method: "PUT" });
+      outgoing.write("the start of a body");
+      return await once(outgoing, "response").then(
+        () => "answered",
+        (error: NodeJS.ErrnoException) => String(error.code),
+      );
+    },
+    present: /^answered$/,
+    hidden: /^ECONNRESET$/,
+  },
+  onerror: {
+    async run(isHidden) {
+      const { listenForErrors } = await import("../../../src/interop/error-listeners.ts");
+      const socket = new Socket();
+      finished(socket, ignore);
+      for (const listener of isHidden ? socket.listeners("error") : [])
+        Object.defineProperty(listener, "name", { value: "renamed" });
+      return await new Promise((resolve) => {
+        listenForErrors(socket, (_, isTaken) => resolve(isTaken ? "taken" : "to be reported"));
+        socket.destroy(new Error("broken"));
+      });
+    },
+    present: /^to be reported$/,
+    hidden: /^taken$/,
+  },
+  getOwnPropertySymbols: {
+    async run(isHidden) {
+      let outcome = "keeps the process alive";
+      class DenoWorker {
+        postMessage = ignore;
+        [Symbol(isHidden ? "setRef" : undefined)](isRef: boolean): void {
+          if (!isRef) outcome = "lets the process end";
+        }
+      }
+      const start = () => new DenoWorker();
+      Object.assign(globalThis, { Deno: {}, [Symbol.for("goroutine-kit/start-worker")]: start });
+      const { startHost } = await import("../../../src/workers/platform/host.ts");
+      startHost({} as never, "worker", ignore);
+      return outcome;
+    },
+    present: /^lets the process end$/,
+    hidden: /^keeps the process alive$/,
+  },
+  postMessage: {
+    async run(isHidden) {
+      const { watchOtherEnd } = await import("../../../src/workers/platform/node.ts");
+      const { port1, port2 } = new MessageChannel();
+      const post = port1.postMessage.bind(port1);
+      const postWithoutResult = (message: unknown) => {
+        post(message);
+      };
+      if (isHidden) port1.postMessage = postWithoutResult;
+      const hasEnded = watchOtherEnd(port1);
+      if (hasEnded()) return "ended too early";
+      port2.close();
+      await once(port2 as unknown as EventTarget, "close");
+      return hasEnded() ? "ended" : "not noticed";
+    },
+    present: /^ended$/,
+    hidden: /^not noticed$/,
+  },
+  messaging_: {
+    async run(isHidden) {
+      if (isHidden) hideSymbols(/^messaging_/);
+      const received = await throughSharedChannel(new BlockList());
+      return (received as object).constructor.name;
+    },
+    present: /BlockList$/,
+    hidden: /^Object$/,
+  },
+  latin1Slice: {
+    async run(isHidden) {
+      for (const name of isHidden ? ["latin1Slice", "latin1Write", "ucs2Slice", "ucs2Write"] : [])
+        hideMember(Buffer.prototype, name);
+      const value = ["é".repeat(10_000), "\ud800€".repeat(10_000), new Uint8Array(10_000).fill(7)];
+      const received = await throughSharedChannel(value);
+      return JSON.stringify(received) === JSON.stringify(value) ? "equal" : "changed";
+    },
+    present: /^equal$/,
+    hidden: /^equal$/,
+  },
+  _tickCallback: {
+    async run(isHidden) {
+      if (isHidden) hideMember(process, "_tickCallback");
+      let inProcess = "";
+      process.on("unhandledRejection", () => (inProcess = ", then unhandled in the process"));
+      const outcome = await simulateAfter(() => Promise.reject(new Error("lost")));
+      await passImmediates();
+      return outcome + inProcess;
+    },
+    present: /^UnhandledRejectionError/,
+    hidden: /^passed, then unhandled in the process$/,
+  },
+  _handle: {
+    async run(isHidden) {
+      const socket = await connectedSocket();
+      if (isHidden) hideMember(socket, "_handle");
+      return await simulateAfter(() => socket.write("hello"));
+    },
+    present: /^RealIOError.*a socket/,
+    hidden: /^passed$/,
+  },
+  _write: {
+    async run(isHidden) {
+      const socket = await connectedSocket();
+      for (const name of isHidden ? ["_write", "_writev", "_final", "_destroy"] : [])
+        hideMember(Socket.prototype, name);
+      return await simulateAfter(() => socket.end("hello"));
+    },
+    present: /^RealIOError.*a socket/,
+    hidden: /^passed$/,
+  },
+  _transform: {
+    async run(isHidden) {
+      const gzip = createGzip();
+      if (isHidden) {
+        // Only this stream keeps the method.
+        gzip._transform = gzip._transform.bind(gzip);
+        for (let on = Object.getPrototypeOf(gzip); on !== null; on = Object.getPrototypeOf(on))
+          Reflect.deleteProperty(on, "_transform");
+      }
+      return await simulateAfter(() => gzip.write("hello"));
+    },
+    present: /^RealIOError.*zlib/,
+    hidden: /^passed$/,
+  },
+  _idlePrev: {
+    async run(isHidden) {
+      if (isHidden) hideMember(Object.getPrototypeOf(setImmediate(ignore)), "_idlePrev");
+      return await simulateAfter(() => setImmediate(ignore));
+    },
+    present: /^RealIOError.*Immediate/,
+    hidden: /^passed$/,
+  },
+  FSReqCallback: {
+    async run(isHidden) {
+      const resources = process.getActiveResourcesInfo.bind(process);
+      if (isHidden) process.getActiveResourcesInfo = () => resources().map((name) => `New${name}`);
+      return await simulateAfter(() => stat(".", ignore));
+    },
+    present: /^RealIOError.*FSReqCallback/,
+    hidden: /^passed$/,
+  },
+  "node:internal/deps/undici": {
+    // Stands in for the first `new Response()`, which compiles in this way only on some versions of Node.
+    run(isHidden) {
+      const filename = isHidden ? "node:internal/http" : "node:internal/deps/undici/undici";
+      const source = "() => WebAssembly.compile(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]))";
+      return simulateAfter(runInThisContext(source, { filename }) as () => unknown);
+    },
+    present: /^passed$/,
+    hidden: /^RealIOError.*WebAssembly/,
+  },
+  _destroyed: {
+    async run(isHidden) {
+      let handle = {};
+      await simulateAfter(() => (handle = globalThis.setImmediate(ignore)));
+      await passImmediates();
+      if (isHidden) Reflect.deleteProperty(Object.getPrototypeOf(handle), "_destroyed");
+      clearImmediate(handle as NodeJS.Immediate);
+      let outcome = "stalls";
+      setImmediate(() => (outcome = "runs"));
+      await passImmediates();
+      return outcome;
+    },
+    present: /^runs$/,
+    // Node 24 and later ignore a handle that is not their own anyway.
+    hidden: String(clearImmediate).includes("_onImmediate ||") ? /^runs$/ : /^stalls$/,
+  },
+};
