@@ -91,9 +91,10 @@ const PAIRS: readonly Pair[] = [
   { one: "go-os-threads", other: "go-mutex" },
   { one: "go-os-threads", other: "python" },
   { one: "python-asyncio", other: "python-queue" },
-  { one: "go-rules", other: "python-rules" },
-  { one: "go-rules", other: "go" },
-  { one: "python-rules", other: "python-asyncio" },
+  // The collector's pauses are much of the rules' time, so their median latency says little about the clients in flight.
+  { one: "go-rules", other: "python-rules", isSameJob: true },
+  { one: "go-rules", other: "go", isSameJob: true },
+  { one: "python-rules", other: "python-asyncio", isSameJob: true },
 ];
 
 /** The languages that can spread a cluster over cores. */
