@@ -141,6 +141,9 @@ export function withDeadlineCause(
  * As `withDeadline`, with a deadline `timeoutMs` milliseconds from now, whatever happens to the system's clock. If that
  * is 0 or negative, the context has ended already.
  *
+ * Prefer it to `AbortSignal.any([AbortSignal.timeout(ms), signal])`, whose timeout Node 20 may garbage-collect before
+ * it fires.
+ *
  * @throws {DurationError} if `timeoutMs` is not a number.
  * @throws {NilParentError} if `parent` is null or undefined.
  *
@@ -368,6 +371,8 @@ export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopF
  * Ctrl-C does. Launchers such as npm forward a copy of SIGINT, SIGTERM and SIGHUP, so for half a second after one of
  * these, the same signal from another process does not end this one even then. One that the program sends itself with
  * `process.kill` does. Browsers and worker threads receive no signals.
+ *
+ * If the shutdown blocks the thread within that half second, later signals are ignored too, until it waits again.
  *
  * @param signals their names; `"SIGINT"` and `"SIGTERM"` by default.
  * @throws {RangeError} if a name is not that of a signal which a process can catch.

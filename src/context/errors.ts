@@ -27,7 +27,13 @@ export class DeadlineExceededError extends Error {
   }
 }
 
-/** The result of `err()` after a context's deadline has passed. */
+/**
+ * The result of `err()` after a context's deadline has passed.
+ *
+ * All contexts share this object and `Canceled`, so wrap them instead of changing them. A change is undone before the
+ * next context returns the error, but requests that handle it at the same time see each other's changes. Freezing it,
+ * or adding a read-only property that cannot be deleted, is permanent.
+ */
 export const DeadlineExceeded: DeadlineExceededError = sharedByCopies(
   "DeadlineExceeded",
   () => new DeadlineExceededError(),
@@ -96,6 +102,9 @@ export function restore(error: Error): void {
  * The platform's errors count too: a `TimeoutError` is `DeadlineExceeded`, and an `AbortError` is `Canceled` unless a
  * deadline has caused it. So use this instead of `error === DeadlineExceeded`, which is false for Node's own functions.
  * `errorIs(error, ctx.err())` tells whether the end of `ctx` explains the error; it is false until `ctx` has ended.
+ *
+ * A `CanceledError`, such as that of axios, counts like an `AbortError`. The RateDeadlineError of a rate limiter is
+ * `DeadlineExceeded`.
  */
 export function errorIs(error: unknown, target: unknown): boolean {
   // The result of `ctx.err()` for a context that has not ended.

@@ -71,6 +71,8 @@ export interface ReadableOptions {
  * the stream does not change the channel; others may receive from it. The stream of a pipeline is stopped, as by
  * leaving a loop, and its error becomes that of the result.
  *
+ * Cancelling loses no value of a `chan`. A shared channel can lose the one that is on its way to a pending read.
+ *
  * @throws {NotAChannelError} if `ch` is not a channel.
  */
 export function toReadableStream<T>(

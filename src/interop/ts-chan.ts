@@ -185,6 +185,8 @@ function removeLast(queue: WaitQueue, callback: unknown): void {
  * Returns a receive from a channel of ts-chan (or of any library with its protocol), for `select` and for generator
  * goroutines.
  *
+ * A select that mixes such cases with shared channels throws a MixedSelectError.
+ *
  * @throws {NotAChannelError} if `from` has no receiver.
  */
 export function recvFrom<T>(from: object): RecvCase<T> {

@@ -40,6 +40,13 @@ export interface ParallelFunction<A extends unknown[], R> {
    * others wait their turn. If earlier such calls have left goroutines on that worker, it is terminated only once
    * these have ended or cannot run.
    *
+   * Cancelling a call that has not begun only removes it. Otherwise the goroutines that it has started end with its
+   * worker. Workers are reused, and a process can start 65,535 in all. Workers can call `until` too.
+   *
+   * Leftover goroutines keep their worker occupied, so later calls get new workers until there are twice GOMAXPROCS.
+   * After that, a call shares a worker with them. Cancelling such a call rejects at once. If its function then blocks
+   * those goroutines for five seconds, the worker is terminated anyway, with a warning.
+   *
    * @throws (as a rejection) the reason of `cancel` once that ends.
    */
   until(cancel: Cancel, ...args: A): Promise<R>;
@@ -53,6 +60,26 @@ export interface ParallelFunction<A extends unknown[], R> {
  * module to find the function, so its other top-level code runs on every worker too, and each worker has its
  * own copy of the module's variables. Put startup code in `main(...)`, which does nothing on workers, or
  * behind `if (isMainThread)`.
+ *
+ * Workers see the program's `process.argv`. Only `process.argv[1]` differs while they import modules, so a script that
+ * compares it with its own path does not start again there.
+ *
+ * An error arrives with its name, message, stack, code, cause and own properties, and keeps a standard class.
+ * `Canceled` and `DeadlineExceeded` are the same on every thread. Properties that cannot be copied are left out. If the
+ * `cause` cannot be copied, a thrown error has a description in its place, and sending the error as a value throws a
+ * CannotCrossError.
+ *
+ * A loop that never awaits sees the end of a context that it has received, or derived from one, through `ctx.err()`,
+ * `ctx.done()` and `ctx.signal.aborted`. It also sees a timeout that it has set itself. The deadline of a received
+ * context is kept by the thread that made it, so it is late while that thread is blocked.
+ *
+ * The main thread hands over transferred ports, and transferred buffers of more than 64 KiB in all. So such a call
+ * cannot begin while the main thread computes. A SharedMemoryError for a result that did not fit means that the
+ * function has run.
+ *
+ * A goroutine that a call starts lives on after the call, and keeps a surplus worker from being ended. Timers, sockets
+ * and promises outside goroutines do not. When a worker dies, calls that had not begun run on another one. If three
+ * workers die while they import the module of a call, that call fails too.
  *
  * @param module `import.meta.url`, or `__filename` in a CommonJS module. In a bundle, an id of the form
  *   `#name` that is unique to this function; see `goroutine-kit/worker`.

@@ -44,6 +44,8 @@ export interface BroadcastOptions {
    * For readers that come and go. The source starts at once and outlives the last reader, until it ends or the broadcast
    * is stopped or cancelled. Values that come while nobody has subscribed are dropped, so the source should be one that
    * waits for events, such as a channel. False by default.
+   *
+   * If the source fails while nobody has subscribed, its error goes to the observers.
    */
   readonly keepOpen?: boolean | undefined;
   /** Ends the broadcast, like the argument `cancel`. If both are given, either does. */

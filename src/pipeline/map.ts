@@ -19,9 +19,16 @@ export interface MapOptions {
   /**
    * If false, a call that fails is skipped and cancels nothing. After the last result, the stream throws a MapError with
    * all errors. True by default.
+   *
+   * The errors are kept until the end, so with an endless source, catch them in your function. If the stream is stopped
+   * or cancelled, they go to the observers.
    */
   readonly stopOnError?: boolean | undefined;
-  /** Ends the stream, like the argument `cancel`. If both are given, either does. */
+  /**
+   * Ends the stream, like the argument `cancel`. If both are given, either does.
+   *
+   * Any object with a `signal` can be the argument `cancel`, so unknown fields of that argument cause no warning.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -31,6 +38,11 @@ const OPTIONS = ["limit", "stopOnError", "signal"];
  * The function that `map` calls: async, a generator function or a plain one. `ctx` ends when another call has failed
  * or the result is no longer wanted: pass it to everything that waits, `fetch(url, ctx)` included. Success does not end it.
  * A Response that was received can be read even if a later call fails or the loop is left.
+ *
+ * After success, `ctx` still ends with the context that was given to `map`. That holds while the result is reachable,
+ * or a stream or a Response in one of its fields. Beyond that, it holds for the latest 1,000 calls whose signal has a
+ * listener, since many clients never remove theirs. Listeners on a worker thread are not seen, nor, outside Node, those
+ * of `fetch` and `AbortSignal.any`.
  */
 export type Mapper<T, R> = (
   value: T,
@@ -48,6 +60,9 @@ export type Mapper<T, R> = (
  *
  * If they are taken one by one, `fn` is called at most `2 * limit` values ahead of the receiver. The first error
  * cancels the other calls and, once they have ended, is thrown to the receiver.
+ *
+ * The stream also waits for calls that ignore their context, and so does leaving the loop. Errors that it does not
+ * throw go to the observers.
  *
  * @param cancel ends the stream: the calls are cancelled, and the results fail with the signal's reason.
  * @throws {ConcurrencyError} if `limit` is neither a whole number from 1 nor Infinity.

@@ -42,7 +42,13 @@ function nowNs(): number {
   return Math.round(now() * NANOSECONDS_PER_MS);
 }
 
-/** Limits how often events happen. Ask it before each event, by `allow`, `reserve` or `wait`. */
+/**
+ * Limits how often events happen. Ask it before each event, by `allow`, `reserve` or `wait`.
+ *
+ * It allows up to `burst + perSecond * t` events in `t` seconds. When a wait is cancelled, those behind it may go
+ * earlier. After the event loop was blocked, the overdue waiters do not all go at once: only the events of 20 ms do, or
+ * one burst if that is more.
+ */
 export class RateLimiter {
   #perSecond: number;
   #burst: number;
@@ -77,7 +83,12 @@ export class RateLimiter {
     this.#tokens = burst;
   }
 
-  /** The number of events allowed a second. A change applies to those who wait, but not to earlier reservations. */
+  /**
+   * The number of events allowed a second. A change applies to those who wait, but not to earlier reservations.
+   *
+   * Infinity lets all waiters go, and 0 pauses them. During a pause, callers use up the tokens that are left, and then
+   * wait until it ends or their deadline has passed.
+   */
   get perSecond(): number {
     return this.#perSecond;
   }

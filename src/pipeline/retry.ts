@@ -62,6 +62,8 @@ const OPTIONS = [
  * The function that `retry` calls: async, a generator function or a plain one. The first attempt is 1. `ctx` ends with
  * the caller's context, after `attemptTimeoutMs`, and when the attempt has failed. Success lifts the timeout and does not
  * end it, so a Response can be read afterwards.
+ *
+ * After success, `ctx` follows the caller's context within the same limits as that of a `Mapper`.
  */
 export type Attempt<T> = (
   attempt: number,

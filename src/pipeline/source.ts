@@ -24,7 +24,7 @@ import { Cancellation } from "./cancelling.ts";
 import { SourceError } from "./errors.ts";
 import { type Input, type Output, Stream } from "./stream.ts";
 
-/** The input of a stream: a channel, another stream, an array, any iterable or async iterable. */
+/** The input of a stream: a channel, another stream, or any iterable or async iterable, also of promises. */
 export type Source<T> = Iterable<T | PromiseLike<T>> | AsyncIterable<T>;
 
 /**

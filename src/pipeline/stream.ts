@@ -88,6 +88,13 @@ function endWith(ctx: Context, queue: WaitQueue): void {
  * It starts with the first receive. It ends when there are no more values, when it fails, when its context ends, or
  * when the receiver stops it: by leaving a `for await` loop, by `stop()`, or by `using` at the end of the block. Its
  * goroutines are cancelled then, and its sources released. If it failed, every receive throws the error.
+ *
+ * To release a source, the stream returns an iterator, destroys a Node stream, cancels a Web stream or stops another
+ * stream. A channel stays open. Leaving the loop and `await using` wait until that is done, and throw if it fails. They
+ * do not wait for a source in the middle of a read, which might never end.
+ *
+ * A stream runs in the async context in which it was made. It lets timers and I/O run after a millisecond, or after
+ * about 16 calls of your function if those take longer.
  */
 export class Stream<T>
   implements RecvChan<T>, PromiseLike<T[]>, Disposable, AsyncDisposable, ForeignChannel<T>

@@ -58,6 +58,12 @@ export interface GroupOptions {
    * Decides whether an error that a goroutine throws after the group's context has ended is a cancellation, which may be
    * dropped, or a failure. It replaces the default test, which goes by names and codes. It is not asked about
    * `ctx.err()` itself. If it throws, the error is a failure, and what it has thrown goes to the observers.
+   *
+   * For the default test, a timeout is a failure until the context has ended, and a SuppressedError is a cancellation
+   * only if both of its errors are. The group prints a warning if it drops one of these:
+   * - a timeout that the end of its context does not explain, unless a client has reported it as a plain abort;
+   * - a cause that nobody has read with `cause(ctx)`;
+   * - an AggregateError with a real failure in it.
    */
   readonly isCancellation?: ((error: unknown) => boolean) | undefined;
 }
@@ -182,6 +188,9 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   /**
    * Cancels the group's context, if it has one, and waits until its goroutines have ended. `await using _ = group` does
    * so at the end of the block, however that is left. Call `wait` in the block to let them finish their work.
+   *
+   * A Group made with `new` has no context, so it only waits. If the block throws too, JavaScript joins both errors in
+   * a SuppressedError.
    *
    * @throws (as a rejection) the first error in the group that is no cancellation, unless `wait` has thrown it. That
    *   includes an error of a goroutine that cleans up after it was cancelled.

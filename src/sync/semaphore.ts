@@ -33,6 +33,8 @@ const LOCK_OPTIONS = ["weight", "priority"];
 /**
  * A weighted semaphore, Go's semaphore.Weighted: limits how much of a resource is in use at a time.
  *
+ * `withLock` can give a request a priority. A SharedSemaphore has no priorities, and no `held`, `waiting` or `resize`.
+ *
  * @example
  * ```ts
  * const slots = new Semaphore(2);

@@ -51,6 +51,8 @@ export type Result<V> =
 /**
  * A class of work in which duplicate calls are suppressed: concurrent calls with the same key run only once.
  *
+ * If a call fails after all its callers have left, its error goes to the observers.
+ *
  * @example
  * ```ts
  * const group = new singleflight.Group<string, number>();

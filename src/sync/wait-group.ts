@@ -76,6 +76,8 @@ export class WaitGroup implements WaitedOn {
    * Go 1.25's WaitGroup.Go. An error that escapes `fn` is a panic. The counter then stays as it is, so that
    * `wait` does not return as if everything had finished.
    *
+   * A goroutine of the group may start further ones, and `wait` waits for those too.
+   *
    * @throws {NotAFunctionError} if `fn` is not a function.
    */
   go<A extends unknown[]>(fn: (...args: A) => GoroutineBody, ...args: A): void {

@@ -26,7 +26,13 @@ export type Seeds = number | { readonly from: number; readonly to: number } | It
 export interface Exploration {
   /** The number of seeds tried. */
   readonly seeds: number;
-  /** The different results, by their text (JSON if possible), in the order of their first occurrence. */
+  /**
+   * The different results, by their text (JSON if possible), in the order of their first occurrence.
+   *
+   * A string is its own text. The text is more exact than JSON where that would hide something, as in a Map, a Set or
+   * an Error, or where two results would share it, as `1` and `"1"` would. The order of properties, keys and elements
+   * counts; private fields and the stacks of errors do not.
+   */
   readonly outcomes: ReadonlyMap<string, Occurrences>;
   /** The number of steps under the given seeds. */
   readonly steps: number;
@@ -51,6 +57,26 @@ const STEPS_PER_RUN = 20;
 /**
  * Simulates `fn` under each of `seeds`, and counts the different results. About a seventh as many runs follow, at least
  * five: in which goroutines interleave at plain awaits, in the order of a real run, and to check that a seed replays.
+ *
+ * A plain await is one of a promise that is no operation of this package. The kinds of run have their own seeds:
+ * - Below 2 ** 32: any ready goroutine may run after each operation, and then runs through its plain awaits.
+ * - From 10 billion, one run for every 8 seeds: a goroutine may also run during the plain awaits of others.
+ * - From 20, 30 and 40 billion, one run for every 50 seeds and at least three: the order of a real run on an idle
+ *   machine. The program is called from a goroutine, a promise job or a callback, which decides whether goroutines,
+ *   promise jobs or ticks run first. A test that awaits a program usually calls it from a promise job.
+ *
+ * For more runs of one kind, give seeds of its range: `explore({ from: 1e10, to: 1e10 + 999 }, fn)`. A failing run of
+ * more than 5,000 steps is neither shrunk nor listed. Livelocks and runs in the real order are listed, but not shrunk.
+ *
+ * A package may remember a timer that the end of a run has dropped, and not start it again. So a run that drops a new
+ * kind of timer is repeated. If the repetition does not start that timer, these rules apply:
+ * - A timeout is fired once a run has lasted long enough to reach it, and at the end of every later run. One that no
+ *   run reaches, such as a watchdog, never fires.
+ * - An interval, or a timeout that restarts itself or throws, stays dropped and causes a warning. It may be a harmless
+ *   sweeper, or update a cached clock.
+ *
+ * This check sees only the `setTimeout` and `setInterval` of the exploration's own runs. If other code has started the
+ * package's timer before, reset the package, or explore in a file of its own.
  *
  * @throws {ExploreError} (like all, as a rejection) for the first seed that fails, with a shrunk schedule; its `cause`
  * is what `simulate` throws for that seed. {NotRepeatableError} if a run depends on earlier ones; {SeedsError} if `seeds` is

@@ -18,6 +18,8 @@ export interface SimulateOptions {
    * is ready, so no timer fires while one is running. With more, each step takes a random time up to that, so that
    * timers race with running code as they do in reality. In half of all runs the event loop also wakes late, by up to
    * three times that. Recommended for programs with timers, with a small fraction of their durations.
+   *
+   * The delays add up, so 500 waits of 1 ms can lose against a timeout of 505 ms, as they do in reality.
    */
   readonly stepMs?: number | undefined;
   /**
@@ -28,7 +30,12 @@ export interface SimulateOptions {
   readonly leaks?: "abandon" | "fail" | undefined;
   /** Called with each line of the transcript, one for each step. The same seed gives the same lines, to the byte. */
   readonly transcript?: LineWriter | undefined;
-  /** Ends the call, which rejects with the signal's reason: between two runs, or while a run waits for `external`. */
+  /**
+   * Ends the call, which rejects with the signal's reason: between two runs, or while a run waits for `external`.
+   *
+   * Without it, an exploration that a test runner has given up goes on in the background, and alternates with those of
+   * later tests. Only an `external` that never ends holds these up.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -28,7 +28,20 @@ import { following, parseSwitches, seeded } from "./switches.ts";
  *
  * Create channels and locks inside `fn`: those made outside keep their state from run to run. The platform's
  * timers, clocks and `Math.random` are virtual too, except in a browser. Real I/O never ends in a simulation; see
- * `external`. Concurrent calls take turns.
+ * `external`. Concurrent calls run one after another.
+ *
+ * These are virtual: the timer globals, `node:timers`, `node:timers/promises`, `AbortSignal.timeout`, `Date`,
+ * `performance.now`, `process.hrtime` and `process.uptime`. Time starts at midnight UTC on 1 January 2000. A loop that
+ * polls with `setImmediate` or `Date.now()` slowly moves it. Promise jobs, ticks, immediates and timeouts of equal
+ * delay keep their order. Timeouts of different delays that are due at the same instant fire in either order.
+ *
+ * Fake timers that were installed before the run return after it. Those that `fn` installs replace the virtual timers,
+ * so only `fn` advances them; a run that fails removes them. `vi.waitFor`, `vi.waitUntil` and `expect.poll` use real
+ * timers, and so fail the run.
+ *
+ * When `fn` has returned, pending immediates and timeouts of 0 ms still fire, and those that they start, eight levels
+ * deep. They cannot fail the run. So a package that batches its work behind an immediate still works afterwards. A run
+ * that has nothing to wait for but 10,000 unreferenced timers in a row counts as a deadlock.
  *
  * @param seed a whole number from 0 to 4,294,967,295, or a seed that `explore` has named.
  * @throws {DeadlockError} (like all, as a rejection) if all goroutines wait and no timer is left; {PanicError} if an
@@ -98,6 +111,9 @@ export async function checkAndRun<T>(
  * has settled, and no virtual time passes, so the schedule does not depend on how long that takes. `what`, and all
  * that it awaits, has the platform's real timers and clocks. Outside a simulation it only calls `what`.
  *
+ * Since the simulation stands still, `what` must not wait for `sleep`, a channel or a timer of the run, and concurrent
+ * tests must not use goroutines meanwhile.
+ *
  * @throws what `what()` throws or rejects with.
  */
 export function external<T>(what: () => PromiseLike<T>): PromiseLike<T> {
@@ -109,6 +125,10 @@ export function external<T>(what: () => PromiseLike<T>): PromiseLike<T> {
  * Loads a module that saves timer or clock functions at its import, as bluebird does, so that it has virtual ones in
  * simulations and real ones outside: `await preload(() => import("bluebird"))`. It must be the module's first import.
  * Works outside a simulation and inside one.
+ *
+ * Without `preload`, a saved timer causes a RealIOError or a DeadlockError, and a saved clock silently shows the real
+ * time. In your own code, look the function up at each call, or import it by name from `node:timers` (not in Jest's ES
+ * modules).
  *
  * @throws (as a rejection) what `load()` throws or rejects with; {ProgramError} if it is not a function.
  */

@@ -46,6 +46,9 @@ export function currentTime(): number {
 /**
  * Returns the milliseconds since the Unix epoch, with a fraction. It catches up with `Date.now()` after a sleep of the
  * machine, but never goes back: if the system's clock is set back, it stays ahead. Measure durations with `since`.
+ *
+ * While it is ahead, `withDeadline(ctx, now() + ms)` and `until(ctx.deadline())` are off by as much, and print a
+ * warning. `withTimeout(ctx, ms)` and `ctx.deadline() - Date.now()` are always right.
  */
 export function now(): number {
   isUsed = true;
