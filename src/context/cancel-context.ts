@@ -54,7 +54,7 @@ const NO_PARENTS: readonly CancelContext[] = [];
 export class CancelContext extends DerivedContext {
   #err: Error | undefined = undefined;
   #cause: unknown = undefined;
-  /** Whether `err` has returned its error. */
+  /** True if `err` has returned its error. */
   #isErrRead = false;
   #poll: Poll | null = null;
   #done: Channel<never> | null = null;
@@ -103,7 +103,7 @@ export class CancelContext extends DerivedContext {
     return err;
   }
 
-  /** Whether it has ended, as far as this thread has noticed. */
+  /** True if it has ended, as far as this thread has noticed. */
   get hasEnded(): boolean {
     return this.#err !== undefined;
   }
@@ -206,7 +206,7 @@ export class CancelContext extends DerivedContext {
     if (this.#ref.isStrong) parent.releaseHold();
   }
 
-  /** Whether its AbortSignal has been asked for. */
+  /** True if its AbortSignal has been asked for. */
   get hasSignal(): boolean {
     return this.#controller !== null;
   }
@@ -345,7 +345,7 @@ export function anyInnermostOf(ctx: Context): Innermost<CancelContext> | undefin
   return (ctx.value(innermost) as Innermost<CancelContext> | null | undefined) ?? undefined;
 }
 
-/** The same as a CancelContext; undefined also if it belongs to a version before 0.3. */
+/** Returns the CancelContext behind `anyInnermostOf(ctx)`; undefined if there is none, or it is from before 0.3. */
 export function innermostOf(ctx: Context): CancelContext | undefined {
   return ctx instanceof CancelContext ? ctx : anyInnermostOf(ctx)?.context;
 }

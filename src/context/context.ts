@@ -198,17 +198,17 @@ export abstract class DerivedContext implements Context {
     return `${nameOf(this.parentContext)}.${this.kindName()}`;
   }
 
-  /** Whether it ends exactly when its parent does. */
+  /** True if it ends exactly when its parent does. */
   get endsWithParent(): boolean {
     return true;
   }
 
-  /** Whether its `deadline` does not depend on the contexts above it. */
+  /** True if its `deadline` does not depend on the contexts above it. */
   protected get hasOwnDeadline(): boolean {
     return false;
   }
 
-  /** Whether it has a value of its own for `key`. */
+  /** Reports whether it has a value of its own for `key`. */
   protected hasOwnValue(_key: unknown): boolean {
     return false;
   }

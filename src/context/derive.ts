@@ -128,10 +128,10 @@ export function withDeadlineCause(
   const dateMs = toMs("withDeadline", deadline);
   if (typeof deadline === "number") warnIfNowIsNoDate();
   const above = asContext("withDeadline", parent);
-  const earlier = above.deadline() ?? Number.POSITIVE_INFINITY;
+  const parentMs = above.deadline() ?? Number.POSITIVE_INFINITY;
   if (dateMs === Number.POSITIVE_INFINITY) return withCancel(above);
   // It has a timer even if the parent's deadline is earlier, since a change of the clock may reverse that.
-  const ctx = earlier < dateMs ? new CancelContext(above) : new DateContext(above, dateMs);
+  const ctx = parentMs < dateMs ? new CancelContext(above) : new DateContext(above, dateMs);
   propagate(ctx);
   expire(ctx, untilDate(dateMs), cause, dateMs);
   return [ctx, cancelFunc(ctx)];

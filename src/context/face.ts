@@ -65,7 +65,7 @@ class Face implements Innermost<Faced> {
     return this.#children;
   }
 
-  /** Set once, for the first child of an earlier version. */
+  /** Set once, for the first child that a copy from before 0.3 makes. */
   set children(children: OldReleaseChildren) {
     this.#children = children;
     const cancelAll = (): void => {

@@ -80,26 +80,27 @@ interface OldReleaseContext extends Context {
   release(): void;
 }
 
-/** The parent of this version's children of an earlier context, which cannot end them itself. */
+/** Stands between a context from before 0.3 and its children of this version, which that context cannot end itself. */
 class ProxyContext extends CancelContext {
-  readonly #earlier: OldReleaseContext;
+  readonly #old: OldReleaseContext;
 
-  constructor(earlier: OldReleaseContext) {
-    super(earlier);
-    this.#earlier = earlier;
-    // Its signal would keep it alive for good. So listeners below this context run while the earlier tree is still ending.
-    earlier.atEnd(() => endAs(this, earlier));
+  constructor(old: OldReleaseContext) {
+    super(old);
+    this.#old = old;
+    // A listener on its signal would keep the old context alive for good. With `atEnd`, listeners below this context
+    // run while the old tree is still ending.
+    old.atEnd(() => endAs(this, old));
   }
 
   /** Passes the holds of its children on. It has no parents of this version to pass them to. */
   override get childRef(): CancelContext["childRef"] {
     const holds = {
       hold: () => {
-        this.#earlier.hold();
+        this.#old.hold();
         return false;
       },
       release: () => {
-        this.#earlier.release();
+        this.#old.release();
         return false;
       },
     };
@@ -110,9 +111,9 @@ class ProxyContext extends CancelContext {
 
 const proxies = new WeakMap<OldReleaseContext, ProxyContext>();
 
-function proxyOf(earlier: OldReleaseContext): ProxyContext {
-  const proxy = proxies.get(earlier) ?? new ProxyContext(earlier);
-  proxies.set(earlier, proxy);
+function proxyOf(old: OldReleaseContext): ProxyContext {
+  const proxy = proxies.get(old) ?? new ProxyContext(old);
+  proxies.set(old, proxy);
   return proxy;
 }
 
@@ -219,7 +220,8 @@ export function contextFromSignal(signal: AbortSignal, parent?: Context | Cancel
   const known = byParent.get(above);
   if (known !== undefined) return known;
   const ctx = new JoinedContext(above);
-  // In this order, since following a parent of another kind asks for `done`, which must know all polls.
+  // The signal comes first. `propagate` may start a goroutine that asks for `ctx.done()`, and that channel polls (see
+  // `Poll`) only if `ctx` has the signal's poll by then.
   const ofSignal = contextOf(source);
   if (above.err() === undefined) ctx.endWith(ofSignal);
   propagate(ctx);

@@ -149,7 +149,7 @@ class Reading<T> implements UnderlyingDefaultSource<T> {
 
   #park(channel: Channel<T>, controller: ReadableStreamDefaultController<T>): Promise<void> {
     return new Promise((resolve, reject) => {
-      // Called at the moment when a value is handed over: a cancellation in the next turn could lose it.
+      // Called at the moment when a value is handed over: any later, a cancellation could lose it.
       const handed = (w: unknown) => {
         const { value, ok } = w as Waiter;
         this.#interrupt = null;

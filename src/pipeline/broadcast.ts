@@ -126,7 +126,7 @@ class Hub<T> implements Publisher<T> {
   readonly #overflow: Overflow | undefined;
   readonly #keepOpen: boolean;
   readonly #subscriptions = new Set<Subscription<T>>();
-  /** Those for which the source waits. */
+  /** The readers for which the source waits. */
   readonly #behind = new Set<Subscription<T>>();
   readonly #waiting = new WaitQueue("broadcast", this);
   readonly #lull = new Lull(() => this.#stopWaiting());
@@ -251,7 +251,7 @@ class Hub<T> implements Publisher<T> {
     } else this.#overflowWith(subscription, value);
   }
 
-  /** Applies the policy to the readers that have had their turn, and have made no room. */
+  /** Applies the policy to the readers that have had a chance to run, and have made no room. */
   #stopWaiting(): void {
     this.#lulls++;
     if (this.#hasEnded) return;

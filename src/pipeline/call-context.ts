@@ -78,7 +78,7 @@ class LooseContext extends ListenedContext {
     return true;
   }
 
-  /** Whether `result` may depend on it: by its signal, by a derived context, or by producing values later. */
+  /** Reports whether `result` may depend on this context: by its signal, by a derived context, or by producing values later. */
   isNeededBy(result: unknown): boolean {
     return this.hasSignal || this.childContexts !== null || isAsyncIterable(result);
   }

@@ -6,7 +6,7 @@
  * - A pending `next()` of an iterator cannot be cancelled: it is abandoned, and its value is dropped.
  * - A stream is stopped when its reader is closed; any other channel stays as it is.
  * - Closing releases a Node or Web stream at once, even if it is quiet or was never read.
- * - A promise in an array or a set is no unhandled rejection while it waits for its turn.
+ * - A promise in an array or a set is no unhandled rejection while it waits to be read.
  */
 
 import type { Context } from "../context/index.ts";

@@ -39,7 +39,7 @@ import type { Cancellation } from "./cancelling.ts";
 export interface Output<T> {
   /** Sends `value`: `yield* out.emit(value)` waits until a receiver has taken it. */
   emit(value: T): Operation<void>;
-  /** The same as a channel, for use in a select. */
+  /** The channel to which `emit` sends, for use in a select. */
   readonly channel: Channel<T>;
   /**
    * The array for all values if the stream is awaited as a whole, in which case `emit` never waits; otherwise null.
@@ -62,7 +62,7 @@ export interface Input {
 /** Emits the values of a stream, and returns when there are no more. `ctx` ends when the stream is stopped. */
 export type Producer<T> = (out: Output<T>, ctx: Context) => Generator<Parked, void, unknown>;
 
-/** Completes at once. In a loop that may never wait it counts the rounds, so that the event loop gets its turn. */
+/** Completes at once. In a loop that may never wait it counts the rounds, so that timers and I/O still run. */
 export const counted: Operation<void> = operation<void>(() => true);
 
 /**

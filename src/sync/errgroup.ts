@@ -102,7 +102,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   #active = 0;
   /** The error that `wait` throws. */
   #failure: GroupFailure | null = null;
-  /** The same among the errors since `wait` last threw. The disposal throws it, or it is reported. */
+  /** Like `#failure`, but only of the errors since `wait` last threw. The disposal throws it, or it is reported. */
   #unthrown: GroupFailure | null = null;
   /** The first doubtful cancellation since `wait` last threw, unless there is a failure to throw. */
   #doubt: Failure | null = null;
@@ -281,10 +281,10 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     const verdict = this.#judge(error);
     const failure = { error, isCancellation: verdict !== "failure" };
     if (outranks(failure, this.#failure)) this.#failure = failure;
-    const earlier = this.#unthrown;
-    const owed = earlier === null || outranks(failure, earlier) ? failure : earlier;
+    const previous = this.#unthrown;
+    const owed = previous === null || outranks(failure, previous) ? failure : previous;
     this.#unthrown = owed;
-    const displaced = owed === failure ? earlier : failure;
+    const displaced = owed === failure ? previous : failure;
     if (displaced !== null && displaced.error !== owed.error) this.#suppress(displaced.error);
     // Also for the same error again: a goroutine that throws `cause(ctx)` has not handled it.
     if (!owed.isCancellation && Object.is(owed.error, error)) noteFailure(this, owed, UNAWAITED);
@@ -422,9 +422,9 @@ function testOf(caller: string, options: GroupOptions | undefined): GroupOptions
   throw new NotAFunctionError(`${caller}: isCancellation`, isCancellation);
 }
 
-/** Reports whether `failure` takes the place of an earlier one, if there is any. */
-function outranks(failure: GroupFailure, earlier: GroupFailure | null): boolean {
-  return earlier === null || (earlier.isCancellation && !failure.isCancellation);
+/** Reports whether `failure` takes the place of `previous`, or is the first. */
+function outranks(failure: GroupFailure, previous: GroupFailure | null): boolean {
+  return previous === null || (previous.isCancellation && !failure.isCancellation);
 }
 
 function notAFunction(method: string, fn: unknown): NotAFunctionError {

@@ -136,7 +136,7 @@ export function acquire(sem: Acquirable, weight = 1, cancel?: Cancel): Operation
   return acquireRanked(sem, weight, cancel);
 }
 
-/** `acquire` with the priority of `withLock`. */
+/** Acquires like `acquire`, but waits ahead of the requests with a lower `priority`. Only `withLock` passes one. */
 export function acquireRanked(
   sem: Acquirable,
   weight = 1,

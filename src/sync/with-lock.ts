@@ -41,7 +41,7 @@ export interface LockOptions {
 type Locked<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;
 
 /** The methods of locks and semaphores that this file calls. Only a Semaphore has RANKING and takes a priority. */
-interface Methods {
+interface LockOrSemaphore {
   lock(cancel?: Cancel): Promise<Disposable>;
   acquire(weight?: number, cancel?: Cancel, priority?: number): Promise<Disposable>;
   [RANKING](Queue: typeof WaitQueue): void;
@@ -71,10 +71,8 @@ export async function withLock<T>(
 ): Promise<T> {
   if (arguments.length > 3) warnOfExtra("withLock", arguments[3]);
   const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
-  const methods = locker as unknown as Methods;
-  const held = await (isSemaphore
-    ? methods.acquire(weight, cancel, priority)
-    : methods.lock(cancel));
+  const target = locker as unknown as LockOrSemaphore;
+  const held = await (isSemaphore ? target.acquire(weight, cancel, priority) : target.lock(cancel));
   try {
     return (await callAsync(fn, callers())) as T;
   } finally {
@@ -132,7 +130,7 @@ function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | und
     );
     return { isSemaphore, weight, cancel: signal };
   }
-  if (priority !== 0) (locker as Methods)[RANKING](RankedQueue);
+  if (priority !== 0) (locker as LockOrSemaphore)[RANKING](RankedQueue);
   return { isSemaphore, weight, priority, cancel: signal };
 }
 

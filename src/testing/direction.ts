@@ -16,9 +16,9 @@ export interface Direction {
   /** Makes the program's choices if no seed does. */
   readonly chooser?: Chooser;
   readonly gapFinder?: GapFinder | undefined;
-  /** Whether the goroutine of each step must be known, and a transcript has files and lines. */
+  /** True if the goroutine of each step must be known, and a transcript has files and lines. */
   readonly explains?: boolean;
-  /** Whether to look for real I/O at the end, and only now and then before. At each jump it doubles a short run's cost. */
+  /** True to look for real I/O only now and then, and at the end. A check at each jump doubles a short run's cost. */
   readonly defersIOCheck?: boolean;
 }
 

@@ -67,7 +67,7 @@ export class EventLoop {
     this.clock = clock;
   }
 
-  /** Whether no callback could run without time passing. */
+  /** True if no callback could run without time passing. */
   get isIdle(): boolean {
     return this.#due.size === 0 && this.#immediates.size === 0;
   }
@@ -80,12 +80,12 @@ export class EventLoop {
     return (first(this.#immediates)?.serial ?? this.#batchEnd) < this.#batchEnd;
   }
 
-  /** Whether a timeout of 1 ms may come before the immediates, as in Node. */
+  /** True if a timeout of 1 ms may come before the immediates, as in Node. */
   get mayBeOvertaken(): boolean {
     return this.#lists.has(1) && this.#due.size === 0 && !this.isIdle && !this.isInBatch;
   }
 
-  /** Whether all timers on the clock are timeouts that would not keep a process alive. */
+  /** True if all timers on the clock are timeouts that would not keep a process alive. */
   get isUnreferenced(): boolean {
     return this.#hasOnly((timeout) => !timeout.hasRef());
   }
@@ -203,7 +203,7 @@ export class Timeout implements Due {
   serial = 0;
   dueMs = 0;
   alarm: ClockTimer | null = null;
-  /** Whether it is an immediate, or a timeout that was given no delay. */
+  /** True if it is an immediate, or a timeout that was given no delay. */
   isPrompt: boolean;
   readonly repeats: boolean;
   /** The function that the program has given to `setTimeout` or `setInterval`. */

@@ -11,7 +11,7 @@ import { NotRepeatableError, StepLimitError } from "./errors.ts";
 import { type Options, optionsText } from "./options.ts";
 import { kindOf, summaryOf } from "./repeat.ts";
 import { type Attempt, attempt, type Program } from "./run.ts";
-import { yieldBetweenRuns } from "./run-tickets.ts";
+import { yieldBetweenRuns } from "./simulation-lock.ts";
 import { following, seeded } from "./switches.ts";
 
 /** The steps of the longest run that is explained. Each step costs a stack trace. */

@@ -19,7 +19,7 @@ import { Outcomes } from "./outcomes.ts";
 import { Path, SEARCHES } from "./path.ts";
 import { checkBlame, checkReplay, summaryOf } from "./repeat.ts";
 import { attempt, checkProgram, exclusively, type Program } from "./run.ts";
-import { yieldBetweenRuns } from "./run-tickets.ts";
+import { yieldBetweenRuns } from "./simulation-lock.ts";
 
 /** The options of `exploreAll`. */
 export interface ExploreAllOptions extends SimulateOptions {

@@ -4,7 +4,7 @@
  * Invariants:
  * - Seeds are tried in the given order, each in a simulation of its own. The first failure ends the exploration.
  * - Further runs follow, in the other orders (schedule.ts). Each has a seed too, derived from a given one.
- * - The event loop turns between seeds now and then, so a test runner can time out, and other calls get their turn.
+ * - The event loop turns between seeds now and then, so a test runner can time out, and other calls can simulate.
  */
 
 import { warnOfExtra } from "../runtime/options.ts";
@@ -15,8 +15,8 @@ import { checkOptions, type Options, type SimulateOptions, warnOfOthers } from "
 import { Outcomes } from "./outcomes.ts";
 import { checkBlame, checkReplay, summaryOf } from "./repeat.ts";
 import { attempt, checkProgram, checkSeed, exclusively, type Program } from "./run.ts";
-import { yieldBetweenRuns } from "./run-tickets.ts";
 import { CALLERS, orderOf, seedIn } from "./schedule.ts";
+import { yieldBetweenRuns } from "./simulation-lock.ts";
 import { seeded } from "./switches.ts";
 
 /** The seeds to try: those below a number, a range with both ends included, or an iterable. */

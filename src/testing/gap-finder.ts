@@ -33,7 +33,7 @@ export type Traits = Set<"sees epilogues" | "queues jobs at once">;
 export type Beginning = "job" | "at once" | "overlap";
 
 export class GapFinder {
-  /** Whether there may be gaps that were not found. */
+  /** True if there may be gaps that were not found. */
   hasMissed = false;
   readonly #traits: Traits;
   readonly #found: (gap: number) => void;

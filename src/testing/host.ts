@@ -59,7 +59,7 @@ export interface Unlisted {
   readonly kind: string;
   readonly on: object | undefined;
   readonly names: readonly string[];
-  /** Whether a call does; all do by default. */
+  /** Reports whether a call starts such work; all do by default. */
   readonly counts?: (self: never, args: readonly unknown[]) => boolean;
 }
 

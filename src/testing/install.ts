@@ -79,7 +79,7 @@ function restoreRest(): void {
   if (undoNotices === null) return;
   for (const each of undoNotices) each();
   undoNotices = null;
-  // Named imports must not get a test's fake timers, which would not restore them in their turn.
+  // Named imports must not get a test's fake timers, since removing those would not restore the imports.
   const faked = imported.filter(({ on, name, value }) => Reflect.get(on, name) !== value);
   const undo = faked.map(({ on, name, value }) => replace(on, name, value));
   syncImports();

@@ -58,7 +58,7 @@ export interface Options {
   readonly signal: AbortSignal | undefined;
   /** The warning about a likely hang. The runs of one call share it, so it is printed once. */
   readonly hangWarning: { isDue: boolean };
-  /** Whether a run keeps the texts of its result. */
+  /** True if a run keeps the texts of its result. */
   readonly comparesResults: boolean;
 }
 

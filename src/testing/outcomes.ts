@@ -77,7 +77,7 @@ function isJson(value: unknown, depth: number): boolean {
 type Fields = Readonly<Record<string, unknown>>;
 
 class ExactWriter {
-  /** Whether JSON would hide some of the contents, or fail. */
+  /** True if JSON would hide some of the contents, or fail. */
   isBeyondJson = false;
   readonly #ancestors: object[] = [];
 

@@ -67,7 +67,7 @@ export class Path {
     return index === 0 ? choices : [-index, ...choices];
   }
 
-  /** Whether a step begins before the jobs of the one before are done. */
+  /** True if a step begins before the jobs of the one before are done. */
   get overlaps(): boolean {
     return this.#choices.some(({ chosen, gaps }) => gaps !== undefined && chosen !== DRAINED);
   }

@@ -9,9 +9,9 @@ import type { Timeout } from "./event-loop.ts";
 import { removeFakes } from "./install.ts";
 import type { Options } from "./options.ts";
 import type { Texts } from "./outcomes.ts";
-import { withTicket } from "./run-tickets.ts";
 import { streamOf } from "./schedule.ts";
 import { Simulation } from "./simulation.ts";
+import { withSimulationLock } from "./simulation-lock.ts";
 import { isExternal } from "./stand-ins.ts";
 
 /** A program to simulate: an async function, a generator function of operations or a plain one. */
@@ -48,7 +48,7 @@ export function checkSeed(caller: string, seed: number): void {
 }
 
 /**
- * Calls `runs` once no other call simulates (run-tickets.ts).
+ * Calls `runs` once no other call simulates (simulation-lock.ts).
  *
  * @throws {ConcurrentSimulationError} in a simulation, which would wait for itself.
  */
@@ -61,12 +61,12 @@ export async function exclusively<R>(
   if (running !== null && (running.isActive || isExternal())) {
     throw new ConcurrentSimulationError(caller, seed, running.seed);
   }
-  return await withTicket(signal, runs);
+  return await withSimulationLock(signal, runs);
 }
 
 /** A run that has ended, well or not. */
 export type Attempt<T> = Omit<Run<T>, "value"> & {
-  /** Whether it depended on what no search enumerates. */
+  /** True if it depended on something that `exploreAll` does not vary. */
   readonly isInexact: boolean;
   /** The timers of the platform that were pending at its end. */
   readonly dropped: readonly Timeout[];

@@ -61,7 +61,7 @@ import { enterWorld } from "./world.ts";
 /** The outcome of a run. The error is created where the caller awaits it, so that the stack trace leads there. */
 type Outcome<T> = { readonly value: T; texts?: Texts } | { readonly error: () => unknown };
 
-// The number of steps of generators and timers before the promise jobs that they caused get their turn; the same as
+// The number of steps of generators and timers before the promise jobs that they caused run; the same as
 // in the real run queue.
 const STEPS_PER_JOB = 64;
 /** The ticks that one step may cause however low `maxSteps` is. */
@@ -78,11 +78,11 @@ export type MainOf<T> = (finish: (value: T) => void) => GoroutineFunction;
 
 export class Simulation<T> {
   readonly seed: number;
-  /** Whether the run has begun, and neither ended nor stopped for `external`. */
+  /** True if the run has begun, and neither ended nor stopped for `external`. */
   isActive = false;
-  /** Whether the run depended on what no search enumerates: a random number, or a close race of timers. */
+  /** True if the run depended on something that `exploreAll` does not vary: a random number, or a close race of timers. */
   isInexact = false;
-  /** Whether a deferred check has found real I/O, so that the run must be repeated with all checks. */
+  /** True if a deferred check has found real I/O, so that the run must be repeated with all checks. */
   needsRecheck = false;
   readonly #direction: Direction;
   readonly #options: Options;

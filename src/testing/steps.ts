@@ -43,7 +43,7 @@ export class Steps {
   count = 0;
   schedule: Schedule = even;
   readonly #order: Order;
-  /** Whether all choices are enumerated, instead of drawn. */
+  /** True if all choices are enumerated, instead of drawn. */
   readonly #enumerates: boolean;
   readonly #options: Options;
   readonly #clock: VirtualClock;
@@ -51,13 +51,13 @@ export class Steps {
   readonly #transcript: Transcript | null;
   /** In the real order: the serial that follows the timers that come before the next slice; null while a slice lasts. */
   #sliceAt: number | null = null;
-  /** Whether a timer has fired since the last immediate. Immediates then come before later timers. */
+  /** True if a timer has fired since the last immediate. Immediates then come before later timers. */
   #followsTimer = false;
   /** The pauses that the run may still choose; undefined if it has none at all. */
   #pauses: number | undefined;
   #operations = 0;
   readonly #lateness: SideStream;
-  /** Whether the event loop of this run wakes late; chosen at its first wake-up. */
+  /** True if the event loop of this run wakes late; chosen at its first wake-up. */
   #wakesLate: boolean | undefined;
 
   constructor(
@@ -77,7 +77,7 @@ export class Steps {
     this.#transcript = transcript;
   }
 
-  /** Whether no step is possible before time passes. */
+  /** True if no step is possible before time passes. */
   get isIdle(): boolean {
     return (
       isIdle() &&
@@ -87,7 +87,7 @@ export class Steps {
     );
   }
 
-  /** Whether promise jobs must run before the next step: none is possible, or it may be a callback. */
+  /** True if promise jobs must run before the next step: none is possible, or it may be a callback. */
   get needsDrain(): boolean {
     return this.#platform.loop !== null || this.isIdle;
   }
@@ -247,6 +247,6 @@ export class Steps {
 function goroutineAt(index: number): number {
   if (index >= postponedCount()) return 0;
   const w = postponedAt(index);
-  // The same as ownerOf, but cheaper.
+  // Finds the goroutine as `ownerOf` does, but more cheaply.
   return (w.mode <= START ? (w as Runnable) : (w as Waiter).owner)?.id ?? 0;
 }

@@ -7,7 +7,7 @@ export interface TimerOptions {
   readonly ref?: boolean | undefined;
 }
 
-/** Whether Node accepts these arguments. */
+/** Reports whether Node accepts these arguments. */
 export function areValid(delayMs: unknown, options: TimerOptions = {}): boolean {
   if (delayMs !== undefined && typeof delayMs !== "number") return false;
   if (typeof options !== "object" || options === null) return false;

@@ -63,7 +63,7 @@ class VirtualTimer implements ClockTimer, Due {
 
 export class VirtualClock implements Clock {
   wakeUps = 0;
-  /** Whether a timer came so shortly before another that real lateness could swap them. */
+  /** True if a timer came so shortly before another that real lateness could swap them. */
   hadCloseRace = false;
   #nowMs = 0;
   readonly #heap: VirtualTimer[] = [];

@@ -30,10 +30,10 @@ export class VirtualPlatform {
   readonly failures: Failures;
   /** Null until the program starts a timer of the platform. */
   loop: EventLoop | null = null;
-  /** Whether a tick was queued or has run since this was last cleared, so that promise jobs may be left. */
+  /** True if a tick was queued or has run since this was last cleared, so that promise jobs may be left. */
   hasTicked = false;
   usesTicks = false;
-  /** Whether a goroutine is being called from the simulation's own tick. */
+  /** True if a goroutine is being called from the simulation's own tick. */
   isInGoroutine = false;
   drew = false;
   /** The real work that stand-ins have noticed, and that has not ended. */

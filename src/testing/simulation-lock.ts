@@ -1,24 +1,24 @@
 /**
- * The queue of calls that want to simulate.
+ * The lock that lets one call simulate at a time, since the clock, the random numbers and the schedule belong to the
+ * thread.
  *
  * Invariants:
- * - At most one ticket is served, since the clock, the random numbers and the schedule belong to the thread. The
- *   platform's stand-ins are installed for as long as it is.
- * - Tickets are served in the order in which they were taken. An exploration takes a new one between its runs if
- *   another call waits, so one that a test runner has given up holds up nobody.
+ * - The platform's stand-ins are installed for as long as the lock is held.
+ * - Calls get the lock in the order in which they asked. An exploration releases it between its runs if another call
+ *   waits, so one that a test runner has given up holds up nobody.
  */
 
 import { sharedByCopies } from "../runtime/copies.ts";
 import { macrotask } from "../runtime/platform/tasks.ts";
 import { installStandIns } from "./install.ts";
 
-let holder: Ticket | null = null;
+let holder: LockRequest | null = null;
 
 function queue(): { last: Promise<void> } {
   return sharedByCopies("simulations", () => ({ last: Promise.resolve() }));
 }
 
-class Ticket {
+class LockRequest {
   readonly #signal: AbortSignal | undefined;
   #ended: Promise<void> | null = null;
   #leave: (() => void) | null = null;
@@ -32,14 +32,14 @@ class Ticket {
   }
 
   async take(): Promise<void> {
-    const earlier = queue().last;
+    const previous = queue().last;
     let end: (after?: Promise<void>) => void = () => {};
     this.#ended = queue().last = new Promise((resolve) => {
       end = resolve;
     });
-    // Until this ticket is served, the next call still has to wait for the earlier one.
-    this.#leave = () => end(earlier);
-    await (this.#signal === undefined ? earlier : unlessAborted(earlier, this.#signal));
+    // If this call gives up before it has the lock, the next one still has to wait for the previous one.
+    this.#leave = () => end(previous);
+    await (this.#signal === undefined ? previous : unlessAborted(previous, this.#signal));
     const restore = installStandIns();
     holder = this;
     this.#leave = () => {
@@ -69,24 +69,24 @@ function unlessAborted(promise: Promise<void>, signal: AbortSignal): Promise<voi
 }
 
 /**
- * Takes a ticket, waits until it is served, and calls `runs`.
+ * Waits for the lock, and calls `runs` while holding it.
  *
  * @throws the reason of `signal` if that ends the wait.
  */
-export async function withTicket<R>(
+export async function withSimulationLock<R>(
   signal: AbortSignal | undefined,
   runs: () => Promise<R>,
 ): Promise<R> {
-  const ticket = new Ticket(signal);
+  const request = new LockRequest(signal);
   try {
-    await ticket.take();
+    await request.take();
     return await runs();
   } finally {
-    ticket.leave();
+    request.leave();
   }
 }
 
-/** Lets the event loop turn between two runs, and the waiting calls simulate. Call it within `withTicket`. */
+/** Lets the event loop turn between two runs, and the waiting calls simulate. Call it within `withSimulationLock`. */
 export async function yieldBetweenRuns(): Promise<void> {
   const yielding = holder?.isWanted ? holder : null;
   yielding?.leave();
