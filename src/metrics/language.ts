@@ -61,7 +61,7 @@ export interface Binding {
 /** The class of a method, and the name by which the method refers to its own object. */
 export interface Method {
   /** The class or receiver type; undefined for a method of an anonymous object. */
-  readonly owner: string | undefined;
+  readonly className: string | undefined;
   readonly self: string | undefined;
 }
 

@@ -128,7 +128,7 @@ function metricsOf(
   const inside = functions.filter((other) => encloses(tally, other));
   const name = tally.name ?? "<anonymous>";
   return {
-    name: method?.owner === undefined ? name : `${method.owner}.${name}`,
+    name: method?.className === undefined ? name : `${method.className}.${name}`,
     line: node.startRow + 1,
     lines: { physical: node.endRow - node.startRow + 1, source: rowsOf(own).size },
     tokens: own.length,

@@ -47,10 +47,10 @@ function namedAround<F extends Caller<F>>(writer: F): F | undefined {
 function resolve<F extends Caller<F>>(call: Call, writer: F, all: readonly F[]): F | undefined {
   if (call.receiver === undefined) return innermostNamed(call.name, writer, all);
   for (let around: F | undefined = writer; around !== undefined; around = around.enclosing) {
-    const owner = around.method?.owner;
-    if (owner === undefined) continue;
-    if (call.receiver !== around.method?.self && call.receiver !== owner) continue;
-    return all.find((other) => other.method?.owner === owner && other.name === call.name);
+    const className = around.method?.className;
+    if (className === undefined) continue;
+    if (call.receiver !== around.method?.self && call.receiver !== className) continue;
+    return all.find((other) => other.method?.className === className && other.name === call.name);
   }
   return undefined;
 }

@@ -56,12 +56,12 @@ export const go: Language = {
 
 function methodOf(
   node: SyntaxNode,
-): { owner: string | undefined; self: string | undefined } | undefined {
+): { className: string | undefined; self: string | undefined } | undefined {
   const receiver = childOf(node, "receiver")?.children.find(
     (child) => child.kind === "parameter_declaration",
   );
   if (receiver === undefined) return undefined;
-  return { owner: typeName(childOf(receiver, "type")), self: childOf(receiver, "name")?.text };
+  return { className: typeName(childOf(receiver, "type")), self: childOf(receiver, "name")?.text };
 }
 
 /** The `T` of a receiver `T`, `*T`, `T[P]` or `*T[P]`. */

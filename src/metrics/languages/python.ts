@@ -64,9 +64,9 @@ export const python: Language = {
 
 function methodOf(
   node: SyntaxNode,
-): { owner: string | undefined; self: string | undefined } | undefined {
+): { className: string | undefined; self: string | undefined } | undefined {
   const holder = ancestorOf(node, HOLDERS);
   if (node.kind !== "function_definition" || holder?.kind !== "class_definition") return undefined;
   const first = childOf(node, "parameters")?.children.find((child) => child.named);
-  return { owner: childOf(holder, "name")?.text, self: first?.text };
+  return { className: childOf(holder, "name")?.text, self: first?.text };
 }

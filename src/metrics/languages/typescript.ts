@@ -85,10 +85,10 @@ export const typescript: Language = {
   },
 };
 
-function methodOf(node: SyntaxNode): { owner: string | undefined; self: string } | undefined {
+function methodOf(node: SyntaxNode): { className: string | undefined; self: string } | undefined {
   const member = MEMBERS.has(node.kind) ? node : node.parent;
   if (member === undefined || !MEMBERS.has(member.kind)) return undefined;
   const holder = ancestorOf(member, CLASS_OR_OBJECT);
   const named = holder !== undefined && CLASSES.has(holder.kind) ? holder : undefined;
-  return { owner: named && childOf(named, "name")?.text, self: "this" };
+  return { className: named && childOf(named, "name")?.text, self: "this" };
 }

@@ -1,7 +1,7 @@
 /**
  * The state machine as part of a node: applies commands, serves reads and captures states for snapshots. It
- * is used by one party at a time: the applier, a goroutine or thread beside the rest of the node, or the
- * owner of the Raft state.
+ * is used by one party at a time: the applier, a goroutine or thread beside the rest of the node, or
+ * whoever runs the current turn.
  *
  * Invariants:
  * - Commands are applied in log order, each once, without gaps.

@@ -6,7 +6,7 @@
  * that has come in meanwhile (group commit, thesis 10.2.1).
  *
  * Invariants:
- * - All of it belongs to the owner of the Raft state.
+ * - Like the Raft state, it is touched only by the select loop, or under the lock.
  * - Each piece of work is taken once, in the order in which it arose.
  * - While a worker has not reported its work, later work of the same kind is neither done nor offered.
  */

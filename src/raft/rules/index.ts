@@ -3,7 +3,7 @@
  * change it in place. They have no timers, promises or I/O. The same inputs lead to the same state and effects,
  * so a run can be replayed from a seed.
  *
- * One owner holds the state, such as a goroutine or the holder of a lock, and does this:
+ * A node keeps the state in one goroutine or under one lock, and does this:
  *
  *     const raft = startRaft(options, recovered, nowMs);
  *     for each input:     receive(raft, message, nowMs)      a message that passed checkMessage
@@ -13,7 +13,7 @@
  *     then:               replicate(raft)
  *                         takeEffects(raft)                  and carry them out
  *
- * The owner may take the effects after each input or after many; all that happened in between then shares
+ * The node may take the effects after each input or after many; all that happened in between then shares
  * messages and writes, which is all that batching takes. It never needs to wait before the next input: writes
  * are acknowledged by number, and messages that depend on a write are held back here until then.
  *

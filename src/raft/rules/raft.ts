@@ -1,6 +1,6 @@
 /**
- * The whole state of a node, as one record. It belongs to one owner, such as a goroutine or the holder of a
- * lock, and only the owner calls the functions of these rules. They decide and never wait. Input goes in
+ * The whole state of a node, as one record. The node keeps it in one goroutine or under one lock, and calls
+ * the functions of these rules only there. They decide and never wait. Input goes in
  * through the functions of receive.ts and its neighbours; `takeEffects` returns what is to be done.
  *
  * Invariants:

@@ -27,7 +27,7 @@ import { hearLeader } from "./roles.ts";
 
 // -------------------------------------------------------------------------------------- compaction
 
-// Log compaction (Raft paper 7): the owner takes a snapshot of its state machine, and once that is durable,
+// Log compaction (Raft paper 7): the node takes a snapshot of its state machine, and once that is durable,
 // the log up to it can be purged.
 //
 // Invariants:

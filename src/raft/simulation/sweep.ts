@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - The seed and the implementation determine everything that happens in a run.
- * - The event loop turns between two seeds, so the caller can stop a long series.
+ * - The event loop runs between two seeds, so the caller can stop a long series.
  */
 
 import { macrotask } from "../../runtime/platform/tasks.ts";

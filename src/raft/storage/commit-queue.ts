@@ -18,7 +18,7 @@ export interface Step {
   readonly reject: (error: unknown) => void;
 }
 
-export const nothingMore = async (): Promise<void> => {};
+export const doNothing = async (): Promise<void> => {};
 
 export class CommitQueue {
   readonly #maxBytes: number;
@@ -36,7 +36,7 @@ export class CommitQueue {
   async ask(
     bytes: number,
     prepare: Step["prepare"],
-    afterwards: Step["afterwards"] = nothingMore,
+    afterwards: Step["afterwards"] = doNothing,
   ): Promise<void> {
     const settled = new Promise<void>((resolve, reject) => {
       this.#steps.push({ bytes, prepare, afterwards, resolve, reject });

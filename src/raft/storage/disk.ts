@@ -23,7 +23,7 @@ import {
   type SnapshotDescription,
   type Write,
 } from "../rules/index.ts";
-import { CommitQueue, nothingMore, type Step } from "./commit-queue.ts";
+import { CommitQueue, doNothing, type Step } from "./commit-queue.ts";
 import type { Directory, DiskFile } from "./directory.ts";
 import { type CheckedDiskOptions, checkDiskOptions, type DiskOptions } from "./disk-options.ts";
 import { DiskFailedError, StorageGoneError, StorageOrderError } from "./errors.ts";
@@ -43,7 +43,7 @@ export class DiskStorage implements Storage, ClusterMemory {
   /** Reads and writes of other files, which run in parallel with the commit loop. */
   readonly #unqueued: Set<Promise<unknown>> = new Set();
   #failure: DiskFailedError | null = null;
-  #unlock: () => Promise<void> = nothingMore;
+  #unlock: () => Promise<void> = doNothing;
   readonly #queue: CommitQueue;
   #segments: Segment[] = [];
   #tail: DiskFile | null = null;
@@ -308,7 +308,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     operation: string,
     bytes: number,
     prepare: Step["prepare"],
-    afterwards: Step["afterwards"] = nothingMore,
+    afterwards: Step["afterwards"] = doNothing,
   ): Promise<void> {
     this.#requireOpen(operation);
     await this.#queue.ask(bytes, prepare, afterwards);

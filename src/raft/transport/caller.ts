@@ -21,7 +21,7 @@ export interface CallOptions {
   readonly silenceMs: number;
 }
 
-export interface CallOwner {
+export interface CallHandler {
   /** Returns the hello, once the stream is connected. */
   hello(): Hello;
   welcomed(): void;
@@ -33,23 +33,23 @@ export interface CallOwner {
 export class Caller {
   readonly stream: FramedStream;
   readonly #options: CallOptions;
-  readonly #owner: CallOwner;
+  readonly #handler: CallHandler;
   #timer: ClockTimer;
   #unansweredPings = 0;
   #isWelcome = false;
 
   /** Connects to the address. Frames longer than `maxFrameBytes` close the stream. */
-  constructor(address: Address, options: CallOptions, maxFrameBytes: number, owner: CallOwner) {
+  constructor(address: Address, options: CallOptions, maxFrameBytes: number, handler: CallHandler) {
     this.#options = options;
-    this.#owner = owner;
+    this.#handler = handler;
     const bytes = connect(address, options.tls, () =>
-      this.stream.send(valueOfHello(owner.hello())),
+      this.stream.send(valueOfHello(handler.hello())),
     );
     this.stream = new FramedStream(bytes, maxFrameBytes, {
       value: (value) => this.#onValue(value),
       closed: (reason) => {
         this.#timer.stop();
-        owner.ended(reason);
+        handler.ended(reason);
       },
     });
     this.#timer = this.#tryLater();
@@ -62,7 +62,7 @@ export class Caller {
 
   #onValue(value: unknown): void {
     if (this.#isWelcome) {
-      if (value !== null) this.#owner.value(value);
+      if (value !== null) this.#handler.value(value);
       return;
     }
     const reply = helloReplyOf(value);
@@ -71,7 +71,7 @@ export class Caller {
       return;
     }
     this.#isWelcome = true;
-    this.#owner.welcomed();
+    this.#handler.welcomed();
   }
 
   #tryLater(): ClockTimer {

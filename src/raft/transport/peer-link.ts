@@ -95,7 +95,7 @@ export class PeerLink {
   }
 
   /**
-   * Sets the addresses of the node, which are tried in turn, beginning with the last one. An established
+   * Sets the addresses of the node, which are tried one by one, beginning with the last one. An established
    * connection is kept.
    */
   reachAt(addresses: readonly Address[]): void {

@@ -4,7 +4,7 @@
  * Invariants:
  * - A request is sent once on each stream, and again after a refusal that is temporary.
  * - Once a request has ended, further responses to it are ignored.
- * - A request is not sent while an earlier one is a barrier, unless it may overtake. Held requests keep their order.
+ * - A request is not sent while an earlier one is a barrier, unless it may overtake. Blocked requests keep their order.
  */
 
 import { type Cancel, type CancelSignal, signalOf } from "../../../runtime/cancel.ts";
@@ -24,8 +24,8 @@ import {
 /** A request and the handler of its responses. */
 export interface Call {
   /**
-   * "barrier": later requests are held until `lift` or `end` is called for this one. Neither a barrier nor a request
-   * that "overtakes" is ever held.
+   * "barrier": later requests are blocked until `lift` or `end` is called for this one. Neither a barrier nor a request
+   * that "overtakes" is ever blocked.
    */
   readonly order?: "barrier" | "overtakes" | undefined;
   /** Returns the request. Called each time it is sent. */
@@ -52,15 +52,15 @@ interface Entry {
 export class ClientCalls {
   readonly #link: ClientLink;
   readonly #calls: Map<number, Entry> = new Map();
-  /** The ids of the barriers, and of the requests that they hold, in ascending order. */
+  /** The ids of the barriers, and of the requests that they block, in ascending order. */
   readonly #barriers: Set<number> = new Set();
-  readonly #held: Set<number> = new Set();
+  readonly #blocked: Set<number> = new Set();
   #lastId = 0;
 
   constructor(options: LinkOptions) {
     this.#link = new ClientLink(options, {
       opened: () => {
-        for (const [id, entry] of this.#calls) if (!this.#held.has(id)) this.#send(id, entry);
+        for (const [id, entry] of this.#calls) if (!this.#blocked.has(id)) this.#send(id, entry);
       },
       value: (value) => this.#onValue(responseOf(value)),
       wanted: () => this.#calls.size > 0,
@@ -78,7 +78,7 @@ export class ClientCalls {
     const entry = { call, openAttempts: 0, retryMs: minRetryMs, timer: null };
     this.#calls.set(id, entry);
     if (call.order === "barrier") this.#barriers.add(id);
-    if (call.order === undefined && this.#barriers.size > 0) this.#held.add(id);
+    if (call.order === undefined && this.#barriers.size > 0) this.#blocked.add(id);
     else if (this.#link.open) this.#send(id, entry);
     else this.#link.wake();
     return id;
@@ -88,9 +88,9 @@ export class ClientCalls {
   lift(barrier: number): void {
     if (!this.#barriers.delete(barrier)) return;
     const [next = Number.POSITIVE_INFINITY] = this.#barriers;
-    for (const id of this.#held) {
+    for (const id of this.#blocked) {
       if (id > next) return;
-      this.#held.delete(id);
+      this.#blocked.delete(id);
       if (this.#link.open) this.#send(id, this.#calls.get(id) as Entry);
     }
   }
@@ -99,7 +99,7 @@ export class ClientCalls {
   end(id: number): void {
     this.#calls.get(id)?.timer?.stop();
     this.#calls.delete(id);
-    this.#held.delete(id);
+    this.#blocked.delete(id);
     this.lift(id);
   }
 
@@ -109,7 +109,7 @@ export class ClientCalls {
   }
 
   close(): void {
-    this.#held.clear();
+    this.#blocked.clear();
     for (const id of this.#calls.keys()) this.end(id);
     this.#link.close();
   }
@@ -154,8 +154,8 @@ export class ClientCalls {
 
 // ------------------------------------------------------------------------------------ the connection
 //
-// The connection of a client to the cluster: a stream to the leader if it is known, otherwise to each node in
-// turn.
+// The connection of a client to the cluster: a stream to the leader if it is known, otherwise to one node
+// after another.
 //
 // Invariant: there is at most one stream. `wake` opens it. After it has ended, another one is opened as long
 // as `wanted` returns true, after a delay that doubles with each attempt.
@@ -169,7 +169,7 @@ export interface LinkOptions extends CallOptions {
   readonly maxBackoffMs: number;
 }
 
-export interface LinkOwner {
+export interface LinkHandler {
   /** Called when a stream has opened. All unfinished requests must be sent on it. */
   opened(): void;
   value(value: unknown): void;
@@ -182,7 +182,7 @@ const maxFrameBytes = 0x7fff_ffff;
 
 export class ClientLink {
   readonly #options: LinkOptions;
-  readonly #owner: LinkOwner;
+  readonly #handler: LinkHandler;
   #caller: Caller | null = null;
   #next = 0;
   /** The leader according to the last node; null once it has been called. */
@@ -194,9 +194,9 @@ export class ClientLink {
   /** The reason why the last stream ended or could not be opened, for error messages. */
   lastError = "no node was called yet";
 
-  constructor(options: LinkOptions, owner: LinkOwner) {
+  constructor(options: LinkOptions, handler: LinkHandler) {
     this.#options = options;
-    this.#owner = owner;
+    this.#handler = handler;
     this.#backoffMs = options.minBackoffMs;
     // Clients with the same list of nodes start at random positions, to distribute the load.
     this.#next = Math.floor(randomUnit() * options.nodes.length);
@@ -245,8 +245,8 @@ export class ClientLink {
     this.#leader = null;
     this.#caller = new Caller(address, this.#options, maxFrameBytes, {
       hello: () => ({ role: "client", cluster, token }),
-      welcomed: () => this.#owner.opened(),
-      value: (value) => this.#owner.value(value),
+      welcomed: () => this.#handler.opened(),
+      value: (value) => this.#handler.value(value),
       ended: (reason) => this.#ended(`${describeAddress(address)}: ${reason}`),
     });
   }
@@ -254,7 +254,7 @@ export class ClientLink {
   #ended(reason: string): void {
     this.#caller = null;
     this.lastError = reason;
-    if (this.#closed || !this.#owner.wanted()) return;
+    if (this.#closed || !this.#handler.wanted()) return;
     // The leader is called without delay, unless nodes keep naming each other and none answers a request.
     const delayMs = this.#backoffMs * (0.5 + randomUnit() / 2);
     const immediately = this.#leader !== null && this.#backoffMs === this.#options.minBackoffMs;

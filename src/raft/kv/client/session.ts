@@ -60,7 +60,7 @@ export class ClientSession {
       this.#lastSerial = serial;
       const change = this.#waiting[0] as RequestedChange;
       this.withdraw(change);
-      const call = new ChangeCall(change, this.#session, serial, this.#owner);
+      const call = new ChangeCall(change, this.#session, serial, this.#handler);
       this.#changes.set(serial, call);
       this.#calls.begin(call);
     }
@@ -91,7 +91,7 @@ export class ClientSession {
     this.#calls.begin(call);
   }
 
-  readonly #owner = {
+  readonly #handler = {
     firstUnanswered: (serial: number) => this.#firstUnanswered(serial),
     ended: ({ serial }: ChangeCall): void => {
       this.#changes.delete(serial);
@@ -108,7 +108,7 @@ export class ClientSession {
   };
 }
 
-interface CallOwner {
+interface ChangeHandler {
   firstUnanswered(orElse: number): number;
   ended(call: ChangeCall): void;
   expired(call: ChangeCall): void;
@@ -119,19 +119,19 @@ class ChangeCall implements Call {
   readonly session: number;
   readonly serial: number;
   timesSent = 0;
-  readonly #owner: CallOwner;
+  readonly #handler: ChangeHandler;
 
-  constructor(change: RequestedChange, session: number, serial: number, owner: CallOwner) {
+  constructor(change: RequestedChange, session: number, serial: number, handler: ChangeHandler) {
     this.change = change;
     this.session = session;
     this.serial = serial;
-    this.#owner = owner;
+    this.#handler = handler;
   }
 
   request(id: number): Request {
     this.timesSent++;
     const { session, serial } = this;
-    const firstUnacknowledged = this.#owner.firstUnanswered(serial);
+    const firstUnacknowledged = this.#handler.firstUnanswered(serial);
     const command = encodeCommand({
       kind: "change",
       session: { session, serial, firstUnacknowledged },
@@ -143,13 +143,13 @@ class ChangeCall implements Call {
   answered(response: Response): boolean {
     const answer = response.kind === "answer" ? response.answer : null;
     if (answer?.kind === "expired") {
-      this.#owner.expired(this);
+      this.#handler.expired(this);
       return true;
     }
     const { pending } = this.change;
     if (answer?.kind === "done" || answer?.kind === "unmet") pending.answer(answer);
     else pending.refuse(errorOf(response));
-    this.#owner.ended(this);
+    this.#handler.ended(this);
     return true;
   }
 }

@@ -6,7 +6,7 @@
  *   not read until some are answered. Changes of a watch stay in their feed while the client does not read.
  * - Once `maxBufferedBytes` of answers wait for the client, the stream is not read either, and reads are not
  *   answered, until the client has taken them.
- * - All streams together pass on about a thousand requests in one turn of the event loop, and one more each.
+ * - All streams together pass on about a thousand requests in one time slice, and one more each.
  * - The watches of a stream end with it.
  * - With each ping, a watch that is up to date reports the node's version. If its keys rarely change, the
  *   client can still continue on another node from a recent version.
@@ -32,8 +32,9 @@ const maxOutstandingBytes = 4 << 20;
 /** The number of unsent bytes at which changes stay in their feeds, and reads wait. */
 const maxBufferedBytes = 1 << 20;
 
-/** The turns in which the requests of all clients are taken in, and the estimated time for one, its answer included. */
+/** Divides the requests of all clients into time slices. */
 const intake = new WorkQueue();
+/** The estimated time for one request, its answer included. */
 const requestMs = 0.005;
 
 type Read = Extract<Request, { kind: "get" | "list" }>;
@@ -62,7 +63,7 @@ export class ClientConnection implements ValueHandler {
    */
   value(value: unknown): void {
     intake.spend(requestMs);
-    if (intake.isOver) this.#pauseForTurn();
+    if (intake.isOver) this.#pauseUntilNextSlice();
     if (value === null) {
       this.#send(null);
       this.#reportProgress();
@@ -135,7 +136,7 @@ export class ClientConnection implements ValueHandler {
     };
   }
 
-  #pauseForTurn(): void {
+  #pauseUntilNextSlice(): void {
     this.#awaitsIntake = true;
     this.#throttle();
     const resume = () => {

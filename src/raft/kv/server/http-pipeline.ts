@@ -36,10 +36,10 @@ const maxBodyBytes = 1 << 20;
 const lingerMs = 1_000;
 
 /**
- * Resolves when it is a request's turn: to false if it must not be performed. Takes the size of its body, which is
- * held until then.
+ * Waits until the earlier requests of the connection have been answered. Resolves to false if this one must not be
+ * performed. `bodyBytes` is the size of its body, which stays in memory meanwhile.
  */
-export type AwaitTurn = (bodyBytes: number) => Promise<boolean>;
+export type AwaitEarlier = (bodyBytes: number) => Promise<boolean>;
 
 export class Pipeline {
   readonly #socket: Socket;
@@ -66,13 +66,16 @@ export class Pipeline {
     socket.on("resume", () => this.#throttle());
     socket.on("close", () => {
       clearTimeout(this.#timer);
-      // A response that has not had its turn gets no "close" of its own.
+      // Node emits no "close" for a response that still waits behind an earlier one.
       this.#onClose();
     });
   }
 
   /** Calls `serve`, which must not reject. Resolves when the response has left, or the connection has closed. */
-  add(response: ServerResponse, serve: (awaitTurn: AwaitTurn) => Promise<void>): Promise<void> {
+  add(
+    response: ServerResponse,
+    serve: (awaitEarlier: AwaitEarlier) => Promise<void>,
+  ): Promise<void> {
     const earlier = this.#last;
     this.#latest = { response, earlier };
     this.#added++;

@@ -244,7 +244,7 @@ export function changeIf(
   if (noneMatch === null && match !== "*" && match?.length === 1)
     return send({ kind: "version", version: match[0] as number });
   const holds = (version: number) => failedHeader(preconditions, version) === null;
-  return inTurn(service, operation.key, async () => {
+  return serialized(service, operation.key, async () => {
     let version = (await service.get(operation.key, "quorum"))?.version ?? 0;
     // The command is sent in any case, because the session may already have an answer to it.
     if (session !== null)
@@ -261,18 +261,18 @@ export function changeIf(
   });
 }
 
-/** The last change that waits for its turn, by node and key. */
-const turns: WeakMap<KvService, Map<string, Promise<KvAnswer>>> = new WeakMap();
+/** The latest unfinished change of `serialized`, by node and key. */
+const lastChanges: WeakMap<KvService, Map<string, Promise<KvAnswer>>> = new WeakMap();
 
 /** Runs the changes of one key one after another, so that they do not outdate each other's reads. */
-async function inTurn(
+async function serialized(
   service: KvService,
   key: string,
   change: () => Promise<KvAnswer>,
 ): Promise<KvAnswer> {
-  const last = turns.get(service) ?? new Map<string, Promise<KvAnswer>>();
+  const last = lastChanges.get(service) ?? new Map<string, Promise<KvAnswer>>();
   const own = last.get(key)?.then(change, change) ?? change();
-  turns.set(service, last.set(key, own));
+  lastChanges.set(service, last.set(key, own));
   try {
     return await own;
   } finally {

@@ -37,7 +37,7 @@ import type { TlsCertificates } from "../../transport/tcp-options.ts";
 import { refusalOf } from "../protocol.ts";
 import { ChangeFeed } from "../store/change-feed.ts";
 import { errorResponse, type HttpResponse, type Leader, respondTo } from "./http.ts";
-import { type AwaitTurn, Pipeline } from "./http-pipeline.ts";
+import { type AwaitEarlier, Pipeline } from "./http-pipeline.ts";
 import {
   denialOf,
   forwardedHeader,
@@ -173,8 +173,8 @@ export class HttpServer {
   #handle(request: IncomingMessage, response: ServerResponse): void {
     const { socket } = request;
     if (this.#closed !== null) response.setHeader("connection", "close");
-    const serve = (awaitTurn: AwaitTurn) =>
-      this.#serve(request, response, awaitTurn).catch((error: unknown) => {
+    const serve = (awaitEarlier: AwaitEarlier) =>
+      this.#serve(request, response, awaitEarlier).catch((error: unknown) => {
         // The client has received a part of the response, or has disconnected.
         if (response.headersSent || socket.destroyed) response.destroy();
         else answer(response, errorResponse(500, "internal", String(error)));
@@ -187,7 +187,7 @@ export class HttpServer {
   async #serve(
     request: IncomingMessage,
     response: ServerResponse,
-    awaitTurn: AwaitTurn,
+    awaitEarlier: AwaitEarlier,
   ): Promise<void> {
     const { socket, method = "GET" } = request;
     const [path, search] = targetOf(request.url);
@@ -204,10 +204,10 @@ export class HttpServer {
         ? errorResponse(denial.status, denial.error, denial.message, denial.headers)
         : errorResponse(413, "tooLarge", `the body exceeds the limit of ${maxBytes} bytes`);
       await refuseUnread(response, refusal);
-      if (await awaitTurn(0)) this.#pipelineOf(socket).close();
+      if (await awaitEarlier(0)) this.#pipelineOf(socket).close();
       return;
     }
-    if (!(await awaitTurn(body.length))) return;
+    if (!(await awaitEarlier(body.length))) return;
     // A change that has arrived is made even if its client has left.
     if (!socket.writable && (method === "GET" || method === "HEAD")) return;
     const result = await respondTo(this.#service, {

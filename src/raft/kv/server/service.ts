@@ -264,7 +264,7 @@ export class KvService {
 
   /**
    * @internal Runs a query once the store is current. One round of the node can confirm thousands of reads, so some
-   * wait for a later turn. They then see a later state, which is just as linearizable.
+   * wait for a later time slice. They then see a later state, which is just as linearizable.
    *
    * @param key the only key that the query reads; undefined for a list.
    */

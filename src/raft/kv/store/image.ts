@@ -41,7 +41,7 @@ export interface KvImage {
 const format = "goroutine-kit kv 1";
 /**
  * The maximum number of items in a frame, and the size of their keys and values at which it is full. A node saves one
- * frame in each turn of the event loop. With smaller ones, a snapshot falls behind the writes and the log piles up.
+ * frame in each round of the event loop. With smaller ones, a snapshot falls behind the writes and the log piles up.
  */
 const batchLength = 4_096;
 const batchBytes = 4 << 20;

@@ -14,7 +14,8 @@
 import type { KvEntry } from "./commands.ts";
 
 interface Range {
-  readonly owner: object;
+  /** The generation of the map that made it. */
+  readonly generation: object;
   readonly slab: Slab;
   /** The offsets of the current records, in key order. The slab also has replaced and deleted ones. */
   readonly offsets: number[];
@@ -55,7 +56,8 @@ export function keptCopy(value: Uint8Array): Uint8Array {
 }
 
 export class OrderedMap {
-  #owner: object = {};
+  /** Replaced at each capture. Ranges of another generation are shared, and must not be modified. */
+  #generation: object = {};
   readonly #starts: string[] = [""];
   readonly #ranges: Range[] = [this.#packed(new Slab(0), [], null)];
   #size = 0;
@@ -109,7 +111,7 @@ export class OrderedMap {
     const bytes = packedBytes(record);
     if (range.slab.room < bytes) {
       const slab = new Slab(Math.max(bytes, maxRangeBytes / 2));
-      range = { owner: this.#owner, slab, offsets: [], large: null, bytes: 0 };
+      range = { generation: this.#generation, slab, offsets: [], large: null, bytes: 0 };
       this.#ranges.push(range);
       this.#starts.push(entry.key);
     }
@@ -145,7 +147,7 @@ export class OrderedMap {
 
   /** Returns the entries of this moment in key order. Each range can be collected as soon as it has been read. */
   capture(): Iterable<KvEntry> {
-    this.#owner = {};
+    this.#generation = {};
     return consume(this.#ranges.toReversed());
   }
 
@@ -172,7 +174,7 @@ export class OrderedMap {
     const bytes = offsets.reduce((sum, offset) => sum + former.sizeAt(offset), 0);
     const slab = new Slab(bytes + moreBytes + (Math.min(bytes, maxRangeBytes) >>> 2) + minRoom);
     return {
-      owner: this.#owner,
+      generation: this.#generation,
       slab,
       offsets: slab.appendFrom(former, offsets),
       large,
@@ -195,10 +197,10 @@ export class OrderedMap {
   /** Returns a range that may be modified. Clones it if a capture shares it. */
   #own(number: number): Range {
     const range = this.#ranges[number] as Range;
-    if (range.owner === this.#owner) return range;
+    if (range.generation === this.#generation) return range;
     const own = {
       ...range,
-      owner: this.#owner,
+      generation: this.#generation,
       offsets: range.offsets.slice(),
       large: range.large?.slice() ?? null,
     };

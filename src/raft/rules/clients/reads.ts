@@ -8,7 +8,7 @@
  * - A read becomes ready only if the leader was still leader after the read arrived: a majority has answered
  *   a later round, or the lease holds.
  * - Each read ends up in readyReads or abandonedReads, once. The exception is a read forwarded to the leader,
- *   if a message is lost: its owner needs a timeout and calls `forgetRead`.
+ *   if a message is lost: the node needs a timeout and calls `forgetRead`.
  */
 
 import { LimitError, NotLeaderError, RangeOfStateError } from "../errors.ts";
@@ -19,7 +19,7 @@ import { sendHeartbeats } from "../replication/heartbeat.ts";
 import type { Progress } from "../replication/progress.ts";
 
 /**
- * Requests a read, on the leader or on a follower that knows the leader. `id` is chosen by the owner and must
+ * Requests a read, on the leader or on a follower that knows the leader. `id` is chosen by the node and must
  * differ from those of all waiting reads.
  *
  * @throws {NotLeaderError} if no leader is known.
@@ -113,7 +113,7 @@ export function confirmReads(raft: Raft): void {
   }
 }
 
-/** Forgets a read that was forwarded to the leader, after the owner has given up on it. */
+/** Forgets a read that was forwarded to the leader, after the node has given up on it. */
 export function forgetRead(raft: Raft, id: number): void {
   raft.forwardedReads.delete(id);
 }

@@ -94,7 +94,7 @@ export function requireReady(raft: Raft): void {
 // Catch-up of a learner before it becomes a voter (thesis 4.2.1). Replication to it is divided into rounds: a
 // round ends when the learner has all entries that the leader had when the round began. Once a round takes
 // less than an election timeout, the new voter cannot hold up commits for longer than an election would.
-// Plain data; the owner calls `advanceCatchUp` after each turn.
+// Plain data; the node calls `advanceCatchUp` after each turn.
 
 export interface CatchUp {
   /** The leader's last index when the round began, and the time of that. */
