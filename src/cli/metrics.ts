@@ -60,7 +60,7 @@ async function measured(paths: readonly string[]): Promise<Comparison[]> {
 
 function usualGroups(): SourceGroup[] {
   const twins = twinGroups("src/raft/csp", "src/raft/threads");
-  // Without twins, report the missing examples.
+  // Outside a clone there are no Rafts to measure, so a missing folder of examples is reported.
   if (twins.length > 0 && !existsSync("examples")) return twins;
   return [...groupsUnder(["examples"]), ...twins];
 }

@@ -12,7 +12,7 @@ export interface Terminal {
   readonly err: (text: string) => void;
   /** Writes to `out` for a server: if the text cannot be written it is dropped, and the process continues. */
   readonly log: (text: string) => void;
-  /** Whether `out` is a terminal, where a line can be overwritten. */
+  /** True if `out` is a terminal, where a line can be overwritten. */
   readonly isTerminal: boolean;
   /** The width of a line, in cells. */
   readonly width: number;

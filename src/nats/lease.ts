@@ -91,7 +91,7 @@ function requireSafe({ connection, name, replicas }: Omit<Bucket, "keys" | "maxA
     throw new UnsafeServerError(name, version, replicas);
 }
 
-/** Without direct access the leader answers reads; the answer of another server may be outdated. */
+/** Opens a bucket without direct access, so that its leader answers reads. Another server could give an old answer. */
 function openKeys(client: JetStreamClient, name: string): Promise<KV> {
   return new Kvm(client).open(name, { allow_direct: false });
 }
@@ -120,7 +120,7 @@ async function establishBucket(
 /** A bucket of named leases. */
 export class NatsLeases {
   readonly #bucket: Bucket;
-  /** By the name of the lease, the one that was tried longest ago first. */
+  /** The last sighting of each lease by its name, ordered from the least to the most recently tried. */
   readonly #sightings: Map<string, Sighting> = new Map();
 
   private constructor(bucket: Bucket) {

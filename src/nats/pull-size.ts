@@ -11,7 +11,7 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 
 const bytesOfConnection = 8 << 20;
-/** More than the subjects and headers of a delivery. */
+/** An upper bound on the size of the subjects and headers of a delivery. */
 const overheadBytes = 1024;
 
 const receivers: WeakMap<NatsConnection, { count: number }> = new WeakMap();
@@ -59,7 +59,8 @@ export class PullSize {
     if (limit !== undefined) this.#maxBytes = Number(limit);
     if (!/message size exceeds maxbytes/i.test(description)) return limit !== undefined;
     if (this.#presentBytes !== null) return true;
-    // The first value did not fit: it was stored while `max_payload` was larger.
+    // Not even one value fitted, which happens if the server has lowered `max_payload` since it stored that value.
+    // So the next request asks for twice as many bytes.
     this.#minBytes = 2 * this.#askedBytes;
     return this.#askedBytes < this.#maxBytes;
   }

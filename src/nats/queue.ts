@@ -174,7 +174,7 @@ export class NatsQueue<In, Out = In> {
 
     const client = jetstream(connection);
     const manager = await client.jetstreamManager(false);
-    // A server without JetStream is reported at once: it is a mistake far more often than a server that stops.
+    // A server without JetStream is reported at once. It is far more often set up wrongly than just stopping.
     let attempts = 0;
     const attempt = async () =>
       establish(
@@ -315,7 +315,7 @@ export class NatsQueue<In, Out = In> {
   }
 
   async #moveToFailed(value: FailedValue, id: string): Promise<void> {
-    // A part of the room is left, since a failed value can fail again.
+    // The reason gets only a part of the free room, since a failed value can fail again and get a second reason.
     const error = shortened(value.error, 0.6 * this.#checkSize(value.data, failureBytes));
     const data = failedValues.encode({ ...value, error });
     try {

@@ -71,14 +71,17 @@ interface Request {
 /** The interval of the server's heartbeats while a request is open. */
 const heartbeatMs = 1000;
 const silenceMs = 2.5 * heartbeatMs;
-/** A request cannot be cancelled, so one that `close` waits for is short. Its end serves as the heartbeat. */
+/**
+ * The terms of a pull request if attempts are limited. `close` must then wait for the request to expire, since it cannot
+ * be cancelled. The server's notice of the expiry serves as the heartbeat.
+ */
 const shortRequest = { expires: nanos(heartbeatMs) };
 const longRequest = { expires: nanos(30_000), idle_heartbeat: nanos(heartbeatMs) };
 /** The time after which a receiver is closed even if the server cannot be reached. */
 const closeMs = 5000;
 /** The number of unseen values that are stored again at a time. */
 const givenBackAtOnce = 32;
-/** The time between two settled deliveries from which a handler may have held up timers. */
+/** A handler may have delayed timers if this much time has passed between two settled deliveries. */
 const slowHandlerMs = 1;
 
 /** Receives the values of a queue by a channel. */
@@ -179,7 +182,10 @@ export class Receiver<T> implements AsyncDisposable {
     this.#returning = this.#returnUnseen();
   }
 
-  /** Ends the open request first, since it would get the returned values again. */
+  /**
+   * Returns the values that no handler has seen to the queue. It first ends the open pull request, to which the server
+   * would otherwise deliver them again at once.
+   */
   async #returnUnseen(): Promise<void> {
     const [deadline, cancel] = withTimeout(background(), closeMs);
     using _ = cancel;
@@ -298,7 +304,7 @@ export class Receiver<T> implements AsyncDisposable {
     // Newer servers send this after the last value of a request, when the next one may be open already.
     if (/batch completed/i.test(description)) return;
     if (code === 408 || (code === 409 && this.#size.adapt(description))) {
-      // The end of a request can overtake its last values. It tells how many will never come.
+      // The notice that a request has ended can overtake its last values. Its header tells how many will never come.
       request.left -= Number(message.headers?.get("Nats-Pending-Messages") || request.left);
       this.#pull();
     } else if (pullPasses(code, description)) this.#inBackground(() => this.#renewRequest());
@@ -341,7 +347,7 @@ export class Receiver<T> implements AsyncDisposable {
       if (delivery.attempt > maxAttempts) throw new AttemptsError(maxAttempts);
       await delivery.open((data) => this.#origin.decode(data));
     } catch (error) {
-      // If the move is refused, the receiver ends. It would only get the same value again and again.
+      // If the value cannot be moved to the failed ones, the receiver ends. Otherwise it would get that value forever.
       if (this.#opening.delete(delivery)) await delivery.fail(error);
       return;
     }

@@ -33,7 +33,7 @@ export class Refunds {
   constructor(connection: NatsConnection, queue: string, replicas: number) {
     this.#connection = connection;
     this.#subject = subjectOf(queue);
-    // No queue can have this name.
+    // The name of a queue cannot contain "~", so this stream collides with none.
     this.#stream = `${queue}~refunds`;
     this.#replicas = replicas;
   }
@@ -57,7 +57,7 @@ export class Refunds {
       const message = await (await this.#streams()).getMessage(this.#stream, query);
       return Number(message?.string()) || 0;
     } catch (error) {
-      // The server logs each denial.
+      // Reading stops after a denial, because the server would log each further one.
       if (isDenied(error)) this.#mayRead = false;
       if ((error as { code?: unknown }).code === JetStreamApiCodes.StreamNotFound)
         this.#mayExist = false;
@@ -72,7 +72,7 @@ export class Refunds {
       .catch(() => {});
   }
 
-  /** Finds out whether another receiver has created the stream. The calls during one request share the next. */
+  /** Finds out whether another receiver has created the stream. Calls that come during a request share the next one. */
   #lookUp(): Promise<void> {
     if (this.#isLookUpQueued) return this.#lastLookUp;
     this.#isLookUpQueued = true;

@@ -42,7 +42,7 @@ export function isNotFound(error: unknown): boolean {
 
 /** True if the creation of a stream or consumer may have failed because another machine creates it too. */
 export function isRace(error: unknown): boolean {
-  // The name of the stream is in use, that of the consumer is, and a work queue already has a consumer.
+  // The codes say that the stream exists, that the consumer exists (two codes), or that the queue has a consumer.
   return isNotFound(error) || [10058, 10013, 10148, 10099].includes(rootOf(error).code ?? 0);
 }
 

@@ -11,7 +11,7 @@ interface Fault {
   readonly description: string;
 }
 
-/** Pull requests 4319 and 8254 of nats-server fixed them. */
+/** The known faults. Pull requests 4319 and 8254 of nats-server fixed them. */
 const faults: readonly Fault[] = [
   {
     since: "0",

@@ -33,7 +33,10 @@ export function clientForAttempt(connection: NatsConnection, attempt: number): J
   return jetstream(connection, { timeout: Math.min(500 * 2 ** attempt, usualTimeoutMs) });
 }
 
-/** A server that stops turns JetStream off first. One that still has none after about ten seconds is not stopping. */
+/**
+ * The number of attempts, about ten seconds, after which a server without JetStream is reported. A server that is
+ * stopping also has none for a moment.
+ */
 const maxUnserved = 14;
 
 /** The requests of one queue or lease. They fail with ConnectionClosedError, or with the refusal of server or client. */

@@ -144,7 +144,7 @@ export async function findPython(): Promise<string | undefined> {
   return undefined;
 }
 
-/** Whether `command` starts, succeeds and prints a text that begins with `start`. */
+/** Returns true if `command` starts, succeeds and prints a text that begins with `start`. */
 async function prints(command: readonly string[], start: string): Promise<boolean> {
   const ending = await execute(command, ROOT).catch(() => undefined);
   return ending?.status === 0 && ending.stdout.startsWith(start);
@@ -168,7 +168,7 @@ interface Ending {
   readonly stderr: string;
   /** The exit status; null if a signal ended the process. */
   readonly status: number | null;
-  /** Whether it was killed because it took too long. */
+  /** True if it was killed because it took too long. */
   readonly late: boolean;
 }
 

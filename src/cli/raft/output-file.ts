@@ -52,7 +52,7 @@ function placeOf(path: string): string {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink())
     return join(folder, basename(path));
   const target = readlinkSync(path);
-  // Not joined, which would remove a ".." that follows another link.
+  // `join` would wrongly remove a ".." that follows another link.
   return placeOf(isAbsolute(target) ? target : folder + sep + target);
 }
 

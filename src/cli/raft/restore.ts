@@ -69,7 +69,7 @@ export function restore(
       const isUsed = founders !== undefined || (hardState.term > 0 && storage.clusterId === null);
       if (isUsed || snapshot !== null || entries.length > 0)
         throw new Error(`${data} already contains a log; choose a new directory`);
-      // First, so that no node starts here before the snapshot is complete.
+      // The id is written first, so that no node starts here before the snapshot is complete.
       await storage.keepClusterId(clusterId);
       const configuration = configurationOf(nodes);
       const term = 1;

@@ -118,8 +118,8 @@ export interface RaftNode<Answer> {
 }
 
 /**
- * How a read makes sure that there is no newer leader. "quorum" asks a majority. "lease" costs no messages,
- * but is safe only if all clocks stay within `clockDriftBound` (thesis 6.4.1).
+ * The way in which a read makes sure that there is no newer leader. "quorum" asks a majority. "lease" costs no
+ * messages, but is safe only if all clocks stay within `clockDriftBound` (thesis 6.4.1).
  */
 export type ReadConsistency = "quorum" | "lease";
 

@@ -30,7 +30,7 @@ export function yieldToCallers(readSockets: boolean, stopped: Cancel): Promise<v
   });
 }
 
-/** A seed runs goroutines in any order, but time passes only once all of them wait. */
+/** Sleeps for a moment, which lets all other goroutines run first: simulated time passes only once all of them wait. */
 function simulatedRound(stopped: Cancel): Promise<void> {
   const queue = new WaitQueue("yield", { describe: () => "" });
   const timer = startTimer(SIMULATED_ROUND_MS, () => queue.drain(ready));

@@ -22,7 +22,7 @@ export interface SwapCommand {
 /** A command that changes a register. */
 export type RegisterCommand = SetCommand | SwapCommand;
 
-/** Whether the register was set. */
+/** True if the register was set. */
 export type RegisterAnswer = boolean;
 
 export class Registers implements StateMachine<RegisterAnswer> {

@@ -17,7 +17,7 @@ for (let at = 0; at < table.length; at++) {
 export function crc32c(bytes: Uint8Array, before = 0): number {
   let crc = ~before;
   let at = 0;
-  // A view costs more than a few bytes do.
+  // Creating a DataView pays off only for longer inputs.
   if (bytes.length >= 128) {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     for (const last = bytes.length - 8; at <= last; at += 8) {

@@ -33,7 +33,7 @@ export interface DiskOptions {
 }
 
 const defaults = { segmentBytes: 64 << 20, maxWriteBytes: 64 << 20, sealAfterMs: 1_000 };
-/** A segment is read as a whole, and the length of a frame has 32 bits. */
+/** The upper limit of each option. A segment is read as a whole, and the length of a frame has 32 bits. */
 const mostBytes = 1 << 30;
 
 const optionNames = Object.keys({

@@ -141,7 +141,7 @@ async function readWhole(directory: Directory, name: string): Promise<Uint8Array
   }
 }
 
-/** Others may have temporary files in the directory, too. */
+/** The names of the temporary files of the log. Other programs may have such files in the directory too. */
 const temporaries = /^(segment|snapshot|identity|lock)(-[\w-]+)?\.tmp$/;
 
 /** Removes the torn tail, temporary files, and snapshots that are not in force. */

@@ -8,7 +8,7 @@
 const keptForFiles = 48;
 const minForConnections = 16;
 
-/** The share of the connections' descriptors that a user must leave to those after it, up to a number. */
+/** The descriptors that each kind of connection leaves to the kinds below it: a `share` of all, but at `most` so many. */
 const margins = {
   client: { share: 1 / 4, most: 128 },
   forward: { share: 1 / 8, most: 32 },

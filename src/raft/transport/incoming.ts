@@ -23,7 +23,7 @@ import { messageOf } from "./message-frames.ts";
 import { type ByteStream, descriptors } from "./sockets.ts";
 import type { CheckedTcpOptions } from "./tcp-options.ts";
 
-/** The overhead of a message: this much per entry, and for the rest. */
+/** The size that is counted for each message and each of its entries, in addition to their data. */
 const overheadBytes = 32;
 
 /** The transport that has accepted the stream. */
@@ -173,7 +173,7 @@ export class Incoming {
         // The pings of the other end may be waiting behind a large message.
         this.stream.send(null);
       } else if (!this.stream.isPaused) this.#silentPings++;
-      // Its pings are not read. A write finds out whether the other end has gone.
+      // A paused stream reads no pings, so silence means nothing. But a write fails if the other end has gone.
       else if (this.stream.bufferedBytes === 0) this.stream.send(null);
       if (this.#silentPings * pingMs < silenceMs) this.#silence = this.#checkLater();
       else this.stream.destroy(this.#isWelcome ? `silent for ${silenceMs} ms` : "no hello in time");

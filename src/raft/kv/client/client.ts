@@ -124,7 +124,7 @@ export class KvClient {
       tls,
       nodes: nodes.map(parseAddress),
       minBackoffMs: 20,
-      // So that a request is tried at several nodes before it times out.
+      // The delay is short enough to try a request at several nodes before it times out.
       maxBackoffMs: Math.min(1_000, Math.max(20, timeoutMs / 10)),
       pingMs: 1_000,
       silenceMs: 3_000,
@@ -205,7 +205,7 @@ export class KvClient {
       });
       const answer: Page = await this.#read(`list ${prefix}`, request, consistency, cancel);
       found.push(...answer.entries);
-      // Nodes of version 0.1 send none. An earlier version misses nothing either.
+      // Nodes of release 0.1 send no version with a list. The latest of its entries is early enough for a watch.
       version ??= answer.version ?? Math.max(0, ...answer.entries.map((entry) => entry.version));
       next = answer.next;
     }
@@ -336,7 +336,7 @@ export class KvClient {
    */
   close(): void {
     this.#closed = true;
-    // First, since the end of a watch would send the requests that it holds.
+    // The connection closes before the watches end. Otherwise the requests that wait for a watch to start would be sent.
     this.#calls.close();
     for (const feed of this.#feeds) feed.end();
     this.#pending.refuseAll((what) => new ClientClosedError(what));

@@ -93,7 +93,7 @@ export function startWatch(
 
 /** Requests the current version of the store, which nodes of version 0.1 do not tell. Returns the id of the request. */
 function readVersion(calls: ClientCalls, onVersion: (version: number | null) => void): number {
-  // Any list has the version, and this one is almost always empty.
+  // The answer to any list has the version of the store. This prefix almost never matches a key.
   const list = { prefix: "\0", from: "", limit: 1, consistency: "quorum", inPages: true } as const;
   return calls.begin({
     order: "overtakes",

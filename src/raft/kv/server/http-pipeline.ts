@@ -105,7 +105,7 @@ export class Pipeline {
 
   /** Sends a response to bytes that are no request, after those to the requests before them, and closes. */
   async refuse(response: string): Promise<void> {
-    // Node reports each further piece again.
+    // Node reports the same error for each further chunk of the malformed bytes.
     if (this.#isRefused) return;
     this.#isRefused = true;
     await this.#completeAnswered();

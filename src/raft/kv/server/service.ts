@@ -49,7 +49,7 @@ import type { RoamingWatcher, Watches } from "./watches.ts";
  */
 export const maxPageBytes: number = 1 << 20;
 
-/** 64 random bits. */
+/** Returns 64 random bits in hexadecimal. */
 function randomHex(): string {
   const half = () =>
     randomBelow(2 ** 32)
@@ -132,7 +132,7 @@ export class KvService {
       return answer;
     } catch (error) {
       this.metrics.refusedChanges++;
-      // The other limits of the node pass with time. A client would send this command again for ever.
+      // Clients retry after a LimitError, which is useless if the command itself is too large.
       if (error instanceof LimitError && error.value === bytes.length)
         throw new KvInputError(error.message, { cause: error });
       throw error;
@@ -164,7 +164,7 @@ export class KvService {
       const command = decodeCommand(bytes);
       if (command.kind === "change") {
         checkOperation(command.operation, this.limits);
-        // Clients of version 0.1 send such keys, and the command would change another one.
+        // Clients of release 0.1 can send a key that overflows its length field. The command would then change another key.
         if (changeLength(command.session, command.operation) !== bytes.length)
           throw new KvInputError(
             "the key starts with a byte order mark (U+FEFF), or has more than 65535 bytes",

@@ -24,7 +24,7 @@ export interface KvStatus extends NodeStatus {
   readonly cluster: string;
   /** The leader's HTTP address; null if unknown. */
   readonly leaderService: string | null;
-  /** Whether clients must send a token. */
+  /** "needed" if clients must send a token. */
   readonly token: "needed" | "none";
   /** The id of the cluster; null if it has none yet. */
   readonly clusterId: string | null;

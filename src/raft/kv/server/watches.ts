@@ -18,7 +18,7 @@ import { type Change, type ChangeFeed, changeBytes, type Keys } from "../store/c
 import type { KvAnswer } from "../store/commands.ts";
 import type { KvStore } from "../store/store.ts";
 
-/** Enough election timeouts for an election with one split vote. */
+/** The number of election timeouts after which watches fail: enough for an election with one split vote. */
 const patience = 5;
 
 /** A watcher that continues from one node to the next. It does not wait for an election. */

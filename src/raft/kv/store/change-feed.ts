@@ -172,7 +172,10 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
       this.#fallBehind();
   }
 
-  /** Drops the queue, if the history still has its changes. */
+  /**
+   * Empties a queue that has overflowed, and reads on from the node's history instead. Fails the feed if the history
+   * no longer has the queued changes.
+   */
   #fallBehind(): void {
     const version = (this.#queue.at(0) as Change).version - 1;
     if (this.#past === null || version < this.#past.after) {

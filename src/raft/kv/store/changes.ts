@@ -40,7 +40,7 @@ export class Changes {
     this.#history.add(change);
     if (this.#feeds.size === 0) return;
     const { key } = change;
-    // A limit that the user has set is exact.
+    // A batch may exceed only the default limits of a queue, not one that the user has set.
     const maxBatch = Number.isFinite(this.#maxQueued) ? 0 : maxBatchReferences / this.#feeds.size;
     for (const feed of this.#byKey.get(key) ?? []) feed.push(change, maxBatch);
     for (const [length, feeds] of this.#byPrefix)
@@ -175,7 +175,7 @@ function firstWhere(
 
 export class History {
   readonly #limits: HistoryLimits;
-  /** None is empty, and only the last one has room. */
+  /** The kept changes in blocks. No block is empty, and only the last one has room. */
   #blocks: Block[] = [];
   #length = 0;
   #bytes = 0;

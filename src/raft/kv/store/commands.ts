@@ -123,7 +123,7 @@ export const byteOrderMark = "\uFEFF";
 /** The largest length that the field before a key can hold. */
 export const maxWrittenKeyBytes = 0xffff;
 
-/** Returns a key as a command has it. */
+/** Returns the form of a key in an encoded command. Decoding drops one leading byte order mark, so it is doubled. */
 export function writtenKey(key: string): string {
   return key.startsWith(byteOrderMark) ? byteOrderMark + key : key;
 }

@@ -312,7 +312,7 @@ export async function decodeBackup(
     try {
       await restore(state());
     } finally {
-      // A wrong checksum explains a failure better than the image can.
+      // Reads on to the checksum. If that is wrong, it explains the failure better than the error of decoding does.
       while (!(await content.next()).done);
     }
     return backup;

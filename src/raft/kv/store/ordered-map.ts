@@ -31,12 +31,12 @@ export interface Former {
   readonly valueBytes: number;
 }
 
-/** A larger value is not packed. An array of its own costs about 200 bytes of the heap. */
+/** The size of the largest value that is packed into a slab. A larger one costs about 200 bytes of the heap. */
 export const maxPackedBytes = 512;
 const noValue = new Uint8Array(0);
-/** A larger range is split, unless it has only one entry. */
+/** The size above which a range is split, unless it has only one entry. */
 const maxRangeBytes = 32 << 10;
-/** So is a longer range with large values, since an insertion moves all references after it. */
+/** The length above which a range with large values is split, since an insertion moves all references after it. */
 const maxLargeLength = 128;
 /** The room that a new slab has for further records: a quarter of its content (of a full range at most), plus this. */
 const minRoom = 256;

@@ -323,7 +323,7 @@ export class KvStore implements StateMachine<KvAnswer> {
 
   #image(): KvImage {
     const members: [NodeId, string][] = [...this.#members];
-    // As the address of node 0, so that version 0.1 can read it; see commands.ts.
+    // The id of the cluster is stored as the address of node 0, so that release 0.1 can read it; see commands.ts.
     if (this.#clusterId !== null) members.unshift([0, this.#clusterId]);
     return {
       version: this.#version,
@@ -387,7 +387,7 @@ export class KvStore implements StateMachine<KvAnswer> {
       if (node > 0) this.#setMember(node, text);
       else this.#setClusterId(text);
     await this.#changes.restore(history, this.#version);
-    // Last, because watches are told that they have received every change up to it.
+    // The version is set last, because watches are told that they have received every change up to it.
     this.#version = version;
   }
 }

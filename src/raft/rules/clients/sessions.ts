@@ -39,7 +39,7 @@ export interface SessionCommand {
 }
 
 /**
- * What to do with a command:
+ * The decision about a command:
  * - execute: execute it, then call `respond`.
  * - repeated: return the stored response.
  * - expired: reject it, because the session no longer exists.
