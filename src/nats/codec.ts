@@ -11,7 +11,10 @@ export interface Codec {
   decode(bytes: Uint8Array): unknown;
 }
 
-/** JSON in UTF-8, the default: readable by clients in every language. */
+/**
+ * JSON in UTF-8, the default: readable by clients in every language. It has the losses of `JSON.stringify`; for example,
+ * `NaN` becomes `null`.
+ */
 export const json: Codec = {
   encode(value) {
     const text = JSON.stringify(value) as string | undefined;

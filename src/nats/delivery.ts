@@ -78,7 +78,7 @@ export class Delivery<T> implements Disposable {
   }
 
   /**
-   * As `ack`, and waits until the server has removed the value.
+   * As `ack`, and waits until the server has removed the value, which makes a second delivery rarer. It asks only once.
    *
    * @param cancel ends the wait with its reason; the value may or may not have been removed.
    */

@@ -162,6 +162,8 @@ export class NatsLeases {
 
   /**
    * Waits until the lease `name` is free, and takes it. Several waiting machines get it in no particular order.
+   * While it waits, this machine has a consumer on the server, under the `inboxPrefix` of its connection. If the server
+   * refuses the consumer, it asks for the lease once a second instead.
    *
    * @param cancel ends the wait with its reason; the lease is not held.
    * @throws {NameError} if `name` is not valid.

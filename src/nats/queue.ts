@@ -196,7 +196,8 @@ export class NatsQueue<In, Out = In> {
   /**
    * Stores `value` on the server. Waits while the queue is full or the server cannot be reached. Retries use the same
    * id, so the value is not stored twice. The value is encoded at once, so the caller may reuse it. A refusal of the
-   * server, such as a missing permission or a full disk, is thrown as the client reports it.
+   * server, such as a missing permission or a full disk, is thrown as the client reports it. If a server comes back
+   * without JetStream, the client's JetStreamNotEnabled is thrown after about ten seconds.
    *
    * @param cancel ends the wait: with its reason if the value was not sent yet, otherwise with a
    * SendOutcomeUnknownError.
@@ -276,7 +277,9 @@ export class NatsQueue<In, Out = In> {
   };
 
   /**
-   * Starts to receive. Any number of receivers, on any machines, share the queue.
+   * Starts to receive. Any number of receivers, on any machines, share the queue. A receiver uses the `inboxPrefix` of
+   * its connection. The receivers of one connection ask for about 8 MiB at a time together, whatever their windows, but
+   * each for at least one `max_payload`.
    *
    * @throws {OptionError} if the window is out of range.
    * @throws {ConnectionClosedError} if the connection is closed.
@@ -356,7 +359,10 @@ export class NatsQueue<In, Out = In> {
     return this.#failed;
   }
 
-  /** Asks the server for the number of values. It may have changed when the answer comes. */
+  /**
+   * Asks the server for the number of values. It may have changed when the answer comes. Gives up if no server has
+   * answered for about 8 seconds.
+   */
   async status(): Promise<QueueStatus> {
     const info = await this.#requests
       .briefly(4, async (client) =>
@@ -366,7 +372,7 @@ export class NatsQueue<In, Out = In> {
     return { waiting: info.num_pending, delivered: info.num_ack_pending };
   }
 
-  /** Deletes the queue and its values from the server, for everybody. */
+  /** Deletes the queue and its values from the server, for everybody, but not its `failed()` queue. It asks only once. */
   async delete(): Promise<void> {
     await this.#requests.once(() => this.#manager.streams.delete(this.name));
     await this.#refunds.delete();

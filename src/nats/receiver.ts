@@ -157,7 +157,20 @@ export class Receiver<T> implements AsyncDisposable {
 
   /**
    * Closes the receiver, and returns the values in the channel to the queue. Deliveries that were received stay with
-   * their handlers. With `maxAttempts`, it usually takes up to a second. `await using` calls it at the end of the block.
+   * their handlers. `await using` calls it at the end of the block.
+   *
+   * Without `maxAttempts`, it does not wait for values that are on their way. Those are delivered again after
+   * `ackWaitMs`.
+   *
+   * With `maxAttempts`, the returned values must not lose an attempt, but the server counts every delivery. So `close`
+   * stores them again at the end of the queue, where they keep their `sequence` and `attempt`. It first waits for values
+   * that are on their way: a second at most, or 2.5 seconds if the server is silent. The values do lose an attempt if the
+   * receiver may not publish to `queue.<name>`, or if the queue cannot be reached for five seconds.
+   *
+   * A full server cannot store the values again. `close` then records the deliveries of up to 100,000 values in the
+   * stream `<name>~refunds`, in the server's memory. For that, the receiver must be allowed to list streams, to create
+   * and read this one, and to publish to `queue.<name>.*`. The record is lost when the servers restart, and cannot be
+   * made on a server without memory storage, which is the default of the NATS Helm chart.
    *
    * @throws {Error} the error of `err()`, so that a loop that ended early is not mistaken for a complete one.
    */

@@ -27,7 +27,8 @@ const HELP = `usage: goroutine-kit raft backup --output FILE --from URL [--tls-c
 Writes the keys, values and sessions of a cluster to a file, from which \`goroutine-kit raft restore\` creates a new
 cluster.
 
-  --output FILE      the file to write; an existing one is replaced only when the backup is complete
+  --output FILE      the file to write; an existing one is replaced only when the backup is complete. A
+                     symbolic link is followed; a pipe, a device or a file of a node is refused
   --from URL         the HTTP address of a running node; the backup has every write acknowledged before
   --data DIR         the data directory of a stopped node, for a cluster that has lost its majority. It may lack writes
                      that were acknowledged, and contain writes that were not

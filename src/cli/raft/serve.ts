@@ -33,7 +33,7 @@ Runs one node of a replicated key-value store. A write is acknowledged once it i
 
   --id N                  the number of this node
   --data DIR              the directory for its log and snapshots; created if it does not exist
-  --peers 1=HOST:PORT,..  the addresses of all nodes, including this one
+  --peers 1=HOST:PORT,..  the addresses of all nodes, including this one; the default host is 127.0.0.1
   --listen HOST:PORT      the address to listen on, if it differs from the one in --peers
   --http HOST:PORT        serve HTTP on this address: /kv/KEY, /watch, /status, /ready, /metrics, and a page at /
   --join                  wait to be added to an existing cluster, by PUT /members/N on one of its nodes
@@ -50,9 +50,9 @@ a token are required:
   --http-names NAME,..    host names that browsers use for this node, if there is no token
 
   --quota-mb N            the maximum total size of keys and values, in MB or such as 2GB (default 1024)
-  --election-timeout-ms N in milliseconds or such as 1.5s (default 1000)
-  --heartbeat-ms N        likewise (default 100)
-  --snapshot-every N      the number of log entries between two snapshots (default 100000)
+  --election-timeout-ms N the time without a leader before an election, in milliseconds or such as 1.5s (default 1000)
+  --heartbeat-ms N        the interval between a leader's heartbeats, in the same units (default 100)
+  --snapshot-every N      the number of log entries between two snapshots (default 100000); 128 MiB also start one
   --twin csp|threads      the implementation to run (default csp)
   --help                  print this text
 

@@ -1,6 +1,10 @@
 /** Errors of the key-value store and its client. */
 
-/** A key, value or command is invalid. Nothing has changed. */
+/**
+ * A key, value or command is invalid. Nothing has changed. Invalid are a key or value over its limit, text with a lone
+ * surrogate, and an empty key. A key that starts with a byte order mark (U+FEFF) cannot be set, but one in old data can
+ * be read and deleted.
+ */
 export class KvInputError extends Error {
   override readonly name = "KvInputError";
 }
@@ -56,7 +60,13 @@ export class CutOffError extends Error {
   }
 }
 
-/** The reader of a watch was too slow, so the watch has lost changes. */
+/**
+ * The reader of a watch was too slow, so the watch has lost changes. A node gives up once the reader is more than 32 MiB
+ * or 4,096 changes behind, and the oldest of them is no longer kept.
+ *
+ * Changes that come within a second after the reader was up to date do not count, so one large batch does not end a
+ * reader that keeps up otherwise. All watches of a node share about four million such changes equally.
+ */
 export class WatchLaggedError extends Error {
   override readonly name = "WatchLaggedError";
 
@@ -79,8 +89,8 @@ export class KvTimeoutError extends Error {
 }
 
 /**
- * The cluster has forgotten this client's session, because it remembers only those that were used last. The
- * change was already sent, so it may or may not have been made.
+ * The cluster has forgotten this client's session, because it remembers only the 65,536 that were used last.
+ * The change was already sent, so it may or may not have been made.
  */
 export class SessionExpiredError extends Error {
   override readonly name = "SessionExpiredError";

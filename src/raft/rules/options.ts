@@ -49,7 +49,8 @@ export interface RaftOptions {
   readonly maxChunkBytes?: number | undefined;
   /**
    * The maximum size of the log that a leader keeps for a follower that receives a snapshot and then catches up, in
-   * bytes, plus 256 for each entry. Beyond it, the follower starts again with a newer snapshot. Default: 256 MiB.
+   * bytes, plus 256 for each entry. The leader takes no newer snapshot meanwhile. Beyond this size, or if the follower
+   * is silent for ten election timeouts, the transfer starts again with a newer snapshot. Default: 256 MiB.
    */
   readonly maxCatchUpBytes?: number | undefined;
   /** The maximum number of reads that wait for a quorum. */

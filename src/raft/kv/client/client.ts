@@ -277,6 +277,9 @@ export class KvClient {
    * it returned, and WatchLaggedError if the loop is too slow. It throws KvTimeoutError if the watch has not
    * started after `timeoutMs`, or if for that long the client reaches only nodes that are cut off from the majority.
    *
+   * A node ends its watches once it has not reached a majority for five election timeouts, and the client continues on
+   * another node. While no node can be reached at all, a watch that has started keeps reconnecting without a limit.
+   *
    * @param after returns the changes after this version. By default, only future changes: these include all that
    * this client requests after the call. To be sure of another client's changes too, await `openWatch`.
    * @throws {KvInputError} if an argument is invalid.

@@ -48,7 +48,10 @@ export interface KvServerOptions {
   readonly id: NodeId;
   /** `newNode` from `goroutine-kit/raft/csp` or `goroutine-kit/raft/threads`. */
   readonly makeNode: (options: NodeOptions<KvAnswer>) => RaftNode<KvAnswer>;
-  /** The storage for the log and the snapshots. */
+  /**
+   * The storage for the log and the snapshots. A DiskStorage gets each snapshot in pieces, so only memory limits the size
+   * of the store. Any other gets it as one array, which has at most 4 GiB on Node 20.
+   */
   readonly storage: Storage | (Storage & ClusterMemory);
   /** The address to listen at for other nodes and for `KvClient`. */
   readonly listen: Address;
