@@ -5,7 +5,7 @@
  * Invariant: the count is at least the number of values stored when this sender last heard from the server, plus its
  * own that are in transit. Values of other senders show in the sequence numbers that the server returns, so the
  * capacity is exceeded by no more than they have in transit. A sender that has not heard from the server for
- * `longestPauseMs`, or never, asks before it sends.
+ * LONGEST_PAUSE_MS, or never, asks before it sends.
  */
 
 import type { Cancel } from "../runtime/cancel.ts";
@@ -23,8 +23,8 @@ export interface StreamState {
   readonly created: string;
 }
 
-const shortestPauseMs = 2;
-const longestPauseMs = 100;
+const SHORTEST_PAUSE_MS = 2;
+const LONGEST_PAUSE_MS = 100;
 
 export class Backlog {
   readonly #capacity: number;
@@ -50,7 +50,7 @@ export class Backlog {
 
   /** Waits for room and reserves it. Each successful call must be followed by one of `settle`. */
   async reserve(cancel: Cancel | undefined): Promise<void> {
-    let isStale = now() - this.#heardMs > longestPauseMs;
+    let isStale = now() - this.#heardMs > LONGEST_PAUSE_MS;
     while (isStale || this.#isFull) {
       this.#reading ??= this.#read().finally(() => {
         this.#reading = null;
@@ -74,7 +74,7 @@ export class Backlog {
   /** Asks the server once, after a pause that grows while the queue stays full. */
   async #read(): Promise<void> {
     if (this.#pauseMs > 0) await sleep(this.#pauseMs);
-    this.#pauseMs = Math.min(Math.max(shortestPauseMs, this.#pauseMs * 2), longestPauseMs);
+    this.#pauseMs = Math.min(Math.max(SHORTEST_PAUSE_MS, this.#pauseMs * 2), LONGEST_PAUSE_MS);
     const { messages, last_seq, created } = await this.#readState();
     if (created !== this.#created) this.#lastSequence = 0;
     this.#created = created;

@@ -93,7 +93,7 @@ export function shortened(reason: string, maxBytes: number): string {
   return text;
 }
 
-const newline = 10;
+const NEWLINE = 10;
 
 /** Encodes failed values: a line of JSON with the reason, then the bytes of the value. */
 export const failedValues: Codec = {
@@ -106,7 +106,7 @@ export const failedValues: Codec = {
     return bytes;
   },
   decode(bytes): FailedValue {
-    const end = bytes.indexOf(newline);
+    const end = bytes.indexOf(NEWLINE);
     const head = JSON.parse(new TextDecoder().decode(bytes.subarray(0, end)));
     return { ...head, data: new Uint8Array(bytes.subarray(end + 1)) };
   },

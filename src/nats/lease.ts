@@ -61,10 +61,10 @@ interface Entry extends Record {
 const nobody: Entry = { holder: null, ttlMs: 0, revision: 0, writtenMs: 0 };
 
 /** The longest wait between two reads. A watch does not report a closed connection or a deleted bucket. */
-const rereadMs = 1000;
+const REREAD_MS = 1000;
 
 /** The attempts to open a bucket, which take about 20 seconds if no server answers. */
-const maxOpenAttempts = 6;
+const MAX_OPEN_ATTEMPTS = 6;
 
 /** The first time at which this machine saw a revision of a held lease. */
 interface Sighting extends Entry {
@@ -72,7 +72,7 @@ interface Sighting extends Entry {
 }
 
 /** The number of leases of which `tryAcquire` remembers a sighting. */
-const maxSightings = 10_000;
+const MAX_SIGHTINGS = 10_000;
 
 /** An open bucket. */
 interface Bucket {
@@ -150,7 +150,7 @@ export class NatsLeases {
       connection,
       name,
       ...(await requests.briefly(
-        maxOpenAttempts,
+        MAX_OPEN_ATTEMPTS,
         (client) => establishBucket(client, name, replicas),
         isRace,
       )),
@@ -180,7 +180,7 @@ export class NatsLeases {
       if (entry.revision !== seen.revision) [seen, seenMs] = [entry, now()];
       const leftMs = entry.holder === null ? 0 : seenMs + entry.ttlMs - now();
       if (leftMs > 0) {
-        using timer = newTimer(Math.min(leftMs, rereadMs));
+        using timer = newTimer(Math.min(leftMs, REREAD_MS));
         await select({ change: recv(changes.watch()), expiry: recv(timer.c) }, cancel);
         continue;
       }
@@ -215,7 +215,7 @@ export class NatsLeases {
 
   #remember(name: string, sighting: Sighting): void {
     const [oldest] = this.#sightings.set(name, sighting).keys();
-    if (this.#sightings.size > maxSightings) this.#sightings.delete(oldest as string);
+    if (this.#sightings.size > MAX_SIGHTINGS) this.#sightings.delete(oldest as string);
   }
 }
 
@@ -266,7 +266,7 @@ export class Lease implements AsyncDisposable {
   /** Renews the lease until it ends. */
   async #keep(renewedMs: number): Promise<void> {
     const { heldMs, name } = this.#key;
-    const leftMs = (sinceMs: number): number => sinceMs + heldMs * clockTolerance - now();
+    const leftMs = (sinceMs: number): number => sinceMs + heldMs * CLOCK_TOLERANCE - now();
     const lose = (reason: string): void => this.#cancel(new LeaseLostError(name, reason));
     using expiry = afterFunc(leftMs(renewedMs), () => lose(`not renewed for ${heldMs} ms`));
     try {
@@ -286,7 +286,7 @@ export class Lease implements AsyncDisposable {
 }
 
 /** The part of its time that a holder uses: clocks may differ in speed by a tenth. */
-const clockTolerance = 0.9;
+const CLOCK_TOLERANCE = 0.9;
 
 /** The key of a lease, for a machine that holds it or wants to. */
 class LeaseKey {
@@ -335,7 +335,7 @@ class LeaseKey {
   async outwait(entry: Entry, sinceMs: number): Promise<Entry> {
     const leftMs = () => sinceMs + entry.ttlMs - now();
     while (leftMs() > 0) {
-      await sleep(Math.min(leftMs(), rereadMs));
+      await sleep(Math.min(leftMs(), REREAD_MS));
       const latest = await this.read();
       if (latest.revision !== entry.revision) return latest;
     }

@@ -3,16 +3,16 @@
  * 64 MB by default, and a process that computes reads nothing meanwhile.
  *
  * Invariants:
- * - The receivers of a connection ask for about `bytesOfConnection` together, and each for at least one value.
+ * - The receivers of a connection ask for about BYTES_OF_CONNECTION together, and each for at least one value.
  * - A request asks for no more values than would fit if they were as large as the last ones. So it rarely reaches its
  *   limit in bytes, at which servers before 2.10.16 count a delivery that they have not made.
  */
 
 import type { NatsConnection } from "@nats-io/transport-node";
 
-const bytesOfConnection = 8 << 20;
+const BYTES_OF_CONNECTION = 8 << 20;
 /** An upper bound on the size of the subjects and headers of a delivery. */
-const overheadBytes = 1024;
+const OVERHEAD_BYTES = 1024;
 
 const receivers: WeakMap<NatsConnection, { count: number }> = new WeakMap();
 
@@ -38,13 +38,13 @@ export class PullSize {
     const maxPayload = this.#connection.info?.max_payload ?? 1 << 20;
     this.#lastBytes = this.#presentBytes ?? this.#lastBytes;
     this.#presentBytes = null;
-    const share = Math.floor(bytesOfConnection / this.#sharers.count);
+    const share = Math.floor(BYTES_OF_CONNECTION / this.#sharers.count);
     this.#askedBytes = Math.min(
       this.#maxBytes,
-      Math.max(share, maxPayload + overheadBytes, this.#minBytes),
+      Math.max(share, maxPayload + OVERHEAD_BYTES, this.#minBytes),
     );
     const fitting = Math.floor(
-      this.#askedBytes / ((this.#lastBytes ?? maxPayload) + overheadBytes),
+      this.#askedBytes / ((this.#lastBytes ?? maxPayload) + OVERHEAD_BYTES),
     );
     return { batch: Math.max(1, Math.min(free, fitting)), max_bytes: this.#askedBytes };
   }

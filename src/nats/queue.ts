@@ -101,9 +101,9 @@ export interface QueueStatus {
  * The difference between the server's limit and the largest value: a value is stored with an id and, if it fails,
  * with an error text of limited length.
  */
-const envelopeBytes = 2048;
+const ENVELOPE_BYTES = 2048;
 /** The size of the headers of a failed value, and of its first line without the reason. */
-const failureBytes = 160;
+const FAILURE_BYTES = 160;
 
 /**
  * A queue on a NATS server, for senders and receivers on any machine. `In` is the type of values that are sent, `Out`
@@ -221,7 +221,7 @@ export class NatsQueue<In, Out = In> {
       // The schema explains a bad value better than the codec does.
       if (validated !== null) await validated;
     }
-    this.#checkSize(data, envelopeBytes);
+    this.#checkSize(data, ENVELOPE_BYTES);
     const id = options.id || crypto.randomUUID();
 
     this.#requireOpen();
@@ -319,7 +319,7 @@ export class NatsQueue<In, Out = In> {
 
   async #moveToFailed(value: FailedValue, id: string): Promise<void> {
     // The reason gets only a part of the free room, since a failed value can fail again and get a second reason.
-    const error = shortened(value.error, 0.6 * this.#checkSize(value.data, failureBytes));
+    const error = shortened(value.error, 0.6 * this.#checkSize(value.data, FAILURE_BYTES));
     const data = failedValues.encode({ ...value, error });
     try {
       await (this.#failed ?? (await this.failed())).#publish(data, id, undefined);

@@ -69,20 +69,20 @@ interface Request {
 }
 
 /** The interval of the server's heartbeats while a request is open. */
-const heartbeatMs = 1000;
-const silenceMs = 2.5 * heartbeatMs;
+const HEARTBEAT_MS = 1000;
+const SILENCE_MS = 2.5 * HEARTBEAT_MS;
 /**
  * The terms of a pull request if attempts are limited. `close` must then wait for the request to expire, since it cannot
  * be cancelled. The server's notice of the expiry serves as the heartbeat.
  */
-const shortRequest = { expires: nanos(heartbeatMs) };
-const longRequest = { expires: nanos(30_000), idle_heartbeat: nanos(heartbeatMs) };
+const shortRequest = { expires: nanos(HEARTBEAT_MS) };
+const longRequest = { expires: nanos(30_000), idle_heartbeat: nanos(HEARTBEAT_MS) };
 /** The time after which a receiver is closed even if the server cannot be reached. */
-const closeMs = 5000;
+const CLOSE_MS = 5000;
 /** The number of unseen values that are stored again at a time. */
-const givenBackAtOnce = 32;
+const GIVEN_BACK_AT_ONCE = 32;
 /** A handler may have delayed timers if this much time has passed between two settled deliveries. */
-const slowHandlerMs = 1;
+const SLOW_HANDLER_MS = 1;
 
 /** Receives the values of a queue by a channel. */
 export class Receiver<T> implements AsyncDisposable {
@@ -121,7 +121,7 @@ export class Receiver<T> implements AsyncDisposable {
     this.#link = {
       release: (delivery) => this.#release(delivery),
       request: async (subject, answer, cancel) => {
-        const answered = origin.connection.request(subject, answer, { timeout: closeMs });
+        const answered = origin.connection.request(subject, answer, { timeout: CLOSE_MS });
         await awaitUntil(
           answered.catch((error: unknown) => Promise.reject(this.#reasonOf(error))),
           cancel,
@@ -200,7 +200,7 @@ export class Receiver<T> implements AsyncDisposable {
    * would otherwise deliver them again at once.
    */
   async #returnUnseen(): Promise<void> {
-    const [deadline, cancel] = withTimeout(background(), closeMs);
+    const [deadline, cancel] = withTimeout(background(), CLOSE_MS);
     using _ = cancel;
     const { subscription, left } = this.#request;
     if (
@@ -209,7 +209,7 @@ export class Receiver<T> implements AsyncDisposable {
       this.#error === undefined &&
       !isClosed(this.#origin.connection)
     ) {
-      using silence = newTimer(silenceMs);
+      using silence = newTimer(SILENCE_MS);
       await select({ ended: recv(this.#requestEnded), silent: recv(silence.c) });
     }
     await awaitUntil(subscription.drain(), deadline).catch(() => subscription.unsubscribe());
@@ -223,9 +223,9 @@ export class Receiver<T> implements AsyncDisposable {
   async #giveBack(deliveries: readonly Delivery<T>[], isReachable = true): Promise<void> {
     const { storeAgain, refunds, connection } = this.#origin;
     let storesAgain = isReachable && this.#limitsAttempts;
-    for (let at = 0; storesAgain && at < deliveries.length; at += givenBackAtOnce) {
-      const some = deliveries.slice(at, at + givenBackAtOnce);
-      const [deadline, cancel] = withTimeout(background(), closeMs);
+    for (let at = 0; storesAgain && at < deliveries.length; at += GIVEN_BACK_AT_ONCE) {
+      const some = deliveries.slice(at, at + GIVEN_BACK_AT_ONCE);
+      const [deadline, cancel] = withTimeout(background(), CLOSE_MS);
       using _ = cancel;
       const outcomes = await Promise.allSettled(
         some.map((each) => each.giveBack(storeAgain, refunds, deadline)),
@@ -235,7 +235,7 @@ export class Receiver<T> implements AsyncDisposable {
     for (const delivery of deliveries) delivery[Symbol.dispose]();
     if (deliveries.length === 0 || !isReachable) return;
     // The caller of `close` may end the process next, and a copy whose original is not acknowledged is a duplicate.
-    const [deadline, cancel] = withTimeout(background(), closeMs);
+    const [deadline, cancel] = withTimeout(background(), CLOSE_MS);
     using _ = cancel;
     await awaitUntil(connection.flush(), deadline).catch(() => {});
   }
@@ -380,7 +380,7 @@ export class Receiver<T> implements AsyncDisposable {
     const sinceMs = this.#settledMs;
     this.#settledMs = now();
     // The scheduler now reads its clock, so the next `recv` waits for timers, such as those of a lease.
-    if (this.#settledMs - sinceMs >= slowHandlerMs) spend(Number.POSITIVE_INFINITY);
+    if (this.#settledMs - sinceMs >= SLOW_HANDLER_MS) spend(Number.POSITIVE_INFINITY);
     this.#keepAliveIfDue();
   }
 
@@ -397,7 +397,7 @@ export class Receiver<T> implements AsyncDisposable {
   async #watch(): Promise<void> {
     const { name, connection, ackWaitMs } = this.#origin;
     const [stopped] = this.#stopped;
-    using ticker = newTicker(Math.min(heartbeatMs, ackWaitMs / 3));
+    using ticker = newTicker(Math.min(HEARTBEAT_MS, ackWaitMs / 3));
     while (
       (await select({ tick: recv(ticker.c), stopped: recv(stopped.done()) })).case === "tick"
     ) {
@@ -407,7 +407,7 @@ export class Receiver<T> implements AsyncDisposable {
         return;
       }
       this.#keepAliveIfDue();
-      if (!this.#closed && this.#request.left > 0 && now() - this.#lastMessageMs > silenceMs) {
+      if (!this.#closed && this.#request.left > 0 && now() - this.#lastMessageMs > SILENCE_MS) {
         this.#lastMessageMs = now();
         this.#inBackground(() => this.#renewRequest());
       }

@@ -15,7 +15,7 @@ import { subjectOf } from "./stream.ts";
 import { clientForAttempt } from "./waiting.ts";
 
 /** The number of values with a count. Beyond it, the server drops the oldest. */
-const maxCounts = 100_000;
+const MAX_COUNTS = 100_000;
 
 export class Refunds {
   readonly #connection: NatsConnection;
@@ -106,7 +106,7 @@ export class Refunds {
         subjects: [`${this.#subject}.*`],
         storage: StorageType.Memory,
         num_replicas: this.#replicas,
-        max_msgs: maxCounts,
+        max_msgs: MAX_COUNTS,
         max_msgs_per_subject: 1,
       });
     }

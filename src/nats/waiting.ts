@@ -23,21 +23,21 @@ export async function awaitUntil<T>(promise: Promise<T>, cancel: Cancel | undefi
 }
 
 /** The client's own timeout for a request. */
-const usualTimeoutMs = 5000;
+const USUAL_TIMEOUT_MS = 5000;
 
 /**
  * Returns a client for attempt number `attempt`, from 0. While several machines create the same stream or consumer, a
  * cluster leaves some requests about it unanswered, so the first attempts are short.
  */
 export function clientForAttempt(connection: NatsConnection, attempt: number): JetStreamClient {
-  return jetstream(connection, { timeout: Math.min(500 * 2 ** attempt, usualTimeoutMs) });
+  return jetstream(connection, { timeout: Math.min(500 * 2 ** attempt, USUAL_TIMEOUT_MS) });
 }
 
 /**
  * The number of attempts, about ten seconds, after which a server without JetStream is reported. A server that is
  * stopping also has none for a moment.
  */
-const maxUnserved = 14;
+const MAX_UNSERVED = 14;
 
 /** The requests of one queue or lease. They fail with ConnectionClosedError, or with the refusal of server or client. */
 export class Requests {
@@ -105,7 +105,7 @@ export class Requests {
           (error: unknown) => this.#passing(error, cancel),
         );
       unserved = isUnserved(failure) ? unserved + 1 : 0;
-      if (unserved > maxUnserved) throw failure;
+      if (unserved > MAX_UNSERVED) throw failure;
       await sleep(pauseMs, cancel);
     }
   }

@@ -94,7 +94,7 @@ function backupUrlOf(from: string, warn: (text: string) => void): URL {
   return new URL("/backup", given);
 }
 
-const silenceMs = 30_000;
+const SILENCE_MS = 30_000;
 
 async function* backupOfNode(
   from: string,
@@ -110,14 +110,14 @@ async function* backupOfNode(
   const response = await new Promise<import("node:http").IncomingMessage>((resolve, reject) => {
     const request = get(
       url,
-      { headers, timeout: silenceMs, ...(ca === undefined ? {} : { ca }) },
+      { headers, timeout: SILENCE_MS, ...(ca === undefined ? {} : { ca }) },
       resolve,
     );
     // The error for a host with several addresses has no message.
     request.on("error", (cause: NodeJS.ErrnoException) =>
       reject(new Error(`${shown} did not answer: ${cause.message || cause.code}`, { cause })),
     );
-    request.on("timeout", () => request.destroy(new Error(`it was silent for ${silenceMs} ms`)));
+    request.on("timeout", () => request.destroy(new Error(`it was silent for ${SILENCE_MS} ms`)));
   });
   if (response.statusCode === 200) {
     try {

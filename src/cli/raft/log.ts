@@ -10,7 +10,7 @@ export function loggerFor(node: number, out: (text: string) => void): Logger {
 }
 
 /** The minimum interval between log lines about unknown callers with the same reason. */
-const unknownCallerIntervalMs = 60_000;
+const UNKNOWN_CALLER_INTERVAL_MS = 60_000;
 
 /**
  * Logs changes of leader and connections. An unreachable node is retried many times a minute, so each reason
@@ -38,10 +38,13 @@ export function observerWith(log: Logger): KvObserver {
     left: (remote, node, reason) => {
       if (node !== null) return;
       const now = Date.now();
-      if (now - (unknownCallers.get(reason) ?? Number.NEGATIVE_INFINITY) < unknownCallerIntervalMs)
+      if (
+        now - (unknownCallers.get(reason) ?? Number.NEGATIVE_INFINITY) <
+        UNKNOWN_CALLER_INTERVAL_MS
+      )
         return;
       for (const [each, sinceMs] of unknownCallers)
-        if (now - sinceMs >= unknownCallerIntervalMs) unknownCallers.delete(each);
+        if (now - sinceMs >= UNKNOWN_CALLER_INTERVAL_MS) unknownCallers.delete(each);
       unknownCallers.set(reason, now);
       log("warn", `connection from ${remote} ended: ${reason}`);
     },

@@ -69,7 +69,7 @@ const certificateOptions = new Set(["tls-cert", "tls-ca"]);
 const secretOptions = new Set(["tls-key", "token-file"]);
 
 /** A longer value is rather the content of a file, which may include a key in any encoding. */
-const maxShownPathLength = 200;
+const MAX_SHOWN_PATH_LENGTH = 200;
 
 const isQuoted = (value: string): boolean => /^["'“‘]|["'”’]$/.test(value);
 
@@ -153,7 +153,7 @@ export function sizeOf(what: string, text: string): number {
 }
 
 /** Timers take at most 2^31 milliseconds, and nodes wait for several election timeouts. */
-const maxDurationMs = 86_400_000;
+const MAX_DURATION_MS = 86_400_000;
 const unitMs: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1_000,
@@ -172,7 +172,7 @@ export function durationOf(what: string, text: string): number {
   const [, number, unit = "ms"] =
     /^(\d+(?:\.\d+(?= *[a-z]))?) *([a-z]+)?$/.exec(text.trim().toLowerCase()) ?? [];
   const durationMs = Number(number) * Number(unitMs[unit]);
-  if (durationMs >= 1 && durationMs <= maxDurationMs) return Math.round(durationMs);
+  if (durationMs >= 1 && durationMs <= MAX_DURATION_MS) return Math.round(durationMs);
   throw new UsageError(
     `${what} is ${JSON.stringify(text)}; it must be a whole number of milliseconds or a duration such as 1s, from 1ms to 24h`,
   );
@@ -196,7 +196,7 @@ export function fileOf(name: string, path: string): string {
     const { dir, root } = parse(path);
     // The root does not count as a folder, since a secret in Base64 may begin with a slash.
     const isPath = existsSync(path) || (dir !== root && existsSync(dir));
-    const mayBeSecret = (secretOptions.has(name) || path.length > maxShownPathLength) && !isPath;
+    const mayBeSecret = (secretOptions.has(name) || path.length > MAX_SHOWN_PATH_LENGTH) && !isPath;
     const reason = mayBeSecret
       ? `${code}; it must be the path of a file, and is not shown in case it is the secret itself`
       : message;

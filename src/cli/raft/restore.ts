@@ -40,7 +40,7 @@ const command = { name: "raft restore", help: HELP, options: optionKinds };
  * The number of versions skipped by the new cluster. The old cluster may have gone further than its backup,
  * and a client that saw those versions must not take a new change for an old one.
  */
-const skippedVersions = 1_000_000;
+const SKIPPED_VERSIONS = 1_000_000;
 
 export function restore(
   args: readonly string[],
@@ -60,7 +60,7 @@ export function restore(
       .update(`${nonce} ${nodes.join()}`)
       .digest("hex")
       .slice(0, 16);
-    const index = version + skippedVersions;
+    const index = version + SKIPPED_VERSIONS;
     store.refound(clusterId, index);
     const storage = new DiskStorage(nodeDirectory(data), { node: id });
     const { hardState, snapshot, entries, founders } = await storage.load();

@@ -3,11 +3,11 @@
 const hidden = "***";
 
 /** Shorter tokens are also parts of ordinary words, and hiding those would reveal them. */
-const minTokenLength = 8;
+const MIN_TOKEN_LENGTH = 8;
 
 /** Returns a message without this token, and without keys in PEM, passwords of URLs and `token=` values. */
 export function withoutSecrets(message: string, token = ""): string {
-  const text = token.length < minTokenLength ? message : message.replaceAll(token, hidden);
+  const text = token.length < MIN_TOKEN_LENGTH ? message : message.replaceAll(token, hidden);
   return text
     .replace(/-----BEGIN[^]*/, hidden)
     .replace(/(?<=:\/\/)\S*@|(?<=\w:)[^\s/\\]*@/g, `${hidden}@`)

@@ -40,9 +40,9 @@ import { hearLeader } from "./roles.ts";
 //   for a follower that has fallen silent, nor more than `maxCatchUpBytes`.
 
 /** The number of election timeouts without a response after which nothing is kept for a follower. */
-const maxSilentTimeouts = 10;
+const MAX_SILENT_TIMEOUTS = 10;
 /** The approximate memory of an entry without its data. */
-const entryMemoryBytes = 256;
+const ENTRY_MEMORY_BYTES = 256;
 
 /**
  * Describes a snapshot of the state machine as of `index`. Returns null if it is not needed, because a later
@@ -82,14 +82,14 @@ function countKeptLog({ log }: Raft, sending: Sending): void {
 function memoryAfter(log: Log, index: number): number {
   let bytes = 0;
   for (let at = index + 1; at <= lastIndex(log); at++)
-    bytes += entryMemoryBytes + (entryAt(log, at)?.data.length ?? 0);
+    bytes += ENTRY_MEMORY_BYTES + (entryAt(log, at)?.data.length ?? 0);
   return bytes;
 }
 
 function isWorthKeeping({ options, nowMs }: Raft, { heardMs }: Progress, bytes: number): boolean {
   return (
     bytes < options.maxCatchUpBytes &&
-    nowMs - heardMs < maxSilentTimeouts * options.electionTimeoutMs
+    nowMs - heardMs < MAX_SILENT_TIMEOUTS * options.electionTimeoutMs
   );
 }
 

@@ -22,7 +22,7 @@ type Names = Map<string, Inode>;
 type NameChange = (names: Names) => void;
 
 /** Small enough that a test's writes span several pages. */
-const pageBytes = 32;
+const PAGE_BYTES = 32;
 
 class PowerLossError extends Error {
   override readonly name = "PowerLossError";
@@ -174,7 +174,7 @@ function afterCrash({ bytes, synced }: Inode, draw: (n: number) => number): Uint
   const left = longer.slice(0, kept);
   if (longer === synced || draw(2) === 0) return left;
   for (let page = shorter.length; page < kept; ) {
-    const end = Math.min(kept, (Math.floor(page / pageBytes) + 1) * pageBytes);
+    const end = Math.min(kept, (Math.floor(page / PAGE_BYTES) + 1) * PAGE_BYTES);
     if (draw(2) === 0) left.fill(0, page, end);
     page = end;
   }

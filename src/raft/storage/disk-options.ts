@@ -34,7 +34,7 @@ export interface DiskOptions {
 
 const defaults = { segmentBytes: 64 << 20, maxWriteBytes: 64 << 20, sealAfterMs: 1_000 };
 /** The upper limit of each option. A segment is read as a whole, and the length of a frame has 32 bits. */
-const mostBytes = 1 << 30;
+const MOST_BYTES = 1 << 30;
 
 const optionNames = Object.keys({
   node: true,
@@ -55,9 +55,9 @@ export function checkDiskOptions(options: DiskOptions): CheckedDiskOptions {
   warnOfUnknown("DiskStorage", options, optionNames);
   const checked: CheckedDiskOptions = withDefaults(defaults, options);
   for (const name of Object.keys(defaults) as (keyof typeof defaults)[])
-    if (!Number.isSafeInteger(checked[name]) || checked[name] < 1 || checked[name] > mostBytes)
+    if (!Number.isSafeInteger(checked[name]) || checked[name] < 1 || checked[name] > MOST_BYTES)
       throw new OptionError(
-        `${name} is ${checked[name]}, not a whole number from 1 to ${mostBytes}`,
+        `${name} is ${checked[name]}, not a whole number from 1 to ${MOST_BYTES}`,
       );
   return checked;
 }

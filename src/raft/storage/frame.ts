@@ -18,11 +18,11 @@ import { DamagedFileError } from "./errors.ts";
 import { encodeRecords, type LogRecord } from "./record.ts";
 import { WorkSlice } from "./work-slice.ts";
 
-const segmentHeaderBytes = 16;
-const frameHeaderBytes = 20;
-const segmentMagic = 0x534c4b47;
-const frameMagic = 0x464c4b47;
-const version = 1;
+const SEGMENT_HEADER_BYTES = 16;
+const FRAME_HEADER_BYTES = 20;
+const SEGMENT_MAGIC = 0x534c4b47;
+const FRAME_MAGIC = 0x464c4b47;
+const VERSION = 1;
 
 function sealed(words: readonly number[]): Uint8Array {
   const bytes = new Uint8Array(4 * words.length + 4);
@@ -35,14 +35,14 @@ function sealed(words: readonly number[]): Uint8Array {
 }
 
 export function segmentHeader(segment: number): Uint8Array {
-  return sealed([segmentMagic, version, segment]);
+  return sealed([SEGMENT_MAGIC, VERSION, segment]);
 }
 
 /** Returns a frame with the records as its payload. */
 export function frameOf(segment: number, records: readonly LogRecord[]): Uint8Array {
-  const bytes = encodeRecords(records, frameHeaderBytes);
-  const payload = bytes.subarray(frameHeaderBytes);
-  bytes.set(sealed([frameMagic, segment, payload.length, crc32c(payload)]));
+  const bytes = encodeRecords(records, FRAME_HEADER_BYTES);
+  const payload = bytes.subarray(FRAME_HEADER_BYTES);
+  bytes.set(sealed([FRAME_MAGIC, segment, payload.length, crc32c(payload)]));
   return bytes;
 }
 
@@ -63,32 +63,35 @@ export async function readFrames(
   bytes: Uint8Array,
 ): Promise<Frames> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const head = bytes.subarray(0, segmentHeaderBytes);
-  if (head.length < segmentHeaderBytes || crc32c(head.subarray(0, -4)) !== view.getUint32(12, true))
+  const head = bytes.subarray(0, SEGMENT_HEADER_BYTES);
+  if (
+    head.length < SEGMENT_HEADER_BYTES ||
+    crc32c(head.subarray(0, -4)) !== view.getUint32(12, true)
+  )
     throw new DamagedFileError(file, 0, "its header cannot be read");
-  if (view.getUint32(0, true) !== segmentMagic || view.getUint32(8, true) !== segment)
+  if (view.getUint32(0, true) !== SEGMENT_MAGIC || view.getUint32(8, true) !== segment)
     throw new DamagedFileError(file, 0, `it is not segment ${segment} of a log`);
-  if (view.getUint32(4, true) !== version)
+  if (view.getUint32(4, true) !== VERSION)
     throw new DamagedFileError(
       file,
       4,
-      `its version is ${view.getUint32(4, true)}, not ${version}`,
+      `its version is ${view.getUint32(4, true)}, not ${VERSION}`,
     );
   const payloads: { offset: number; payload: Uint8Array }[] = [];
   const slice = new WorkSlice();
-  let at = segmentHeaderBytes;
+  let at = SEGMENT_HEADER_BYTES;
   for (;;) {
     if (slice.isOver) await slice.next();
     const payload = payloadAt(view, bytes, segment, at);
     if (payload === null) break;
     payloads.push({ offset: at, payload });
-    at += frameHeaderBytes + payload.length;
+    at += FRAME_HEADER_BYTES + payload.length;
   }
   // An intact header tells where the next frame would start. The payload in between may contain copies of frames.
   const next = isHeaderAt(view, bytes, segment, at)
-    ? at + frameHeaderBytes + view.getUint32(at + 8, true)
+    ? at + FRAME_HEADER_BYTES + view.getUint32(at + 8, true)
     : at + 1;
-  for (let later = next; later + frameHeaderBytes <= bytes.length; later++)
+  for (let later = next; later + FRAME_HEADER_BYTES <= bytes.length; later++)
     if (isHeaderAt(view, bytes, segment, later))
       throw new DamagedFileError(
         file,
@@ -100,8 +103,8 @@ export async function readFrames(
 
 function isHeaderAt(view: DataView, bytes: Uint8Array, segment: number, at: number): boolean {
   return (
-    at + frameHeaderBytes <= bytes.length &&
-    view.getUint32(at, true) === frameMagic &&
+    at + FRAME_HEADER_BYTES <= bytes.length &&
+    view.getUint32(at, true) === FRAME_MAGIC &&
     view.getUint32(at + 4, true) === segment &&
     view.getUint32(at + 16, true) === crc32c(bytes.subarray(at, at + 16))
   );
@@ -115,7 +118,7 @@ function payloadAt(
 ): Uint8Array | null {
   if (!isHeaderAt(view, bytes, segment, at)) return null;
   const length = view.getUint32(at + 8, true);
-  const payload = bytes.subarray(at + frameHeaderBytes, at + frameHeaderBytes + length);
+  const payload = bytes.subarray(at + FRAME_HEADER_BYTES, at + FRAME_HEADER_BYTES + length);
   if (payload.length < length || crc32c(payload) !== view.getUint32(at + 12, true)) return null;
   return payload;
 }

@@ -25,12 +25,12 @@ export function isEmptyRecord({ hardState, snapshot, log, entries }: LogRecord):
 }
 
 const kinds: readonly EntryKind[] = ["command", "noop", "configuration"];
-const headBytes = 30;
-const entryHeadBytes = 21;
+const HEAD_BYTES = 30;
+const ENTRY_HEAD_BYTES = 21;
 
 /** Returns the size of an encoded record. */
 export function recordBytes({ entries }: Pick<LogRecord, "entries">): number {
-  return entries.reduce((sum, entry) => sum + entryHeadBytes + entry.data.length, headBytes);
+  return entries.reduce((sum, entry) => sum + ENTRY_HEAD_BYTES + entry.data.length, HEAD_BYTES);
 }
 
 /**
@@ -43,18 +43,18 @@ export function dividedWrite(write: Write, maxBytes: number): readonly Write[] {
   if (recordBytes(write) <= maxBytes) return [write];
   const parts: Write[] = [];
   let entries: Entry[] = [];
-  let bytes = headBytes;
+  let bytes = HEAD_BYTES;
   const endPart = () => {
     const { number } = write;
     const isFirst = parts.length === 0;
     parts.push(isFirst ? { ...write, entries } : { number, hardState: null, chunks: [], entries });
     entries = [];
-    bytes = headBytes;
+    bytes = HEAD_BYTES;
   };
   for (const entry of write.entries) {
-    const entryBytes = entryHeadBytes + entry.data.length;
-    if (headBytes + entryBytes > maxBytes)
-      throw new WriteTooLargeError(headBytes + entryBytes, maxBytes);
+    const entryBytes = ENTRY_HEAD_BYTES + entry.data.length;
+    if (HEAD_BYTES + entryBytes > maxBytes)
+      throw new WriteTooLargeError(HEAD_BYTES + entryBytes, maxBytes);
     if (bytes + entryBytes > maxBytes) endPart();
     entries.push(entry);
     bytes += entryBytes;
@@ -80,14 +80,14 @@ export function encodeRecords(records: readonly LogRecord[], start = 0): Uint8Ar
     view.setFloat64(at + 10, voted ?? 0, true);
     view.setFloat64(at + 18, snapshot ?? 0, true);
     view.setUint32(at + 26, entries.length, true);
-    at += headBytes;
+    at += HEAD_BYTES;
     for (const { index, term, kind, data } of entries) {
       view.setFloat64(at, index, true);
       view.setFloat64(at + 8, term, true);
       view.setUint8(at + 16, kinds.indexOf(kind));
       view.setUint32(at + 17, data.length, true);
-      bytes.set(data, at + entryHeadBytes);
-      at += entryHeadBytes + data.length;
+      bytes.set(data, at + ENTRY_HEAD_BYTES);
+      at += ENTRY_HEAD_BYTES + data.length;
     }
   }
   return bytes;
@@ -112,18 +112,18 @@ export function decodeRecords(bytes: Uint8Array): readonly LogRecord[] {
       log: flags & 2 ? ("dropped" as const) : ("kept" as const),
       entries: [] as Entry[],
     };
-    at += headBytes;
+    at += HEAD_BYTES;
     for (let read = 0; read < count; read++) {
       const kind = kinds[view.getUint8(at + 16)];
       if (kind === undefined) throw new RangeError(`unknown kind of entry at byte ${at + 16}`);
-      const end = at + entryHeadBytes + view.getUint32(at + 17, true);
+      const end = at + ENTRY_HEAD_BYTES + view.getUint32(at + 17, true);
       if (end > bytes.length)
         throw new RangeError(`the entry at byte ${at} extends beyond its record`);
       record.entries.push({
         index: wholeAt(view, at),
         term: wholeAt(view, at + 8),
         kind,
-        data: bytes.slice(at + entryHeadBytes, end),
+        data: bytes.slice(at + ENTRY_HEAD_BYTES, end),
       });
       at = end;
     }

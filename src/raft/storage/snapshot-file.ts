@@ -22,14 +22,14 @@ import { crc32c } from "./checksum.ts";
 import type { Directory, DiskFile } from "./directory.ts";
 import { DamagedFileError } from "./errors.ts";
 
-const headerBytes = 8;
-const trailerBytes = 16;
-const magic = 0x4e534b47;
-const version = 2;
+const HEADER_BYTES = 8;
+const TRAILER_BYTES = 16;
+const MAGIC = 0x4e534b47;
+const VERSION = 2;
 /** The size of the blocks that have a checksum each. */
-const blockBytes = 1 << 16;
+const BLOCK_BYTES = 1 << 16;
 /** The maximum size that is read and verified at once, so that the event loop is not blocked for long. */
-const pieceBytes = 64 * blockBytes;
+const PIECE_BYTES = 64 * BLOCK_BYTES;
 
 export const snapshotName = (number: number): string =>
   `snapshot-${String(number).padStart(16, "0")}`;
@@ -53,9 +53,9 @@ export class SnapshotWriter {
   static async begin(directory: Directory, temporary: string): Promise<SnapshotWriter> {
     const file = await directory.create(temporary);
     const writer = new SnapshotWriter(directory, temporary, file);
-    const header = new DataView(new ArrayBuffer(headerBytes));
-    header.setUint32(0, magic, true);
-    header.setUint32(4, version, true);
+    const header = new DataView(new ArrayBuffer(HEADER_BYTES));
+    header.setUint32(0, MAGIC, true);
+    header.setUint32(4, VERSION, true);
     await writer.#orRelease(() => file.append(new Uint8Array(header.buffer)));
     return writer;
   }
@@ -66,8 +66,8 @@ export class SnapshotWriter {
 
   async add(piece: Uint8Array): Promise<void> {
     for (let at = 0; at < piece.length; ) {
-      const block = Math.floor(this.#stateBytes / blockBytes);
-      const room = (block + 1) * blockBytes - this.#stateBytes;
+      const block = Math.floor(this.#stateBytes / BLOCK_BYTES);
+      const room = (block + 1) * BLOCK_BYTES - this.#stateBytes;
       const part = piece.subarray(at, at + room);
       this.#crcs[block] = crc32c(part, this.#crcs[block] ?? 0);
       this.#stateBytes += part.length;
@@ -80,7 +80,7 @@ export class SnapshotWriter {
   async finish(description: SnapshotDescription): Promise<void> {
     const configuration = Array.from(encodeConfiguration(description.configuration));
     const text = new TextEncoder().encode(JSON.stringify({ ...description, configuration }));
-    const end = new Uint8Array(text.length + 4 * this.#crcs.length + trailerBytes);
+    const end = new Uint8Array(text.length + 4 * this.#crcs.length + TRAILER_BYTES);
     end.set(text);
     const view = new DataView(end.buffer, text.length);
     this.#crcs.forEach((crc, block) => {
@@ -134,7 +134,8 @@ export interface SnapshotFile {
 export async function checkSnapshot(directory: Directory, number: number): Promise<SnapshotFile> {
   return reading(directory, number, async (snapshot) => {
     const { stateBytes, description } = snapshot;
-    for (let at = 0; at < stateBytes; at += pieceBytes) await readBlocks(snapshot, at, pieceBytes);
+    for (let at = 0; at < stateBytes; at += PIECE_BYTES)
+      await readBlocks(snapshot, at, PIECE_BYTES);
     return { number, description, stateBytes };
   });
 }
@@ -151,11 +152,11 @@ export async function readState(
   maxBytes: number,
 ): Promise<Uint8Array> {
   return reading(directory, number, async (snapshot) => {
-    if (maxBytes <= pieceBytes) return readBlocks(snapshot, offset, maxBytes);
+    if (maxBytes <= PIECE_BYTES) return readBlocks(snapshot, offset, maxBytes);
     const length = Math.max(0, Math.min(maxBytes, snapshot.stateBytes - offset));
     const whole = new Uint8Array(length);
-    for (let at = 0; at < length; at += pieceBytes)
-      whole.set(await readBlocks(snapshot, offset + at, Math.min(pieceBytes, length - at)), at);
+    for (let at = 0; at < length; at += PIECE_BYTES)
+      whole.set(await readBlocks(snapshot, offset + at, Math.min(PIECE_BYTES, length - at)), at);
     return whole;
   });
 }
@@ -184,24 +185,24 @@ async function reading<T>(
 
 async function openSnapshot(name: string, file: DiskFile): Promise<OpenSnapshot> {
   const size = await file.size();
-  if (size < headerBytes + trailerBytes)
+  if (size < HEADER_BYTES + TRAILER_BYTES)
     throw new DamagedFileError(name, size, "it ends too early");
-  const head = viewOf(await file.read(0, headerBytes));
-  if (head.getUint32(0, true) !== magic)
+  const head = viewOf(await file.read(0, HEADER_BYTES));
+  if (head.getUint32(0, true) !== MAGIC)
     throw new DamagedFileError(name, 0, "it is not a snapshot");
-  if (head.getUint32(4, true) !== version)
+  if (head.getUint32(4, true) !== VERSION)
     throw new DamagedFileError(name, 4, `its version is ${head.getUint32(4, true)}`);
-  const trailer = viewOf(await file.read(size - trailerBytes, trailerBytes));
+  const trailer = viewOf(await file.read(size - TRAILER_BYTES, TRAILER_BYTES));
   const stateBytes = trailer.getFloat64(0, true);
   const textBytes = trailer.getUint32(8, true);
-  const blocks = Math.ceil(stateBytes / blockBytes);
-  if (headerBytes + stateBytes + textBytes + 4 * blocks + trailerBytes !== size)
-    throw new DamagedFileError(name, size - trailerBytes, "its trailer is invalid");
-  const end = await file.read(headerBytes + stateBytes, size);
+  const blocks = Math.ceil(stateBytes / BLOCK_BYTES);
+  if (HEADER_BYTES + stateBytes + textBytes + 4 * blocks + TRAILER_BYTES !== size)
+    throw new DamagedFileError(name, size - TRAILER_BYTES, "its trailer is invalid");
+  const end = await file.read(HEADER_BYTES + stateBytes, size);
   if (crc32c(end.subarray(0, -4)) !== trailer.getUint32(12, true))
     throw new DamagedFileError(
       name,
-      headerBytes + stateBytes,
+      HEADER_BYTES + stateBytes,
       "the checksum of its description does not match",
     );
   const read = JSON.parse(new TextDecoder().decode(end.subarray(0, textBytes)));
@@ -218,16 +219,16 @@ async function readBlocks(
 ): Promise<Uint8Array> {
   const end = Math.min(stateBytes, offset + maxBytes);
   if (offset >= end) return new Uint8Array(0);
-  const first = Math.floor(offset / blockBytes);
-  const start = first * blockBytes;
-  const whole = Math.min(stateBytes, Math.ceil(end / blockBytes) * blockBytes);
-  const bytes = await file.read(headerBytes + start, whole - start);
-  for (let block = first; block * blockBytes < whole; block++) {
-    const at = block * blockBytes - start;
-    if (crc32c(bytes.subarray(at, at + blockBytes)) !== crcs.getUint32(4 * block, true))
+  const first = Math.floor(offset / BLOCK_BYTES);
+  const start = first * BLOCK_BYTES;
+  const whole = Math.min(stateBytes, Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES);
+  const bytes = await file.read(HEADER_BYTES + start, whole - start);
+  for (let block = first; block * BLOCK_BYTES < whole; block++) {
+    const at = block * BLOCK_BYTES - start;
+    if (crc32c(bytes.subarray(at, at + BLOCK_BYTES)) !== crcs.getUint32(4 * block, true))
       throw new DamagedFileError(
         name,
-        headerBytes + start + at,
+        HEADER_BYTES + start + at,
         "the checksum of its state does not match",
       );
   }

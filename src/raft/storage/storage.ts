@@ -80,7 +80,7 @@ export class SnapshotReplacedError extends Error {
   override readonly name = "SnapshotReplacedError";
 }
 
-const pieceBytes = 4 << 20;
+const PIECE_BYTES = 4 << 20;
 
 /** Yields the state of the snapshot that ends at `index`. Throws SnapshotReplacedError once another is in force. */
 export async function* statePieces(
@@ -88,7 +88,7 @@ export async function* statePieces(
   index: number,
 ): AsyncGenerator<Uint8Array, void, void> {
   for (let offset = 0; ; ) {
-    const chunk = await storage.readChunk(offset, pieceBytes);
+    const chunk = await storage.readChunk(offset, PIECE_BYTES);
     if (chunk?.snapshot.index !== index)
       throw new SnapshotReplacedError(
         `the snapshot at index ${index} was replaced while it was read`,

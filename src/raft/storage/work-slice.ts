@@ -8,7 +8,7 @@ import { Fifo } from "../../runtime/fifo.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";
 
-const maxSliceMs = 5;
+const MAX_SLICE_MS = 5;
 
 export class WorkSlice {
   #beganMs = now();
@@ -16,7 +16,7 @@ export class WorkSlice {
 
   /** True once it is time to await `next`. */
   get isOver(): boolean {
-    return !sched.simulated && now() - this.#beganMs >= maxSliceMs;
+    return !sched.simulated && now() - this.#beganMs >= MAX_SLICE_MS;
   }
 
   /** Waits for the next slice. Several callers share it. */
@@ -30,7 +30,7 @@ export class WorkSlice {
 }
 
 /** The number of bytes that a socket takes in about a millisecond. */
-const bytesPerMs = 1 << 20;
+const BYTES_PER_MS = 1 << 20;
 
 /**
  * Divides the steps of many parties into slices. With a `WorkSlice`, each party would take a step in every slice, so the
@@ -58,7 +58,7 @@ export class WorkQueue {
 
   /** True if this slice has no time left. */
   get isOver(): boolean {
-    return this.#spentMs >= maxSliceMs;
+    return this.#spentMs >= MAX_SLICE_MS;
   }
 
   /** Counts the estimated time of work that is not done within a step. */
@@ -71,7 +71,7 @@ export class WorkQueue {
 
   /** Counts bytes that the current step has written. A socket sends them only after the step. */
   wrote(bytes: number): void {
-    this.spend(bytes / bytesPerMs);
+    this.spend(bytes / BYTES_PER_MS);
   }
 
   #timed<T>(step: () => T): T {

@@ -1,12 +1,12 @@
 /**
  * The file descriptors of this process, as far as the connections of nodes use them.
  *
- * Invariant: connections leave `keptForFiles` descriptors free, since a node that cannot open its next segment or
+ * Invariant: connections leave KEPT_FOR_FILES descriptors free, since a node that cannot open its next segment or
  * snapshot must stop. Clients also leave some for forwarded requests, and those leave some for other nodes.
  */
 
-const keptForFiles = 48;
-const minForConnections = 16;
+const KEPT_FOR_FILES = 48;
+const MIN_FOR_CONNECTIONS = 16;
 
 /** The descriptors that each kind of connection leaves to the kinds below it: a `share` of all, but at `most` so many. */
 const margins = {
@@ -25,13 +25,13 @@ export class Descriptors {
    * @throws {Error} if `limit` leaves too few beside the `open` ones.
    */
   constructor(limit: number, open: number) {
-    const needed = open + keptForFiles + minForConnections;
+    const needed = open + KEPT_FOR_FILES + MIN_FOR_CONNECTIONS;
     if (limit < needed)
       throw new Error(
         `the limit on open files is ${limit}, but a node needs ${needed}; raise it with ulimit -n`,
       );
     this.#limit = limit;
-    this.#forConnections = limit - open - keptForFiles;
+    this.#forConnections = limit - open - KEPT_FOR_FILES;
   }
 
   /** Counts a connection until it closes. */

@@ -13,7 +13,7 @@ import { Encoder } from "@msgpack/msgpack";
 import { FrameTooLargeError } from "./errors.ts";
 import { valueOf } from "./unpack.ts";
 
-const lengthBytes = 4;
+const LENGTH_BYTES = 4;
 const encoder = new Encoder();
 
 /** Encodes a value as a frame. */
@@ -21,8 +21,8 @@ export function frameOf(value: unknown): Uint8Array {
   // This is the encoder's own buffer, which the next call overwrites.
   const encoded = encoder.encodeSharedRef(value);
   const { length } = encoded;
-  const frame = new Uint8Array(lengthBytes + length);
-  frame.set(encoded, lengthBytes);
+  const frame = new Uint8Array(LENGTH_BYTES + length);
+  frame.set(encoded, LENGTH_BYTES);
   writeLength(frame, length);
   return frame;
 }
@@ -53,13 +53,13 @@ export class ListTail {
   frameAfter(first: unknown): readonly Uint8Array[] {
     const head = encoder.encodeSharedRef([first]);
     const isShort = this.#bytes.length < 1_024;
-    const start = new Uint8Array(lengthBytes + head.length + (isShort ? this.#bytes.length : 0));
+    const start = new Uint8Array(LENGTH_BYTES + head.length + (isShort ? this.#bytes.length : 0));
     writeLength(start, head.length + this.#bytes.length);
-    start.set(head, lengthBytes);
+    start.set(head, LENGTH_BYTES);
     // The first byte of a short list is 0x90 plus its length.
-    start[lengthBytes] = 0x91 + this.#length;
+    start[LENGTH_BYTES] = 0x91 + this.#length;
     if (!isShort) return [start, this.#bytes];
-    start.set(this.#bytes, lengthBytes + head.length);
+    start.set(this.#bytes, LENGTH_BYTES + head.length);
     return [start];
   }
 }
@@ -86,21 +86,21 @@ export class FrameReader {
     this.#parts.push(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     this.#length += bytes.length;
     for (;;) {
-      if (this.#length < lengthBytes) return;
+      if (this.#length < LENGTH_BYTES) return;
       const length = this.#nextLength();
       if (length > this.maxFrameBytes) throw new FrameTooLargeError(length, this.maxFrameBytes);
-      const end = lengthBytes + length;
+      const end = LENGTH_BYTES + length;
       if (this.#length < end) return;
       const first = this.#first(end);
       if (first.length > end) this.#parts[0] = first.subarray(end);
       else this.#parts.shift();
       this.#length -= end;
-      yield valueOf(first.subarray(lengthBytes, end));
+      yield valueOf(first.subarray(LENGTH_BYTES, end));
     }
   }
 
   #nextLength(): number {
-    const [a = 0, b = 0, c = 0, d = 0] = this.#first(lengthBytes);
+    const [a = 0, b = 0, c = 0, d = 0] = this.#first(LENGTH_BYTES);
     return ((a << 24) | (b << 16) | (c << 8) | d) >>> 0;
   }
 

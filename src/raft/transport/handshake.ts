@@ -12,10 +12,10 @@ import type { NodeId } from "../rules/index.ts";
 import { HandshakeError } from "./errors.ts";
 
 const magic = "goroutine-kit raft";
-const version = 1;
+const VERSION = 1;
 
 /** The maximum size of the first frame, in bytes. */
-export const maxHelloBytes = 4_096;
+export const MAX_HELLO_BYTES = 4_096;
 
 /** The hello of a node. */
 export interface NodeHello {
@@ -41,7 +41,7 @@ export interface ClientHello {
 export type Hello = NodeHello | ClientHello;
 
 export function valueOfHello(hello: Hello): unknown {
-  const common = [magic, version, hello.cluster, hello.role];
+  const common = [magic, VERSION, hello.cluster, hello.role];
   if (hello.role === "client") return [...common, hello.token];
   return [...common, hello.from, hello.to, hello.address, hello.service, hello.clusterId];
 }
@@ -56,9 +56,9 @@ export function helloOf(value: unknown, cluster: string, ownId: string | null): 
     ? (value as readonly unknown[])
     : [];
   if (first !== magic) throw new HandshakeError("the other end does not speak this protocol");
-  if (theirVersion !== version)
+  if (theirVersion !== VERSION)
     throw new HandshakeError(
-      `the other end uses version ${String(theirVersion)} of the protocol, this node version ${version}`,
+      `the other end uses version ${String(theirVersion)} of the protocol, this node version ${VERSION}`,
     );
   if (theirCluster !== cluster)
     throw new HandshakeError(

@@ -15,7 +15,7 @@ import {
   hasIdField,
   helloOf,
   isToken,
-  maxHelloBytes,
+  MAX_HELLO_BYTES,
   type NodeHello,
   valueOfHelloReply,
 } from "./handshake.ts";
@@ -24,7 +24,7 @@ import { type ByteStream, descriptors } from "./sockets.ts";
 import type { CheckedTcpOptions } from "./tcp-options.ts";
 
 /** The size that is counted for each message and each of its entries, in addition to their data. */
-const overheadBytes = 32;
+const OVERHEAD_BYTES = 32;
 
 /** The transport that has accepted the stream. */
 export interface HelloReply {
@@ -54,7 +54,7 @@ export class Incoming {
     this.#reception = reply;
     this.#remote = bytes.remote;
     this.#isAuthenticated = bytes.isAuthenticated;
-    this.stream = new FramedStream(bytes, maxHelloBytes, {
+    this.stream = new FramedStream(bytes, MAX_HELLO_BYTES, {
       value: (value) => this.#greeted(value),
       closed: (reason) => this.#ended(reason),
     });
@@ -101,7 +101,7 @@ export class Incoming {
       value: (value: unknown) => this.#onValue(value),
       closed: (why: string) => this.#ended(why),
     };
-    this.stream.handOver(handler, maxMessageBytes + overheadBytes * (maxEntries + 64));
+    this.stream.handOver(handler, maxMessageBytes + OVERHEAD_BYTES * (maxEntries + 64));
     this.#welcome();
   }
 

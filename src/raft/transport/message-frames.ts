@@ -47,7 +47,7 @@ const fields: Readonly<Record<Message["kind"], readonly string[]>> = {
 };
 
 const entryKinds = ["command", "noop", "configuration"] as const;
-const fieldsOfEntry = 4;
+const FIELDS_OF_ENTRY = 4;
 
 /** Returns the size of a message on a stream, in bytes. */
 export function weightOf(message: Message): number {
@@ -100,7 +100,7 @@ export function messageOf(value: unknown, from: NodeId, limits: MessageLimits): 
 function entriesOf(flat: unknown): unknown {
   if (!Array.isArray(flat)) return flat;
   const entries: unknown[] = [];
-  for (let at = 0; at < flat.length; at += fieldsOfEntry) {
+  for (let at = 0; at < flat.length; at += FIELDS_OF_ENTRY) {
     const kind = entryKinds[flat[at + 2] as number];
     entries.push({ index: flat[at], term: flat[at + 1], kind, data: flat[at + 3] });
   }

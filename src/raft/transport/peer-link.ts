@@ -14,7 +14,7 @@ import { randomUnit } from "../../runtime/random.ts";
 import type { Message, NodeId } from "../rules/index.ts";
 import type { Address } from "./address.ts";
 import { Caller } from "./caller.ts";
-import { maxHelloBytes, type NodeHello } from "./handshake.ts";
+import { MAX_HELLO_BYTES, type NodeHello } from "./handshake.ts";
 import { valueOfMessage } from "./message-frames.ts";
 import type { CheckedTcpOptions } from "./tcp-options.ts";
 
@@ -127,7 +127,7 @@ export class PeerLink {
 
   #call(): void {
     this.#timer?.stop();
-    this.#caller = new Caller(this.address, this.#options, maxHelloBytes, {
+    this.#caller = new Caller(this.address, this.#options, MAX_HELLO_BYTES, {
       hello: () => this.#hello(),
       welcomed: () => {
         this.#backoffMs = this.#options.minBackoffMs;

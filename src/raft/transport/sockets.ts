@@ -248,7 +248,7 @@ export function admitConnections(
   });
 }
 
-const handshakeMs = 10_000;
+const HANDSHAKE_MS = 10_000;
 
 /**
  * Listens at an address. Calls `accept` with each stream, and `failed` if a TLS handshake fails or descriptors
@@ -270,7 +270,7 @@ export async function listen(
             ...security,
             requestCert: true,
             rejectUnauthorized: false,
-            handshakeTimeout: handshakeMs,
+            handshakeTimeout: HANDSHAKE_MS,
           },
           take,
         );

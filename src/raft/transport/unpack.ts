@@ -12,7 +12,7 @@ import { isBytes } from "../rules/index.ts";
 import { FrameError } from "./errors.ts";
 
 /** The maximum nesting of lists. The deepest in use are the members of a snapshot, at level 4. */
-const maxDepth = 8;
+const MAX_DEPTH = 8;
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const scratch = new DataView(new ArrayBuffer(8));
 
@@ -23,7 +23,7 @@ const scratch = new DataView(new ArrayBuffer(8));
  */
 export function valueOf(bytes: Uint8Array): unknown {
   const reader = new Reader(bytes);
-  const value = reader.value(maxDepth);
+  const value = reader.value(MAX_DEPTH);
   if (reader.at < bytes.length) throw reader.invalid("more bytes follow it");
   return value;
 }
@@ -37,7 +37,7 @@ class Reader {
   }
 
   value(depth: number): unknown {
-    if (depth === 0) throw new FrameError(`lists are nested more than ${maxDepth} deep`);
+    if (depth === 0) throw new FrameError(`lists are nested more than ${MAX_DEPTH} deep`);
     const type = this.#unsigned(1);
     if (type < 0x80) return type;
     if (type >= 0xe0) return type - 0x100;

@@ -37,8 +37,8 @@ export interface Call {
 }
 
 /** The delay before a refused request is sent again. It doubles with each refusal. */
-const minRetryMs = 10;
-const maxRetryMs = 500;
+const MIN_RETRY_MS = 10;
+const MAX_RETRY_MS = 500;
 
 interface Entry {
   readonly call: Call;
@@ -75,7 +75,7 @@ export class ClientCalls {
   /** Sends a request as soon as there is a stream, and returns its id. */
   begin(call: Call): number {
     const id = ++this.#lastId;
-    const entry = { call, openAttempts: 0, retryMs: minRetryMs, timer: null };
+    const entry = { call, openAttempts: 0, retryMs: MIN_RETRY_MS, timer: null };
     this.#calls.set(id, entry);
     if (call.order === "barrier") this.#barriers.add(id);
     if (call.order === undefined && this.#barriers.size > 0) this.#blocked.add(id);
@@ -148,7 +148,7 @@ export class ClientCalls {
     entry.timer = startTimer(entry.retryMs, () => {
       if (this.#link.open) this.#send(id, entry);
     });
-    entry.retryMs = Math.min(2 * entry.retryMs, maxRetryMs);
+    entry.retryMs = Math.min(2 * entry.retryMs, MAX_RETRY_MS);
   }
 }
 
@@ -178,7 +178,7 @@ export interface LinkHandler {
 }
 
 /** Practically unlimited, because nodes limit the size of their responses. */
-const maxFrameBytes = 0x7fff_ffff;
+const MAX_FRAME_BYTES = 0x7fff_ffff;
 
 export class ClientLink {
   readonly #options: LinkOptions;
@@ -243,7 +243,7 @@ export class ClientLink {
     const { nodes, cluster, token } = this.#options;
     const address = this.#leader ?? (nodes[this.#next++ % nodes.length] as Address);
     this.#leader = null;
-    this.#caller = new Caller(address, this.#options, maxFrameBytes, {
+    this.#caller = new Caller(address, this.#options, MAX_FRAME_BYTES, {
       hello: () => ({ role: "client", cluster, token }),
       welcomed: () => this.#handler.opened(),
       value: (value) => this.#handler.value(value),

@@ -29,12 +29,12 @@ import {
   type Condition,
   type KvEntry,
   type KvOutcome,
-  maxWrittenKeyBytes,
+  MAX_WRITTEN_KEY_BYTES,
   type Operation,
   writtenKey,
 } from "../store/commands.ts";
 import { sessionLimits } from "../store/session-table.ts";
-import { type KvListed, type KvPage, maxListed } from "../store/store.ts";
+import { type KvListed, type KvPage, MAX_LISTED } from "../store/store.ts";
 import { ClientCalls, Pending, PendingRequests } from "./calls.ts";
 import { ClientSession, type RequestedChange } from "./session.ts";
 import { startWatch } from "./watch.ts";
@@ -68,7 +68,11 @@ const optionNames = Object.keys({
  * The largest keys and values that a client sends, so that every request fits into a frame. The nodes check their own
  * limits.
  */
-const largestSent = { ...defaultLimits, maxKeyBytes: maxWrittenKeyBytes, maxValueBytes: 2 ** 20 };
+const largestSent = {
+  ...defaultLimits,
+  maxKeyBytes: MAX_WRITTEN_KEY_BYTES,
+  maxValueBytes: 2 ** 20,
+};
 
 type Page = Extract<Response, { kind: "entries" }>;
 
@@ -193,7 +197,7 @@ export class KvClient {
     while (next !== null && found.length < limit) {
       const page: { from: string; limit: number } = {
         from: next,
-        limit: Math.min(maxListed, limit - found.length),
+        limit: Math.min(MAX_LISTED, limit - found.length),
       };
       const request = (id: number): Request => ({
         id,

@@ -16,7 +16,7 @@ import type { Response } from "../protocol.ts";
 import { ChangeFeed, type Keys } from "../store/change-feed.ts";
 import type { ClientCalls } from "./calls.ts";
 
-const maxQueued = 65_536;
+const MAX_QUEUED = 65_536;
 
 /**
  * Starts a watch after the version `since`; null means from now on. `onEnd` is called when it ends, and `onServed`
@@ -40,7 +40,7 @@ export function startWatch(
   let isStartOpen = false;
   const timeOut = (reason: string) => feed.fail(new KvTimeoutError("watch", timeoutMs, reason));
   const starting = startTimer(timeoutMs, () => timeOut(calls.lastError));
-  const feed: ChangeFeed = new ChangeFeed(keys, since ?? 0, maxQueued, () => {
+  const feed: ChangeFeed = new ChangeFeed(keys, since ?? 0, MAX_QUEUED, () => {
     starting.stop();
     if (versionCall !== null) calls.end(versionCall);
     calls.end(id);

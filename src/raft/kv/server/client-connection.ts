@@ -2,9 +2,9 @@
  * The server's side of a client's stream.
  *
  * Invariants:
- * - If requests in progress reach `maxOutstanding` in number or `maxOutstandingBytes` in size, the stream is
+ * - If requests in progress reach MAX_OUTSTANDING in number or MAX_OUTSTANDING_BYTES in size, the stream is
  *   not read until some are answered. Changes of a watch stay in their feed while the client does not read.
- * - Once `maxBufferedBytes` of answers wait for the client, the stream is not read either, and reads are not
+ * - Once MAX_BUFFERED_BYTES of answers wait for the client, the stream is not read either, and reads are not
  *   answered, until the client has taken them.
  * - All streams together pass on about a thousand requests in one time slice, and one more each.
  * - The watches of a stream end with it.
@@ -24,18 +24,18 @@ import {
   valueOfResponse,
 } from "../protocol.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
-import { type KvService, maxPageBytes } from "./service.ts";
+import { type KvService, MAX_PAGE_BYTES } from "./service.ts";
 import { sendChanges } from "./watches.ts";
 
-const maxOutstanding = 1_024;
-const maxOutstandingBytes = 4 << 20;
+const MAX_OUTSTANDING = 1_024;
+const MAX_OUTSTANDING_BYTES = 4 << 20;
 /** The number of unsent bytes at which changes stay in their feeds, and reads wait. */
-const maxBufferedBytes = 1 << 20;
+const MAX_BUFFERED_BYTES = 1 << 20;
 
 /** Divides the requests of all clients into time slices. */
 const intake = new WorkQueue();
 /** The estimated time for one request, its answer included. */
-const requestMs = 0.005;
+const REQUEST_MS = 0.005;
 
 type Read = Extract<Request, { kind: "get" | "list" }>;
 
@@ -62,7 +62,7 @@ export class ClientConnection implements ValueHandler {
    * Handles a request, or null, which is a ping. Throws FrameError if it is invalid, which closes the stream.
    */
   value(value: unknown): void {
-    intake.spend(requestMs);
+    intake.spend(REQUEST_MS);
     if (intake.isOver) this.#pauseUntilNextSlice();
     if (value === null) {
       this.#send(null);
@@ -131,7 +131,7 @@ export class ClientConnection implements ValueHandler {
       const page = readPage();
       if (page.next === null || page.entries.length >= limit || inPages)
         return { id, kind: "entries", ...page };
-      const message = `the entries have more than ${maxPageBytes} bytes; request fewer at once`;
+      const message = `the entries have more than ${MAX_PAGE_BYTES} bytes; request fewer at once`;
       return this.#refusal(id, new KvInputError(message));
     };
   }
@@ -151,7 +151,7 @@ export class ClientConnection implements ValueHandler {
   /** Reads from the stream only while the client is within its limits. */
   #throttle(): void {
     const isFull =
-      this.#outstanding >= maxOutstanding || this.#outstandingBytes >= maxOutstandingBytes;
+      this.#outstanding >= MAX_OUTSTANDING || this.#outstandingBytes >= MAX_OUTSTANDING_BYTES;
     if (isFull || this.#awaitsIntake || this.#stall !== null) this.#stream.pause();
     else this.#stream.resume();
   }
@@ -162,13 +162,13 @@ export class ClientConnection implements ValueHandler {
     this.#stream.send(response === null ? null : valueOfResponse(response));
     const bytes = this.#stream.sentBytes - before;
     this.#answerBytes += bytes;
-    if (this.#answerBytes > maxBufferedBytes) this.#stallIfBehind();
+    if (this.#answerBytes > MAX_BUFFERED_BYTES) this.#stallIfBehind();
     return bytes;
   }
 
   #stallIfBehind(): void {
     this.#answerBytes = 0;
-    if (this.#stream.bufferedBytes <= maxBufferedBytes) return;
+    if (this.#stream.bufferedBytes <= MAX_BUFFERED_BYTES) return;
     this.#stall ??= this.#stream.drained().then(() => {
       this.#stall = null;
       this.#throttle();
@@ -195,7 +195,7 @@ export class ClientConnection implements ValueHandler {
       this.#sendProgress(id, feed.since);
       await sendChanges(feed, (change) => {
         this.#stream.sendFrame(frameOfChange(id, change));
-        return this.#stream.bufferedBytes > maxBufferedBytes ? this.#stream.drained() : null;
+        return this.#stream.bufferedBytes > MAX_BUFFERED_BYTES ? this.#stream.drained() : null;
       });
     } catch (error) {
       if (this.#feeds.delete(id)) this.#send(this.#refusal(id, error));

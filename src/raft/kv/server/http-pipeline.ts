@@ -6,7 +6,7 @@
  * - A request is performed only after the one before it has been answered (RFC 9112, 9.3.2). So a connection holds one
  *   response at a time, however slowly its client reads. Malformed bytes wait for their answer in the same way.
  * - No request is performed after a response that closes the connection (RFC 9112, 9.6).
- * - The connection is not read while its requests exceed `maxRequests` or `maxBodyBytes`. So the time for a request
+ * - The connection is not read while its requests exceed MAX_REQUESTS or MAX_BODY_BYTES. So the time for a request
  *   to arrive does not run out while earlier ones are being answered.
  */
 
@@ -29,11 +29,11 @@ interface ServerResponse {
   once(event: "close", listener: () => void): unknown;
 }
 
-const maxRequests = 256;
-const maxBodyBytes = 1 << 20;
+const MAX_REQUESTS = 256;
+const MAX_BODY_BYTES = 1 << 20;
 
 /** The time for a client to read the last response. Closing a connection with unread data would reset it. */
-const lingerMs = 1_000;
+const LINGER_MS = 1_000;
 
 /**
  * Waits until the earlier requests of the connection have been answered. Resolves to false if this one must not be
@@ -128,7 +128,7 @@ export class Pipeline {
     if (this.#socket.destroyed || this.#socket.writableEnded) return;
     this.#socket.end(text);
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#socket.destroy(), lingerMs);
+    this.#timer = setTimeout(() => this.#socket.destroy(), LINGER_MS);
   }
 
   /** A request may have been refused before its body was complete, and gets no second response. */
@@ -151,7 +151,7 @@ export class Pipeline {
 
   #throttle(): void {
     const wasPaused = this.#isPaused;
-    this.#isPaused = this.#requests > maxRequests || this.#bodyBytes > maxBodyBytes;
+    this.#isPaused = this.#requests > MAX_REQUESTS || this.#bodyBytes > MAX_BODY_BYTES;
     if (this.#isPaused) this.#socket.pause();
     else if (wasPaused) this.#socket.resume();
   }

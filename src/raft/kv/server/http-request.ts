@@ -219,7 +219,7 @@ export function failedHeader(
   return noneMatch !== null && includes(noneMatch) ? "If-None-Match" : null;
 }
 
-const maxAttempts = 32;
+const MAX_ATTEMPTS = 32;
 const noVersion = Number.MAX_SAFE_INTEGER;
 
 /**
@@ -252,14 +252,14 @@ export function changeIf(
     // The command is sent in any case, because the session may already have an answer to it.
     if (session !== null)
       return send({ kind: "version", version: holds(version) ? version : noVersion });
-    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       if (!holds(version)) return { kind: "unmet", version };
       const answer = await send({ kind: "version", version });
       if (answer.kind !== "unmet") return answer;
       version = answer.version;
     }
     throw new KvBusyError(
-      `${JSON.stringify(operation.key)} changed during each of ${maxAttempts} attempts; try again`,
+      `${JSON.stringify(operation.key)} changed during each of ${MAX_ATTEMPTS} attempts; try again`,
     );
   });
 }
@@ -325,7 +325,7 @@ export function checkForwarder(header: (name: string) => string | null, own: str
     );
 }
 
-export const maxHeaderBytes = 16_384;
+export const MAX_HEADER_BYTES = 16_384;
 
 /** The answers to bytes that are not a request within the limits, by the code of Node's error. */
 export const malformed: Readonly<
@@ -334,7 +334,7 @@ export const malformed: Readonly<
   HPE_HEADER_OVERFLOW: [
     431,
     "tooLarge",
-    `the URL and headers exceed the limit of ${maxHeaderBytes} bytes`,
+    `the URL and headers exceed the limit of ${MAX_HEADER_BYTES} bytes`,
   ],
   ERR_HTTP_REQUEST_TIMEOUT: [
     408,

@@ -43,8 +43,8 @@ import {
   forwardedHeader,
   type HttpAccess,
   headDenialOf,
+  MAX_HEADER_BYTES,
   malformed,
-  maxHeaderBytes,
   Query,
   targetOf,
 } from "./http-request.ts";
@@ -86,7 +86,7 @@ export class HttpServer {
     this.#refused = refused;
     this.#agent = agentFor(tls);
     const limits = {
-      maxHeaderSize: maxHeaderBytes,
+      maxHeaderSize: MAX_HEADER_BYTES,
       requestTimeout: requestMs,
       headersTimeout: Math.ceil(requestMs / 3),
       connectionsCheckingInterval: requestMs,
@@ -156,7 +156,7 @@ export class HttpServer {
 
   /** Closes the server and all connections, after a short time for the requests in progress. */
   async close(): Promise<void> {
-    await this.finish(closeMs);
+    await this.finish(CLOSE_MS);
     this.#server.closeAllConnections();
     // This also clears a timer that would keep the server in memory.
     this.#server.close();
@@ -274,7 +274,7 @@ export class HttpServer {
       checkServerIdentity: (host: string, certificate: PeerCertificate) =>
         checkServerIdentity(host, certificate) &&
         checkServerIdentity(parseAddress(nodeAddress ?? address).host, certificate),
-      timeout: forwardMs,
+      timeout: FORWARD_MS,
     };
     let isSent = false;
     const result = await new Promise<IncomingMessage | Error>((resolve) => {
@@ -293,7 +293,7 @@ export class HttpServer {
       forwarded.once("response", stopChecking).once("close", stopChecking);
       forwarded.on("error", resolve);
       forwarded.on("timeout", () =>
-        forwarded.destroy(new Error(`no answer within ${forwardMs} ms`)),
+        forwarded.destroy(new Error(`no answer within ${FORWARD_MS} ms`)),
       );
       forwarded.end(body);
     });
@@ -331,7 +331,7 @@ export class HttpServer {
     return () => clearInterval(timer);
   }
 
-  /** Sends a watch. An id is sent alone at the start, and every `progressMs` if there are no changes. */
+  /** Sends a watch. An id is sent alone at the start, and every PROGRESS_MS if there are no changes. */
   async #sendChanges(
     response: ServerResponse,
     { status, headers }: HttpResponse,
@@ -351,7 +351,7 @@ export class HttpServer {
     const progress = setInterval(() => {
       if (feed.isCaughtUp)
         response.write(`id: ${Math.max(feed.version, this.#service.version)}\n\n`);
-    }, progressMs);
+    }, PROGRESS_MS);
     const { socket } = response.req;
     const end = () => {
       clearInterval(progress);
@@ -433,10 +433,10 @@ const headersToForward = new Set([
   "session",
 ]);
 const headersOfConnection = new Set(["connection", "keep-alive", "transfer-encoding"]);
-const forwardMs = 30_000;
+const FORWARD_MS = 30_000;
 
 /** The maximum time to wait for the requests in progress when the server closes. */
-const closeMs = 1_000;
+const CLOSE_MS = 1_000;
 
 /** The interval between progress events of a watch without changes. */
-const progressMs = 5_000;
+const PROGRESS_MS = 5_000;

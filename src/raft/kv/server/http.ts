@@ -14,7 +14,7 @@ import { KvBusyError, KvInputError } from "../errors.ts";
 import { consistencies, type KvConsistency, type Refusal, refusalOf } from "../protocol.ts";
 import type { ChangeFeed } from "../store/change-feed.ts";
 import { encodeCommand, type KvAnswer, type Operation } from "../store/commands.ts";
-import { maxListed } from "../store/store.ts";
+import { MAX_LISTED } from "../store/store.ts";
 import {
   changeIf,
   checkForwarder,
@@ -150,7 +150,7 @@ async function list(service: KvService, { query }: HttpRequest): Promise<HttpRes
   // The encoding is part of the read, because it takes most of the time.
   return service.read(() => {
     const { entries, next, version } = readPage();
-    return json(200, { entries: entries.map(jsonOf), next, version, limit, maxLimit: maxListed });
+    return json(200, { entries: entries.map(jsonOf), next, version, limit, maxLimit: MAX_LISTED });
   }, consistency);
 }
 

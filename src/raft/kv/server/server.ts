@@ -40,7 +40,7 @@ import { KvService } from "./service.ts";
 import { reportOn, valueOfReport } from "./status.ts";
 import { Watches } from "./watches.ts";
 
-const maxHttpConnections = 4_096;
+const MAX_HTTP_CONNECTIONS = 4_096;
 
 /** Options of a server. */
 export interface KvServerOptions {
@@ -225,7 +225,7 @@ export class KvServer {
         : new HttpServer(this.service, {
             access: { scheme, token, hosts },
             tls,
-            maxConnections: maxHttpConnections,
+            maxConnections: MAX_HTTP_CONNECTIONS,
             refused: (remote, reason) => this.#observer.left?.(remote, null, reason),
           });
     this.#httpAddress = options.http ?? null;

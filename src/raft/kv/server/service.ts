@@ -39,7 +39,7 @@ import {
   type KvEntry,
 } from "../store/commands.ts";
 import { encodeBackup } from "../store/image.ts";
-import { type KvListed, type KvPage, type KvStore, maxListed } from "../store/store.ts";
+import { type KvListed, type KvPage, type KvStore, MAX_LISTED } from "../store/store.ts";
 import { Quota } from "./quota.ts";
 import { type KvMember, KvMetrics, type KvStatus, readReport, reportOn } from "./status.ts";
 import type { RoamingWatcher, Watches } from "./watches.ts";
@@ -47,7 +47,7 @@ import type { RoamingWatcher, Watches } from "./watches.ts";
 /**
  * The maximum size of a page with more than one entry, so that a request cannot keep the node busy for long.
  */
-export const maxPageBytes: number = 1 << 20;
+export const MAX_PAGE_BYTES: number = 1 << 20;
 
 /** Returns 64 random bits in hexadecimal. */
 function randomHex(): string {
@@ -254,10 +254,10 @@ export class KvService {
 
   /** @internal Checks the arguments of `list`, and returns its query for `read`. */
   pageQuery(prefix: string, from: string, limit: number): () => KvPage & KvListed {
-    if (limit < 1 || limit > maxListed)
-      throw new KvInputError(`limit is ${limit}; it must be from 1 to ${maxListed}`);
+    if (limit < 1 || limit > MAX_LISTED)
+      throw new KvInputError(`limit is ${limit}; it must be from 1 to ${MAX_LISTED}`);
     return () => ({
-      ...this.#store.list(prefix, limit, from, maxPageBytes),
+      ...this.#store.list(prefix, limit, from, MAX_PAGE_BYTES),
       version: this.version,
     });
   }

@@ -5,7 +5,7 @@
  * Invariants:
  * - A watch starts after such a read, unless its watcher stays with this node and names a version that it has.
  *   An EventSource that is refused during an election would never try again.
- * - All watches fail once no read has succeeded for `patience` election timeouts, or the node has stopped.
+ * - All watches fail once no read has succeeded for MAX_CUT_OFF_TIMEOUTS election timeouts, or the node has stopped.
  */
 
 import { type ClockTimer, startTimer } from "../../../runtime/clock.ts";
@@ -19,7 +19,7 @@ import type { KvAnswer } from "../store/commands.ts";
 import type { KvStore } from "../store/store.ts";
 
 /** The number of election timeouts after which watches fail: enough for an election with one split vote. */
-const patience = 5;
+const MAX_CUT_OFF_TIMEOUTS = 5;
 
 /** A watcher that continues from one node to the next. It does not wait for an election. */
 export interface RoamingWatcher {
@@ -31,7 +31,7 @@ export interface RoamingWatcher {
 let starting: WorkSlice | null = null;
 
 /** The number of queued changes that a watch sends in one step, so that one system call carries many. */
-const changesPerStep = 32;
+const CHANGES_PER_STEP = 32;
 
 /**
  * Passes each change of a feed to `send`, which must not modify it, and returns a promise while its client is behind.
@@ -45,7 +45,7 @@ export async function sendChanges(
     for (let sent = 1, change: Change | null = first; change !== null; sent++) {
       const behind = send(change);
       clientWork.wrote(changeBytes(change));
-      if (behind !== null || sent === changesPerStep) return behind;
+      if (behind !== null || sent === CHANGES_PER_STEP) return behind;
       change = feed.takeQueued();
     }
     return null;
@@ -136,7 +136,7 @@ export class Watches {
   /** Reads the version linearizably. Throws CutOffError or NotRunningError. */
   async #currentVersion(attempts: "once" | "retry"): Promise<number> {
     const timeout = new AbortController();
-    const timer = startTimer(patience * this.#electionTimeoutMs, () => timeout.abort());
+    const timer = startTimer(MAX_CUT_OFF_TIMEOUTS * this.#electionTimeoutMs, () => timeout.abort());
     try {
       for (;;)
         try {

@@ -39,14 +39,14 @@ interface Past {
 }
 
 /** The maximum size of the pushed changes in a queue, in bytes. */
-const maxQueuedBytes = 32 << 20;
+const MAX_QUEUED_BYTES = 32 << 20;
 /** The number of pushed changes beyond which a feed with a history reads from there instead. */
-const maxLiveChanges = 4_096;
+const MAX_LIVE_CHANGES = 4_096;
 /**
  * Changes that come within this time after the reader has waited form a batch, which counts towards neither limit. Even
  * a fast reader cannot take a batch as fast as a node applies it.
  */
-const batchMs = 1_000;
+const BATCH_MS = 1_000;
 
 /** An async iterator for one reader. Leaving a `for await` loop over it ends the feed. */
 export class ChangeFeed implements AsyncIterableIterator<Change> {
@@ -155,7 +155,7 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     this.#version = change.version;
     const waiting = this.#waiting.shift();
     if (waiting !== undefined) {
-      this.#batchEndMs = now() + batchMs;
+      this.#batchEndMs = now() + BATCH_MS;
       waiting.resolve(this.#resultOf(change));
       return;
     }
@@ -168,7 +168,10 @@ export class ChangeFeed implements AsyncIterableIterator<Change> {
     this.#queuedBytes += changeBytes(change);
     const queued = this.#queue.length - this.#uncounted;
     if (queued > this.#maxQueued) this.#lag();
-    else if (this.#queuedBytes > maxQueuedBytes || (this.#past !== null && queued > maxLiveChanges))
+    else if (
+      this.#queuedBytes > MAX_QUEUED_BYTES ||
+      (this.#past !== null && queued > MAX_LIVE_CHANGES)
+    )
       this.#fallBehind();
   }
 

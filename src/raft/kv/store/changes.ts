@@ -20,7 +20,7 @@ export interface ChangesLimits extends HistoryLimits {
 type FeedsByName = Map<string, Set<ChangeFeed>>;
 
 /** The number of references to changes of a batch that all feeds together may queue beyond their limits. */
-const maxBatchReferences = 1 << 22;
+const MAX_BATCH_REFERENCES = 1 << 22;
 
 export class Changes {
   readonly #maxQueued: number;
@@ -41,7 +41,7 @@ export class Changes {
     if (this.#feeds.size === 0) return;
     const { key } = change;
     // A batch may exceed only the default limits of a queue, not one that the user has set.
-    const maxBatch = Number.isFinite(this.#maxQueued) ? 0 : maxBatchReferences / this.#feeds.size;
+    const maxBatch = Number.isFinite(this.#maxQueued) ? 0 : MAX_BATCH_REFERENCES / this.#feeds.size;
     for (const feed of this.#byKey.get(key) ?? []) feed.push(change, maxBatch);
     for (const [length, feeds] of this.#byPrefix)
       for (const feed of feeds.get(key.slice(0, length)) ?? []) feed.push(change, maxBatch);
@@ -124,7 +124,7 @@ export interface HistoryImage {
   readonly changes: readonly Change[];
 }
 
-const blockLength = 1_024;
+const BLOCK_LENGTH = 1_024;
 
 class Block {
   /** Those before `dropped` are undefined. */
@@ -149,11 +149,11 @@ class Block {
     const start = "key" in keys ? keys.key : keys.prefix;
     const matches = ({ key }: Change) => ("key" in keys ? key === start : key.startsWith(start));
     const first = firstWhere(changes, this.dropped, ({ version }) => version > after);
-    if (first > 0 || changes.length < blockLength) return changes.slice(first).filter(matches);
+    if (first > 0 || changes.length < BLOCK_LENGTH) return changes.slice(first).filter(matches);
     this.#byKey ??= changes.toSorted((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
     const from = firstWhere(this.#byKey, 0, ({ key }) => key >= start);
     const end = firstWhere(this.#byKey, from, (change) => !matches(change));
-    if (end - from > blockLength / 16) return changes.filter(matches);
+    if (end - from > BLOCK_LENGTH / 16) return changes.filter(matches);
     return this.#byKey.slice(from, end).sort((a, b) => a.version - b.version);
   }
 }
@@ -204,7 +204,7 @@ export class History {
   }
 
   #append(change: Change): void {
-    if ((this.#blocks.at(-1)?.changes.length ?? blockLength) === blockLength)
+    if ((this.#blocks.at(-1)?.changes.length ?? BLOCK_LENGTH) === BLOCK_LENGTH)
       this.#blocks.push(new Block());
     (this.#blocks.at(-1) as Block).changes.push(change);
     this.#length++;
@@ -220,7 +220,7 @@ export class History {
     const changes: Change[] = [];
     for (const block of this.#blocks) {
       if (block.lastVersion <= after) continue;
-      if (changes.length >= blockLength / 4) return { changes, hasMore: true };
+      if (changes.length >= BLOCK_LENGTH / 4) return { changes, hasMore: true };
       for (const change of block.find(keys, after)) changes.push(change);
     }
     return { changes, hasMore: false };

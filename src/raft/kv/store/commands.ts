@@ -112,8 +112,8 @@ const OPEN = 0;
 const CHANGE_IN_SESSION = 1;
 const CHANGE = 2;
 const MEMBER = 3;
-const sessionBytes = 24;
-const operationHeadBytes = 4;
+const SESSION_BYTES = 24;
+const OPERATION_HEAD_BYTES = 4;
 
 const conditionKinds = [null, "version", "value", "absent"] as const;
 const encoder = new TextEncoder();
@@ -121,7 +121,7 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 
 export const byteOrderMark = "\uFEFF";
 /** The largest length that the field before a key can hold. */
-export const maxWrittenKeyBytes = 0xffff;
+export const MAX_WRITTEN_KEY_BYTES = 0xffff;
 
 /** Returns the form of a key in an encoded command. Decoding drops one leading byte order mark, so it is doubled. */
 export function writtenKey(key: string): string {
@@ -137,7 +137,7 @@ export function byteLength(key: string): number {
 
 /** Returns the size of an encoded change. */
 export function changeLength(session: SessionCommand | null, operation: Operation): number {
-  const head = 1 + (session === null ? 0 : sessionBytes) + operationHeadBytes;
+  const head = 1 + (session === null ? 0 : SESSION_BYTES) + OPERATION_HEAD_BYTES;
   const value = operation.kind === "set" ? operation.value.length : 0;
   return head + byteLength(writtenKey(operation.key)) + conditionBytes(operation.condition) + value;
 }
@@ -168,13 +168,13 @@ function encodeMember(node: number, text: string): Uint8Array {
 function encodeChange(session: SessionCommand | null, operation: Operation): Uint8Array {
   const { condition } = operation;
   const key = encoder.encode(writtenKey(operation.key));
-  if (key.length > maxWrittenKeyBytes)
+  if (key.length > MAX_WRITTEN_KEY_BYTES)
     throw new KvInputError(
-      `the key of ${key.length} bytes exceeds the limit of ${maxWrittenKeyBytes}`,
+      `the key of ${key.length} bytes exceeds the limit of ${MAX_WRITTEN_KEY_BYTES}`,
     );
   const value = operation.kind === "set" ? operation.value : new Uint8Array(0);
-  const start = 1 + (session === null ? 0 : sessionBytes);
-  const head = start + operationHeadBytes + key.length;
+  const start = 1 + (session === null ? 0 : SESSION_BYTES);
+  const head = start + OPERATION_HEAD_BYTES + key.length;
   const bytes = new Uint8Array(head + conditionBytes(condition) + value.length);
   const view = viewOf(bytes);
   bytes[0] = session === null ? CHANGE : CHANGE_IN_SESSION;
@@ -186,7 +186,7 @@ function encodeChange(session: SessionCommand | null, operation: Operation): Uin
   bytes[start] = operation.kind === "set" ? 0 : 1;
   bytes[start + 1] = conditionKinds.indexOf(condition?.kind ?? null);
   view.setUint16(start + 2, key.length, true);
-  bytes.set(key, start + operationHeadBytes);
+  bytes.set(key, start + OPERATION_HEAD_BYTES);
   if (condition?.kind === "version") view.setFloat64(head, condition.version, true);
   if (condition?.kind === "value") {
     view.setUint32(head, condition.value.length, true);
@@ -222,7 +222,11 @@ function decode(bytes: Uint8Array, view: DataView): KvCommand {
         serial: wholeAt(view, 9),
         firstUnacknowledged: wholeAt(view, 17),
       };
-      return { kind: "change", session, operation: decodeOperation(bytes, view, 1 + sessionBytes) };
+      return {
+        kind: "change",
+        session,
+        operation: decodeOperation(bytes, view, 1 + SESSION_BYTES),
+      };
     }
     case CHANGE:
       return { kind: "change", session: null, operation: decodeOperation(bytes, view, 1) };
@@ -240,7 +244,7 @@ function decode(bytes: Uint8Array, view: DataView): KvCommand {
 function decodeOperation(bytes: Uint8Array, view: DataView, start: number): Operation {
   const number = view.getUint8(start);
   if (number > 1) throw new CommandError(`${number} is not an operation`);
-  const head = start + operationHeadBytes;
+  const head = start + OPERATION_HEAD_BYTES;
   const end = head + view.getUint16(start + 2, true);
   if (end > bytes.length) throw new CommandError("the key extends beyond the command");
   const key = decoder.decode(bytes.subarray(head, end));

@@ -22,9 +22,9 @@ import {
   entryBytes,
   type KvEntry,
   type KvOutcome,
-  maxWrittenKeyBytes,
+  MAX_WRITTEN_KEY_BYTES,
 } from "./commands.ts";
-import { keptCopy, maxPackedBytes, type OrderedMap } from "./ordered-map.ts";
+import { keptCopy, MAX_PACKED_BYTES, type OrderedMap } from "./ordered-map.ts";
 
 /** The versions that a restore has skipped: those after its backup, up to the start of the new cluster. */
 export type Undone = readonly [after: number, upTo: number];
@@ -43,11 +43,11 @@ const format = "goroutine-kit kv 1";
  * The maximum number of items in a frame, and the size of their keys and values at which it is full. A node saves one
  * frame in each round of the event loop. With smaller ones, a snapshot falls behind the writes and the log piles up.
  */
-const batchLength = 4_096;
-const batchBytes = 4 << 20;
+const BATCH_LENGTH = 4_096;
+const BATCH_BYTES = 4 << 20;
 /** A response of a session is small, but takes about as long to encode as this many bytes of a value. */
-const responseWeight = 256;
-const maxFrameBytes = 0xffff_ffff;
+const RESPONSE_WEIGHT = 256;
+const MAX_FRAME_BYTES = 0xffff_ffff;
 
 export type SessionImage = SessionsImage<KvOutcome>["sessions"][number];
 
@@ -73,7 +73,7 @@ function* framesOf(image: KvImage): Generator<Uint8Array, void, void> {
     yield frameOf(["entries", flatChanges(batch)]);
   }
   let sessionCount = 0;
-  for (const batch of batchesOf(sessions, ({ responses }) => responseWeight * responses.length)) {
+  for (const batch of batchesOf(sessions, ({ responses }) => RESPONSE_WEIGHT * responses.length)) {
     sessionCount += batch.length;
     yield frameOf(["sessions", batch.map(flatSession)]);
   }
@@ -95,7 +95,7 @@ function* batchesOf<T>(
   for (const item of items) {
     batch.push(item);
     bytes += sizeOf(item);
-    if (batch.length < batchLength && bytes < batchBytes) continue;
+    if (batch.length < BATCH_LENGTH && bytes < BATCH_BYTES) continue;
     yield batch;
     batch = [];
     bytes = 0;
@@ -133,7 +133,7 @@ type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
  * @throws {SnapshotFormatError} if the image is invalid or truncated.
  */
 export async function decodeImage(pieces: Pieces, entries: Entries): Promise<DecodedImage> {
-  const reader = new FrameReader(maxFrameBytes);
+  const reader = new FrameReader(MAX_FRAME_BYTES);
   let length = 0;
   async function* frames(): AsyncGenerator<unknown, void, void> {
     for await (const piece of pieces) {
@@ -201,10 +201,10 @@ const versionOf = (value: unknown): number => wholeOf(value, "version");
 function addEntries(entries: Entries, flat: unknown): number {
   let bytes = 0;
   for (const entry of entriesOf(flat)) {
-    if (entry.key.length > maxWrittenKeyBytes)
+    if (entry.key.length > MAX_WRITTEN_KEY_BYTES)
       throw new FrameError(`a key has ${entry.key.length} characters`);
     entries.load(
-      entry.value.length > maxPackedBytes ? { ...entry, value: entry.value.slice() } : entry,
+      entry.value.length > MAX_PACKED_BYTES ? { ...entry, value: entry.value.slice() } : entry,
     );
     bytes += entryBytes(entry);
   }
@@ -260,8 +260,8 @@ function groups(flat: unknown, length: number): unknown[][] {
 // Invariant: a backup that is damaged or truncated is refused.
 
 const backupFormat = "goroutine-kit backup 1";
-const checksumBytes = 4;
-const maxHeadBytes = 1_024;
+const CHECKSUM_BYTES = 4;
+const MAX_HEAD_BYTES = 1_024;
 
 export interface Backup {
   /** A random string. The id of a cluster that is started from this backup is derived from it. */
@@ -282,7 +282,7 @@ export async function* encodeBackup(
     crc = crc32c(piece, crc);
     yield piece;
   }
-  const end = new Uint8Array(checksumBytes);
+  const end = new Uint8Array(CHECKSUM_BYTES);
   new DataView(end.buffer).setUint32(0, crc);
   yield end;
 }
@@ -298,7 +298,7 @@ export async function decodeBackup(
   const content = checked(pieces);
   try {
     let start: Uint8Array = new Uint8Array(0);
-    while (start.length < 4 || start.length < Math.min(headEndOf(start), maxHeadBytes)) {
+    while (start.length < 4 || start.length < Math.min(headEndOf(start), MAX_HEAD_BYTES)) {
       const { value } = await content.next();
       if (value === undefined) break;
       start = joined(start, value);
@@ -326,15 +326,15 @@ async function* checked(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   let crc = 0;
   let last: Uint8Array = new Uint8Array(0);
   for await (const piece of pieces) {
-    const parts = piece.length < checksumBytes ? [joined(last, piece)] : [last, piece];
+    const parts = piece.length < CHECKSUM_BYTES ? [joined(last, piece)] : [last, piece];
     const final = parts.pop() as Uint8Array;
-    last = final.subarray(-checksumBytes);
-    for (const part of [...parts, final.subarray(0, -checksumBytes)]) {
+    last = final.subarray(-CHECKSUM_BYTES);
+    for (const part of [...parts, final.subarray(0, -CHECKSUM_BYTES)]) {
       crc = crc32c(part, crc);
       yield part;
     }
   }
-  if (last.length < checksumBytes || crc !== numberAtStart(last))
+  if (last.length < CHECKSUM_BYTES || crc !== numberAtStart(last))
     throw unreadable("it is damaged or truncated");
 }
 
@@ -350,7 +350,7 @@ const numberAtStart = (bytes: Uint8Array): number =>
 const headEndOf = (start: Uint8Array): number => 4 + numberAtStart(start);
 
 function backupOf(start: Uint8Array): Backup {
-  if (start.length < 4 || headEndOf(start) > Math.min(maxHeadBytes, start.length))
+  if (start.length < 4 || headEndOf(start) > Math.min(MAX_HEAD_BYTES, start.length))
     throw unreadable("it has no head");
   const head = backupHeadOf(start.subarray(4, headEndOf(start)));
   const [found, nonce, version] = Array.isArray(head) ? (head as readonly unknown[]) : [];

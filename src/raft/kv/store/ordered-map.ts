@@ -6,7 +6,7 @@
  * Invariants:
  * - Range n has the keys from `#starts[n]` up to, but not including, `#starts[n + 1]`. `#starts[0]` is "".
  * - A map modifies only the ranges that it has made since its last capture. It clones others first.
- * - A slab is at most twice as large as the current records of its range, plus `2 * minRoom`. The last one that `load`
+ * - A slab is at most twice as large as the current records of its range, plus `2 * MIN_ROOM`. The last one that `load`
  *   has begun may be larger.
  * - Small values are copied in, and large ones are kept. Values never change, and must not be modified.
  */
@@ -32,21 +32,21 @@ export interface Former {
 }
 
 /** The size of the largest value that is packed into a slab. A larger one costs about 200 bytes of the heap. */
-export const maxPackedBytes = 512;
+export const MAX_PACKED_BYTES = 512;
 const noValue = new Uint8Array(0);
 /** The size above which a range is split, unless it has only one entry. */
-const maxRangeBytes = 32 << 10;
+const MAX_RANGE_BYTES = 32 << 10;
 /** The length above which a range with large values is split, since an insertion moves all references after it. */
-const maxLargeLength = 128;
+const MAX_LARGE_LENGTH = 128;
 /** The room that a new slab has for further records: a quarter of its content (of a full range at most), plus this. */
-const minRoom = 256;
+const MIN_ROOM = 256;
 
 let pool = new ArrayBuffer(0);
 let pooledBytes = 0;
 
 /** Copies a value for the map and the history. Small ones share a buffer, which costs far less than one each. */
 export function keptCopy(value: Uint8Array): Uint8Array {
-  if (value.length > maxPackedBytes) return new Uint8Array(value);
+  if (value.length > MAX_PACKED_BYTES) return new Uint8Array(value);
   if (pooledBytes + value.length > pool.byteLength)
     [pool, pooledBytes] = [new ArrayBuffer(16 << 10), 0];
   const copy = new Uint8Array(pool, pooledBytes, value.length);
@@ -110,7 +110,7 @@ export class OrderedMap {
     const record = recordOf(entry);
     const bytes = packedBytes(record);
     if (range.slab.room < bytes) {
-      const slab = new Slab(Math.max(bytes, maxRangeBytes / 2));
+      const slab = new Slab(Math.max(bytes, MAX_RANGE_BYTES / 2));
       range = { generation: this.#generation, slab, offsets: [], large: null, bytes: 0 };
       this.#ranges.push(range);
       this.#starts.push(entry.key);
@@ -159,20 +159,20 @@ export class OrderedMap {
       this.#ranges.splice(number, 1);
       this.#starts.splice(number, 1);
       this.#starts[0] = "";
-    } else if ((bytes > maxRangeBytes && offsets.length > 1) || isTooLong(range)) {
+    } else if ((bytes > MAX_RANGE_BYTES && offsets.length > 1) || isTooLong(range)) {
       const middle = offsets.length >>> 1;
       const half = (from: number, to?: number) =>
         this.#packed(slab, offsets.slice(from, to), large?.slice(from, to) ?? null);
       this.#ranges.splice(number, 1, half(0, middle), half(middle));
       this.#starts.splice(number + 1, 0, slab.keyAt(offsets[middle] as number));
-    } else if (slab.capacity > 2 * (bytes + minRoom))
+    } else if (slab.capacity > 2 * (bytes + MIN_ROOM))
       this.#ranges[number] = this.#packed(slab, offsets, large);
   }
 
   /** Returns a range of these records in a new slab, with room for `moreBytes`. */
   #packed(former: Slab, offsets: readonly number[], large: Range["large"], moreBytes = 0): Range {
     const bytes = offsets.reduce((sum, offset) => sum + former.sizeAt(offset), 0);
-    const slab = new Slab(bytes + moreBytes + (Math.min(bytes, maxRangeBytes) >>> 2) + minRoom);
+    const slab = new Slab(bytes + moreBytes + (Math.min(bytes, MAX_RANGE_BYTES) >>> 2) + MIN_ROOM);
     return {
       generation: this.#generation,
       slab,
@@ -209,7 +209,7 @@ export class OrderedMap {
   }
 }
 
-const isTooLong = ({ large }: Range): boolean => large !== null && large.length >= maxLargeLength;
+const isTooLong = ({ large }: Range): boolean => large !== null && large.length >= MAX_LARGE_LENGTH;
 
 function* consume(ranges: Range[]): Generator<KvEntry, void, void> {
   for (let range = ranges.pop(); range !== undefined; range = ranges.pop())
@@ -219,7 +219,7 @@ function* consume(ranges: Range[]): Generator<KvEntry, void, void> {
 /** Returns the part of an entry that is packed. */
 function recordOf(entry: KvEntry): KvEntry {
   const { key, value, version } = entry;
-  return value.length > maxPackedBytes ? { key, value: noValue, version } : entry;
+  return value.length > MAX_PACKED_BYTES ? { key, value: noValue, version } : entry;
 }
 
 /** Appends a record to the slab, which must have room, and lets position `at` refer to it. */
@@ -270,16 +270,16 @@ function search({ slab, offsets }: Range, key: string): number {
 //
 // Invariant: records are only appended and never change, so a map and its captures can share a slab.
 
-const valueLengthAt = 8;
-const keyLengthAt = 12;
-const unitBytesAt = 14;
-const headBytes = 15;
+const VALUE_LENGTH_AT = 8;
+const KEY_LENGTH_AT = 12;
+const UNIT_BYTES_AT = 14;
+const HEAD_BYTES = 15;
 
 const unitBytesOf = (key: string): number => (/[\u0100-\uffff]/.test(key) ? 2 : 1);
 
 /** Returns the size of an entry's record. */
 function packedBytes({ key, value }: KvEntry): number {
-  return headBytes + key.length * unitBytesOf(key) + value.length;
+  return HEAD_BYTES + key.length * unitBytesOf(key) + value.length;
 }
 
 class Slab {
@@ -305,10 +305,10 @@ class Slab {
     const offset = this.#used;
     const unitBytes = unitBytesOf(key);
     this.#view.setFloat64(offset, version);
-    this.#view.setUint32(offset + valueLengthAt, value.length);
-    this.#view.setUint16(offset + keyLengthAt, key.length);
-    this.#bytes[offset + unitBytesAt] = unitBytes;
-    let at = offset + headBytes;
+    this.#view.setUint32(offset + VALUE_LENGTH_AT, value.length);
+    this.#view.setUint16(offset + KEY_LENGTH_AT, key.length);
+    this.#bytes[offset + UNIT_BYTES_AT] = unitBytes;
+    let at = offset + HEAD_BYTES;
     for (let unit = 0; unit < key.length; unit++, at += unitBytes)
       if (unitBytes === 1) this.#bytes[at] = key.charCodeAt(unit);
       else this.#view.setUint16(at, key.charCodeAt(unit));
@@ -338,7 +338,7 @@ class Slab {
   }
 
   valueBytesAt(offset: number): number {
-    return this.#view.getUint32(offset + valueLengthAt);
+    return this.#view.getUint32(offset + VALUE_LENGTH_AT);
   }
 
   versionAt(offset: number): number {
@@ -350,8 +350,8 @@ class Slab {
     const length = this.#keyLength(offset);
     const shared = Math.min(length, key.length);
     const bytes = this.#bytes;
-    const start = offset + headBytes;
-    const isNarrow = bytes[offset + unitBytesAt] === 1;
+    const start = offset + HEAD_BYTES;
+    const isNarrow = bytes[offset + UNIT_BYTES_AT] === 1;
     for (let unit = 0; unit < shared; unit++) {
       const own = isNarrow ? (bytes[start + unit] as number) : this.#unit(offset, unit);
       const difference = own - key.charCodeAt(unit);
@@ -374,16 +374,18 @@ class Slab {
   }
 
   #keyLength(offset: number): number {
-    return this.#view.getUint16(offset + keyLengthAt);
+    return this.#view.getUint16(offset + KEY_LENGTH_AT);
   }
 
   #unit(offset: number, unit: number): number {
-    return this.#bytes[offset + unitBytesAt] === 1
-      ? (this.#bytes[offset + headBytes + unit] as number)
-      : this.#view.getUint16(offset + headBytes + 2 * unit);
+    return this.#bytes[offset + UNIT_BYTES_AT] === 1
+      ? (this.#bytes[offset + HEAD_BYTES + unit] as number)
+      : this.#view.getUint16(offset + HEAD_BYTES + 2 * unit);
   }
 
   #valueStart(offset: number): number {
-    return offset + headBytes + this.#keyLength(offset) * this.#view.getUint8(offset + unitBytesAt);
+    return (
+      offset + HEAD_BYTES + this.#keyLength(offset) * this.#view.getUint8(offset + UNIT_BYTES_AT)
+    );
   }
 }

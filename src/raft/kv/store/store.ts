@@ -38,7 +38,7 @@ import { type Former, keptCopy, OrderedMap } from "./ordered-map.ts";
 import { SessionTable } from "./session-table.ts";
 
 /** The maximum number of entries in a page. */
-export const maxListed = 1_000;
+export const MAX_LISTED = 1_000;
 
 /** Options of a store. */
 export interface KvStoreOptions {

@@ -24,7 +24,7 @@ export function majorityValue(
 ): number {
   const size = voters.length;
   if (size === 0) return Number.POSITIVE_INFINITY;
-  if (size > selectFrom) return selectedMajorityValue(voters, valueOf);
+  if (size > MAX_SORTED_VOTERS) return selectedMajorityValue(voters, valueOf);
   for (let i = 0; i < size; i++) insert(valueOf(voters[i] as number), i);
   return scratch[size - majority(size)] as number;
 }
@@ -77,10 +77,10 @@ export function jointTally(
 }
 
 /** Up to this number of voters, insertion sort is faster than selection. */
-const selectFrom = 16;
+const MAX_SORTED_VOTERS = 16;
 
 /** Scratch space, since a majority is computed for every append. It grows to the largest set of voters. */
-let scratch = new Float64Array(selectFrom);
+let scratch = new Float64Array(MAX_SORTED_VOTERS);
 
 /** Inserts `value` into scratch[0 .. length - 1], which is in ascending order. */
 function insert(value: number, length: number): void {

@@ -104,13 +104,13 @@ export interface CatchUp {
 }
 
 /** The number of rounds before giving up, as the thesis suggests. */
-const rounds = 10;
+const MAX_ROUNDS = 10;
 
 /** The number of election timeouts without a response after which the learner is considered down. */
-const maxSilentTimeouts = 5;
+const MAX_SILENT_TIMEOUTS = 5;
 
 export function beginCatchUp(lastIndex: number, nowMs: number): CatchUp {
-  return { goalIndex: lastIndex, sinceMs: nowMs, roundsLeft: rounds };
+  return { goalIndex: lastIndex, sinceMs: nowMs, roundsLeft: MAX_ROUNDS };
 }
 
 /**
@@ -126,7 +126,7 @@ export function advanceCatchUp(
 ): CatchUp | "ready" | "stuck" {
   const silentMs = nowMs - Math.max(heardMs, round.sinceMs);
   if (matchIndex < round.goalIndex)
-    return silentMs < maxSilentTimeouts * electionTimeoutMs ? round : "stuck";
+    return silentMs < MAX_SILENT_TIMEOUTS * electionTimeoutMs ? round : "stuck";
   if (nowMs - round.sinceMs < electionTimeoutMs) return "ready";
   if (round.roundsLeft <= 1) return "stuck";
   return { goalIndex: lastIndex, sinceMs: nowMs, roundsLeft: round.roundsLeft - 1 };

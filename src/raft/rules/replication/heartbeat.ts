@@ -52,7 +52,7 @@ export function sendHeartbeats(raft: Raft): number {
 }
 
 /** The round number of heartbeats that only carry the commit index. They are not answered. */
-export const noRound = 0;
+export const NO_ROUND = 0;
 
 export function sendHeartbeat(raft: Raft, { node, matchIndex }: Progress, round: number): void {
   const { id: from } = raft.options;
@@ -77,7 +77,7 @@ export function receiveHeartbeat(raft: Raft, message: Heartbeat): void {
   hearLeader(raft, message.from);
   commitTo(raft, message.commit);
   const { round, sentMs } = message;
-  if (round === noRound) return;
+  if (round === NO_ROUND) return;
   send(raft, { kind: "heartbeatReply", from, to: message.from, term: raft.term, round, sentMs });
 }
 
