@@ -81,7 +81,7 @@ const longRequest = { expires: nanos(30_000), idle_heartbeat: nanos(HEARTBEAT_MS
 const CLOSE_MS = 5000;
 /** The number of unseen values that are stored again at a time. */
 const GIVEN_BACK_AT_ONCE = 32;
-/** A handler may have delayed timers if this much time has passed between two settled deliveries. */
+/** The time between two settled deliveries that suggests a slow handler, which may have delayed timers. */
 const SLOW_HANDLER_MS = 1;
 
 /** Receives the values of a queue by a channel. */

@@ -226,8 +226,8 @@ const noVersion = Number.MAX_SAFE_INTEGER;
  * Makes a change if its preconditions hold. The log can record only "has this version" and "is absent". For any other
  * precondition, the key is read first, and the command then requires the version that was read.
  *
- * Within a session, the answer is also "unmet" if the key changed between
- * the read and the command, because a serial number can be used only once. Throws the errors of `KvService.command`.
+ * Within a session, the answer is also "unmet" if the key changed between the read and the command, because a serial
+ * number can be used only once. Throws the errors of `KvService.command`.
  */
 export function changeIf(
   service: KvService,
