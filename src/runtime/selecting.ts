@@ -16,7 +16,7 @@ import * as observers from "./observer.ts";
 import { randomBelow } from "./random.ts";
 import * as scheduler from "./scheduler.ts";
 import * as waiters from "./waiter.ts";
-import { type AnyGoroutine, CLAIM, Waiter, type WaitQueue } from "./waiter.ts";
+import { type AnyGoroutine, CLAIM, type WaitedOn, Waiter, type WaitQueue } from "./waiter.ts";
 
 // Local constants for speed; see "Hot paths" in docs/how-it-works.md.
 const observed = observers.observed;
@@ -105,11 +105,13 @@ export class SelectWait {
 
   /** Tells observers that the select is waiting, once all cases have been added and none has fired. */
   parked(): void {
-    if (observed.watch === null) return;
-    const cases = this.#waiters.slice(0, this.#count).map(({ key, queue }) => ({
+    observed.watch?.parked(this.waiter, "select", this.#describedCases());
+  }
+
+  #describedCases(): WaitedOn[] {
+    return this.#waiters.slice(0, this.#count).map(({ key, queue }) => ({
       describe: () => (queue === null ? key : `${key}: ${queue.on.describe()}`),
     }));
-    observed.watch.parked(this.waiter, "select", cases);
   }
 
   /** Starts to wait on other threads as well. From now on, the waiters on this thread must be claimed. */
@@ -147,9 +149,7 @@ export class SelectWait {
 
   /** The channels of its cases, for reports. */
   waitedOn(): string[] {
-    return this.#waiters.slice(0, this.#count).map((w) => {
-      return w.queue === null ? w.key : `${w.key}: ${w.queue.on.describe()}`;
-    });
+    return this.#describedCases().map((each) => each.describe());
   }
 }
 
