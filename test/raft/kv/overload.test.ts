@@ -61,28 +61,28 @@ it("thousands of watches that start together share their reads, and none is refu
   expect(read.mock.calls.length).toBeLessThan(30);
 });
 
-it("a watch that waits to start is woken once, however many turns the others take", async () => {
+it("a watch that waits to start is woken once, however many time slices the others take", async () => {
   const cluster = await start(1);
   const { service, store } = await cluster.leader();
-  // A turn ends after ten starts.
-  let turnEnd = 0;
+  // A time slice ends after ten starts.
+  let sliceEnd = 0;
   const { next } = WorkSlice.prototype;
   const isOver = vi
     .spyOn(WorkSlice.prototype, "isOver", "get")
-    .mockImplementation(() => store.watchers >= turnEnd);
-  const turns = vi.spyOn(WorkSlice.prototype, "next").mockImplementation(async function (
+    .mockImplementation(() => store.watchers >= sliceEnd);
+  const slices = vi.spyOn(WorkSlice.prototype, "next").mockImplementation(async function (
     this: WorkSlice,
   ) {
     await next.call(this);
-    if (store.watchers >= turnEnd) turnEnd += 10;
+    if (store.watchers >= sliceEnd) sliceEnd += 10;
   });
   onTestFinished(() => {
     isOver.mockRestore();
-    turns.mockRestore();
+    slices.mockRestore();
   });
   await Promise.all(Array.from({ length: 500 }, (_, at) => service.watch({ key: `${at}` }, 0)));
   expect(store.watchers).toBe(500);
-  expect(turns.mock.calls.length).toBe(50);
+  expect(slices.mock.calls.length).toBe(50);
 });
 
 it("clients leave descriptors for forwarded requests, these for nodes, and all for files", () => {

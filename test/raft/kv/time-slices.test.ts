@@ -1,5 +1,5 @@
 // Work that grows with the store, its audience or the user's code gives way to the event loop. A clock that only the
-// work advances makes the turns countable.
+// work advances makes the time slices countable.
 
 import { buffer } from "node:stream/consumers";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -19,21 +19,21 @@ vi.mock("../../../src/runtime/clock.ts", async (original) => {
   return { ...real, now: () => clock.stoppedMs ?? real.now() };
 });
 
-/** Stops the clock. Each `step` takes 2 ms; `most` is the largest number of them in one turn of the event loop. */
+/** Stops the clock. Each `step` takes 2 ms; `most` is the largest number of them in one time slice. */
 function countSteps() {
   clock.stoppedMs = performance.now();
   onTestFinished(() => {
     clock.stoppedMs = null;
   });
-  let inTurn = 0;
+  let inSlice = 0;
   const steps = {
     all: 0,
     most: 0,
     step() {
       clock.stoppedMs = (clock.stoppedMs ?? 0) + 2;
-      if (inTurn === 0) setImmediate(() => (inTurn = 0));
+      if (inSlice === 0) setImmediate(() => (inSlice = 0));
       steps.all++;
-      steps.most = Math.max(steps.most, ++inTurn);
+      steps.most = Math.max(steps.most, ++inSlice);
     },
   };
   return steps;
@@ -57,7 +57,7 @@ async function start(makeNode = newNode) {
   return { cluster, server: await cluster.leader() };
 }
 
-it("a work queue runs its steps in order, a few in each turn, and passes on their errors", async () => {
+it("a work queue runs its steps in order, a few in each time slice, and passes on their errors", async () => {
   const [steps, queue, order] = [countSteps(), new WorkQueue(), [] as number[]];
   const done = times(30, (at) => queue.run(() => order.push(at) && steps.step()));
   await expect(queue.run(() => JSON.parse("{"))).rejects.toThrow(SyntaxError);
@@ -86,7 +86,7 @@ it.each(["backups", "snapshots"])("%s give way to a reader that never waits", as
   expect(steps.most).toBeLessThanOrEqual(6);
 });
 
-it.each(["list", "get"] as const)("many reads by %s take several turns", async (method) => {
+it.each(["list", "get"] as const)("many reads by %s take several time slices", async (method) => {
   const { cluster, server } = await start();
   const [client, steps] = [cluster.client(), countSteps()];
   const read = server.store[method].bind(server.store) as (...args: unknown[]) => never;
@@ -102,7 +102,7 @@ it.each(["list", "get"] as const)("many reads by %s take several turns", async (
   expect(steps.most).toBeLessThanOrEqual(6);
 });
 
-it("one change for many watches takes several turns", async () => {
+it("one change for many watches takes several time slices", async () => {
   const [store, steps] = [new KvStore(), countSteps()];
   const sent = times(100, () => {
     const feed = store.watch({ key: "a" });
@@ -118,39 +118,42 @@ it("one change for many watches takes several turns", async () => {
   expect(steps.most).toBeLessThanOrEqual(6);
 });
 
-it.each(twins)("with %s, slow commands and queries take several turns", async (_, makeNode) => {
-  const { server } = await start(makeNode);
-  const { node, store } = server;
-  const [steps, apply] = [countSteps(), store.apply.bind(store)];
-  // The scheduler of goroutines reads the real clock.
-  const slowStep = () => {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 6);
-    for (let ms = 0; ms < 6; ms += 2) steps.step();
-  };
-  vi.spyOn(store, "apply").mockImplementation((command, index) => {
-    slowStep();
-    return apply(command, index);
-  });
-  const answers = await times(60, (at) => node.propose(setting(`${at}`, 1)));
-  const versions = answers.map((answer) => answer.kind === "done" && answer.version);
-  expect(versions).toEqual(answers.map((_answer, at) => store.get(`${at}`)?.version));
-  // These reads wait for one index together.
-  const reads = Array.from({ length: 60 }, () => ({
-    readIndex: 0,
-    read: {
-      query: slowStep,
-      consistency: "quorum" as const,
-      reply: { settled: false, resolve() {}, reject() {} },
-    },
-  }));
-  const limits = { snapshotEveryEntries: 99, snapshotEveryBytes: 99 };
-  const application = new Application(store, new MemoryStorage(new MemoryDisk()), limits);
-  const work = { ...emptyWork<KvAnswer>(), reads };
-  application.carryOutNow(work);
-  await application.carryOut(work);
-  expect(steps.all / 3).toBe(120);
-  expect(steps.most / 3).toBeLessThan(20);
-});
+it.each(twins)(
+  "with %s, slow commands and queries take several time slices",
+  async (_, makeNode) => {
+    const { server } = await start(makeNode);
+    const { node, store } = server;
+    const [steps, apply] = [countSteps(), store.apply.bind(store)];
+    // The scheduler of goroutines reads the real clock.
+    const slowStep = () => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 6);
+      for (let ms = 0; ms < 6; ms += 2) steps.step();
+    };
+    vi.spyOn(store, "apply").mockImplementation((command, index) => {
+      slowStep();
+      return apply(command, index);
+    });
+    const answers = await times(60, (at) => node.propose(setting(`${at}`, 1)));
+    const versions = answers.map((answer) => answer.kind === "done" && answer.version);
+    expect(versions).toEqual(answers.map((_answer, at) => store.get(`${at}`)?.version));
+    // These reads wait for one index together.
+    const reads = Array.from({ length: 60 }, () => ({
+      readIndex: 0,
+      read: {
+        query: slowStep,
+        consistency: "quorum" as const,
+        reply: { settled: false, resolve() {}, reject() {} },
+      },
+    }));
+    const limits = { snapshotEveryEntries: 99, snapshotEveryBytes: 99 };
+    const application = new Application(store, new MemoryStorage(new MemoryDisk()), limits);
+    const work = { ...emptyWork<KvAnswer>(), reads };
+    application.carryOutNow(work);
+    await application.carryOut(work);
+    expect(steps.all / 3).toBe(120);
+    expect(steps.most / 3).toBeLessThan(20);
+  },
+);
 
 it("a snapshot has the sessions of its moment, although they are encoded later", async () => {
   const store = new KvStore();
