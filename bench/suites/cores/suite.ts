@@ -45,7 +45,7 @@ function jobsOf(program: string): Jobs {
     return { short: { limit: 20_000, primes: 2_261 }, long: { limit: 120_000, primes: 11_300 } };
   const short = { limit: 300_000, primes: 25_996 };
   if (program === "go") return { short, long: { limit: 1_400_000, primes: 107_125 } };
-  return { short, long: { limit: 1_000_000, primes: 78_497 } };
+  return { short, long: { limit: 1_200_000, primes: 92_937 } };
 }
 
 const TIMEOUT_MS = 30_000;
@@ -74,7 +74,7 @@ const ROW: RowPlan = {
   name: "computation",
   title: "counting primes",
   operation: "count the primes below a limit by trial division",
-  note: "The limit is 120,000 in Python, 1,000,000 in TypeScript and 1,400,000 in Go, so compare each program only with itself.",
+  note: "The limit is 120,000 in Python, 1,200,000 in TypeScript and 1,400,000 in Go, so compare each program only with itself.",
   unit: "ms",
   better: "lower",
   subjects: PROGRAMS.flatMap(({ name, title, unit, ...rest }): SubjectPlan[] => [
