@@ -9,7 +9,6 @@
  * is checked. Exits with 1 if a sum is wrong or ours takes more than 1.3 times as long.
  */
 
-import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { AckPolicy, jetstream, jetstreamManager, RetentionPolicy } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
@@ -149,9 +148,9 @@ function outcomeOf(times: Times, row: string): Measured {
   return { ...of(row), also: Object.fromEntries(ROWS.map(({ name }) => [name, of(name)])) };
 }
 
-/** Starts a server that ends with this process, if the system can see to that. */
+/** Starts a server that on Linux ends with this process. */
 function startServer(): Promise<Server> {
-  if (spawnSync("setpriv", ["--pdeathsig", "KILL", "true"]).status !== 0) return Server.start();
+  if (process.platform !== "linux") return Server.start();
   return Server.startProgram(fileURLToPath(new URL("with-parent.sh", import.meta.url)));
 }
 
