@@ -8,8 +8,8 @@
 
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { findPython as pythonCommand } from "../src/cli/examples/runner.ts";
@@ -49,16 +49,27 @@ async function compile(signal: AbortSignal | undefined): Promise<void> {
     return;
   const compiler = fileURLToPath(import.meta.resolve("typescript/package.json"));
   const tsc = join(compiler, "..", "bin", "tsc");
-  await runOrExplain(
-    process.execPath,
-    [tsc, "-p", join(ROOT, "bench", "tsconfig.json")],
-    ROOT,
-    {},
-    signal,
-  );
-  // With this manifest, "goroutine-kit" resolves to the copy that was just compiled.
-  const published = await readFile(join(ROOT, "package.json"), "utf8");
-  await writeFile(manifest, published.replaceAll('"./dist/', '"./src/'));
+  await mkdir(BENCH_DIST, { recursive: true });
+  const fresh = await mkdtemp(join(BENCH_DIST, "fresh-"));
+  try {
+    const args = [tsc, "-p", join(ROOT, "bench", "tsconfig.json"), "--outDir", fresh];
+    await runOrExplain(process.execPath, args, ROOT, {}, signal);
+    for (const path of readdirSync(fresh, { recursive: true, encoding: "utf8" }))
+      await moveIntoDist(fresh, path);
+    // With this manifest, "goroutine-kit" resolves to the copy that was just compiled. It comes last, and dates the build.
+    const published = await readFile(join(ROOT, "package.json"), "utf8");
+    await writeFile(join(fresh, "package.json"), published.replaceAll('"./dist/', '"./src/'));
+    await moveIntoDist(fresh, "package.json");
+  } finally {
+    await rm(fresh, { recursive: true, force: true });
+  }
+}
+
+/** Replaces a file in one step, since a process of another run may be loading it. */
+async function moveIntoDist(folder: string, path: string): Promise<void> {
+  if (statSync(join(folder, path)).isDirectory()) return;
+  await mkdir(dirname(join(BENCH_DIST, path)), { recursive: true });
+  await rename(join(folder, path), join(BENCH_DIST, path));
 }
 
 /** Additional options of a Go build. */

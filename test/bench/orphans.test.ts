@@ -36,9 +36,10 @@ async function orphansOf(
   server: RegExp = /./,
 ): Promise<number[]> {
   const env = { ...process.env, ...IN_TURN, TMPDIR: folderWith({}) };
-  const load = spawn(program, args, { cwd: ROOT, env, stdio: ["pipe", "pipe", "ignore"] });
+  const load = spawn(program, args, { cwd: ROOT, env, stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void load.kill("SIGKILL"));
-  await once(load.stdout, "data");
+  await Promise.race([once(load.stdout, "data"), once(load, "exit")]);
+  expect(load.exitCode).toBeNull();
   const names = (): string =>
     descendantsOf(load.pid as number)
       .map(nameOf)
