@@ -69,8 +69,10 @@ describe.runIf(process.platform === "linux")("a load that is killed", { timeout:
   it.for(["call>=80", "ping-pong>=80"])("leaves no Python process in %s", async (row, { skip }) => {
     const python = await findPython(join(ROOT, "bench/suites/parallel/python/main.py"));
     if ("kind" in python) return skip();
+    // On a busy machine, the warm-up of a row can be all its measurement, and then it waits for no turn.
+    const rows = new Array<string>(100).fill(row);
     expect(
-      await orphansOf([...python.command, "--on", "processes", "--effort", "brief", row]),
+      await orphansOf([...python.command, "--on", "processes", "--effort", "brief", ...rows]),
     ).toEqual([]);
   });
 
