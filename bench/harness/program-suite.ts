@@ -50,7 +50,7 @@ export interface RosterEntry<Name extends string = string> {
 }
 
 export interface ProgramSuite<Name extends string>
-  extends Pick<Suite, "name" | "title" | "setting" | "brief" | "reference"> {
+  extends Pick<Suite, "name" | "title" | "setting" | "brief" | "reference" | "referenceRounds"> {
   readonly workloads: Readonly<Record<Name, Workload>>;
   readonly roster: readonly RosterEntry<NoInfer<Name>>[];
   /** False if the peer has no program for a workload, and so is not in its row. */

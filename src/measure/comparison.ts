@@ -88,11 +88,17 @@ function costOf({ name, sameAs }: RowPlan, rows: readonly RowPlan[], { brief }: 
 }
 
 /** Returns the rounds of a row. Large differences need few; close pairs get what the row's cost allows. */
-function roundsOf({ effort, rounds, budgetMs }: ComparisonRequest, cost: Cost): Rounds {
+function roundsOf(
+  { effort, styles, rounds, budgetMs }: ComparisonRequest,
+  cost: Cost,
+  reference = 4,
+): Rounds {
   const fixed = rounds ?? (effort === "quick" ? 1 : null);
   if (fixed !== null) return { least: fixed, all: fixed, most: fixed };
   if (effort === "brief" && budgetMs !== undefined)
     return { least: LEAST_ROUNDS, all: 4, most: cost.rounds };
+  if (effort === "brief" && styles === "usual")
+    return { least: LEAST_ROUNDS, all: Math.min(6, reference), most: reference };
   return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
 }
 
@@ -157,9 +163,9 @@ async function measureAll(
   const startedMs = clock();
   const order = plan.flatMap(({ rows }) => rows);
   const costs = plan.flatMap(({ suite, rows }) => rows.map((row) => costOf(row, rows, suite)));
-  const outcomesOf = (row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
+  const outcomesOf = (suite: Suite, row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
     const index = order.indexOf(row);
-    const rounds = roundsOf(request, costs[index] as Cost);
+    const rounds = roundsOf(request, costs[index] as Cost, suite.referenceRounds?.[row.name]);
     const timeMs =
       effort === "brief" && budgetMs !== undefined
         ? shareMs(budgetMs, clock() - startedMs, costs, index)
@@ -180,7 +186,7 @@ async function measureAll(
     const answered: AnsweredRow[] = [];
     for (const row of rows) {
       const reused = row.sameAs && found.get(row.sameAs.name);
-      const outcomes = reused ?? (await outcomesOf(row, measure));
+      const outcomes = reused ?? (await outcomesOf(suite, row, measure));
       found.set(row.name, outcomes);
       const result = rowWith(row, outcomes, effort);
       answered.push(result);

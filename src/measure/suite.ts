@@ -175,6 +175,8 @@ export interface Suite {
   readonly brief: Readonly<Record<string, Cost>>;
   /** The rows that a brief run has besides if it names the suite, as the reference run does. */
   readonly reference?: readonly string[];
+  /** The rounds of rows in the reference run, by name. Default: 4, which two cores finish as soon as 3. */
+  readonly referenceRounds?: Readonly<Record<string, number>>;
   /** The names of its rows at any effort. */
   readonly rows: readonly string[];
   /** Builds the programs for these rows, and checks what is installed. */

@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { SUITES } from "../../bench/suites.ts";
 import { runComparison } from "../../src/measure/comparison.ts";
+import { machine } from "../../src/measure/results.ts";
 import type { Measured, Styles, Suite } from "../../src/measure/suite.ts";
 import { MESSAGES } from "../../src/measure/work.ts";
 
@@ -41,6 +42,46 @@ describe("the reference run", { timeout: 300_000 }, () => {
     const { suite, name, subjects } = find(id);
     expect(suite.reference).toContain(name);
     expect(subjects).toEqual(expected);
+  });
+
+  it("has at least three rounds of each row, and most in the main ones", async () => {
+    const outcome = { kind: "measured", samples: [1], work: [] } as const;
+    const suites = SUITES.map(
+      (suite): Suite => ({
+        ...suite,
+        prepare: async () => {},
+        measure: () => async (_row, subjects) => subjects.map(() => outcome),
+      }),
+    );
+    const { signal } = new AbortController();
+    const only = SUITES.map(({ name }) => name);
+    const results = await runComparison(
+      {
+        effort: "brief",
+        styles: "usual",
+        rounds: null,
+        only,
+        peers: null,
+        signal,
+        machine: { ...machine(), cores: 2 },
+      },
+      suites,
+    );
+    const rounds = results.suites.flatMap((suite) =>
+      suite.rows.map(({ name, subjects }) => {
+        const counts = subjects.map((subject) => subject.summary?.rounds ?? 0);
+        return [`${suite.name}/${name}`, Math.min(...counts)] as const;
+      }),
+    );
+    expect(rounds.filter(([, count]) => count < 3)).toEqual([]);
+    expect(Object.fromEntries(rounds)).toMatchObject({
+      "raft/commit-throughput": 12,
+      "raft/throughput-1-clients": 12,
+      "raft/throughput-4096-clients": 8,
+      "raft/commit-throughput-processes-256": 3,
+      "small-raft/commit-throughput": 6,
+      "channels/ping-pong": 4,
+    });
   });
 
   it("has the rules alone, unlike the default run", async () => {

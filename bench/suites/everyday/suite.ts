@@ -2,7 +2,7 @@
 
 import type { SubjectPlan, Suite } from "../../../src/measure/suite.ts";
 import { programSuite, type RosterEntry } from "../../harness/program-suite.ts";
-import { subjectsOf, WORKLOADS } from "./workload.ts";
+import { ECHOES, subjectsOf, WORKLOADS } from "./workload.ts";
 
 function entry(name: string, packageName: string, more: Partial<SubjectPlan> = {}): RosterEntry {
   const side = packageName === "goroutine-kit" ? "ours" : "library";
@@ -19,6 +19,8 @@ export const everydaySuite: Suite = programSuite({
   title: "everyday uses, beside their best-known libraries",
   brief: {},
   reference: Object.keys(WORKLOADS),
+  // A row with a worker needs both cores for each round.
+  referenceRounds: Object.fromEntries(Object.keys(ECHOES).map((name) => [name, 3])),
   workloads: WORKLOADS,
   roster: [
     entry("ours", "goroutine-kit"),

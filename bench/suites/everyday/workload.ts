@@ -15,7 +15,7 @@ function echo(value: string, count: number): Workload {
 /** The number of concurrent calls to a worker. */
 export const IN_FLIGHT = 4;
 
-const ECHOES = {
+export const ECHOES = {
   "echo-ascii": echo("100 kB of ASCII", 32),
   "echo-text": echo("100 kB of text with a few €", 32),
   "echo-records": echo("1,000 records with a Date", 8),

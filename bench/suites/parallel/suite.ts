@@ -13,6 +13,7 @@ export const parallelSuite: Suite = programSuite({
   title: "channels and calls between threads",
   brief: {},
   reference: ["stream-128-object"],
+  referenceRounds: { "stream-128-object": 3 },
   workloads: WORKLOADS,
   roster: ROSTER,
   // Uneven calls test the scheduling of pools, and mixed shapes the encoding of JavaScript's objects.

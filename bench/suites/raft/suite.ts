@@ -44,6 +44,13 @@ export const raftSuite: Suite = {
     ...[1, 16, 256].map((clients) => `commit-throughput-processes-${clients}`),
     ...[3, 7, 15, 51].map((nodes) => `throughput-${nodes}-nodes`),
   ],
+  referenceRounds: {
+    "commit-throughput": 12,
+    "commit-throughput-few": 8,
+    "commit-throughput-disk": 3,
+    "commit-throughput-workers": 3,
+    "commit-throughput-processes-1": 3,
+  },
   rows: ROWS.map(({ plan }) => plan.name),
   async prepare(rows, signal) {
     await buildPrograms(signal);

@@ -171,6 +171,7 @@ export const smallRaftSuite: Suite = {
     "commit-latency": WITH_ANOTHER,
   },
   reference: ["two-cores", "failover"],
+  referenceRounds: { "commit-throughput": 6, "two-cores": 3 },
   rows: ROWS.map(({ plan }) => plan.name),
   async prepare(rows, signal) {
     await buildPrograms(signal);
