@@ -76,8 +76,8 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
       name === "error"
         ? null
         : listenForErrors(emitter, (error, isTaken) => feed.fail(error, isTaken));
-    // Last, since `until` may be "error" too.
-    if (until !== undefined) emitter.on(until, onEnd);
+    // An error ends the source anyway, and a second listener for it would pass for the program's own.
+    if (until !== undefined && (until !== "error" || name === "error")) emitter.on(until, onEnd);
     return () => {
       emitter.off(name, onEvent);
       stopErrors?.();

@@ -160,3 +160,11 @@ it('a source that lasts until "error" fails with that error', async () => {
     await done.catch(({ message }) => console.log(message));`);
   expect(ended).toEqual({ status: 0, stdout: "unplugged\n", stderr: "" });
 });
+
+it('the error of a source that lasts until "error" is printed if nobody awaits it', async () => {
+  const { status, stderr } = await run(`
+    const emitter = new EventEmitter();
+    globalThis.kept = fromEmitter(emitter, "data", { capacity: 1, overflow: "fail", until: "error" });
+    emitter.emit("error", error());`);
+  expect([status, stderr]).toEqual([1, expect.stringContaining("unplugged")]);
+});
