@@ -25,6 +25,7 @@ import { isMainThread } from "../runtime/threads.ts";
 /** The calls that each caller's context holds for their listeners, the oldest first. */
 const keptCalls = new WeakMap<CancelContext, Set<LooseContext>>();
 const MOST_KEPT = 1000;
+const NO_SETS: readonly never[] = [];
 
 /** The contexts that each result keeps alive, the oldest first. */
 const callsOfResults = new WeakMap<object, Set<CancelContext>>();
@@ -69,8 +70,10 @@ function isAsyncIterable(value: unknown): boolean {
 
 class LooseContext extends ListenedContext {
   #hasListeners = false;
-  /** The sets of `keptCalls` in which it is; null if it is not kept for its listeners. */
-  #keptIn: Set<LooseContext>[] | null = null;
+  /** Whether all contexts above it keep it alive for its listeners. */
+  #isKept = false;
+  /** The sets of `keptCalls` to which it was last added. */
+  #keptIn: readonly Set<LooseContext>[] = NO_SETS;
   /** Makes its result stop keeping it alive; null unless that does so only for its listeners. */
   #leaveResult: (() => void) | null = null;
 
@@ -117,21 +120,31 @@ class LooseContext extends ListenedContext {
 
   #holdAsLatest(): void {
     if (this.hasEnded) return;
-    if (this.#keptIn === null) this.holdAlive();
-    for (const calls of this.#keptIn ?? []) calls.delete(this);
+    this.#setKept(true);
+    for (const calls of this.#keptIn) calls.delete(this);
     this.#keptIn = callersOf(this).map((caller) => {
       const calls = keptCalls.get(caller) ?? new Set();
       keptCalls.set(caller, calls.add(this));
-      if (calls.size > MOST_KEPT) (calls.values().next().value as LooseContext).#dropHold();
+      if (calls.size <= MOST_KEPT) return calls;
+      // The set of its other caller still keeps it, but only while that caller lives.
+      const oldest = calls.values().next().value as LooseContext;
+      calls.delete(oldest);
+      oldest.#setKept(false);
       return calls;
     });
   }
 
   #dropHold(): void {
-    if (this.#keptIn === null) return;
     for (const calls of this.#keptIn) calls.delete(this);
-    this.#keptIn = null;
-    this.releaseHold();
+    this.#keptIn = NO_SETS;
+    this.#setKept(false);
+  }
+
+  #setKept(isKept: boolean): void {
+    if (isKept === this.#isKept) return;
+    this.#isKept = isKept;
+    if (isKept) this.holdAlive();
+    else this.releaseHold();
   }
 }
 

@@ -203,6 +203,25 @@ describe.each<[string, Open]>([
   });
 });
 
+it.each(["request", "server"] as const)(
+  "a call of a request that lives on ends with the %s, however many calls other requests make",
+  async (ending) => {
+    const controllers = { request: new AbortController(), server: new AbortController() };
+    const call = (request: AbortSignal, heard: () => void) =>
+      retry(
+        (_, { signal }) => signal.addEventListener("abort", heard),
+        { signal: controllers.server.signal },
+        request,
+      );
+    let isHeard = false;
+    await call(controllers.request.signal, () => (isHeard = true));
+    for (let n = 0; n < 2 * MOST_KEPT; n++) await call(new AbortController().signal, ignore);
+    await collectGarbage();
+    controllers[ending].abort();
+    expect(isHeard).toBe(true);
+  },
+);
+
 it("a map without a context keeps only its latest calls", async () => {
   const signals: WeakRef<AbortSignal>[] = [];
   let kept = 0;
