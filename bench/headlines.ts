@@ -4,16 +4,16 @@ import {
   coresInWords,
   decided,
   idiomsInWords,
-  languagesInWords,
   relation,
   twinsInBrief,
 } from "../site/paper/answer.ts";
+import { languagesOrPublished } from "../site/paper/missing-language.ts";
 import type { Run } from "../src/measure/results.ts";
 
 /** Returns a sentence or two for each main question that the run has an answer to. */
 export function headlinesOf(run: Run): readonly string[] {
-  return [languagesInWords, idiomsInWords, twinsInBrief, coresInWords, channelsInWords]
-    .map((inWords) => inWords(run))
+  return [languagesOrPublished, idiomsInWords, twinsInBrief, coresInWords, channelsInWords]
+    .flatMap((inWords) => inWords(run))
     .filter((sentence) => sentence !== "");
 }
 

@@ -1,64 +1,92 @@
-/** `npm run reference`: replaces the published figures with those of a new run. */
+/** `npm run reference`: replaces the published figures with those of new runs. */
 
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gatherMaterial } from "../site/material.ts";
 import { paperOf } from "../site/paper/paper.ts";
+import { REFERENCE_RUN } from "../site/reference-run.ts";
 import { writeMarkdown } from "../site/report.ts";
 import { runCommand, runIfMain } from "../src/cli/command-line.ts";
 import type { Output } from "../src/measure/display.ts";
 import type { ResultSet } from "../src/measure/results.ts";
 import { ROOT } from "../src/tools/root.ts";
-import { objectionsTo, withFigures } from "./report/figures.ts";
+import { headlinesOf } from "./headlines.ts";
+import { libraryCharts, objectionsTo, withFigures } from "./report/figures.ts";
+import { LEAST_RUNS, objectionsToPooling, pooled } from "./report/pool.ts";
 import { withHeadlines } from "./report/readme.ts";
-import { start } from "./start.ts";
 import { SUITES } from "./suites.ts";
 
-const HELP = `usage: npm run reference -- [--from FILE]
+const HELP = `usage: npm run reference -- [--from FILE,...]
 
-Runs npm start -- --reference, then writes site/reference-run.json, the paper in docs, and the figures in
-README.md and docs/benchmarks.md. Use an idle machine.
+Runs npm start -- --reference ${LEAST_RUNS} times and pools the rounds. Then writes ${REFERENCE_RUN}, the paper in
+docs, and the figures in README.md and docs/benchmarks.md. It takes about 40 minutes; use an idle machine.
 
-  --from  take the results.json of an earlier such run instead of measuring
+  --from  take the results.json of ${LEAST_RUNS} or more such runs instead of measuring; or take ${REFERENCE_RUN},
+          to write the pages again
   --help  show this help
 `;
 
-async function publish(from: string | undefined, output: Output): Promise<number> {
-  const folder = join(ROOT, "report");
-  const status = from === undefined ? await start(["--reference", "--out", folder], output) : 0;
-  if (status !== 0) {
-    output.err("Nothing was published.\n");
-    return status;
+/** Measures each run in a process of its own. Returns their files, or undefined if one did not end well. */
+async function measure(): Promise<readonly string[] | undefined> {
+  const files: string[] = [];
+  for (let run = 1; run <= LEAST_RUNS; run++) {
+    const folder = join(ROOT, "report", `run-${run}`);
+    const args = ["--import", "tsx", "bench/start.ts", "--reference", "--out", folder];
+    const [status] = await once(
+      spawn(process.execPath, args, { cwd: ROOT, stdio: "inherit" }),
+      "exit",
+    );
+    if (status !== 0) return undefined;
+    files.push(join(folder, "results.json"));
   }
-  const json = await readFile(from ?? join(folder, "results.json"), "utf8");
-  const results = JSON.parse(json) as ResultSet;
+  return files;
+}
+
+async function publish(from: string | undefined, output: Output): Promise<number> {
+  const files = from?.split(",") ?? (await measure());
+  if (files === undefined) {
+    output.err("Nothing was published.\n");
+    return 1;
+  }
+  const runs = await Promise.all(
+    files.map(async (file) => JSON.parse(await readFile(file, "utf8")) as ResultSet),
+  );
   const needed = SUITES.flatMap(({ name, brief, reference = [] }) =>
     [...Object.keys(brief), ...reference].map((row) => `${name}/${row}`),
   );
-  const objections = objectionsTo(results, needed);
-  if (objections.length > 0) {
-    output.err(`The run was not published: ${objections.join("; ")}.\n`);
+  const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;
+  const objections = new Set([
+    ...runs.flatMap((run) => objectionsTo(run, needed)),
+    ...(given === undefined ? objectionsToPooling(runs) : []),
+  ]);
+  if (objections.size > 0) {
+    output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
     return 1;
   }
+  await writePages(
+    given === undefined ? pooled(runs) : { ...given, headlines: headlinesOf(given) },
+  );
+  output.out(
+    `Wrote ${REFERENCE_RUN}, docs/paper.md, docs/charts, docs/benchmarks.md and README.md.\n`,
+  );
+  return 0;
+}
+
+async function writePages(results: ResultSet): Promise<void> {
+  const file = join(ROOT, REFERENCE_RUN);
+  await writeFile(file, `${JSON.stringify(results, null, 2)}\n`);
+  const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
+  execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
   for (const [path, rewrite] of [
     ["docs/benchmarks.md", withFigures],
     ["README.md", withHeadlines],
   ] as const)
     await writeFile(join(ROOT, path), rewrite(await readFile(join(ROOT, path), "utf8"), results));
-  await writeMarkdown(
-    join(ROOT, "docs"),
-    paperOf(await gatherMaterial(results), "benchmarks.md#reference-run"),
-  );
-  const file = join(ROOT, "site", "reference-run.json");
-  await writeFile(file, json);
-  const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
-  execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
-  output.out(
-    "Wrote site/reference-run.json, docs/paper.md, docs/charts, docs/benchmarks.md and README.md.\n",
-  );
-  return 0;
+  const paper = paperOf(await gatherMaterial(results), "benchmarks.md#reference-run");
+  await writeMarkdown(join(ROOT, "docs"), paper, libraryCharts(results));
 }
 
 await runIfMain(import.meta.url, (args, terminal) =>

@@ -23,7 +23,7 @@ Prints each answer when it is measured, and writes a report: JSON, charts and th
 Takes at most four minutes. After Ctrl-C, the report has the results so far.
 
   --quick      run every program once on a small input to check its answer; compares nothing
-  --reference  measure the published figures, with more rows, peers and rounds; takes about a quarter of an hour
+  --reference  one run of the published figures, with more rows and peers; takes about 12 minutes
   --full       measure everything at full size; takes hours
   --all        include every program and variant in each row, with no time limit
   --only       measure only these suites or rows, for example channels,raft/commit-latency

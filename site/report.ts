@@ -11,7 +11,7 @@ import { pathToFileURL } from "node:url";
 import { readExamples } from "../src/cli/examples/catalogue.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { clustersScript, wholeStyle } from "./build/assets.ts";
-import { standalone } from "./charts/draw.ts";
+import { type Chart, standalone } from "./charts/draw.ts";
 import { chartsOf, type Document } from "./document/document.ts";
 import { toMarkdown } from "./document/markdown.ts";
 import { examplePage } from "./examples/page.ts";
@@ -31,12 +31,16 @@ export async function writeReport(folder: string, material: Material): Promise<v
   await writeLinkedExamples(folder, html, style);
 }
 
-/** Writes `paper.md`, and its charts into `charts`. */
-export async function writeMarkdown(folder: string, paper: Document): Promise<void> {
+/** Writes `paper.md`, and into `charts` its charts and those of other pages. */
+export async function writeMarkdown(
+  folder: string,
+  paper: Document,
+  otherCharts: readonly Chart[] = [],
+): Promise<void> {
   const chartFolder = join(folder, "charts");
   await rm(chartFolder, { recursive: true, force: true });
   await mkdir(chartFolder, { recursive: true });
-  for (const chart of chartsOf(paper))
+  for (const chart of [...chartsOf(paper), ...otherCharts])
     await writeFile(join(chartFolder, `${chart.name}.svg`), standalone(chart));
   const markdown = toMarkdown(paper, (name) => `charts/${name}.svg`);
   await writeFile(join(folder, "paper.md"), linkedToSources(markdown, folder));
@@ -65,14 +69,17 @@ async function writeLinkedExamples(folder: string, html: string, style: string):
   }
 }
 
-/** In Markdown, the links to examples lead to their folders in the clone. */
+/** In Markdown, the links to pages of the site lead to their sources in the clone. */
 function linkedToSources(markdown: string, folder: string): string {
-  return markdown.replace(/\]\(examples\/([\w-]+)\.html\)/g, (_link, example: string) => {
-    const path = relative(folder, join(ROOT, "examples", example));
+  const linkTo = (source: string): string => {
+    const path = relative(folder, join(ROOT, source));
     // There is no relative path between two drives of Windows.
     const target = isAbsolute(path)
       ? pathToFileURL(path).href
       : path.split(sep).map(encodeURIComponent).join("/");
     return `](${target})`;
-  });
+  };
+  return markdown
+    .replace(/\]\((examples\/[\w-]+)\.html\)/g, (_link, example: string) => linkTo(example))
+    .replaceAll("](raft/index.html)", linkTo("src/raft/README.md"));
 }

@@ -1,6 +1,6 @@
 /** The targets of a suite, and a table that marks the missed ones. */
 
-import { median, ratioOf } from "../../src/measure/statistics.ts";
+import { ratioOf, typical } from "../../src/measure/statistics.ts";
 import type { Row } from "../../src/measure/suite.ts";
 import { columns } from "../../src/measure/text/blocks.ts";
 import { amount, figure } from "../../src/measure/text/words.ts";
@@ -28,7 +28,7 @@ export function reached(
   };
   const own = samplesOf(row, ours);
   if (beside !== undefined) return ratioOf(own, samplesOf(besideRow, beside), "higher")?.mean;
-  return own.length === 0 ? undefined : median(own);
+  return own.length === 0 ? undefined : typical(own);
 }
 
 /** Returns a line for each aim that was measured; empty if there is none. */

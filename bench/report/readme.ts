@@ -1,28 +1,57 @@
 /**
- * The figures of a run in the README: the paper's answer with its chart, and a few figures beside those of others.
+ * The figures of a run in the README: the table against other packages, and the paper's answer.
  *
- * Invariant: the choice of figures is fixed, so a loss is shown like a win.
+ * Invariant: the lines of the table are fixed, so a loss is shown like a win.
  */
 
-import { idiomsInWords, languagesInWords, twinsInBrief } from "../../site/paper/answer.ts";
-import { idiomsChart } from "../../site/paper/small-raft.ts";
+import { idiomsInWords, languagesInWords } from "../../site/paper/answer.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
-import { rowIn } from "../../src/measure/text/answers.ts";
+import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
 import { amount } from "../../src/measure/text/words.ts";
 
-/** A line of the table: its title, its `suite/row`, our program, and the other one with its name. */
-type Contest = readonly [title: string, row: string, ours: string, theirs: string, name: string];
+/** An ability, as the documentation of the two packages states it. The better side is bold. */
+type Ability = readonly [title: string, ours: string, theirs: string];
 
-const ETCD = ["csp-event-loop", "etcd-raft", "etcd's raft"] as const;
+/** A measurement: its title, its `suite/row`, our program and theirs. */
+type Contest = readonly [title: string, row: string, ours: string, theirs: string];
 
-const CONTESTS: readonly Contest[] = [
-  ["Raft commits, 256 clients", "raft/commit-throughput", ...ETCD],
-  ["The same with commands of 128 bytes", "raft/commit-throughput-128-bytes", ...ETCD],
-  ["The same with tuned garbage collectors", "raft/commit-throughput-tuned-gc", ...ETCD],
-  ["A round trip over two channels", "channels/ping-pong", "ours-async", "go-1", "Go"],
-  ["A value through a buffered channel", "channels/stream-128", "ours-async", "go-1", "Go"],
-  ["An object to another thread", "parallel/stream-128-object", "ours-async", "go-free", "Go"],
-  ["Channels and `select`, gzipped", "weight/bundle-select", "goroutine-kit", "ts-chan", "ts-chan"],
+interface Peer {
+  readonly link: string;
+  readonly abilities: readonly Ability[];
+  readonly contests: readonly Contest[];
+}
+
+const OURS = "goroutine-kit";
+
+const PEERS: readonly Peer[] = [
+  {
+    link: "[ts-chan](https://github.com/joeycumines/ts-chan)",
+    abilities: [["locks, deadlock reports", "**yes**", "no"]],
+    contests: [
+      ["round trip", "channels/ping-pong", "ours-async", "ts-chan-unsafe"],
+      ["`select`", "channels/select-2", "ours-async", "ts-chan-unsafe"],
+      ["size", "weight/bundle-select", OURS, "ts-chan"],
+    ],
+  },
+  {
+    link: "[Effection](https://frontside.com/effection)",
+    abilities: [
+      ["tasks can use `await`", "**yes**", "no"],
+      ["tasks end with their parent", "opt-in", "**always**"],
+    ],
+    contests: [
+      ["round trip, generators", "everyday/ping-pong", "ours", "effection"],
+      ["size", "weight/bundle-generators", OURS, "effection"],
+    ],
+  },
+  {
+    link: "[p-limit](https://github.com/sindresorhus/p-limit)",
+    abilities: [["cancels running calls", "**yes**", "no"]],
+    contests: [
+      ["call under a limit", "everyday/limit", "ours", "p-limit"],
+      ["size", "weight/bundle-map", OURS, "p-limit"],
+    ],
+  },
 ];
 
 /** Returns the README with these results between its markers. */
@@ -42,35 +71,31 @@ function withSection(readme: string, name: string, text: string): string {
 }
 
 function answerOf(results: ResultSet): string {
-  const sentences = [languagesInWords, idiomsInWords, twinsInBrief].map((inWords) =>
-    inWords(results),
-  );
-  const chart = idiomsChart(results);
-  return [
-    sentences.flatMap((sentence) => (sentence === "" ? [] : `- ${sentence}`)).join("\n"),
-    ...(chart === undefined
-      ? []
-      : [`![${chart.title}, by language and idiom](docs/charts/${chart.name}.svg)`]),
-  ].join("\n\n");
+  return [languagesInWords(results), idiomsInWords(results)].filter(Boolean).join("\n");
 }
 
-function figuresOf({ suites, machine, versions }: ResultSet): string {
-  const lines = CONTESTS.flatMap(([title, id, ours, theirs, name]) => {
-    const row = rowIn(suites, id);
-    const [own, other] = [ours, theirs].map((subject) => {
-      const summary = row?.subjects.find((each) => each.name === subject)?.summary;
-      return row && summary && amount(summary.median, row.unit);
-    });
-    return own && other ? `| ${title} | ${own} | ${other} | ${name} |` : [];
-  });
-  const runtimes = ["Node", "Go", "Python"].flatMap((name) =>
-    versions[name] === undefined ? [] : `${name} ${versions[name]}`,
-  );
+function figuresOf(results: ResultSet): string {
+  const lines = PEERS.flatMap(({ link, abilities, contests }) => [
+    [`**${link}**`],
+    ...abilities,
+    ...contests.flatMap((contest) => lineOf(results, contest)),
+  ]);
   return [
-    "| | goroutine-kit | Other | |",
-    "|---|---:|---:|---|",
-    ...lines,
-    "",
-    `Medians on ${machine.cores} cores of ${machine.cpu}, with ${runtimes.join(", ")}.`,
+    "| Against | Ours | Theirs |",
+    "|---|---:|---:|",
+    ...lines.map((cells) => `| ${cells.join(" | ")} |`),
   ].join("\n");
+}
+
+function lineOf({ suites }: ResultSet, [title, id, ours, theirs]: Contest): readonly Ability[] {
+  const row = rowIn(suites, id);
+  const verdict = row && answerBetween(row, ours, theirs)?.verdict;
+  if (row === undefined || verdict === undefined) return [];
+  const cellOf = (name: string, hasWon: boolean): string => {
+    const mean = row.subjects.find((subject) => subject.name === name)?.summary?.mean ?? 0;
+    // A figure stays on one line with its unit.
+    const text = amount(mean, row.unit).replace(" ", "\u00a0");
+    return hasWon ? `**${text}**` : text;
+  };
+  return [[title, cellOf(ours, verdict === "better"), cellOf(theirs, verdict === "worse")]];
 }

@@ -5,10 +5,9 @@
  */
 
 import { statSync } from "node:fs";
-import { copyFile, cp, mkdir, readFile, writeFile } from "node:fs/promises";
+import { copyFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { readExamples } from "../../src/cli/examples/catalogue.ts";
-import type { ResultSet } from "../../src/measure/results.ts";
 import { contentsPage } from "../examples/contents.ts";
 import { examplePage } from "../examples/page.ts";
 import { stepsOf } from "../examples/steps.ts";
@@ -24,16 +23,14 @@ import { playgroundPage } from "../playground/page.ts";
 import { playable, type ReadyProgram, starters } from "../playground/programs.ts";
 import { drawStill } from "../playground/still.ts";
 import { raftPages } from "../raft/pages.ts";
+import { readReferenceRun } from "../reference-run.ts";
 import { clustersScript, fonts, styleSheet } from "./assets.ts";
 import { bundle } from "./bundle.ts";
 import { weightIn } from "./weight.ts";
 
-/** The benchmark results shown in the published paper. */
-const REFERENCE_RUN = "site/reference-run.json";
-
 /** Builds the site of the repository at `root` into `folder`, and returns its pages. */
 export async function buildSite(root: string, folder: string): Promise<readonly Page[]> {
-  const results = JSON.parse(await readFile(join(root, REFERENCE_RUN), "utf8")) as ResultSet;
+  const results = readReferenceRun(root);
   const material = await gatherMaterial(results);
   const { source } = material;
   const programs = starters(source);
@@ -41,7 +38,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const pages = [
     homePage(source, weightIn(results)),
     ...(await examplePages(root)),
-    paperPage(paperOf(material)),
+    paperPage(paperOf(material, "guides/benchmarks.html#reference-run")),
     clustersPage(),
     playgroundPage(programs),
     ...raftPages(root, links),

@@ -1,4 +1,4 @@
-/** The medians of a row of benchmarks, as bars from zero. */
+/** The figures of a row of benchmarks, as bars from zero. */
 
 import * as Plot from "@observablehq/plot";
 import type { AnsweredRow } from "../../src/measure/results.ts";
@@ -16,12 +16,12 @@ export function barsChart(
   colourFor: typeof colourOf = colourOf,
 ): Chart | undefined {
   const bars = subjects.flatMap((subject) => {
-    const median = subject.summary?.median;
-    if (median === undefined) return [];
+    const mean = subject.summary?.mean;
+    if (mean === undefined) return [];
     return {
       label: subject.title,
-      median,
-      value: amount(median, unit),
+      mean,
+      value: amount(mean, unit),
       colour: colourFor(subject),
     };
   });
@@ -30,7 +30,7 @@ export function barsChart(
   const reading = `${better === "higher" ? "Longer" : "Shorter"} is ${isSpeed(unit) ? "faster" : "smaller"}`;
   const marks = [
     Plot.ruleY(bars, { y: "label", stroke: colour("line") }),
-    Plot.ruleY(bars, { y: "label", x1: 0, x2: "median", stroke: "colour", strokeWidth: 14 }),
+    Plot.ruleY(bars, { y: "label", x1: 0, x2: "mean", stroke: "colour", strokeWidth: 14 }),
     Plot.ruleX([0], { stroke: colour("faint") }),
   ];
   const drawn = drawTwice(description, (width) =>

@@ -11,8 +11,6 @@ import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
 import { colour, PALETTE_CSS } from "./palette.ts";
 
-const WIDTH = 440;
-
 /** The widths of a chart that is drawn twice: for a column of text, and for a phone. */
 const WIDE = 680;
 const NARROW = 340;
@@ -33,11 +31,10 @@ export interface Chart {
 }
 
 /** Draws a plot with the settings that all charts share. */
-export function draw(description: string, options: Plot.PlotOptions): string {
+function draw(description: string, options: Plot.PlotOptions): string {
   const { document } = parseHTML("<html><body></body></html>");
   const svg = Plot.plot({
     document,
-    width: WIDTH,
     style: { fontSize: `${FONT_SIZE}px` },
     ...options,
   });
@@ -81,8 +78,16 @@ export function marked(chart: Chart, mark: string): Chart {
   };
 }
 
-/** The drawing as a separate file, with the palette included. */
-export function standalone({ svg }: Chart): string {
+/** A file is this much larger than its drawing, where the screen has room. */
+const ENLARGEMENT = 1.25;
+
+/** The drawing as a separate file, with the palette included. Markdown has one picture for all screens: that for a phone. */
+export function standalone({ svg, narrowSvg = svg }: Chart): string {
   const style = `<style>${PALETTE_CSS}.chart{background:var(--paper);color:var(--ink)}</style>`;
-  return `${svg.replace(/^(<svg[^>]*>)/, `$1${style}`)}\n`;
+  const enlarged = (tag: string): string =>
+    tag.replace(
+      / (width|height)="([\d.]+)"/g,
+      (_, name, px) => ` ${name}="${Math.round(px * ENLARGEMENT)}"`,
+    );
+  return `${narrowSvg.replace(/^<svg[^>]*>/, (tag) => enlarged(tag) + style)}\n`;
 }

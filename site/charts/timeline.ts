@@ -6,7 +6,7 @@
 
 import * as Plot from "@observablehq/plot";
 import { type Trace, type TraceMessage, type TraceRole, withoutPauses } from "../trace/trace.ts";
-import { type Chart, draw } from "./draw.ts";
+import { type Chart, drawTwice } from "./draw.ts";
 import { type ColourName, colour } from "./palette.ts";
 
 const ROLES: Readonly<Record<TraceRole, { readonly name: ColourName; readonly width: number }>> = {
@@ -41,7 +41,7 @@ export function timelineChart(name: string, trace: Trace): Chart {
     role: span.role,
   }));
   const description = `${trace.title}. ${storyOf(trace).join(" ")}`;
-  const svg = draw(description, {
+  const drawn = drawTwice(description, () => ({
     height: height + 60,
     marginTop: 34,
     marginBottom: 20,
@@ -94,8 +94,8 @@ export function timelineChart(name: string, trace: Trace): Chart {
         { x: "x", y: "y", symbol: "times", stroke: colour("threads"), strokeWidth: 3, r: 6 },
       ),
     ],
-  });
-  return { name, title: trace.title, description, svg };
+  }));
+  return { name, title: trace.title, description, ...drawn };
 }
 
 /** Without heartbeats, which would hide the other messages. */

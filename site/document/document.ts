@@ -37,8 +37,8 @@ export type Block =
   | { readonly kind: "charts"; readonly charts: readonly Chart[]; readonly caption: string }
   /** The question of the page, and its answer. */
   | { readonly kind: "answer"; readonly question: string; readonly sentences: readonly string[] }
-  /** The live clusters, and the blocks that replace them without JavaScript or in Markdown. */
-  | { readonly kind: "clusters"; readonly instead: readonly Block[] }
+  /** The live clusters with a sentence before them, and the blocks that replace both without JavaScript or in Markdown. */
+  | { readonly kind: "clusters"; readonly invitation: string; readonly instead: readonly Block[] }
   /** Details that most readers skip. */
   | { readonly kind: "folded"; readonly summary: string; readonly blocks: readonly Block[] };
 

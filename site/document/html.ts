@@ -58,7 +58,7 @@ function htmlOf(block: Block): string {
     case "answer":
       return `<p class="question">${inline(block.question)}</p><ul class="answer">${block.sentences.map((sentence) => `<li>${inline(sentence)}</li>`).join("")}</ul>`;
     case "clusters":
-      return `${clusters()}\n<noscript>${block.instead.map(htmlOf).join("")}</noscript>`;
+      return `<p>${inline(block.invitation)}</p>${clusters()}\n<noscript>${block.instead.map(htmlOf).join("")}</noscript>`;
     case "folded":
       return `<details><summary>${inline(block.summary)}</summary>${block.blocks.map(htmlOf).join("\n")}</details>`;
   }

@@ -39,14 +39,28 @@ export function relation({ verdict, ratio }: Decided): string {
   return `${rounded(mean)} times as ${isFaster ? "fast" : "slow"} as`;
 }
 
-/** Two significant digits are enough for prose. */
+/** A ratio for prose. From 3 on, even its first decimal differs between runs. */
 export function rounded(ratio: number): string {
-  return ratio < 2 ? ratio.toFixed(1) : figure(ratio);
+  if (ratio < 2) return ratio.toFixed(1);
+  return figure(ratio < 3 ? ratio : Math.round(ratio));
 }
 
-/** A speed relative to another, for example "93 %". */
-export function share({ mean }: Ratio): string {
-  return `${Math.round(100 * mean)} %`;
+/** The least and the greatest ratio of the runs behind `ratios`, for example "82 to 85". */
+function rangeOf(ratios: readonly Ratio[], shown: (ratio: number) => string): string {
+  const all = ratios.flatMap(({ mean, runs = [mean] }) => runs);
+  return [...new Set([Math.min(...all), Math.max(...all)].map(shown))].join(" to ");
+}
+
+/** Speeds relative to others, for example "93 %", or "91 to 94 %" for several runs. */
+export function share(...ratios: readonly Ratio[]): string {
+  return `${rangeOf(ratios, (ratio) => (100 * ratio).toFixed(0))} %`;
+}
+
+/** For example " (4.8 to 5.4 in 3 runs)"; empty for a single run. */
+export function inRuns(ratio: Ratio): string {
+  if (ratio.runs === undefined) return "";
+  const range = rangeOf([ratio], (each) => each.toFixed(each < SMALL_DIFFERENCE ? 2 : 1));
+  return ` (${range} in ${ratio.runs.length} runs)`;
 }
 
 /** Returns the paired ratio of two subjects of `suite/row`, as seen from the first. */
@@ -64,15 +78,13 @@ export const LANGUAGES = [
 
 export function languagesInWords({ suites, machine }: Run): string {
   const answer = decided(suites, SMALL_RAFT, "go", "python");
+  if (answer === undefined) {
+    const isUndecided = ratioIn(suites, SMALL_RAFT, "go", "python") !== undefined;
+    return isUndecided ? "This run does not decide between Go and Python." : "";
+  }
   const where = machine.canPin ? "On one core" : "Without pinning, which slows Python";
-  if (answer !== undefined)
-    return `${where}, a small Raft in Go with channels is ${relation(answer)} in Python with a lock.`;
-  const row = rowIn(suites, SMALL_RAFT);
-  if (row === undefined || row.answers.length === 0) return "";
-  const isMissing = row.subjects.some(({ outcome }) => outcome.kind === "not installed");
-  return isMissing
-    ? "Go and Python are compared only if both are installed."
-    : "This run does not decide between Go and Python.";
+  const runs = inRuns(answer.verdict === "worse" ? inverseOf(answer.ratio) : answer.ratio);
+  return `${where}, a small Raft in Go with channels is ${relation(answer)} in Python with a lock${runs}.`;
 }
 
 /** The speed with channels relative to that with a lock, in each language that has both figures. */
@@ -83,18 +95,26 @@ function idiomRatios(suites: Suites): readonly { language: string; ratio: Ratio 
   });
 }
 
+const CAUSES = {
+  runtime: "That comes from the runtime, not the idiom",
+  idiom: "The idiom makes most of the difference",
+} as const;
+
+/** Names what makes Go differ from Python; empty if the run does not tell. */
+export function causeInWords({ suites }: Run): string {
+  const cause = causeOf(suites);
+  return cause === "unknown" ? "" : `${CAUSES[cause]}.`;
+}
+
+/** The cause, and the effect of the idiom in all languages together. */
 export function idiomsInWords({ suites }: Run): string {
-  const shares = idiomRatios(suites).map(
-    ({ language, ratio }, i) =>
-      `${share(ratio)}${i === 0 ? " of a lock's speed" : ""} in ${language}`,
-  );
-  if (shares.length === 0) return "";
-  const start = {
-    runtime: "That comes from the runtime, not the idiom: channels",
-    idiom: "The idiom makes most of the difference: channels",
-    unknown: "Channels",
-  };
-  return `${start[causeOf(suites)]} reach ${listed(shares)}.`;
+  const idioms = idiomRatios(suites);
+  if (idioms.length === 0) return "";
+  const languages = listed(idioms.map(({ language }) => language));
+  const effect = `${share(...idioms.map(({ ratio }) => ratio))} of a lock's speed`;
+  const cause = causeOf(suites);
+  const start = cause === "unknown" ? "Within" : `${CAUSES[cause]}: within`;
+  return `${start} ${languages}, channels reach ${effect}.`;
 }
 
 /** Returns what explains more than half of the difference between Go and Python, in both and at both ends of their intervals. */
@@ -109,25 +129,29 @@ export function causeOf(suites: Suites): "runtime" | "idiom" | "unknown" {
   return parts.every((part) => part > 0.5) ? "idiom" : "unknown";
 }
 
-/** The caveat that belongs beside any ratio of the idioms. */
-export const TUNING =
-  "A little tuning moves such a figure by 10 to 15 points, so one that close to 100 % has no winner.";
+/** The programs that get a second core: their subject with one, and their title. */
+const ON_TWO_CORES = [
+  ["go", "Go"],
+  ["workers", "TypeScript's workers"],
+  ["free-python", "Python without the GIL"],
+  ["python", "Python with the GIL"],
+] as const;
 
-export function coresInWords({ suites }: Run): string {
-  const programs = [
-    ["go", "Go"],
-    ["workers", "TypeScript's workers"],
-    ["python", "Python with the GIL"],
-    ["free-python", "Python without the GIL"],
-  ] as const;
-  const gains = programs.flatMap(([name, title]) => {
-    const ratio = ratioIn(suites, "cores/computation", `${name}-2`, name);
-    return ratio === undefined ? [] : `${title} ${rounded(ratio.mean)}×`;
+/** Returns the gains from a second core in `suite/row`, for example "1.8 in Go"; empty if it has none. */
+export function gainsIn(suites: Suites, id: string): string {
+  const gains = ON_TWO_CORES.flatMap(([name, title]) => {
+    const ratio = ratioIn(suites, id, `${name}-2`, name);
+    return ratio === undefined ? [] : `${rangeOf([ratio], rounded)} in ${title}`;
   });
-  return gains.length === 0 ? "" : `Speed-up on two cores: ${gains.join(", ")}.`;
+  return listed(gains);
 }
 
-function listed(parts: readonly string[]): string {
+export function coresInWords({ suites }: Pick<Run, "suites">): string {
+  const gains = gainsIn(suites, "cores/computation");
+  return gains && `On two cores, counting primes gains a factor of ${gains}.`;
+}
+
+export function listed(parts: readonly string[]): string {
   return new Intl.ListFormat("en-GB").format(parts);
 }
 
@@ -152,7 +176,7 @@ export function curveOf(suites: Suites, axis: "clients" | "nodes"): readonly Poi
 export function twinsInBrief({ suites }: Run): string {
   const ratio = ratioIn(suites, "raft/commit-throughput", "csp-event-loop", "threads-event-loop");
   if (ratio === undefined) return "";
-  const found = `In the full Raft, goroutines reach ${share(ratio)} of the threads' speed with 256 clients`;
+  const found = `In the full Raft, goroutines and threads are both TypeScript on one event loop. Goroutines reach ${share(ratio)} of the threads' speed with 256 clients`;
   const points = curveOf(suites, "clients");
   const ends = points
     .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))

@@ -44,9 +44,9 @@ export class Facts {
     return rowIn(this.suites, id);
   }
 
-  #median(id: RowId, name: string): number | undefined {
-    const subject = this.row(id)?.subjects.find((each) => each.name === name);
-    return subject?.summary?.median;
+  /** The figure of a subject, in the unit of its row. */
+  figure(id: RowId, name: string): number | undefined {
+    return this.row(id)?.subjects.find((each) => each.name === name)?.summary?.mean;
   }
 
   /** The answer about two subjects, as seen from the first. */
@@ -70,9 +70,14 @@ export class Facts {
   }
 
   /** For example `173 ns`. */
-  amount(id: RowId, name: string): string {
-    const [row, median] = [this.row(id), this.#median(id, name)];
-    return row === undefined || median === undefined ? "?" : amount(median, row.unit);
+  amount(id: RowId, name: string): string | undefined {
+    const [row, figure] = [this.row(id), this.figure(id, name)];
+    return row === undefined || figure === undefined ? undefined : amount(figure, row.unit);
+  }
+
+  /** The version of a program of the run, by its title. */
+  version(title: string): string | undefined {
+    return this.#material.results.versions[title];
   }
 
   /** The metrics of the Raft nodes for each file, with zeros if one idiom lacks it, and for all files together. */
@@ -91,11 +96,6 @@ export class Facts {
       return { label, go: own(goroutines), threads: own(threads) };
     });
     return { files, whole: { label: "all files", go: goroutines.totals, threads: threads.totals } };
-  }
-
-  /** The sum of all examples, with a row for each language and idiom. */
-  allExamples(): Comparison | undefined {
-    return this.#material.comparisons.find(({ kind }) => kind === "allExamples");
   }
 
   #twins(): readonly Comparison[] {

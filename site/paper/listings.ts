@@ -17,18 +17,19 @@ class ExcerptError extends Error {
 
 const LANGUAGES: Readonly<Record<string, Language>> = { ts: "typescript", go: "go", py: "python" };
 
-/** The lines from the one that contains `from` up to, but not including, the one that contains `until`. */
+/** The lines from the one that contains `from` up to, but not including, the one that contains `until`, or else to the end. */
 export function linesListing(
   material: Material,
   path: string,
   title: string,
   from: string,
-  until: string,
+  until?: string,
 ): Listing {
   const text = material.source(path);
   const start = text.indexOf(from);
-  const end = text.indexOf(until, start + from.length);
-  if (start === -1 || end === -1) throw new ExcerptError(path, start === -1 ? from : until);
+  if (start === -1) throw new ExcerptError(path, from);
+  const end = until === undefined ? text.length : text.indexOf(until, start + from.length);
+  if (end === -1) throw new ExcerptError(path, until as string);
   const lines = text.slice(lineStart(text, start), lineStart(text, end)).trimEnd().split("\n");
   const indents = lines.filter((line) => line.trim() !== "").map((line) => /^\s*/.exec(line)?.[0]);
   const least = Math.min(...indents.map((indent) => indent?.length ?? 0));

@@ -19,7 +19,7 @@ export function paperPage(paper: Document): Page {
 /** The paper in one file, with its style and script inlined. It links to no page of the site but the examples. */
 export function standalonePaper(paper: Document, style: string, script: string): string {
   return layout({ ...paperPage(paper), scripts: [], inlined: { style, script } }).replace(
-    /<a href="clusters[^"]*">(.*?)<\/a>/g,
+    /<a href="(?:clusters|raft\/)[^"]*">(.*?)<\/a>/g,
     "$1",
   );
 }

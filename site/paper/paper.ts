@@ -6,13 +6,13 @@ import { type Block, type Document, escaped, notice } from "../document/document
 import type { Material } from "../material.ts";
 import { appendix } from "./chapters/appendix.ts";
 import { conclusion } from "./chapters/conclusion.ts";
-import { cores } from "./chapters/cores.ts";
 import { implementation } from "./chapters/implementation.ts";
 import { method, SOURCES } from "./chapters/method.ts";
 import { motivation } from "./chapters/motivation.ts";
 import { opening } from "./chapters/opening.ts";
 import { parallel } from "./chapters/parallel.ts";
 import { raft } from "./chapters/raft.ts";
+import { results as resultsChapter } from "./chapters/results.ts";
 import { Facts } from "./facts.ts";
 
 const QUICK_MARK = "a quick run, which ranks nothing";
@@ -37,10 +37,10 @@ export function paperOf(material: Material, figuresPage?: string): Document {
       ...raft(material),
       ...parallel(material),
       ...implementation(material),
-      ...cores(facts),
-      ...conclusion(material, facts, notices(results)),
-      ...method(results, figuresPage === undefined),
-      ...appendix(facts, figuresPage),
+      ...resultsChapter(material, facts, notices(results)),
+      ...conclusion(material, facts),
+      ...method(results, figuresPage),
+      ...(figuresPage === undefined ? appendix(facts) : []),
       ...SOURCES,
     ]),
   };

@@ -9,11 +9,11 @@ import { barsChart } from "../charts/bars.ts";
 import type { Chart } from "../charts/draw.ts";
 import { idiomColourOf } from "../charts/subjects.ts";
 import type { Material } from "../material.ts";
-import { LANGUAGES, ratioIn, SMALL_RAFT, share, TUNING } from "./answer.ts";
+import { LANGUAGES, ratioIn, SMALL_RAFT, share } from "./answer.ts";
 
 export const IDIOMS_CAPTION =
-  "Commits a second of the small Raft with 16 clients. Python has a queue in place of channels. The last column " +
-  `compares the two round by round, so it can differ from the ratio of their medians. ${TUNING}`;
+  "Commits a second of the small Raft with 16 clients. Python has a queue in place of channels. TypeScript runs " +
+  "both idioms as async functions on one event loop.";
 
 /** Returns the lines of a table of three languages by two idioms, its head first; none if the row has no answers. */
 export function idiomsTable(
@@ -26,7 +26,7 @@ export function idiomsTable(
     const found = row.subjects.find(({ name }) => name === subject);
     return found?.summary === undefined
       ? (found?.outcome.kind ?? "")
-      : amount(found.summary.median, row.unit);
+      : amount(found.summary.mean, row.unit);
   };
   const lines = LANGUAGES.map(({ language, channels, lock }) => {
     const ratio = ratioIn(suites, id, channels, lock);
@@ -50,21 +50,42 @@ export function idiomsChart({ suites }: Run): Chart | undefined {
   );
 }
 
-/** The programs that are whole in one file, and so can be counted. */
+/** The programs that are whole in one file. */
 const FILES = [
   { file: "raft.go", label: "Go, channels" },
+  { file: "raft_mutex.go", label: "Go, lock" },
   { file: "raft.ts", label: "TypeScript, channels" },
   { file: "raft.threads.ts", label: "TypeScript, lock" },
   { file: "raft.py", label: "Python, lock" },
 ] as const;
 
-/** Returns the metrics of the four programs of the example; none if they were not counted. */
-export function smallRafts({
-  comparisons,
-}: Pick<Material, "comparisons">): readonly { readonly label: string; readonly totals: Totals }[] {
-  const sources = comparisons.find(({ title }) => basename(title) === "27-raft")?.rows ?? [];
+/** Returns the metrics of a file of the small Raft; undefined if it was not counted. */
+export function countOf(
+  { comparisons }: Pick<Material, "comparisons">,
+  file: string,
+): Totals | undefined {
+  return comparisons
+    .filter(({ kind, title }) => kind !== "allExamples" && title.includes("27-raft"))
+    .flatMap(({ rows }) => rows)
+    .find(({ files }) => files.some(({ path }) => basename(path) === file))?.totals;
+}
+
+/** Returns the metrics of the five whole programs. The sixth, Python with a queue, is a subclass. */
+export function smallRafts(
+  material: Pick<Material, "comparisons">,
+): readonly { readonly label: string; readonly totals: Totals }[] {
   return FILES.flatMap(({ file, label }) => {
-    const found = sources.find(({ files }) => files.some(({ path }) => basename(path) === file));
-    return found === undefined ? [] : { label, totals: found.totals };
+    const totals = countOf(material, file);
+    return totals === undefined ? [] : { label, totals };
   });
+}
+
+export function lengthInWords(material: Pick<Material, "comparisons">): string {
+  const lines = smallRafts(material).map(({ totals }) => totals.lines.source);
+  const subclass = countOf(material, "raft_queue.py");
+  if (lines.length === 0 || subclass === undefined) return "";
+  return (
+    `Five of the six programs have ${Math.min(...lines)} to ${Math.max(...lines)} lines of code. Python with a queue ` +
+    `adds ${subclass.lines.source} to Python with a lock.`
+  );
 }

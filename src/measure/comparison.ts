@@ -97,8 +97,9 @@ function roundsOf(
   if (fixed !== null) return { least: fixed, all: fixed, most: fixed };
   if (effort === "brief" && budgetMs !== undefined)
     return { least: LEAST_ROUNDS, all: 4, most: cost.rounds };
+  // In a reference run all subjects get every round, so that the quotient of two figures is their ratio.
   if (effort === "brief" && styles === "usual")
-    return { least: LEAST_ROUNDS, all: Math.min(6, reference), most: reference };
+    return { least: LEAST_ROUNDS, all: reference, most: reference };
   return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
 }
 

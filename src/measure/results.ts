@@ -12,6 +12,8 @@ import type { Effort, Pair, Row, Subject } from "./suite.ts";
 
 /** A summary of a subject's samples, in the row's unit. */
 export interface Summary {
+  /** The figure that reports show: `typical` of the first `rounds` samples. */
+  readonly mean: number;
   /** Of the first `rounds` samples. */
   readonly median: number;
   /** The rounds that all subjects of the row have. In later ones, the machine may have had another speed. */
@@ -52,6 +54,8 @@ export interface ResultSet {
   readonly ended: "complete" | "early";
   readonly startedAt: string;
   readonly lastedMs: number;
+  /** The number of separate runs whose rounds are pooled here; missing for a single run. */
+  readonly runs?: number;
   readonly rule: string;
   /** Warnings to show before any figures, for example that the machine was busy. */
   readonly notices: readonly string[];

@@ -134,7 +134,8 @@ function joined(rounds: readonly Outcomes[]): Outcomes {
   return all;
 }
 
-function measuredJoined(before: Measured | undefined, now: Measured): Measured {
+/** Returns the samples of `before`, followed by those of `now`. */
+export function measuredJoined(before: Measured | undefined, now: Measured): Measured {
   const also = Object.entries(now.also ?? {}).map(([row, outcome]) => [
     row,
     measuredJoined(before?.also?.[row], outcome),

@@ -1,5 +1,5 @@
 /**
- * The statistics of the benchmarks: the median of one program's samples, and the ratio of two programs.
+ * The statistics of the benchmarks: the typical figure of one program's samples, and the ratio of two programs.
  *
  * The ratio is taken within each round, where both ran under the same conditions. The answer is the geometric mean of
  * these ratios, with Student's 95 % interval on their logarithms. The interval holds because the number of rounds never
@@ -34,6 +34,16 @@ export function geometricMean(sample: readonly number[]): number {
   return Math.exp(sum(sample.map(Math.log)) / sample.length);
 }
 
+/**
+ * Returns the figure that stands for a program's samples. It is their geometric mean, so that the quotient of two figures
+ * is their ratio. Samples that are not all positive have none, and get their median.
+ */
+export function typical(sample: readonly number[]): number {
+  return sample.length > 0 && sample.every((each) => each > 0)
+    ? geometricMean(sample)
+    : median(sample);
+}
+
 export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, each) => total + each, 0);
 }
@@ -46,6 +56,8 @@ export interface Ratio {
   readonly high: number;
   /** The number of rounds behind the ratio. */
   readonly rounds: number;
+  /** If the rounds come from several runs: the ratio in each of them. */
+  readonly runs?: readonly number[];
 }
 
 /**
@@ -74,6 +86,27 @@ export function ratioOf(
   };
 }
 
+/**
+ * Like `ratioOf`, for samples of several runs, which have `roundsOfRuns` rounds. A machine can favour one program for a
+ * whole run, so the interval is widened until it contains the ratio of each.
+ */
+export function ratioOfRuns(
+  one: readonly number[],
+  other: readonly number[],
+  better: "lower" | "higher",
+  roundsOfRuns: readonly number[],
+): Ratio | undefined {
+  const pooled = ratioOf(one, other, better);
+  if (pooled === undefined) return undefined;
+  const runs = roundsOfRuns.flatMap((rounds, run) => {
+    const from = sum(roundsOfRuns.slice(0, run));
+    const partOf = (samples: readonly number[]) => samples.slice(from, from + rounds);
+    return ratioOf(partOf(one), partOf(other), better)?.mean ?? [];
+  });
+  const [low, high] = [Math.min(pooled.low, ...runs), Math.max(pooled.high, ...runs)];
+  return { ...pooled, low, high, runs };
+}
+
 /** The two-sided critical value of Student's t at 5 %: exact up to 5 degrees of freedom, then a series within 0.1 %. */
 function criticalT(degrees: number): number {
   const exact = [12.706, 4.303, 3.182, 2.776, 2.571][degrees - 1];
@@ -81,8 +114,9 @@ function criticalT(degrees: number): number {
 }
 
 /** Returns the ratio as seen from the other program. */
-export function inverseOf({ mean, low, high, rounds }: Ratio): Ratio {
-  return { mean: 1 / mean, low: 1 / high, high: 1 / low, rounds };
+export function inverseOf({ mean, low, high, rounds, runs }: Ratio): Ratio {
+  const inverse = { mean: 1 / mean, low: 1 / high, high: 1 / low, rounds };
+  return runs === undefined ? inverse : { ...inverse, runs: runs.map((run) => 1 / run) };
 }
 
 /** In text, "same" is "no difference" and "noisy" is "undecided". */

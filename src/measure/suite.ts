@@ -138,6 +138,8 @@ export type Subject = SubjectPlan & { readonly outcome: Outcome };
 
 export type Row = Omit<RowPlan, "subjects" | "pairs" | "sameAs"> & {
   readonly subjects: readonly Subject[];
+  /** If the samples come from several runs, one after another: the number of rounds of each. */
+  readonly roundsOfRuns?: readonly number[];
 };
 
 /**

@@ -2,7 +2,7 @@
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { headlinesOf } from "../../bench/headlines.ts";
 import { objectionsTo, withFigures } from "../../bench/report/figures.ts";
 import { withHeadlines } from "../../bench/report/readme.ts";
@@ -12,10 +12,13 @@ import { renderAnswered, renderSummary } from "../../src/measure/text/summary.ts
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { wrapText } from "../../src/tools/wrap.ts";
 import { resultsOf } from "../measure/results.ts";
+import { folderWith } from "../temporary-folder.ts";
 
 const read = (path: string) => readText(join(ROOT, path));
 const reference = JSON.parse(read("site/reference-run.json")) as ResultSet;
 const against = (ours: readonly number[], go: number) => ({ "ours-generator": ours, "go-1": [go] });
+
+afterEach(() => void vi.unstubAllEnvs());
 
 describe("the headlines", () => {
   const six = (go: number, mutex: number, queue: number, python: number) => ({
@@ -30,12 +33,12 @@ describe("the headlines", () => {
   it.each([
     [
       six(10, 7, 80, 80),
-      /8 times as fast.*not the idiom.*70 % of a lock's speed in Go, 91 % in TypeScript and 100 % in Python/,
+      /8 times as fast.*not the idiom: within Go, TypeScript and Python, channels reach 70 to 100 % of a lock's speed/,
     ],
     [six(3, 3, 1, 1), /3 times as slow.*from the runtime/],
     [six(1, 3, 1.3, 4), /4 times as fast.*The idiom makes most/],
-    [six(1, 3, 4, 4), /4 times as fast.*\. Channels reach/],
-    [{ ...six(1, 1, 5, 5), go: [1, 5, 20] }, /not decide.*\. Channels reach/],
+    [six(1, 3, 4, 4), /4 times as fast.*\. Within/],
+    [{ ...six(1, 1, 5, 5), go: [1, 5, 20] }, /not decide.*\. Within/],
   ])("follow from the times %j", async (times, says) => {
     const { headlines } = await resultsOf({ "small-raft/commit-throughput": times });
     expect(headlines.join(" ")).toMatch(says);
@@ -51,21 +54,38 @@ describe("the headlines", () => {
     expect(notices).toEqual(canPin ? [] : [expect.stringContaining("not pinned")]);
   });
 
-  it("say what a comparison of the languages lacks", async () => {
-    const go = { kind: "not installed", what: "Go", debian: "golang" } as const;
-    const { headlines } = await resultsOf({
-      "small-raft/commit-throughput": { go, python: [8], csp: [2], threads: [1] },
-    });
-    expect(headlines).toEqual([
-      expect.stringContaining("installed"),
-      expect.not.stringContaining("runtime"),
-    ]);
-  });
+  it.each([
+    ["linux", "apt", "sudo apt install golang-go, or https://go.dev/dl/"],
+    ["linux", "dnf", "sudo dnf install golang, or https://go.dev/dl/"],
+    ["linux", "other", "https://go.dev/dl/"],
+    ["darwin", "brew", "brew install go, or https://go.dev/dl/"],
+    ["darwin", "apt", "https://go.dev/dl/"],
+    ["win32", "other", "winget install GoLang.Go, or https://go.dev/dl/"],
+  ])(
+    "give the published answer without Go, on %s with %s, and: %s",
+    async (platform, program, advice) => {
+      vi.stubEnv("PATH", folderWith({ [program]: "" }));
+      const go = { kind: "not installed", what: "Go 1.19 or later", debian: "golang" } as const;
+      const { headlines } = await resultsOf(
+        { "small-raft/commit-throughput": { go, python: [8], csp: [2], threads: [1] } },
+        { machine: { platform } },
+      );
+      expect(headlines).toEqual([
+        expect.stringContaining(`Published, not measured here: ${reference.headlines[0]}`),
+        `For your own figure, install Go 1.19 or later: ${advice}`,
+        "Within TypeScript, channels reach 50 % of a lock's speed.",
+      ]);
+    },
+  );
 
   it("fill at most twelve lines of a terminal, with their heading and the count of answers", () => {
-    const summary = renderSummary({ ...reference, headlines: headlinesOf(reference) });
+    // A terminal shows one run, so its sentences have no ranges.
+    const single = JSON.parse(
+      JSON.stringify(reference, (key, value) => (/runs$/i.test(key) ? undefined : value)),
+    );
+    const summary = renderSummary({ ...single, headlines: headlinesOf(single) });
     expect(summary[0]).toMatch(/Go .* Python/);
-    expect(summary.at(-1)).toBe(renderAnswered(reference));
+    expect(summary.at(-1)).toBe(renderAnswered(single));
     expect(
       1 + summary.flatMap((text) => wrapText(text, 80).split("\n")).length,
     ).toBeLessThanOrEqual(12);
@@ -77,29 +97,45 @@ describe("the README's figures", () => {
     expect(read("README.md")).toBe(withHeadlines(read("README.md"), reference));
   });
 
-  it("show a loss like a win, with units", async () => {
+  it("show a loss like a win, and no winner where there is none", async () => {
     const results = await resultsOf({
-      "channels/ping-pong": { "ours-async": [10], "go-1": [20] },
-      "channels/stream-128": { "ours-async": [40], "go-1": [10] },
+      "channels/ping-pong": { "ours-async": [10], "ts-chan-unsafe": [20] },
+      "channels/select-2": { "ours-async": [40], "ts-chan-unsafe": [10] },
+      "everyday/limit": { ours: [9, 10, 12], "p-limit": [10] },
     });
     expect(withHeadlines(read("README.md"), results)).toMatch(
-      /\| 10 ns \| 20 ns \| Go \|\n.* \| 40 ns \| 10 ns \| Go \|/,
+      /\| \*\*10\sns\*\* \| 20\sns \|\n.* \| 40\sns \| \*\*10\sns\*\* \|.* \| 10\.3\sns \| 10\sns \|/s,
     );
   });
 
   it("lack no line of their table", () => {
-    expect(read("README.md").match(/^\| .+ \| \d.* \| \d.* \| .+ \|$/gm)).toHaveLength(7);
+    expect(read("README.md").match(/^\| .+ \| \**\d.* \| \**\d.* \|$/gm)).toHaveLength(7);
   });
 });
 
-it("the paper in docs has the answer of the reference run, its charts, and not the tables of the other page", () => {
+describe("the paper in docs", () => {
   const paper = read("docs/paper.md");
-  expect(paper).toContain(`Measured on ${reference.startedAt.slice(0, 10)}`);
-  for (const sentence of headlinesOf(reference).slice(0, 4)) expect(paper).toContain(sentence);
-  for (const line of idiomsTable(reference)) expect(paper).toContain(`| ${line.join(" | ")} |`);
-  const charts = [...paper.matchAll(/\]\(charts\/(.+?)\)/g)].map(([, name]) => name);
-  expect(new Set(charts)).toEqual(new Set(readdirSync(join(ROOT, "docs/charts"))));
-  expect(paper).not.toContain("| Benchmark |");
+  const chartsIn = (page: string) =>
+    [...page.matchAll(/\]\(charts\/(.+?)\)/g)].map(([, name]) => name);
+
+  it("has the answer of the reference, which has at least three runs", () => {
+    expect(reference.runs).toBeGreaterThanOrEqual(3);
+    expect(paper).toContain(`Measured on ${reference.startedAt.slice(0, 10)}`);
+    for (const sentence of headlinesOf(reference).slice(0, 4)) expect(paper).toContain(sentence);
+    for (const line of idiomsTable(reference)) expect(paper).toContain(`| ${line.join(" | ")} |`);
+    expect(paper).not.toMatch(/undefined|NaN|Power off/);
+  });
+
+  it("leaves the charts of the library to the page of figures", () => {
+    const [own, others] = [chartsIn(paper), chartsIn(read("docs/benchmarks.md"))];
+    expect(own.filter((name) => /^(channels|parallel|weight)-/.test(name ?? ""))).toEqual([]);
+    expect(new Set([...own, ...others])).toEqual(new Set(readdirSync(join(ROOT, "docs/charts"))));
+  });
+
+  it("has charts whose text keeps its size on a phone", () => {
+    for (const name of readdirSync(join(ROOT, "docs/charts")))
+      expect(read(`docs/charts/${name}`), name).toMatch(/^<svg[^>]* viewBox="0 0 340 /);
+  });
 });
 
 describe("the page of figures", () => {
@@ -116,8 +152,8 @@ describe("the page of figures", () => {
     expect(lost).toMatch(
       /^# Text\n\n## Reference run\n\n- Command: .*\n- Hardware: .*\n- Versions: Node/,
     );
-    expect(lost).toContain("| ours-generator | 6 ns | 3 | 3 x as slow as go-1 (3 to 3) |");
-    expect(lost).not.toMatch(/fast/i);
+    expect(lost).toContain("| ours-generator 6 ns, go-1 2 ns | 0.33");
+    expect(lost).not.toContain("1 ns");
   });
 
   it("takes no run that is incomplete or has a failure", async () => {

@@ -32,7 +32,13 @@ describe("a comparison", () => {
     });
     expect(suites.map(({ name }) => name)).toEqual(["channels", "raft"]);
     const [row] = suites[0]?.rows ?? [];
-    expect(row?.subjects[0]?.summary).toEqual({ median: 2, rounds: 3, min: 1, max: 3 });
+    expect(row?.subjects[0]?.summary).toEqual({
+      mean: expect.closeTo(Math.cbrt(6)),
+      median: 2,
+      rounds: 3,
+      min: 1,
+      max: 3,
+    });
     expect(row?.answers).toEqual([
       {
         one: "ours",

@@ -9,6 +9,7 @@ const MOST: Readonly<Record<WorkloadName, number>> = {
   "map-source": 1.5,
   "map-small": 3,
   retry: 1.5,
+  limit: 1.25,
   priorities: 1.25,
   spawn: 1,
   "ping-pong": 1,

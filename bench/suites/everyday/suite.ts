@@ -28,7 +28,7 @@ export const everydaySuite: Suite = programSuite({
     entry("ours-sparse", "goroutine-kit", threads),
     entry("piscina-worker", "piscina", { ...threads, hasManyCores: true }),
     entry("piscina-sparse", "piscina", threads),
-    ...["p-map", "p-retry", "p-queue", "effection"].map((name) => entry(name, name)),
+    ...["p-map", "p-retry", "p-limit", "p-queue", "effection"].map((name) => entry(name, name)),
   ],
   takesPart: (peer, name) => subjectsOf(name).includes(peer),
   pairsOf: ([ours, peer]) => (ours && peer ? [{ one: ours.name, other: peer.name }] : []),

@@ -37,6 +37,7 @@ export const WORKLOADS = {
     "maps",
   ),
   retry: repeated("retry that succeeds", "a call succeeds at its first attempt", 2000, "calls"),
+  limit: repeated("a limit", "a call waits for one of 8 places", 10_000, "calls at once"),
   priorities: repeated(
     "a limit with priorities",
     "a call with one of 10 priorities waits for one of 8 places",
@@ -72,6 +73,7 @@ export function subjectsOf(name: WorkloadName): readonly [ours: string, peer: st
   if (name in ECHOES) return ["ours-worker", "piscina-worker"];
   if (name === "sparse-calls") return ["ours-sparse", "piscina-sparse"];
   if (name === "retry") return ["ours", "p-retry"];
+  if (name === "limit") return ["ours", "p-limit"];
   if (name === "priorities") return ["ours", "p-queue"];
   return ["ours", name.startsWith("map") ? "p-map" : "effection"];
 }

@@ -54,7 +54,7 @@ export function makeProject(built: string, folder: string = newFolder()): Projec
   try {
     const modules = join(folder, "node_modules");
     mkdirSync(modules);
-    for (const peer of PEERS)
+    for (const peer of [...PEERS, "effection"])
       symlinkSync(join(ROOT, "node_modules", peer), join(modules, peer), "junction");
     symlinkSync(built, join(modules, OURS), "junction");
   } catch (error) {
@@ -141,6 +141,7 @@ function bundleOf(program: string): Sample {
       bundle: true,
       minify: true,
       format: "esm",
+      external: ["node:*"],
       write: false,
     });
     const code = outputFiles[0]?.text ?? "";
@@ -196,6 +197,24 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
         a.send(2);
         const select = new Select([recv(a), recv(b)]);
         select.wait().then((i) => console.log(select.recv(select.cases[i]).value));`),
+    },
+  },
+  {
+    name: "bundle-generators",
+    title: "bundle of two generators and a channel",
+    unit: "bytes",
+    subjects: {
+      [OURS]: bundleOf(`import { chan, go } from "goroutine-kit";
+        import { recv, send } from "goroutine-kit/gen";
+        const a = chan(1);
+        go(function* () { yield* send(a, 2); });
+        go(function* () { console.log(yield* recv(a)); });`),
+      effection: bundleOf(`import { createQueue, run, spawn } from "effection";
+        const a = createQueue();
+        run(function* () {
+          yield* spawn(function* () { a.add(2); });
+          console.log((yield* a.next()).value);
+        });`),
     },
   },
   {

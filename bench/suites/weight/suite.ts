@@ -73,6 +73,6 @@ export const weightSuite: Suite = {
   },
   versions: () =>
     Object.fromEntries(
-      ["ts-chan", "p-limit", "piscina"].map((name) => [name, packageVersion(name)]),
+      ["ts-chan", "p-limit", "piscina", "effection"].map((name) => [name, packageVersion(name)]),
     ),
 };

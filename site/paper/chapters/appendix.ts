@@ -1,4 +1,7 @@
-/** The appendix: goroutine-kit against Go and other libraries, outside a Raft, and a table of all ratios. */
+/**
+ * The appendix of a run's own report: goroutine-kit against Go and other libraries, outside a Raft, and a table of all
+ * ratios. The published paper has none, since docs/benchmarks.md has its figures.
+ */
 
 import { capitalized } from "../../../src/measure/text/words.ts";
 import { barsChart } from "../../charts/bars.ts";
@@ -14,10 +17,16 @@ import {
 } from "../../document/document.ts";
 import type { Facts } from "../facts.ts";
 
-const LIBRARY_SUITES: readonly string[] = ["channels", "parallel", "threading", "weight"];
+/** The suites that measure the library, and not a Raft. */
+export const LIBRARY_SUITES: readonly string[] = [
+  "channels",
+  "parallel",
+  "threading",
+  "everyday",
+  "weight",
+];
 
-/** `figuresPage` is the address of a page that has all figures of the run. Without one, the appendix lists them. */
-export function appendix(facts: Facts, figuresPage?: string): readonly Block[] {
+export function appendix(facts: Facts): readonly Block[] {
   const drawn = facts.suites
     .filter(({ name }) => LIBRARY_SUITES.includes(name))
     .flatMap(({ name, rows }) =>
@@ -25,24 +34,18 @@ export function appendix(facts: Facts, figuresPage?: string): readonly Block[] {
         .filter(({ answers }) => answers.length > 0)
         .map((row) => barsChart(`${name}-${row.name}`, capitalized(row.title), row)),
     );
-  const libraries = charts("Medians. A time is that of one operation.", drawn);
+  const libraries = charts("A time is that of one operation.", drawn);
   const blocks = [
     ...(libraries.length === 0 ? [] : [INTRODUCTION, ...libraries]),
     ...timers(facts),
-    ...(figuresPage === undefined
-      ? everything(facts)
-      : [
-          paragraph(
-            `[Benchmarks](${figuresPage}) has every figure of the run, with its interval, the machine and the versions.`,
-          ),
-        ]),
+    ...everything(facts),
   ];
   return blocks.length === 0 ? [] : [heading(2, "Appendix: the libraries"), ...blocks];
 }
 
 const INTRODUCTION = paragraph(
   "The programs in TypeScript are built on goroutine-kit. These charts compare its single operations with Go, Python " +
-    "and other libraries. Its goroutines are async functions (“await”) or generators, which need no promises. (Measured.)",
+    "and other libraries. Its goroutines are async functions (“await”) or generators, which need no promises.",
 );
 
 /** The latency of timers while goroutines are busy. */
@@ -62,7 +65,7 @@ function timers(facts: Facts): readonly Block[] {
     ),
     paragraph(
       "Two goroutines send each other values without pause while a timer of one millisecond is set again and again: how " +
-        `late does it fire?${starved.length === 0 ? "" : ` With ${escaped(starved.join(", "))}, never: promise jobs run before timers, and these libraries never yield to the event loop.`} (Measured.)`,
+        `late does it fire?${starved.length === 0 ? "" : ` With ${escaped(starved.join(", "))}, never: promise jobs run before timers, and these libraries never yield to the event loop.`}`,
     ),
     ...charts(
       "Thin line: 90 % of all timers. Thick line: the middle half. Dot: the median. Tick: the 99th percentile.",

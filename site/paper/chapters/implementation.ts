@@ -23,8 +23,7 @@ export function implementation(material: Material): readonly Block[] {
       "The simplest cluster [copies a status to every node](examples/26-replicated-status.html), but fails when two " +
         "nodes are updated at once. So Raft [elects a leader](examples/07-election.html), which alone accepts " +
         "updates. The whole cluster, with elections, replication and restarts, fits in one file: " +
-        "[read the programs side by side](examples/27-raft.html). They follow the same rules and differ in how they " +
-        "wait. Go with a mutex and Python with a queue are variants in the same folder.",
+        "[the small Raft](examples/27-raft.html). Its six programs follow the same rules, and differ in how they wait.",
     ),
     ...inGo(quote),
     ...inPython(quote),
@@ -82,8 +81,7 @@ function differences(quote: Quote): readonly Block[] {
     paragraph(
       "**The election timer** starts again whenever the leader is heard. The goroutine resets a timer, whose channel " +
         "is one more case. With threads, a deadline moves under the lock, and the timer's thread finds it when it " +
-        "wakes. Neither full Raft resets anything then: both note the time, and wait for the remainder when their " +
-        "timer expires.",
+        "wakes.",
     ),
     pair(
       quote("go", "func (n *node) resetTimer", "// Waits for the command"),
@@ -103,10 +101,9 @@ function differences(quote: Quote): readonly Block[] {
 function atFullSize(material: Material): readonly Block[] {
   return [
     paragraph(
-      "**Waiting for many things.** The two full Rafts, `src/raft/csp` and `src/raft/threads`, add disks, snapshots " +
-        "and changes of members. With goroutines, each new event is a case of the same `select`, and five more " +
-        "goroutines do the waiting and the slow work. With threads, each source of events has a thread, and all of them change the " +
-        "state. `src/raft/README.md` has a reading order for both.",
+      "**Waiting for many things.** A node of [the full Raft](raft/index.html) also waits for its disk, its state " +
+        "machine and its snapshots. With goroutines, each new event is a case of the same `select`, and other goroutines " +
+        "do the slow work. With threads, each source of events has a thread, and all of them change the state.",
     ),
     pair(
       linesListing(

@@ -1,7 +1,5 @@
 /** The last chapters: method, machine, missing results and sources. */
 
-import { USUAL } from "../../../src/measure/raft/rows.ts";
-import { settingOf } from "../../../src/measure/raft/twins.ts";
 import type { ResultSet, SummedSubject as Subject } from "../../../src/measure/results.ts";
 import { digits } from "../../../src/measure/text/words.ts";
 import {
@@ -20,26 +18,33 @@ const EFFORTS = {
   full: "full",
 } as const;
 
-/** `hasTables` is false if another page has the details of the run. */
-export function method(results: ResultSet, hasTables: boolean): readonly Block[] {
+/** `figuresPage` is the address of a page with the details of the run. Without one, they follow here. */
+export function method(results: ResultSet, figuresPage: string | undefined): readonly Block[] {
   const cores = results.machine.canPin
     ? "and all of them share one core"
     : "which this machine could not pin to a core";
   return [
     heading(2, "How it was measured"),
     paragraph(
-      `In a round, each program gets a fresh process, ${cores}. They take turns of about 10 ms, ` +
-        "so a busy moment of the machine slows all alike. The Rafts commit the same number of commands in each turn; " +
-        "only the slowest get fewer. Where a program only computes, its processor time counts. Where it waits for a disk or " +
-        "a network, or uses several cores, the wall time does. Each result is checked, and a wrong one gets no figure.",
+      `In a round, each program gets a fresh process, ${cores}. They take turns of about 10 ms, so a busy moment of the ` +
+        "machine slows all alike. Each result is checked. Figures and ratios are geometric means over the rounds, and a " +
+        `ratio has a 95 % confidence interval. ${runsInWords(results)}Another processor, another version or a little ` +
+        "tuning can move a ratio by more than that.",
     ),
-    paragraph(escaped(settingOf(USUAL))),
-    paragraph(escaped(results.rule)),
     paragraph(
-      "To repeat the run in a clone of the repository: `npm install && npm start`. It takes four minutes; `npm start -- --reference` has more benchmarks and rounds.",
+      "To measure on your own machine, run `npm install && npm start` in a clone. " +
+        (figuresPage === undefined
+          ? "The file `bench/README.md` has the whole method."
+          : `[Benchmarks](${figuresPage}) has every figure, the machine and the versions, and leads to the whole method.`),
     ),
-    ...(hasTables ? details(results) : []),
+    ...(figuresPage === undefined ? details(results) : []),
   ];
+}
+
+function runsInWords({ runs }: ResultSet): string {
+  return runs === undefined
+    ? ""
+    : `The rounds come from ${runs} separate runs. A range in the text is that of the runs, and each interval is widened to contain it. `;
 }
 
 function details(results: ResultSet): readonly Block[] {
@@ -79,6 +84,7 @@ export const SOURCES: readonly Block[] = [
     "[Lukas Kiederle: Compare Go Parallel Programming with Python](https://github.com/LukasKiederle/seminar-compare-go), whose chapters this page follows",
     "[Multithreading in Go](https://pragmacoders.com/blog/multithreading-in-go-a-tutorial)",
     "[Multithreading in Python: synchronization](https://www.geeksforgeeks.org/multithreading-in-python-set-2-synchronization/)",
+    "[Concepts of programming languages](https://github.com/jweigend/concepts-of-programming-languages)",
     "[Python support for free threading](https://docs.python.org/howto/free-threading-python.html)",
   ),
 ];

@@ -8,17 +8,17 @@ export function motivation(): readonly Block[] {
     paragraph(
       "Lukas Kiederle's paper [Compare Go Parallel Programming with Python](https://github.com/LukasKiederle/seminar-compare-go) " +
         "asks how a cluster written with goroutines differs from one written with threads. Its last chapters are " +
-        "headings without text; this page keeps the headings and adds the text.",
+        "headings without text; this page keeps his examples and adds the text.",
     ),
     paragraph(
       "Two languages differ in much more than their concurrency: compilers, libraries, programmers. So the **small " +
         "Raft**, a whole cluster in one file, is written six times: in Go, Python and TypeScript, each in two idioms. " +
         "In Go's idiom, one goroutine owns the state, and the others reach it over channels. In Python's, threads share " +
-        "the state under a lock. The **full Raft** adds disks, snapshots and changes of members. It is written twice, in TypeScript.",
+        "the state under a lock.",
     ),
     paragraph(
-      "Each figure says where it comes from: *counted* in the code, *measured* in the run described below, or *read in " +
-        "the code* that is quoted.",
+      "The **full Raft** adds disks, snapshots and changes of members. It is written twice, both times in TypeScript. " +
+        "There, goroutines and threads alike are async functions on one event loop, and not threads of the operating system.",
     ),
   ];
 }

@@ -1,38 +1,64 @@
-/** The chapter on parallel processing: one small program in both idioms, and a table of equivalents. */
+/** The chapter on parallel processing: the student's first programs, a table of equivalents, and the use of several cores. */
 
-import { type Block, heading, pair, paragraph, table } from "../../document/document.ts";
+import { type Block, heading, listing, pair, paragraph, table } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
 import { linesListing } from "../listings.ts";
 
 export function parallel(material: Material): readonly Block[] {
   return [
     heading(2, "Parallel processing"),
+    ...goroutines(material),
+    ...threads(material),
+    heading(3, "In TypeScript"),
     paragraph(
-      "Both idioms answer two questions: how does work start in the background, and how does its caller learn that " +
-        "it is done? In Go, the goroutine sends on a channel, and the caller waits to receive. In Python, the thread " +
-        "sets an `Event`, and the caller waits for it. Neither guards `b` itself: only the order makes it safe to read.",
-    ),
-    pair(
-      linesListing(
-        material,
-        "examples/02-operation-done/operation-done.go",
-        "Go",
-        "a, b := 1, 2",
-        "fmt.Printf",
-      ),
-      linesListing(
-        material,
-        "examples/02-operation-done/operation-done.py",
-        "Python",
-        "a, b = 1, 2",
-        "print(",
-      ),
-    ),
-    paragraph(
-      "Step by step, with TypeScript beside them: [without synchronisation](examples/01-goroutine.html), [with a " +
-        "channel or an event](examples/02-operation-done.html), [with a join](examples/03-server-thread.html).",
+      "goroutine-kit has both idioms, and [the examples](examples/01-goroutine.html) have each program above in both.",
     ),
     words(),
+    ...cores(),
+  ];
+}
+
+function goroutines(material: Material): readonly Block[] {
+  const [racing, waiting] = [
+    "examples/01-goroutine/goroutine.go",
+    "examples/02-operation-done/operation-done.go",
+  ];
+  return [
+    heading(3, "Goroutines"),
+    paragraph(
+      "In Go, `go` before a call starts a goroutine, and the caller goes on. In the first program nothing orders the " +
+        "two multiplications, so it ends with `a = 4, b = 2` or with `a = 4, b = 8`. In the second, the caller waits to " +
+        "receive from a channel, on which the goroutine sends when it is done. The result is always `a = 4, b = 2`.",
+    ),
+    pair(
+      linesListing(material, racing, "Unsynchronised", "a, b := 1, 2", "return fmt.Sprintf"),
+      linesListing(material, waiting, "With a channel", "a, b := 1, 2", "fmt.Printf"),
+    ),
+  ];
+}
+
+function threads(material: Material): readonly Block[] {
+  const path = "examples/03-server-thread/server-thread.py";
+  return [
+    heading(3, "Threads"),
+    paragraph(
+      "In Python, a thread is an object. `start` runs its method `run` in the background, and `join` waits for its " +
+        "end. This program joins each thread before it starts the next, so their output never mixes.",
+    ),
+    listing(linesListing(material, path, "A Thread, and join", "class ServerThread")),
+  ];
+}
+
+function cores(): readonly Block[] {
+  return [
+    heading(3, "Several cores"),
+    paragraph(
+      "Concurrent code takes turns; parallel code runs at the same moment, on several cores. Which of the two you get " +
+        "depends on the runtime, not on the idiom. Go spreads its goroutines over all cores by itself. Python's global " +
+        "interpreter lock, the GIL, lets only one thread run Python code at a time; since version 3.13 there is also a " +
+        "build without it. In TypeScript, one event loop uses one core. A second core takes a worker thread, which " +
+        "shares no objects with its caller.",
+    ),
   ];
 }
 

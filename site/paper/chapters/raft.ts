@@ -1,21 +1,23 @@
 /** The chapter on Raft: the two live clusters, the problem and the rules. */
 
-import { storyOf, timelineChart } from "../../charts/timeline.ts";
-import { type Block, charts, folded, heading, list, paragraph } from "../../document/document.ts";
+import { timelineChart } from "../../charts/timeline.ts";
+import { type Block, charts, heading, list, paragraph } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
 import { windowOf } from "../../trace/trace.ts";
 
 export function raft(material: Material): readonly Block[] {
   return [
     heading(2, "The Raft cluster"),
-    paragraph(
-      "Raft keeps the same log on several computers, so that together they behave like one that does not fail. One " +
-        "node leads: it accepts writes from clients, sends them to the others, and commits each once a majority has it " +
-        "on disk. When the leader falls silent, the others elect a new one by majority vote. Here are two such " +
-        "clusters. Power off the leader and watch the others replace it.",
-    ),
-    { kind: "clusters", instead: timelines(material) },
-    folded("Raft in more detail", ...theory(), ...basics()),
+    heading(3, "Theory"),
+    ...theory(),
+    heading(3, "Basics"),
+    ...basics(),
+    {
+      kind: "clusters",
+      invitation:
+        "Here are two such clusters. Power off the leader and watch the others replace it.",
+      instead: timelines(material),
+    },
   ];
 }
 
@@ -35,8 +37,8 @@ function theory(): readonly Block[] {
         "some node of the next one knows. A cluster of three survives the loss of one node, a cluster of five of two.",
     ),
     paragraph(
-      "Ongaro and Ousterhout (2014) designed Raft to be understood. Only the leader decides what comes next in the " +
-        "log, and it never changes what it has written. What remains is to agree on a leader, and to make sure that " +
+      "Ongaro and Ousterhout (2014) designed Raft to be understood. One node, the leader, decides what comes next in " +
+        "the log, and never changes what it has written. What remains is to agree on a leader, and to make sure that " +
         "every new leader has all committed entries.",
     ),
   ];
@@ -67,19 +69,9 @@ function basics(): readonly Block[] {
         "candidate needs the votes of a majority, in which some node has every committed entry and refuses any " +
         "candidate that lacks one; so every leader has them all.",
     ),
-    paragraph("Five properties always hold, and the simulator checks them after every step:"),
-    list(
-      "*Election safety*: a term has at most one leader.",
-      "*Leader append-only*: a leader never overwrites or deletes entries of its log.",
-      "*Log matching*: two logs that share an entry of the same index and term are identical up to it.",
-      "*Leader completeness*: an entry committed in one term is in the logs of the leaders of all later terms.",
-      "*State machine safety*: no two nodes ever apply different commands at one index.",
-    ),
     paragraph(
-      "A cluster in production needs more than this core: *snapshots*, so that logs do not grow forever; " +
-        "*membership changes* by joint consensus, which for a while needs a majority of both the old and the new " +
-        "members; *leadership transfer*; *linearizable reads* that add nothing to the log; and *client sessions*, so " +
-        "that a command sent twice is applied once.",
+      "So no two nodes ever apply different commands at one place of the log. The full Rafts run in a simulator that " +
+        "checks this, and Raft's four other safety properties, after every step.",
     ),
   ];
 }
@@ -91,17 +83,13 @@ function timelines(material: Material): readonly Block[] {
   ] as const;
   return [
     paragraph(
-      `Both drawings are traces of a real cluster of ${material.election.nodes.length} nodes in virtual ` +
-        `time, with seed ${material.election.seed}, which reproduces them exactly. Time runs downwards. A column is ` +
+      `The two drawings show a simulated cluster of ${material.election.nodes.length} nodes: its first election, and ` +
+        "the failover after its leader loses power. Time runs downwards. A column is " +
         "thick while its node is a candidate (amber) or the leader (green), and thin and amber during a pre-vote. " +
         "Arrows are messages: amber for votes, green for log entries. Heartbeats are left out.",
     ),
-    ...drawn.flatMap(([, trace]) => {
-      const story = storyOf(windowOf(trace, trace.fromMs, trace.toMs));
-      return story.length === 0 ? [] : [paragraph(`**${trace.title}.** ${story.join(" ")}`)];
-    }),
     ...charts(
-      "The first election of a cluster, and the failover after its leader loses power. Pauses are shortened; the times at the left are exact.",
+      "Pauses are shortened; the times at the left are exact.",
       drawn.map(([name, trace]) => timelineChart(name, windowOf(trace, trace.fromMs, trace.toMs))),
     ),
   ];

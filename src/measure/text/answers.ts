@@ -1,7 +1,7 @@
 /** The answers to the questions of a measured row. */
 
 import type { Answer, AnsweredRow, AnsweredSuite, SummedSubject } from "../results.ts";
-import { median, ratioOf, verdictOf } from "../statistics.ts";
+import { median, ratioOf, ratioOfRuns, typical, verdictOf } from "../statistics.ts";
 import type { Pair, Row, Subject } from "../suite.ts";
 import { BYTES, differencesInWork } from "../work.ts";
 import { answerInWords, differenceInWords, shortTitle } from "./words.ts";
@@ -38,6 +38,7 @@ function summed(subject: Subject, rounds: number): SummedSubject {
   if (subject.outcome.kind !== "measured") return subject;
   const { samples } = subject.outcome;
   const summary = {
+    mean: typical(samples.slice(0, rounds)),
     median: median(samples.slice(0, rounds)),
     rounds,
     min: Math.min(...samples),
@@ -59,7 +60,11 @@ function answerOf(row: Row, pair: Pair): Answer | undefined {
     const words = `not compared with ${shortTitle(other)}: ${differences.map(differenceInWords).join(", ")}`;
     return { ...pair, verdict: "different work", words };
   }
-  const ratio = ratioOf(one.outcome.samples, other.outcome.samples, row.better);
+  const samples = [one.outcome.samples, other.outcome.samples] as const;
+  const ratio =
+    row.roundsOfRuns === undefined
+      ? ratioOf(...samples, row.better)
+      : ratioOfRuns(...samples, row.better, row.roundsOfRuns);
   if (ratio === undefined) return undefined;
   // Two implementations differ in their encodings anyway.
   const beside = differences

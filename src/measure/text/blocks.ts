@@ -1,5 +1,5 @@
 /**
- * Benchmark results for the terminal: a block for each row, with a line for each subject that has its median, its
+ * Benchmark results for the terminal: a block for each row, with a line for each subject that has its figure, its
  * additional figures and its answers.
  *
  * Invariants: no line is wider than the terminal or than MAX_CELLS; every figure has its unit; every
@@ -8,7 +8,7 @@
 
 import { wrapLine } from "../../tools/wrap.ts";
 import type { AnsweredRow as Row, SummedSubject as Subject } from "../results.ts";
-import { median } from "../statistics.ts";
+import { typical } from "../statistics.ts";
 import { clockOf } from "../suite.ts";
 import { amount, capitalized, digits, isSpeed } from "./words.ts";
 
@@ -73,7 +73,7 @@ function lineOf(row: Row, subject: Subject): readonly Line[] {
   if (summary === undefined) return [];
   const answers = row.answers.flatMap((answer) => (answer.one === name ? answer.words : []));
   const remarks = [besideInWords(subject), ...answers].filter((remark) => remark !== "");
-  return [{ label, figure: amount(summary.median, row.unit), remarks }];
+  return [{ label, figure: amount(summary.mean, row.unit), remarks }];
 }
 
 /** The additional times of a subject, for example "median 610 µs, p99 1.2 ms". */
@@ -82,7 +82,7 @@ export function besideInWords({ outcome, summary }: Subject): string {
   return figures
     .map(
       ({ what, unit, samples }) =>
-        `${what.replace(/ latency$/, "")} ${amount(median(samples.slice(0, summary?.rounds)), unit)}`,
+        `${what.replace(/ latency$/, "")} ${amount(typical(samples.slice(0, summary?.rounds)), unit)}`,
     )
     .join(", ");
 }

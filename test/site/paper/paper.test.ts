@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { chartsOf, type Document } from "../../../site/document/document.ts";
 import { toMarkdown } from "../../../site/document/markdown.ts";
 import { paperOf } from "../../../site/paper/paper.ts";
+import { readReferenceRun } from "../../../site/reference-run.ts";
 import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../../measure/results.ts";
 
 const real = await materialOf({});
@@ -32,7 +33,7 @@ describe("the paper", () => {
       "The Raft cluster",
       "Parallel processing",
       "The Raft cluster implemented",
-      "Two cores",
+      "Results",
       "Conclusion",
       "How it was measured",
       "Appendix: the libraries",
@@ -78,7 +79,11 @@ describe("the paper", () => {
       const [first = ""] = textOf(document).split(/^## /m);
       expect(first).toMatch(says);
       expect(first).toMatch(
-        /100 % of a lock's speed in TypeScript.*Go 1\.9×, Python with the GIL 0\.8×.*\d{3} to \d{3} lines.*\| Channels \| Lock \|/s,
+        /TypeScript, channels reach 100 % of a lock's speed.*Five of the six programs have \d{3} to \d{3} lines.*\| Channels \| Lock \|/s,
+      );
+      expect(first).not.toMatch(/second core|two cores/);
+      expect(textOf(document)).toContain(
+        "counting primes gains a factor of 1.9 in Go and 0.8 in Python with the GIL",
       );
     },
   );
@@ -119,14 +124,57 @@ describe("the paper", () => {
     expect(text).toContain(
       "| Go | not installed |  |  |\n| TypeScript | 1 ns | 2 ns | 200 % |\n| Python |  | 4 ns |  |",
     );
-    expect(text.match(/^\| Small Raft: .* \| \d{3} \| \d,\d{3} \|/gm)).toHaveLength(4);
+    expect(text.match(/^\| \w+, (channels|lock) \| \d{3} \| \d,\d{3} \|/gm)).toHaveLength(5);
   });
 
-  it("splits Go's lead into language, kind of thread and idiom", async () => {
-    const times = { go: [10], "go-mutex": [8], "go-os-threads": [32], python: [64] };
-    expect(textOf(await paper({ "small-raft/commit-throughput": times }))).toMatch(
-      /Language: 2 times.*Kind of thread: 4 times.*Idiom: 0\.8 times/s,
+  it("shows what the rules and each kind of thread add to the time of a commit", async () => {
+    const rates = Object.entries({
+      "go-rules": 2,
+      "go-mutex": 5,
+      "go-os-threads": 20,
+      "python-rules": 8,
+      "python-asyncio": 25,
+      python: 40,
+    }).map(([name, microseconds]) => [name, [1e6 / microseconds]]);
+    const found = { "small-raft/commit-throughput": Object.fromEntries(rates) };
+    expect(textOf(await paper(found, { unit: "1/s", better: "higher" }))).toMatch(
+      /4 times as fast in Go.*Go then adds 3 µs.*Python 32 µs.*\| Rules alone \| 2\.0 \| 8\.0 \|\n.* 5\.0 \| 25\.0 \|\n.* 20\.0 \| 40\.0 \|/s,
     );
+  });
+
+  it("names wins, losses and ties against etcd alike", async () => {
+    const against = (ours: number) => ({ "csp-event-loop": [ours], "etcd-raft": [2] });
+    const document = await paper({
+      "raft/throughput-1-clients": against(3),
+      "raft/commit-throughput": against(2),
+      "raft/throughput-4096-clients": against(1),
+    });
+    expect(textOf(document)).toContain(
+      "Ours is faster with 4,096 clients. etcd's is faster with 1 client. There is no winner with 256 clients.",
+    );
+  });
+
+  it("names the idiom's largest effect in its conclusion", async () => {
+    const document = await paper({
+      "small-raft/commit-throughput": { go: [5], "go-mutex": [4] },
+      "small-raft/commit-latency": { go: [5], "go-mutex": [4], csp: [2], threads: [1] },
+    });
+    expect(textOf(document).split("## Conclusion")[1]).toContain(
+      "largest effect in TypeScript with one client, where channels reach 50 %",
+    );
+  });
+
+  it("says before each table and chart of its published results what to see", () => {
+    const { blocks } = paperOf({ ...real, results: readReferenceRun() }, "benchmarks.md");
+    const at = (text: string) =>
+      blocks.findIndex((block) => block.kind === "heading" && block.text === text);
+    const results = blocks.slice(at("Results"), at("Conclusion"));
+    const before = results.filter((_, i) =>
+      ["table", "charts"].includes(results[i + 1]?.kind ?? ""),
+    );
+    expect(before.length).toBeGreaterThan(10);
+    for (const block of before)
+      expect(block).toEqual({ kind: "paragraph", text: expect.stringMatching(/.{60}/) });
   });
 
   it("does not claim one core where nothing was pinned", async () => {
@@ -156,7 +204,11 @@ describe("the paper", () => {
     const document = await paper(figures, { effort: "quick" });
     expect(document.blocks[0]).toMatchObject({ kind: "notice" });
     const drawn = chartsOf(document);
-    expect(drawn.length).toBeGreaterThan(3);
+    expect(drawn.map(({ name }) => name)).toEqual([
+      "timeline-election",
+      "timeline-failover",
+      "complexity-cognitive",
+    ]);
     for (const { svg } of drawn) expect(svg).toContain("a quick run, which ranks nothing</text>");
     expect(textOf(document)).not.toMatch(/ (x|times) as (fast|slow)/);
   });

@@ -46,6 +46,7 @@ export const peer: Peer = {
     return first as number;
   }),
   retry: inLanes(1, (n) => retry(() => same(n), { attempts: 3 })),
+  limit: allAtOnce((n) => withLock(places, () => same(n))),
   priorities: allAtOnce((n) => withLock(places, () => same(n), { priority: priorityOf(n) })),
   spawn,
   "ping-pong": pingPong,

@@ -1,0 +1,88 @@
+/**
+ * Pools the results of separate runs into one result set.
+ *
+ * Invariants: only runs of one commit, machine and set of versions are pooled; the samples of a row stay in step, so
+ * that round i of one subject is round i of every other.
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import type { AnsweredRow, ResultSet } from "../../src/measure/results.ts";
+import { measuredJoined } from "../../src/measure/rounds.ts";
+import { sum } from "../../src/measure/statistics.ts";
+import type { Outcome, Pair } from "../../src/measure/suite.ts";
+import { answeredRow, rowIn } from "../../src/measure/text/answers.ts";
+import { headlinesOf } from "../headlines.ts";
+
+/** The fewest runs whose results may be published. */
+export const LEAST_RUNS = 3;
+
+/** Returns the reasons why these runs cannot be pooled. */
+export function objectionsToPooling(runs: readonly ResultSet[]): readonly string[] {
+  const separate = new Set(runs.map(({ startedAt }) => startedAt)).size;
+  const differs = (partOf: (run: ResultSet) => unknown): boolean =>
+    runs.some((run) => !isDeepStrictEqual(partOf(run), partOf(runs[0] as ResultSet)));
+  const rowsOf = ({ suites }: ResultSet) => suites.flatMap(({ rows }) => rows);
+  const parts = {
+    commits: ({ commit }: ResultSet) => commit,
+    machines: ({ machine }: ResultSet) => machine,
+    versions: ({ versions }: ResultSet) => versions,
+    programs: (run: ResultSet) =>
+      rowsOf(run).map(({ name, subjects }) => [
+        name,
+        subjects.map((subject) => [subject.name, subject.outcome.kind]),
+      ]),
+  };
+  const isInStep = (row: AnsweredRow): boolean => new Set(roundsOfSubjects(row)).size <= 1;
+  return [
+    ...(separate < LEAST_RUNS ? [`${LEAST_RUNS} separate runs are needed, not ${separate}`] : []),
+    ...(separate < runs.length ? ["a run is given twice"] : []),
+    ...Object.entries(parts).flatMap(([what, partOf]) =>
+      differs(partOf) ? `the runs have different ${what}` : [],
+    ),
+    ...(runs.flatMap(rowsOf).every(isInStep)
+      ? []
+      : ["the programs of a row have different numbers of rounds"]),
+  ];
+}
+
+/** Returns the rounds of all `runs` as one result set. There must be no objection to pooling them. */
+export function pooled(runs: readonly ResultSet[]): ResultSet {
+  const first = runs[0] as ResultSet;
+  const suites = first.suites.map((suite) => ({
+    ...suite,
+    rows: suite.rows.map(({ name }) =>
+      pooledRow(runs.map((run) => rowIn(run.suites, `${suite.name}/${name}`) as AnsweredRow)),
+    ),
+  }));
+  const run = { ...first, suites, runs: runs.length };
+  return {
+    ...run,
+    ended: runs.every(({ ended }) => ended === "complete") ? "complete" : "early",
+    lastedMs: sum(runs.map(({ lastedMs }) => lastedMs)),
+    notices: [...new Set(runs.flatMap(({ notices }) => notices))],
+    headlines: headlinesOf(run),
+  };
+}
+
+function pooledRow(rows: readonly AnsweredRow[]): AnsweredRow {
+  const { answers, subjects, ...plan } = rows[0] as AnsweredRow;
+  const joinedSubjects = subjects.map(({ summary: _summary, ...subject }, i) => ({
+    ...subject,
+    outcome: rows.map((row) => row.subjects[i]?.outcome as Outcome).reduce(joined),
+  }));
+  const pairs = answers.map(
+    ({ verdict: _verdict, ratio: _ratio, words: _words, ...pair }): Pair => pair,
+  );
+  const roundsOfRuns = rows.map((row) => roundsOfSubjects(row)[0] ?? 0);
+  return answeredRow({ ...plan, subjects: joinedSubjects, roundsOfRuns }, pairs);
+}
+
+function joined(before: Outcome, now: Outcome): Outcome {
+  return before.kind === "measured" && now.kind === "measured" ? measuredJoined(before, now) : now;
+}
+
+function roundsOfSubjects({ subjects }: AnsweredRow): readonly number[] {
+  return subjects.flatMap(({ outcome }) =>
+    outcome.kind === "measured" ? outcome.samples.length : [],
+  );
+}

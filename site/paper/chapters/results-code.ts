@@ -1,0 +1,95 @@
+/** The results that are counted in the code: its length and its complexity. */
+
+import type { Totals } from "../../../src/metrics/measure.ts";
+import { complexityChart } from "../../charts/complexity.ts";
+import { type Block, charts, table } from "../../document/document.ts";
+import type { Material } from "../../material.ts";
+import type { Facts } from "../facts.ts";
+import { explained, section } from "../sections.ts";
+import { countOf, lengthInWords, smallRafts } from "../small-raft.ts";
+
+export function codeResults(material: Material, facts: Facts): readonly Block[] {
+  const { files, whole } = facts.codePairs();
+  if (whole === undefined) return [];
+  const rows = [
+    ...smallRafts(material),
+    { label: "Full Raft, goroutines", totals: whole.go },
+    { label: "Full Raft, threads", totals: whole.threads },
+  ];
+  const tableOf = (caption: string, columns: Readonly<Record<string, (of: Totals) => number>>) =>
+    table(
+      caption,
+      "figures",
+      ["", ...Object.keys(columns)],
+      rows.map(({ label, totals }) => [
+        label,
+        ...Object.values(columns).map((count) => count(totals).toLocaleString("en")),
+      ]),
+    );
+  const cognitive = smallRafts(material).map(({ totals }) => totals.cognitive);
+  return [
+    ...section(
+      "Code length",
+      ...explained(
+        [
+          lengthInWords(material),
+          idiomLengthInWords(material),
+          `The two full Rafts share most of a node: only ${facts.ownPercent()} % of its lines are written in an idiom, and only those are counted here.`,
+        ],
+        [
+          tableOf(
+            "Tokens are the words and signs of the code, which do not depend on its layout.",
+            {
+              Lines: ({ lines }) => lines.source,
+              Tokens: ({ tokens }) => tokens,
+            },
+          ),
+        ],
+      ),
+    ),
+    ...section(
+      "Code complexity",
+      ...explained(
+        [
+          "Cognitive complexity counts each branch, and nested branches more, but a whole select only once. Cyclomatic complexity counts every case and every function.",
+          `The small Rafts follow the same rules, and score ${Math.min(...cognitive)} to ${Math.max(...cognitive)} by the first.`,
+        ],
+        [
+          tableOf("Lower is simpler.", {
+            Cognitive: (of) => of.cognitive,
+            Cyclomatic: (of) => of.cyclomatic,
+          }),
+        ],
+      ),
+      ...explained(
+        [
+          "The idiom decides where the complexity is. With goroutines, most is in the owner of the state, whose select has a case for everything that can happen to a node.",
+          "With threads it is spread over the files, and no metric counts the difficult part: which condition each thread waits for, and who notifies it.",
+        ],
+        charts("The files that each full Raft has for itself.", [
+          complexityChart(
+            "complexity-cognitive",
+            "Cognitive complexity",
+            files,
+            (of) => of.cognitive,
+          ),
+        ]),
+      ),
+    ),
+  ];
+}
+
+/** The largest difference in length between the two whole programs of one language. */
+export function idiomLengthInWords(material: Material): string {
+  const factors = [
+    ["raft.go", "raft_mutex.go"],
+    ["raft.ts", "raft.threads.ts"],
+  ].map((files) => {
+    const lines = files.map((file) => countOf(material, file)?.lines.source ?? Number.NaN);
+    return Math.max(...lines) / Math.min(...lines);
+  });
+  const most = Math.ceil(100 * (Math.max(...factors) - 1));
+  return Number.isNaN(most)
+    ? ""
+    : `Within Go and within TypeScript, the idioms differ in length by at most ${most} %.`;
+}

@@ -1,0 +1,140 @@
+/** The speed of the full Raft: goroutines against threads, and against etcd's raft and etcd's server. */
+
+import type { Run } from "../../../src/measure/results.ts";
+import { curveChart } from "../../charts/curve.ts";
+import { type Block, charts, paragraph } from "../../document/document.ts";
+import { curveOf, share, twinsInBrief } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { contest, explained, type Question, section } from "../sections.ts";
+
+const TWINS = ["csp-event-loop", "threads-event-loop"] as const;
+
+const CONDITIONS: readonly Question[] = [
+  ["with logs on disk", "raft/commit-throughput-disk", ...TWINS],
+  [
+    "on worker threads",
+    "raft/commit-throughput-workers",
+    "csp-worker-threads",
+    "threads-worker-threads",
+  ],
+  ["with messages that take 1 ms", "raft/throughput-256-clients-delayed", ...TWINS],
+  ["with those and one client", "raft/throughput-1-clients-delayed", ...TWINS],
+  ["in a failover", "raft/failover", ...TWINS],
+];
+
+const ETCD: readonly Question[] = (
+  [
+    ["with 1 client", "raft/throughput-1-clients"],
+    ["with 16 clients", "raft/commit-throughput-few"],
+    ["with 256 clients", "raft/commit-throughput"],
+    ["with 4,096 clients", "raft/throughput-4096-clients"],
+    ["with commands of 128 bytes", "raft/commit-throughput-128-bytes"],
+    ["with 128 bytes, plainly allocated", "raft/commit-throughput-128-bytes-plain"],
+    ["with tuned garbage collectors", "raft/commit-throughput-tuned-gc"],
+  ] as const
+).map(([label, row]) => [label, row, TWINS[0], "etcd-raft"]);
+
+const STORE: readonly Question[] = [1, 16, 256].map((clients) => [
+  `with ${clients} client${clients === 1 ? "" : "s"}`,
+  `raft/commit-throughput-processes-${clients}`,
+  "csp-processes",
+  "etcd-server",
+]);
+
+export function fullRaftResults(run: Run, facts: Facts): readonly Block[] {
+  return [
+    ...section("Speed of the full Raft", ...twins(run, facts)),
+    ...section("Against etcd", ...againstRaft(facts), ...memory(facts), ...againstServer(facts)),
+  ];
+}
+
+function twins(run: Run, facts: Facts): readonly Block[] {
+  const [clients, nodes] = [curveOf(run.suites, "clients"), curveOf(run.suites, "nodes")];
+  const caption = "Commits of goroutines relative to threads, by processor time.";
+  const byNodes = curveChart("raft-nodes", "The full Raft by nodes", "nodes", nodes);
+  return [
+    ...explained(
+      [
+        twinsInBrief(run),
+        "Each message costs the goroutines a select, and the threads only a queue and a lock. The more commands share a message, the less that weighs.",
+      ],
+      charts(caption, [curveChart("raft-clients", "The full Raft by clients", "clients", clients)]),
+    ),
+    ...explained(
+      [
+        byNodes &&
+          `From ${nodes[0]?.at} to ${nodes.at(-1)?.at} nodes, with 256 clients, goroutines reach ${share(...nodes.map(({ ratio }) => ratio))} of the threads' speed.`,
+      ],
+      charts(caption, [byNodes]),
+    ),
+    ...contest(facts, "A real cluster also waits for disks and a network.", {
+      chart: "raft-conditions",
+      title: "Goroutines against threads in the full Raft",
+      caption: "By wall time. There are 256 clients, unless a line says otherwise.",
+      wins: "Goroutines are faster",
+      loses: "Threads are faster",
+      questions: CONDITIONS,
+    }),
+  ];
+}
+
+function againstRaft(facts: Facts): readonly Block[] {
+  const introduction =
+    `etcd's raft is a Raft library in Go; this is version ${facts.version("etcd's raft")}. It leaves batching and storage to its user, so the harness around it is ours. ` +
+    "Like our Raft with goroutines, it runs three nodes in one process, with no disk or network, and it sends as many messages.";
+  return [
+    ...contest(facts, introduction, {
+      chart: "raft-etcd",
+      title: "Our Raft against etcd's raft",
+      caption:
+        "By processor time. There are 256 clients and commands of 16 bytes, unless a line says otherwise.",
+      wins: "Ours is faster",
+      loses: "etcd's is faster",
+      questions: ETCD,
+    }),
+    ...allocation(facts),
+  ];
+}
+
+/** The cost of a load that allocates each command by itself. */
+function allocation(facts: Facts): readonly Block[] {
+  const [ours, theirs] = [TWINS[0], "etcd-raft"].map((name) => {
+    const [plain, pooled] = (["-plain", ""] as const).map(
+      (kind) => facts.figure(`raft/commit-throughput-128-bytes${kind}`, name) ?? Number.NaN,
+    );
+    return Math.round((100 * (plain as number)) / (pooled as number));
+  });
+  if (Number.isNaN(ours) || Number.isNaN(theirs)) return [];
+  return [
+    paragraph(
+      "In both languages, the clients cut their commands from larger buffers. With a plain `new Uint8Array` or `make` for " +
+        `each command of 128 bytes, ours keeps ${ours} % of its speed, and etcd's ${theirs} %.`,
+    ),
+  ];
+}
+
+function memory(facts: Facts): readonly Block[] {
+  const [ours, theirs] = [TWINS[0], "etcd-raft"].map((name) =>
+    facts.amount("raft/peak-memory", name),
+  );
+  if (ours === undefined || theirs === undefined) return [];
+  return [
+    paragraph(
+      `With 256 clients, the memory of our process peaks at ${ours}, and that of etcd's raft at ${theirs}.`,
+    ),
+  ];
+}
+
+function againstServer(facts: Facts): readonly Block[] {
+  const introduction =
+    `Our key-value store and etcd's server, version ${facts.version("etcd")}, each run as three processes over TCP, with their logs on disk and their own client at the leader. ` +
+    "etcd does more for a write, since it also keeps the history of every key.";
+  return contest(facts, introduction, {
+    chart: "raft-store",
+    title: "Our store against etcd's server",
+    caption: "Writes a second, by wall time.",
+    wins: "Ours is faster",
+    loses: "etcd is faster",
+    questions: STORE,
+  });
+}

@@ -1,0 +1,159 @@
+/** The speed of the small Raft: by language and idiom, by the kind of thread, and on two cores. */
+
+import type { Run } from "../../../src/measure/results.ts";
+import type { Ratio } from "../../../src/measure/statistics.ts";
+import { type Line, ratiosChart } from "../../charts/ratios.ts";
+import { type Block, charts, notice } from "../../document/document.ts";
+import {
+  coresInWords,
+  decided,
+  gainsIn,
+  LANGUAGES,
+  languagesInWords,
+  ratioIn,
+  relation,
+  rounded,
+  SMALL_RAFT,
+  share,
+} from "../answer.ts";
+import type { Facts, RowId } from "../facts.ts";
+import { explained, section } from "../sections.ts";
+import { idiomsChart, idiomsTable } from "../small-raft.ts";
+import { figuresTable } from "./opening.ts";
+
+const LATENCY = "small-raft/commit-latency";
+const COMPUTATION = "cores/computation";
+const TWO_CORES = "small-raft/two-cores";
+
+export function smallRaftResults(run: Run, facts: Facts): readonly Block[] {
+  return [
+    ...section(
+      "Speed of the small Raft",
+      ...explained(
+        [
+          "The bars compare the six programs, two for each language.",
+          languagesInWords(run),
+          runtimesInWords(run),
+        ],
+        charts("With 16 clients, by processor time.", [idiomsChart(run)]),
+      ),
+      ...explained(
+        [
+          "A single client waits for every hand-over between goroutines, while with a lock it appends its command itself.",
+          largestEffectInWords(run),
+        ],
+        figuresTable(
+          "The median time that a single client waits for its commit.",
+          idiomsTable(run, LATENCY),
+        ),
+      ),
+    ),
+    ...section("Where the time goes", ...costs(run, facts)),
+    ...section("A second core", ...twoCores(facts)),
+  ];
+}
+
+function runtimesInWords({ suites }: Run): string {
+  const go = decided(suites, SMALL_RAFT, "go", "csp");
+  const python = decided(suites, SMALL_RAFT, "threads", "python");
+  if (go === undefined || python === undefined) return "";
+  return `With channels, Go is ${relation(go)} TypeScript. With a lock, TypeScript is ${relation(python)} Python.`;
+}
+
+/** Names the language and the load at which the two idioms of the small Raft are furthest apart. */
+export function largestEffectInWords({ suites }: Run): string {
+  const loads = [
+    [SMALL_RAFT, "16 clients"],
+    [LATENCY, "one client"],
+  ] as const;
+  const effects = loads.flatMap(([id, load]) =>
+    LANGUAGES.flatMap(({ language, channels, lock }) => {
+      const answer = decided(suites, id, channels, lock);
+      return answer === undefined ? [] : { language, load, ratio: answer.ratio };
+    }),
+  );
+  const sizeOf = ({ mean }: Ratio): number => Math.abs(Math.log(mean));
+  const [largest] = effects.sort((a, b) => sizeOf(b.ratio) - sizeOf(a.ratio));
+  if (largest === undefined) return "";
+  return `The idiom has its largest effect in ${largest.language} with ${largest.load}, where channels reach ${share(largest.ratio)} of a lock's speed.`;
+}
+
+/** The subjects of each language: the rules alone, on light threads, and on threads of the operating system. */
+const KINDS_OF_THREAD = {
+  Go: ["go-rules", "go-mutex", "go-os-threads"],
+  Python: ["python-rules", "python-asyncio", "python"],
+} as const;
+
+/** The costs of a commit. They add up, so they are shown as times and not as factors. */
+function costs({ suites }: Run, facts: Facts): readonly Block[] {
+  const microsecondsOf = (name: string): number =>
+    1e6 / (facts.figure(SMALL_RAFT, name) ?? Number.NaN);
+  const [go = [], python = []] = Object.values(KINDS_OF_THREAD).map((names) =>
+    names.map(microsecondsOf),
+  );
+  const rules = ratioIn(suites, SMALL_RAFT, "go-rules", "python-rules");
+  if (rules === undefined || [...go, ...python].some(Number.isNaN)) return [];
+  const added = ([alone = 0, ...withThreads]: readonly number[], kind: 0 | 1): string =>
+    `${((withThreads[kind] ?? 0) - alone).toFixed(0)} µs`;
+  const kinds = ["Rules alone", "Light threads", "Threads of the system"];
+  return explained(
+    [
+      `The costs of a commit add up. With no threads, locks or timers, Raft's rules alone run ${rounded(rules.mean)} times as fast in Go as in Python.`,
+      `Go then adds ${added(go, 0)} for its goroutines, and Python ${added(python, 1)} for its threads, between which the operating system has to switch.`,
+      `Go would pay ${added(go, 1)} for such threads, and Python pays ${added(python, 0)} for the light ones of asyncio.`,
+    ],
+    figuresTable(
+      "Microseconds of processor time for a commit. Go gets threads of the system by locking each goroutine to one, " +
+        "which has costs of its own.",
+      [
+        ["", ...Object.keys(KINDS_OF_THREAD)],
+        ...kinds.map((kind, i) => [
+          kind,
+          ...[go, python].map((times) => (times[i] ?? 0).toFixed(1)),
+        ]),
+      ],
+    ),
+  );
+}
+
+const PROGRAMS = [
+  { name: "go", title: "Go", colour: "language" },
+  { name: "python", title: "Python with the GIL", colour: "python" },
+  { name: "free-python", title: "Python without the GIL", colour: "python" },
+  { name: "event-loop", title: "TypeScript on one event loop", colour: "go" },
+  { name: "workers", title: "TypeScript on worker threads", colour: "go" },
+] as const;
+
+const NO_FREE_PYTHON =
+  "This run found no free-threaded Python. Put python3.14t on the PATH, or name it in `FREE_THREADED_PYTHON`.";
+
+function twoCores(facts: Facts): readonly Block[] {
+  const chartOf = (row: RowId, chart: string, title: string): readonly Block[] => {
+    const lines = PROGRAMS.flatMap(({ name, title: label, colour }): Line[] => {
+      const ratio = facts.answer(row, `${name}-2`, name)?.ratio;
+      return ratio === undefined ? [] : [{ label, colour, ratio }];
+    });
+    return charts("Speed with two cores, relative to the same program with one. Wall time.", [
+      ratiosChart(chart, title, "two cores are faster", lines),
+    ]);
+  };
+  const free = facts.row(COMPUTATION)?.subjects.find(({ name }) => name === "free-python");
+  const gains = gainsIn(facts.suites, TWO_CORES);
+  return [
+    ...explained(
+      [
+        coresInWords(facts),
+        "This job falls into two halves that never wait for each other, so a runtime that uses both cores can come close to 2.",
+      ],
+      chartOf(COMPUTATION, "cores-computation", "Counting primes, split in two halves"),
+    ),
+    ...explained(
+      [
+        `For the small Raft, the factor is ${gains}.`,
+        "Every command passes through the leader, and a node does little work for each message, while waking a thread on another core takes microseconds.",
+      ],
+      chartOf(TWO_CORES, "cores-raft", "The small Raft, given a second core"),
+    ),
+    ...(free?.outcome.kind === "not installed" ? [notice(NO_FREE_PYTHON)] : []),
+  ];
+}

@@ -1,0 +1,32 @@
+/** The chapter of results: the code, then the speed of the small Raft and of the full one. */
+
+import { type Block, heading, paragraph } from "../../document/document.ts";
+import type { Material } from "../../material.ts";
+import type { Facts } from "../facts.ts";
+import { codeResults } from "./results-code.ts";
+import { fullRaftResults } from "./results-full-raft.ts";
+import { smallRaftResults } from "./results-small-raft.ts";
+
+/** `notices` are warnings about the run, shown before its figures. */
+export function results(
+  material: Material,
+  facts: Facts,
+  notices: readonly Block[],
+): readonly Block[] {
+  const speed = [
+    ...smallRaftResults(material.results, facts),
+    ...fullRaftResults(material.results, facts),
+  ];
+  return [
+    heading(2, "Results"),
+    ...notices,
+    ...(speed.length === 0 ? [] : [READING]),
+    ...codeResults(material, facts),
+    ...speed,
+  ];
+}
+
+const READING = paragraph(
+  "Lengths and complexities are counted in the code, and speeds are [measured](#how-it-was-measured). In a chart of " +
+    "ratios, a dot is the ratio and its bar the interval. A program wins if the whole bar is on its side of 1.",
+);

@@ -1,0 +1,66 @@
+/**
+ * The parts of which the results are made.
+ *
+ * Invariant: a table or chart never stands without the text that says what to see in it, nor that text without it.
+ */
+
+import type { Verdict } from "../../src/measure/statistics.ts";
+import { type Line, ratiosChart } from "../charts/ratios.ts";
+import { type Block, charts, escaped, heading, paragraph } from "../document/document.ts";
+import { listed } from "./answer.ts";
+import type { Facts, RowId } from "./facts.ts";
+
+/** No blocks if `blocks` is empty. */
+export function section(title: string, ...blocks: readonly Block[]): readonly Block[] {
+  return blocks.length === 0 ? [] : [heading(3, title), ...blocks];
+}
+
+/** Returns `shown` after a paragraph of those `sentences` that the run has. They are plain text. */
+export function explained(
+  sentences: readonly (string | undefined)[],
+  shown: readonly Block[],
+): readonly Block[] {
+  const text = sentences.filter(Boolean).join(" ");
+  return shown.length === 0 ? [] : [paragraph(escaped(text)), ...shown];
+}
+
+/** A line of a chart of ratios. Its label completes a sentence such as "Ours is faster ...". */
+export type Question = readonly [label: string, row: RowId, one: string, other: string];
+
+export interface Contest {
+  readonly chart: string;
+  readonly title: string;
+  readonly caption: string;
+  /** Says that the first subject wins: "Ours is faster". */
+  readonly wins: string;
+  readonly loses: string;
+  readonly questions: readonly Question[];
+}
+
+/** Returns a chart of ratios after `introduction` and a sentence for each verdict, wins and losses alike. */
+export function contest(
+  facts: Facts,
+  introduction: string,
+  { chart, title, caption, wins, loses, questions }: Contest,
+): readonly Block[] {
+  const answered = questions.flatMap(([label, row, one, other]) => {
+    const { ratio, verdict } = facts.answer(row, one, other) ?? {};
+    return ratio === undefined ? [] : { label, ratio, verdict: verdict as Verdict };
+  });
+  const tally = (start: string, ...verdicts: readonly Verdict[]): string => {
+    const labels = answered
+      .filter(({ verdict }) => verdicts.includes(verdict))
+      .map(({ label }) => label);
+    return labels.length === 0 ? "" : `${start} ${listed(labels)}.`;
+  };
+  const lines = answered.map(({ label, ratio }): Line => ({ label, ratio, colour: "go" }));
+  return explained(
+    [
+      introduction,
+      tally(wins, "better"),
+      tally(loses, "worse"),
+      tally("There is no winner", "same", "noisy"),
+    ],
+    charts(caption, [ratiosChart(chart, title, wins.toLowerCase(), lines)]),
+  );
+}

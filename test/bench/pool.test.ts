@@ -1,0 +1,77 @@
+/** The reference, pooled from separate runs. */
+
+import { describe, expect, it } from "vitest";
+import { objectionsToPooling, pooled } from "../../bench/report/pool.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
+import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
+import { resultsOf } from "../measure/results.ts";
+
+const ROW = "small-raft/commit-throughput";
+
+/** A run for each time of Python. Go's is always 1. */
+function runsWith(...times: readonly number[]): Promise<ResultSet[]> {
+  return Promise.all(
+    times.map(async (python, i) => ({
+      ...(await resultsOf({ [ROW]: { go: [1], python: [python] } })),
+      startedAt: `2030-01-0${i + 1}T00:00:00.000Z`,
+    })),
+  );
+}
+
+const answerIn = (results: ResultSet, one: string, other: string) => {
+  const row = rowIn(results.suites, ROW);
+  return row && answerBetween(row, one, other);
+};
+
+describe("pooled runs", () => {
+  it("have all rounds, and a rounded headline with the range of the runs", async () => {
+    const results = pooled(await runsWith(4.8, 6.3, 5.2));
+    expect(rowIn(results.suites, ROW)?.subjects[1]?.summary).toMatchObject({
+      rounds: 9,
+      min: 4.8,
+      max: 6.3,
+    });
+    expect(results.headlines[0]).toMatch(/is 5 times as fast .* \(4\.8 to 6\.3 in 3 runs\)\.$/);
+  });
+
+  it("have an interval that contains each run, from both sides", async () => {
+    const results = pooled(await runsWith(4, 8, 5));
+    const [ratio, inverse] = [answerIn(results, "go", "python"), answerIn(results, "python", "go")];
+    expect([ratio?.ratio?.low, ratio?.ratio?.high]).toEqual([expect.closeTo(4), expect.closeTo(8)]);
+    expect(inverse?.ratio?.runs).toEqual([0.25, 0.125, 0.2].map((run) => expect.closeTo(run)));
+  });
+
+  it("have no winner if one run disagrees", async () => {
+    const results = pooled(await runsWith(1.5, 1.5, 0.98));
+    expect(answerIn(results, "go", "python")?.verdict).toBe("noisy");
+  });
+});
+
+describe("runs are not pooled", () => {
+  it("if they are too few, or one is given twice", async () => {
+    const [a, b, c] = (await runsWith(1, 2, 3)) as [ResultSet, ResultSet, ResultSet];
+    expect(objectionsToPooling([a, b, c])).toEqual([]);
+    expect(objectionsToPooling([a, b])).toEqual(["3 separate runs are needed, not 2"]);
+    expect(objectionsToPooling([a, b, c, c])).toEqual(["a run is given twice"]);
+  });
+
+  it.each([
+    ["commits", { commit: "other" }],
+    ["versions", { versions: { Node: "1" } }],
+    ["programs", { suites: [] }],
+  ])("if they have different %s", async (what, difference) => {
+    const [a, b, c] = (await runsWith(1, 2, 3)) as [ResultSet, ResultSet, ResultSet];
+    expect(objectionsToPooling([a, b, { ...c, ...difference }])).toEqual([
+      `the runs have different ${what}`,
+    ]);
+  });
+
+  it("if their samples would fall out of step", async () => {
+    const runs = await runsWith(1, 2, 3);
+    const outcome = rowIn(runs[0]?.suites ?? [], ROW)?.subjects[0]?.outcome;
+    Object.assign(outcome ?? {}, { samples: [1, 1, 1, 1] });
+    expect(objectionsToPooling(runs)).toEqual([
+      "the programs of a row have different numbers of rounds",
+    ]);
+  });
+});
