@@ -93,13 +93,24 @@ const plainCommands: Topic = throughput(
   { commandBytes: 128, allocation: "plain" },
 );
 
+const TUNING = "Go runs with GOGC=400, and V8 with a semi-space of 64 MB.";
+
 const tunedCollectors: Topic = throughput(
   {
     name: "commit-throughput-tuned-gc",
     title: "commits, 256 clients, tuned garbage collectors",
-    note: "Go runs with GOGC=400, and V8 with a semi-space of 64 MB.",
+    note: TUNING,
   },
   { collectors: "tuned" },
+);
+
+const manyClientsTuned: Topic = throughput(
+  {
+    name: "throughput-4096-clients-tuned-gc",
+    title: "commits, 4,096 clients, tuned garbage collectors",
+    note: TUNING,
+  },
+  { clients: 4_096, collectors: "tuned" },
 );
 
 const delayed: readonly Topic[] = [256, 1].map((clients) =>
@@ -183,6 +194,7 @@ const TOPICS: readonly Topic[] = [
   longCommands,
   plainCommands,
   tunedCollectors,
+  manyClientsTuned,
   durable,
   workers,
   leaderStopped,

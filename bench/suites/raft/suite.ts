@@ -39,6 +39,7 @@ export const raftSuite: Suite = {
     "commit-throughput-128-bytes",
     "commit-throughput-128-bytes-plain",
     "commit-throughput-tuned-gc",
+    "throughput-4096-clients-tuned-gc",
     "failover",
     ...[256, 1].map((clients) => `throughput-${clients}-clients-delayed`),
     ...[1, 16, 256].map((clients) => `commit-throughput-processes-${clients}`),
