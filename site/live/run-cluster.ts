@@ -81,6 +81,8 @@ class ClusterRun {
   /** The latest state and the election timeout of each node. */
   readonly #latest: Map<number, Moment> = new Map();
   readonly #timeouts: Map<number, number> = new Map();
+  /** The nodes without power. One may still end the turn that it had begun, which the page must not show. */
+  readonly #down: Set<number> = new Set();
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -167,10 +169,12 @@ class ClusterRun {
         const latest = this.#latest.get(node);
         if (cluster.member(node).life === null || latest === undefined) return;
         this.#note({ ...latest, t: now(), role: "down", due: 0 });
+        this.#down.add(node);
         this.#lose(({ to }) => to === node);
         return cluster.crash(node);
       }
       case "start":
+        this.#down.delete(node);
         return cluster.start(node);
       case "cut":
       case "join":
@@ -246,6 +250,7 @@ class ClusterRun {
   }
 
   #note(moment: Moment): void {
+    if (this.#down.has(moment.node)) return;
     const latest = this.#latest.get(moment.node);
     if (latest !== undefined && looksSame(latest, moment)) return;
     this.#latest.set(moment.node, moment);

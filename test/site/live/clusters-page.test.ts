@@ -35,18 +35,17 @@ describe.runIf(hasBrowser)("the clusters page", () => {
   afterAll(() => site.close());
 
   it("shows the same failover on both sides, and restores it from the URL", async () => {
-    const { page, faults } = await site.open("clusters.html#11");
+    // The page opens paused, so the actions have the same times on any machine.
+    const { page, faults } = await site.open("clusters.html#11/@635");
     await page.selectOption("#pace", "1000");
     const first = await leader(page);
     await page.click("#write");
     await page.keyboard.press(first);
     await page.click("#power");
+    await page.click("#play");
     const second = await leader(page, first);
     expect(second).not.toBe(first);
-    // If the recording has already ended, the same button would restart it.
-    await page.evaluate(() =>
-      document.querySelector<HTMLElement>('#play[aria-label="Pause"]')?.click(),
-    );
+    await page.click("#play");
     await page.waitForSelector('#play[aria-label="Play"]');
     await page.click("#share");
     const nodes = await nodesOf(page, "go");

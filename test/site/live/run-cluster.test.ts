@@ -49,6 +49,17 @@ describe("the two clusters", () => {
     expect(messagesOf(await chunksOf("threads", hash))).toEqual(messages);
   });
 
+  it.each(["go", "threads"] as const)(
+    "show no power for a node that loses it at the instant of a write: %s",
+    async (twin) => {
+      for (let ms = 500; ms < 1000; ms += 25) {
+        const chunks = await chunksOf(twin, `#11/${ms}w/${ms}k1`, ms + 100);
+        const last = chunks.flatMap(({ moments }) => moments).findLast(({ node }) => node === 1);
+        expect(last?.role, `at ${ms} ms`).toBe("down");
+      }
+    },
+  );
+
   it("produce the events that the stories announce", async () => {
     const [, dies = "", twoLeaders = "", lost = "", member = ""] = STORIES.map(({ hash }) => hash);
     expect(await storyText(dies)).toMatch(
