@@ -27,21 +27,6 @@ async function stepsPerItem(count: number, program: (count: number) => unknown):
   return steps;
 }
 
-it("goroutines that start over time and wait for one context", async () => {
-  const steps = await stepsPerItem(80_000, async (count) => {
-    const [ctx, cancel] = withCancel(background());
-    const group = new WaitGroup();
-    for (let n = 0; n < count; n++) {
-      group.go(() => ctx.done().recv());
-      if (n % 10 === 0) await Gosched();
-    }
-    cancel();
-    await group.wait();
-  });
-  // Five, and at most one for each full garbage collection. A walk every 1,000 starts would take 40.
-  expect(steps).toBeLessThan(20);
-});
-
 it.each(["oldest", "newest"])("waiting iterators of one channel, left %s first", async (first) => {
   const steps = await stepsPerItem(1000, async (count) => {
     const channel = chan();
@@ -80,4 +65,20 @@ it.each<[string, (parent: Context, n: number) => Context]>([
     });
     expect(steps).toBeLessThan(20);
   }
+});
+
+// Last, since the next garbage collection walks its goroutines once more, which would count for a smaller test.
+it("goroutines that start over time and wait for one context", async () => {
+  const steps = await stepsPerItem(80_000, async (count) => {
+    const [ctx, cancel] = withCancel(background());
+    const group = new WaitGroup();
+    for (let n = 0; n < count; n++) {
+      group.go(() => ctx.done().recv());
+      if (n % 10 === 0) await Gosched();
+    }
+    cancel();
+    await group.wait();
+  });
+  // Five, and at most one for each full garbage collection. A walk every 1,000 starts would take 40.
+  expect(steps).toBeLessThan(20);
 });
