@@ -30,19 +30,26 @@ export function decided(
     : (answer as Decided);
 }
 
-/** For example "8.2 times as fast as", "6 % slower than" or "as fast as". */
+/** For example "8 to 9 times as fast as", "6 % slower than" or "as fast as". */
 export function relation({ verdict, ratio }: Decided): string {
   if (verdict === "same") return "as fast as";
   const isFaster = verdict === "better";
-  const { mean } = isFaster ? ratio : inverseOf(ratio);
-  if (mean < SMALL_DIFFERENCE) return `${percent(mean)} % ${isFaster ? "faster" : "slower"} than`;
-  return `${rounded(mean)} times as ${isFaster ? "fast" : "slow"} as`;
+  const lead = isFaster ? ratio : inverseOf(ratio);
+  if (lead.mean < SMALL_DIFFERENCE)
+    return `${percent(lead.mean)} % ${isFaster ? "faster" : "slower"} than`;
+  return `${roughly(lead)} times as ${isFaster ? "fast" : "slow"} as`;
 }
 
-/** A ratio for prose. From 3 on, even its first decimal differs between runs. */
-export function rounded(ratio: number): string {
-  if (ratio < 2) return ratio.toFixed(1);
-  return figure(ratio < 3 ? ratio : Math.round(ratio));
+/** A ratio for prose. From 3 to 10 its first decimal differs between runs, so it becomes the whole numbers around them. */
+export function roughly({ mean, runs = [mean] }: Ratio): string {
+  if (mean < 3 || mean >= 10) return rounded(mean);
+  const tenths = runs.map((run) => Number(run.toFixed(1)));
+  const ends = [Math.floor(Math.min(...tenths)), Math.ceil(Math.max(...tenths))];
+  return [...new Set(ends)].join(" to ");
+}
+
+function rounded(ratio: number): string {
+  return ratio < 2 ? ratio.toFixed(1) : figure(ratio);
 }
 
 /** The least and the greatest ratio of the runs behind `ratios`, for example "82 to 85". */

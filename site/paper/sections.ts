@@ -47,20 +47,29 @@ export function contest(
     const { ratio, verdict } = facts.answer(row, one, other) ?? {};
     return ratio === undefined ? [] : { label, ratio, verdict: verdict as Verdict };
   });
-  const tally = (start: string, ...verdicts: readonly Verdict[]): string => {
-    const labels = answered
-      .filter(({ verdict }) => verdicts.includes(verdict))
-      .map(({ label }) => label);
-    return labels.length === 0 ? "" : `${start} ${listed(labels)}.`;
-  };
+  const labelsOf = (...verdicts: readonly Verdict[]): readonly string[] =>
+    answered.filter(({ verdict }) => verdicts.includes(verdict)).map(({ label }) => label);
+  const outcomes = outcomesInWords([
+    [wins, labelsOf("better")],
+    [loses, labelsOf("worse")],
+    ["There is no winner", labelsOf("same", "noisy")],
+  ]);
   const lines = answered.map(({ label, ratio }): Line => ({ label, ratio, colour: "go" }));
   return explained(
-    [
-      introduction,
-      tally(wins, "better"),
-      tally(loses, "worse"),
-      tally("There is no winner", "same", "noisy"),
-    ],
+    [introduction, ...outcomes],
     charts(caption, [ratiosChart(chart, title, wins.toLowerCase(), lines)]),
   );
+}
+
+/** A sentence for each outcome that has cases. The most common one comes last, and counts its cases if they are many. */
+function outcomesInWords(
+  outcomes: readonly (readonly [start: string, labels: readonly string[]])[],
+): readonly string[] {
+  const found = outcomes
+    .filter(([, labels]) => labels.length > 0)
+    .sort(([, one], [, other]) => one.length - other.length);
+  return found.map(([start, labels], i) => {
+    if (i < found.length - 1 || labels.length < 3) return `${start} ${listed(labels)}.`;
+    return `${start} in ${i === 0 ? "all" : "the other"} ${labels.length} cases.`;
+  });
 }

@@ -31,7 +31,9 @@ describe("pooled runs", () => {
       min: 4.8,
       max: 6.3,
     });
-    expect(results.headlines[0]).toMatch(/is 5 times as fast .* \(4\.8 to 6\.3 in 3 runs\)\.$/);
+    expect(results.headlines[0]).toMatch(
+      /is 4 to 7 times as fast .* \(4\.8 to 6\.3 in 3 runs\)\.$/,
+    );
   });
 
   it("have an interval that contains each run, from both sides", async () => {

@@ -116,7 +116,7 @@ const ETCD_SERVER: GoLibrary = {
 
 const etcdServer: RosterEntry = {
   name: "etcd-server",
-  title: "etcd-server",
+  title: "etcd's server",
   side: "library",
   idiom: "go",
   substrate: "processes",

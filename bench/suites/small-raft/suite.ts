@@ -77,8 +77,8 @@ const OTHER_THREADS: readonly SubjectPlan[] = [
 
 /** The rules of the programs with a lock, with no threads, locks or timers. */
 const RULES: readonly SubjectPlan[] = [
-  { side: "language", name: "go-rules", title: "Go, the rules alone" },
-  { side: "language", name: "python-rules", title: "Python, the rules alone" },
+  { side: "language", name: "go-rules", title: "the rules alone in Go" },
+  { side: "language", name: "python-rules", title: "the rules alone in Python" },
 ];
 
 const PAIRS: readonly Pair[] = [

@@ -3,7 +3,7 @@
 import type { Run } from "../../../src/measure/results.ts";
 import { curveChart } from "../../charts/curve.ts";
 import { type Block, charts, paragraph } from "../../document/document.ts";
-import { curveOf, share, twinsInBrief } from "../answer.ts";
+import { curveOf, decided, ratioIn, share, twinsInBrief } from "../answer.ts";
 import type { Facts } from "../facts.ts";
 import { contest, explained, type Question, section } from "../sections.ts";
 
@@ -17,8 +17,8 @@ const CONDITIONS: readonly Question[] = [
     "csp-worker-threads",
     "threads-worker-threads",
   ],
-  ["with messages that take 1 ms", "raft/throughput-256-clients-delayed", ...TWINS],
-  ["with those and one client", "raft/throughput-1-clients-delayed", ...TWINS],
+  ["with slow messages", "raft/throughput-256-clients-delayed", ...TWINS],
+  ["with slow messages and one client", "raft/throughput-1-clients-delayed", ...TWINS],
   ["in a failover", "raft/failover", ...TWINS],
 ];
 
@@ -30,7 +30,8 @@ const ETCD: readonly Question[] = (
     ["with 4,096 clients", "raft/throughput-4096-clients"],
     ["with commands of 128 bytes", "raft/commit-throughput-128-bytes"],
     ["with 128 bytes, plainly allocated", "raft/commit-throughput-128-bytes-plain"],
-    ["with tuned garbage collectors", "raft/commit-throughput-tuned-gc"],
+    ["with tuned collectors", "raft/commit-throughput-tuned-gc"],
+    ["when both are tuned for 4,096", "raft/throughput-4096-clients-tuned-gc"],
   ] as const
 ).map(([label, row]) => [label, row, TWINS[0], "etcd-raft"]);
 
@@ -57,6 +58,7 @@ function twins(run: Run, facts: Facts): readonly Block[] {
       [
         twinsInBrief(run),
         "Each message costs the goroutines a select, and the threads only a queue and a lock. The more commands share a message, the less that weighs.",
+        garbageInWords(run),
       ],
       charts(caption, [curveChart("raft-clients", "The full Raft by clients", "clients", clients)]),
     ),
@@ -70,12 +72,21 @@ function twins(run: Run, facts: Facts): readonly Block[] {
     ...contest(facts, "A real cluster also waits for disks and a network.", {
       chart: "raft-conditions",
       title: "Goroutines against threads in the full Raft",
-      caption: "By wall time. There are 256 clients, unless a line says otherwise.",
+      caption:
+        "By wall time. There are 256 clients, unless a line says otherwise. A slow message takes 1 ms.",
       wins: "Goroutines are faster",
       loses: "Threads are faster",
       questions: CONDITIONS,
     }),
   ];
+}
+
+/** Explains a lead of the goroutines under the largest load, if more memory ends it. */
+export function garbageInWords({ suites }: Pick<Run, "suites">): string | undefined {
+  const usual = decided(suites, "raft/throughput-4096-clients", ...TWINS);
+  const tuned = ratioIn(suites, "raft/throughput-4096-clients-tuned-gc", ...TWINS);
+  if (usual?.verdict !== "better" || tuned === undefined || tuned.low > 1) return undefined;
+  return `The goroutines' lead with 4,096 clients comes from leaving less garbage: they reuse their reply channels, while a Future serves once. If the garbage collector has more memory, they reach ${share(tuned)}.`;
 }
 
 function againstRaft(facts: Facts): readonly Block[] {
@@ -87,7 +98,7 @@ function againstRaft(facts: Facts): readonly Block[] {
       chart: "raft-etcd",
       title: "Our Raft against etcd's raft",
       caption:
-        "By processor time. There are 256 clients and commands of 16 bytes, unless a line says otherwise.",
+        "By processor time. There are 256 clients and commands of 16 bytes, unless a line says otherwise. A tuned garbage collector has more memory.",
       wins: "Ours is faster",
       loses: "etcd's is faster",
       questions: ETCD,

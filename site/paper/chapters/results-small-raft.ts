@@ -12,7 +12,7 @@ import {
   languagesInWords,
   ratioIn,
   relation,
-  rounded,
+  roughly,
   SMALL_RAFT,
   share,
 } from "../answer.ts";
@@ -98,7 +98,7 @@ function costs({ suites }: Run, facts: Facts): readonly Block[] {
   const kinds = ["Rules alone", "Light threads", "Threads of the system"];
   return explained(
     [
-      `The costs of a commit add up. With no threads, locks or timers, Raft's rules alone run ${rounded(rules.mean)} times as fast in Go as in Python.`,
+      `The costs of a commit add up. With no threads, locks or timers, Raft's rules alone run ${roughly(rules)} times as fast in Go as in Python.`,
       `Go then adds ${added(go, 0)} for its goroutines, and Python ${added(python, 1)} for its threads, between which the operating system has to switch.`,
       `Go would pay ${added(go, 1)} for such threads, and Python pays ${added(python, 0)} for the light ones of asyncio.`,
     ],

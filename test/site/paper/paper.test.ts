@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { chartsOf, type Document } from "../../../site/document/document.ts";
 import { toMarkdown } from "../../../site/document/markdown.ts";
+import { garbageInWords } from "../../../site/paper/chapters/results-full-raft.ts";
 import { paperOf } from "../../../site/paper/paper.ts";
 import { readReferenceRun } from "../../../site/reference-run.ts";
 import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../../measure/results.ts";
@@ -152,6 +153,31 @@ describe("the paper", () => {
     expect(textOf(document)).toContain(
       "Ours is faster with 4,096 clients. etcd's is faster with 1 client. There is no winner with 256 clients.",
     );
+  });
+
+  it("counts the cases of the most common outcome, if they are many", async () => {
+    const against = (ours: number) => ({ "csp-event-loop": [ours], "etcd-raft": [2] });
+    const losses = {
+      "raft/throughput-1-clients": against(3),
+      "raft/commit-throughput-few": against(3),
+      "raft/commit-throughput": against(3),
+    };
+    expect(textOf(await paper(losses))).toContain("etcd's is faster in all 3 cases.");
+    expect(
+      textOf(await paper({ ...losses, "raft/throughput-4096-clients": against(1) })),
+    ).toContain("Ours is faster with 4,096 clients. etcd's is faster in the other 3 cases.");
+  });
+
+  it.each([
+    [2, true],
+    [1, false],
+  ])("puts a lead down to garbage only if more memory ends it: %i", async (tuned, isSaid) => {
+    const twins = (ours: number) => ({ "csp-event-loop": [ours], "threads-event-loop": [2] });
+    const { suites } = await resultsOf({
+      "raft/throughput-4096-clients": twins(1),
+      "raft/throughput-4096-clients-tuned-gc": twins(tuned),
+    });
+    expect(garbageInWords({ suites }) !== undefined).toBe(isSaid);
   });
 
   it("names the idiom's largest effect in its conclusion", async () => {
