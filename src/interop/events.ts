@@ -68,7 +68,8 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
 ): Source<A> {
   if (arguments.length > 3) warnOfExtra("fromEmitter", arguments[3]);
   return listen<A>("fromEmitter", name, options, (feed, take) => {
-    const { until } = options;
+    // An error ends the source anyway, and a second listener for it would pass for the program's own.
+    const until = options.until === "error" && name !== "error" ? undefined : options.until;
     const onEvent = (...args: unknown[]) => take(args as unknown as A);
     const onEnd = () => feed.end();
     emitter.on(name, onEvent);
@@ -76,8 +77,7 @@ export function fromEmitter<A extends readonly unknown[] = readonly unknown[]>(
       name === "error"
         ? null
         : listenForErrors(emitter, (error, isTaken) => feed.fail(error, isTaken));
-    // An error ends the source anyway, and a second listener for it would pass for the program's own.
-    if (until !== undefined && (until !== "error" || name === "error")) emitter.on(until, onEnd);
+    if (until !== undefined) emitter.on(until, onEnd);
     return () => {
       emitter.off(name, onEvent);
       stopErrors?.();

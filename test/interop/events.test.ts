@@ -3,7 +3,7 @@
 import { EventEmitter, getEventListeners } from "node:events";
 import { Readable } from "node:stream";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import {
   background,
   CapacityError,
@@ -144,6 +144,13 @@ describe("fromEmitter", () => {
     ]);
     await source.done;
     expect(emitter.eventNames()).toEqual([]);
+  });
+
+  it.each(["end", "error"])("removes only the listeners that it added, until %s", (until) => {
+    const emitter = new EventEmitter();
+    const [on, off] = [vi.spyOn(emitter, "on"), vi.spyOn(emitter, "off")];
+    fromEmitter(emitter, "line", { ...options, until }).stop();
+    expect(new Set(off.mock.calls)).toEqual(new Set(on.mock.calls));
   });
 
   it("delivers an event to a waiting receiver without a buffer", async () => {
