@@ -64,7 +64,7 @@ export function share(...ratios: readonly Ratio[]): string {
 }
 
 /** For example " (4.8 to 5.4 in 3 runs)"; empty for a single run. */
-export function inRuns(ratio: Ratio): string {
+function inRuns(ratio: Ratio): string {
   if (ratio.runs === undefined) return "";
   const range = rangeOf([ratio], (each) => each.toFixed(each < SMALL_DIFFERENCE ? 2 : 1));
   return ` (${range} in ${ratio.runs.length} runs)`;
