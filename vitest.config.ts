@@ -1,11 +1,13 @@
 // The test projects. Vitest runs them in alphabetical order:
 // - "examples" runs the examples in each of their languages.
 // - "isolated" is the default: each file has its own process.
+// - "loners" has single files of the other folders, which can neither share a process nor run compiled sources.
 // - "seeds" runs many seeds of the simulator, in files named .seeds.test.ts, and takes longer.
+// - "stores" is like "unisolated", for the Raft's store and transports.
 // - "threads" starts worker threads.
 // - "unisolated" has the tests that depend on no global state, so their files can share a process and its modules.
-// "seeds" and "threads" run compiled sources, in which calls between modules are faster. Tests can import the package
-// by its name, as the examples do.
+// "seeds", "stores", "threads", and in `npm test` also "isolated", run compiled sources, which load and run faster. Tests
+// can import the package by its name, as the examples do.
 
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
@@ -32,8 +34,22 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
 );
 
 const threads = "test/{parallel,threading/os,workers}/**/*.test.ts";
-const unisolated =
-  "test/{bench,measure,metrics,pipeline,raft/node,raft/rules,raft/simulation,repository,site,sync}/**/*.test.ts";
+const unisolated = [
+  "test/{bench,csp,measure,metrics,pipeline,repository,site,sync,time}/**/*.test.ts",
+  "test/raft/{node,rules,simulation,storage}/**/*.test.ts",
+  "test/threading/*.test.ts",
+];
+const stores = "test/raft/{kv,transport}/**/*.test.ts";
+/** Files that need a process of their own, and sources that vitest transforms: they mock modules, change globals or measure. */
+const loners = [
+  "test/csp/{bad-input,errors-at-exit,event-loop,thrown-values}.test.ts",
+  "test/raft/kv/{overload,real-clients.long,time-slices}.test.ts",
+  "test/raft/storage/{new-directory,platforms,slow-locker}.test.ts",
+  "test/runtime/{growth,misplaced,request-timers}.test.ts",
+  "test/testing/dropped-timers.test.ts",
+  "test/threading/{future-memory,identity}.test.ts",
+  "test/time/{fake-timers,sleep,system-clock}.test.ts",
+];
 const seeds = "test/{**/*.seeds,conformance/channels}.test.ts";
 /** Compiles the code that tests run in other processes and threads. */
 const globalSetup = ["test/compiled.ts"];
@@ -61,17 +77,32 @@ export default defineConfig(({ mode }) => ({
       {
         test: {
           name: "unisolated",
-          include: [unisolated],
-          exclude: [seeds],
+          include: unisolated,
+          exclude: [seeds, ...loners],
           isolate: false,
           globalSetup,
         },
       },
       {
+        // Many long tests need the sources' own paths.
+        plugins: mode === "quick" ? plugins : [],
         test: {
           name: "isolated",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/examples/**", unisolated, threads, seeds],
+          exclude: ["test/examples/**", ...unisolated, ...loners, stores, threads, seeds],
+          execArgv: mode === "quick" ? execArgv : [],
+          globalSetup,
+        },
+      },
+      { test: { name: "loners", include: loners, globalSetup } },
+      {
+        plugins,
+        test: {
+          name: "stores",
+          include: [stores],
+          exclude: [seeds, ...loners],
+          isolate: false,
+          execArgv,
           globalSetup,
         },
       },
