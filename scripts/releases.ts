@@ -11,24 +11,25 @@ import { Checkout, pack } from "./releases/checkout.ts";
 import { brokenTests, fileOf, suspectFiles } from "./releases/compare.ts";
 import { corrections, releases } from "./releases/corrections.ts";
 
-const help = `usage: npm run test:releases -- [--release COMMIT] [--package FILE] [FILTER ...]
+const help = `usage: npm run test:releases -- [--release COMMIT] [--package FILE] [--changed] [FILTER ...]
 
   --release COMMIT  one of ${releases.join(", ")}; by default the last
   --package FILE    a tarball to test; by default the work tree is packed
+  --changed         leaves out the library's quick tests that the work tree has unchanged; all are still compiled
   FILTER            runs only the test files whose path contains it
 `;
 
-const { release, tarball, filters } = await readArguments(
+const { release, tarball, changed, filters } = await readArguments(
   {
     name: "test:releases",
     help,
-    options: { release: "string", package: "string" },
+    options: { release: "string", package: "string", changed: "boolean" },
     positionals: true,
   },
-  ({ release: given = releases.at(-1) ?? "", package: file }, positionals) => {
+  ({ release: given = releases.at(-1) ?? "", package: file, changed }, positionals) => {
     const found = releases.find((each) => each.slice(0, 7) === given.slice(0, 7));
     if (found === undefined) throw new UsageError(`${given} is not a release`);
-    return { release: found, tarball: file, filters: positionals };
+    return { release: found, tarball: file, changed, filters: positionals };
   },
 );
 
@@ -45,7 +46,8 @@ const [checkout, current] = await Promise.all([
 ]);
 
 const isSelected = (file: string): boolean =>
-  filters.length === 0 || filters.some((part) => file.includes(part));
+  (filters.length === 0 || filters.some((part) => file.includes(part))) &&
+  !(changed && checkout.isRunByNpmTest(file));
 const listed = corrections.flatMap(({ tests }) => tests[release] ?? []);
 
 await checkout.install(current);

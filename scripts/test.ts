@@ -105,7 +105,9 @@ const longStages: readonly Stage[] = [
   {
     name: "releases",
     needs: "build",
-    run: eachWithin(vitestLimitMs, [["npm", "run", "test:releases", "--", "--package", tarball]]),
+    run: eachWithin(vitestLimitMs, [
+      ["npm", "run", "test:releases", "--", "--changed", "--package", tarball],
+    ]),
   },
   {
     name: "long-conformance",

@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { hasChanged } from "../../scripts/releases/changed.ts";
 import { brokenTests, suspectFiles } from "../../scripts/releases/compare.ts";
 import { INTERNAL, writeFacades } from "../../scripts/releases/facades.ts";
 import { folderWith } from "../temporary-folder.ts";
@@ -81,4 +82,28 @@ it("a test is broken if it passed with the release, and now fails or does not ru
     ["a.ts: vanishes", "it did not run"],
     ["b.ts: is not loaded", "no such export"],
   ]);
+});
+
+it.each([
+  ["test/a/door.test.ts", true],
+  ["test/a/helper.ts", true],
+  ["test/program.js", true],
+  ["test/unused.ts", false],
+  ["src/door.ts", false],
+])("a test has changed if %s has: %s", (edited, expected) => {
+  const files = {
+    "test/a/door.test.ts": 'import "./helper.ts"; import "../../src/door.ts";',
+    "test/a/helper.ts": 'import "./door.test.ts"; start("../program.js");',
+    "test/program.js": "",
+    "test/unused.ts": "",
+    "src/door.ts": "",
+  };
+  const current = folderWith({ ...files, [edited]: "edited" });
+  expect(hasChanged("test/a/door.test.ts", folderWith(files), current)).toBe(expected);
+});
+
+it("a test that was removed has changed", () => {
+  expect(hasChanged("test/a.test.ts", folderWith({ "test/a.test.ts": "" }), folderWith({}))).toBe(
+    true,
+  );
 });
