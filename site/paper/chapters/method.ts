@@ -28,8 +28,8 @@ export function method(results: ResultSet, figuresPage: string | undefined): rea
     paragraph(
       `In a round, each program gets a fresh process, ${cores}. They take turns of about 10 ms, so a busy moment of the ` +
         "machine slows all alike. Each result is checked. Figures and ratios are geometric means over the rounds, and a " +
-        `ratio has a 95 % confidence interval. ${runsInWords(results)}Another processor, another version or a little ` +
-        "tuning can move a ratio by more than that.",
+        `ratio has a 95 % confidence interval. ${runsInWords(results)}Another day, processor or version, or a little ` +
+        "tuning, can move a ratio by more than that.",
     ),
     paragraph(
       "To measure on your own machine, run `npm install && npm start` in a clone. " +
