@@ -86,7 +86,7 @@ export function garbageInWords({ suites }: Pick<Run, "suites">): string | undefi
   const usual = decided(suites, "raft/throughput-4096-clients", ...TWINS);
   const tuned = ratioIn(suites, "raft/throughput-4096-clients-tuned-gc", ...TWINS);
   if (usual?.verdict !== "better" || tuned === undefined || tuned.low > 1) return undefined;
-  return `The goroutines' lead with 4,096 clients comes from leaving less garbage: they reuse their reply channels, while a Future serves once. If the garbage collector has more memory, they reach ${share(tuned)}.`;
+  return `The goroutines' lead with 4,096 clients depends on the garbage collector: if that has more memory, they reach ${share(tuned)}. They probably leave less garbage, since they reuse their reply channels, while a Future serves once.`;
 }
 
 function againstRaft(facts: Facts): readonly Block[] {
