@@ -98,10 +98,17 @@ class ClusterRun {
     spawn(async function start() {
       await cluster.startAll();
     }, []);
-    for (const action of actions) {
+    // A paused page can switch a node off and on at one instant, so one goroutine does that, in order.
+    const switches = actions
+      .filter(({ kind }) => kind === "kill" || kind === "start")
+      .sort((one, other) => one.atMs - other.atMs);
+    const others = actions.filter((action) => !switches.includes(action));
+    for (const sequence of [switches, ...others.map((action) => [action])]) {
       spawn(async () => {
-        await pause(action.atMs);
-        await this.#act(cluster, action);
+        for (const action of sequence) {
+          await pause(Math.max(action.atMs - now(), 0));
+          await this.#act(cluster, action);
+        }
       }, []);
     }
     for (let ms = chunkMs; ; ms += chunkMs) {

@@ -60,6 +60,17 @@ describe("the two clusters", () => {
     },
   );
 
+  it.each(["go", "threads"] as const)(
+    "switch a node off and on at one instant in that order: %s",
+    async (twin) => {
+      for (let ms = 500; ms < 800; ms += 25) {
+        const chunks = await chunksOf(twin, `#11/${ms}w/${ms}k1/${ms}s1`, ms + 100);
+        const own = chunks.flatMap(({ moments }) => moments).filter(({ node }) => node === 1);
+        expect(own.at(-1)?.role, `at ${ms} ms`).toBe("follower");
+      }
+    },
+  );
+
   it("produce the events that the stories announce", async () => {
     const [, dies = "", twoLeaders = "", lost = "", member = ""] = STORIES.map(({ hash }) => hash);
     expect(await storyText(dies)).toMatch(
