@@ -8,6 +8,7 @@ export const releases: readonly string[] = [
   "98e291a",
   "f80b6e87",
   "701523bb",
+  "9fcb571a",
 ];
 
 export interface Correction {
