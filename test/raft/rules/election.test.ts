@@ -41,6 +41,15 @@ describe("section 5.1: terms and roles", () => {
     expect([raft.role, raft.term, raft.leader, raft.votedFor]).toEqual(["follower", 9, 2, null]);
   });
 
+  it("a candidate that has become a follower ignores late votes of the same term", () => {
+    const raft = startNode();
+    makeCandidate(raft);
+    receive(raft, appendFrom(2, 1, 1), startMs);
+    for (const from of [2, 3])
+      receive(raft, { kind: "voteReply", from, to: 1, term: 1, granted: true }, startMs);
+    expect([raft.role, raft.term, raft.leader]).toEqual(["follower", 1, 2]);
+  });
+
   it("a leader steps down if a reply has a later term", () => {
     const raft = startNode();
     makeLeader(raft);

@@ -17,6 +17,7 @@ import {
   electionTimeout,
   encodeConfiguration,
   enterJoint,
+  heartbeatTimeout,
   type MembershipChange,
   NotLeaderError,
   noConfiguration,
@@ -24,6 +25,7 @@ import {
   type Raft,
   RemovedError,
   receive,
+  transferLeadership,
 } from "../../../src/raft/rules/index.ts";
 import { SafetyViolation } from "../../../src/raft/simulation/invariants.ts";
 import { Cluster } from "./cluster.ts";
@@ -34,6 +36,7 @@ import {
   bytes,
   command,
   drain,
+  electionTimeoutMs,
   heartbeatFrom,
   logOf,
   makeCandidate,
@@ -275,6 +278,25 @@ describe("section 6 and thesis 4.3: joint consensus", () => {
     const joint = enterJoint(configurationOf([1, 2, 3]), replace23, "automatic");
     const raft = startNode({ entries: [configurationEntry(1, 1, joint)] });
     makeLeader(raft);
+    acceptAll(raft);
+    expect(inForce(raft)).toBe("voters 1 4 5");
+  });
+
+  it("a new leader leaves a committed joint configuration only after a commit in its own term", () => {
+    const joint = enterJoint(configurationOf([1, 2, 3]), replace23, "automatic");
+    const raft = startNode();
+    receive(
+      raft,
+      appendFrom(2, 1, 1, { entries: [configurationEntry(1, 1, joint)], commit: 1 }),
+      startMs,
+    );
+    drain(raft);
+    makeLeader(raft, startMs + electionTimeoutMs);
+    // Besides a commit, only an expired transfer makes a leader check its configuration.
+    transferLeadership(raft, 4, raft.nowMs);
+    heartbeatTimeout(raft, raft.nowMs + electionTimeoutMs);
+    expect([raft.role, raft.transfer, raft.commitIndex]).toEqual(["leader", null, 1]);
+    expect(inForce(raft)).toBe(describeConfiguration(joint));
     acceptAll(raft);
     expect(inForce(raft)).toBe("voters 1 4 5");
   });
