@@ -3,6 +3,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { exitStatusOf } from "../run-program.ts";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -10,7 +11,7 @@ function bench(name: string, ...args: string[]): Promise<{ status: number; text:
   const program = ["--import", "tsx", join("bench", "suites", name, "run.ts"), ...args];
   return new Promise((resolve) => {
     execFile(process.execPath, program, { cwd: root }, (error, stdout, stderr) => {
-      resolve({ status: Number(error?.code ?? 0), text: stdout + stderr });
+      resolve({ status: exitStatusOf(error), text: stdout + stderr });
     });
   });
 }

@@ -6,6 +6,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
 import { compiledRoot } from "../compiled.ts";
+import { exitStatusOf } from "../run-program.ts";
 
 /** The root of the repository. */
 export const root: string = join(import.meta.dirname, "../..");
@@ -21,8 +22,7 @@ export function runNode(args: readonly string[], env: NodeJS.ProcessEnv = {}): P
   return new Promise((resolve) => {
     const options = { cwd: root, env: { ...process.env, ...env } };
     execFile(process.execPath, args, options, (error, stdout, stderr) => {
-      const status = typeof error?.code === "number" ? error.code : Number(error !== null);
-      resolve({ status, stdout, stderr });
+      resolve({ status: exitStatusOf(error), stdout, stderr });
     });
   });
 }

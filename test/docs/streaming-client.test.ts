@@ -8,6 +8,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, expect, it, onTestFinished } from "vitest";
+import { exitStatusOf } from "../run-program.ts";
 import { programFolder, root, typeErrors, writeProgram } from "./programs.ts";
 
 const page = await readFile(join(root, "docs/services.md"), "utf8");
@@ -38,7 +39,7 @@ async function run(prompts: string[], answer: Answer, silenceMs = 60_000) {
         process.execPath,
         ["../client.js", ...prompts],
         { cwd, env },
-        (error, stdout, stderr) => resolve({ status: error?.code ?? 0, stdout, stderr }),
+        (error, stdout, stderr) => resolve({ status: exitStatusOf(error), stdout, stderr }),
       );
     },
   );
