@@ -9,7 +9,7 @@
 
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
-import { colour, PALETTE_CSS } from "./palette.ts";
+import { type ColourName, colour, PALETTE } from "./palette.ts";
 
 /** The widths of a chart that is drawn twice: for a column of text, and for a phone. */
 const WIDE = 680;
@@ -81,13 +81,30 @@ export function marked(chart: Chart, mark: string): Chart {
 /** A file is this much larger than its drawing, where the screen has room. */
 const ENLARGEMENT = 1.25;
 
-/** The drawing as a separate file, with the palette included. Markdown has one picture for all screens: that for a phone. */
-export function standalone({ svg, narrowSvg = svg }: Chart): string {
-  const style = `<style>${PALETTE_CSS}.chart{background:var(--paper);color:var(--ink)}</style>`;
-  const enlarged = (tag: string): string =>
-    tag.replace(
+/**
+ * The drawing as a separate file. Markdown has one picture for all screens: that for a phone.
+ *
+ * Inkscape and librsvg do not resolve CSS variables, so the light colours are plain attributes. Browsers override them in
+ * dark mode.
+ */
+export function standalone({ svg, narrowSvg = svg }: Pick<Chart, "svg" | "narrowSvg">): string {
+  const [tag = ""] = /^<svg(?:"[^"]*"|[^">])*>/.exec(narrowSvg) ?? [];
+  const root = tag
+    .replace(
       / (width|height)="([\d.]+)"/g,
       (_, name, px) => ` ${name}="${Math.round(px * ENLARGEMENT)}"`,
-    );
-  return `${narrowSvg.replace(/^<svg[^>]*>/, (tag) => enlarged(tag) + style)}\n`;
+    )
+    .replace(/>$/, ` color="${colour("ink")}">`);
+  const background = `<rect width="100%" height="100%" fill="${colour("paper")}" />`;
+  const darkRules = new Set<string>();
+  const painted = (root + background + narrowSvg.slice(tag.length)).replace(
+    / (fill|stroke|color)="var\(--(\w+)\)"/g,
+    (_, property: string, name: ColourName) => {
+      const { light, dark } = PALETTE[name];
+      darkRules.add(`[${property}="${light}"]{${property}:${dark}}`);
+      return ` ${property}="${light}"`;
+    },
+  );
+  const style = `<style>@media (prefers-color-scheme:dark){${[...darkRules].join("")}}</style>`;
+  return `${painted.replace(/<\/svg>$/, `${style}</svg>`)}\n`;
 }
