@@ -2,13 +2,14 @@
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gatherMaterial } from "../site/material.ts";
 import { paperOf } from "../site/paper/paper.ts";
 import { REFERENCE_RUN } from "../site/reference-run.ts";
-import { writeMarkdown } from "../site/report.ts";
+import { markdownFiles } from "../site/report.ts";
+import { reportPaths } from "../site/report-folder.ts";
 import { runCommand, runIfMain } from "../src/cli/command-line.ts";
 import type { Output } from "../src/measure/display.ts";
 import type { ResultSet } from "../src/measure/results.ts";
@@ -86,7 +87,13 @@ async function writePages(results: ResultSet): Promise<void> {
   ] as const)
     await writeFile(join(ROOT, path), rewrite(await readFile(join(ROOT, path), "utf8"), results));
   const paper = paperOf(await gatherMaterial(results), "benchmarks.md#reference-run");
-  await writeMarkdown(join(ROOT, "docs"), paper, libraryCharts(results));
+  const docs = join(ROOT, "docs");
+  for (const name of await readdir(join(docs, "charts"))) {
+    const chart = join(docs, "charts", name);
+    if (reportPaths(SUITES).includes(`charts/${name}`)) await rm(chart);
+  }
+  for (const [path, content] of markdownFiles(docs, paper, libraryCharts(results)))
+    await writeFile(join(docs, path), content);
 }
 
 await runIfMain(import.meta.url, (args, terminal) =>

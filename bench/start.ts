@@ -4,10 +4,11 @@
  * far written.
  */
 
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { reportFolder, reportPaths } from "../site/report-folder.ts";
 import { runCommand, runIfMain, UsageError, type Values } from "../src/cli/command-line.ts";
+import { openHistory, saveRun } from "../src/cli/run-history.ts";
 import { openFolder, RUN_OPTIONS, readRun } from "../src/cli/run-options.ts";
 import { type ComparisonRequest, runComparison } from "../src/measure/comparison.ts";
 import { Display, type Output } from "../src/measure/display.ts";
@@ -28,7 +29,8 @@ Takes at most four minutes. After Ctrl-C, the report has the results so far.
   --all        include every program and variant in each row, with no time limit
   --only       measure only these suites or rows, for example channels,raft/commit-latency
   --rounds     measure exactly this many rounds, with no time limit
-  --out        the folder of the report; "report" by default
+  --out        the folder of the report; "report" by default. Your own files in it are never overwritten,
+               and every run is kept in its "runs" subfolder
   --json       print the results as JSON to standard output, and everything else to standard error
   --help       show this help
 
@@ -62,7 +64,9 @@ function requestOf(values: Values<typeof OPTIONS>): Omit<ComparisonRequest, "sig
 
 async function run(values: Values<typeof OPTIONS>, output: Output): Promise<number> {
   const request = requestOf(values);
-  const folder = openFolder(values.out ?? "report");
+  const [report, paths] = [reportFolder(openFolder(values.out ?? "report")), reportPaths(SUITES)];
+  report.check(paths);
+  const folder = openHistory(report.path);
   const display = new Display(output, { effort: request.effort, json: values.json });
   const results = await runComparison(
     { ...request, signal: output.interrupted, headlinesOf },
@@ -70,11 +74,11 @@ async function run(values: Values<typeof OPTIONS>, output: Output): Promise<numb
     display,
   );
   // First of all, so that the figures survive an error in the report.
-  await writeFile(join(folder, "results.json"), `${JSON.stringify(results, null, 2)}\n`);
+  saveRun(folder, results);
   // Loaded only now, since the first answer would wait for them.
   const { gatherMaterial } = await import("../site/material.ts");
   const { IDIOMS_CAPTION, idiomsTable } = await import("../site/paper/small-raft.ts");
-  const { writeReport } = await import("../site/report.ts");
+  const { reportFiles } = await import("../site/report.ts");
   const table = idiomsTable(results);
   if (table.length > 0) {
     display.paragraph("== Language and idiom");
@@ -82,7 +86,8 @@ async function run(values: Values<typeof OPTIONS>, output: Output): Promise<numb
     display.paragraph(IDIOMS_CAPTION);
   }
   const status = display.conclude(results);
-  await writeReport(folder, await gatherMaterial(results));
+  const warn = (message: string): void => output.err(`Warning: ${message}\n`);
+  report.write(await reportFiles(folder, await gatherMaterial(results, warn)), paths, warn);
   display.block(`Report: ${pathToFileURL(join(folder, "paper.html")).href}`);
   return status;
 }

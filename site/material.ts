@@ -1,8 +1,10 @@
 /** The material of a report: benchmark results, code metrics, traces and sources. */
 
 import { join } from "node:path";
+import type { Warn } from "../src/cli/examples/catalogue.ts";
 import type { ResultSet } from "../src/measure/results.ts";
 import { allExamples, type Comparison, compare } from "../src/metrics/comparison.ts";
+import { SourceSyntaxError } from "../src/metrics/errors.ts";
 import { openMeasurer } from "../src/metrics/measure.ts";
 import { groupsUnder, twinGroups } from "../src/metrics/sources.ts";
 import { ROOT, readText } from "../src/tools/root.ts";
@@ -19,16 +21,32 @@ export interface Material {
   readonly failover: Trace;
   /** Reads a source file, by its path from the root of the repository. */
   readonly source: (path: string) => string;
+  /** The parent of the `examples` folder. */
+  readonly root: string;
+  /** Receives problems with edited examples. Without it they are errors, as they should be for published pages. */
+  readonly warn: Warn | undefined;
 }
 
 /** Collects the material for these results. */
-export async function gatherMaterial(results: ResultSet): Promise<Material> {
+export async function gatherMaterial(
+  results: ResultSet,
+  warn?: Warn,
+  root: string = ROOT,
+): Promise<Material> {
   const groups = [
-    ...groupsUnder([join(ROOT, "examples")]),
+    ...groupsUnder([join(root, "examples")]),
     ...twinGroups(join(ROOT, "src/raft/csp"), join(ROOT, "src/raft/threads")),
   ];
   const measurer = await openMeasurer();
-  const comparisons = await compare(groups, measurer);
+  const comparisons: Comparison[] = [];
+  for (const group of groups) {
+    try {
+      comparisons.push(...(await compare([group], measurer)));
+    } catch (error) {
+      if (warn === undefined || !(error instanceof SourceSyntaxError)) throw error;
+      warn(`${error.message}; its folder is left out of the code metrics`);
+    }
+  }
   const shared = await compare(
     groupsUnder([join(ROOT, "src/raft/rules"), join(ROOT, "src/raft/node")]),
     measurer,
@@ -41,6 +59,8 @@ export async function gatherMaterial(results: ResultSet): Promise<Material> {
       .flatMap(({ rows }) => rows)
       .reduce((sum, { totals }) => sum + totals.lines.source, 0),
     ...(await recordTraces()),
-    source: (path) => readText(join(ROOT, path)),
+    source: (path) => readText(join(path.startsWith("examples/") ? root : ROOT, path)),
+    root,
+    warn,
   };
 }

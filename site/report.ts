@@ -1,16 +1,11 @@
-/**
- * Writes the report of a run into a folder: the charts, the paper as HTML and Markdown, and the
- * examples that it links to. All of it works offline.
- *
- * Invariant: charts of an earlier run are removed.
- */
+/** The files of a run's report: the charts, the paper as HTML and Markdown, and the examples it links to. All work offline. */
 
-import { mkdir, rm, writeFile } from "node:fs/promises";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { readExamples } from "../src/cli/examples/catalogue.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { clustersScript, wholeStyle } from "./build/assets.ts";
+import type { Files } from "./build/output-folder.ts";
 import { type Chart, standalone } from "./charts/draw.ts";
 import { chartsOf, type Document } from "./document/document.ts";
 import { toMarkdown } from "./document/markdown.ts";
@@ -21,37 +16,40 @@ import type { Material } from "./material.ts";
 import { standalonePaper } from "./paper/page.ts";
 import { paperOf } from "./paper/paper.ts";
 
-export async function writeReport(folder: string, material: Material): Promise<void> {
+/** Links to the sources are relative to `folder`. */
+export async function reportFiles(folder: string, material: Material): Promise<Files> {
   const paper = paperOf(material);
-  await writeMarkdown(folder, paper);
   const script = await clustersScript(ROOT, material.source);
   const style = await wholeStyle(ROOT);
   const html = standalonePaper(paper, style, script);
-  await writeFile(join(folder, "paper.html"), html);
-  await writeLinkedExamples(folder, html, style);
+  return new Map([
+    ...markdownFiles(folder, paper),
+    ["paper.html", html],
+    ...linkedExamples(html, style, material),
+  ]);
 }
 
-/** Writes `paper.md`, and into `charts` its charts and those of other pages. */
-export async function writeMarkdown(
+/** Returns `paper.md`, its charts and those of other pages. */
+export function markdownFiles(
   folder: string,
   paper: Document,
   otherCharts: readonly Chart[] = [],
-): Promise<void> {
-  const chartFolder = join(folder, "charts");
-  await rm(chartFolder, { recursive: true, force: true });
-  await mkdir(chartFolder, { recursive: true });
-  for (const chart of [...chartsOf(paper), ...otherCharts])
-    await writeFile(join(chartFolder, `${chart.name}.svg`), standalone(chart));
-  const markdown = toMarkdown(paper, (name) => `charts/${name}.svg`);
-  await writeFile(join(folder, "paper.md"), linkedToSources(markdown, folder));
+): Files {
+  const pathOf = (name: string): string => `charts/${name}.svg`;
+  return new Map([
+    ...[...chartsOf(paper), ...otherCharts].map(
+      (chart) => [pathOf(chart.name), standalone(chart)] as const,
+    ),
+    ["paper.md", linkedToSources(toMarkdown(paper, pathOf), folder)],
+  ]);
 }
 
-/** Writes the page of each example that `html` links to. Its only way on leads back to the paper. */
-async function writeLinkedExamples(folder: string, html: string, style: string): Promise<void> {
-  await mkdir(join(folder, "examples"), { recursive: true });
-  for (const example of readExamples()) {
+/** Returns the page of each example that `html` links to. Its only link leads back to the paper. */
+function linkedExamples(html: string, style: string, { root, warn }: Material): Files {
+  const pages = new Map<string, string>();
+  for (const example of readExamples(root, warn)) {
     if (!html.includes(`href="examples/${example.folder}.html"`)) continue;
-    const steps = stepsOf(ROOT, example);
+    const steps = stepsOf(root, example, warn);
     const page = examplePage({
       example,
       steps,
@@ -62,11 +60,9 @@ async function writeLinkedExamples(folder: string, html: string, style: string):
     const body = page.body
       .replace(/<a href="index\.html">.*?<\/a>/, '<a href="../paper.html">The paper</a>')
       .replace(/<a href="\.\.\/playground[^"]*">.*?<\/a>/g, "");
-    await writeFile(
-      join(folder, page.file),
-      layout({ ...page, body, inlined: { style, script: "" } }),
-    );
+    pages.set(page.file, layout({ ...page, body, inlined: { style, script: "" } }));
   }
+  return pages;
 }
 
 /** In Markdown, the links to pages of the site lead to their sources in the clone. */

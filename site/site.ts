@@ -3,20 +3,24 @@
  * source changes. Exit status: 0, done; 1, typedoc failed; 2, invalid arguments.
  */
 
-import { relative, resolve } from "node:path";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join, relative } from "node:path";
 import process from "node:process";
 import { runCommand, runIfMain, type Values, wholeNumber } from "../src/cli/command-line.ts";
+import { openFolder } from "../src/cli/run-options.ts";
 import type { Terminal } from "../src/cli/terminal.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { buildApi } from "./api/build.ts";
 import { buildSite } from "./build/build.ts";
+import { publishSite } from "./build/publish.ts";
 import { serveSite } from "./build/server.ts";
 
 const HELP = `usage: npm run site -- [--out FOLDER] [--no-api] [--serve [--port N]]
 
 Builds the pages of goroutine-kit into one folder, which works from any static server and from a file.
 
-  --out     the folder, "site/dist" by default
+  --out     the folder, "site/dist" by default; your own files in it are never overwritten
   --no-api  leaves out the documentation of the API, which takes longer than all the rest
   --serve   shows the pages until Ctrl-C, and builds them anew, but for the API, when a source changes
   --port    the port to show them at; any free one by default
@@ -36,18 +40,24 @@ export function site(args: readonly string[], output: Output): Promise<number> {
 
 async function build(request: Values<typeof options>, output: Output): Promise<number> {
   const port = wholeNumber("--port", request.port ?? "0", 0, 65_535);
-  const folder = resolve(request.out ?? "site/dist");
+  const folder = openFolder(request.out ?? "site/dist");
   const begun = performance.now();
-  const pages = await buildSite(ROOT, folder);
-  if (!request["no-api"] && !(await buildApi(ROOT, folder))) {
-    output.err(
-      "site: typedoc could not write the documentation of the API; --no-api leaves it out\n",
-    );
-    return 1;
+  const built = await mkdtemp(join(tmpdir(), "goroutine-kit-site-"));
+  try {
+    const pages = await buildSite(ROOT, built);
+    if (!request["no-api"] && !(await buildApi(ROOT, built))) {
+      output.err(
+        "site: typedoc could not write the documentation of the API; --no-api leaves it out\n",
+      );
+      return 1;
+    }
+    publishSite(built, folder, (message) => output.err(`site: ${message}\n`));
+    const seconds = ((performance.now() - begun) / 1000).toFixed(1);
+    const here = relative(process.cwd(), folder);
+    output.out(`${pages.length} pages in ${here}, built in ${seconds} s\n`);
+  } finally {
+    await rm(built, { recursive: true, force: true });
   }
-  const seconds = ((performance.now() - begun) / 1000).toFixed(1);
-  const here = relative(process.cwd(), folder);
-  output.out(`${pages.length} pages in ${here}, built in ${seconds} s\n`);
   if (request.serve) await serveSite(ROOT, folder, port, output);
   return 0;
 }

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { barsChart } from "../../site/charts/bars.ts";
 import type { Chart } from "../../site/charts/draw.ts";
-import { LIBRARY_SUITES } from "../../site/paper/chapters/appendix.ts";
+import { LIBRARY_SUITES } from "../../site/report-folder.ts";
 import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
 import { LEAST_ROUNDS } from "../../src/measure/rounds.ts";
 import { inverseOf } from "../../src/measure/statistics.ts";

@@ -9,7 +9,12 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Example, type LanguageName, type Program } from "../../src/cli/examples/catalogue.ts";
+import {
+  type Example,
+  type LanguageName,
+  type Program,
+  type Warn,
+} from "../../src/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
 
 export interface Step {
@@ -30,10 +35,23 @@ interface Written {
   readonly starts: ReadonlyMap<string, string>;
 }
 
-/** The steps of an example, or its whole programs as one step if it has no `steps.txt`. */
-export function stepsOf(root: string, example: Example): readonly Step[] {
+/**
+ * The steps of an example, or its whole programs as one step if it has no `steps.txt`.
+ *
+ * @throws {StepError} if a program no longer matches its steps. With `warn`, the whole programs are returned instead.
+ */
+export function stepsOf(root: string, example: Example, warn?: Warn): readonly Step[] {
   const file = join(root, "examples", example.folder, "steps.txt");
-  const written = existsSync(file) ? readSteps(readText(file)) : [];
+  try {
+    return split(example, existsSync(file) ? readSteps(readText(file)) : []);
+  } catch (error) {
+    if (warn === undefined || !(error instanceof StepError)) throw error;
+    warn(`${error.message}; its page shows the whole file`);
+    return split(example, []);
+  }
+}
+
+function split(example: Example, written: readonly Written[]): readonly Step[] {
   const parts = example.programs.map((program) => ({
     name: program.language.name,
     code: partsOf(example, program, written),

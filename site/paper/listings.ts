@@ -17,7 +17,10 @@ class ExcerptError extends Error {
 
 const LANGUAGES: Readonly<Record<string, Language>> = { ts: "typescript", go: "go", py: "python" };
 
-/** The lines from the one that contains `from` up to, but not including, the one that contains `until`, or else to the end. */
+/**
+ * The lines from the one that contains `from` up to, but not including, the one that contains `until`, or else to the end.
+ * If an edit has removed either text and the material accepts warnings, the listing is the whole file.
+ */
 export function linesListing(
   material: Material,
   path: string,
@@ -25,16 +28,32 @@ export function linesListing(
   from: string,
   until?: string,
 ): Listing {
-  const text = material.source(path);
+  const language = LANGUAGES[path.replace(/^.*\./, "")] ?? "text";
+  const text = sourceOrEmpty(material, path);
   const start = text.indexOf(from);
-  if (start === -1) throw new ExcerptError(path, from);
   const end = until === undefined ? text.length : text.indexOf(until, start + from.length);
-  if (end === -1) throw new ExcerptError(path, until as string);
+  if (start === -1 || end === -1) {
+    const missing = start === -1 ? from : (until as string);
+    if (material.warn === undefined) throw new ExcerptError(path, missing);
+    material.warn(
+      `${path} no longer contains ${JSON.stringify(missing)}; the paper shows the whole file`,
+    );
+    return { title, language, source: text };
+  }
   const lines = text.slice(lineStart(text, start), lineStart(text, end)).trimEnd().split("\n");
   const indents = lines.filter((line) => line.trim() !== "").map((line) => /^\s*/.exec(line)?.[0]);
   const least = Math.min(...indents.map((indent) => indent?.length ?? 0));
   const source = lines.map((line) => line.slice(least)).join("\n");
-  return { title, language: LANGUAGES[path.replace(/^.*\./, "")] ?? "text", source };
+  return { title, language, source };
+}
+
+function sourceOrEmpty({ source }: Material, path: string): string {
+  try {
+    return source(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
+    throw error;
+  }
 }
 
 function lineStart(text: string, at: number): number {

@@ -4,7 +4,6 @@
  */
 
 import { existsSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { namesOf, runComparison } from "../measure/comparison.ts";
@@ -14,7 +13,8 @@ import { twinsSuite } from "../measure/raft/suite.ts";
 import { twinsInWords } from "../measure/raft/twins.ts";
 import { ROOT } from "../tools/root.ts";
 import { runCommand, type Values, wholeNumber } from "./command-line.ts";
-import { openFolder, RUN_OPTIONS, readRun } from "./run-options.ts";
+import { openHistory, saveRun } from "./run-history.ts";
+import { RUN_OPTIONS, readRun } from "./run-options.ts";
 
 const MAX_NODES = 101;
 const MAX_CLIENTS = 10_000;
@@ -65,7 +65,7 @@ async function run(
   const start = isBeyond ? await startOfClone() : null;
   if (start !== null) return start(args, output);
   const request = readRun(values, suites);
-  const folder = values.out === undefined ? null : openFolder(values.out);
+  const folder = values.out === undefined ? null : openHistory(values.out);
   const display = new Display(output, { effort: request.effort, json: values.json });
   const results = await runComparison(
     {
@@ -80,8 +80,7 @@ async function run(
     display,
   );
   const status = display.conclude(results);
-  if (folder !== null)
-    await writeFile(join(folder, "results.json"), `${JSON.stringify(results, null, 2)}\n`);
+  if (folder !== null) saveRun(folder, results);
   return status;
 }
 

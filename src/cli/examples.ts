@@ -54,7 +54,8 @@ const command = {
 /** Runs the command and returns its exit status. Rejects only because of a bug in this package. */
 export function examples(args: readonly string[], output: Output): Promise<number> {
   return runCommand(command, args, output, (values, positionals) => {
-    const request = requestOf(values, positionals, readExamples());
+    const all = readExamples(ROOT, (message) => output.err(`examples: warning: ${message}\n`));
+    const request = requestOf(values, positionals, all);
     if (request.kind === "show") return show(request, output);
     const listed = request.examples;
     output.out(request.json ? json(listed.map(summary)) : renderList(listed, output));
@@ -121,8 +122,14 @@ function languagesOf(list: string | undefined): LanguageName[] {
 async function show(request: Show, output: Output): Promise<number> {
   const { example, languages, part } = request;
   const programs = example.programs.filter(({ language }) => languages.includes(language.name));
-  const runs: ProgramRun[] =
-    part === "source" ? programs.map((program) => ({ program })) : await runAll(example, programs);
+  const sources: ProgramRun[] = programs.map((program) => ({ program }));
+  const showSourcesAndThrow = (error: unknown): never => {
+    if (part === "all" && !request.json)
+      output.out(renderExample(example, sources, "source", output));
+    throw error;
+  };
+  const runs =
+    part === "source" ? sources : await runAll(example, programs).catch(showSourcesAndThrow);
   if (request.json) {
     output.out(json({ ...summary(example), programs: runs.map((run) => detail(run, part)) }));
   } else output.out(renderExample(example, runs, part, output));

@@ -15,16 +15,8 @@ import {
   paragraph,
   table,
 } from "../../document/document.ts";
+import { LIBRARY_SUITES } from "../../report-folder.ts";
 import type { Facts } from "../facts.ts";
-
-/** The suites that measure the library, and not a Raft. */
-export const LIBRARY_SUITES: readonly string[] = [
-  "channels",
-  "parallel",
-  "threading",
-  "everyday",
-  "weight",
-];
 
 export function appendix(facts: Facts): readonly Block[] {
   const drawn = facts.suites

@@ -52,7 +52,9 @@ export function codeResults(material: Material, facts: Facts): readonly Block[] 
       ...explained(
         [
           "Cognitive complexity counts each branch, and nested branches more, but a whole select only once. Cyclomatic complexity counts every case and every function.",
-          `The small Rafts follow the same rules, and score ${Math.min(...cognitive)} to ${Math.max(...cognitive)} by the first.`,
+          cognitive.length === 0
+            ? undefined
+            : `The small Rafts follow the same rules, and have a cognitive complexity of ${Math.min(...cognitive)} to ${Math.max(...cognitive)}.`,
         ],
         [
           tableOf("Lower is simpler.", {

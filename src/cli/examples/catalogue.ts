@@ -4,7 +4,7 @@
  * Invariants:
  * - The examples are in the folder `examples` at the root of the repository or of the installed package.
  * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and their output:
- *   `<source>.out` if a source has its own, otherwise `name.out`. A missing file is an error.
+ *   `<source>.out` if a source has its own, otherwise `name.out`.
  * - `chapters.json` lists them in reading order; those not in the list come last.
  */
 
@@ -67,23 +67,35 @@ export class ExampleIncompleteError extends Error {
   }
 }
 
+/** Receives a problem that does not stop the command. */
+export type Warn = (message: string) => void;
+
+/** Throws or reports a problem with a file or folder in `examples`. */
+type Complain = (name: string, what: string) => void;
+
 /**
- * Returns all examples below `root`, in reading order.
+ * Returns all examples below `root`, in reading order. With `warn`, an incomplete example is reported and returned with
+ * the files that it has.
  *
- * @throws {ExampleIncompleteError} if a file of an example is missing or incomplete.
+ * @throws {ExampleIncompleteError} if a file of an example is missing or incomplete, and there is no `warn`.
  */
-export function readExamples(root: string = ROOT): Example[] {
+export function readExamples(root: string = ROOT, warn?: Warn): Example[] {
+  const complain: Complain = (name, what) => {
+    const error = new ExampleIncompleteError(name, what);
+    if (warn === undefined) throw error;
+    warn(error.message);
+  };
   const home = join(root, "examples");
   const folders = readdirSync(home, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && /^\d\d-/.test(entry.name))
     .map(({ name }) => name)
     .sort();
-  const chapters = readChapters(home);
+  const chapters = readChapters(home, complain);
   const placed = chapters.flatMap((chapter) => chapter.examples);
   const others = folders.filter((folder) => !placed.includes(folder));
   const last = { title: chapters.length === 0 ? "" : "More", examples: others };
   return [...chapters, last].flatMap(({ title, examples }) =>
-    examples.map((folder) => readExample(home, folder, title)),
+    examples.flatMap((folder) => readExample(home, folder, title, complain) ?? []),
   );
 }
 
@@ -92,24 +104,47 @@ interface Chapter {
   readonly examples: readonly string[];
 }
 
-function readChapters(home: string): readonly Chapter[] {
+function readChapters(home: string, complain: Complain): readonly Chapter[] {
   const file = join(home, "chapters.json");
   if (!existsSync(file)) return [];
-  return JSON.parse(readFileSync(file, "utf8")) as readonly Chapter[];
+  try {
+    const chapters = JSON.parse(readFileSync(file, "utf8")) as readonly Chapter[];
+    return chapters.map(({ title, examples }) => ({ title, examples: examples.map(String) }));
+  } catch (error) {
+    complain("chapters.json", `is not a list of chapters: ${(error as Error).message}`);
+    return [];
+  }
 }
 
-function readExample(home: string, folder: string, chapter: string): Example {
+/** Returns undefined if the folder has none of the four programs. */
+function readExample(
+  home: string,
+  folder: string,
+  chapter: string,
+  complain: Complain,
+): Example | undefined {
   const [number, name] = [folder.slice(0, 2), folder.slice(3)];
-  const read = (...files: readonly string[]): string => {
+  const missing: string[] = [];
+  const read = (...files: readonly string[]): string | undefined => {
     const found = files.find((file) => existsSync(join(home, folder, file)));
-    if (found !== undefined) return readText(join(home, folder, found));
-    throw new ExampleIncompleteError(folder, `has no ${files.join(" and no ")}`);
+    if (found === undefined) missing.push(files.join(" and no "));
+    return found && readText(join(home, folder, found));
   };
-  const programs = LANGUAGES.map((language) => {
+  const programs = LANGUAGES.flatMap((language) => {
     const file = `${name}${language.ending}`;
-    return { language, file, source: read(file), recorded: read(`${file}.out`, `${name}.out`) };
+    const source = read(file);
+    return source === undefined
+      ? []
+      : { language, file, source, recorded: read(`${file}.out`, `${name}.out`) ?? "" };
   });
-  return { number, name, folder, chapter, ...readReadme(folder, read("README.md")), programs };
+  const readme = read("README.md");
+  if (missing.length > 0) complain(folder, `has no ${missing.join(", no ")}`);
+  if (programs.length === 0) return undefined;
+  const description = readReadme(readme ?? "");
+  if (description === undefined && readme !== undefined)
+    complain(folder, "README.md needs a heading and a sentence that says what the example shows");
+  const untitled = { title: name, shows: "", paper: undefined, notes: [] };
+  return { number, name, folder, chapter, ...(description ?? untitled), programs };
 }
 
 type Description = Pick<Example, "title" | "shows" | "paper" | "notes">;
@@ -118,18 +153,13 @@ type Description = Pick<Example, "title" | "shows" | "paper" | "notes">;
  * Parses a README: a heading, what the example shows, `Paper: section` if it belongs to one, and any number
  * of notes. Its table of files and the targets of its links serve only readers of the folder, and are left out.
  */
-function readReadme(folder: string, text: string): Description {
+function readReadme(text: string): Description | undefined {
   const [heading = "", shows, ...rest] = text
     .trim()
     .split(/\n{2,}/)
     .filter((paragraph) => !paragraph.startsWith("|"))
     .map((paragraph) => paragraph.replace(/\n */g, " ").replace(/\[([^\]]*)\]\([^)]*\)/g, "$1"));
-  if (!heading.startsWith("# ") || shows === undefined) {
-    throw new ExampleIncompleteError(
-      folder,
-      "README.md needs a heading and a sentence that says what the example shows",
-    );
-  }
+  if (!heading.startsWith("# ") || shows === undefined) return undefined;
   const isPaper = (paragraph: string) => paragraph.startsWith("Paper: ");
   return {
     title: heading.slice(2),

@@ -1,0 +1,59 @@
+/** The files that a report may contain. They are known in advance, so a conflict is found before anything is measured. */
+
+import { OutputFolder } from "./build/output-folder.ts";
+
+/** The paper's own charts. Its appendix adds one for each benchmark of the library. */
+const CHARTS = [
+  "complexity-cognitive",
+  "cores-computation",
+  "cores-raft",
+  "raft-clients",
+  "raft-conditions",
+  "raft-etcd",
+  "raft-nodes",
+  "raft-store",
+  "small-raft",
+  "timeline-election",
+  "timeline-failover",
+];
+
+/** The examples that the paper links to. */
+const EXAMPLES = ["01-goroutine", "07-election", "26-replicated-status", "27-raft"];
+
+/** The suites that measure the library, and not a Raft. */
+export const LIBRARY_SUITES: readonly string[] = [
+  "channels",
+  "parallel",
+  "threading",
+  "everyday",
+  "weight",
+];
+
+/** Returns the paths that a report on these suites may write. */
+export function reportPaths(
+  suites: readonly { readonly name: string; readonly rows: readonly string[] }[],
+): readonly string[] {
+  const appendix = suites
+    .filter(({ name }) => LIBRARY_SUITES.includes(name))
+    .flatMap(({ name, rows }) => rows.map((row) => `${name}-${row}`));
+  return [
+    "paper.md",
+    "paper.html",
+    ...EXAMPLES.map((name) => `examples/${name}.html`),
+    ...[...CHARTS, ...appendix].map((name) => `charts/${name}.svg`),
+  ];
+}
+
+export function reportFolder(path: string): OutputFolder {
+  return new OutputFolder(path, isGenerated);
+}
+
+/** Reports whether a file of a report has the marks of its generator. */
+function isGenerated(path: string, text: string): boolean {
+  if (path.endsWith(".svg")) return /^<svg[^>]* class="chart"/.test(text);
+  if (path.startsWith("examples/")) return text.includes(" · goroutine-kit</title>");
+  return (
+    /^## How it was measured$|<h2 id="how-it-was-measured">/m.test(text) &&
+    text.includes("goroutine-kit")
+  );
+}

@@ -1,0 +1,88 @@
+// The files of a report, built from examples that a student has edited.
+
+import { spawnSync } from "node:child_process";
+import { cpSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { SUITES } from "../../bench/suites.ts";
+import { PALETTE } from "../../site/charts/palette.ts";
+import { gatherMaterial } from "../../site/material.ts";
+import { readReferenceRun } from "../../site/reference-run.ts";
+import { reportFiles } from "../../site/report.ts";
+import { reportPaths } from "../../site/report-folder.ts";
+import { readExamples } from "../../src/cli/examples/catalogue.ts";
+import { ROOT } from "../../src/tools/root.ts";
+import { createFolder } from "../temporary-folder.ts";
+
+const root = createFolder({
+  "examples/01-goroutine/goroutine.go": "package main\n\nfunc rewritten() {}\n",
+  "examples/07-election/README.md": "my notes",
+  "examples/27-raft/raft.ts": "class Unfinished {{",
+  "examples/99-mine/mine.ts": "console.log(1);\n",
+  "examples/chapters.json": "[{",
+});
+afterAll(() => rmSync(root, { recursive: true }));
+for (const folder of ["01-goroutine", "07-election", "26-replicated-status", "27-raft"])
+  cpSync(join(ROOT, "examples", folder), join(root, "examples", folder), {
+    recursive: true,
+    force: false,
+  });
+rmSync(join(root, "examples/07-election/election.py"));
+
+const warnings: string[] = [];
+const files = await reportFiles(
+  root,
+  await gatherMaterial(readReferenceRun(), (text) => warnings.push(text), root),
+);
+
+it.each([
+  /goroutine\.go no longer contains .* whole file/,
+  /goroutine\.go has no .* whole file/,
+  /raft\.ts:1:\d+: invalid/,
+  /07-election: README\.md needs a heading/,
+  /07-election: has no election\.py/,
+  /99-mine: has no /,
+  /chapters\.json: is not a list/,
+])("warns: %s", (warning) => {
+  expect(warnings).toContainEqual(expect.stringMatching(warning));
+});
+
+it("shows an edited file whole", () => {
+  expect(files.get("paper.md")).toContain("package main\n\nfunc rewritten() {}");
+  expect(files.get("paper.md")).not.toMatch(/NaN|Infinity/);
+  expect(files.get("examples/01-goroutine.html")).toContain("rewritten");
+  expect(files.get("examples/27-raft.html")).toContain("Unfinished");
+});
+
+it("lists an unfinished example with the program that it has", () => {
+  expect(readExamples(root, () => {}).at(-1)).toMatchObject({
+    title: "mine",
+    programs: [{ file: "mine.ts" }],
+  });
+});
+
+it("has only files that are checked before the run", () => {
+  expect(reportPaths(SUITES)).toEqual(expect.arrayContaining([...files.keys()]));
+});
+
+it("has no CSS variable in a chart", () => {
+  const charts = [...files].filter(([path]) => path.endsWith(".svg"));
+  expect(charts.length).toBeGreaterThan(20);
+  for (const [path, svg] of charts) expect(svg, path).not.toContain("var(");
+});
+
+it.skipIf(spawnSync("rsvg-convert", ["--version"]).status !== 0)(
+  "has bars that librsvg paints",
+  () => {
+    const input = files.get("charts/small-raft.svg");
+    const { stdout } = spawnSync("rsvg-convert", ["--format", "svg"], { input, encoding: "utf8" });
+    const hex = (percent: string) =>
+      Math.round(2.55 * Number.parseFloat(percent))
+        .toString(16)
+        .padStart(2, "0");
+    const strokes = [...stdout.matchAll(/stroke(?::|=")rgb\((.*?)\)/g)].map(
+      ([, rgb = ""]) => `#${rgb.split(",").map(hex).join("")}`,
+    );
+    expect(strokes).toEqual(expect.arrayContaining([PALETTE.go.light, PALETTE.threads.light]));
+  },
+);
