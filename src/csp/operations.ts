@@ -97,6 +97,18 @@ function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
  * console.log(event.case); // => busy
  * ```
  */
+export function send<T, V extends T = T>(
+  ch: SendChan<T> | Nil,
+  value: V,
+  cancel?: Cancel,
+): SendCase;
+// `_V` keeps the type parameters identical, so that a function declared as `typeof send` gets its parameter types.
+/** @deprecated The value does not match the channel's element type. Fix the value, or widen the channel's type. */
+export function send<T, _V extends T = T>(
+  ch: SendChan<T> | Nil,
+  value: T,
+  cancel?: Cancel,
+): SendCase;
 export function send<T>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase {
   return cancel === undefined && ch instanceof Channel
     ? (new Send(ch, value) as unknown as SendCase)

@@ -49,6 +49,21 @@ const snippets = [
     codes: ["typescript(await-thenable)"],
   },
   {
+    mistake: "an await of a channel",
+    body: "await after(1000); await background().done();",
+    codes: ["typescript(await-thenable)", "typescript(await-thenable)"],
+  },
+  {
+    mistake: "a send case with a value of the wrong type",
+    body: `await select([send(chan<"on" | "off">(), "of"), send(ch, ch.tryRecv())]);`,
+    codes: ["typescript(no-deprecated)", "typescript(no-deprecated)"],
+  },
+  {
+    mistake: "nothing for send cases with values of the right type",
+    body: `await select([send(chan<{ is: "on" | "off" }>(), { is: "on" }), send<number>(ch, 1), send(null, 1), send(chan<void>(), undefined), send(ch, JSON.parse("1"))]);`,
+    codes: [],
+  },
+  {
     mistake: "a promise used as a condition",
     body: "if (ch.recv()) return;",
     codes: ["typescript(no-misused-promises)"],
@@ -71,16 +86,18 @@ beforeAll(() => {
   };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(settings));
   snippets.forEach(({ body }, index) => {
-    const text = `import { chan, Mutex, recv, select } from ${JSON.stringify(join(root, "src/index.ts"))};
+    const text = `import { after, background, chan, Mutex, recv, select, send } from ${JSON.stringify(join(root, "src/index.ts"))};
 const ch = chan<number>();
 export async function snippet(): Promise<void> { ${body} }
-void [Mutex, recv, select];
+void [after, background, Mutex, recv, select];
 `;
     writeFileSync(fileOf(index), text);
   });
   const config = join(root, ".oxlintrc.json");
   const bin = join(root, "node_modules/oxlint/bin/oxlint");
-  const run = spawnSync(process.execPath, [bin, "--format", "json", "-c", config, folder], {
+  // The manual recommends this rule. The repository itself has to use its deprecated names.
+  const rules = ["-c", config, "--deny", "typescript/no-deprecated"];
+  const run = spawnSync(process.execPath, [bin, "--format", "json", ...rules, folder], {
     cwd: folder,
     encoding: "utf8",
   });
