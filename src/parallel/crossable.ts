@@ -34,4 +34,13 @@ registerSentinel("Canceled", Canceled, restore);
 registerSentinel("DeadlineExceeded", DeadlineExceeded, restore);
 
 // A copy of these would not work.
-registerThreadLocal(Channel, Cond, Mutex, Once, RWMutex, Semaphore, WaitGroup, Ticker, Timer);
+const useShared = (name: string) => `use ${name} from "goroutine-kit/parallel" instead`;
+registerThreadLocal(Channel, useShared("sharedChan"));
+registerThreadLocal(Cond, useShared("SharedCond"));
+registerThreadLocal(Mutex, useShared("SharedMutex"));
+registerThreadLocal(Once, useShared("SharedOnce"));
+registerThreadLocal(RWMutex, useShared("SharedRWMutex"));
+registerThreadLocal(Semaphore, useShared("SharedSemaphore"));
+registerThreadLocal(WaitGroup, useShared("SharedWaitGroup"));
+registerThreadLocal(Ticker, "create it on the thread that uses it");
+registerThreadLocal(Timer, "create it on the thread that uses it");

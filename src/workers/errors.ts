@@ -60,10 +60,8 @@ export class CannotCrossError extends TypeError {
   override readonly name = "CannotCrossError";
   /** The path of the value in what was sent. */
   readonly path: string;
-  constructor(path: string, value: unknown) {
-    super(
-      `${path} is ${describe(value)}, which cannot cross to another thread: send only what structured clone can copy`,
-    );
+  constructor(path: string, value: unknown, advice = "send only what structured clone can copy") {
+    super(`${path} is ${describe(value)}, which cannot cross to another thread: ${advice}`);
     this.path = path;
   }
 }

@@ -22,9 +22,16 @@ const copiedByValue: readonly Class[] = [
   ...[Number, String, Boolean, BigInt as unknown as Class],
 ];
 
-/** Registers classes whose instances cannot leave their thread. */
-export function registerThreadLocal(...classes: readonly Class[]): void {
-  threadLocalClasses.push(...classes);
+const adviceByClass = new Map<Class, string>();
+
+/** Registers a class whose instances cannot leave their thread. `advice` tells the user what to do instead. */
+export function registerThreadLocal(local: Class, advice: string): void {
+  threadLocalClasses.push(local);
+  adviceByClass.set(local, advice);
+}
+
+function adviceFor(value: object): string | undefined {
+  return [...adviceByClass].find(([local]) => value instanceof local)?.[1];
 }
 
 /** Reports whether `value` is an instance of a class whose instances cannot leave their thread. */
@@ -57,7 +64,7 @@ class Search {
     if (typeof value !== "object" || value === null || this.#visited.has(value)) return;
     this.#visited.add(value);
     if (this.#crosses(value)) return;
-    if (isThreadLocal(value)) throw new CannotCrossError(path, value);
+    if (isThreadLocal(value)) throw new CannotCrossError(path, value, adviceFor(value));
     if (value instanceof Map) this.#map(path, value);
     else if (value instanceof Set) this.#set(path, value);
     else if (value instanceof Error) this.walk(`${path}.cause`, value.cause);
