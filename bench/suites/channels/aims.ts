@@ -34,6 +34,8 @@ export const RATIO_AIMS: Readonly<Partial<Record<WorkloadName, Aims>>> = {
   "stream-128": inOrder(1.3, 0.65, 3.5, 0.55),
   "select-2": inOrder(0.7, 0.5, 1.1, 0.8),
   "select-16": inOrder(0.15, 0.12, 0.25, 0.2),
+  "for-select-2": { "ours-async": 1.3 },
+  "for-select-15": { "ours-async": 0.9 },
   spawn: { "ours-generator": 0.25, "ours-async": 0.2 },
   sieve: inOrder(0.65, 0.52, 2.4, 1.8),
   mutex: inOrder(2.5, 0.7, 11, 0.65),

@@ -79,6 +79,8 @@ export function tsChanPeer(safety: Safety): Peer {
     "ping-pong-context": cannot("ts-chan has no contexts"),
     "ping-pong-signal": (size: number) => pingPongUnder(new AbortController().signal, size, safety),
     request: (size: number) => request(size, safety),
+    "for-select-2": (size: number) => forSelect(2, size, safety),
+    "for-select-15": (size: number) => forSelect(15, size, safety),
     "spawn-100": cannot("ts-chan has no goroutines"),
   };
   return { ...peer, uses };
@@ -96,6 +98,24 @@ async function pingPongUnder(signal: AbortSignal, size: number, safety: Safety):
     sum += (await pong.recv(signal)).value;
   }
   await echoing;
+  return sum;
+}
+
+async function forSelect(width: number, size: number, safety: Safety): Promise<number> {
+  const channels = Array.from({ length: width }, () => makeChan(1, safety));
+  const requests = channels[width >> 1] as Chan;
+  const replies = makeChan(1, safety);
+  const select = makeSelect(channels, safety);
+  const serve = async (): Promise<void> => {
+    for (let i = 0; i < size; i++) replies.trySend(selected(select, await select.wait()));
+  };
+  const serving = serve();
+  let sum = 0;
+  for (let i = 0; i < size; i++) {
+    requests.trySend(i);
+    sum += (await replies.recv()).value;
+  }
+  await serving;
   return sum;
 }
 

@@ -114,6 +114,16 @@ export const WORKLOADS = {
     "select over 16, one sender",
     "a select receives a number from one of 16 channels that one sender visits in turn",
   ),
+  "for-select-2": workload(
+    "use",
+    "for-select loop, 2 cases",
+    "a request wakes a server that blocks in a select over 2 channels, and the reply comes back",
+  ),
+  "for-select-15": workload(
+    "use",
+    "for-select loop, 15 cases",
+    "a request wakes a server that blocks in a select over 15 channels, and the reply comes back",
+  ),
   // The size is fixed, since the cost of a goroutine in Go grows with the number alive.
   spawn: workload(
     "speed",

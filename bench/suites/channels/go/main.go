@@ -41,6 +41,8 @@ var workloads = []workload{
 	{name: "select-16", operations: oneEach, program: selectSixteen(oneSenderEach)},
 	{name: "select-2-one-sender", operations: oneEach, program: selectTwo(oneSenderInTurn)},
 	{name: "select-16-one-sender", operations: oneEach, program: selectSixteen(oneSenderInTurn)},
+	{name: "for-select-2", operations: oneEach, program: forSelect(2, serveTwo)},
+	{name: "for-select-15", operations: oneEach, program: forSelect(15, serveFifteen)},
 	{name: "spawn", operations: oneEach, program: spawnAtOnce},
 	{name: "spawn-100", operations: oneEach, program: spawnByHundreds},
 	{name: "sieve", operations: handOvers, program: sieve},

@@ -4,9 +4,16 @@ import { type Cancel, type Chan, chan, Gosched, go, Mutex, select, WaitGroup } f
 import type { ParkProgram, Program } from "../../../harness/program.ts";
 import { allStarted } from "../../../harness/started.ts";
 import { withContext } from "../context.ts";
+import { afterMixedUse } from "../mixed-use.ts";
 import { open } from "../open.ts";
 import type { EndlessProgram, Peer, Search } from "../peer.ts";
-import { type Channels, sixteenCases, twoCases } from "../select-cases.ts";
+import {
+  type Channels,
+  fifteenCases,
+  type ReceiveCases,
+  sixteenCases,
+  twoCases,
+} from "../select-cases.ts";
 import { CONTENDERS, GROUP } from "../workload.ts";
 
 /** Runs the main goroutine of a program to its end. */
@@ -111,6 +118,28 @@ function selectTwo(senders: Senders): Program {
       for (let i = 0; i < size; i++) {
         const { value } = await select(cases);
         sum += open(value);
+      }
+      return sum;
+    });
+}
+
+/** The server builds its cases in every iteration. The buffers always have room, so `trySend` cannot fail. */
+function forSelect(width: number, casesOf: (channels: Channels) => ReceiveCases): Program {
+  return (size) =>
+    run(async () => {
+      const channels = Array.from({ length: width }, () => chan<number>(1));
+      const requests = channels[width >> 1] as Chan<number>;
+      const replies = chan<number>(1);
+      go(async () => {
+        for (let i = 0; i < size; i++) {
+          const { value } = await select(casesOf(channels));
+          replies.trySend(open(value));
+        }
+      });
+      let sum = 0;
+      for (let i = 0; i < size; i++) {
+        requests.trySend(i);
+        sum += open(await replies.recv());
       }
       return sum;
     });
@@ -271,6 +300,8 @@ export const peer: Peer = {
     "ping-pong-context": (size) => withContext((ctx) => pingPongUnder(ctx, size)),
     "ping-pong-signal": (size) => pingPongUnder(new AbortController().signal, size),
     request,
+    "for-select-2": afterMixedUse(forSelect(2, twoCases)),
+    "for-select-15": afterMixedUse(forSelect(15, fifteenCases)),
     "spawn-100": (size) => spawn(size, GROUP),
   },
   park,
