@@ -1,12 +1,9 @@
-// When no thread can continue, the program prints what
-// each of them waits for, and exits with status 2. The
-// first call of `currentThread` turns on the tracking
-// that lets this report name the threads.
+// When no thread can continue, the program prints where
+// each of them waits, and exits with status 2.
 
-import { Barrier, currentThread, Lock, main, Thread } from "goroutine-kit/threading";
+import { Barrier, Lock, main, Thread } from "goroutine-kit/threading";
 
 main(async () => {
-  currentThread();
   const forks = Array.from({ length: 5 }, () => new Lock());
   const oneForkEach = new Barrier(forks.length + 1);
 

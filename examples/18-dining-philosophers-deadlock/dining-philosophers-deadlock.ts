@@ -1,21 +1,19 @@
 // When nothing can continue while main waits, the program
-// prints what each goroutine waits for, and exits with
-// status 2. This report is always complete for generator
-// goroutines.
+// prints where each goroutine waits, and exits with
+// status 2.
 
 import { go, Mutex, main, WaitGroup } from "goroutine-kit";
-import { lock, wait } from "goroutine-kit/gen";
 
-main(function* () {
+main(async () => {
   const forks = Array.from({ length: 5 }, () => new Mutex());
   const oneForkEach = new WaitGroup();
   const fed = new WaitGroup();
 
-  function* philosopher(left: Mutex, right: Mutex) {
-    using _left = yield* lock(left);
+  async function philosopher(left: Mutex, right: Mutex) {
+    using _left = await left.lock();
     oneForkEach.done();
-    yield* wait(oneForkEach);
-    using _right = yield* lock(right);
+    await oneForkEach.wait();
+    using _right = await right.lock();
     fed.done();
   }
 
@@ -25,8 +23,8 @@ main(function* () {
     go(philosopher, left, forks[(i + 1) % forks.length] as Mutex);
   }
 
-  yield* wait(oneForkEach);
+  await oneForkEach.wait();
   console.log("each has one fork, and waits for another");
-  yield* wait(fed);
+  await fed.wait();
   console.log("all have eaten");
 });

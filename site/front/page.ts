@@ -40,7 +40,7 @@ npx tsx site/front/first.ts</code></pre>
 </div>
 </section>
 <nav class="ways" aria-label="Where to go on">
-${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in nine short programs. You need only async and await.")}
+${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in ten short programs. You need only async and await.")}
 ${way("examples/index.html", "Learn by example", "From a first goroutine to a whole Raft cluster, in TypeScript, Go and Python side by side.")}
 ${way("paper.html", "Go or Python, goroutines or threads?", "One Raft cluster in three languages and both idioms, compared by length, complexity and speed.")}
 ${way("clusters.html", "Watch it work", "Two Raft clusters run in your browser, one with goroutines, one with threads. Kill a leader.")}

@@ -8,6 +8,7 @@
  *   process exits with 2, like Go's.
  */
 
+import { exitWithDeadlock, STATUS_DEADLOCK } from "../runtime/deadlock.ts";
 import { isAsyncGenerator, isGenerator, isThenable, spawn } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
 import { warnOfExtra } from "../runtime/options.ts";
@@ -22,14 +23,14 @@ import { NotAFunctionError } from "./errors.ts";
 import type { GoroutineBody } from "./go.ts";
 
 const STATUS_FAILED = 1;
-const STATUS_DEADLOCK = 2;
 
 /**
  * Runs `fn` as the main goroutine. When it returns, the process exits with `process.exitCode`, and goroutines
  * that are still running are lost, as in Go.
  *
  * If nothing can run any more while `fn` waits, the deadlock report goes to standard error and the process
- * exits with 2. A program that listens for a signal keeps waiting, like Go's, since the signal may still
+ * exits with 2. The report shows each goroutine, what it waits for, and its source line.
+ * A program that listens for a signal keeps waiting, like Go's, since the signal may still
  * come. SIGQUIT (Ctrl-\) prints every goroutine and exits with 2. An error that escapes `fn` is an uncaught
  * exception; output that is still on its way to a pipe gets up to five seconds before that ends the process.
  *
@@ -55,12 +56,11 @@ export function main(fn: () => GoroutineBody): void {
   if (typeof fn !== "function") throw new NotAFunctionError("main", fn);
   if (!isMainThread) return;
   let hasFailed = false;
-  const stopWatching = onEventLoopEmpty(() => {
+  const stopWatching = onEventLoopEmpty((isBlocked) => {
     stopWatching();
     // The program has handled the uncaught exception. A deadlock report would hide it.
     if (hasFailed) return exit(exitStatus() || STATUS_FAILED);
-    writeReport(deadlockReport());
-    exit(STATUS_DEADLOCK);
+    exitWithDeadlock(deadlockReport, isBlocked);
   });
   onQuitSignal(() => {
     writeReport(`SIGQUIT: quit\n\n${dumpOfAll()}`);

@@ -14,7 +14,7 @@ import { type ClockTimer, startTimer } from "./clock.ts";
 import { interrupts, publishInterrupt } from "./diagnostics.ts";
 import type { Goroutine } from "./goroutine.ts";
 import * as scheduler from "./scheduler.ts";
-import type { Waiter, WaitQueue, WakeMode } from "./waiter.ts";
+import type { Interceptor, Waiter, WaitQueue, WakeMode, WakeUp } from "./waiter.ts";
 import * as waiters from "./waiter.ts";
 
 export {
@@ -31,13 +31,11 @@ const asyncWaiter = scheduler.asyncWaiter;
 const fail = scheduler.fail;
 const park = scheduler.park;
 const ready = scheduler.ready;
-const CALL = waiters.CALL;
+const INTERCEPTED = waiters.INTERCEPTED;
 const CALL_FAILURE = waiters.CALL_FAILURE;
-const failureOf = waiters.failureOf;
 
 /** The `resume` of an interruptible waiter. It leads `firstWanted` to the wait, which saves a field in every waiter. */
-interface Resumer {
-  (): void;
+interface Resumer extends Interceptor {
   wait?: Interruptible;
 }
 
@@ -58,19 +56,20 @@ class Interruptible implements Listener {
     this.#resume = w.resume;
     this.#signal = signal;
     this.#onInterrupt = onInterrupt;
-    w.mode = CALL;
+    w.mode = INTERCEPTED;
     const resume: Resumer = this.woken.bind(this);
     if (onInterrupt !== undefined) resume.wait = this;
     w.resume = resume;
   }
 
-  woken(): void {
-    const w = this.#waiter;
+  woken(w: Waiter | null): WakeUp | undefined {
+    if (w === null) return { mode: this.#mode, resume: this.#resume };
     this.#signal?.remove(this);
     this.timer?.stop();
     w.resume = this.#resume;
-    w.mode = w.mode === CALL_FAILURE ? failureOf(this.#mode) : this.#mode;
+    w.mode = w.mode === CALL_FAILURE ? waiters.failureOf(this.#mode) : this.#mode;
     ready(w);
+    return undefined;
   }
 
   abort(): void {
@@ -113,7 +112,7 @@ export function cancelWith(w: Waiter, signal: CancelSignal, onCancel?: () => voi
  * of such a signal may release a lock, which they must not get. It sees only waits that have an `onCancel`.
  */
 export function firstWanted(queue: WaitQueue): Waiter | null {
-  if (queue.first?.mode === CALL) abortDue(queue);
+  if (queue.first?.mode === INTERCEPTED) abortDue(queue);
   return queue.first;
 }
 

@@ -79,6 +79,11 @@ const LOCATION =
   /^(?: +at [^(\n]*\(|[^@\s]*@)(.*[\\/])(?:runtime[\\/]panic|chunks[\\/]goroutine-kit-core)\.[jt]s/m;
 let ownFolder: string | null | undefined;
 
+/** The folder of this package, as it appears in stack traces; null in a bundle. */
+export function packageFolder(): string | null {
+  return LOCATION.exec(new Error().stack ?? "")?.[1] ?? null;
+}
+
 /** The caller's stack, one frame per line, without this package's frames. */
 export function callerStack(): string {
   const stack = new Error().stack ?? "";

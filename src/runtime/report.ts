@@ -5,7 +5,8 @@
  * - Every live goroutine appears once. Every parked wait appears once, with its goroutine if known, otherwise
  *   in a separate section.
  * - A wait is attributed to a goroutine only if that is certain: always for generators, for async functions
- *   up to their first await and while tracing. Only in a program at rest does the last one go by elimination.
+ *   up to their first await, while tracing and after a deadlock (deadlock.ts). Only in a program at rest does the last
+ *   one go by elimination.
  */
 
 import { coarseSecond } from "./clock.ts";
@@ -25,7 +26,7 @@ export interface ParkedWait {
   readonly on: string;
   /** The duration of the wait, to about a second; 0 below two seconds. */
   readonly seconds: number;
-  /** The stack at the time of parking; only while tracing. */
+  /** The stack at the time of parking; only while tracing and after a deadlock. */
   readonly stack: string | undefined;
 }
 
@@ -46,6 +47,14 @@ export interface Snapshot {
   readonly goroutines: readonly GoroutineState[];
   /** Waits that could not be attributed to a goroutine. */
   readonly unattributed: readonly ParkedWait[];
+  /** The state to show for a goroutine without a known wait, if it cannot be running. */
+  readonly defaultState?: "waiting" | "awaiting a promise";
+}
+
+export interface FoundWait {
+  readonly waiter: Waiter;
+  readonly goroutine: AnyGoroutine | null;
+  readonly wait: ParkedWait;
 }
 
 /**
@@ -55,17 +64,31 @@ export interface Snapshot {
  * without a known goroutine may be that of a callback.
  */
 export function snapshot(isAtRest = true): Snapshot {
-  const live = liveGoroutines();
+  return snapshotOf(liveGoroutines(), parkedWaits(), isAtRest);
+}
+
+/** Groups waits by goroutine. With `byElimination`, a single wait that is left goes to the single goroutine without one. */
+export function snapshotOf(
+  live: readonly AnyGoroutine[],
+  found: readonly FoundWait[],
+  byElimination: boolean,
+): Snapshot {
   const waits = new Map<AnyGoroutine, ParkedWait[]>(live.map((g) => [g, []]));
   const unattributed: ParkedWait[] = [];
-  for (const [goroutine, wait] of parkedWaits()) {
+  for (const { goroutine, wait } of found) {
     // A wait whose goroutine has ended belongs to nobody.
     const those = goroutine === null ? undefined : waits.get(goroutine);
     (those ?? unattributed).push(wait);
   }
   const silent = live.filter((g) => waits.get(g)?.length === 0 && !(g instanceof Goroutine));
   const [onlyWait, onlyGoroutine] = [unattributed[0], silent[0]];
-  if (isAtRest && unattributed.length === 1 && silent.length === 1 && onlyWait && onlyGoroutine) {
+  if (
+    byElimination &&
+    unattributed.length === 1 &&
+    silent.length === 1 &&
+    onlyWait &&
+    onlyGoroutine
+  ) {
     waits.set(onlyGoroutine, [onlyWait]);
     unattributed.length = 0;
   }
@@ -78,8 +101,14 @@ export function snapshot(isAtRest = true): Snapshot {
   return { goroutines, unattributed };
 }
 
-function parkedWaits(): [goroutine: AnyGoroutine | null, wait: ParkedWait][] {
-  const waits: [goroutine: AnyGoroutine | null, wait: ParkedWait][] = [];
+/** Marks a snapshot as that of a deadlock, in which no goroutine is running. */
+export function asDeadlocked(all: Snapshot): Snapshot {
+  return { ...all, defaultState: all.unattributed.length > 0 ? "waiting" : "awaiting a promise" };
+}
+
+/** All parked waits of this thread. A select counts as one. */
+export function parkedWaits(): FoundWait[] {
+  const waits: FoundWait[] = [];
   const seen = new Set<unknown>();
   for (const queue of occupiedQueues()) {
     for (let w = queue.first; w !== null; w = w.later) {
@@ -88,10 +117,11 @@ function parkedWaits(): [goroutine: AnyGoroutine | null, wait: ParkedWait][] {
         if (seen.has(select)) continue;
         seen.add(select);
         const on = select.waitedOn().join(", ");
-        const stack = waitStack(select.waiter);
-        waits.push([w.owner, { ...describeWait(w, "select", on), stack }]);
+        const wait = { ...describeWait(w, "select", on), stack: waitStack(select.waiter) };
+        waits.push({ waiter: select.waiter, goroutine: w.owner, wait });
       } else {
-        waits.push([w.owner, describeWait(w, queue.reason, queue.on.describe())]);
+        const wait = describeWait(w, queue.reason, queue.on.describe());
+        waits.push({ waiter: w, goroutine: w.owner, wait });
       }
     }
   }
@@ -127,27 +157,47 @@ export function dumpOf(snapshot: Snapshot): string {
   const blocks = blocksOf(snapshot);
   if (!tracing()) {
     blocks.push(
-      "(set GOROUTINE_KIT_TRACE=1, or call trace(), to see where each was started and where it waits)",
+      `(set GOROUTINE_KIT_TRACE=1, or call trace(), to see ${whatTracingAdds(snapshot)})`,
     );
   }
   return blocks.join("\n\n");
 }
 
-function blocksOf({ goroutines, unattributed }: Snapshot): string[] {
-  const blocks = goroutines.map(goroutineBlock);
+/** The end of the hint below a report that was made without tracing. */
+export function whatTracingAdds({ goroutines, unattributed }: Snapshot): string {
+  const waits = goroutines.flatMap((g) => g.waits).concat(unattributed);
+  const hasStacks = waits.some(({ stack }) => stack !== undefined);
+  return `where each was started${hasStacks ? "" : " and where it waits"}`;
+}
+
+function blocksOf({ goroutines, unattributed, defaultState }: Snapshot): string[] {
+  const blocks = goroutines.map((g) => goroutineBlock(g, defaultState));
   if (unattributed.length > 0) {
-    const lines = unattributed.map((wait) => `\t[${waitText(wait)}]`);
+    const lines = unattributedLines(unattributed, waitText);
     blocks.push(`waits of the async goroutines above, or of callbacks:\n${lines.join("\n")}`);
   }
   return blocks;
 }
 
-function goroutineBlock(g: GoroutineState): string {
-  const state = g.waits.length === 0 ? "awake or awaiting" : g.waits.map(waitText).join("; ");
-  const lines = [`goroutine ${g.id} [${state}]: ${g.name}`];
-  for (const { stack } of g.waits) if (stack) lines.push(stack);
-  if (g.started) lines.push("started by", g.started);
-  return lines.join("\n");
+function goroutineBlock(g: GoroutineState, defaultState = "awake or awaiting"): string {
+  const state = g.waits.map(waitText).join("; ") || defaultState;
+  return [`goroutine ${g.id} [${state}]: ${g.name}`, ...stacksOf(g)].join("\n");
+}
+
+/** The distinct stacks of a goroutine's waits, and that of its start, as far as they are known. */
+export function stacksOf({ waits, started }: GoroutineState): string[] {
+  const stacks = [...new Set(waits.flatMap(({ stack }) => stack || []))];
+  return started ? [...stacks, "started by", started] : stacks;
+}
+
+/** Lists waits that have no goroutine, each followed by its stack. */
+export function unattributedLines(
+  waits: readonly ParkedWait[],
+  textOf: (wait: ParkedWait) => string,
+): string[] {
+  return waits
+    .flatMap((wait) => [`[${textOf(wait)}]`, ...(wait.stack ? wait.stack.split("\n") : [])])
+    .map((line) => `\t${line}`);
 }
 
 function waitText(wait: ParkedWait): string {
@@ -162,18 +212,17 @@ export function deadlockMessage({ goroutines }: Snapshot): string {
     : "fatal error: all goroutines are asleep - deadlock!";
 }
 
-/** The deadlock message followed by every goroutine, with a section for each other thread. */
-export function deadlockReport(): string {
-  const all = snapshot();
-  return [deadlockMessage(all), withLeaks(dumpOf(all)), ...otherThreads.reports()].join("\n\n");
+/** The deadlock message, followed by every goroutine of this thread. */
+export function deadlockReport(all: Snapshot): string {
+  return `${deadlockMessage(all)}\n\n${withLeaks(dumpOf(all))}`;
 }
 
 /** Like `dump`, with a section for each other thread of the process. Blocks until they have answered. */
 export function dumpOfAll(): string {
-  return [dump(), ...otherThreads.reports()].join("\n\n");
+  return [dump(), ...otherThreads.reports(false)].join("\n\n");
 }
 
 /** This thread's section in another thread's report; empty if it has no goroutines. */
-export function threadReport(): string {
-  return blocksOf(snapshot()).join("\n\n");
+export function threadReport(all: Snapshot): string {
+  return blocksOf(all).join("\n\n");
 }

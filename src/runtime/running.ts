@@ -87,4 +87,6 @@ export interface Live extends AnyGoroutine {
   newer: Live | null;
   /** True if it stays in reports as long as it lives, even if nothing can wake it. */
   readonly stays?: boolean;
+  /** For an async function: a promise that depends on its result, and that nothing awaits. See wait-stacks.ts. */
+  readonly done?: unknown;
 }

@@ -37,8 +37,11 @@ export interface OtherThreads {
    * can still run and wake it.
    */
   keepAlive(): boolean;
-  /** The report sections of the other threads. Blocks until they have answered. */
-  reports(): readonly string[];
+  /**
+   * The report sections of the other threads. Blocks until they have answered. If `isDeadlock`, the sections include
+   * stacks, and the goroutines cannot be woken afterwards.
+   */
+  reports(isDeadlock: boolean): readonly string[];
 }
 
 const nobody: OtherThreads = { keepAlive: () => false, reports: () => [] };

@@ -33,12 +33,14 @@ export const VALUE_OK = 5;
 export const ITERATION = 6;
 /** Rejects a promise with `value`. */
 export const FAILURE = 7;
-/** Calls a function with the waiter synchronously; used by selects, cancellable waits and adapters. */
+/** Calls a function with the waiter synchronously; used by selects and adapters. */
 export const CALL = 8;
 /** Like CALL, for a wait that failed with the error `value`. */
 export const CALL_FAILURE = 9;
 /** Like CALL, but other threads can also end the wait, so it must be won with `claim` first. */
 export const CLAIM = 10;
+/** Like CALL, for an Interceptor. */
+export const INTERCEPTED = 11;
 
 /** The way to resume a waiter. The order matters: goroutines, then promises, then functions. */
 export type WakeMode =
@@ -52,7 +54,8 @@ export type WakeMode =
   | typeof FAILURE
   | typeof CALL
   | typeof CALL_FAILURE
-  | typeof CLAIM;
+  | typeof CLAIM
+  | typeof INTERCEPTED;
 
 /** Returns the mode that reports a failure to a waiter of `mode`. */
 export function failureOf(mode: WakeMode): WakeMode {
@@ -67,6 +70,15 @@ export interface WaitedOn {
 }
 
 export type Resume = (value: unknown) => void;
+
+/** The fields of a waiter that say how to resume it. */
+export type WakeUp = Pick<Waiter, "mode" | "resume">;
+
+/**
+ * Does some work when a waiter is woken, and then passes the wake-up on. Called with null, it only returns that wake-up,
+ * which lets a deadlock report find the waiting function at no cost to the wait.
+ */
+export type Interceptor = (woken: Waiter | null) => WakeUp | undefined;
 
 export class Waiter {
   /** The next and the previous waiter in the queue. Other copies use these names (copies.ts). */

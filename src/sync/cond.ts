@@ -21,9 +21,10 @@ import { warnOfExtra } from "../runtime/options.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId } from "../runtime/wait-registry.ts";
 import {
-  CALL,
   CALL_FAILURE,
   failureOf,
+  INTERCEPTED,
+  type Interceptor,
   VALUE,
   type WaitedOn,
   Waiter,
@@ -118,21 +119,23 @@ export class Cond implements WaitedOn {
   }
 
   #wake(w: Waiter): void {
-    if (w.mode === CALL) ready(w);
+    if (w.mode === INTERCEPTED) ready(w);
     else this.L[RELOCKING](w);
   }
 
   // A cancelled wait must also lock `L` again before it ends. So the queue holds a second waiter, which
   // passes `w` on to the lock.
   #parkCancellable(w: Waiter, signal: CancelSignal): void {
-    const relock = () => {
+    const relock: Interceptor = (woken) => {
+      if (woken === null) return w;
       if (asleep.mode === CALL_FAILURE) {
         w.value = asleep.value;
         w.mode = failureOf(w.mode);
       }
       this.L[RELOCKING](w);
+      return undefined;
     };
-    const asleep = new Waiter(CALL, relock, w.owner);
+    const asleep = new Waiter(INTERCEPTED, relock, w.owner);
     park(asleep, this.#waiters);
     cancelWith(asleep, signal);
   }

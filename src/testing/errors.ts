@@ -5,7 +5,7 @@
 
 import { describe } from "../runtime/describe.ts";
 import { textOf } from "../runtime/panic.ts";
-import { deadlockMessage, dumpOf, type Snapshot } from "../runtime/report.ts";
+import { asDeadlocked, deadlockMessage, dumpOf, type Snapshot } from "../runtime/report.ts";
 
 /** The source of a run's choices: a seed, or a schedule of `exploreAll`. */
 export type Origin = number | readonly number[];
@@ -41,7 +41,7 @@ export class DeadlockError extends SimulationError {
     const pending = requests.length === 0 ? ` ${SAVED_TIMERS}` : `\n${realIOText(requests)}`;
     const hint = notParkedText(goroutines);
     const hints = hint === "" && requests.length === 0 ? "" : `${hint}${pending}`;
-    super(origin, `${deadlockMessage(goroutines)}${hints}`, dumpOf(goroutines));
+    super(origin, `${deadlockMessage(goroutines)}${hints}`, dumpOf(asDeadlocked(goroutines)));
   }
 }
 

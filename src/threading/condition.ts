@@ -12,7 +12,14 @@ import { timeOutWith } from "../runtime/cancel.ts";
 import { now } from "../runtime/clock.ts";
 import { isThenable } from "../runtime/goroutine.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";
-import { CALL, VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
+import {
+  INTERCEPTED,
+  type Interceptor,
+  VALUE,
+  type WaitedOn,
+  type Waiter,
+  WaitQueue,
+} from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
 import { ACQUIRE_RESTORE, type Held, IS_OWNED, type Lockable, RELEASE_SAVE } from "./lockable.ts";
 import { RLock } from "./rlock.ts";
@@ -81,12 +88,15 @@ export class Condition implements WaitedOn {
     if (!owned) return Promise.reject(new RuntimeError("cannot wait on un-acquired lock"));
     const { waiter, promise } = asyncWaiter<boolean>(VALUE);
     const { resume } = waiter;
-    waiter.mode = CALL;
-    waiter.resume = () => {
+    waiter.mode = INTERCEPTED;
+    const reacquire: Interceptor = (woken) => {
+      if (woken === null) return { mode: VALUE, resume };
       waiter.mode = VALUE;
       waiter.resume = resume;
       this.#lock[ACQUIRE_RESTORE](waiter, depth);
+      return undefined;
     };
+    waiter.resume = reacquire;
     this.#park(waiter, timeoutMs);
     const depth = this.#lock[RELEASE_SAVE]();
     return promise;

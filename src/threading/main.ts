@@ -8,12 +8,20 @@
  *   report is written, and the process exits with 2.
  */
 
+import { exitWithDeadlock } from "../runtime/deadlock.ts";
 import { enlist } from "../runtime/live.ts";
 import { onEventLoopEmpty } from "../runtime/platform/event-loop.ts";
 import { exit, exitStatus } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";
-import { type GoroutineState, type ParkedWait, snapshot } from "../runtime/report.ts";
-import { isMainThread, otherThreads } from "../runtime/threads.ts";
+import {
+  type GoroutineState,
+  type ParkedWait,
+  type Snapshot,
+  stacksOf,
+  unattributedLines,
+  whatTracingAdds,
+} from "../runtime/report.ts";
+import { isMainThread } from "../runtime/threads.ts";
 import { tracing } from "../runtime/trace.ts";
 import { enumerate, mainThread } from "./current.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";
@@ -22,7 +30,6 @@ import { mainActivity } from "./identity.ts";
 import { traceback } from "./traceback.ts";
 
 const STATUS_FAILED = 1;
-const STATUS_DEADLOCK = 2;
 
 /**
  * Runs `fn` as the main thread, waits for all non-daemon threads, and ends the process. The exit code is
@@ -39,13 +46,12 @@ const STATUS_DEADLOCK = 2;
 export function main(fn: () => unknown): void {
   if (typeof fn !== "function") throw new NotCallableError("main: fn", fn);
   if (!isMainThread) return;
-  const stopWatching = onEventLoopEmpty(() => {
+  const stopWatching = onEventLoopEmpty((isBlocked) => {
     stopWatching();
-    writeReport(deadlockReport());
-    exit(STATUS_DEADLOCK);
+    exitWithDeadlock(deadlockReport, isBlocked);
   });
   enlist(mainActivity); // so that the report shows what it waits for
-  mainActivity
+  mainActivity.done = mainActivity
     .runAsThread(() => runToTheEnd(fn))
     .then(
       (status) => {
@@ -80,26 +86,22 @@ function statusOf(error: unknown): number {
 }
 
 /** Returns the report of a deadlock: each thread and what it waits for. */
-function deadlockReport(): string {
-  const { goroutines, unattributed } = snapshot();
-  const blocks = goroutines.map(threadBlock);
+function deadlockReport(all: Snapshot): string {
+  const { goroutines, unattributed, defaultState } = all;
+  const blocks = goroutines.map((thread) => threadBlock(thread, defaultState));
   if (unattributed.length > 0) {
-    const lines = unattributed.map((wait) => `\t[${waitText(wait)}]`);
+    const lines = unattributedLines(unattributed, waitText);
     blocks.push(`waits of the threads above:\n${lines.join("\n")}`);
   }
   if (!tracing()) {
-    blocks.push("(set GOROUTINE_KIT_TRACE=1 to see where each was started and where it waits)");
+    blocks.push(`(set GOROUTINE_KIT_TRACE=1 to see ${whatTracingAdds(all)})`);
   }
-  blocks.push(...otherThreads.reports());
   return `fatal error: all threads are asleep - deadlock!\n\n${blocks.join("\n\n")}`;
 }
 
-function threadBlock({ id, name, waits, started }: GoroutineState): string {
-  const state = waits.length === 0 ? "awake or awaiting" : waits.map(waitText).join("; ");
-  const lines = [`thread ${id} [${state}]: ${name}`];
-  for (const { stack } of waits) if (stack) lines.push(stack);
-  if (started) lines.push("started by", started);
-  return lines.join("\n");
+function threadBlock(thread: GoroutineState, defaultState = "waiting"): string {
+  const state = thread.waits.map(waitText).join("; ") || defaultState;
+  return [`thread ${thread.id} [${state}]: ${thread.name}`, ...stacksOf(thread)].join("\n");
 }
 
 function waitText({ reason, on }: ParkedWait): string {

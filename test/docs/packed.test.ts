@@ -16,7 +16,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { runCommand } from "../../scripts/command.ts";
 import { type Ended, programFolder, root, typeErrors, writeProgram } from "./programs.ts";
-import { commandBlocksOf, snippetsOf } from "./snippets.ts";
+import { commandBlocksOf, portable, snippetsOf } from "./snippets.ts";
 
 const REQUESTS = 100_000;
 const ROUNDS = 10;
@@ -97,8 +97,8 @@ afterAll(async () => {
   await rm(scratch, { recursive: true });
 });
 
-it("finds the tutorial's nine steps, of which one is a deadlock", () => {
-  expect(snippetsOf(tutorial).map(({ status }) => status)).toEqual([0, 0, 2, 0, 0, 0, 0, 0, 0]);
+it("finds the tutorial's ten steps, of which one is a deadlock", () => {
+  expect(snippetsOf(tutorial).map(({ status }) => status)).toEqual([0, 0, 2, 0, 0, 0, 0, 0, 0, 0]);
 });
 
 it.for(snippetsOf(tutorial))(
@@ -106,8 +106,14 @@ it.for(snippetsOf(tutorial))(
   { timeout: 120_000 },
   async (step) => {
     await writeFile(join(project, "step.mts"), step.source);
-    const expected = { status: step.status, stdout: "", stderr: "", [step.stream]: step.output };
-    expect(runInProject(runStep)).toEqual(expected);
+    const expected = {
+      status: step.status,
+      stdout: "",
+      stderr: "",
+      [step.stream]: portable(step.output ?? ""),
+    };
+    const ended = runInProject(runStep);
+    expect({ ...ended, stderr: portable(ended.stderr) }).toEqual(expected);
   },
 );
 

@@ -44,6 +44,11 @@ export function programFolder(): string {
 /** Writes a program to `file`, which ends with .ts, and its compiled form to the same path with .js. */
 export function writeProgram(file: string, source: string): void {
   writeFileSync(file, source);
-  const { code } = transformSync(source, { loader: "ts", format: "esm", target: "es2022" });
+  const { code } = transformSync(source, {
+    loader: "ts",
+    format: "esm",
+    target: "es2022",
+    sourcemap: "inline",
+  });
   writeFileSync(file.replace(/ts$/, "js"), code);
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { natsServer, Server } from "../nats/server.ts";
 import { programFolder, root, runNode, typeErrors, writeProgram } from "./programs.ts";
-import { pagesIn, snippetsOf } from "./snippets.ts";
+import { pagesIn, portable, snippetsOf } from "./snippets.ts";
 
 const folder = programFolder();
 const programs = pagesIn(root).flatMap((page) =>
@@ -41,10 +41,11 @@ describe("the programs in the docs", () => {
       if (program.needs === "nats-server" && natsServer === null) return skip("no nats-server");
       await using server = program.needs === "nats-server" ? await Server.start() : null;
       const env = server === null ? {} : { NATS_URL: `127.0.0.1:${server.port}` };
-      const ended = await runNode([program.file.replace(/ts$/, "js")], env);
+      const flags = program.stream === "stderr" ? ["--enable-source-maps"] : [];
+      const ended = await runNode([...flags, program.file.replace(/ts$/, "js")], env);
       expect(ended.status, ended.stderr).toBe(program.status);
       if (program.output !== undefined) {
-        expect(ended[program.stream].trimEnd()).toBe(program.output.trimEnd());
+        expect(portable(ended[program.stream]).trimEnd()).toBe(portable(program.output).trimEnd());
       }
     },
   );

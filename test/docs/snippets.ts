@@ -75,3 +75,8 @@ export function snippetsOf(page: string): Snippet[] {
     return [{ line, source, needs, leaks, output: shown?.text, status, stream } as const];
   });
 }
+
+/** Reduces each stack frame in `output` to its line number. The rest depends on the folder and the Node version. */
+export function portable(output: string): string {
+  return output.replace(/^ +at .*:(\d+):\d+\)?$/gm, "    at line $1");
+}

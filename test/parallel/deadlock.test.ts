@@ -21,13 +21,13 @@ describe("a program whose goroutines all wait forever exits with status 2 and a 
     expect(result.status).toBe(2);
     expect(blocks[0]).toBe(MESSAGE);
     expect(blocks[1]).toMatch(
-      /^goroutine 1 \[.*chan receive on shared chan \d+ \(cap 0\).*\]: main$/,
+      /^goroutine 1 \[.*chan receive on shared chan \d+ \(cap 0\).*\]: main\n +at .*deadlocks\.ts:\d+:\d+\)$/,
     );
     for (const thread of [2, 3]) {
       const section = blocks.indexOf(`thread ${thread}:`);
       expect(section).toBeGreaterThan(3);
       expect(blocks[section + 1]).toMatch(
-        /^goroutine 1 \[chan receive on shared chan \d+ \(cap 0\).*\]: consume$/,
+        /^goroutine 1 \[chan receive on shared chan \d+ \(cap 0\).*\]: consume\n +at .*deadlocks\.ts:13:\d+\)$/,
       );
     }
   });
@@ -40,7 +40,7 @@ describe("a program whose goroutines all wait forever exits with status 2 and a 
       /^thread 2, blocked in chan receive on shared chan \d+ \(cap 0\):$/.test(block),
     );
     expect(section).toBeGreaterThan(0);
-    expect(blocksOf(result)[section + 1]).toMatch(/consumeBlocking$/);
+    expect(blocksOf(result)[section + 1]).toMatch(/\[waiting\]: consumeBlocking$/);
   });
 
   it("that says for each thread what blocks it", async () => {
@@ -54,7 +54,7 @@ describe("a program whose goroutines all wait forever exits with status 2 and a 
     expect(result.status).toBe(2);
     expect(blocksOf(result)[0]).toBe(MESSAGE);
     expect(blocksOf(result)[1]).toMatch(
-      /^goroutine 1 \[chan receive on chan 1 \(cap 0\).*\]: main$/,
+      /^goroutine 1 \[chan receive on chan 1 \(cap 0\).*\]: main\n +at .*deadlocks\.ts:\d+:\d+\)$/,
     );
     expect(blocksOf(result).at(-1)).toBe("thread 2: no goroutines");
   });

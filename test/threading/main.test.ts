@@ -84,7 +84,6 @@ describe("a program ends", () => {
           await t.sleep(1);
           await second.acquire();
         };
-        t.currentThread();
         const one = new t.Thread({ target: both, args: [a, b], name: "one" });
         const two = new t.Thread({ target: both, args: [b, a], name: "two" });
         one.start();
@@ -93,7 +92,7 @@ describe("a program ends", () => {
       });
     `);
     expect(status).toBe(2);
-    const lines = stderr.split("\n\n");
+    const lines = stderr.split("\n");
     expect(lines[0]).toBe("fatal error: all threads are asleep - deadlock!");
     expect(lines).toContain("thread 0 [Thread.join on <Thread(one, started 1)>]: MainThread");
     expect(lines).toContain("thread 1 [Lock.acquire on <locked Lock>]: one");

@@ -208,8 +208,14 @@ function execute(
 }
 
 function terminalText(language: LanguageName, { stdout, stderr, status }: Ending): string {
-  // Only the first line of a Go panic is the same in every run; the rest contains addresses.
-  const report = language === "go" ? stderr.replace(/\n[\s\S]*/, "\n") : stderr;
+  // Only the first line of a Go panic is the same in every run; the rest contains addresses. The stack frames of a
+  // deadlock report contain local paths.
+  const report =
+    language === "go" ? stderr.replace(/\n[\s\S]*/, "\n") : withoutDeadlockFrames(stderr);
   const end = status === 0 ? "" : `exit status ${status ?? "none, ended by a signal"}\n`;
   return `${stdout}${report}${end}`.replaceAll("\r\n", "\n");
+}
+
+function withoutDeadlockFrames(stderr: string): string {
+  return stderr.startsWith("fatal error:") ? stderr.replace(/^ +at .*\n/gm, "") : stderr;
 }

@@ -6,18 +6,18 @@ import { attempt, node, realTimer } from "./host.ts";
 const setTimeout = /* @__PURE__ */ realTimer("setTimeout");
 const EVENT_WATCH_MS = 1000;
 const ownSignalListeners = new Set<unknown>();
-const emptyLoopListeners = new Set<() => void>();
+const emptyLoopListeners = new Set<(isBlocked: boolean) => void>();
 
 /**
  * Calls `listener` each time the event loop has run empty, before the process would end. The process stays
  * alive if it handles a signal or waits for an AbortSignal's timeout, which may still come although Node would not wait
  * for it, or if another thread can still wake this one. Returns a function that removes the listener.
  */
-export function onEventLoopEmpty(listener: () => void): () => void {
+export function onEventLoopEmpty(listener: (isBlocked: boolean) => void): () => void {
   const onEmpty = () => {
     if (staysForTimeout()) return;
     if (listensForSignal()) setTimeout(() => {}, EVENT_WATCH_MS);
-    else if (!otherThreads.keepAlive()) listener();
+    else if (!otherThreads.keepAlive()) listener(false);
   };
   node?.on("beforeExit", onEmpty);
   emptyLoopListeners.add(listener);
@@ -33,7 +33,7 @@ export function onEventLoopEmpty(listener: () => void): () => void {
  */
 export function endAsIfLoopEmpty(): void {
   if (node === undefined || emptyLoopListeners.size === 0) return;
-  for (const listener of [...emptyLoopListeners]) listener();
+  for (const listener of [...emptyLoopListeners]) listener(true);
   node.exit();
 }
 

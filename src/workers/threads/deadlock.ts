@@ -17,8 +17,9 @@
  *   gets no event for an empty loop waits without blocking.
  */
 
+import { inspectDeadlock } from "../../runtime/deadlock.ts";
 import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform/event-loop.ts";
-import { threadReport } from "../../runtime/report.ts";
+import { type Snapshot, snapshot, threadReport } from "../../runtime/report.ts";
 import { setOtherThreads } from "../../runtime/threads.ts";
 import type { Agent } from "../agent.ts";
 import { SharedMemoryError } from "../errors.ts";
@@ -33,6 +34,7 @@ import {
   awaitAnswer,
   becomeBusy,
   becomeIdle,
+  DEADLOCK_QUERY,
   IDLE_QUERY,
   isIdle,
   type Question,
@@ -49,6 +51,9 @@ const IDLE_CHECK_MS = 100;
 
 /** The time limit for a thread to report what it is doing. */
 const ANSWER_MS = 1000;
+
+/** The same after a deadlock, when no thread is busy but each may have thousands of stacks to find. */
+const DEADLOCK_ANSWER_MS = 30_000;
 
 /** The answer of a thread whose report does not fit into shared memory. */
 const NO_MEMORY = -1;
@@ -84,7 +89,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     if (this.#isMain) {
       setOtherThreads({
         keepAlive: () => this.#staysAlive(),
-        reports: () => this.#reports(),
+        reports: (isDeadlock) => this.#reports(isDeadlock),
       });
     }
   }
@@ -230,11 +235,21 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
   // Answers a pending question. Returns whether the question was if this thread is idle.
   #answer(how: string): boolean {
     const question = takeQuestion(this.#words, this.#own);
-    if (question !== REPORT_QUERY) return question === IDLE_QUERY;
+    if (question === REPORT_QUERY) this.#report(how, snapshot());
+    if (question === DEADLOCK_QUERY) this.#reportDeadlock(how);
+    return question === IDLE_QUERY;
+  }
+
+  #reportDeadlock(how: string): void {
+    const isBlocked = how !== "";
+    inspectDeadlock(isBlocked, (all) => this.#report(how, all));
+  }
+
+  #report(how: string, all: Snapshot): void {
     const { heap } = this.#agent;
     const title =
       how === "" ? `thread ${heap.threadNumber}` : `thread ${heap.threadNumber}, ${how}`;
-    const report = threadReport();
+    const report = threadReport(all);
     const text = report === "" ? `${title}: no goroutines` : `${title}:\n\n${report}`;
     try {
       answer(this.#words, this.#own, publish(heap, text));
@@ -242,14 +257,14 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
       if (!(error instanceof SharedMemoryError)) throw error;
       answer(this.#words, this.#own, NO_MEMORY);
     }
-    return false;
   }
 
-  #reports(): string[] {
+  #reports(isDeadlock: boolean): string[] {
     const { threadNumber } = this.#agent.heap;
     const numbers = livingThreads(this.#words).filter((number) => number !== threadNumber);
-    for (const number of numbers) this.#ask(recordOf(this.#words, number), REPORT_QUERY);
-    const endMs = performance.now() + ANSWER_MS;
+    const question = isDeadlock ? DEADLOCK_QUERY : REPORT_QUERY;
+    for (const number of numbers) this.#ask(recordOf(this.#words, number), question);
+    const endMs = performance.now() + (isDeadlock ? DEADLOCK_ANSWER_MS : ANSWER_MS);
     return numbers.map((number) => {
       const leftMs = Math.max(0, endMs - performance.now());
       const address = awaitAnswer(this.#words, recordOf(this.#words, number), leftMs);

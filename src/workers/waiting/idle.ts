@@ -17,11 +17,12 @@
 import { ANSWER, BLOCKED, IDLE, QUESTION } from "../memory/thread-records.ts";
 import { hasReady } from "./parker.ts";
 
-/** No question; "are you idle?"; "what are your goroutines doing?", before the process ends. */
-export type Question = 0 | 1 | 2;
+/** No question; "are you idle?"; "what are your goroutines doing?", before the process ends; the same after a deadlock. */
+export type Question = 0 | 1 | 2 | 3;
 const NONE = 0;
 export const IDLE_QUERY = 1;
 export const REPORT_QUERY = 2;
+export const DEADLOCK_QUERY = 3;
 
 /** Marks the calling thread as idle. `sleep` is a number from 1 that it has not used before. */
 export function becomeIdle(words: Int32Array, record: number, sleep: number): void {
