@@ -137,7 +137,7 @@ describe.skipIf(natsServer === null)("refunds on NATS", () => {
     },
   );
 
-  it.each(["701523bb"])("that %s has stored are deducted", async (release) => {
+  it.each(["701523bb", "9fcb571a"])("that %s has stored are deducted", async (release) => {
     const fixture = join(import.meta.dirname, "fixtures", release);
     const folder = folderWith({});
     cpSync(fixture, folder, { recursive: true });

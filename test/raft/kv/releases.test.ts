@@ -64,6 +64,8 @@ const withBackups = [
   "f80b6e87/restored-data",
   "701523bb/data",
   "701523bb/restored-data",
+  "9fcb571a/data",
+  "9fcb571a/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
