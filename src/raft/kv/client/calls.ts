@@ -28,6 +28,8 @@ export interface Call {
    * that "overtakes" is ever blocked.
    */
   readonly order?: "barrier" | "overtakes" | undefined;
+  /** True if the request must not be sent, because its owner is about to end it. */
+  readonly isWithdrawn?: boolean;
   /** Returns the request. Called each time it is sent. */
   request(id: number): Request;
   /** Handles a response, unless it is a temporary refusal. Returns true if the request has ended. */
@@ -138,6 +140,7 @@ export class ClientCalls {
   }
 
   #send(id: number, entry: Entry): void {
+    if (entry.call.isWithdrawn) return;
     entry.timer?.stop();
     entry.openAttempts++;
     this.#link.send(valueOfRequest(entry.call.request(id)));
@@ -311,6 +314,11 @@ export class Pending<T> {
 
   get settled(): boolean {
     return this.#settled;
+  }
+
+  /** True once its signal has aborted, even while the signal's earlier listeners are still running. */
+  get isCancelled(): boolean {
+    return this.#signal?.aborted === true;
   }
 
   answer(value: T): void {

@@ -84,7 +84,7 @@ export type KvValue = Uint8Array | string;
  * alive until `close` is called.
  *
  * The parameter `cancel` of the methods is a Context or an AbortSignal. When it is cancelled, the method
- * rejects with its reason. A change that was already sent may still be made.
+ * rejects with its reason. A change that was already sent may still be made; any other is never sent.
  */
 export class KvClient {
   readonly #calls: ClientCalls;

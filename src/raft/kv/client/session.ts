@@ -5,6 +5,7 @@
  * Invariants:
  * - `#changes` is sorted by serial number, so its first element is the first unanswered change.
  * - A change that was sent more than once is never moved to another session, because it may have been made.
+ * - A change that is cancelled or times out before it is first sent is never sent. Its serial number stays unused.
  */
 
 import { KvInputError, QuotaError, SessionExpiredError } from "../errors.ts";
@@ -41,12 +42,22 @@ export class ClientSession {
     this.#advance();
   }
 
-  /** Withdraws a change. One that already has a serial number is still made. */
+  /** Withdraws a change. One that was already sent is still made. */
   withdraw(change: RequestedChange): void {
+    if (this.#dequeue(change)) return;
+    const call = [...this.#changes.values()].find((each) => each.change === change);
+    if (call === undefined || call.timesSent > 0) return;
+    this.#calls.end(call.id);
+    this.#handler.ended(call);
+  }
+
+  /** Returns false if the change was not waiting for a serial number. */
+  #dequeue(change: RequestedChange): boolean {
     const at = this.#waiting.indexOf(change);
-    if (at < 0) return;
+    if (at < 0) return false;
     this.#waiting.splice(at, 1);
     if (at < this.#returned) this.#returned--;
+    return true;
   }
 
   #advance(): void {
@@ -59,10 +70,10 @@ export class ClientSession {
       if (serial - this.#firstUnanswered(serial) >= this.#maxOutstanding) return;
       this.#lastSerial = serial;
       const change = this.#waiting[0] as RequestedChange;
-      this.withdraw(change);
+      this.#dequeue(change);
       const call = new ChangeCall(change, this.#session, serial, this.#handler);
       this.#changes.set(serial, call);
-      this.#calls.begin(call);
+      call.id = this.#calls.begin(call);
     }
   }
 
@@ -118,6 +129,8 @@ class ChangeCall implements Call {
   readonly change: RequestedChange;
   readonly session: number;
   readonly serial: number;
+  /** The id of its request. */
+  id = 0;
   timesSent = 0;
   readonly #handler: ChangeHandler;
 
@@ -126,6 +139,10 @@ class ChangeCall implements Call {
     this.session = session;
     this.serial = serial;
     this.#handler = handler;
+  }
+
+  get isWithdrawn(): boolean {
+    return this.timesSent === 0 && this.change.pending.isCancelled;
   }
 
   request(id: number): Request {
