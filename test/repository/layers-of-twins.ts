@@ -20,6 +20,7 @@ const allowedIn: Readonly<Record<string, Allowed>> = {
   [SHARED]: {
     ...signals,
     "src/runtime/clock.ts": ["now"],
+    "src/runtime/describe.ts": "all",
     "src/runtime/fifo.ts": "all",
     "src/runtime/options.ts": "all",
     "src/runtime/random.ts": "all",

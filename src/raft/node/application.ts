@@ -17,6 +17,7 @@ import {
   statePieces,
 } from "../storage/storage.ts";
 import { WorkSlice } from "../storage/work-slice.ts";
+import { explainThrow, warnIfAsync } from "./apply-mistakes.ts";
 import { OutcomeUnknownError } from "./errors.ts";
 import type { StateMachine } from "./node.ts";
 import type { CheckedNodeOptions } from "./options.ts";
@@ -60,15 +61,22 @@ export class Application<Answer> {
   readonly #stateMachine: StateMachine<Answer>;
   readonly #storage: Storage;
   readonly #options: SnapshotOptions;
+  readonly #copiesCommands: boolean;
   #index = 0;
   #capturedIndex = 0;
   #bytesSinceCapture = 0;
   #reads: ConfirmedRead[] = [];
 
-  constructor(stateMachine: StateMachine<Answer>, storage: Storage, options: SnapshotOptions) {
+  constructor(
+    stateMachine: StateMachine<Answer>,
+    storage: Storage,
+    options: SnapshotOptions,
+    copiesCommands = false,
+  ) {
     this.#stateMachine = stateMachine;
     this.#storage = storage;
     this.#options = options;
+    this.#copiesCommands = copiesCommands;
   }
 
   /** Carries out the work, yielding to the event loop now and then. Returns the progress. */
@@ -129,7 +137,15 @@ export class Application<Answer> {
     this.#index = index;
     if (kind !== "command") return;
     this.#bytesSinceCapture += data.length;
-    const answer = this.#stateMachine.apply(data, index);
+    const command = this.#copiesCommands ? new Uint8Array(data) : data;
+    let answer: Answer;
+    try {
+      answer = this.#stateMachine.apply(command, index);
+    } catch (error) {
+      explainThrow(error, index);
+      throw error;
+    }
+    warnIfAsync(answer);
     reply?.resolve(answer);
   }
 

@@ -49,9 +49,15 @@ export interface RaftNode<Answer> {
    * Replicates a command and returns the state machine's answer once it has been applied. Works only on the
    * leader. Waits while too many bytes are uncommitted.
    *
+   * The command is copied, so you can reuse its buffer as soon as this call returns. The exception is a node with both
+   * a MemoryNetwork and a MemoryStorage: there the cluster owns the buffer from now on, and nobody may modify it.
+   *
+   * @throws {TypeError} if the command is not a Uint8Array and the transport or storage serializes it. Nothing has
+   *   changed.
    * @throws {NotLeaderError} if this node is not the leader. Nothing has changed.
    * @throws {TransferInProgressError} during a leadership transfer. Nothing has changed.
-   * @throws {LimitError} if the command is too large. Nothing has changed.
+   * @throws {LimitError} if the command exceeds `limits.maxCommandBytes` (1 MiB by default), or what the transport or
+   *   storage can carry. Nothing has changed.
    * @throws {OutcomeUnknownError} if the node lost its leadership or stopped. The command may still be
    *   applied.
    * @throws {NotRunningError} if the node is not running.
@@ -172,8 +178,17 @@ export function statusOf(raft: Raft): NodeStatus {
 export interface StateMachine<Answer> {
   /**
    * Applies a committed command. Its log index is higher than that of the previous command. The return value
-   * is the answer to the caller of `propose`. Must be deterministic: the result may depend only on the state
-   * and the command, not on a clock or random numbers.
+   * is the answer to the caller of `propose`.
+   *
+   * - It must be deterministic: the result may depend only on the state and the command, not on a clock or random numbers.
+   * - It must be synchronous. The node does not wait for a returned promise, and warns about it once.
+   * - It must not throw. To refuse a command, return the refusal as the answer. An exception stops every node that applies
+   *   the command, and again after each restart until `apply` is fixed. `ended` rejects with it, and its stack names the
+   *   log index.
+   * - After a restart it is called again for each command since the last snapshot, so side effects are repeated.
+   *
+   * If the transport or storage serializes commands, `command` is a plain Uint8Array on every node, even if a Buffer was
+   * proposed, and is yours to keep or modify. Otherwise it is shared with the log and must not be modified.
    */
   apply(command: Uint8Array, index: number): Answer;
 

@@ -72,6 +72,8 @@ export interface NodeOptions<Answer> {
   readonly observer?: NodeObserver | undefined;
   /** The decisions of the Raft rules. Only for checkers that prove themselves on an incorrect node. */
   readonly decisions?: Decisions | undefined;
+  /** @internal Turns off the copies of commands, for a program that never modifies them and accepts any view of bytes. */
+  readonly sharesCommands?: boolean | undefined;
 }
 
 /** Observes a node. It must not change anything. If it throws, the node fails. */
@@ -118,7 +120,7 @@ const optionNames = Object.keys({
   observer: true,
   decisions: true,
   ...defaults,
-} satisfies Record<keyof NodeOptions<unknown>, unknown>);
+} satisfies Record<Exclude<keyof NodeOptions<unknown>, "sharesCommands">, unknown>);
 
 /**
  * Returns the options with defaults filled in. `limits` is checked when the node starts.
@@ -126,7 +128,8 @@ const optionNames = Object.keys({
  * @throws {OptionError} if an option is out of range.
  */
 export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedNodeOptions<Answer> {
-  warnOfUnknown("newNode", options, optionNames);
+  const { sharesCommands: _, ...documented } = options;
+  warnOfUnknown("newNode", documented, optionNames);
   warnOfUnknown("the limits of newNode", options.limits ?? {}, limitNames);
   const checked = withDefaults(defaults, options);
   for (const name of Object.keys(wholeNumbers) as (keyof typeof wholeNumbers)[])

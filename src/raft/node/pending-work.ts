@@ -47,6 +47,7 @@ import {
   type Work,
 } from "./application.ts";
 import { hasRoom, owesNotice } from "./batching.ts";
+import { copiesForApply, withCarrierLimits } from "./commands.ts";
 import type { CheckedNodeOptions } from "./options.ts";
 import { Proposals } from "./proposals.ts";
 import { AppliedWaits, MembershipChanges, Reads, Transfers } from "./requests.ts";
@@ -278,11 +279,14 @@ export async function recover<Answer>(
   options: CheckedNodeOptions<Answer>,
 ): Promise<PendingWork<Answer>> {
   const { id, bootstrap, electionTimeoutMs, limits, storage, stateMachine, clock } = options;
-  const application = new Application(stateMachine, storage, options);
+  const application = new Application(stateMachine, storage, options, copiesForApply(options));
   const reader = randomBelow(0x8000_0000);
   const recovered = await storage.load();
   await application.restore();
-  const raftOptions = { ...limits, id, bootstrap, electionTimeoutMs, reader };
+  const raftOptions = withCarrierLimits(
+    { ...limits, id, bootstrap, electionTimeoutMs, reader },
+    options,
+  );
   const raft = startRaft(raftOptions, recovered, clock.now(), options.decisions);
   return new PendingWork(raft, application, options);
 }

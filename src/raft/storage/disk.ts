@@ -29,12 +29,21 @@ import { type CheckedDiskOptions, checkDiskOptions, type DiskOptions } from "./d
 import { DiskFailedError, StorageGoneError, StorageOrderError } from "./errors.ts";
 import { frameOf, segmentHeader } from "./frame.ts";
 import { claimDirectory, claimFounders, type Identity, writeIdentity } from "./identity.ts";
-import { dividedWrite, emptyRecord, isEmptyRecord, type LogRecord, recordBytes } from "./record.ts";
+import {
+  dividedWrite,
+  emptyRecord,
+  isEmptyRecord,
+  type LogRecord,
+  largestCommand,
+  recordBytes,
+} from "./record.ts";
 import { noteEntries, recover, type Segment, segmentName } from "./recovery.ts";
 import { readState, type SnapshotFile, SnapshotWriter, snapshotName } from "./snapshot-file.ts";
 import type { ClusterMemory, StateBytes, Storage, StoredSnapshot } from "./storage.ts";
 
 export class DiskStorage implements Storage, ClusterMemory {
+  /** The size of the largest command that fits in `maxWriteBytes`. */
+  readonly maxCommandBytes?: number;
   readonly #directory: Directory;
   readonly #options: CheckedDiskOptions;
   #state: "not loaded" | "open" | "closed" = "not loaded";
@@ -65,6 +74,7 @@ export class DiskStorage implements Storage, ClusterMemory {
   constructor(directory: Directory, options: DiskOptions = {}) {
     this.#directory = directory;
     this.#options = checkDiskOptions(options);
+    this.maxCommandBytes = largestCommand(this.#options.maxWriteBytes);
     const commit = (steps: readonly Step[]) => this.#orFail(() => this.#commit(steps));
     this.#queue = new CommitQueue(this.#options.maxWriteBytes, commit);
   }

@@ -33,6 +33,11 @@ export function recordBytes({ entries }: Pick<LogRecord, "entries">): number {
   return entries.reduce((sum, entry) => sum + ENTRY_HEAD_BYTES + entry.data.length, HEAD_BYTES);
 }
 
+/** Returns the size of the largest command that fits in a record of `maxBytes`. */
+export function largestCommand(maxBytes: number): number {
+  return Math.max(0, maxBytes - HEAD_BYTES - ENTRY_HEAD_BYTES);
+}
+
 /**
  * Divides a write into consecutive ones whose records have at most `maxBytes` each. A crash can preserve only
  * the first of them. That leaves the beginning of the same log, of which nothing was acknowledged.

@@ -39,6 +39,15 @@ export type StateBytes = Uint8Array | AsyncIterable<Uint8Array>;
  * disk is unknown.
  */
 export interface Storage {
+  /**
+   * Set this if the storage serializes entries: the maximum size of a command, in bytes, or Infinity. The node then
+   * accepts only Uint8Arrays up to that size. A wrapper should forward this property.
+   */
+  readonly maxCommandBytes?: number | undefined;
+
+  /** True if entries never leave this thread's memory. If the transport says so too, the node does not copy commands. */
+  readonly passesByReference?: boolean | undefined;
+
   /** Returns the durable state; `nothingRecovered` if the storage is new. */
   load(): Promise<Recovered>;
 

@@ -12,6 +12,7 @@ import { type Cancel, signalOf } from "../../runtime/cancel.ts";
 import { Event, Future, Thread } from "../../threading/index.ts";
 import type { Application } from "../node/application.ts";
 import { Cancellations } from "../node/batching.ts";
+import { proposalOf } from "../node/commands.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import { NotRunningError, OutcomeUnknownError, StartedTwiceError } from "../node/errors.ts";
 import { type NodeStatus, type RaftNode, type ReadConsistency, statusOf } from "../node/node.ts";
@@ -146,7 +147,8 @@ class Node<Answer> implements RaftNode<Answer> {
     const reply = this.#pendingReplies.add(future, outcomeUnknown, cancel);
     const monitor = this.#monitorIfRunning;
     if (monitor === null) reply.reject(this.#notRunning());
-    else if (!reply.settled) monitor.proposals.putNowait({ command, reply });
+    const proposal = proposalOf(command, reply, this.#options);
+    if (proposal !== null) monitor?.proposals.putNowait(proposal);
     return future.result();
   }
 

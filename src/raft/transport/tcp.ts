@@ -40,6 +40,8 @@ export interface PeerStatus extends Readonly<Traffic> {
 }
 
 export class TcpTransport implements Transport {
+  /** The size of the largest command that it can send: the `maxMessageBytes` option. */
+  readonly maxCommandBytes?: number;
   /** @internal True if this node has started with an empty log. */
   isNewNode = false;
   /** @internal Reports whether an entry of this node's log, committed or not, gives the cluster this id. */
@@ -65,6 +67,7 @@ export class TcpTransport implements Transport {
    */
   constructor(options: TcpOptions) {
     this.#options = checkTcpOptions(options);
+    this.maxCommandBytes = this.#options.maxMessageBytes;
   }
 
   /** The address at which this node listens. Has the actual port once the transport is open. */

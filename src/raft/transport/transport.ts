@@ -21,6 +21,13 @@ export interface Receiver {
 
 /** The connection of a node to the network. It is opened and closed once. */
 export interface Transport {
+  /**
+   * Set this if the transport serializes messages: the maximum total size of the commands in one message, in bytes, or
+   * Infinity. The node then accepts only Uint8Arrays up to that size. A wrapper should forward this property.
+   */
+  readonly maxCommandBytes?: number | undefined;
+  /** True if messages never leave this thread's memory. If the storage says so too, the node does not copy commands. */
+  readonly passesByReference?: boolean | undefined;
   /** Connects to the network. From then on, `receiver` gets the messages. */
   open(receiver: Receiver): Promise<void>;
   /**

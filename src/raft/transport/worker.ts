@@ -40,6 +40,8 @@ const MAX_BATCH = 64;
 const defaultLimits: MessageLimits = { maxEntries: 65_536, maxBytes: 64 << 20 };
 
 export class WorkerTransport implements Transport {
+  /** The size of the largest command that it can send: `maxBytes` of its limits. */
+  readonly maxCommandBytes?: number;
   readonly #id: NodeId;
   readonly #inboxes: ReadonlyMap<NodeId, Inbox>;
   readonly #limits: MessageLimits;
@@ -60,6 +62,7 @@ export class WorkerTransport implements Transport {
     this.#id = id;
     this.#inboxes = inboxes;
     this.#limits = limits;
+    this.maxCommandBytes = limits.maxBytes;
   }
 
   /** Starts receiving messages. */

@@ -190,6 +190,7 @@ export class KvServer {
       heartbeatMs: options.heartbeatMs ?? 100,
       storage: options.storage,
       transport: this.transport,
+      sharesCommands: true,
       stateMachine: options.storage instanceof DiskStorage ? this.store : capturedWhole(this.store),
       snapshotEveryEntries: options.snapshotEveryEntries ?? 100_000,
       // A snapshot must be due before changes are refused for the lack of one.

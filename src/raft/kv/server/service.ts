@@ -115,7 +115,7 @@ export class KvService {
 
   /**
    * Replicates and applies an encoded command, and returns its answer. Also throws the errors of
-   * `RaftNode.propose`.
+   * `RaftNode.propose`. The bytes are not copied, so they must not be modified afterwards.
    *
    * @throws {KvInputError} if the command is invalid.
    * @throws {KvBusyError} if too many changes are not in a snapshot yet.

@@ -1,0 +1,161 @@
+// Ordinary mistakes in a program that embeds a node: reused buffers, invalid commands, and an apply that awaits or throws.
+
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { sharedChan } from "../../../src/parallel/index.ts";
+import { configurationOf, LimitError, type NodeOptions } from "../../../src/raft/node/index.ts";
+import {
+  DiskStorage,
+  MemoryDisk,
+  MemoryStorage,
+  nodeDirectory,
+} from "../../../src/raft/storage/index.ts";
+import {
+  MemoryNetwork,
+  TcpTransport,
+  type Transport,
+  WorkerTransport,
+} from "../../../src/raft/transport/index.ts";
+import { folderWith } from "../../temporary-folder.ts";
+import { type NewNode, twins } from "../twins.ts";
+
+const MAX_BYTES = 100;
+
+type Parts = Partial<NodeOptions<unknown>>;
+type Apply = (command: Uint8Array) => unknown;
+
+/** Starts a node of a cluster in which node 1 is the only voter and node 2 a learner. */
+async function start(newNode: NewNode, id: number, parts: Parts, apply: Apply) {
+  const node = newNode({
+    id,
+    bootstrap: configurationOf([1], [2]),
+    electionTimeoutMs: 20,
+    heartbeatMs: 5,
+    storage: new MemoryStorage(new MemoryDisk()),
+    transport: new MemoryNetwork().endpoint(id),
+    stateMachine: { apply, capture: () => () => new Uint8Array(), restore() {} },
+    ...parts,
+  });
+  onTestFinished(() => node.stop().catch(() => {}));
+  await node.start();
+  if (id === 1)
+    await vi.waitUntil(async () => (await node.status()).role === "leader", {
+      timeout: 30_000,
+      interval: 5,
+    });
+  return node;
+}
+
+/** Each makes the parts of one cluster, which can carry commands of MAX_BYTES. */
+const serializing: Record<string, () => (id: number) => Parts> = {
+  TCP() {
+    let first: TcpTransport | undefined;
+    return (id) => {
+      const listen = { host: "127.0.0.1", port: 0 };
+      const transport = new TcpTransport({ id, cluster: "c", listen, maxMessageBytes: MAX_BYTES });
+      first ??= transport;
+      transport.setPeer(1, first.address);
+      return { transport };
+    };
+  },
+  "shared channels"() {
+    const inboxes = new Map([1, 2].map((id) => [id, sharedChan<Uint8Array>(16)]));
+    return (id) => ({
+      transport: new WorkerTransport(id, inboxes, { maxEntries: 100, maxBytes: MAX_BYTES }),
+    });
+  },
+  "a disk"() {
+    const network = new MemoryNetwork();
+    return (id) => ({
+      transport: network.endpoint(id),
+      storage: new DiskStorage(nodeDirectory(folderWith({})), { maxWriteBytes: MAX_BYTES + 51 }),
+    });
+  },
+};
+
+const echo: Apply = (command) => command;
+
+describe.each(twins)("a node in %s", (_name, newNode) => {
+  describe.each(Object.entries(serializing))("with %s", (_carrier, newCluster) => {
+    it("applies the proposed bytes in the same form as a lagging node, whoever modifies them", async () => {
+      const partsOf = newCluster();
+      const seen: [unknown[], unknown[]] = [[], []];
+      const recordIn =
+        (list: unknown[]): Apply =>
+        (command) => {
+          list.push([command.constructor, ...new Uint8Array(command.buffer)]);
+          command.fill(0);
+        };
+      const leader = await start(newNode, 1, partsOf(1), recordIn(seen[0]));
+      const buffer = Buffer.allocUnsafe(MAX_BYTES);
+      await Promise.all([1, 2, 3].map((byte) => leader.propose(buffer.fill(byte))));
+      buffer.fill(9);
+      const learner = await start(newNode, 2, partsOf(2), recordIn(seen[1]));
+      await learner.applied((await leader.status()).commitIndex);
+      const expected = [1, 2, 3].map((byte) => [Uint8Array, ...Array(MAX_BYTES).fill(byte)]);
+      expect(seen).toEqual([expected, expected]);
+    });
+
+    it("keeps a command that cannot be carried out of the log", async () => {
+      const node = await start(newNode, 1, newCluster()(1), echo);
+      const { lastIndex } = await node.status();
+      for (const command of [
+        "text",
+        { add: 1 },
+        [1],
+        1,
+        null,
+        undefined,
+        new ArrayBuffer(1),
+        new Uint16Array(1),
+      ])
+        await expect(node.propose(command as never)).rejects.toThrow("not a Uint8Array");
+      await expect(node.propose(new Uint8Array(MAX_BYTES + 1))).rejects.toEqual(
+        new LimitError("bytes of a command", MAX_BYTES + 1, MAX_BYTES),
+      );
+      expect(await node.status()).toMatchObject({ lastIndex });
+      expect(await node.propose(Uint8Array.of(7))).toEqual(Uint8Array.of(7));
+    });
+  });
+
+  it("passes commands by reference in memory", async () => {
+    const node = await start(newNode, 1, {}, echo);
+    for (const command of [Buffer.from("hi"), "text"])
+      expect(await node.propose(command as never)).toBe(command);
+  });
+
+  it("copies bytes but keeps their class with a custom transport that declares nothing", async () => {
+    const transport: Transport = { async open() {}, send() {}, async close() {} };
+    const node = await start(newNode, 1, { transport }, String);
+    const buffer = Buffer.from("hi");
+    const answer = node.propose(buffer);
+    buffer.fill(0);
+    expect([await answer, await node.propose("text" as never)]).toEqual(["hi", "text"]);
+  });
+
+  it("ends with the error of apply, which names the log index and the remedy", async () => {
+    using _ = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const [disk, error] = [new MemoryDisk(), new RangeError("overdrawn")];
+    const node = await start(newNode, 1, { storage: new MemoryStorage(disk) }, () => {
+      throw error;
+    });
+    await expect(node.propose(Uint8Array.of(7))).rejects.toThrow("stopped");
+    await expect(node.ended()).rejects.toBe(error);
+    expect(error.message).toBe("overdrawn");
+    expect(error.stack).toMatch(/log index 2,.*return a refusal/);
+
+    const fixed = vi.fn<Apply>(() => "refused");
+    await (await start(newNode, 1, { storage: new MemoryStorage(disk) }, fixed)).applied(2);
+    expect(fixed.mock.calls).toEqual([[Uint8Array.of(7), 2]]);
+  });
+});
+
+it("an async apply still answers, and causes one warning", async () => {
+  using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  for (const [, newNode] of twins) {
+    const node = await start(newNode, 1, {}, async ([byte]) => byte);
+    for (const byte of [1, 2]) expect(await node.propose(Uint8Array.of(byte))).toBe(byte);
+  }
+  expect(warn.mock.calls).toEqual([
+    [expect.stringContaining("must be synchronous"), { code: "GOROUTINE_KIT_ASYNC_APPLY" }],
+  ]);
+});
