@@ -1,0 +1,28 @@
+// CPU-bound goroutines that start others do not starve the event loop. The tests count steps instead of measuring time.
+
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect, it } from "vitest";
+import { WaitGroup } from "../../src/index.ts";
+
+it.each([
+  [1, "immediately"],
+  [2, "immediately"],
+  [8, "immediately"],
+  [2, "after an await"],
+])("goroutines that each start %d more %s", async (children, when) => {
+  for (let n = 0; n < 2; n++) await nextTurn();
+  const group = new WaitGroup();
+  const blocker = new Int32Array(new SharedArrayBuffer(4));
+  let [steps, inTurn, most] = [0, 0, 0];
+  const visit = async () => {
+    if (++steps > 60) return;
+    if (inTurn === 0) setImmediate(() => (inTurn = 0));
+    most = Math.max(most, ++inTurn);
+    Atomics.wait(blocker, 0, 0, 5);
+    if (when === "after an await") await Promise.resolve();
+    for (let n = 0; n < children; n++) group.go(visit);
+  };
+  group.go(visit);
+  await group.wait();
+  expect(most).toBeLessThanOrEqual(16);
+});
