@@ -7,7 +7,7 @@
  */
 
 import { onSignal } from "./event-loop.ts";
-import { attempt, type NodeProcess, node, realTimer, signalNumbers, syncImports } from "./host.ts";
+import { attempt, type NodeProcess, node, realTimer, signalNumbers } from "./host.ts";
 
 const setTimeout = /* @__PURE__ */ realTimer("setTimeout");
 const clearTimeout = /* @__PURE__ */ realTimer("clearTimeout");
@@ -42,25 +42,26 @@ function ignoreCopies(signal: string): void {
 /**
  * Makes `process.kill` end the ignoring of a signal that it sends to this process, since a listener is not told the
  * sender. Returns a function that undoes this.
+ *
+ * Node's `kill` sends through `process._kill`. Wrapping that also covers a `kill` imported by name, and leaves a test's spy
+ * in place. Updating the named imports instead would copy every other mock, such as fake timers, into them too.
  */
 function watchKill(process: NodeProcess): () => void {
-  // oxlint-disable-next-line typescript/unbound-method -- it is called on `process`.
-  const { kill } = process;
-  const watched: NodeProcess["kill"] = (...args) => {
-    const [pid, signal = "SIGTERM"] = args;
-    // 0 and negative numbers stand for process groups.
-    const isOwn = [process.pid, 0, -process.pid].includes(Number(pid));
-    for (const [name, end] of isOwn ? ignored : [])
-      if (signal === name || signal === Reflect.get(signalNumbers() ?? {}, name)) end();
-    return kill.apply(process, args);
-  };
-  const install = (replacement: NodeProcess["kill"]) => {
-    process.kill = replacement;
-    syncImports(); // for a program that imports `kill` by its name
-  };
-  install(watched);
+  const key = "_kill" in process ? "_kill" : "kill";
+  const kill = Reflect.get(process, key) as NodeProcess["kill"];
+  const watched = new Proxy(kill, {
+    apply(_kill, self, args: Parameters<typeof kill>) {
+      const [pid, signal = "SIGTERM"] = args;
+      // 0 and negative numbers stand for process groups.
+      const isOwn = [process.pid, 0, -process.pid].includes(Number(pid));
+      for (const [name, end] of isOwn ? ignored : [])
+        if (signal === name || signal === Reflect.get(signalNumbers() ?? {}, name)) end();
+      return kill.apply(self, args);
+    },
+  });
+  Reflect.set(process, key, watched);
   return () => {
-    if (process.kill === watched) install(kill);
+    if (Reflect.get(process, key) === watched) Reflect.set(process, key, kill);
   };
 }
 

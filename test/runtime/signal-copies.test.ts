@@ -1,0 +1,35 @@
+// The filter for duplicate signals watches `process.kill` without disturbing the program.
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { expect, it } from "vitest";
+import { background, notifyContext } from "../../src/index.ts";
+import { hasSignals, runModule } from "../conformance/process.ts";
+
+it.runIf(hasSignals)(
+  "forwarding the signal to a child process does not end the filter",
+  async () => {
+    const child = spawn("sleep", ["60"]);
+    await once(child, "spawn");
+    const before = process.listenerCount("SIGINT");
+    const [, stop] = notifyContext(background());
+    process.listeners("SIGINT").at(-1)?.("SIGINT");
+    stop();
+    process.kill(child.pid as number, "SIGINT");
+    expect(process.listenerCount("SIGINT")).toBe(before + 1);
+    expect(await once(child, "exit")).toEqual([null, "SIGINT"]);
+  },
+);
+
+it("a spy on process.kill stays in place, and other mocks stay out of named imports", async () => {
+  const { stdout } = await runModule(`
+    import timers, { setTimeout as delay } from "node:timers/promises";
+    import { background, notifyContext } from "goroutine-kit";
+    const spy = (process.kill = () => true);
+    const fake = (timers.setTimeout = () => {});
+    const [, stop] = notifyContext(background());
+    process.emit("SIGTERM");
+    stop();
+    console.log(process.kill === spy, delay !== fake);`);
+  expect(stdout).toBe("true true\n");
+});
