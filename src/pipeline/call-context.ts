@@ -6,8 +6,8 @@
  * - A context ends with the caller's context. That of `map` also ends when the calls are cancelled before its result was
  *   handed over, and that of `retry` when its attempt fails or takes too long.
  * - Otherwise it never ends. The caller's context keeps it alive only while something waits for it or listens to its signal.
- * - Many clients never remove their listeners, so a caller's context holds only the latest MOST_KEPT calls that have one.
- *   Beyond those, the result keeps its call alive, unless it is certain that nobody listens.
+ * - Many clients never remove their listeners, so a caller's context holds only the latest MOST_KEPT finished calls that
+ *   have one. Beyond those, the result keeps its call alive, unless it is certain that nobody listens.
  */
 
 import { CancelContext } from "../context/cancel-context.ts";
@@ -22,7 +22,7 @@ import { attempt } from "../runtime/platform/host.ts";
 import { hidesListeners } from "../runtime/platform/signal-listeners.ts";
 import { isMainThread } from "../runtime/threads.ts";
 
-/** The calls that each caller's context holds for their listeners, the oldest first. */
+/** The finished calls that each caller's context holds for their listeners, the oldest first. */
 const keptCalls = new WeakMap<CancelContext, Set<LooseContext>>();
 const MOST_KEPT = 1000;
 const NO_SETS: readonly never[] = [];
@@ -41,15 +41,23 @@ function keepWhileReachable(result: object, ctx: CancelContext): () => void {
   return () => void calls.delete(ctx);
 }
 
+/** A result with more fields is not searched for streams. It is remembered, since even counting them takes linear time. */
+const MOST_FIELDS = 64;
+const largeResults = new WeakSet<object>();
+
+/** Returns the values in a small plain object, without calling its getters. */
+function fieldsOf(result: object): unknown[] {
+  if (Object.getPrototypeOf(result) !== Object.prototype || largeResults.has(result)) return [];
+  const names = Object.getOwnPropertyNames(result);
+  if (names.length <= MOST_FIELDS)
+    return names.map((name): unknown => Object.getOwnPropertyDescriptor(result, name)?.value);
+  largeResults.add(result);
+  return [];
+}
+
 /** Returns `result`, and its parts that may outlive it: programs often keep only the stream in it, or the body of a Response. */
 function lastingPartsOf(result: object): object[] {
-  const fields =
-    Object.getPrototypeOf(result) === Object.prototype
-      ? Object.values(Object.getOwnPropertyDescriptors(result))
-      : [];
-  const streams = fields
-    .map(({ value }): unknown => value)
-    .filter((value) => isAsyncIterable(value) || isResponse(value));
+  const streams = fieldsOf(result).filter((value) => isAsyncIterable(value) || isResponse(value));
   return [result, ...(streams as object[])].map((part) =>
     isResponse(part) && isObject(part.body) ? part.body : part,
   );
@@ -69,6 +77,8 @@ function isAsyncIterable(value: unknown): boolean {
 }
 
 class LooseContext extends ListenedContext {
+  /** True during its call, which does not count towards MOST_KEPT. */
+  isRunning = false;
   #hasListeners = false;
   /** Whether all contexts above it keep it alive for its listeners. */
   #isKept = false;
@@ -121,6 +131,7 @@ class LooseContext extends ListenedContext {
   #holdAsLatest(): void {
     if (this.hasEnded) return;
     this.#setKept(true);
+    if (this.isRunning) return;
     for (const calls of this.#keptIn) calls.delete(this);
     this.#keptIn = callersOf(this).map((caller) => {
       const calls = keptCalls.get(caller) ?? new Set();
@@ -219,6 +230,7 @@ export class AttemptContext extends LooseContext {
   constructor(cancel: Cancel | undefined, timeoutMs: number) {
     const isParent = cancel !== undefined && isContext(cancel);
     super(isParent ? cancel : background());
+    this.isRunning = true;
     this.#follow = () => {
       if (isParent) propagate(this);
       else if (cancel !== undefined) this.endWith(asContext("retry", cancel) as CancelContext);
@@ -256,6 +268,7 @@ export class AttemptContext extends LooseContext {
     this.releaseHold();
     this.#signal?.removeEventListener("abort", this.#follow);
     if (this.#signal !== undefined && this.isNeededBy(result)) this.#follow();
+    this.isRunning = false;
     this.keepFor(result);
     return result;
   }

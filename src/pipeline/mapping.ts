@@ -168,6 +168,7 @@ export class Mapping<T, R> {
     this.#calls++;
     lane.value = value;
     if (this.#takesContext || this.#lanes.length === 1) lane.ctx ??= this.#contexts.create();
+    if (lane.ctx !== null) lane.ctx.isRunning = true;
     const ctx = lane.ctx ?? this.#contexts.all;
     if (isOrdered && this.#results !== null) lane.entry = this.#results.add();
     else if (isOrdered) lane.index = this.#collected.push(SKIPPED) - 1;
@@ -197,6 +198,7 @@ export class Mapping<T, R> {
   }
 
   #end(lane: Lane<T, R>, result: R | typeof SKIPPED): void {
+    if (lane.ctx !== null) lane.ctx.isRunning = false;
     // The next call reuses the context, unless this result may depend on it.
     const needed = lane.ctx?.isNeededBy(result) ? lane.ctx : null;
     if (needed !== null) {

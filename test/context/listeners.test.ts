@@ -233,7 +233,7 @@ it("a map without a context keeps only its latest calls", async () => {
     return n;
   };
   await map(Array(2 * MOST_KEPT).keys(), call, { limit: 1 });
-  expect(kept).toBe(MOST_KEPT);
+  expect(kept).toBe(MOST_KEPT + 1); // the finished calls, and the one that is running
 });
 
 it("a Response keeps the context of its call where the listeners of fetch cannot be seen", async () => {
