@@ -6,6 +6,7 @@
  * - Each value goes to all who have subscribed at that moment, in one step.
  * - A reader has at most `capacity` values to receive, or one more while the source waits for it.
  * - With `overflow`, the source waits only for readers that were waiting since the last lull (lull.ts), until the next.
+ *   The source of a latest-value broadcast (capacity 1, "dropOldest") never waits.
  * - It ends once: with the source, when it is stopped or cancelled or, without `keepOpen`, when its last reader has
  *   left. The source is released then, and later readers get only the error, if there was one.
  */
@@ -17,7 +18,7 @@ import { type Overflow, OverflowError, OverflowPolicyError } from "../csp/overfl
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import { listenerOf } from "../runtime/cancel-signal.ts";
 import { operation, type Parked } from "../runtime/operation.ts";
-import { warnOfOptionsIn, warnOfUnknown } from "../runtime/options.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { park, ready } from "../runtime/scheduler.ts";
 import { countCall } from "../runtime/time-slice.ts";
@@ -37,7 +38,8 @@ export interface BroadcastOptions {
   /**
    * The policy for a value that comes while a reader's buffer is full. It affects that reader only. By default the
    * source waits for the reader. A reader that is waiting when a burst comes first gets to run, and receives all of
-   * it unless it stops for a timer or for I/O.
+   * it unless it stops for a timer or for I/O. The exception is "dropOldest" with a capacity of 1, where the source
+   * never waits.
    */
   readonly overflow?: Overflow | undefined;
   /**
@@ -73,8 +75,8 @@ const POLICIES: readonly unknown[] = [undefined, "dropNewest", "dropOldest", "fa
  * subscribe all readers before that. It is released when the last one has left. If it fails, each reader gets the error
  * after the values before it. For readers that come and go, as in a chat room, set `keepOpen`.
  *
- * By default the slowest reader sets the pace. With `overflow`, a reader that waits for a timer or I/O holds back nobody:
- * `{ capacity: 1, overflow: "dropOldest" }` gives such a reader the latest value.
+ * By default the slowest reader sets the pace. With `overflow`, a reader that waits for a timer or I/O holds back nobody.
+ * With `{ capacity: 1, overflow: "dropOldest" }` the source never waits, so even a CPU-bound reader gets the latest value.
  *
  * @example
  * ```ts
@@ -101,7 +103,6 @@ export function broadcast<T>(
     throw new CapacityError(capacity, MAX_CAPACITY);
   if (!POLICIES.includes(overflow)) throw new OverflowPolicyError(overflow);
   warnOfUnknown("broadcast", options, OPTIONS);
-  if (cancel !== options) warnOfOptionsIn("broadcast", cancel, OPTIONS);
   const cancellation = new Cancellation(cancel, options);
   const hub = new Hub(
     readerOf("broadcast", source),
@@ -125,6 +126,8 @@ class Hub<T> implements Publisher<T> {
   readonly #capacity: number;
   readonly #overflow: Overflow | undefined;
   readonly #keepOpen: boolean;
+  /** Whether a waiting reader gets to run before the overflow policy applies to it. */
+  readonly #deliversBursts: boolean;
   readonly #subscriptions = new Set<Subscription<T>>();
   /** The readers for which the source waits. */
   readonly #behind = new Set<Subscription<T>>();
@@ -146,6 +149,7 @@ class Hub<T> implements Publisher<T> {
     this.#capacity = capacity;
     this.#overflow = overflow;
     this.#keepOpen = keepOpen;
+    this.#deliversBursts = overflow !== undefined && !(overflow === "dropOldest" && capacity === 1);
     const broadcasting = (_out: unknown, ctx: Context) => this.#run(ctx);
     this.#pump = new Stream<never>([reader], new Cancellation(), broadcasting);
     const signal = signalOf(cancellation.context);
@@ -157,7 +161,6 @@ class Hub<T> implements Publisher<T> {
   }
 
   subscribe(cancel: Cancel | undefined): Stream<T> {
-    warnOfOptionsIn("subscribe", cancel, OPTIONS);
     const cancellation = new Cancellation(cancel);
     const signal = signalOf(cancellation.context);
     const subscription = new Subscription(this, signal);
@@ -237,12 +240,13 @@ class Hub<T> implements Publisher<T> {
     const next = this.#reader.tryNext(ctx) ?? (yield* this.#reader.next(ctx));
     if (!next.ok || this.#hasEnded) return false;
     for (const subscription of this.#subscriptions) this.#offer(subscription, next.value);
-    if (this.#overflow !== undefined) this.#lull.expect();
+    if (this.#deliversBursts) this.#lull.expect();
     return true;
   }
 
   #offer(subscription: Subscription<T>, value: T): void {
-    if (subscription.stream?.hasReceiver) subscription.waitedAt = this.#lulls;
+    if (this.#deliversBursts && subscription.stream?.hasReceiver)
+      subscription.waitedAt = this.#lulls;
     if (subscription.tryHand(value)) return;
     if (subscription.length < this.#capacity) subscription.push(value);
     else if (this.#overflow === undefined || subscription.waitedAt === this.#lulls) {

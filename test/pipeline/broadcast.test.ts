@@ -182,6 +182,8 @@ describe("with overflow, a slow reader holds back nobody", () => {
 });
 
 describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,", (overflow) => {
+  // The source of a latest-value broadcast never waits; see broadcast-edges.test.ts.
+  const small = overflow === "dropOldest" ? 2 : 1;
   const readers = [
     ...consumers,
     {
@@ -218,7 +220,7 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
     expect([await first, await outcomeOf(stuck)]).toEqual([0, rest[overflow]]);
   }
 
-  it.each([0, 1, 16])(
+  it.each([0, small, 16])(
     "reaches the readers that wait in full, with a capacity of %d",
     async (capacity) => {
       for (const reader of readers) await run([reader], capacity, 500, turn);
@@ -233,7 +235,7 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
         values.push(await new Promise<number>((resolve) => process.nextTick(resolve, value)));
       return values;
     };
-    return run([{ name: "with ticks", all }], 1, 100, turn);
+    return run([{ name: "with ticks", all }], small, 100, turn);
   });
 
   it("is not held back by a stuck reader in a program that is never idle", async () => {
@@ -242,7 +244,7 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
       go(function* () {
         while (isBusy) yield* gen.Gosched();
       });
-      await run(readers.slice(1, 2), 1, 10, async () => {});
+      await run(readers.slice(1, 2), small, 10, async () => {});
       isBusy = false;
     };
     await program();
@@ -252,12 +254,12 @@ describe.each(["fail", "dropOldest", "dropNewest"] as const)("a burst, with %s,"
   it("takes no virtual time, and reaches a reader that has caught up again", () =>
     onSchedules(20, async () => {
       const source = chan<number>(10);
-      using shared = broadcast(source, { capacity: 1, overflow, keepOpen: true });
+      using shared = broadcast(source, { capacity: small, overflow, keepOpen: true });
       const [startMs, stream] = [now(), shared.subscribe()];
       for (const value of upTo(10)) source.trySend(value);
       await allBlocked();
       expect([source.len, now()]).toEqual([0, startMs]);
-      await stream.recv();
+      for (let n = 0; n < small; n++) await stream.recv();
       const got = outcomeOf(overflow === "fail" ? shared.subscribe() : stream, 10);
       await allBlocked();
       for (const value of upTo(10)) source.trySend(value);
