@@ -64,6 +64,9 @@ export interface GroupOptions {
    * - a timeout that the end of its context does not explain, unless a client has reported it as a plain abort;
    * - a cause that nobody has read with `cause(ctx)`;
    * - an AggregateError with a real failure in it.
+   *
+   * Once any code has read `cause(ctx)`, a goroutine that throws that cause counts as cancelled, and the error can be dropped
+   * without a warning. Set this option if such an error must be thrown.
    */
   readonly isCancellation?: ((error: unknown) => boolean) | undefined;
 }
@@ -350,19 +353,11 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
 }
 
 /**
- * `withContext` with options.
- *
- * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
- */
-export function withContext(
-  parent: Context | Cancel,
-  options: GroupOptions | undefined,
-): [group: Group, ctx: Context];
-/**
  * Returns a Group and a context derived from `parent`. The context is cancelled when the first goroutine of
  * the group fails, with that error as the cause, or when `wait` returns.
  *
  * @throws {NilParentError} if `parent` is null or undefined.
+ * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
  *
  * @example
  * ```ts
@@ -372,25 +367,16 @@ export function withContext(
  * await group.wait().catch((error) => console.log(error.message)); // => disk full
  * ```
  */
-export function withContext(parent: Context | Cancel): [group: Group, ctx: Context];
 export function withContext(
   parent: Context | Cancel,
-  options?: GroupOptions,
+  // `valueOf` admits the index that `parents.map(...)` passes. Overloads would break wrappers typed with `typeof`.
+  options?: GroupOptions & { valueOf?: unknown },
 ): [group: Group, ctx: Context] {
   const isCancellation = testOf("errgroup.withContext", options);
   const [ctx, cancel] = withCancelCause(parent);
   return [new Group(cancel, null, ctx, isCancellation), ctx];
 }
 
-/**
- * `withResults` with options.
- *
- * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
- */
-export function withResults<T>(
-  parent: Context | Cancel,
-  options: GroupOptions | undefined,
-): [group: Group<T[]>, ctx: Context];
 /**
  * Like `withContext`, but `wait` returns the results of the goroutines, in the order in which `go` was
  * called:
@@ -402,11 +388,11 @@ export function withResults<T>(
  * ```
  *
  * @throws {NilParentError} if `parent` is null or undefined.
+ * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
  */
-export function withResults<T>(parent: Context | Cancel): [group: Group<T[]>, ctx: Context];
 export function withResults<T>(
   parent: Context | Cancel,
-  options?: GroupOptions,
+  options?: GroupOptions & { valueOf?: unknown },
 ): [group: Group<T[]>, ctx: Context] {
   const isCancellation = testOf("errgroup.withResults", options);
   const [ctx, cancel] = withCancelCause(parent);
