@@ -15,7 +15,6 @@ import {
 } from "../runtime/cancel.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { inherit, type Operation, operation } from "../runtime/operation.ts";
-import { warnOfIgnored } from "../runtime/options.ts";
 import { park } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
 import { GOROUTINE_OK, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
@@ -170,7 +169,7 @@ function cancellableCase<T>(of: Case<T>, cancel: Cancel | undefined): Case<T> {
 // oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `inherit` makes it true.
 interface CancellableCase<T> extends Case<T> {}
 
-/** A case that `cancel` can interrupt in a generator. A select, which alone calls `isReady`, treats it like the original. */
+/** A case that `cancel` can interrupt in a generator. A select treats it like the original. */
 class CancellableCase<T> {
   static {
     inherit(CancellableCase, Case);
@@ -197,7 +196,6 @@ class CancellableCase<T> {
   }
 
   isReady(): boolean {
-    warnOfIgnored("select: a context or signal has no effect in a case; pass it to select");
     return this.#of.isReady();
   }
 

@@ -14,7 +14,7 @@
 import { type JetStreamClient, type JetStreamManager, jetstream } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
-import { warnOfOptionsIn, warnOfUnknown } from "../runtime/options.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { textOf } from "../runtime/panic.ts";
 import { Backlog } from "./backlog.ts";
 import {
@@ -209,7 +209,6 @@ export class NatsQueue<In, Out = In> {
    */
   async send(value: In, cancel?: Cancel, options: SendOptions = {}): Promise<void> {
     warnOfUnknown("send", options, ["id"]);
-    if (cancel !== options) warnOfOptionsIn("send", cancel, ["id"]);
     const signal = cancel === undefined ? undefined : signalOf(cancel);
     if (signal?.aborted) throw signal.reason;
     const { schema } = this.#options;

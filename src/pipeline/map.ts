@@ -4,7 +4,7 @@ import type { Context } from "../context/index.ts";
 import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Parked } from "../runtime/operation.ts";
-import { warnOfOptionsIn, warnOfUnknown } from "../runtime/options.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { suppress } from "../runtime/unreported-errors.ts";
 import { Cancellation } from "./cancelling.ts";
 import { ConcurrencyError } from "./errors.ts";
@@ -40,9 +40,9 @@ const OPTIONS = ["limit", "stopOnError", "signal"];
  * A Response that was received can be read even if a later call fails or the loop is left.
  *
  * After success, `ctx` still ends with the context that was given to `map`. That holds while the result is reachable,
- * or a stream or a Response in one of its fields. Beyond that, it holds for the latest 1,000 calls whose signal has a
- * listener, since many clients never remove theirs. Listeners on a worker thread are not seen, nor, outside Node, those
- * of `fetch` and `AbortSignal.any`.
+ * or a stream or a Response in one of its fields, if it is a plain object with at most 64. Beyond that, it holds for the
+ * latest 1,000 finished calls whose signal has a listener, since many clients never remove theirs. Listeners on a worker
+ * thread are not seen, nor, outside Node, those of `fetch` and `AbortSignal.any`.
  */
 export type Mapper<T, R> = (
   value: T,
@@ -104,7 +104,6 @@ function start<T, R>(
     throw new ConcurrencyError(caller, limit);
   }
   warnOfUnknown(caller, options, OPTIONS);
-  if (cancel !== options) warnOfOptionsIn(caller, cancel, OPTIONS);
   const cancellation = new Cancellation(cancel, options);
   const reader = readerOf(caller, source);
   const plan = {

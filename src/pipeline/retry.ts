@@ -12,7 +12,7 @@ import { NotAFunctionError } from "../csp/errors.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import { GIVEN_UP } from "../runtime/cancel-errors.ts";
 import type { Operation, Parked } from "../runtime/operation.ts";
-import { warnOfOptionsIn, warnOfUnknown } from "../runtime/options.ts";
+import { warnOfUnknown } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { randomUnit } from "../runtime/random.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
@@ -63,7 +63,9 @@ const OPTIONS = [
  * the caller's context, after `attemptTimeoutMs`, and when the attempt has failed. Success lifts the timeout and does not
  * end it, so a Response can be read afterwards.
  *
- * After success, `ctx` follows the caller's context within the same limits as that of a `Mapper`.
+ * After success, `ctx` follows the caller's context within the same limits as that of a `Mapper`. As a consequence, if
+ * the attempt leaves an abort listener on `ctx.signal`, its result keeps alive everything that the listener refers to, until
+ * the caller's context ends. Remove the listener if you cache the result.
  */
 export type Attempt<T> = (
   attempt: number,
@@ -93,7 +95,7 @@ export class AbortError extends Error {
  * In a generator goroutine: `yield* retry(fn)` of `goroutine-kit/gen`.
  *
  * @param cancel ends it: the promise rejects with the signal's reason, and `fn` is not called again.
- * @throws (like all, as a rejection) the error of the last call; the cause of an AbortError, at once; if a context's
+ * @throws (as a rejection) the error of the last call; the cause of an AbortError, at once; if a context's
  * deadline comes before the next call, the error of the previous one.
  * @throws {RetryOptionError} if an option is out of range.
  * @throws {NotAFunctionError} if `fn` is not a function.
@@ -159,7 +161,6 @@ class Backoff {
   constructor(fn: unknown, options: RetryOptions, cancel: Cancel | undefined) {
     if (typeof fn !== "function") throw new NotAFunctionError("retry", fn);
     warnOfUnknown("retry", options, OPTIONS);
-    if (cancel !== options) warnOfOptionsIn("retry", cancel, OPTIONS);
     const { attemptTimeoutMs = Number.POSITIVE_INFINITY } = options;
     if (!(typeof attemptTimeoutMs === "number" && attemptTimeoutMs > 0))
       throw new RetryOptionError(

@@ -11,11 +11,12 @@ import { node } from "./platform/host.ts";
 const MAX_WARNINGS = 100;
 let warned: Set<string> | undefined;
 
-/** Warns of each own property of `options` that is not in `known`, and if `options` is a signal or no object. */
+/** Warns of each own property of `options` that is not in `known`, and if `options` is a signal or a function. */
 export function warnOfUnknown(caller: string, options: object, known: readonly string[]): void {
-  if (options === undefined || options === null) return;
-  if (typeof options !== "object" || isSignal(options)) {
-    const what = typeof options === "object" ? "signal" : typeof options;
+  // A function that is used as a callback gets an index or a key here, as in `streams.map(fromAsyncIterable)`.
+  if (Object(options) !== options) return;
+  if (typeof options === "function" || isSignal(options)) {
+    const what = typeof options === "function" ? "function" : "signal";
     warnOfIgnored(
       `${caller}: a ${what} has no effect in place of the options, which are ${known.join(", ")}`,
     );
@@ -43,15 +44,6 @@ export function warnOfExtra(caller: string, extra: unknown): void {
     warnOfIgnored(`${caller}: a context, a signal or options after its arguments have no effect`);
 }
 
-/** Warns of each of the options `names` that is in `cancel`, of which only the signal counts. */
-export function warnOfOptionsIn(caller: string, cancel: unknown, names: readonly string[]): void {
-  if (cancel?.constructor !== Object) return;
-  for (const name of names) {
-    if (name !== "signal" && Object.hasOwn(cancel, name))
-      warnOfIgnored(`${caller}: the option "${name}" has no effect in the argument that cancels`);
-  }
-}
-
 /** Warns of a context, a signal or options where `goroutine-kit/threading` takes a timeout. */
 export function warnOfObjectAsTimeout(timeoutMs: unknown): void {
   if (typeof timeoutMs === "object" && timeoutMs !== null)
@@ -61,7 +53,7 @@ export function warnOfObjectAsTimeout(timeoutMs: unknown): void {
 }
 
 /** Warns of an argument in the wrong place. */
-export function warnOfIgnored(text: string): void {
+function warnOfIgnored(text: string): void {
   warnOnce(text, "GOROUTINE_KIT_IGNORED_ARGUMENT");
 }
 

@@ -19,16 +19,13 @@ import {
 } from "../runtime/cancel.ts";
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
-import { warnOfExtra, warnOfOptionsIn } from "../runtime/options.ts";
+import { warnOfExtra } from "../runtime/options.ts";
 import { completedWith, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId } from "../runtime/wait-registry.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "./errors.ts";
 import { Permit } from "./guard.ts";
 import { ACQUIRING, RANKING } from "./operations.ts";
-
-/** The options of `withLock` that `acquire` lacks. */
-const LOCK_OPTIONS = ["weight", "priority"];
 
 /**
  * A weighted semaphore, Go's semaphore.Weighted: limits how much of a resource is in use at a time.
@@ -118,7 +115,6 @@ export class Semaphore implements WaitedOn {
     this.#waiting++;
     const queue = this.#queueFor(weight);
     if (cancel === undefined) return parkAsync(queue, VALUE, permit);
-    warnOfOptionsIn("acquire", cancel, LOCK_OPTIONS);
     return parkCancellable(queue, VALUE, permit, cancel, this.#abandoned);
   }
 
@@ -132,7 +128,6 @@ export class Semaphore implements WaitedOn {
         g.value = new Permit(this, weight, priority, this.#arrivals++);
         if (this.#take(weight, priority)) return true;
         this.#waiting++;
-        warnOfOptionsIn("acquire", cancel, LOCK_OPTIONS);
         park(g, this.#queueFor(weight));
         return false;
       },

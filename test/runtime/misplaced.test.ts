@@ -254,9 +254,15 @@ it.each(takingOptions)("%s warns of a signal in place of its options", async (na
   ]);
 });
 
-it("warns once of a number in place of the options", async () => {
-  for (const attempts of [3, 4]) await call("retry", [nothing, attempts]);
-  expect(warnings).toEqual([expect.stringContaining("retry: a number has no effect")]);
+it("warns once of a function in place of the options", async () => {
+  for (let n = 0; n < 2; n++) await call("retry", [nothing, nothing]);
+  expect(warnings).toEqual([expect.stringContaining("retry: a function has no effect")]);
+});
+
+it("does not warn of an index or a key in place of the options", async () => {
+  for (const key of [0, "key"])
+    await call("fromAsyncIterable", [(async function* () {})(), key, []]);
+  expect(warnings).toEqual([]);
 });
 
 it.each<[string, string, (cancel: kit.Cancel) => unknown]>([
@@ -270,11 +276,9 @@ it.each<[string, string, (cancel: kit.Cancel) => unknown]>([
     "weight",
     (cancel) => acquirePaused((slots) => call("gen.acquire", [slots, 1, cancel])),
   ],
-])("%s warns of the option %s beside its signal", async (name, option, use) => {
+])("%s does not warn of a field %s in the object that cancels", async (_name, option, use) => {
   await use({ ...live, [option]: 1 });
-  expect(warnings).toEqual([
-    `${name}: the option "${option}" has no effect in the argument that cancels`,
-  ]);
+  expect(warnings).toEqual([]);
 });
 
 async function acquirePaused(acquire: (slots: kit.Semaphore) => Promise<unknown>): Promise<void> {
@@ -285,11 +289,10 @@ async function acquirePaused(acquire: (slots: kit.Semaphore) => Promise<unknown>
   await acquired;
 }
 
-it("select warns of a context in a case", async () => {
-  await kit.select({ sent: kit.send(kit.chan(1), 1, ended) });
-  expect(warnings).toEqual([
-    "select: a context or signal has no effect in a case; pass it to select",
-  ]);
+it("select does not warn of a context that is also in a case", async () => {
+  const { signal } = new AbortController();
+  await kit.select({ sent: kit.send(kit.chan(1), 1, signal) }, signal);
+  expect(warnings).toEqual([]);
 });
 
 it("does not warn of options that also serve to cancel", async () => {
