@@ -23,7 +23,7 @@ import type { Cancel } from "../runtime/cancel.ts";
 import { now } from "../runtime/clock.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { afterFunc, newTimer, sleep } from "../time/index.ts";
-import { ConnectionClosedError, LeaseLostError, OptionError, UnsafeServerError } from "./errors.ts";
+import { ConnectionClosedError, LeaseLostError, UnsafeServerError } from "./errors.ts";
 import { Changes } from "./lease-changes.ts";
 import { checkCount, checkName, nanos } from "./options.ts";
 import { isRace } from "./refusals.ts";
@@ -40,8 +40,8 @@ export interface LeaseBucketOptions {
 export interface LeaseOptions {
   /**
    * The time after the last renewal when others can take the lease, in milliseconds: 1,000 to 3,600,000; 10,000 by
-   * default. The holder renews it three times in that time. If the bucket had a maximum age when it was opened, a lease
-   * ends at that age too, and `ttlMs` must be less than three times as long.
+   * default. The holder renews it three times in that time. If the bucket had a shorter maximum age when it was opened,
+   * that age applies instead.
    */
   readonly ttlMs?: number | undefined;
 }
@@ -167,7 +167,7 @@ export class NatsLeases {
    *
    * @param cancel ends the wait with its reason; the lease is not held.
    * @throws {NameError} if `name` is not valid.
-   * @throws {OptionError} if `ttlMs` is out of range, or too long for the bucket's maximum age.
+   * @throws {OptionError} if `ttlMs` is out of range.
    * @throws {ConnectionClosedError} if the connection is closed, before or during the wait.
    */
   async acquire(name: string, cancel?: Cancel, options: LeaseOptions = {}): Promise<Lease> {
@@ -303,10 +303,6 @@ class LeaseKey {
     const { ttlMs = 10_000 } = options;
     checkName("lease", name);
     checkCount("ttlMs", ttlMs, 1000, 3_600_000);
-    if (ttlMs >= 3 * bucket.maxAgeMs) {
-      const reason = `the bucket ${bucket.name} drops a lease after its maximum age of ${bucket.maxAgeMs} ms`;
-      throw new OptionError("ttlMs", ttlMs, `less than ${3 * bucket.maxAgeMs}: ${reason}`);
-    }
     this.name = name;
     this.ttlMs = ttlMs;
     this.heldMs = Math.min(ttlMs, bucket.maxAgeMs);

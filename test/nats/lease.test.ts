@@ -106,19 +106,19 @@ describe.skipIf(natsServer === null)("a lease on NATS", () => {
     expect(await waiting).toBe(DeadlineExceeded);
   });
 
-  it("is refused if its bucket would drop it before the first renewal", async () => {
+  it("is granted for much longer than its bucket's maximum age", async () => {
     await new Kvm(nc).create("brief", { ttl: 2000 });
     const bucket = await NatsLeases.open(nc, "brief");
-    const refusal = "ttlMs: 6000 is not less than 6000: the bucket brief drops a lease after";
-    await expect(bucket.acquire("a", undefined, { ttlMs: 6000 })).rejects.toThrow(refusal);
-    await expect(bucket.tryAcquire("a")).rejects.toBeInstanceOf(OptionError);
+    await using first = await bucket.acquire("a", undefined, { ttlMs: 6000 });
+    await using second = await bucket.tryAcquire("b");
+    expect([first.name, second?.name]).toEqual(["a", "b"]);
   });
 
   it("is kept beyond its bucket's maximum age, and lost before the bucket drops it", async () => {
     await new Kvm(nc).create("aging", { ttl: 1500 });
     const disconnected = await server.connect();
     const own = await NatsLeases.open(disconnected, "aging");
-    const lease = await own.acquire("a", undefined, { ttlMs: 4400 });
+    const lease = await own.acquire("a", undefined, { ttlMs: 300_000 });
     const waiting = (await NatsLeases.open(nc, "aging")).acquire("a", undefined, { ttlMs: 1000 });
     await sleep(2000);
     expect(lease.context.err()).toBe(undefined);
