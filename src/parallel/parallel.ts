@@ -19,7 +19,7 @@ import { type Dispatcher, WaitingCaller } from "./call.ts";
 import type { Checked } from "./crossable.ts";
 import { SimulatedWorldError } from "./errors.ts";
 import { thePool } from "./pool.ts";
-import { thisServer } from "./server.ts";
+import { isForeignWorker, thisServer } from "./server.ts";
 
 /**
  * The result of a parallel function: its return value or, if that is a promise or a generator, the result of
@@ -175,5 +175,9 @@ export function parallel<A extends unknown[], R>(
 
 function dispatcherOf(name: string): Dispatcher {
   if (sched.simulated) throw new SimulatedWorldError(name);
+  if (isForeignWorker)
+    throw new Error(
+      `${name} cannot be called on a worker of another copy of goroutine-kit; call it from the main thread, or load one copy by either import or require`,
+    );
   return thisServer() ?? thePool();
 }

@@ -23,6 +23,7 @@ import {
   endThread,
   find,
   INHABITED,
+  isRoleTaken,
   KeepAlive,
   laterIfAlive,
   type Message,
@@ -138,6 +139,9 @@ class Server implements Dispatcher, Runner {
 }
 
 let server: Server | undefined;
+
+/** True on a pool worker that belongs to another copy of the package. */
+export const isForeignWorker: boolean = isRoleTaken("parallel");
 
 /** Starts a worker thread that runs a server. */
 export const startServer = role<CallChannels>("parallel", import.meta.url, (channels) => {

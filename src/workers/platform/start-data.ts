@@ -16,6 +16,8 @@ export interface StartData {
   /** The role of the thread, and the module that declares it; see role.ts. */
   readonly role: string;
   readonly entry: string;
+  /** Set by the copy of the package that runs the role. */
+  isRoleTaken?: boolean;
   /**
    * A module whose `register` function enables the import of TypeScript. Undefined if `entry` is JavaScript.
    */

@@ -5,7 +5,7 @@
  *
  * Invariants:
  * - A module declares its role while it is evaluated, on every thread.
- * - A thread has one role.
+ * - A thread has one role, and runs it once, in the first copy of the package that declares it.
  * - A started thread does not keep the process alive by itself.
  */
 
@@ -47,6 +47,12 @@ export type Start<A> = (
   onDeath?: () => void,
 ) => StartedThread;
 
+/** Reports whether a copy of the package has already declared `name` and runs it as this thread's role. */
+export function isRoleTaken(name: string): boolean {
+  const initial = startData();
+  return initial?.role === name && initial.isRoleTaken === true;
+}
+
 /**
  * Declares a role.
  *
@@ -56,8 +62,11 @@ export type Start<A> = (
  */
 export function role<A>(name: string, entry: string, run: (argument: A) => unknown): Start<A> {
   const initial = startData();
-  // Wait until this module and those that import it have been evaluated.
-  if (initial?.role === name) setTimeout(() => run(initial.argument as A), 0);
+  if (initial?.role === name && !initial.isRoleTaken) {
+    initial.isRoleTaken = true;
+    // Wait until this module and those that import it have been evaluated.
+    setTimeout(() => run(initial.argument as A), 0);
+  }
   return (argument, threadName, onEnd, onDeath) => {
     const { heap } = currentAgent();
     if (typeof MessageChannel !== "function") throw new Error(NO_PORTS);
