@@ -45,7 +45,7 @@ export interface Command<K extends Kinds> {
   readonly repeated?: (option: string) => void;
   /**
    * Returns the message of an error as it may be printed. By default, it is printed as it is. A command that has this
-   * takes secrets, so a stray argument after an option, which may be meant as its value, is named by its position.
+   * takes secrets, so a stray argument is named by its position.
    */
   readonly redact?: (message: string) => string;
 }
@@ -107,7 +107,6 @@ function parse<K extends Kinds>(
     if (!isStray || command.redact === undefined) throw new UsageError(error.message);
     const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
     const position = (tokens.find(({ kind }) => kind === "positional")?.index ?? 0) + 1;
-    if (position === 1) throw new UsageError(error.message);
     throw new UsageError(
       `Unexpected argument at position ${position} after "${command.name}"; it is not shown in case it is a secret`,
     );

@@ -6,6 +6,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import process from "node:process";
 import { ROOT } from "../tools/root.ts";
 import { runIfMain } from "./command-line.ts";
 import type { Terminal } from "./terminal.ts";
@@ -90,14 +91,23 @@ function startsWith(args: readonly string[], words: readonly string[]): boolean 
   return words.every((word, i) => args[i] === word);
 }
 
-function refuse([first = ""]: readonly string[], { err }: Terminal): number {
+function refuse([first = "", ...rest]: readonly string[], { err }: Terminal): number {
   const longer = COMMANDS.filter(({ name }) => name.startsWith(`${first} `));
   const problem =
     longer.length > 0
       ? `${first} is incomplete; use ${longer.map(({ name }) => name).join(", ")}`
-      : `unknown command ${first}`;
+      : unknownCommand(first, rest);
   err(`goroutine-kit: ${problem}\n\n${HELP}`);
   return 2;
+}
+
+/** Repeats `word` only if it looks like a mistyped command. Anything else may be a token or a URL with a password. */
+function unknownCommand(word: string, rest: readonly string[]): string {
+  const precedesCommand = COMMANDS.some(({ name }) => rest.includes(name.replace(/ .*/, "")));
+  const isWord = /^-{0,2}[a-z]{1,12}$/.test(word) && word !== process.env["RAFT_TOKEN"]?.trim();
+  return isWord && !precedesCommand
+    ? `unknown command ${word}`
+    : "unknown command, which is not shown in case it is a secret; the command must come before its options";
 }
 
 function version(): string {

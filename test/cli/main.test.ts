@@ -52,6 +52,23 @@ describe("goroutine-kit", () => {
     expect(err).toContain("usage: goroutine-kit COMMAND");
   });
 
+  it.each([
+    "--token=hunter2 raft serve",
+    "--token hunter2 raft serve",
+    "RAFT_TOKEN=hunter2 raft backup",
+    "hunter raft backup",
+    "http://me:hunter2@node",
+    "hunter2",
+    "raft hunter2 serve",
+    "raft serve hunter2",
+    "raft backup hunter2",
+    "raft restore hunter2",
+  ])("does not repeat the secret in %j", async (line) => {
+    const { status, out, err } = await run(...line.split(" "));
+    expect(status).toBe(2);
+    expect(out + err).not.toContain("hunter");
+  });
+
   it("completes a command of two words if the second is missing", async () => {
     const { status, err } = await run("raft");
     expect(status).toBe(2);
