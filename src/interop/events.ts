@@ -20,7 +20,8 @@ export type { Source, SourceOptions } from "./source.ts";
 
 /**
  * Sends the values of an async iterable to a channel. A goroutine requests one value at a time, after the channel has
- * taken the previous one. An error of the iterable rejects `done`.
+ * taken the previous one. An error of the iterable rejects `done`. On a socket or a file stream, any `error` listener
+ * counts as handling that error, even a leftover one, so it is not reported if nobody awaits `done`.
  *
  * Stopping the source closes the channel at once and calls the iterator's `return`. `done` waits for that, which in
  * an async generator comes after the present `await`. A value that the iterator returned in the meantime is lost.
@@ -57,6 +58,7 @@ export interface Emitter {
  * Sends the events of an emitter to a channel: the arguments of each event, as an array. An event `error` ends the
  * source with its first argument, unless `name` is `error`. If the program has a listener of its own for that event, the
  * error counts as handled, although it still rejects `done`. Of streams, this holds only for sockets and files.
+ * Any `error` listener counts, even one left over from an earlier step such as connecting, so await `done` to be sure.
  *
  * @throws {CapacityError} if the capacity is not valid for a channel.
  * @throws {OverflowPolicyError} if `overflow` is none of the three policies.
