@@ -3,18 +3,21 @@
 // - "isolated" is the default: each file has its own process.
 // - "loners" has single files of the other folders, which can neither share a process nor run compiled sources.
 // - "seeds" runs many seeds of the simulator, in files named .seeds.test.ts, and takes longer.
-// - "stores" is like "unisolated", for the Raft's store and transports.
-// - "threads" starts worker threads.
-// - "unisolated" has the tests that depend on no global state, so their files can share a process and its modules.
-// "seeds", "stores", "threads", and in `npm test` also "isolated", run compiled sources, which load and run faster. Tests
-// can import the package by its name, as the examples do.
+// - "shared" has the library's tests that depend on no global state, so their files share a process and its modules.
+// - "shared-workers" does the same for tests that can also share the pool of worker threads.
+// - "simulations" does the same for the simulator's tests, which replace the platform's timers.
+// - "stores" does the same for Raft.
+// - "threads" has the other tests that start worker threads.
+// - "unisolated" shares a process too, for the project's tools, which need the sources' own paths.
+// Projects with `plugins` run compiled sources, which load and run faster. Tests can import the package by its name, as
+// the examples do.
 
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
-import { defineConfig } from "vitest/config";
+import { configDefaults, defineConfig } from "vitest/config";
 import manifest from "./package.json" with { type: "json" };
-import { importCompiled } from "./test/compiled.ts";
-import { leftOut } from "./test/selection.ts";
+import { compiledSources, importCompiled } from "./test/compiled.ts";
+import { leftOut, SLOW_TAGS } from "./test/selection.ts";
 
 /** The source of each entry point of the package. */
 const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
@@ -34,12 +37,30 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
 );
 
 const threads = "test/{parallel,threading/os,workers}/**/*.test.ts";
-const unisolated = [
-  "test/{bench,csp,measure,metrics,pipeline,repository,site,sync,time}/**/*.test.ts",
-  "test/raft/{node,rules,simulation,storage}/**/*.test.ts",
-  "test/threading/*.test.ts",
-];
-const stores = "test/raft/{kv,transport}/**/*.test.ts";
+const unisolated = ["test/{bench,measure,metrics,repository,site}/**/*.test.ts"];
+/** The projects whose files share a process and run compiled sources. */
+const sharing = {
+  shared: [
+    "test/{csp,pipeline,sync,time}/**/*.test.ts",
+    "test/threading/*.test.ts",
+    "test/context/{after-func,cancel,cause,context,deadline,errors,everywhere,operations,scopes,signal,without-cancel}.test.ts",
+    "test/interop/{events,lost-errors,streams,ts-chan}.test.ts",
+    "test/runtime/{cancel,cancel-errors,fake-globals,fifo,signals}.test.ts",
+  ],
+  "shared-workers": [
+    "test/parallel/{batches,crossable,errors,laws,mixed-select,one-cancellation,shared-chan}.test.ts",
+    "test/threading/os/shared-*.test.ts",
+    "test/workers/{adaptive-spin,damaged-values,heap,large-values,platform,shared-channel,wire}.test.ts",
+  ],
+  simulations: [
+    "test/testing/{complete,deadlines,explain,explore,explore-all,laws,schedule,simulate,timers-race,transcript}.test.ts",
+  ],
+  stores: [
+    "test/raft/{kv,node,rules,simulation,storage,transport}/**/*.test.ts",
+    "test/raft/*.test.ts",
+  ],
+};
+const sharers = Object.values(sharing).flat();
 /** Files that need a process of their own, and sources that vitest transforms: they mock modules, change globals or measure. */
 const loners = [
   "test/csp/{bad-input,errors-at-exit,event-loop,thrown-values}.test.ts",
@@ -51,10 +72,9 @@ const loners = [
   "test/time/{fake-timers,sleep,system-clock}.test.ts",
 ];
 const seeds = "test/{**/*.seeds,conformance/channels}.test.ts";
-/** Compiles the code that tests run in other processes and threads. */
-const globalSetup = ["test/compiled.ts"];
 /** Coverage is only measured in sources that vitest has transformed. */
 const plugins = process.argv.includes("--coverage") ? [] : [importCompiled];
+const COMPILED_PARTS = ["quick", ...SLOW_TAGS.map(({ name }) => name)];
 /** For stack traces of compiled code. */
 const execArgv = ["--enable-source-maps"];
 
@@ -73,6 +93,9 @@ export default defineConfig(({ mode }) => ({
     testTimeout: mode === "long" ? 160_000 : 60_000,
     // The progress has a line for each file, and for each test that takes longer than this.
     slowTestThreshold: 20_000,
+    globalSetup: ["test/compiled.ts"],
+    tags: [...SLOW_TAGS],
+    forceRerunTriggers: [...configDefaults.forceRerunTriggers, ...compiledSources],
     projects: [
       {
         test: {
@@ -80,35 +103,26 @@ export default defineConfig(({ mode }) => ({
           include: unisolated,
           exclude: [seeds, ...loners],
           isolate: false,
-          globalSetup,
         },
       },
       {
         // Many long tests need the sources' own paths.
-        plugins: mode === "quick" ? plugins : [],
+        plugins: COMPILED_PARTS.includes(mode) ? plugins : [],
         test: {
           name: "isolated",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/examples/**", ...unisolated, ...loners, stores, threads, seeds],
-          execArgv: mode === "quick" ? execArgv : [],
-          globalSetup,
+          exclude: ["test/examples/**", ...unisolated, ...loners, ...sharers, threads, seeds],
+          execArgv: COMPILED_PARTS.includes(mode) ? execArgv : [],
         },
       },
-      { test: { name: "loners", include: loners, globalSetup } },
+      { test: { name: "loners", include: loners } },
+      ...Object.entries(sharing).map(([name, include]) => ({
+        plugins,
+        test: { name, include, exclude: [seeds, ...loners], isolate: false, execArgv },
+      })),
       {
         plugins,
-        test: {
-          name: "stores",
-          include: [stores],
-          exclude: [seeds, ...loners],
-          isolate: false,
-          execArgv,
-          globalSetup,
-        },
-      },
-      {
-        plugins,
-        test: { name: "threads", include: [threads], exclude: [seeds], execArgv, globalSetup },
+        test: { name: "threads", include: [threads], exclude: [seeds, ...sharers], execArgv },
       },
       { test: { name: "examples", include: ["test/examples/**/*.test.ts"], exclude: [seeds] } },
       {
@@ -117,7 +131,6 @@ export default defineConfig(({ mode }) => ({
           name: "seeds",
           include: [seeds],
           execArgv,
-          globalSetup,
           testTimeout: 300_000,
         },
       },

@@ -47,7 +47,7 @@ const [checkout, current] = await Promise.all([
 
 const isSelected = (file: string): boolean =>
   (filters.length === 0 || filters.some((part) => file.includes(part))) &&
-  !(changed && checkout.isRunByNpmTest(file));
+  !(changed && checkout.isStillTested(file));
 const listed = corrections.flatMap(({ tests }) => tests[release] ?? []);
 
 await checkout.install(current);

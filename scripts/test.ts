@@ -1,29 +1,18 @@
 // `npm test` runs the product's tests, which need only Node. `npm run test:long` runs all other checks. Either takes
-// the names of stages, as in `npm test -- lint types`, and then runs only these and those they need. If a stage fails,
+// the names of stages, as in `npm test -- lint types`, and then runs only these and those they need. It also takes test
+// files or folders, and then runs all of their tests, including the slow ones. If a stage fails,
 // the others still run. In the total, each vitest test and each other stage counts as one.
 //
-// Invariants in CI:
-// - A long check that could not run has failed.
-// - The product's tests have failed if they print a warning or a traceback, which a newcomer would take for a fault.
+// Invariant: in CI, a long check that could not run has failed.
 
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { SUITES } from "../bench/suites.ts";
 import { readArguments, UsageError } from "../src/cli/command-line.ts";
+import type { Part } from "../test/selection.ts";
 import { type Command, isCi, runCommand } from "./command.ts";
-
-/** The counts of a stage, and its output. */
-interface Outcome {
-  readonly passed: number;
-  readonly failed: number;
-  readonly skipped: number;
-  readonly output: string;
-}
-
-/** The two parts of the tests; see test/selection.ts. */
-type Mode = "quick" | "long";
+import { notRun, type Outcome, runFiles, runPart, vitestLimitMs } from "./vitest.ts";
 
 interface Stage {
   readonly name: string;
@@ -31,9 +20,6 @@ interface Stage {
   /** The stage whose results this one uses. */
   readonly needs?: string;
 }
-
-/** Enough time for all vitest tests on a busy machine. */
-const vitestLimitMs = 30 * 60_000;
 
 const scratch = mkdtempSync(join(tmpdir(), "goroutine-kit-test-"));
 process.once("exit", () => rmSync(scratch, { recursive: true, force: true }));
@@ -46,7 +32,7 @@ const { name, version, scripts } = JSON.parse(readFileSync("package.json", "utf8
 /** The package as it would be published. */
 const tarball = join(scratch, `${name}-${version}.tgz`);
 /** The file with the results of a run of vitest. */
-const reportOf = (mode: Mode) => join(scratch, `${mode}.json`);
+const reportOf = (run: Part | "files"): string => join(scratch, `${run}.json`);
 
 /** The comparison runs all programs of its suites, so one row is enough to test the command of each. */
 const oneRow = new Map(
@@ -57,7 +43,7 @@ const oneRow = new Map(
 ]);
 
 const quickStages: readonly Stage[] = [
-  { name: "tests", run: () => runVitest("quick") },
+  { name: "tests", run: testsOf("quick") },
   {
     name: "conformance",
     needs: "tests",
@@ -67,7 +53,7 @@ const quickStages: readonly Stage[] = [
 
 const longStages: readonly Stage[] = [
   // First, since it takes longest.
-  { name: "long-tests", run: () => runVitest("long") },
+  { name: "long-tests", run: testsOf("long") },
   { name: "format", run: each(["biome", "ci", "--colors=off", "."]) },
   { name: "lint", run: each(["oxlint"]) },
   { name: "types", run: each(["tsc"]) },
@@ -109,6 +95,8 @@ const longStages: readonly Stage[] = [
       ["npm", "run", "test:releases", "--", "--changed", "--package", tarball],
     ]),
   },
+  { name: "slow-platform-tests", run: testsOf("slow-platform") },
+  { name: "slow-tests", run: testsOf("slow") },
   {
     name: "long-conformance",
     needs: "long-tests",
@@ -154,62 +142,44 @@ function eachWithin(
   };
 }
 
-/** A warning of Node, a line of a stack trace, or vitest's heading for what a test has logged as an error. */
-const NOISE = /^(?:\(node:\d+\) | {4}at |stderr \| ).*/m;
-
-interface VitestReport {
-  readonly numPassedTests: number;
-  readonly numFailedTests: number;
-  readonly numPendingTests: number;
-  readonly numTodoTests: number;
+/** Returns the function that runs a part of the tests. */
+function testsOf(part: Part): () => Promise<Outcome> {
+  return () => runPart(part, reportOf(part));
 }
 
-/**
- * Runs vitest, shows its progress, and takes the counts from its JSON report. A run that
- * fails without a failed test, because of a file that does not load, an uncaught error or no tests at all,
- * counts as one failure.
- */
-async function runVitest(mode: Mode): Promise<Outcome> {
-  const report = reportOf(mode);
-  const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
-  const { passed, output } = await runCommand(
-    ["vitest", "run", "--mode", mode, ...reporters],
-    process.cwd(),
-    vitestLimitMs,
-    (text) => process.stdout.write(text),
-  );
-  const results = await readFile(report, "utf8").then(
-    (text) => JSON.parse(text) as VitestReport,
-    () => undefined,
-  );
-  const noise = isCi && mode === "quick" && passed ? NOISE.exec(output)?.[0] : undefined;
-  const failed = Math.max(results?.numFailedTests ?? 1, passed && noise === undefined ? 0 : 1);
-  const skipped = (results?.numPendingTests ?? 0) + (results?.numTodoTests ?? 0);
-  const counts =
-    isCi && mode === "long" ? { failed: failed + skipped, skipped: 0 } : { failed, skipped };
-  const reasons = [notRun(output)];
-  if (counts.failed > failed)
-    reasons.push(`${skipped} tests could not run, which in CI is a failure`);
-  if (noise !== undefined)
-    reasons.push(`a test has printed this, which in CI is a failure: ${noise}`);
-  return { passed: results?.numPassedTests ?? 0, ...counts, output: reasons.join("\n") };
-}
-
-/** Returns the stages with these names and those they need. */
+/** Returns the stages with these names and those they need, and a stage for the names that are paths. */
 function select(names: readonly string[]): readonly Stage[] {
-  const unknown = names.filter((name) => !stages.some((stage) => stage.name === name));
-  if (unknown.length > 0) {
-    const known = stages.map((stage) => stage.name).join(", ");
-    throw new UsageError(`unknown stage ${unknown.join(", ")}; choose from ${known}`);
-  }
+  const others = names.filter((name) => !stages.some((stage) => stage.name === name));
+  const paths = others.map(pathOf);
+  const files =
+    paths.length === 0
+      ? []
+      : [{ name: others.join(" "), run: () => runFiles(paths, reportOf("files")) }];
   const needed = stages.flatMap(({ name, needs }) => (names.includes(name) ? [name, needs] : []));
-  return stages.filter((stage) => needed.includes(stage.name));
+  return [...files, ...stages.filter((stage) => needed.includes(stage.name))];
+}
+
+/** Finds a test file or folder, relative to the folder in which npm was started or to the root. */
+function pathOf(name: string): string {
+  const path = [resolve(process.env["INIT_CWD"] ?? ".", name), resolve(name)].find((each) =>
+    existsSync(each),
+  );
+  if (path === undefined) {
+    const known = stages.map((stage) => stage.name).join(", ");
+    throw new UsageError(`unknown stage or test file ${name}; the stages are ${known}`);
+  }
+  const isFolder = statSync(path).isDirectory();
+  const files = isFolder ? readdirSync(path, { recursive: true, encoding: "utf8" }) : [path];
+  if (!files.some((file) => file.endsWith(".test.ts")))
+    throw new UsageError(`${name} contains no tests; name a *.test.ts file, or a folder in test`);
+  // Vitest matches by prefix, so test/runtime would select test/runtimes too.
+  return isFolder ? `${path}/` : path;
 }
 
 const selected = await readArguments(
   {
     name: "test",
-    help: "usage: npm test -- [--long] [STAGE ...]\n",
+    help: "usage: npm test -- [--long] [STAGE | FILE | FOLDER ...]\n",
     options: { long: "boolean" },
     positionals: true,
   },
@@ -218,14 +188,6 @@ const selected = await readArguments(
     return select(names.map((name) => aliases.get(name) ?? name));
   },
 );
-
-/** Returns the lines of output about checks that could not run here. */
-function notRun(output: string): string {
-  return output
-    .split("\n")
-    .filter((line) => /^\s*not run: /.test(line))
-    .join("\n");
-}
 
 function describeCounts({ passed, failed, skipped }: Omit<Outcome, "output">): string {
   return `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`;

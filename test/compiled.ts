@@ -6,10 +6,11 @@
 // structure. Its package.json makes imports by the package's name work there. Stack traces name the TypeScript files.
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plugin } from "vitest/config";
+import type { TestProject } from "vitest/node";
 import manifest from "../package.json" with { type: "json" };
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -28,8 +29,32 @@ const folders = [
 /** Not compiled: these tests plant bugs in copies of the TypeScript sources, and start no threads. */
 const excluded = "test/workers/model";
 
-/** Compiles changed files. Vitest calls this before the tests. */
-export default function compile(): void {
+/** Globs of the compiled files. Vitest does not load these itself, so watch mode must be told about them. */
+export const compiledSources: readonly string[] = folders.map(
+  (folder) =>
+    `${join(root, folder)
+      .replaceAll(sep, "/")
+      .replace(/[()[\]{}*?!+@]/g, "\\$&")}/**/!(*.test).ts`,
+);
+
+/** Compiles changed files. Vitest calls this before the tests; in watch mode it is repeated before each run. */
+export default function compile(project?: TestProject): void {
+  // Every project inherits the global setup, and all share its output.
+  if (project !== undefined && !project.isRootProject()) return;
+  project?.onTestsRerun(recompile);
+  compileChanged();
+}
+
+/** After a syntax error, which the compiler has printed, the watcher must keep running and the tests must fail. */
+function recompile(): void {
+  try {
+    compileChanged();
+  } catch {
+    rmSync(compiledRoot, { recursive: true, force: true });
+  }
+}
+
+function compileChanged(): void {
   mkdirSync(compiledRoot, { recursive: true });
   const { name, exports } = manifest;
   const sources = JSON.parse(JSON.stringify(exports).replaceAll("./dist/", "./src/")) as unknown;
@@ -54,6 +79,23 @@ export default function compile(): void {
   writeFileSync(settings, JSON.stringify(config));
   const tsc = join(root, "node_modules/typescript/lib/tsc.js");
   execFileSync(process.execPath, [tsc, "-p", settings], { stdio: "inherit" });
+  removeOrphans();
+}
+
+/** Removes the output of deleted sources, which would otherwise still satisfy an import. */
+function removeOrphans(): void {
+  for (const folder of folders.filter((each) => existsSync(join(compiledRoot, each)))) {
+    for (const file of readdirSync(join(compiledRoot, folder), {
+      recursive: true,
+      encoding: "utf8",
+    })) {
+      if (!file.endsWith(".js.map")) continue;
+      const stem = join(folder, file.slice(0, -".js.map".length));
+      if (existsSync(join(root, `${stem}.ts`))) continue;
+      for (const extension of [".js", ".js.map"])
+        rmSync(join(compiledRoot, stem + extension), { force: true });
+    }
+  }
 }
 
 /** The path of the compiled form of a source file. */

@@ -1,7 +1,39 @@
-// The division of the test files between `npm test` and `npm run test:long`. Each file is in exactly one of them.
+// Divides the tests between `npm test` and `npm run test:long`. Each test belongs to exactly one part:
+// - "long": every test in a file that matches a pattern below.
+// - "slow" and "slow-platform": tests with that tag in any other file.
+// - "quick": the rest, which is what `npm test` runs.
 
-import { readdirSync } from "node:fs";
-import { sep } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { join, sep } from "node:path";
+
+/** The tags that move a test, a suite or a whole file out of `npm test`. */
+export const SLOW_TAGS = [
+  {
+    name: "slow",
+    description: "An exhaustive table or a stress run. CI runs it on one version of Node.",
+  },
+  {
+    name: "slow-platform",
+    description: "A slow test that depends on the version of Node. CI runs it on every version.",
+  },
+] as const;
+
+/** A part of the tests, which is also the `--mode` of vitest that selects its files. */
+export type Part = "quick" | "long" | (typeof SLOW_TAGS)[number]["name"];
+
+/** The `--tagsFilter` of vitest that selects a part's tests within its files. */
+export const TAG_FILTERS: Readonly<Record<Part, string | undefined>> = {
+  quick: "!slow && !slow-platform",
+  slow: "slow && !slow-platform",
+  "slow-platform": "slow-platform",
+  long: undefined,
+};
+
+/** The part of a test with these tags. `file` is its path from the root. */
+export function partOf(file: string, tags: readonly string[]): Part {
+  if (isLongFile(file)) return "long";
+  return SLOW_TAGS.findLast(({ name }) => tags.includes(name))?.name ?? "quick";
+}
 
 const long = [
   /\.(long|seeds)\.test\.ts$/,
@@ -16,11 +48,25 @@ const long = [
   /^test\/(parallel|threading\/os)\/(memory|lifetime|deadlock|death|process)\./,
 ];
 
-/** The test files that vitest's `--mode quick` or `--mode long` leaves out. Any other mode runs all. */
+/** Reports whether the whole file, given by its path from the root, belongs to the part "long". */
+export function isLongFile(file: string): boolean {
+  return long.some((pattern) => pattern.test(file));
+}
+
+/** The test files that a `--mode` of vitest leaves out. A mode that is not a part runs them all. */
 export function leftOut(mode: string): string[] {
-  if (mode !== "quick" && mode !== "long") return [];
+  if (!Object.hasOwn(TAG_FILTERS, mode)) return [];
   return readdirSync(import.meta.dirname, { recursive: true, encoding: "utf8" })
     .map((file) => `test/${file.replaceAll(sep, "/")}`)
-    .filter((file) => file.endsWith(".test.ts"))
-    .filter((file) => long.some((pattern) => pattern.test(file)) !== (mode === "long"));
+    .filter((file) => file.endsWith(".test.ts") && !hasTestsOf(mode as Part, file));
+}
+
+/** Looks for tags in the file's text, since loading a file only to skip its tests is expensive. */
+export function hasTestsOf(part: Part, file: string): boolean {
+  if (part === "long") return isLongFile(file);
+  if (isLongFile(file)) return false;
+  const text = readFileSync(join(import.meta.dirname, "..", file), "utf8");
+  const moduleTag = /^\/\/ @module-tag (slow(?:-platform)?)\r?$/m.exec(text)?.[1];
+  if (part === "quick") return moduleTag === undefined;
+  return moduleTag === part || new RegExp(`\\btags:[^}]*"${part}"`).test(text);
 }

@@ -1,4 +1,4 @@
-// Tells which tests of a release have changed since. `npm test` runs the others anyway, on today's sources.
+// Tells which tests of a release have changed since. The others run anyway, on today's sources.
 
 import { existsSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
@@ -12,7 +12,7 @@ export function hasChanged(file: string, release: string, current: string): bool
   const paths = new Set([file]);
   for (const path of paths) {
     const [before, now] = [release, current].map((root) => textOf(join(root, path)));
-    if (before !== now) return true;
+    if (essenceOf(before) !== essenceOf(now)) return true;
     for (const [, relative = ""] of before?.matchAll(RELATIVE_PATH) ?? []) {
       const named = posix.join(posix.dirname(path), relative);
       if (named.startsWith("test/")) paths.add(named);
@@ -23,4 +23,13 @@ export function hasChanged(file: string, release: string, current: string): bool
 
 function textOf(path: string): string | undefined {
   return existsSync(path) ? readFileSync(path, "utf8") : undefined;
+}
+
+/** The text without tags, which only decide when a test runs, and without the line breaks that a tag causes. */
+function essenceOf(text: string | undefined): string | undefined {
+  return text
+    ?.replace(/\/\/ @module-tag .*|\{\s*tags: [^{}]*\},/g, "")
+    .replace(/,\s*(?=[)\]}])/g, "")
+    .replace(/\s+/g, " ")
+    .replace(/ ?([()[\]{}]) ?/g, "$1");
 }

@@ -2,7 +2,7 @@
 
 import { mkdir, readdir, readFile, realpath, rename, rm, writeFile } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
-import { leftOut } from "../../test/selection.ts";
+import { isLongFile } from "../../test/selection.ts";
 import { type Command, runCommand } from "../command.ts";
 import { hasChanged } from "./changed.ts";
 import { writeFacades } from "./facades.ts";
@@ -22,8 +22,6 @@ const longTests: readonly RegExp[] = [
 ];
 
 const isLong = (file: string): boolean => longTests.some((pattern) => pattern.test(file));
-
-const longToday = new Set(leftOut("quick"));
 
 /** The time limit of a test in each mode of vitest. Shorter than usual, since a test that uses an internal name often hangs. */
 const timeoutsMs = { quick: 20_000, all: 120_000 } as const;
@@ -96,9 +94,9 @@ export class Checkout {
       .filter((file) => libraryTests.test(file) || isLong(file));
   }
 
-  /** Reports whether the work tree's `npm test` runs the same tests as `file`. */
-  isRunByNpmTest(file: string): boolean {
-    return !isLong(file) && !longToday.has(file) && !hasChanged(file, this.#root, process.cwd());
+  /** Reports whether the work tree has the same tests as `file`, among its quick or slow ones. */
+  isStillTested(file: string): boolean {
+    return !isLong(file) && !isLongFile(file) && !hasChanged(file, this.#root, process.cwd());
   }
 
   /** Runs the tests of `files`. A file that does not load has one result, with an empty name of a test. */

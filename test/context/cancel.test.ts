@@ -177,7 +177,7 @@ describe("a tree of contexts", () => {
     expect([ctx.err(), child.err()]).toEqual([Canceled, Canceled]);
   });
 
-  it("ends, and has a deadline, through 100,000 contexts", () => {
+  it("ends, and has a deadline, through 100,000 contexts", { tags: "slow-platform" }, () => {
     const [root, cancel] = withTimeout(background(), HOUR_MS);
     let cancellable = root;
     let valued = root;
@@ -191,7 +191,7 @@ describe("a tree of contexts", () => {
     expect([cancellable.err(), valued.err()]).toEqual([Canceled, Canceled]);
   });
 
-  it("can be 100,000 contexts deep and 200,000 wide", () => {
+  it("can be 100,000 contexts deep and 200,000 wide", { tags: "slow-platform" }, () => {
     const [root, cancel] = withCancel(background());
     let deep = root;
     for (let i = 0; i < 100_000; i++) [deep] = withCancel(deep);

@@ -79,7 +79,7 @@ describe.each(Object.entries(calls))("the context of %s", (_name, call) => {
     expect(heard).toEqual(new Set(Object.keys(listeners)));
   });
 
-  it("is released if nobody listens any more", async () => {
+  it("is released if nobody listens any more", { tags: "slow-platform" }, async () => {
     const [parent, cancel] = withCancel(background());
     using _ = cancel;
     const signals: WeakRef<AbortSignal>[] = [];
@@ -95,7 +95,9 @@ describe.each(Object.entries(calls))("the context of %s", (_name, call) => {
     expect(kept()).toEqual([]);
   });
 
-  it("keeps its listener through any number of calls that remove theirs", async () => {
+  it("keeps its listener through any number of calls that remove theirs", {
+    tags: "slow-platform",
+  }, async () => {
     const [parent, cancel] = withCancel(background());
     let isHeard = false;
     await call((ctx) => ctx.signal.addEventListener("abort", () => (isHeard = true)), parent);
@@ -130,81 +132,86 @@ describe.each<[string, Open]>([
     "retry with a signal as its option, and each request's signal",
     (open, { signal }) => retry((_, ctx) => open(ctx), { signal }, new AbortController().signal),
   ],
-])("finished calls of %s, whose client never removes its listener,", (_name, call) => {
-  const CALLS = 2 * MOST_KEPT;
+])(
+  "finished calls of %s, whose client never removes its listener,",
+  { tags: "slow-platform" },
+  (_name, call) => {
+    const CALLS = 2 * MOST_KEPT;
 
-  function client({ signal }: Context): AbortController {
-    const controller = new AbortController();
-    signal.addEventListener("abort", () => controller.abort(), { once: true });
-    return controller;
-  }
+    function client({ signal }: Context): AbortController {
+      const controller = new AbortController();
+      signal.addEventListener("abort", () => controller.abort(), { once: true });
+      return controller;
+    }
 
-  it.each([
-    ["nothing", undefined],
-    ["one cached object", {}],
-  ])("are kept only if they are the latest, when they return %s", async (_what, result) => {
-    const [parent, cancel] = withCancel(background());
-    const clients: WeakRef<AbortController>[] = [];
-    for (let n = 0; n < CALLS; n++)
-      await call((ctx) => (clients.push(new WeakRef(client(ctx))), result), parent);
-    await collectGarbage();
-    const kept = clients.flatMap((ref) => ref.deref() ?? []);
-    expect(kept.length).toBe(MOST_KEPT);
-    expect(kept.at(-1)).toBe(clients.at(-1)?.deref());
-    cancel();
-    expect(kept.every(({ signal }) => signal.aborted)).toBe(true);
-  });
-
-  it("all end with their parent while their results are reachable", async () => {
-    const [parent, cancel] = withCancel(background());
-    const results: AbortController[] = [];
-    for (let n = 0; n < CALLS; n++) results.push(await call(client, parent));
-    await collectGarbage();
-    cancel();
-    expect(results.filter(({ signal }) => signal.aborted).length).toBe(CALLS);
-  });
-
-  it("end with their parent while only the stream in their result is reachable", async () => {
-    const [parent, cancel] = withCancel(background());
-    const open = (ctx: Context) => ({
-      data: Object.assign(client(ctx), { async *[Symbol.asyncIterator]() {} }),
+    it.each([
+      ["nothing", undefined],
+      ["one cached object", {}],
+    ])("are kept only if they are the latest, when they return %s", async (_what, result) => {
+      const [parent, cancel] = withCancel(background());
+      const clients: WeakRef<AbortController>[] = [];
+      for (let n = 0; n < CALLS; n++)
+        await call((ctx) => (clients.push(new WeakRef(client(ctx))), result), parent);
+      await collectGarbage();
+      const kept = clients.flatMap((ref) => ref.deref() ?? []);
+      expect(kept.length).toBe(MOST_KEPT);
+      expect(kept.at(-1)).toBe(clients.at(-1)?.deref());
+      cancel();
+      expect(kept.every(({ signal }) => signal.aborted)).toBe(true);
     });
-    const { data } = await call(open, parent);
-    for (let n = 0; n < MOST_KEPT; n++) await call((ctx) => void client(ctx), parent);
-    await collectGarbage();
-    cancel();
-    expect(data.signal.aborted).toBe(true);
-  });
 
-  it("are not kept by their results once their listeners are removed", async () => {
-    const [parent, cancel] = withCancel(background());
-    using _ = cancel;
-    const open = ({ signal }: Context) => (
-      signal.addEventListener("abort", ignore), new WeakRef(signal)
-    );
-    const result = await call(open, parent);
-    result.deref()?.removeEventListener("abort", ignore);
-    await collectGarbage();
-    expect(result.deref()).toBe(undefined);
-  });
+    it("all end with their parent while their results are reachable", async () => {
+      const [parent, cancel] = withCancel(background());
+      const results: AbortController[] = [];
+      for (let n = 0; n < CALLS; n++) results.push(await call(client, parent));
+      await collectGarbage();
+      cancel();
+      expect(results.filter(({ signal }) => signal.aborted).length).toBe(CALLS);
+    });
 
-  it("do not keep a parent that has ended, although their results are reachable", async () => {
-    const request = async () => {
+    it("end with their parent while only the stream in their result is reachable", async () => {
+      const [parent, cancel] = withCancel(background());
+      const open = (ctx: Context) => ({
+        data: Object.assign(client(ctx), { async *[Symbol.asyncIterator]() {} }),
+      });
+      const { data } = await call(open, parent);
+      for (let n = 0; n < MOST_KEPT; n++) await call((ctx) => void client(ctx), parent);
+      await collectGarbage();
+      cancel();
+      expect(data.signal.aborted).toBe(true);
+    });
+
+    it("are not kept by their results once their listeners are removed", async () => {
       const [parent, cancel] = withCancel(background());
       using _ = cancel;
-      return {
-        result: await call((ctx) => (client(ctx), {}), parent),
-        parent: new WeakRef(parent),
+      const open = ({ signal }: Context) => (
+        signal.addEventListener("abort", ignore), new WeakRef(signal)
+      );
+      const result = await call(open, parent);
+      result.deref()?.removeEventListener("abort", ignore);
+      await collectGarbage();
+      expect(result.deref()).toBe(undefined);
+    });
+
+    it("do not keep a parent that has ended, although their results are reachable", async () => {
+      const request = async () => {
+        const [parent, cancel] = withCancel(background());
+        using _ = cancel;
+        return {
+          result: await call((ctx) => (client(ctx), {}), parent),
+          parent: new WeakRef(parent),
+        };
       };
-    };
-    const { result, parent } = await request();
-    await collectGarbage();
-    expect([result, parent.deref()]).toEqual([{}, undefined]);
-  });
-});
+      const { result, parent } = await request();
+      await collectGarbage();
+      expect([result, parent.deref()]).toEqual([{}, undefined]);
+    });
+  },
+);
 
 it.each(["request", "server"] as const)(
   "a call of a request that lives on ends with the %s, however many calls other requests make",
+  { tags: "slow-platform" },
   async (ending) => {
     const controllers = { request: new AbortController(), server: new AbortController() };
     const call = (request: AbortSignal, heard: () => void) =>
@@ -222,7 +229,7 @@ it.each(["request", "server"] as const)(
   },
 );
 
-it("a map without a context keeps only its latest calls", async () => {
+it("a map without a context keeps only its latest calls", { tags: "slow-platform" }, async () => {
   const signals: WeakRef<AbortSignal>[] = [];
   let kept = 0;
   const call = async (n: number, { signal }: Context) => {
@@ -236,7 +243,9 @@ it("a map without a context keeps only its latest calls", async () => {
   expect(kept).toBe(MOST_KEPT + 1); // the finished calls, and the one that is running
 });
 
-it("a Response keeps the context of its call where the listeners of fetch cannot be seen", async () => {
+it("a Response keeps the context of its call where the listeners of fetch cannot be seen", {
+  tags: "slow-platform",
+}, async () => {
   const program = `
     import { background, withCancel } from "goroutine-kit";
     import { map, retry } from "goroutine-kit/pipeline";

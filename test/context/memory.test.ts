@@ -74,7 +74,7 @@ describe("CancelRemoves", () => {
   });
 });
 
-describe("contexts of one long-lived signal", () => {
+describe("contexts of one long-lived signal", { tags: "slow-platform" }, () => {
   it("do not leak memory, whether cancelled or only unreachable", async () => {
     const { signal } = new AbortController();
     const contexts = 50_000;
@@ -132,7 +132,7 @@ describe("an unreachable context that was never cancelled", () => {
     cancel();
   });
 
-  it("does not leak memory", async () => {
+  it("does not leak memory", { tags: "slow-platform" }, async () => {
     const [parent, cancel] = withCancel(background());
     const children = 50_000;
     const drop = async () => {
@@ -199,7 +199,9 @@ describe("an unreachable context that was never cancelled", () => {
   });
 });
 
-describe("a context with thousands of children that were never cancelled", () => {
+describe("a context with thousands of children that were never cancelled", {
+  tags: "slow-platform",
+}, () => {
   it.each<[string, (ctx: Context) => Promise<unknown>]>([
     ["for the done channels", (ctx) => ctx.done().recv()],
     ["in selects", (ctx) => select({ got: recv(chan()), done: recv(ctx.done()) })],

@@ -29,7 +29,7 @@ describe.each([
     `((from) => { const source = fromEmitter(from, "data", { capacity: 1, overflow: "fail" });
       from.emit("error", error()); return source; })(new EventEmitter())`,
   ],
-])("the error of a source of %s", (_name, source) => {
+])("the error of a source of %s", { tags: "slow-platform" }, (_name, source) => {
   it("is printed when the source is collected, and the process runs on", async () => {
     const { status, stderr } = await run(`(() => { ${source}; })(); ${COLLECT}`);
     expect([status, stderr]).toEqual([1, expect.stringMatching(/unplugged.*alive\n$/s)]);
@@ -69,10 +69,14 @@ it.each([
     await kit.sleep(1);
     cancel();`,
   ],
-])("the cancellation that %s throws goes to the observers alone", async (_name, block) => {
-  const ended = await run(`await (async () => { ${block} })(); ${COLLECT}`);
-  expect(ended).toEqual({ status: 0, stdout: "suppressed: unplugged\n", stderr: "alive\n" });
-});
+])(
+  "the cancellation that %s throws goes to the observers alone",
+  { tags: "slow-platform" },
+  async (_name, block) => {
+    const ended = await run(`await (async () => { ${block} })(); ${COLLECT}`);
+    expect(ended).toEqual({ status: 0, stdout: "suppressed: unplugged\n", stderr: "alive\n" });
+  },
+);
 
 it("a cancellation that escapes a goroutine is a panic that says what to write", async () => {
   const { status, stderr } = await run(`
@@ -84,15 +88,19 @@ it("a cancellation that escapes a goroutine is a panic that says what to write",
 it.each([
   ["takes no callback", "(text) => write(text)"],
   ["drops its callback", "(...args) => write(args[0])"],
-])("main ends, with all its output, behind a logger that %s", async (_name, wrapper) => {
-  const { status, stdout } = await run(`
+])(
+  "main ends, with all its output, behind a logger that %s",
+  { tags: "slow-platform" },
+  async (_name, wrapper) => {
+    const { status, stdout } = await run(`
     const write = process.stdout.write.bind(process.stdout);
     process.stdout.write = ${wrapper};
     kit.main(() => { setInterval(() => {}, 1000); console.log("x".repeat(2_000_000)); });`);
-  expect([status, stdout.length]).toEqual([0, 2_000_001]);
-});
+    expect([status, stdout.length]).toEqual([0, 2_000_001]);
+  },
+);
 
-describe("the error of a socket whose source is read to its end", () => {
+describe("the error of a socket whose source is read to its end", { tags: "slow-platform" }, () => {
   const EMITTER = 'fromEmitter(stream, "data", { capacity: 1, overflow: "fail" })';
   const read = (prepare: string, source: string) =>
     run(`

@@ -108,7 +108,9 @@ it("a trace shows the waits of each goroutine, and an arrow for each value", asy
   expect(arrows.map(([from, to]) => [from.track, to.track])).toEqual([["1 2", "1 1"]]);
 });
 
-it("Perfetto can read the whole trace of a busy program, recorded from the middle of its run", async () => {
+it("Perfetto can read the whole trace of a busy program, recorded from the middle of its run", {
+  tags: "slow-platform",
+}, async () => {
   const work = async () => {
     const [jobs, results] = [chan<number>(2), chan<number>()];
     for (let i = 0; i < 3; i++) {

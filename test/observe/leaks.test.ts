@@ -57,7 +57,9 @@ async function start(count: number, startOne: () => void): Promise<void> {
 
 const collected = (name: string) => goroutineLeaks().find((leak) => leak.name === name);
 
-it("goroutines that nothing can wake are collected, and reported with their wait reason", async () => {
+it("goroutines that nothing can wake are collected, and reported with their wait reason", {
+  tags: "slow-platform",
+}, async () => {
   const leaks: GoroutineLeak[] = [];
   const stop = observe({ leaked: (leak) => void leaks.push(leak) });
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
@@ -88,7 +90,9 @@ it("goroutines that nothing can wake are collected, and reported with their wait
   expect(NumGoroutine()).toBe(before + 20_000 - count);
 });
 
-it("goroutines that a channel, lock, context or timer can still wake are not collected", async () => {
+it("goroutines that a channel, lock, context or timer can still wake are not collected", {
+  tags: "slow-platform",
+}, async () => {
   const wg = new WaitGroup();
   const before = collected("waits");
   const open = chan<never>();
@@ -151,7 +155,9 @@ it("a leak check names every leaked goroutine", async () => {
   expect(String(error).match(/: forgotten/g)).toHaveLength(8000);
 });
 
-it("a deadlock report shows the wait of main after thousands of goroutines were collected", async () => {
+it("a deadlock report shows the wait of main after thousands of goroutines were collected", {
+  tags: "slow-platform",
+}, async () => {
   const program = `
     import { chan, go, main, NumGoroutine } from "goroutine-kit";
     go(async () => {

@@ -55,7 +55,9 @@ describe("a context sent to another thread", () => {
     expect(await awaitContext(ctx, sharedChan<string>(1))).toMatchObject({ isCanceled: true });
   });
 
-  it("reports its cancellation to code that never yields, as a signal does", async () => {
+  it("reports its cancellation to code that never yields, as a signal does", {
+    tags: "slow-platform",
+  }, async () => {
     const [ctx, cancel] = withCancel(background());
     const controller = new AbortController();
     const running = sharedChan<string>(2);

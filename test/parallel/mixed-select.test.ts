@@ -68,7 +68,9 @@ describe("a select over local and shared channels", () => {
     expect([local.trySend(1), shared.trySend(1)]).toEqual([false, false]);
   });
 
-  it("lets both channels be closed while thousands of selects wait for them", async () => {
+  it("lets both channels be closed while thousands of selects wait for them", {
+    tags: "slow",
+  }, async () => {
     const [local, shared] = [chan<number>(), sharedChan<number>()];
     const cases = { local: recv(local), shared: recv(shared) };
     const waiting = Array.from({ length: 20_000 }, () => select(cases));

@@ -46,7 +46,7 @@ describe("a parallel function", () => {
     await expect(throwValue(value)).rejects.toEqual(value);
   });
 
-  it("can call another parallel function", async () => {
+  it("can call another parallel function", { tags: "slow-platform" }, async () => {
     expect(await addOnAnother(41)).toBe(42);
   });
 
@@ -63,7 +63,7 @@ describe("a parallel function", () => {
     expect(await answer).toEqual({ n: 1 });
   });
 
-  it("supports 5,000 concurrent calls", async () => {
+  it("supports 5,000 concurrent calls", { tags: "slow-platform" }, async () => {
     const sums = await Promise.all(Array.from({ length: 5000 }, (_, i) => add(i, 1)));
     expect(sums).toEqual(Array.from({ length: 5000 }, (_, i) => i + 1));
   });

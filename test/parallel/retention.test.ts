@@ -1,4 +1,5 @@
 // An object that lives on does not keep a value alive that has passed through it.
+// @module-tag slow-platform
 
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { chan, go, recv, select, singleflight } from "../../src/index.ts";

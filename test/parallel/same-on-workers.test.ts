@@ -45,7 +45,7 @@ describe.each([1000, 100_000])("a call with %i transferred bytes", (size) => {
   const startBothWorkers = (met = new AtomicInt32()) =>
     Promise.all([1, 2].map(() => job(met, 2, moved())));
 
-  it("does not wait behind a long one", async () => {
+  it("does not wait behind a long one", { tags: "slow-platform" }, async () => {
     for (const long of [3, 5, 8]) {
       await startBothWorkers();
       const begun = new AtomicInt32();
@@ -56,7 +56,9 @@ describe.each([1000, 100_000])("a call with %i transferred bytes", (size) => {
     }
   });
 
-  it("survives the death of its worker if it has not begun", async () => {
+  it("survives the death of its worker if it has not begun", {
+    tags: "slow-platform",
+  }, async () => {
     await startBothWorkers();
     const calls = Array.from({ length: 30 }, (_, n) =>
       job(new AtomicInt32(), n === 5 ? -1 : 0, moved()),
@@ -80,7 +82,9 @@ describe.each([1000, 100_000])("a call with %i transferred bytes", (size) => {
   });
 });
 
-it("a call with a small transferred buffer begins while the main thread computes", async () => {
+it("a call with a small transferred buffer begins while the main thread computes", {
+  tags: "slow-platform",
+}, async () => {
   const [begun, bytes] = [new AtomicInt32(), new Uint8Array(1000)];
   await Promise.all([1, 2].map(() => job(begun, 2, bytes)));
   const call = job(begun, 0, transfer(bytes, [bytes.buffer]));
@@ -91,12 +95,16 @@ it("a call with a small transferred buffer begins while the main thread computes
 
 const program = new URL("programs/command-line.ts", import.meta.url);
 
-it("a worker sees the command line, but does not take itself for the program", async () => {
+it("a worker sees the command line, but does not take itself for the program", {
+  tags: "slow-platform",
+}, async () => {
   const { status, stdout } = await runProgram(program, "--separator", ";");
   expect([status, stdout]).toEqual([0, "started\ntrue\n"]);
 });
 
-it("an error that nobody looked at on a worker sets the exit status", async () => {
+it("an error that nobody looked at on a worker sets the exit status", {
+  tags: "slow-platform",
+}, async () => {
   const { status, stdout, stderr } = await runProgram(program, "--lose");
   expect([status, stdout, stderr]).toEqual([1, "started\ntrue\n", expect.stringContaining("lost")]);
 });

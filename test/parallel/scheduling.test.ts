@@ -1,4 +1,5 @@
 // The invariants of the pool's scheduling. A call that is held where it should not be makes its test time out.
+// @module-tag slow-platform
 
 import { subscribe } from "node:diagnostics_channel";
 import { afterEach, describe, expect, it, vi } from "vitest";

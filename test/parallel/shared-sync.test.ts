@@ -233,7 +233,7 @@ describe("sent to another thread and back,", () => {
   });
 });
 
-describe("after the death of a thread", () => {
+describe("after the death of a thread", { tags: "slow-platform" }, () => {
   it("its mutex passes to the next waiter, and ownerDied is true", async () => {
     const mutex = new SharedMutex();
     await mutex.lock();

@@ -25,7 +25,7 @@ describe("a transferred buffer", () => {
     await done;
   });
 
-  it("moves from one worker to another, in order", async () => {
+  it("moves from one worker to another, in order", { tags: "slow-platform" }, async () => {
     const between = sharedChan<ArrayBuffer>(1);
     const measured = measure(between);
     await produce(between, [1, 2, 3, 4, 5]);

@@ -76,7 +76,9 @@ describe("each reader", () => {
       expect(got).toEqual(consumers.map(() => upTo(5)));
     }));
 
-  it("gets the values and the error up to where it leaves, whatever the others do", async () => {
+  it("gets the values and the error up to where it leaves, whatever the others do", {
+    tags: "slow",
+  }, async () => {
     const reader = fc.record({ most: fc.integer({ min: 1, max: 12 }), pauseMs: fc.nat(3) });
     const readers = fc.array(reader, { minLength: 1, maxLength: 4 });
     const law = fc.asyncProperty(fc.nat(), fc.nat(3), readers, (seed, capacity, plans) =>
@@ -400,7 +402,7 @@ it("stop releases the source, and lets the readers finish their buffers", () =>
     expect([state.releases, await stream]).toEqual([1, [0, 1, 2]]);
   }));
 
-describe("a broadcast that lives on keeps", () => {
+describe("a broadcast that lives on keeps", { tags: "slow-platform" }, () => {
   it("no value that was received or dropped", async () => {
     const source = chan<object>();
     using shared = broadcast(source, { capacity: 1, overflow: "dropOldest" });
@@ -436,19 +438,23 @@ it.each<[string, (shared: Broadcast<number>, source: Chan<number>) => unknown]>(
   ["it is stopped", (shared) => shared.stop()],
   ["its source has ended", (shared, source) => (source.close(), shared.subscribe())],
   ["its last reader has left", (shared) => shared.subscribe()[Symbol.asyncDispose]()],
-])("a context that lives on does not keep a broadcast once %s", async (_how, end) => {
-  const [ctx, cancel] = withCancel(background());
-  using _ = cancel;
-  const use = async () => {
-    const source = chan<number>();
-    await end(broadcast(source, {}, ctx), source);
-    return new WeakRef(source);
-  };
-  const ref = await use();
-  // A collection is needed to release the wait queues that the next one collects.
-  for (let n = 0; n < 10 && ref.deref() !== undefined; n++) await collectGarbage();
-  expect(ref.deref()).toBeUndefined();
-});
+])(
+  "a context that lives on does not keep a broadcast once %s",
+  { tags: "slow-platform" },
+  async (_how, end) => {
+    const [ctx, cancel] = withCancel(background());
+    using _ = cancel;
+    const use = async () => {
+      const source = chan<number>();
+      await end(broadcast(source, {}, ctx), source);
+      return new WeakRef(source);
+    };
+    const ref = await use();
+    // A collection is needed to release the wait queues that the next one collects.
+    for (let n = 0; n < 10 && ref.deref() !== undefined; n++) await collectGarbage();
+    expect(ref.deref()).toBeUndefined();
+  },
+);
 
 it("adds at most one listener to a signal that many readers share", () => {
   const { signal } = new AbortController();

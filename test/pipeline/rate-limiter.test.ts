@@ -288,7 +288,7 @@ describe("the waiters of a RateLimiter", () => {
     }),
   );
 
-  it("keep the rate beside reservations and cancellations", async () => {
+  it("keep the rate beside reservations and cancellations", { tags: "slow" }, async () => {
     await explore(200, async () => {
       const limiter = new RateLimiter(10, 1);
       const times: number[] = [];

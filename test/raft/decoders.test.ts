@@ -1,4 +1,5 @@
 // Fuzzing of the decoders: damaged input gives a value that is no larger than the input allows, or a typed error.
+// @module-tag slow
 
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";

@@ -1,4 +1,5 @@
 // The documents in the published package.
+// @module-tag slow
 
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";

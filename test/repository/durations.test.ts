@@ -1,4 +1,5 @@
 // The public `now()` jumps when the system's clock is set forward, so src measures durations with runtime/clock.ts.
+// @module-tag slow
 
 import { posix } from "node:path";
 import { parseSync } from "oxc-parser";

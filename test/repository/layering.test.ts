@@ -1,4 +1,5 @@
 // src follows the rules of layers.ts, and a violation of each rule is reported.
+// @module-tag slow
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";

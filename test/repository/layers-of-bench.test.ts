@@ -1,4 +1,5 @@
 // Imports in bench go one way: from the commands to the suites, the reporting, the harness and the site.
+// @module-tag slow
 
 import { dirname, join } from "node:path/posix";
 import { expect, it } from "vitest";

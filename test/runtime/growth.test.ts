@@ -1,4 +1,5 @@
 // Costs that must grow linearly. V8 counts how often each block of the sources runs, so no time is measured.
+// @module-tag slow
 
 import { Session } from "node:inspector/promises";
 import { afterAll, expect, it } from "vitest";

@@ -40,7 +40,7 @@ describe.each(mains)("$name", ({ program }) => {
   });
 });
 
-describe.runIf(hasSignals)("after notifyContext was stopped", () => {
+describe.runIf(hasSignals)("after notifyContext was stopped", { tags: "slow-platform" }, () => {
   const shutDown = (signal: string, then: string) =>
     runModule(`
       import { execSync } from "node:child_process";
@@ -118,7 +118,9 @@ describe("main", () => {
     },
   );
 
-  it("reports a deadlock in a terminal, where Node itself listens for SIGWINCH", async () => {
+  it("reports a deadlock in a terminal, where Node itself listens for SIGWINCH", {
+    tags: "slow-platform",
+  }, async () => {
     const result = await runModule(`
       import { chan, main } from "goroutine-kit";
       process.on("SIGWINCH", () => {}); // as Node does for the standard output

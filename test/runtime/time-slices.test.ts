@@ -1,5 +1,6 @@
 // Wherever the package calls a user's functions in a loop, the event loop gets its turn within a few slow calls, also
 // right after thousands of cheap ones. The tests count calls, so a busy machine can only lower the figures.
+// @module-tag slow-platform
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";

@@ -1,4 +1,5 @@
 // An errgroup warns of an error that it drops as a cancellation, although the end of its context does not explain it.
+// @module-tag slow-platform
 
 import { expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";

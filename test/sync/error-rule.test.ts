@@ -198,6 +198,7 @@ function moduleOf(body: string, index: number): string {
 describe.each(rule.map((row, index) => [...row, index] as const))(
   "if %s, the error is %s",
   (_situation, fate, body, index) => {
+    const isFirstOfFate = index === rule.findIndex((row) => row[1] === fate);
     const result = fate === "thrown" ? "ENOSPC" : "returned";
     const ending = (stdout: string) =>
       fate === "reported"
@@ -208,7 +209,9 @@ describe.each(rule.map((row, index) => [...row, index] as const))(
           }
         : { status: 0, stdout, stderr: "" };
 
-    it("in a process and in a simulation", async () => {
+    it("in a process and in a simulation", {
+      tags: isFirstOfFate ? [] : "slow-platform",
+    }, async () => {
       const ended = await runModule(`
         import { simulate } from "goroutine-kit/testing";
         import { program } from ${moduleOf(body, index)};
@@ -219,7 +222,7 @@ describe.each(rule.map((row, index) => [...row, index] as const))(
       );
     });
 
-    it("on a worker thread", async () => {
+    it("on a worker thread", { tags: isFirstOfFate ? "slow-platform" : "slow" }, async () => {
       const ended = await runModule(`
           import { onWorker } from ${moduleOf(body, index)};
           console.log(await onWorker());`);
@@ -228,7 +231,9 @@ describe.each(rule.map((row, index) => [...row, index] as const))(
   },
 );
 
-it("the errors of a worker are counted if they are too many to show", async () => {
+it("the errors of a worker are counted if they are too many to show", {
+  tags: "slow-platform",
+}, async () => {
   const body = `globalThis.sources = Array.from({ length: 20 }, () => fromAsyncIterable(rows(full()), { capacity: 1 }));
     for (const { channel } of sources) await drain(channel);`;
   const { status, stderr } = await runModule(
@@ -238,7 +243,9 @@ it("the errors of a worker are counted if they are too many to show", async () =
   expect(stderr).toContain("not shown: 4");
 });
 
-it("the error of a worker is printed although the process exits right after its collection", async () => {
+it("the error of a worker is printed although the process exits right after its collection", {
+  tags: "slow-platform",
+}, async () => {
   const file = join(folder, "collected.js");
   writeFileSync(
     file,

@@ -1,4 +1,5 @@
 // An error of an errgroup that nobody waits for is reported when the group is garbage-collected or the process ends.
+// @module-tag slow-platform
 
 import { describe, expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";

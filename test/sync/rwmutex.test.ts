@@ -340,7 +340,7 @@ async function perform(steps: readonly Step[]): Promise<Comparison> {
   return comparison;
 }
 
-describe("RWMutex against a model", () => {
+describe("RWMutex against a model", { tags: "slow" }, () => {
   it("admits exactly the goroutines that Go's contract admits, for random sequences", async () => {
     const steps = fc.array(step, { size: "max", maxLength: 60 });
     const property = fc.asyncProperty(steps, async (steps) => {

@@ -66,7 +66,7 @@ describe.each([withLock, generatorWithLock])("%o", (locked) => {
   it.each([
     ["without priorities", fc.constant(0)],
     ["with priorities", fc.integer({ min: -2, max: 3 })],
-  ])("serves as the model does, %s", async (_name, priorities) => {
+  ])("serves as the model does, %s", { tags: "slow" }, async (_name, priorities) => {
     const law = fc.asyncProperty(fc.nat(3), stepsWith(priorities), (size, steps) =>
       simulate(1, async () => {
         const [slots, model] = [new Semaphore(size), new Model(size)];
@@ -145,7 +145,9 @@ it("acquire and tryAcquire have the priority 0", async () => {
   expect(await Promise.all([low, high])).toEqual(["served", "served"]);
 });
 
-it("serves 100,000 waiters in the order of their priorities, through resizes and cancellations", async () => {
+it("serves 100,000 waiters in the order of their priorities, through resizes and cancellations", {
+  tags: "slow",
+}, async () => {
   const count = 100_000;
   const slots = new Semaphore(0);
   const [ctx, cancel] = withCancel(background());

@@ -280,7 +280,9 @@ class Observed {
 }
 
 describe("Semaphore with random requests", () => {
-  it("never exceeds its size, wakes waiters as soon as possible, and serves them in order", async () => {
+  it("never exceeds its size, wakes waiters as soon as possible, and serves them in order", {
+    tags: "slow",
+  }, async () => {
     const steps = fc.array(step, { size: "max", maxLength: 60 });
     const property = fc.asyncProperty(steps, async (steps) => {
       const semaphore = new Observed();

@@ -37,7 +37,7 @@ async function checkLaw(plan: Plan, maxSchedules: number, seeds: number): Promis
 }
 
 describe("a complete search has the outcomes of all seeds and real runs", () => {
-  it("for generated programs", async () => {
+  it("for generated programs", { tags: "slow-platform" }, async () => {
     let complete = 0;
     const law = fc.asyncProperty(plans, async (plan) => {
       if (await checkLaw(plan, 400, 40)) complete++;

@@ -1,4 +1,5 @@
 // Packages that remember a timer which a run has dropped: no exploration passes because of that.
+// @module-tag slow-platform
 
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { explore, exploreAll, type Program, randomBelow } from "../../src/testing/index.ts";

@@ -50,7 +50,9 @@ describe("exploreAll", () => {
     expect(schedules).toBe(interleavings);
   });
 
-  it("tries every ready case of a select, every value of randomBelow, and every order of timers", async () => {
+  it("tries every ready case of a select, every value of randomBelow, and every order of timers", {
+    tags: "slow",
+  }, async () => {
     const ready = await exploreAll(async () => {
       const [a, b, c] = [chan<number>(1), chan<number>(1), chan<number>(1)];
       for (const ch of [a, b, c]) ch.trySend(1);

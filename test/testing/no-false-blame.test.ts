@@ -150,7 +150,9 @@ describe("beside an interval", () => {
     return () => write.mockRestore();
   });
 
-  it("a likely hang is printed long before maxSteps, and the run goes on", async () => {
+  it("a likely hang is printed long before maxSteps, and the run goes on", {
+    tags: "slow",
+  }, async () => {
     await simulate(
       7,
       beating((beat) => beat),
@@ -158,7 +160,7 @@ describe("beside an interval", () => {
     expect(printed).toEqual([expect.stringMatching(/may hang: setInterval.*goroutine 1.*\(7,/s)]);
   });
 
-  it("a long wait is none, nor a long run with a limit of its own", async () => {
+  it("a long wait is none, nor a long run with a limit of its own", { tags: "slow" }, async () => {
     await expect(
       simulate(
         0,

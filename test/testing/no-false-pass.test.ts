@@ -117,7 +117,7 @@ describe("the outcome of a real run", () => {
     return log;
   };
 
-  it("is among the explored ones, for generated programs", async () => {
+  it("is among the explored ones, for generated programs", { tags: "slow-platform" }, async () => {
     const law = fc.asyncProperty(scripts, async (all) => {
       const program = programOf(all);
       for (const { outcomes } of [

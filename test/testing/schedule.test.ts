@@ -178,7 +178,7 @@ describe("different seeds", () => {
   });
 });
 
-describe("many seeds", () => {
+describe("many seeds", { tags: "slow" }, () => {
   it("find a lost update that two goroutines cause within one step of each other", async () => {
     const lostUpdate = async () => {
       let n = 0;

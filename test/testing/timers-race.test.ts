@@ -109,7 +109,7 @@ describe.each([
   // Its ticker keeps ticking after all goroutines have blocked, so there is no deadlock to detect.
   { kernel: etcd7492, failure: StepLimitError },
 ])("$kernel.name", ({ kernel, failure }) => {
-  it("is found only if time advances between steps", async () => {
+  it("is found only if time advances between steps", { tags: "slow" }, async () => {
     const maxSteps = 100_000;
     await explore(100, kernel, { maxSteps });
     const found = await explore(100, kernel, { maxSteps, stepMs: 0.1 }).catch((error) => error);

@@ -1,5 +1,6 @@
 // Identification of the calling thread, whenever tracking begins: correct or refused, but never wrong. Each test
 // loads fresh modules for a simulated platform.
+// @module-tag slow-platform
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";

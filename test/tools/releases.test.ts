@@ -107,3 +107,12 @@ it("a test that was removed has changed", () => {
     true,
   );
 });
+
+it.each([
+  [false, 'it(\n  "adds",\n  { tags: "slow" },\n  () => check(1),\n);'],
+  [true, 'it("adds", { tags: "slow" }, () => check(2));'],
+])("a tag alone does not change a test (changed: %s)", (expected, text) => {
+  const folderOf = (body: string) => folderWith({ "test/a.test.ts": `// A test.\n${body}` });
+  const [release, current] = [folderOf('it("adds", () => check(1));'), folderOf(text)];
+  expect(hasChanged("test/a.test.ts", release, current)).toBe(expected);
+});

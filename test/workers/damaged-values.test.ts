@@ -1,4 +1,5 @@
 // The decoder of values between threads: any bytes give a value or a DamagedValueError, and never more than they hold.
+// @module-tag slow-platform
 
 import fc from "fast-check";
 import { expect, it } from "vitest";

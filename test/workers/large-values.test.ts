@@ -1,5 +1,6 @@
 // Large values take other paths through the packers than small ones: shapes, and copies by the platform. They arrive as
 // structured clone would deliver them.
+// @module-tag slow-platform
 
 import fc from "fast-check";
 import { expect, it } from "vitest";

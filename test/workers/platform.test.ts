@@ -38,7 +38,9 @@ it.each<[string, string, Record<string, string>, number]>([
   expect(cpuQuota(read)).toBe(expected);
 });
 
-it("a worker that cannot load TypeScript says what to install", async () => {
+it("a worker that cannot load TypeScript says what to install", {
+  tags: "slow-platform",
+}, async () => {
   const folder = await mkdtemp(join(tmpdir(), "no-tsx-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(folder, "job.mts");
@@ -51,7 +53,9 @@ it("a worker that cannot load TypeScript says what to install", async () => {
   expect(stdout).toContain("npm install --save-dev tsx");
 });
 
-it("a process that ends by itself prints what a worker has printed before its last answer", async () => {
+it("a process that ends by itself prints what a worker has printed before its last answer", {
+  tags: "slow-platform",
+}, async () => {
   for (let run = 0; run < 3; run++) {
     const { stdout, stderr } = await runFile(new URL("last-words.ts", import.meta.url));
     expect([stdout, stderr]).toEqual(["", "last words\n"]);

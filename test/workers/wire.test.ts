@@ -1,5 +1,6 @@
 // The wire format between threads: values arrive as they were sent, and an unsupported value is rejected with its
 // path.
+// @module-tag slow-platform
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -96,7 +96,9 @@ it("an HTTP connection beyond the limit is reported", async () => {
   expect(refused.mock.calls).toEqual([[expect.any(String), expect.stringContaining("1 HTTP")]]);
 });
 
-it("a client's reads are answered only as fast as it takes the answers", async () => {
+it("a client's reads are answered only as fast as it takes the answers", {
+  tags: "slow-platform",
+}, async () => {
   const { client, server } = await start();
   await client.set("a", new Uint8Array(400_000));
   const gets = vi.spyOn(server.store, "get");
@@ -116,7 +118,9 @@ it("a client's reads are answered only as fast as it takes the answers", async (
   expect([ids.size, gets.mock.calls.length]).toEqual([300, 300]);
 });
 
-it("a flood of requests from several clients is taken in over many turns, and all are answered", async () => {
+it("a flood of requests from several clients is taken in over many turns, and all are answered", {
+  tags: "slow-platform",
+}, async () => {
   const { server } = await start();
   const { service } = server;
   const entryQuery = service.entryQuery.bind(service);
@@ -142,7 +146,9 @@ it("a flood of requests from several clients is taken in over many turns, and al
 const request = (method: string, path: string, body = "") =>
   `${method} ${path} HTTP/1.1\r\nhost: localhost\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
 
-it("pipelined requests take effect in their order, also beyond the number that may wait", async () => {
+it("pipelined requests take effect in their order, also beyond the number that may wait", {
+  tags: "slow-platform",
+}, async () => {
   const { server } = await start();
   const socket = await dial(server.httpAddress?.port);
   const pair = (at: number) => request("PUT", "/kv/a", `<${at}>`) + request("GET", "/kv/a");

@@ -1,4 +1,5 @@
 // Keys and values that the store accepts come back exactly, by every way out. The rest is refused and changes nothing.
+// @module-tag slow-platform
 
 import { deepStrictEqual } from "node:assert";
 import { mkdtemp, rm, stat } from "node:fs/promises";

@@ -26,7 +26,9 @@ const someKeys = fc.constantFrom<Keys>(
   { prefix: "" },
 );
 
-it("a watch returns every kept change once, however its reads fall between writes and snapshots", async () => {
+it("a watch returns every kept change once, however its reads fall between writes and snapshots", {
+  tags: "slow",
+}, async () => {
   const property = fc.asyncProperty(
     someKeys,
     fc.nat(3_000),
@@ -112,7 +114,9 @@ it.each([100, 5_000])(
   },
 );
 
-it("the start of a watch, and a change among many watches, look at few keys", () => {
+it("the start of a watch, and a change among many watches, look at few keys", {
+  tags: "slow",
+}, () => {
   const changes = new Changes({ maxKept: 65_536, maxKeptBytes: 1 << 30, maxQueued: 10 });
   let looks = 0;
   const counted = (version: number): Change => ({

@@ -138,7 +138,9 @@ it.each([
   expect(store.size).toBe(3);
 });
 
-it("a client is not blamed for the time in which the node does not read", async () => {
+it("a client is not blamed for the time in which the node does not read", {
+  tags: "slow-platform",
+}, async () => {
   const { dial, begun, release } = await start({ requestMs: 600 });
   const socket = dial();
   const request = put("a", `x: ${"x".repeat(2_000)}`);

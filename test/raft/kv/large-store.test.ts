@@ -1,4 +1,5 @@
 // Stores that are larger than one array or one page: nothing reads a whole snapshot or backup, and lists are complete.
+// @module-tag slow-platform
 
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,4 +1,5 @@
 // A node under many clients, or without its cluster: shared encodings, file descriptors, and readiness.
+// @module-tag slow-platform
 
 import { EventEmitter } from "node:events";
 import { expect, it, onTestFinished, vi } from "vitest";

@@ -77,9 +77,13 @@ it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
   },
 );
 
-it.each(withBackups)("the backup of %s is restored whole", async (name) => {
-  const file = fixture(`${name}.backup`);
-  const args = ["--backup", file, "--id", "1", "--data", folder, "--peers", "1=:1"];
-  expect(await runCaptured((output) => restore(args, output, {}))).toMatchObject({ status: 0 });
-  await expectContentOf(name);
-});
+it.each(withBackups)(
+  "the backup of %s is restored whole",
+  { tags: "slow-platform" },
+  async (name) => {
+    const file = fixture(`${name}.backup`);
+    const args = ["--backup", file, "--id", "1", "--data", folder, "--peers", "1=:1"];
+    expect(await runCaptured((output) => restore(args, output, {}))).toMatchObject({ status: 0 });
+    await expectContentOf(name);
+  },
+);

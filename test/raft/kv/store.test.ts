@@ -144,7 +144,7 @@ describe("a key-value store", () => {
     expect(copy.version).toBe(1);
   });
 
-  it("takes snapshots of thousands of keys and sessions", async () => {
+  it("takes snapshots of thousands of keys and sessions", { tags: "slow" }, async () => {
     const store = new KvStore();
     for (let index = 1; index <= 3_000; index++) {
       store.apply(change(set(`key-${index}`, "v")), 2 * index);
@@ -155,7 +155,9 @@ describe("a key-value store", () => {
     expect(contents(copy)).toEqual(contents(store));
   });
 
-  it("answers from its previous state while it restores a large snapshot", async () => {
+  it("answers from its previous state while it restores a large snapshot", {
+    tags: "slow",
+  }, async () => {
     const large = new KvStore();
     for (let index = 1; index <= 50_000; index++) large.apply(change(set(`${index}`, "v")), index);
     const image = await joined(large.capture()());
@@ -404,7 +406,9 @@ describe("a watch", () => {
     expect((await take(feed, 2)).map(({ version }) => version)).toEqual([1, 9]);
   });
 
-  it("is never behind the store's version while a snapshot is restored", async () => {
+  it("is never behind the store's version while a snapshot is restored", {
+    tags: "slow",
+  }, async () => {
     const ahead = new KvStore();
     const last = 30_000;
     for (let version = 1; version < last; version++) ahead.apply(change(set("loud", "v")), version);

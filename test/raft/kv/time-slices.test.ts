@@ -1,5 +1,6 @@
 // Work that grows with the store, its audience or the user's code gives way to the event loop. A clock that only the
 // work advances makes the time slices countable.
+// @module-tag slow-platform
 
 import { buffer } from "node:stream/consumers";
 import { expect, it, onTestFinished, vi } from "vitest";

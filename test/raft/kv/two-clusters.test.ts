@@ -1,4 +1,5 @@
 // Clusters that meet by mistake, also before one of them has its id.
+// @module-tag slow-platform
 
 import { expect, it, onTestFinished, vi } from "vitest";
 import { newNode } from "../../../src/raft/csp/index.ts";

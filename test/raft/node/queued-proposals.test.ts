@@ -69,7 +69,7 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
       await Promise.all([leader.stop(), follower.stop()]);
     }));
 
-  it("never gives a caller the answer of another, whenever some cancel", () =>
+  it("never gives a caller the answer of another, whenever some cancel", { tags: "slow" }, () =>
     explore(100, async () => {
       const { leader, follower } = await startPair(newNode, { maxQueuedRequests: 2 });
       const client = async (id: number) => {
@@ -89,7 +89,8 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
       };
       await Promise.all([0, 1, 2, 3].map(client));
       await Promise.all([leader.stop(), follower.stop()]);
-    }));
+    }),
+  );
 });
 
 it.each([

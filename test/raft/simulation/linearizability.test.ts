@@ -98,7 +98,7 @@ describe("a history of registers", () => {
     expect(() => checkLinearizability(twice)).toThrow(LinearizabilityError);
   });
 
-  it("is checked quickly with two hundred clients on one register", () => {
+  it("is checked quickly with two hundred clients on one register", { tags: "slow" }, () => {
     const history = concurrent(200, 20_000);
     expect(() => checkLinearizability(history)).not.toThrow();
     const [seen] = history.flatMap(({ call, answer }) =>
@@ -111,7 +111,7 @@ describe("a history of registers", () => {
   it.each([
     ["with any values", histories],
     ["with distinct values", historiesOfDistinctValues],
-  ])("gets the same result as from trying every order, %s", (_name, drawn) => {
+  ])("gets the same result as from trying every order, %s", { tags: "slow" }, (_name, drawn) => {
     fc.assert(
       fc.property(drawn, (history) => {
         let isLinearizable = true;

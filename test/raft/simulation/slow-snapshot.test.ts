@@ -10,14 +10,18 @@ const state = Uint8Array.from({ length: 400 }, (_, at) => at);
 const limits = { maxChunkBytes: 1, maxInflightAppends: 1, keptEntries: 5, maxAppendEntries: 4 };
 
 describe.each(twins)("a leader in %s", (_, makeNode) => {
-  it("finishes the transfer, keeps the log after it, and then takes snapshots again", () =>
-    simulate(1, async () => {
-      await using cluster = await distantFollower(makeNode, state, 100, limits);
-      await cluster.write(50);
-      expect(cluster.restored).toEqual([state]);
-      expect(await cluster.lag()).toBeLessThan(1);
-      expect((await cluster.leader.status()).snapshotIndex).toBe(600);
-    }));
+  it(
+    "finishes the transfer, keeps the log after it, and then takes snapshots again",
+    { tags: "slow" },
+    () =>
+      simulate(1, async () => {
+        await using cluster = await distantFollower(makeNode, state, 100, limits);
+        await cluster.write(50);
+        expect(cluster.restored).toEqual([state]);
+        expect(await cluster.lag()).toBeLessThan(1);
+        expect((await cluster.leader.status()).snapshotIndex).toBe(600);
+      }),
+  );
 
   it.each(["has stopped", "needs too much log"])("does not wait for a follower that %s", (why) =>
     simulate(1, async () => {

@@ -34,7 +34,7 @@ async function startHolder(command: readonly string[] = []): Promise<ChildProces
   return child;
 }
 
-it("is released when its process is killed", async () => {
+it("is released when its process is killed", { tags: "slow-platform" }, async () => {
   const child = await startHolder();
   await expect(nodeDirectory(path).lock()).rejects.toBeInstanceOf(DirectoryLockedError);
   child.kill("SIGKILL");
@@ -62,7 +62,9 @@ it.skipIf(!canContain)("works between containers that share only the volume", as
   await (await lockOnceFree())();
 });
 
-it("works between threads, and is released when its thread ends", async () => {
+it("works between threads, and is released when its thread ends", {
+  tags: "slow-platform",
+}, async () => {
   const unlock = await nodeDirectory(path).lock();
   const text = `
     const { parentPort } = require("node:worker_threads");
@@ -103,7 +105,7 @@ it("is granted to exactly one of several concurrent attempts", async () => {
   }
 });
 
-it("never has two holders while many lock and unlock", async () => {
+it("never has two holders while many lock and unlock", { tags: "slow-platform" }, async () => {
   let holders = 0;
   let acquired = 0;
   const lockRepeatedly = async () => {

@@ -27,7 +27,9 @@ async function expectRecovery(
 }
 
 describe("DiskStorage", () => {
-  it("recovers complete writes in order, and all acknowledged ones, from random power failures", async () => {
+  it("recovers complete writes in order, and all acknowledged ones, from random power failures", {
+    tags: "slow",
+  }, async () => {
     await fc.assert(
       fc.asyncProperty(
         steps,

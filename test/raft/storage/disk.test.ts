@@ -114,7 +114,9 @@ function flipBit(bytes: Uint8Array, at: number): Uint8Array {
 }
 
 describe("recovery", () => {
-  it("refuses a closed log with any flipped bit, except in the closing record", async () => {
+  it("refuses a closed log with any flipped bit, except in the closing record", {
+    tags: "slow",
+  }, async () => {
     const files = await smallLog(closed);
     const bytes = files.get(segment) as Uint8Array;
     const last = await lastRecord(files);

@@ -64,7 +64,7 @@ describe.each(storages)("%s", (_name, numRuns, create) => {
     await second.close();
   }
 
-  it("recovers the same state as the model", async () => {
+  it("recovers the same state as the model", { tags: "slow" }, async () => {
     await fc.assert(fc.asyncProperty(steps, expectModel), { numRuns });
   });
 

@@ -58,7 +58,9 @@ describe("an OsThread", () => {
     expect(seen).toEqual([]);
   });
 
-  it("lives while its target waits for an AbortSignal.timeout", async () => {
+  it("lives while its target waits for an AbortSignal.timeout", {
+    tags: "slow-platform",
+  }, async () => {
     const seen = recordErrors();
     const thread = new OsThread({ target: targets.timeOut });
     thread.start();
@@ -66,7 +68,9 @@ describe("an OsThread", () => {
     expect(seen).toEqual([]);
   });
 
-  it("is a Thread: alive, counted and listed from start to end", async () => {
+  it("is a Thread: alive, counted and listed from start to end", {
+    tags: "slow-platform",
+  }, async () => {
     const event = new SharedEvent();
     const count = activeCount();
     const thread = new OsThread({ target: targets.waitForEvent, args: [event] });
@@ -82,14 +86,14 @@ describe("an OsThread", () => {
     expect(activeCount()).toBe(count);
   });
 
-  it("can be joined by a blocking thread", () => {
+  it("can be joined by a blocking thread", { tags: "slow-platform" }, () => {
     const thread = new OsThread({ target: targets.nothing });
     thread.start();
     thread.joinSync();
     expect(thread.isAlive()).toBe(false);
   });
 
-  it("is still alive after a join times out", async () => {
+  it("is still alive after a join times out", { tags: "slow-platform" }, async () => {
     const event = new SharedEvent();
     const thread = new OsThread({ target: targets.waitForEvent, args: [event] });
     thread.start();
@@ -108,7 +112,7 @@ describe("an OsThread", () => {
     expect(new OsThread({ target: targets.nothing, name: "n" }).name).toBe("n");
   });
 
-  it("can be started only once", async () => {
+  it("can be started only once", { tags: "slow-platform" }, async () => {
     const thread = new OsThread({ target: targets.nothing });
     thread.start();
     expect(() => thread.start()).toThrow(RuntimeError);
@@ -122,7 +126,7 @@ describe("an OsThread", () => {
     expect(() => thread.joinSync()).toThrow("cannot join thread before it is started");
   });
 
-  it("cannot change its daemon status after the start", async () => {
+  it("cannot change its daemon status after the start", { tags: "slow-platform" }, async () => {
     const thread = new OsThread({ target: targets.nothing, daemon: true });
     expect(thread.daemon).toBe(true);
     thread.start();
@@ -155,7 +159,7 @@ describe("an OsThread", () => {
   });
 });
 
-describe("an error that escapes the target of an OsThread", () => {
+describe("an error that escapes the target of an OsThread", { tags: "slow-platform" }, () => {
   it("reaches the excepthook once, with the thread and the stack", async () => {
     const seen = recordErrors();
     const thread = new OsThread({ target: targets.fail, args: ["no such file"] });
@@ -187,7 +191,7 @@ describe("an error that escapes the target of an OsThread", () => {
   });
 });
 
-describe("an OsThread whose worker dies", () => {
+describe("an OsThread whose worker dies", { tags: "slow-platform" }, () => {
   it.each([
     ["exits", targets.exitAbruptly, "it ended with status 5"],
     ["waits for a promise that cannot settle", targets.neverSettle, "it ended with status"],
@@ -203,7 +207,7 @@ describe("an OsThread whose worker dies", () => {
   });
 });
 
-describe("when a thread dies", () => {
+describe("when a thread dies", { tags: "slow-platform" }, () => {
   const runUntilDeath = async (thread: Pick<OsThread, "start" | "join">) => {
     const seen = recordErrors();
     thread.start();

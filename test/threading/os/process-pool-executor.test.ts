@@ -104,7 +104,7 @@ describe("a ProcessPoolExecutor", () => {
   });
 });
 
-describe("the initializer of a ProcessPoolExecutor", () => {
+describe("the initializer of a ProcessPoolExecutor", { tags: "slow-platform" }, () => {
   it("test_initializer: is called on each worker before its first call", async () => {
     await using own = new ProcessPoolExecutor({
       maxWorkers: 1,
@@ -130,7 +130,7 @@ describe("the initializer of a ProcessPoolExecutor", () => {
   });
 });
 
-describe("the end of a ProcessPoolExecutor", () => {
+describe("the end of a ProcessPoolExecutor", { tags: "slow-platform" }, () => {
   it("test_run_after_shutdown: rejects further calls", async () => {
     const own = new ProcessPoolExecutor({ maxWorkers: 1 });
     await own.shutdown();

@@ -1,4 +1,5 @@
 // SharedCondition and SharedEvent: the cases of CPython's lock_tests, between OS threads.
+// @module-tag slow-platform
 
 import { afterAll, describe, expect, it } from "vitest";
 import {

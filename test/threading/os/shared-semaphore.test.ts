@@ -1,4 +1,5 @@
 // SharedSemaphore and SharedBoundedSemaphore: the cases of CPython's lock_tests, between OS threads.
+// @module-tag slow-platform
 
 import { afterAll, describe, expect, it } from "vitest";
 import { ValueError } from "../../../src/threading/index.ts";

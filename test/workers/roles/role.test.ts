@@ -34,13 +34,15 @@ describe("a thread with a role", () => {
     expect((await ask(doublePlace, 21)).answer).toBe(42);
   });
 
-  it("names a function that it cannot find", async () => {
+  it("names a function that it cannot find", { tags: "slow-platform" }, async () => {
     const { answer } = await ask({ ...doublePlace, index: 7, name: "triple" }, 1);
     expect(answer).toContain("parallel function number 8, triple");
     expect(answer).toContain("but found only 1");
   });
 
-  it("rejects a function whose name differs from the declared one", async () => {
+  it("rejects a function whose name differs from the declared one", {
+    tags: "slow-platform",
+  }, async () => {
     const { answer } = await ask({ ...doublePlace, name: "triple" }, 1);
     expect(answer).toContain("parallel function number 1, triple, but found double in its place");
   });
@@ -54,12 +56,16 @@ describe("a thread with a role", () => {
     expect((await ask(doublePlace, 1)).end.error).toBeUndefined();
   });
 
-  it("breaks a lock that it holds when it dies, before its parent has heard of its end", async () => {
+  it("breaks a lock that it holds when it dies, before its parent has heard of its end", {
+    tags: "slow-platform",
+  }, async () => {
     const { stdout } = await runProgram(new URL("holds.ts", import.meta.url));
     expect(stdout).toBe("true\n");
   });
 
-  it("does not hold up a lock whose owner waits for one that it held when it died", async () => {
+  it("does not hold up a lock whose owner waits for one that it held when it died", {
+    tags: "slow-platform",
+  }, async () => {
     const { stdout } = await runProgram(new URL("chain.ts", import.meta.url));
     expect(stdout).toBe("false\n");
   });

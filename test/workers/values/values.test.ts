@@ -46,7 +46,7 @@ describe.each(Object.entries(routes))("%s supports", (_route, send) => {
 });
 
 // One thread receives all values, because threads take a while to start.
-describe("an OsThread receives every kind of value", () => {
+describe("an OsThread receives every kind of value", { tags: "slow-platform" }, () => {
   const descriptions = new SharedQueue<string>();
 
   const expected = table.map(([, { description }]) => description);
