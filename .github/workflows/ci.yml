@@ -10,6 +10,10 @@ on:
 permissions:
   contents: read
 
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
 jobs:
   readme:
     name: node ${{ matrix.node }} on ${{ matrix.os }}
@@ -33,7 +37,9 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm ci
-      - run: npm test
+      # The job below runs these tests on Linux with Node 20.
+      - run: npm test && npm test -- slow-platform-tests
+        if: matrix.os != 'ubuntu-latest' || matrix.node != 20
       - run: npm start -- --quick
       - run: npm run test:package -- --quick node git command tsx vitest typescript
 
@@ -48,23 +54,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # some tests run earlier releases
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 22
-      - run: echo "NODE_22=$(command -v node)" >> "$GITHUB_ENV"
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 24
-      - run: echo "NODE_24=$(command -v node)" >> "$GITHUB_ENV"
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 26
-      - run: echo "NODE_26=$(command -v node)" >> "$GITHUB_ENV"
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
       - run: git config --global --add safe.directory '*'
       - run: bash .ci/run
+        env:
+          NODE_MAJORS: "" # the job above tests the other versions
 
   package:
     name: packed, in the runtimes, browsers and tools of its users
