@@ -20,7 +20,7 @@ import { gatherMaterial } from "../material.ts";
 import { paperPage } from "../paper/page.ts";
 import { paperOf } from "../paper/paper.ts";
 import { playgroundPage } from "../playground/page.ts";
-import { playable, type ReadyProgram, starters } from "../playground/programs.ts";
+import { playable, type ReadyProgram, starters, tutorialPrograms } from "../playground/programs.ts";
 import { drawStill } from "../playground/still.ts";
 import { raftPages } from "../raft/pages.ts";
 import { readReferenceRun } from "../reference-run.ts";
@@ -60,7 +60,11 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   await writeFile(join(assets, "clusters.js"), await clustersScript(root, source));
   const copying = await bundle(root, { entry: "site/examples/copying.ts" });
   await writeFile(join(assets, "examples.js"), copying);
-  const playground = await playgroundScript(root, [...programs, ...playableExamples(root)]);
+  const playground = await playgroundScript(root, [
+    ...programs,
+    ...tutorialPrograms(source),
+    ...playableExamples(root),
+  ]);
   await writeFile(join(assets, "playground.js"), playground);
   return pages;
 }

@@ -5,6 +5,7 @@ import { anchorOf, type Language } from "../document/document.ts";
 import { highlighted } from "../document/highlight.ts";
 import { isWordy, labelOf } from "../document/tables.ts";
 import { escapeHtml, inline } from "../layout/layout.ts";
+import type { ReadyProgram } from "../playground/programs.ts";
 
 /** Languages by the info string of a code fence; any other is text. */
 const LANGUAGES: Readonly<Record<string, Language>> = {
@@ -15,10 +16,14 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   python: "python",
 };
 
-/** `resolve` returns the address on the site for a relative link. A link without one becomes plain text. */
+/**
+ * `resolve` returns the address on the site for a relative link. A link without one becomes plain text. A code block
+ * that is one of `programs` gets a link to the playground.
+ */
 export function renderMarkdown(
   markdown: string,
   resolve: (href: string) => string | undefined,
+  programs: readonly ReadyProgram[] = [],
 ): string {
   const marked = new Marked({
     gfm: true,
@@ -27,7 +32,12 @@ export function renderMarkdown(
         return `<h${depth} id="${anchorOf(text)}">${inline(text)}</h${depth}>\n`;
       },
       code({ text, lang = "" }) {
-        return `<pre tabindex="0"><code>${highlighted(text, LANGUAGES[lang.replace(/ .*/, "")] ?? "text")}</code></pre>\n`;
+        const id = programs.find(({ source }) => source.trimEnd() === text)?.id;
+        const link =
+          id === undefined
+            ? ""
+            : `<p class="open"><a href="../playground.html#example=${id}">Open in the playground</a></p>\n`;
+        return `<pre tabindex="0"><code>${highlighted(text, LANGUAGES[lang.replace(/ .*/, "")] ?? "text")}</code></pre>\n${link}`;
       },
       link({ href, tokens }) {
         const text = this.parser.parseInline(tokens);

@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { readText } from "../../src/tools/root.ts";
 import { inline, type Page } from "../layout/layout.ts";
+import { type ReadyProgram, tutorialPrograms } from "../playground/programs.ts";
 import type { Links } from "./links.ts";
 import { renderMarkdown } from "./markdown.ts";
 
@@ -53,7 +54,8 @@ export function guidePages(root: string, links: Links): Page[] {
     .filter((path) => path.endsWith(".md") && path !== "docs/paper.md") // the paper has a page of its own
     .map((path) => guideOf(path, readText(join(root, path))))
     .sort((a, b) => placeOf(a) - placeOf(b));
-  return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, links))];
+  const programs = tutorialPrograms((path) => readText(join(root, path)));
+  return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, links, programs))];
 }
 
 function placeOf({ name }: Guide): number {
@@ -101,8 +103,12 @@ function plain(markdown: string): string {
   return withoutLinks(markdown).replace(/[`*]/g, "");
 }
 
-function pageOf({ path, name, title, opening, text }: Guide, links: Links): Page {
+function pageOf(
+  { path, name, title, opening, text }: Guide,
+  links: Links,
+  programs: readonly ReadyProgram[],
+): Page {
   const file = `guides/${name}.html`;
-  const body = renderMarkdown(text, (href) => links(path, href));
+  const body = renderMarkdown(text, (href) => links(path, href), programs);
   return { file, title, description: plain(opening), kind: "guide", body };
 }

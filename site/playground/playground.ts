@@ -6,14 +6,16 @@
  * - Code from a link does not run, even when edited, until the reader asks for it.
  */
 
+import { orderOf } from "../../src/testing/schedule.ts";
 import { byId, copy, html } from "../browser/dom.ts";
 import { Editor } from "./editor.ts";
 import type { ReadyProgram } from "./programs.ts";
 import type { Recorded } from "./run.ts";
 import { runInSandbox } from "./sandbox.ts";
+import type { Counted } from "./search.ts";
 import { fromHash, toHash } from "./share.ts";
 import { drawTimeline, MAX_DRAWN } from "./timeline.ts";
-import type { Answer, Counted } from "./worker.ts";
+import type { Answer } from "./worker.ts";
 
 /** Defined by the build: the programs that a URL can name. */
 declare const PROGRAMS: readonly ReadyProgram[];
@@ -141,19 +143,21 @@ class Playground {
   #showOutcomes(outcomes: readonly Counted[], seeds: number): void {
     const count = outcomes.length === 1 ? "one outcome" : `${outcomes.length} outcomes`;
     byId("sum").textContent = `${seeds} seeds, ${count}`;
-    const shown = outcomes.slice(0, MAX_OUTCOMES).map((outcome) => this.#outcome(outcome, seeds));
+    const shown = outcomes
+      .filter(({ isReal }, i) => isReal || i < MAX_OUTCOMES)
+      .map((outcome) => this.#outcome(outcome, seeds));
     const left = outcomes.length - shown.length;
     if (left > 0) shown.push(html("li", { class: "more" }, `and ${left} more`));
     byId("outcomes").replaceChildren(...shown);
   }
 
-  #outcome({ text, failed, seed, count }: Counted, seeds: number): HTMLElement {
+  #outcome({ text, failed, seed, count, isReal }: Counted, seeds: number): HTMLElement {
     const button = html(
       "button",
       { type: "button", class: failed ? "failed" : "", style: `--part:${(count / seeds) * 100}%` },
       html("b", {}, String(count)),
       html("code", {}, text.replaceAll("\n", " ⏎ ") || "prints nothing"),
-      html("small", {}, `seed ${seed}`),
+      html("small", {}, `${isReal ? "as in Node · " : ""}seed ${seed}`),
     );
     button.addEventListener("click", () => this.#show(seed));
     return html("li", {}, button);
@@ -178,9 +182,12 @@ class Playground {
     const place = byId("timeline");
     const steps = recorded.times.length;
     const cut = byId("cut");
-    cut.hidden = steps <= MAX_DRAWN;
-    cut.textContent = `Showing the first ${MAX_DRAWN} of ${steps} steps.`;
-    place.replaceChildren(drawTimeline(recorded, place.clientWidth));
+    const hasSteps = orderOf(recorded.seed) !== "real";
+    cut.hidden = hasSteps && steps <= MAX_DRAWN;
+    cut.textContent = hasSteps
+      ? `Showing the first ${MAX_DRAWN} of ${steps} steps.`
+      : "This seed runs on the real scheduler, as in Node, which records no timeline.";
+    place.replaceChildren(...(hasSteps ? [drawTimeline(recorded, place.clientWidth)] : []));
   }
 }
 

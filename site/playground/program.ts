@@ -11,8 +11,17 @@ import * as threading from "../../src/threading/index.ts";
 import * as time from "../../src/time/index.ts";
 import { textOf } from "./print.ts";
 
-/** Runs the program once and calls `print` for each line of output. */
-export type Program = (print: (line: string) => void) => unknown;
+/**
+ * Runs the program once and calls `print` for each line of output. A program without `main` never returns: it calls
+ * `detach(true)` after its last statement, and its goroutines run on. A later call of `main` revokes that.
+ */
+export type Program = (
+  print: (line: string) => void,
+  detach: (isDetached: boolean) => void,
+) => unknown;
+
+type Main = () => unknown;
+type Module = (...args: unknown[]) => Promise<void>;
 
 /** The program cannot run in the playground. */
 class ProgramError extends Error {
@@ -28,6 +37,8 @@ const MODULES: Readonly<Record<string, object>> = {
   "goroutine-kit/pipeline": pipeline,
   "goroutine-kit/threading": threading,
 };
+
+const IMPORTS_WORKERS = /require\(['"](goroutine-kit\/(?:parallel|worker|threading\/os))['"]\)/;
 
 /** Real-time functions, which would never call back in virtual time, with their replacements. */
 const REAL_TIME: Readonly<Record<string, string>> = {
@@ -55,7 +66,7 @@ export function lineOf(error: unknown): number | undefined {
 /**
  * Compiles `source`.
  *
- * @throws {SyntaxError} if it is not valid TypeScript.
+ * @throws {SyntaxError} if it is not valid TypeScript; {ProgramError} if it needs worker threads.
  */
 export function compile(source: string): Program {
   const { code } = transform(source, {
@@ -63,26 +74,64 @@ export function compile(source: string): Program {
     disableESTransforms: true,
     preserveDynamicImport: true,
   });
+  const workers = IMPORTS_WORKERS.exec(code)?.[1];
+  if (workers !== undefined) {
+    throw new ProgramError(
+      `${workers} needs worker threads, which the playground cannot simulate. Save this program as step.mts, and run it with: npx tsx step.mts`,
+    );
+  }
   const names = Object.keys(REAL_TIME);
-  const program = functionOf(["require", "exports", "console", "Math", ...names], code);
-  return (print) => {
-    let start: (() => unknown) | null = null;
-    const main = (fn: () => unknown): void => {
-      start = fn;
-    };
-    program(requirer(main), {}, consoleOf(print), SEEDED_MATH, ...names.map(explained));
-    if (start === null) throw new ProgramError("the program never calls main(async () => { ... })");
-    return (start as () => unknown)();
+  const module = moduleOf(["require", "exports", "console", "Math", ...names], code);
+  return (print, detach) => {
+    const globals = [consoleOf(print), SEEDED_MATH, ...names.map(explained)];
+    return start((main, evaluated) => module(evaluated, requirer(main), {}, ...globals), detach);
   };
 }
 
-function functionOf(parameters: readonly string[], body: string): (...args: unknown[]) => void {
+/** Evaluates the module, and runs the function that it passes to `main`. */
+function start(
+  evaluate: (main: (fn: Main) => void, evaluated: () => void) => Promise<void>,
+  detach: (isDetached: boolean) => void,
+): unknown {
+  let main: Main | undefined;
+  let launch: ((fn: Main) => void) | undefined;
+  let isEvaluated = false;
+  const evaluation = evaluate(
+    (fn) => {
+      main = fn;
+      launch?.(fn);
+    },
+    () => {
+      isEvaluated = true;
+    },
+  );
+  if (isEvaluated && main !== undefined) return main();
+  // With a top-level await, the module occupies the first goroutine, so `main` needs its own.
+  return new Promise((resolve, reject) => {
+    launch = (fn) => {
+      detach(false);
+      const running = new sync.WaitGroup();
+      running.go(fn as () => void);
+      running.wait().then(resolve, reject);
+    };
+    if (main !== undefined) launch(main);
+    evaluation.then(() => detach(main === undefined), reject);
+  });
+}
+
+const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) => Module;
+
+/** The module as a function. Its first argument, which precedes `parameters`, is called after the last statement. */
+function moduleOf(parameters: readonly string[], body: string): Module {
   // The block lets a program declare a `fetch` or `process` of its own.
-  const build = (code: string) =>
-    // oxlint-disable-next-line typescript/no-implied-eval
-    new Function(...parameters, `"use strict";{${code}\n}\n//# sourceURL=playground-program`);
+  const build = (code: string): Module =>
+    new AsyncFunction(
+      "$evaluated",
+      ...parameters,
+      `"use strict";{${code}\n}$evaluated();\n//# sourceURL=playground-program`,
+    );
   try {
-    return build(body) as (...args: unknown[]) => void;
+    return build(body);
   } catch (error) {
     if (supportsUsing()) throw error;
     // Throws the program's own mistake, if it has one.

@@ -1,4 +1,4 @@
-/** The programs available in the playground: its own, and the examples that can run in it. */
+/** The programs available in the playground: its own, those of the tutorial, and the examples that can run in it. */
 
 import type { Example, Program } from "../../src/cli/examples/catalogue.ts";
 
@@ -24,6 +24,16 @@ export function starters(source: (path: string) => string): ReadyProgram[] {
   return STARTERS.map((starter) => ({
     ...starter,
     source: source(`site/playground/programs/${starter.id}.ts`).replaceAll("\r\n", "\n"),
+  }));
+}
+
+/** The complete programs of the tutorial. `source` reads a file of the repository. */
+export function tutorialPrograms(source: (path: string) => string): ReadyProgram[] {
+  const blocks = source("docs/tutorial.md").matchAll(/^```ts(?: leaks)?\n(.*?)^```$/gms);
+  return [...blocks].map(([, code = ""], i) => ({
+    id: `tutorial-${i + 1}`,
+    title: "Tutorial",
+    source: code,
   }));
 }
 

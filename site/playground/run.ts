@@ -7,7 +7,7 @@
 import type { GoroutineInfo, Observer, Passage, WaitInfo } from "../../src/observe/index.ts";
 import { observe } from "../../src/observe/index.ts";
 import { now } from "../../src/runtime/clock.ts";
-import { simulate } from "../../src/testing/index.ts";
+import { DeadlockError, simulate } from "../../src/testing/index.ts";
 import { lineOf, type Program } from "./program.ts";
 
 /** The limit for programs that never end. */
@@ -59,13 +59,20 @@ export interface Recorded extends Outcome {
 }
 
 /** Runs `program` once and returns its output and any failure. */
-export async function run(program: Program, seed: number): Promise<Outcome> {
+export async function run(program: Program, seed: number, onDetach?: () => void): Promise<Outcome> {
   const lines: string[] = [];
-  const start = (): Promise<void> => program((line) => lines.push(line)) as Promise<void>;
+  let isDetached = false;
+  const detach = (value: boolean): void => {
+    isDetached = value;
+    if (value) onDetach?.();
+  };
+  const start = (): Promise<void> => program((line) => lines.push(line), detach) as Promise<void>;
   try {
     await simulate(seed, start, { maxSteps: MAX_STEPS });
     return { lines, failure: "" };
   } catch (error) {
+    // As in Node, a program without `main` simply exits when nothing is left to run.
+    if (isDetached && error instanceof DeadlockError) return { lines, failure: "" };
     return {
       lines,
       failure: describeFailure(error as Error),
@@ -79,7 +86,7 @@ export async function record(program: Program, seed: number): Promise<Recorded> 
   const recorder = new Recorder();
   const stop = observe(recorder);
   try {
-    const outcome = await run(program, seed);
+    const outcome = await run(program, seed, () => recorder.endRow(0));
     return { seed, ...outcome, ...recorder.finish() };
   } finally {
     stop();
@@ -130,7 +137,10 @@ class Recorder implements Observer {
   }
 
   ended(goroutine: GoroutineInfo): void {
-    const row = this.#rowOf(goroutine);
+    this.endRow(this.#rowOf(goroutine));
+  }
+
+  endRow(row: number): void {
     this.#close(row);
     this.#ended[row] = this.#step;
   }

@@ -3,6 +3,8 @@
  * compressed form, both optionally with `&seed=7`.
  */
 
+import { streamOf } from "../../src/testing/schedule.ts";
+
 export interface Shared {
   /** The id of a built-in program; empty if `code` is the program. */
   readonly example: string;
@@ -27,9 +29,9 @@ export async function fromHash(hash: string): Promise<Shared | undefined> {
   if (!fields.has("example") && !fields.has("code")) return undefined;
   const [example, digits] = [fields.get("example") ?? "", fields.get("seed") ?? "0"];
   const seed = Number(digits);
-  if (!/^\d+$/.test(digits) || seed > LARGEST_SEED) {
+  if (!/^\d+$/.test(digits) || streamOf(seed) > LARGEST_SEED) {
     throw new Error(
-      `The seed in this link is "${digits}", not a whole number from 0 to ${LARGEST_SEED}.`,
+      `The seed in this link is "${digits}", not a whole number from 0 to ${LARGEST_SEED} or a seed that the playground has listed.`,
     );
   }
   if (example !== "") return { example, code: "", seed };

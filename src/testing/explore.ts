@@ -135,11 +135,8 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
 
   for (const seed of seedsOf(seeds)) {
     checkSeed("explore", seed);
-    if (tried % SEEDS_PER_RUN.overlap === 0) further.overlap.push(seedIn("overlap", seed));
-    if (tried % SEEDS_PER_RUN.real === 0) {
-      const callers = tried === 0 ? CALLERS : [CALLERS[further.real.length % CALLERS.length]];
-      for (const caller of callers) further.real.push(seedIn("real", seed, caller));
-    }
+    for (const other of furtherSeeds(seed, tried))
+      further[orderOf(other) === "real" ? "real" : "overlap"].push(other);
     await trySeed(seed, true);
   }
   if (first === undefined) throw new SeedsError(seeds);
@@ -147,6 +144,15 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
   const { seed, summary } = first;
   await checkReplay(`explore: seed ${seed}`, summary, replay(seed));
   return { seeds: tried, outcomes: outcomes.byText(), steps, elapsedMs };
+}
+
+/** The seeds of the runs in other orders that an exploration adds for `seed`, its seed at `index`. */
+export function furtherSeeds(seed: number, index: number): number[] {
+  const seeds = index % SEEDS_PER_RUN.overlap === 0 ? [seedIn("overlap", seed)] : [];
+  if (index % SEEDS_PER_RUN.real !== 0) return seeds;
+  const turn = index / SEEDS_PER_RUN.real - 1;
+  const callers = index === 0 ? CALLERS : [CALLERS[turn % CALLERS.length]];
+  return [...seeds, ...callers.map((caller) => seedIn("real", seed, caller))];
 }
 
 function seedsOf(seeds: Seeds): Iterable<number> {

@@ -8,6 +8,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { toHash } from "../../../site/playground/share.ts";
 import { hasBrowser, openSite, type Site } from "../open-site.ts";
+import { BANK_RACE } from "./bank-race.ts";
 
 if (!hasBrowser) console.log("not run: the playground, since there is no Chromium");
 
@@ -63,6 +64,31 @@ describe.runIf(hasBrowser)("the playground", () => {
     await other.page.click("#start");
     expect(await outcomes(other.page, /one outcome$/)).toEqual(["✓ mine"]);
     expect(await other.page.textContent("#code")).toContain("✓ mine");
+  });
+
+  it("runs a program of the tutorial with one click", async () => {
+    const { page, faults } = await site.open("guides/tutorial.html");
+    await page.getByText("Open in the playground").first().click();
+    await page.waitForSelector('#output:has-text("tea is ready")');
+    expect(await outcomes(page, /one outcome$/)).toEqual([
+      "ordered ⏎ coffee is ready ⏎ tea is ready",
+    ]);
+    expect(faults).toEqual([]);
+  });
+
+  it("finds a race across a plain await, and replays it from a link", async () => {
+    const hash = await toHash({ example: "", code: BANK_RACE, seed: 0 });
+    const { page } = await site.open(`playground.html${hash}`);
+    await page.waitForSelector("#shared");
+    await page.click("#start");
+    expect(await outcomes(page, /2 outcomes$/)).toEqual(["20", "-60"]);
+    await page.click('#outcomes button:has-text("-60")');
+    await page.waitForURL(/seed=\d{11}$/);
+    const other = await site.open(page.url());
+    await other.page.waitForSelector("#shared");
+    await other.page.click("#start");
+    await other.page.waitForSelector('#output:has-text("-60")');
+    expect(other.faults).toEqual([]);
   });
 
   it("runs shared code only after Run, even if it is edited", async () => {

@@ -77,12 +77,12 @@ describe("a program of the playground", () => {
     expect((await run(main(body), 0)).failure).toMatch(failure);
   });
 
-  it.for([
-    [`import { x } from "left-pad"; x();`, /no module left-pad in the playground/],
-    [`console.log(1);`, /never calls main/],
-  ] as const)("is refused with a reason: %s", async ([source, reason]) => {
-    expect((await run(compile(source), 0)).failure).toMatch(reason);
-  });
+  it.for([[`import { x } from "left-pad"; x();`, /no module left-pad in the playground/]] as const)(
+    "is refused with a reason: %s",
+    async ([source, reason]) => {
+      expect((await run(compile(source), 0)).failure).toMatch(reason);
+    },
+  );
 });
 
 describe("the recording of a run", () => {
