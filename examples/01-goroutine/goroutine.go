@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-func program() string {
+func main() {
 	a, b := 1, 2
 
 	go func() {
@@ -15,15 +15,5 @@ func program() string {
 
 	a = b * b
 
-	return fmt.Sprintf("a = %d, b = %d", a, b)
-}
-
-func main() {
-	for i := 0; i < 1000; i++ {
-		outcome := program()
-		if outcome != "a = 4, b = 2" && outcome != "a = 4, b = 8" {
-			panic(outcome)
-		}
-	}
-	fmt.Println("1000 runs, each of them a = 4, b = 2 or a = 4, b = 8")
+	fmt.Printf("a = %d, b = %d\n", a, b)
 }

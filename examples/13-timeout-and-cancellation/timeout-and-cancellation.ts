@@ -8,6 +8,7 @@ import {
   type Context,
   chan,
   DeadlineExceeded,
+  errorIs,
   go,
   main,
   type RecvChan,
@@ -21,8 +22,8 @@ async function ask(ctx: Context, answers: RecvChan<number>): Promise<string> {
   try {
     return `the answer is ${await answers.recv(ctx)}`;
   } catch (error) {
-    if (error === DeadlineExceeded) return "timed out";
-    if (error === Canceled) return "cancelled";
+    if (errorIs(error, DeadlineExceeded)) return "timed out";
+    if (errorIs(error, Canceled)) return "cancelled";
     throw error;
   }
 }

@@ -6,6 +6,7 @@ import {
   Canceled,
   type Context,
   chan,
+  errorIs,
   main,
   type SendChan,
   sleep,
@@ -20,7 +21,7 @@ async function ask(ctx: Context, city: string, delayMs: number, answers: SendCha
     await sleep(delayMs, ctx);
     await answers.send(city);
   } catch (error) {
-    if (error !== Canceled) throw error;
+    if (!errorIs(error, Canceled)) throw error;
     console.log("cancelled");
   }
 }

@@ -4,7 +4,7 @@ import type { Example } from "../../src/cli/examples/catalogue.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 
 const LEAD =
-  "Each example is written four times: in TypeScript with goroutines, in Go, in TypeScript with threads, and in Python. The four programs do the same thing, step by step.";
+  "Each example is written four times: in TypeScript with goroutines, in Go, in TypeScript with threads, and in Python. The four programs solve the same problem, each in its own idiom.";
 
 interface Chapter {
   readonly title: string;
@@ -44,11 +44,11 @@ export function contentsReadme(examples: readonly Example[]): string {
 
 ${LEAD}
 
-\`npm run examples -- operation-done\` runs one and prints its four programs side by side. \`npm run examples --
-philosophers\` finds examples by keyword.
+\`npm run examples -- operation-done\` runs an example and prints its four programs side by side, and
+\`npm run examples -- philosophers\` searches by keyword. In a project that has installed the package, use
+\`npx goroutine-kit examples\` instead.
 
-The list is in reading order; the numbers of the folders only name them. [A work queue on NATS](nats) is apart from it, since it
-needs a server, and is written in TypeScript and Go only.
+Read them in this order, not by number. There is also [a work queue on NATS](nats), in TypeScript and Go, which needs a server.
 
 ${chapters.join("\n\n")}
 `;

@@ -52,9 +52,10 @@ export function examplePage({ example, steps, run, previous, next }: ExamplePage
   const { programs, title, shows, notes, chapter } = example;
   const rows = steps.filter(({ code }) => Object.keys(code).length > 0);
   const sections = rows.flatMap((step) => step.title ?? []);
-  // A long example compares the idioms, and its first note says how to read it.
+  // The first note says how the idioms differ. In a long example, the second says how to read it.
   const isLong = sections.length > 0;
-  const [advice, others] = isLong ? [notes.slice(0, 1), notes.slice(1)] : [[], notes];
+  const leading = isLong ? 2 : 1;
+  const [advice, others] = [notes.slice(0, leading), notes.slice(leading)];
   return {
     file: `examples/${example.folder}.html`,
     title,

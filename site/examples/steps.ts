@@ -3,6 +3,7 @@
  *
  * `steps.txt` has a paragraph for each step: a sentence, and for each language the text at which its lines begin.
  * They end where the next step begins. In a long example, a line `title: …` makes the step begin a section.
+ * The README shows only the steps that have a line `readme: yes`, if there are any.
  *
  * Invariant: the imports and the lines of all steps, in order, are the whole program.
  */
@@ -22,6 +23,8 @@ export interface Step {
   readonly text: string;
   /** The title of the section that begins here. */
   readonly title: string | undefined;
+  /** Whether it belongs to the excerpt in the README. */
+  readonly isKey: boolean;
   /** The lines by language; a step may have none in some languages. */
   readonly code: Readonly<Partial<Record<LanguageName, string>>>;
 }
@@ -60,6 +63,7 @@ function split(example: Example, written: readonly Written[]): readonly Step[] {
     ({ text, starts }, i) => ({
       text,
       title: starts.get("title"),
+      isKey: starts.has("readme"),
       code: Object.fromEntries(
         parts.flatMap(({ name, code }) => (code[i] ? [[name, code[i]] as const] : [])),
       ),

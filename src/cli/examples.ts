@@ -9,6 +9,7 @@ import { runCommand, runIfMain, UsageError, type Values } from "./command-line.t
 import {
   type Example,
   findExample,
+  isRecorded,
   LANGUAGES,
   type LanguageName,
   type Program,
@@ -156,7 +157,7 @@ async function runAll(example: Example, programs: readonly Program[]): Promise<P
 }
 
 function differs({ program, outcome }: ProgramRun): boolean {
-  return outcome?.kind === "ended" && outcome.text !== program.recorded;
+  return outcome?.kind === "ended" && !isRecorded(program, outcome.text);
 }
 
 function json(value: unknown): string {

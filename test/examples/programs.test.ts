@@ -2,9 +2,15 @@
 // package. Tests of languages that are not installed are skipped.
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LANGUAGES, readExamples } from "../../src/cli/examples/catalogue.ts";
+import {
+  type Example,
+  isRecorded,
+  LANGUAGES,
+  type Program,
+  readExamples,
+} from "../../src/cli/examples/catalogue.ts";
 import { fromBuild, Runner } from "../../src/cli/examples/runner.ts";
-import { ROOT } from "../../src/tools/root.ts";
+import { ROOT, readText } from "../../src/tools/root.ts";
 import { type BuiltPackage, buildPackage } from "./built-package.ts";
 
 const examples = readExamples();
@@ -29,9 +35,24 @@ describe.concurrent.each(examples)("example $folder", (example) => {
     async (program, { expect, skip }) => {
       const outcome = await runner.run(example, program);
       if (outcome.kind === "not installed") return skip(`${outcome.what} is not installed`);
-      expect(outcome.text).toBe(program.recorded);
+      expect(outcome.text).toBeOneOf(program.recorded.split("(or)\n"));
     },
   );
+});
+
+it("the exploration of the first example finds the outcomes that Go can print", async () => {
+  const example = examples[0] as Example;
+  const [ts, go] = example.programs as [Program, Program];
+  const recorded = readText(`${ROOT}/examples/${example.folder}/outcomes.out`);
+  expect(await runner.run(example, { ...ts, file: "outcomes.ts" })).toMatchObject({
+    text: recorded,
+  });
+  const found = recorded.replace(/ \(seed \d+\)/g, "").split(/^/m);
+  expect([...found, "a = 1, b = 2\n"].map((text) => isRecorded(go, text))).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });
 
 describe("the examples", () => {

@@ -1,10 +1,11 @@
-// The steps of every example contain its whole programs, and examples/README.md is up to date (update it with `npx
+// The steps of every example contain its whole programs, and the READMEs are up to date (update them with `npx
 // vitest run test/site/examples.test.ts -u`).
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { contentsReadme } from "../../site/examples/contents.ts";
+import { exampleReadme } from "../../site/examples/readme.ts";
 import { introductionOf, StepError, stepsOf } from "../../site/examples/steps.ts";
 import { type Example, readExamples } from "../../src/cli/examples/catalogue.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
@@ -50,6 +51,22 @@ it("reads the same example and steps from a CRLF checkout", () => {
 });
 
 describe("the README of an example", () => {
+  it.each(examples)("shows its current code and output: $folder", async (example) => {
+    const file = join(ROOT, "examples", example.folder, "README.md");
+    const readme = exampleReadme(readText(file), example, stepsOf(ROOT, example));
+    await expect(readme).toMatchFileSnapshot(file);
+    const excerpts = [...readme.matchAll(/^```(?:ts|go|python)\n(.*?)\n```$/gms)].map(
+      ([, code = ""]) => code,
+    );
+    expect(excerpts).toHaveLength(4);
+    for (const code of excerpts) {
+      expect(code).not.toBe("");
+      expect(code.split("{").length, `balanced braces in\n${code}`).toBe(code.split("}").length);
+    }
+    expect(example.notes).not.toEqual([]);
+    expect(example.notes.join()).not.toMatch(/```|<!--|## /);
+  });
+
   it.each(examples)("links its programs: $folder", ({ folder, programs }) => {
     const readme = readText(join(ROOT, "examples", folder, "README.md"));
     for (const { file } of programs) expect(readme).toContain(`[${file}](${file})`);

@@ -31,7 +31,7 @@ function goroutines(material: Material): readonly Block[] {
         "receive from a channel, on which the goroutine sends when it is done. The result is always `a = 4, b = 2`.",
     ),
     pair(
-      linesListing(material, racing, "Unsynchronised", "a, b := 1, 2", "return fmt.Sprintf"),
+      linesListing(material, racing, "Unsynchronised", "a, b := 1, 2", "fmt.Printf"),
       linesListing(material, waiting, "With a channel", "a, b := 1, 2", "fmt.Printf"),
     ),
   ];

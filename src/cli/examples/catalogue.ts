@@ -4,7 +4,7 @@
  * Invariants:
  * - The examples are in the folder `examples` at the root of the repository or of the installed package.
  * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and their output:
- *   `<source>.out` if a source has its own, otherwise `name.out`.
+ *   `<source>.out` if a source has its own, otherwise `name.out`. A line `(or)` separates the outcomes of a race.
  * - `chapters.json` lists them in reading order; those not in the list come last.
  */
 
@@ -147,17 +147,26 @@ function readExample(
   return { number, name, folder, chapter, ...(description ?? untitled), programs };
 }
 
+/** Reports whether `text` is the program's recorded output, or one of its recorded outcomes. */
+export function isRecorded({ recorded }: Program, text: string): boolean {
+  return recorded.split(/^\(or\)\n/m).includes(text);
+}
+
+/** The part of a README that repeats the example's code and output. */
+export const GENERATED_SECTION: RegExp = /<!-- generated.*?<!-- end of generated -->/s;
+
 type Description = Pick<Example, "title" | "shows" | "paper" | "notes">;
 
 /**
  * Parses a README: a heading, what the example shows, `Paper: section` if it belongs to one, and any number
- * of notes. Its table of files and the targets of its links serve only readers of the folder, and are left out.
+ * of notes. Its generated section, subheadings, tables and link targets serve only readers of the folder.
  */
 function readReadme(text: string): Description | undefined {
   const [heading = "", shows, ...rest] = text
+    .replace(GENERATED_SECTION, "")
     .trim()
     .split(/\n{2,}/)
-    .filter((paragraph) => !paragraph.startsWith("|"))
+    .filter((paragraph) => !/^(\||## )/.test(paragraph))
     .map((paragraph) => paragraph.replace(/\n */g, " ").replace(/\[([^\]]*)\]\([^)]*\)/g, "$1"));
   if (!heading.startsWith("# ") || shows === undefined) return undefined;
   const isPaper = (paragraph: string) => paragraph.startsWith("Paper: ");

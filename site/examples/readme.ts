@@ -1,0 +1,68 @@
+/** Generates the code, output and run command in the README of an example, for readers on a git host. */
+
+import {
+  type Example,
+  GENERATED_SECTION,
+  type LanguageName,
+  type Program,
+} from "../../src/cli/examples/catalogue.ts";
+import type { Step } from "./steps.ts";
+
+const VIEWS: Readonly<Record<LanguageName, { readonly title: string; readonly fence: string }>> = {
+  ts: { title: "TypeScript with goroutines", fence: "ts" },
+  go: { title: "Go", fence: "go" },
+  threads: { title: "TypeScript with threads", fence: "ts" },
+  py: { title: "Python", fence: "python" },
+};
+
+/** Returns `readme` with an up-to-date generated section, which is appended if there is none. */
+export function exampleReadme(readme: string, example: Example, steps: readonly Step[]): string {
+  const section = [
+    "<!-- generated: npx vitest run test/site/examples.test.ts -u -->",
+    ...example.programs.map((program) => listingOf(program, steps)),
+    "## Output",
+    ...outputsOf(example.programs),
+    "## Run it",
+    fenced("sh", `npm run examples -- ${example.name}`),
+    `In a project that has installed the package, use \`npx goroutine-kit examples ${example.name}\`.`,
+    "<!-- end of generated -->",
+  ].join("\n\n");
+  return GENERATED_SECTION.test(readme)
+    ? readme.replace(GENERATED_SECTION, () => section)
+    : `${readme}\n${section}\n`;
+}
+
+function listingOf(program: Program, steps: readonly Step[]): string {
+  const { title, fence } = VIEWS[program.language.name];
+  const code = `From [${program.file}](${program.file}):\n\n${fenced(fence, keyPartOf(program, steps))}`;
+  return fence === "ts"
+    ? `## ${title}\n\n${code}`
+    : `<details>\n<summary>The same in ${title}</summary>\n\n${code}\n\n</details>`;
+}
+
+/** The source from the first key step to the last; without key steps, everything after the imports. */
+function keyPartOf({ source, language }: Program, steps: readonly Step[]): string {
+  const keySteps = steps.filter(({ isKey }) => isKey);
+  const shown = keySteps.length > 0 ? keySteps : steps.slice(steps.length > 1 ? 1 : 0);
+  const parts = shown.flatMap(({ code }) => code[language.name] ?? []);
+  const start = source.indexOf(parts[0] ?? "");
+  const end = parts.reduce((from, part) => source.indexOf(part, from) + part.length, start);
+  const lines = source.slice(start, end).split("\n");
+  const indent = Math.min(...lines.map((line) => line.search(/\S/)).filter((at) => at >= 0));
+  return lines.map((line) => line.slice(indent)).join("\n");
+}
+
+function outputsOf(programs: readonly Program[]): string[] {
+  const outputs = [...new Set(programs.map(({ recorded }) => recorded))];
+  return outputs.flatMap((output) => {
+    const titles = programs
+      .filter(({ recorded }) => recorded === output)
+      .map(({ language }) => VIEWS[language.name].title);
+    const label = outputs.length === 1 ? "All four programs print" : titles.join(" and ");
+    return [`${label}:`, fenced("text", output.trimEnd())];
+  });
+}
+
+function fenced(language: string, text: string): string {
+  return `\`\`\`${language}\n${text}\n\`\`\``;
+}
