@@ -5,11 +5,12 @@
 // - dist/modules has the library file by file for bundlers, which can then leave out whole files.
 // - dist/examples has the examples.
 
-import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path/posix";
 import { transform } from "esbuild";
 import manifest from "../package.json" with { type: "json" };
 import { joinModules } from "./build/chunks.ts";
+import { inlinePackages } from "./build/inline.ts";
 import { runCommand } from "./command.ts";
 
 const compiled = "dist/compiled";
@@ -33,6 +34,12 @@ await write(join(commonjs, "package.json"), '{ "type": "commonjs" }\n');
 const commands = all.filter((path) => !library.includes(path) && !onlyTypes.has(path));
 await joinModules(compiled, [...entryPoints, ...commands], "es", "dist", library);
 for (const path of library) await write(join(modules, `${path}.js`), await read(`${path}.js`));
+
+await inlinePackages("dist/cli/simulate/typescript/sucrase.js");
+for (const driver of ["faults.go", "faults.py"]) {
+  const path = join("cli/simulate/real-time", driver);
+  await copyFile(join("src", path), join("dist", path));
+}
 
 await copyTypes();
 for (const folder of ["dist", modules]) await referToTypes(folder);

@@ -1,8 +1,8 @@
 /**
  * `simulate`: runs clusters of Raft nodes in virtual time, with every fault the simulator knows, seed after
- * seed, in either idiom or both. Exit status: 0, every seed kept every property; 1, a seed did not, and the
- * report says how to replay it; 2, invalid command line; 130, interrupted, and every seed that ran until then
- * kept every property.
+ * seed, in either idiom or both. Given a file, it checks that copy of the small Raft instead (simulate/file.ts).
+ * Exit status: 0, every seed kept every property; 1, a seed did not, and the report says how to replay it;
+ * 2, invalid command line; 130, interrupted, and every seed that ran until then kept every property.
  */
 
 import { newNode as newGoroutineNode } from "../raft/csp/node.ts";
@@ -12,6 +12,7 @@ import { stateNames } from "../raft/simulation/rare-states.ts";
 import { runSeed, runSeeds, SeedFailedError, type SeedResult } from "../raft/simulation/sweep.ts";
 import { newNode as newThreadNode } from "../raft/threads/node.ts";
 import { runCommand, runIfMain, UsageError, type Values, wholeNumber } from "./command-line.ts";
+import { COMMAND, checkFile, DEFAULT_SEEDS, type FileRequest } from "./simulate/file.ts";
 import {
   addSeed,
   missed,
@@ -34,20 +35,32 @@ const LARGEST_SEED = 0xffff_ffff;
 const HELP = `usage: goroutine-kit simulate [--seeds N] [--from SEED] [--twin csp|threads] [--json]
        goroutine-kit simulate --seed SEED [--twin csp|threads] [--transcript] [--json]
        goroutine-kit simulate --bugs [--twin csp|threads] [--json]
+       goroutine-kit simulate FILE [--seeds N] [--from SEED] [--out PATH] [--json]
+       goroutine-kit simulate FILE --seed SEED [--transcript] [--out PATH] [--json]
 
-Runs Raft clusters in virtual time and injects faults: lost, late and duplicated messages, partitions, power
-failures, torn writes, clock drift, changes of members and leaders. The seed determines everything that happens.
+With FILE, checks your own copy of the small Raft in examples/27-raft, and explains the shortest failure it finds.
+TypeScript runs in virtual time, and a seed replays a run. Go and Python run once, in real time, without seeds.
+See docs/raft-exercises.md for exercises and for what the file must export.
+
+Without FILE, tests the library's full Raft in virtual time, with lost, late and duplicated messages, partitions,
+power failures, torn writes, clock drift, and membership and leader changes. The seed determines all that happens.
 Raft's properties are checked at every step; at the end the cluster must recover, and the answers that its clients
 got must be linearizable. A run of 100 seeds or more also fails if it did not reach the rare states that it should.
 
-  --seeds N         run N seeds (default 100)
+  --seeds N         run N seeds (default 100; with FILE, up to ${DEFAULT_SEEDS})
   --from SEED       start with this seed (default 1)
   --seed SEED       run only this seed
   --transcript      print every event of the run
   --bugs            plant known bugs, one at a time, and report which seed finds each
   --twin NAME       run only one idiom: csp (goroutines, channels) or threads (Thread, Lock, Condition)
+  --out PATH        draw the failure of FILE as a timeline, in this .svg file or in a new file in this folder
   --json            print the result as JSON
   --help            print this text
+`;
+
+const SUBJECT = `Testing the library's full Raft (goroutine-kit/raft), not the small Raft in examples/27-raft.
+To check that one or your own copy of it: ${COMMAND} FILE
+
 `;
 
 /** Progress goes to `err`. */
@@ -61,12 +74,17 @@ const OPTIONS = {
   from: "string",
   seed: "string",
   twin: "string",
+  out: "string",
 } as const;
 
 /** Runs the command and returns its exit status. Rejects only because of a bug in this package. */
 export function simulate(args: readonly string[], output: Output): Promise<number> {
-  return runCommand({ name: "simulate", help: HELP, options: OPTIONS }, args, output, (values) => {
+  const command = { name: "simulate", help: HELP, options: OPTIONS, positionals: true };
+  return runCommand(command, args, output, (values, files) => {
+    if (files.length > 0) return checkFile(fileRequestOf(values, files), output);
+    if (values.out !== undefined) throw new UsageError("--out needs a FILE");
     const request = requestOf(values);
+    if (!request.json) output.out(SUBJECT);
     if (request.kind === "bugs") return plantBugs(request, output);
     return request.kind === "one" ? replay(request, output) : explore(request, output);
   });
@@ -129,6 +147,21 @@ function requestOf({
       `the last seed would be ${first + count - 1}; the largest is ${LARGEST_SEED}`,
     );
   return { kind: "many", from: first, seeds: count, ...common };
+}
+
+function fileRequestOf(values: Values<typeof OPTIONS>, files: readonly string[]): FileRequest {
+  const [file = ""] = files;
+  if (files.length > 1) throw new UsageError(`expected one FILE, but got ${files.join(", ")}`);
+  const request = requestOf({
+    ...values,
+    seeds: values.seeds ?? (values.from && String(DEFAULT_SEEDS)),
+  });
+  if (request.kind === "bugs" || values.twin !== undefined)
+    throw new UsageError("--bugs and --twin apply to the library's Raft, not to a FILE");
+  const common = { file, json: values.json, out: values.out, transcript: values.transcript };
+  if (request.kind === "one") return { ...common, range: { from: request.seed, seeds: 1 } };
+  const isDefault = values.seeds === undefined && values.from === undefined;
+  return { ...common, range: isDefault ? undefined : { from: request.from, seeds: request.seeds } };
 }
 
 function twinsOf(name: string | undefined): readonly TwinName[] {
@@ -238,10 +271,7 @@ async function plantBugs({ twins, json: asJson }: Bugs, output: Output): Promise
 }
 
 function replayOf(twin: TwinName, seed: number): string {
-  const command = import.meta.url.endsWith(".ts")
-    ? "npm run simulate --"
-    : "npx goroutine-kit simulate";
-  return `${command} --twin ${twin} --seed ${seed} --transcript`;
+  return `${COMMAND} --twin ${twin} --seed ${seed} --transcript`;
 }
 
 /** The error with its chain of causes. */

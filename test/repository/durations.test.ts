@@ -24,7 +24,9 @@ function importsJumpingClock({ path, text }: SourceFile): boolean {
 
 it("only timers and tickers import the clock that jumps", () => {
   const importers = sourceFiles(root, ["src"]).filter(importsJumpingClock);
-  expect(importers.map(({ path }) => path)).toEqual(senders);
+  // The loader only hands whole entry points to a reader's program.
+  const loader = "src/cli/simulate/typescript/program.ts";
+  expect(importers.map(({ path }) => path)).toEqual([loader, ...senders]);
 });
 
 it.each([

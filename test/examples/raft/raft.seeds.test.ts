@@ -1,78 +1,107 @@
-// The TypeScript programs of the small Raft are safe under faults, and the checks catch bugs planted in them.
+// The checker of `simulate FILE` accepts the small Raft and correct variations of it, and catches mistakes.
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { compileCluster, sourceOf } from "../../../bench/suites/small-raft/program.ts";
-import { edited, runFaults } from "./faults.ts";
+import { type Idiom, sourceOf } from "../../../bench/suites/small-raft/program.ts";
+import { failureOf } from "../../../src/cli/simulate/report/failure.ts";
+import { renderFailure } from "../../../src/cli/simulate/report/screen.ts";
+import { Program } from "../../../src/cli/simulate/typescript/program.ts";
+import { measureTimeout, runSeed } from "../../../src/cli/simulate/virtual-time/run.ts";
+import { SCENARIO_COUNT } from "../../../src/cli/simulate/virtual-time/scenarios.ts";
+import { search } from "../../../src/cli/simulate/virtual-time/search.ts";
+import { readText } from "../../../src/tools/root.ts";
+import { type Edits, edited, MISTAKES, VARIATIONS } from "./edits.ts";
 
-const SEEDS = 1000;
+const root = join(import.meta.dirname, "../../..");
+const IDIOMS = ["csp", "threads"] as const;
+/** Few enough that the command reaches them all on a slow machine. */
+const SEEDS = 240;
 
-/** Each bug: its name, the right text, the wrong text, and the violation that it leads to. */
-const BUGS: readonly (readonly [string, string, string, RegExp])[] = [
-  [
-    "a commit of an earlier term (Figure 8)",
-    "this.#termAt(index) === this.#disk.term",
-    "true",
-    /early commit/,
-  ],
-  ["a vote forgotten at restart", "= disk;", "= disk; disk.votedFor = null;", /two votes/],
-  ["a term forgotten at restart", "= disk;", "= disk; disk.term = 0;", /forgotten term/],
-  ["a vote for a log that is behind", "free && upToDate", "free", /leader completeness/],
-  ["votes kept from an earlier term", "this.#votes.clear();", "", /election safety/],
-  [
-    "no check of the previous entry",
-    "this.#termAt(index) !== request.prevTerm",
-    "false",
-    /log matching/,
-  ],
-  ["a late copy that cuts the log", "this.#termAt(index) !== entry.term", "true", /lost commit/],
-  [
-    "a commit beyond the checked entries",
-    "Math.min(request.commitIndex, index)",
-    "request.commitIndex",
-    /state machine safety/,
-  ],
-  [
-    "an answer before the commit",
-    "Promise<boolean> {",
-    "Promise<boolean> { return true;",
-    /false acknowledgement/,
-  ],
-];
+function programOf(idiom: Idiom, edits: Edits = {}): Program {
+  return new Program(join(root, "my-raft.ts"), edited(sourceOf(idiom, root), edits));
+}
 
-describe.each(["csp", "threads"] as const)("the small Raft in the idiom %s", (idiom) => {
-  const source = sourceOf(idiom, join(import.meta.dirname, "../../.."));
-  // Figure 8 needs a backlog that takes several messages, which these short runs rarely have otherwise.
-  const oneByOne = edited(source, "peer.nextIndex + MAX_ENTRIES", "peer.nextIndex + 1");
+/** Both programs have the same rules, so the rows of a table take turns. */
+const idiomOf = (row: number): Idiom => (row % 2 === 0 ? "csp" : "threads");
 
-  it.each([
-    ["as it is", SEEDS, source],
-    ["with one entry a message", SEEDS / 4, oneByOne],
-  ])("is safe and recovers %s, under %i seeds", async (_name, seeds, text) => {
-    const Program = compileCluster(text);
-    let [leaders, commits] = [0, 0];
-    for (let seed = 0; seed < seeds; seed++) {
-      const safety = await runFaults(Program, seed, seed % 5 === 0 ? 5 : 3);
-      leaders += safety.leaders.size;
-      commits += safety.committed.size;
-    }
-    expect(leaders / seeds).toBeGreaterThan(3);
-    expect(commits / seeds).toBeGreaterThan(5);
+describe.each(IDIOMS)("the small Raft in the idiom %s", (idiom) => {
+  it(`is safe, recovers and leaks nothing under ${SEEDS} seeds`, async () => {
+    const result = await search(programOf(idiom), { from: 1, seeds: SEEDS, leaks: "fail" });
+    expect(result.shortest?.violation).toBeUndefined();
+    expect(result.elections / SEEDS).toBeGreaterThan(3);
+    expect(result.commits / SEEDS).toBeGreaterThan(10);
   });
 
   it.each([1, 2, 4])("is safe and recovers with %i nodes", async (size) => {
-    const Program = compileCluster(source);
-    for (let seed = 0; seed < 10; seed++) {
-      expect((await runFaults(Program, seed, size)).committed.size).toBeGreaterThan(1);
-    }
+    const result = await search(programOf(idiom), { from: 1, seeds: 10, size, leaks: "fail" });
+    expect(result.shortest?.violation).toBeUndefined();
+    expect(result.commits).toBeGreaterThan(20);
   });
 
-  it.each(BUGS)("is caught with %s", async (_name, right, wrong, violation) => {
-    const Program = compileCluster(edited(oneByOne, right, wrong));
-    let report = "";
-    for (let seed = 0; seed < SEEDS && !violation.test(report); seed++) {
-      report = await runFaults(Program, seed, 3).then(() => "no violation", String);
-    }
-    expect(report).toMatch(violation);
+  it("passes with its private members renamed", async () => {
+    const program = new Program(
+      join(root, "my-raft.ts"),
+      sourceOf(idiom, root).replaceAll("#", "_"),
+    );
+    expect(await search(program, { from: 1, seeds: 3 })).toMatchObject({ passed: 3 });
   });
+});
+
+describe("the checker", () => {
+  for (const [row, [name, edits]] of VARIATIONS.entries()) {
+    it(`accepts ${name}`, async () => {
+      const range = { from: row * SCENARIO_COUNT, seeds: SCENARIO_COUNT };
+      const { shortest, passed } = await search(programOf(idiomOf(row), edits), range);
+      expect([shortest?.violation, passed]).toEqual([undefined, SCENARIO_COUNT]);
+    });
+  }
+
+  for (const [row, [name, property, edits, idiom = idiomOf(row)]] of MISTAKES.entries()) {
+    it(`catches ${name}, and explains it on one screen`, async () => {
+      const program = programOf(idiom, edits);
+      const timeoutMs = await measureTimeout(program);
+      let lines: string[] = [];
+      for (let seed = 1; seed <= SEEDS && lines.length === 0; seed++) {
+        const { violation, history } = await runSeed(program, timeoutMs, seed);
+        if (violation?.property === property)
+          lines = renderFailure("x", failureOf(violation, seed, history));
+      }
+      expect(lines[0]).toContain(property);
+      expect(lines.length).toBeLessThanOrEqual(27);
+    });
+  }
+
+  it("reports the shortest failure, which its seed replays even if the program has global state", async () => {
+    const program = programOf("csp", {
+      "const NO_OP": "let draws = 0; const NO_OP",
+      "1 + Math.random())": "1 + Math.random()) + (draws++ % 7)",
+      "free && upToDate": "upToDate",
+    });
+    const timeoutMs = await measureTimeout(program);
+    const failures = [];
+    for (let seed = 1; seed <= 24; seed++) {
+      const { violation, history } = await runSeed(program, timeoutMs, seed);
+      if (violation !== undefined) failures.push(history.events);
+    }
+    const [best] = failures.toSorted((a, b) => a.length - b.length);
+    expect(best).not.toBe(failures[0]);
+    expect((await search(program, { from: 1, seeds: 24 })).shortest?.history.events).toEqual(best);
+  });
+});
+
+describe("the exercises", () => {
+  const exercises =
+    readText(join(root, "docs/raft-exercises.md")).match(/^### \d.*?<\/details>/gms) ?? [];
+
+  it("are eight", () => expect(exercises).toHaveLength(8));
+
+  it.each(exercises.map((text) => [text.slice(4, text.indexOf("\n")), text]))(
+    "%s has the right answer",
+    async (_title, text) => {
+      const edits = { [/^- (.*)/m.exec(text)?.[1] ?? ""]: /^\+ (.*)/m.exec(text)?.[1] ?? "" };
+      expect(() => programOf("threads", edits)).not.toThrow();
+      const { shortest } = await search(programOf("csp", edits), { from: 1, seeds: 36 });
+      expect(text).toContain(`**${shortest?.violation?.property}**`);
+    },
+  );
 });

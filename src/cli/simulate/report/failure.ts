@@ -1,0 +1,78 @@
+/** The result of checking a file, as plain data that can pass between processes and be printed as JSON. */
+
+import type { History } from "../checker/history.ts";
+import { PROPERTIES, type Property, type Violation } from "../checker/violation.ts";
+import type { NodeSummary } from "./log-table.ts";
+import { narrate, selectSteps } from "./story.ts";
+import { type Timeline, timelineOf } from "./timeline.ts";
+
+export interface Failure {
+  readonly property: Property;
+  readonly section: string | null;
+  readonly message: string;
+  /** Null for a run in real time, or if the program could not run. */
+  readonly seed: number | null;
+  /** The log index that the message is about. */
+  readonly index: number | null;
+  readonly nodes: readonly NodeSummary[];
+  readonly events: readonly { readonly ms: number; readonly text: string }[];
+  readonly timeline?: Timeline;
+}
+
+export interface Verdict {
+  /** The number of runs that passed before any failure, and their totals. */
+  readonly passed: number;
+  readonly elections: number;
+  readonly commits: number;
+  readonly failure: Failure | null;
+}
+
+export const NO_RUNS: Verdict = { passed: 0, elections: 0, commits: 0, failure: null };
+
+export function failureOf(
+  { property, message, focus }: Violation,
+  seed: number | null,
+  history?: History,
+): Failure {
+  const section = PROPERTIES[property]?.section ?? null;
+  const bare = {
+    property,
+    section,
+    message,
+    seed,
+    index: focus.index ?? null,
+    nodes: [],
+    events: [],
+  };
+  if (property === "Invalid program") return { ...bare, seed: null };
+  if (history === undefined || history.events.length === 0) return bare;
+
+  // A crash is most likely to come from the node that has just got a message.
+  const last = history.events.findLast(({ event }) => event.kind === "deliver")?.event;
+  const suspect = section === null && last?.kind === "deliver" ? { nodes: [last.message.to] } : {};
+  const steps = selectSteps(narrate(history.events), { ...suspect, ...focus });
+  const timeline = timelineOf(history.events, steps);
+  return {
+    ...bare,
+    message: message + noteOnKinds(history),
+    nodes: history.safety.nodes.map(({ id, term, applied, log }) => {
+      const role = timeline.roles.findLast(({ node }) => node === id)?.role ?? "down";
+      return { id, role, term, applied, log: log.slice(1) };
+    }),
+    events: steps.map(({ ms, text }) => ({ ms, text })),
+    timeline,
+  };
+}
+
+const KINDS = ["RequestVote", "VoteReply", "AppendEntries"];
+
+/** A program that renames its messages looks as if it broke the rules. */
+function noteOnKinds({ events }: History): string {
+  const seen = new Set(
+    events.flatMap(({ event }) => (event.kind === "send" ? [event.message.body.kind] : [])),
+  );
+  const unknown = [...seen].filter((kind) => !KINDS.includes(kind) && kind !== "AppendReply");
+  const missing = KINDS.filter((kind) => !seen.has(kind));
+  if (unknown.length === 0 || missing.length === 0) return "";
+  return `\nThe checker saw ${unknown.join(", ")} but no ${missing.join(" or ")}. If you renamed a message kind, restore its name.`;
+}

@@ -1,0 +1,237 @@
+/** Turns the events of a run into sentences, and selects the few that explain a violation. */
+
+import { inspect } from "node:util";
+import {
+  type DiskChange,
+  type Event,
+  type Message,
+  nameNodes,
+  type TimedEvent,
+} from "../checker/events.ts";
+import type { Focus } from "../checker/violation.ts";
+
+/** The number of events that fit on the screen beside the logs. */
+const SHOWN = 11;
+
+/** One step of the story. Consecutive entries that a node stores or applies within 1 ms count as one step. */
+export interface Step {
+  readonly kind:
+    | "campaign"
+    | "vote"
+    | "lead"
+    | "log"
+    | "apply"
+    | "stop"
+    | "start"
+    | "network"
+    | "receive"
+    | "answer";
+  readonly node?: number;
+  readonly term?: number;
+  readonly message?: Message;
+  readonly ms: number;
+  /** The number of its event. Further steps of the same event have fractions. */
+  readonly at: number;
+  text: string;
+  /** The first and last log index that it affects. */
+  range?: readonly [number, number];
+}
+
+function describeMessage({ term, body: { kind, ...fields } }: Message): string {
+  const parts = Object.entries({ term, ...fields }).map(([name, value]: [string, unknown]) =>
+    Array.isArray(value) ? `${name}[${value.length}]` : `${name}=${inspect(value, { depth: -1 })}`,
+  );
+  return `${kind}(${parts.join(" ")})`;
+}
+
+function nameEntries(first: number, last: number): string {
+  return first === last ? `entry ${first}` : `entries ${first}-${last}`;
+}
+
+/** Describes an event on its own, as in a transcript. */
+export function describeEvent(event: Event): string {
+  switch (event.kind) {
+    case "start":
+      return `node ${event.id} starts`;
+    case "stop":
+      return `node ${event.id} stops`;
+    case "send":
+      return `node ${event.message.from} sends ${describeMessage(event.message)} to node ${event.message.to}`;
+    case "deliver":
+      return `node ${event.message.to} gets ${describeMessage(event.message)} from node ${event.message.from}`;
+    case "disk": {
+      const last = event.kept + event.added.length - 1;
+      const log =
+        event.added.length > 0
+          ? `stores ${nameEntries(event.kept, last)}`
+          : `its log ends at index ${last}`;
+      return `node ${event.id} is in term ${event.term} and ${log}`;
+    }
+    case "apply":
+      return `node ${event.id} applies entry ${event.index} (${JSON.stringify(event.command)})`;
+    case "propose":
+      return `a client proposes "${event.command}"`;
+    case "acknowledge":
+      return `node ${event.id} tells a client that "${event.command}" is committed`;
+    case "partition":
+      return event.cutOff.length === 0
+        ? "the partition heals"
+        : `a partition cuts off ${nameNodes(event.cutOff)}`;
+    case "calm":
+      return "the network is healthy from here on";
+  }
+}
+
+export function formatStep({ ms, text }: Pick<Step, "ms" | "text">): string {
+  return `${ms.toFixed(0).padStart(6)} ms  ${text}`;
+}
+
+type Draft = Omit<Step, "ms" | "at">;
+
+class Narrator {
+  readonly steps: Step[] = [];
+  /** The things that are told only once, such as a node's campaign in a term. */
+  readonly #told = new Set<string>();
+  readonly #lengths = new Map<number, number>();
+  /** The steps that further entries can still extend. */
+  readonly #open = new Map<string, Step>();
+  #isPartitioned = false;
+  #ms = 0;
+  #at = 0;
+
+  add({ ms, event }: TimedEvent, at: number): void {
+    this.#at = at;
+    this.#ms = ms;
+    if (event.kind === "send") this.#sent(event.message);
+    else if (event.kind === "disk") this.#stored(event);
+    else if (event.kind === "apply")
+      this.#extend("apply", event.id, event.index, (what) => `applies ${what}`);
+    else if (event.kind === "deliver") {
+      const { message } = event;
+      this.#push({ kind: "receive", node: message.to, message, text: describeEvent(event) });
+    } else if (event.kind === "acknowledge")
+      this.#push({ kind: "answer", node: event.id, text: describeEvent(event) });
+    else if (event.kind === "stop")
+      this.#tell({ kind: "stop", node: event.id, text: `node ${event.id} crashes` });
+    else if (event.kind === "start") {
+      if (!this.#isFirst(`start ${event.id}`))
+        this.#tell({ kind: "start", node: event.id, text: `node ${event.id} restarts` });
+    } else if (event.kind === "partition") {
+      const isMoved = this.#isPartitioned && event.cutOff.length > 0;
+      this.#isPartitioned = event.cutOff.length > 0;
+      const text = isMoved
+        ? `the partition now cuts off ${nameNodes(event.cutOff)} instead`
+        : describeEvent(event);
+      this.#tell({ kind: "network", text });
+    } else if (event.kind === "calm") this.#tell({ kind: "network", text: describeEvent(event) });
+  }
+
+  #isFirst(key: string): boolean {
+    return this.#told.size < this.#told.add(key).size;
+  }
+
+  #push(draft: Draft): Step {
+    const step = { ...draft, ms: this.#ms, at: this.#at };
+    this.#at += 0.001;
+    this.steps.push(step);
+    return step;
+  }
+
+  /** Adds a step after which earlier ones are no longer extended. */
+  #tell(draft: Draft): void {
+    this.#open.clear();
+    this.#push(draft);
+  }
+
+  #sent({ from: node, to, term, body }: Message): void {
+    const once = (kind: Step["kind"], deed: string) => {
+      const text = `node ${node} ${deed} term ${term}`;
+      if (this.#isFirst(text)) this.#tell({ kind, node, term, text });
+    };
+    if (body.kind === "RequestVote") once("campaign", "starts an election for");
+    if (body.kind === "AppendEntries" && this.#isFirst(`lead ${node} ${term}`)) {
+      // A new leader stores its no-op entry before the message that reveals its role. Tell the cause first.
+      const last = this.steps.at(-1);
+      const noOp =
+        last?.kind === "log" && last.node === node && this.#at - last.at <= 1
+          ? this.steps.pop()
+          : undefined;
+      once("lead", "becomes the leader of");
+      if (noOp !== undefined) this.#push(noOp);
+    }
+    if (body.kind === "VoteReply")
+      once("vote", `${body.granted ? "votes" : "refuses to vote"} for node ${to} in`);
+  }
+
+  #stored({ id, kept, added }: DiskChange): void {
+    const last = (this.#lengths.get(id) ?? 1) - 1;
+    this.#lengths.set(id, kept + added.length);
+    if (kept <= last)
+      this.#tell({
+        kind: "log",
+        node: id,
+        range: [kept, last],
+        text: `node ${id} deletes ${nameEntries(kept, last)}`,
+      });
+    for (const [offset, { term }] of added.entries())
+      this.#extend("log", id, kept + offset, (what) => `stores ${what} from term ${term}`);
+  }
+
+  #extend(
+    kind: Step["kind"],
+    node: number,
+    index: number,
+    deed: (entries: string) => string,
+  ): void {
+    const key = `${node} ${deed("")}`;
+    let step = this.#open.get(key);
+    if (step?.range?.[1] !== index - 1 || this.#ms - step.ms > 1) {
+      step = this.#push({ kind, node, text: "" });
+      this.#open.set(key, step);
+    }
+    step.range = [step.range?.[0] ?? index, index];
+    step.text = `node ${node} ${deed(nameEntries(...step.range))}`;
+  }
+}
+
+export function narrate(events: readonly TimedEvent[]): Step[] {
+  const narrator = new Narrator();
+  for (const [at, event] of events.entries()) narrator.add(event, at);
+  return narrator.steps;
+}
+
+/** Selects the steps that explain a violation, in their original order. */
+export function selectSteps(steps: readonly Step[], { nodes = [], index, term }: Focus): Step[] {
+  const [culprit] = nodes;
+  const latest = (count: number, test: (step: Step) => boolean) =>
+    steps.filter(test).slice(-count).reverse();
+  const isInvolved = ({ node = -1 }: Step) => nodes.length === 0 || nodes.includes(node);
+  const touches = ({ range }: Step) =>
+    index !== undefined && range !== undefined && range[0] <= index && index <= range[1];
+  const inElection = (step: Step) => term !== undefined && step.term === term;
+  const isAboutVotes = index === undefined && term !== undefined;
+  // From most to least important.
+  const ranked = [
+    ...latest(1, (step) => step.node === culprit && step.kind !== "receive"),
+    ...latest(
+      isAboutVotes ? 2 : 1,
+      ({ kind, node }) => kind === "receive" && node === (culprit ?? node),
+    ),
+    ...latest(3, (step) => (touches(step) || inElection(step)) && isInvolved(step)),
+    ...steps.filter((step) => step.kind === "apply" && touches(step)).slice(0, 1),
+    ...latest(isAboutVotes ? 1 : 3, ({ kind }) => kind === "lead"),
+    ...latest(1, (step) => step.kind === "start" && isInvolved(step)),
+    ...latest(2, ({ kind }) => kind === "network"),
+    ...latest(4, (step) => (step.kind === "log" && touches(step)) || inElection(step)),
+    ...latest(1, (step) => step.kind === "stop" && isInvolved(step)),
+    ...latest(3, ({ kind }) => kind === "lead"),
+    ...latest(
+      isAboutVotes ? 2 : 1,
+      (step) =>
+        step.kind === (isAboutVotes ? "campaign" : "receive") &&
+        (step.message?.from ?? step.node) === culprit,
+    ),
+  ];
+  const chosen = new Set([...new Set(ranked)].slice(0, SHOWN));
+  return steps.filter((step) => chosen.has(step));
+}

@@ -1,0 +1,34 @@
+/**
+ * The parts of Sucrase that compile a reader's TypeScript, which Node 20 cannot do. The build bundles Sucrase into this
+ * file, so it is not a dependency of the package.
+ */
+
+// @ts-expect-error: Sucrase keeps the declarations of its parser in a separate folder.
+import * as parser from "sucrase/dist/parser/index.js";
+// @ts-expect-error: as above.
+import * as types from "sucrase/dist/parser/tokenizer/types.js";
+
+export { transform } from "sucrase";
+
+const { parse } = parser as typeof import("sucrase/dist/types/parser/index.js");
+const { formatTokenType } = types as typeof import("sucrase/dist/types/parser/tokenizer/types.js");
+
+export interface Token {
+  /** The keyword or punctuation itself, or a class such as "name" or "string". */
+  readonly type: string;
+  readonly text: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Returns the tokens of a TypeScript module, without those of its types. */
+export function tokenize(source: string): Token[] {
+  return parse(source, false, true, false)
+    .tokens.filter(({ isType }) => !isType)
+    .map(({ type, start, end }) => ({
+      type: formatTokenType(type),
+      text: source.slice(start, end),
+      start,
+      end,
+    }));
+}
