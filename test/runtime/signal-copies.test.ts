@@ -33,3 +33,25 @@ it("a spy on process.kill stays in place, and other mocks stay out of named impo
     console.log(process.kill === spy, delay !== fake);`);
   expect(stdout).toBe("true true\n");
 });
+
+it.runIf(hasSignals)(
+  "a real signal leaves a spy readable, and fake timers out of named imports",
+  async () => {
+    const { stdout } = await runModule(`
+    import { mock } from "node:test";
+    import { setTimeout as delay } from "node:timers/promises";
+    import { background, main, notifyContext } from "goroutine-kit";
+    main(async () => {
+      const real = delay;
+      mock.method(process, "kill");
+      mock.timers.enable({ apis: ["setTimeout"] });
+      const [running, stop] = notifyContext(background());
+      process.kill(process.pid, "SIGTERM");
+      await running.done().recv();
+      stop();
+      mock.timers.reset();
+      console.log(process.kill.mock.callCount(), delay === real);
+    });`);
+    expect(stdout).toBe("1 true\n");
+  },
+);

@@ -46,7 +46,7 @@ describe.runIf(hasSignals)("after notifyContext was stopped", { tags: "slow-plat
       import { execSync } from "node:child_process";
       import { kill } from "node:process";
       import { background, chan, main, notifyContext, sleep } from "goroutine-kit";
-      const [platformKill, platformSend] = [process.kill, process._kill];
+      const platformKill = process.kill;
       main(async () => {
         const [running, stop] = notifyContext(background());
         process.kill(process.pid, "${signal}");
@@ -77,7 +77,7 @@ describe.runIf(hasSignals)("after notifyContext was stopped", { tags: "slow-plat
 
   it("process.kill is the platform's again once copies have had their time", async () => {
     const program =
-      "await sleep(600); console.log(process.kill === platformKill && process._kill === platformSend, kill === platformKill);";
+      "await sleep(600); console.log(process.kill === platformKill, kill === platformKill);";
     expect((await shutDown("SIGTERM", program)).stdout).toBe("true true\n");
   });
 

@@ -7,10 +7,12 @@
  */
 
 import { onSignal } from "./event-loop.ts";
-import { attempt, type NodeProcess, node, realTimer, signalNumbers } from "./host.ts";
+import { attempt, type NodeProcess, node, realTimer, signalNumbers, syncImports } from "./host.ts";
 
 const setTimeout = /* @__PURE__ */ realTimer("setTimeout");
 const clearTimeout = /* @__PURE__ */ realTimer("clearTimeout");
+const TIMERS = ["setTimeout", "setInterval", "setImmediate"] as const;
+const realTimers = /* @__PURE__ */ TIMERS.map(realTimer);
 
 /**
  * A terminal or a service manager sends these to a whole process group. A launcher in that group, such as npm, tsx or
@@ -42,26 +44,30 @@ function ignoreCopies(signal: string): void {
 /**
  * Makes `process.kill` end the ignoring of a signal that it sends to this process, since a listener is not told the
  * sender. Returns a function that undoes this.
- *
- * Node's `kill` sends through `process._kill`. Wrapping that also covers a `kill` imported by name, and leaves a test's spy
- * in place. Updating the named imports instead would copy every other mock, such as fake timers, into them too.
  */
 function watchKill(process: NodeProcess): () => void {
-  const key = "_kill" in process ? "_kill" : "kill";
-  const kill = Reflect.get(process, key) as NodeProcess["kill"];
+  // oxlint-disable-next-line typescript/unbound-method -- it is called on `process`.
+  const { kill } = process;
+  // A proxy keeps the properties of a test's spy visible.
   const watched = new Proxy(kill, {
-    apply(_kill, self, args: Parameters<typeof kill>) {
+    apply(_target, _this, args: Parameters<typeof kill>) {
       const [pid, signal = "SIGTERM"] = args;
       // 0 and negative numbers stand for process groups.
       const isOwn = [process.pid, 0, -process.pid].includes(Number(pid));
       for (const [name, end] of isOwn ? ignored : [])
         if (signal === name || signal === Reflect.get(signalNumbers() ?? {}, name)) end();
-      return kill.apply(self, args);
+      return kill.apply(process, args);
     },
   });
-  Reflect.set(process, key, watched);
+  const install = (replacement: NodeProcess["kill"]) => {
+    process.kill = replacement;
+    // For a program that imports `kill` by name. Node can only update all imports, which would copy fake timers too.
+    const timers = process.getBuiltinModule("node:timers");
+    if (TIMERS.every((name, i) => timers[name] === realTimers[i])) syncImports();
+  };
+  install(watched);
   return () => {
-    if (Reflect.get(process, key) === watched) Reflect.set(process, key, kill);
+    if (process.kill === watched) install(kill);
   };
 }
 
@@ -83,11 +89,14 @@ export function listenForSignals(
       `notifyContext: ${String(name)} is not the name of a signal that a process can catch, such as "SIGTERM"`,
     );
   }
-  const receive = (name: string) => {
-    if (FORWARDED.includes(name)) ignoreCopies(name);
-    listener(name);
-  };
-  const listeners = signals.map((name) => [name, () => receive(name)] as const);
+  const receiverOf = (name: string) =>
+    function receive(this: unknown, delivered?: string): void {
+      // Node passes the name of a real signal. One that a test imitates with `process.emit(name)` has no copies.
+      const isImitated = this === node && delivered === undefined;
+      if (FORWARDED.includes(name) && !isImitated) ignoreCopies(name);
+      listener(name);
+    };
+  const listeners = signals.map((name) => [name, receiverOf(name)] as const);
   for (const [name, each] of listeners) node?.on(name, each);
   return () => {
     for (const [name, each] of listeners) node?.off(name, each);

@@ -126,9 +126,9 @@ export const probes: Readonly<Record<string, Probe>> = {
     timeout.addEventListener("abort", ignore);
     return AbortSignal.any([timeout]);
   }),
-  _kill: {
+  "process.kill": {
     async run(isHidden) {
-      if (isHidden) Object.defineProperty(process, "_kill", { writable: false });
+      if (isHidden) Object.defineProperty(process, "kill", { writable: false });
       const { listenForSignals } = await import("../../../src/runtime/platform/signals.ts");
       setInterval(ignore, 1000);
       return await new Promise((resolve) => {
