@@ -1,4 +1,4 @@
-/** The summary of `npm start`: the paper's answer, and one line about channels. */
+/** The summary of `npm start`: the two Rafts, the paper's answer, and one line about channels. */
 
 import {
   coresInWords,
@@ -12,9 +12,13 @@ import type { Run } from "../src/measure/results.ts";
 
 /** Returns a sentence or two for each main question that the run has an answer to. */
 export function headlinesOf(run: Run): readonly string[] {
-  return [languagesOrPublished, idiomsInWords, twinsInBrief, coresInWords, channelsInWords]
-    .flatMap((inWords) => inWords(run))
-    .filter((sentence) => sentence !== "");
+  return [
+    twinsInBrief(run, "On this machine"),
+    ...languagesOrPublished(run),
+    idiomsInWords(run),
+    coresInWords(run),
+    channelsInWords(run),
+  ].filter((sentence) => sentence !== "");
 }
 
 function channelsInWords({ suites }: Run): string {
@@ -27,5 +31,5 @@ function channelsInWords({ suites }: Run): string {
     const answer = decided(suites, "channels/ping-pong", "ours-async", other);
     return answer === undefined ? [] : `${relation(answer)} ${title}`;
   });
-  return findings.length === 0 ? "" : `Ping-pong with await is ${findings.join(", and ")}.`;
+  return findings.length === 0 ? "" : `Ping-pong with await runs at ${findings.join(" and ")}.`;
 }

@@ -13,6 +13,7 @@ import { openFolder, RUN_OPTIONS, readRun } from "../src/cli/run-options.ts";
 import { type ComparisonRequest, runComparison } from "../src/measure/comparison.ts";
 import { Display, type Output } from "../src/measure/display.ts";
 import { columns } from "../src/measure/text/blocks.ts";
+import { missingLanguages } from "./harness/languages.ts";
 import { headlinesOf } from "./headlines.ts";
 import { BUDGET_MS, LIMIT_MS, SUITES } from "./suites.ts";
 
@@ -22,6 +23,7 @@ const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--on
 Compares Raft with goroutines and Raft with threads, then Go and Python, then goroutine-kit's channels.
 Prints each answer when it is measured, and writes a report: JSON, charts and the paper (paper.html, paper.md).
 Takes at most four minutes. After Ctrl-C, the report has the results so far.
+For a quick comparison, a parameter sweep or the effect of an edit, use npm run bench.
 
   --quick      run every program once on a small input to check its answer; compares nothing
   --reference  one run of the published figures, with more rows and peers; takes about 12 minutes
@@ -68,6 +70,11 @@ async function run(values: Values<typeof OPTIONS>, output: Output): Promise<numb
   report.check(paths);
   const folder = openHistory(report.path);
   const display = new Display(output, { effort: request.effort, json: values.json });
+  const isLong = request.effort === "full" && request.only === null;
+  display.lines([
+    ...(isLong ? ["A --full run takes hours. Ctrl-C keeps the results so far."] : []),
+    ...(await missingLanguages()).values(),
+  ]);
   const results = await runComparison(
     { ...request, signal: output.interrupted, headlinesOf },
     SUITES,
@@ -77,13 +84,13 @@ async function run(values: Values<typeof OPTIONS>, output: Output): Promise<numb
   saveRun(folder, results);
   // Loaded only now, since the first answer would wait for them.
   const { gatherMaterial } = await import("../site/material.ts");
-  const { IDIOMS_CAPTION, idiomsTable } = await import("../site/paper/small-raft.ts");
+  const { idiomsCaption, idiomsTable } = await import("../site/paper/small-raft.ts");
   const { reportFiles } = await import("../site/report.ts");
   const table = idiomsTable(results);
   if (table.length > 0) {
     display.paragraph("== Language and idiom");
     display.block(columns(table));
-    display.paragraph(IDIOMS_CAPTION);
+    display.paragraph(idiomsCaption(results));
   }
   const status = display.conclude(results);
   const warn = (message: string): void => output.err(`Warning: ${message}\n`);

@@ -12,7 +12,6 @@ import { measureClusters, withFlags } from "../src/measure/raft/ask.ts";
 import { rowOf, throughput } from "../src/measure/raft/rows.ts";
 import { ratioOf } from "../src/measure/statistics.ts";
 import type { Suite } from "../src/measure/suite.ts";
-import { percent } from "../src/measure/text/words.ts";
 import { BENCH_DIST, BUILT_SUITES, buildPrograms } from "./build.ts";
 import { NODE } from "./harness/languages.ts";
 
@@ -123,3 +122,9 @@ const results = await runComparison(
   display,
 );
 process.exitCode = display.conclude(results);
+
+/** The distance of a ratio from 1, in percent. Below one percent it has a decimal. */
+function percent(ratio: number): string {
+  const distance = Math.abs(ratio - 1) * 100;
+  return distance.toFixed(distance < 0.95 ? 1 : 0);
+}

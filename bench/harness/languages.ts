@@ -7,6 +7,7 @@ import type { Unavailable } from "../../src/measure/suite.ts";
 import {
   buildGo,
   buildPrograms,
+  builtWithGo,
   findPython,
   NO_FREE_PYTHON,
   NO_GO,
@@ -38,6 +39,27 @@ export async function prepareLanguages(suite: string, signal: AbortSignal): Prom
     python: await findPython(join(folder, "python", "main.py")),
     freePython: NO_FREE_PYTHON,
   };
+}
+
+/** Returns a sentence for each of "go" and "py" that is not installed. */
+export async function missingLanguages(): Promise<ReadonlyMap<string, string>> {
+  const [go, python] = await Promise.all([builtWithGo(async () => "go"), findPython("")]);
+  const found = [
+    ["go", go, "https://go.dev/dl/"],
+    ["py", python, "https://www.python.org/downloads/"],
+  ] as const;
+  return new Map(
+    found.flatMap(([name, toolchain, page]) =>
+      "what" in toolchain
+        ? [
+            [
+              name,
+              `${toolchain.what} is not installed, so its programs are skipped. Get it from ${page}`,
+            ],
+          ]
+        : [],
+    ),
+  );
 }
 
 export function languageNotices({ python, freePython }: Languages): readonly string[] {

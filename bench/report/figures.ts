@@ -9,7 +9,14 @@ import { LEAST_ROUNDS } from "../../src/measure/rounds.ts";
 import { inverseOf } from "../../src/measure/statistics.ts";
 import { clockInWords } from "../../src/measure/text/blocks.ts";
 import { renderMissing } from "../../src/measure/text/summary.ts";
-import { amount, capitalized, digits, figure, shortTitle } from "../../src/measure/text/words.ts";
+import {
+  amount,
+  capitalized,
+  digits,
+  ratioText,
+  shortTitle,
+  times,
+} from "../../src/measure/text/words.ts";
 
 const HEADING = "## Reference run";
 
@@ -81,10 +88,10 @@ function sectionOf(suite: AnsweredSuite): readonly string[] {
   ];
 }
 
-/** Processor time is the usual clock, so only the other is named. */
+/** CPU time is the usual clock, so only the other is named. */
 function headingOf(row: AnsweredRow): string {
   const clock = clockInWords(row);
-  return clock === "" || clock === "processor time" ? row.title : `${row.title} (${clock})`;
+  return clock === "" || clock === "CPU time" ? row.title : `${row.title} (${clock})`;
 }
 
 function nameOf({ subjects }: AnsweredRow, name: string): string {
@@ -98,17 +105,16 @@ function tiesIn(row: AnsweredRow): readonly string[] {
     .map(({ one, words }) => `${capitalized(nameOf(row, one))}: ${words}.`);
 }
 
-/** The speed of a pair's first program over the other's, or its size over the other's; for example "1.41 (1.38–1.45)". */
-function ratioText(
+/** The speed of a pair's first program over the other's, or its size over the other's; for example "1.41x (1.38 to 1.45)". */
+function ratioCell(
   { unit }: AnsweredRow,
-  { ratio, words }: AnsweredRow["answers"][number],
+  { ratio, verdict, words }: AnsweredRow["answers"][number],
 ): string {
   if (ratio === undefined) return words;
-  const { mean, low, high } = unit === "B" ? inverseOf(ratio) : ratio;
-  const [from, to] = [figure(low), figure(high)];
-  const interval = low === high ? "" : ` (${from}–${to})`;
+  const shown = unit === "B" ? inverseOf(ratio) : ratio;
+  const text = shown.low === shown.high ? times(shown.mean) : ratioText(shown);
   // Work that differs stands after the interval in the words.
-  return `${figure(mean)}${interval}${/\)(, with .*)/.exec(words)?.[1] ?? ""}`;
+  return `${verdict === "noisy" ? "undecided " : ""}${text}${unit === "B" ? " in size" : ""}${/\)(, with .*)/.exec(words)?.[1] ?? ""}`;
 }
 
 function tableOf(head: readonly string[], lines: readonly (readonly string[])[]): string {
@@ -125,7 +131,7 @@ function pairsTable(rows: readonly AnsweredRow[]): string {
         const mean = row.subjects.find((subject) => subject.name === name)?.summary?.mean ?? 0;
         return `${nameOf(row, name).replace("goroutine-kit", "ours")} ${amount(mean, row.unit)}`;
       });
-      return [headingOf(row), `${one}, ${other}`, ratioText(row, answer)];
+      return [headingOf(row), `${one}, ${other}`, ratioCell(row, answer)];
     }),
   );
   return tableOf(["Benchmark", "Figures", "Ratio"], lines);
@@ -140,7 +146,7 @@ function programsTable(rows: readonly AnsweredRow[]): string {
       amount(subject.summary?.mean ?? 0, row.unit),
       row.answers
         .filter(({ one }) => one === subject.name)
-        .map((answer) => `to ${nameOf(row, answer.other)} ${ratioText(row, answer)}`)
+        .map((answer) => `vs. ${nameOf(row, answer.other)}: ${ratioCell(row, answer)}`)
         .join("; "),
     ]),
   ]);

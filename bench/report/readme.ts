@@ -30,7 +30,7 @@ const PEERS: readonly Peer[] = [
     contests: [
       ["round trip", "channels/ping-pong", "ours-async", "ts-chan-unsafe"],
       ["`select`", "channels/select-2", "ours-async", "ts-chan-unsafe"],
-      ["size", "weight/bundle-select", OURS, "ts-chan"],
+      ["bundle size, `select`", "weight/bundle-select", OURS, "ts-chan"],
     ],
   },
   {
@@ -41,15 +41,15 @@ const PEERS: readonly Peer[] = [
     ],
     contests: [
       ["round trip, generators", "everyday/ping-pong", "ours", "effection"],
-      ["size", "weight/bundle-generators", OURS, "effection"],
+      ["bundle size, generators", "weight/bundle-generators", OURS, "effection"],
     ],
   },
   {
     link: "[p-limit](https://github.com/sindresorhus/p-limit)",
-    abilities: [["cancels running calls", "**yes**", "no"]],
+    abilities: [["`map` cancels running calls", "**yes**", "no"]],
     contests: [
-      ["call under a limit", "everyday/limit", "ours", "p-limit"],
-      ["size", "weight/bundle-map", OURS, "p-limit"],
+      ["limited call, `withLock`", "everyday/limit", "ours", "p-limit"],
+      ["bundle size, `map`", "weight/bundle-map", OURS, "p-limit"],
     ],
   },
 ];

@@ -2,7 +2,7 @@
 
 import * as Plot from "@observablehq/plot";
 import type { Ratio } from "../../src/measure/statistics.ts";
-import { figure, intervalOf } from "../../src/measure/text/words.ts";
+import { ratioText } from "../../src/measure/text/words.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { ratioScale, tickText } from "./ratios.ts";
@@ -16,7 +16,7 @@ export function curveChart(
 ): Chart | undefined {
   if (points.length < 2) return undefined;
   const rows = points.map(({ at, ratio }) => ({ at, ...ratio }));
-  const description = `${title}: ${rows.map((row) => `${figure(row.mean)} ${intervalOf(row)} at ${row.at}`).join(", ")}.`;
+  const description = `${title}: ${rows.map((row) => `${ratioText(row) || "undecided"} at ${row.at}`).join(", ")}.`;
   const scale = ratioScale(rows);
   const drawn = drawTwice(description, () => ({
     height: 230,

@@ -1,8 +1,8 @@
 /** Paired ratios: for each question, a dot at its ratio and a bar for its interval, against a line at 1. */
 
 import * as Plot from "@observablehq/plot";
-import type { Ratio } from "../../src/measure/statistics.ts";
-import { figure, intervalOf } from "../../src/measure/text/words.ts";
+import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
+import { ratioText, times } from "../../src/measure/text/words.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { type ColourName, colour } from "./palette.ts";
 import { rowChart } from "./rows.ts";
@@ -11,6 +11,8 @@ export interface Line {
   readonly label: string;
   readonly colour: ColourName;
   readonly ratio: Ratio;
+  /** Default: by the usual verdict on the interval. */
+  readonly isUndecided?: boolean;
 }
 
 /** `faster` completes "Right of 1:". Undefined if there are no lines. */
@@ -21,12 +23,15 @@ export function ratiosChart(
   lines: readonly Line[],
 ): Chart | undefined {
   if (lines.length === 0) return undefined;
-  const rows = lines.map(({ label, colour: own, ratio }) => ({
-    ...ratio,
-    label,
-    colour: colour(own),
-    value: `${figure(ratio.mean)} ${intervalOf(ratio)}`,
-  }));
+  const rows = lines.map(
+    ({ label, colour: own, ratio, isUndecided = verdictOf(ratio) === "noisy" }) => ({
+      ...ratio,
+      label,
+      colour: colour(own),
+      value: ratioText(ratio, isUndecided) || "undecided",
+      brief: isUndecided ? "undecided" : times(ratio.mean),
+    }),
+  );
   const description = `${title}: ${rows.map(({ label, value }) => `${label} ${value}`).join(", ")}.`;
   const scale = ratioScale(rows);
   const marks = [
@@ -45,7 +50,7 @@ export function ratiosChart(
     Plot.dot(rows, { y: "label", x: "mean", fill: "colour", r: 4 }),
   ];
   const drawn = drawTwice(description, (width, isNarrow) => {
-    const shown = isNarrow ? rows.map((row) => ({ ...row, value: figure(row.mean) })) : rows;
+    const shown = isNarrow ? rows.map((row) => ({ ...row, value: row.brief })) : rows;
     return rowChart(shown, width, `Right of 1: ${faster}`, { x: scale, marks });
   });
   return { name, title, description, ...drawn };

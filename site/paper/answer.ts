@@ -5,9 +5,9 @@
  */
 
 import type { Answer, AnsweredRow, AnsweredSuite, Run } from "../../src/measure/results.ts";
-import { inverseOf, type Ratio } from "../../src/measure/statistics.ts";
+import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
 import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
-import { figure, percent, SMALL_DIFFERENCE } from "../../src/measure/text/words.ts";
+import { times } from "../../src/measure/text/words.ts";
 
 type Suites = readonly AnsweredSuite[];
 
@@ -30,44 +30,38 @@ export function decided(
     : (answer as Decided);
 }
 
-/** For example "8 to 9 times as fast as", "6 % slower than" or "as fast as". */
+/** Completes "runs at": for example "6.5x the speed of" or "the same speed as". */
 export function relation({ verdict, ratio }: Decided): string {
-  if (verdict === "same") return "as fast as";
-  const isFaster = verdict === "better";
-  const lead = isFaster ? ratio : inverseOf(ratio);
-  if (lead.mean < SMALL_DIFFERENCE)
-    return `${percent(lead.mean)} % ${isFaster ? "faster" : "slower"} than`;
-  return `${roughly(lead)} times as ${isFaster ? "fast" : "slow"} as`;
+  return verdict === "same" ? "the same speed as" : `${times(ratio.mean)} the speed of`;
 }
 
-/** A ratio for prose. From 3 to 10 its first decimal differs between runs, so it becomes the whole numbers around them. */
-export function roughly({ mean, runs = [mean] }: Ratio): string {
-  if (mean < 3 || mean >= 10) return rounded(mean);
-  const tenths = runs.map((run) => Number(run.toFixed(1)));
-  const ends = [Math.floor(Math.min(...tenths)), Math.ceil(Math.max(...tenths))];
-  return [...new Set(ends)].join(" to ");
+/** A ratio, and a phrase such as "in Go" that says where it was measured. */
+interface Case {
+  readonly where: string;
+  readonly ratio: Ratio;
 }
 
-function rounded(ratio: number): string {
-  return ratio < 2 ? ratio.toFixed(1) : figure(ratio);
-}
-
-/** The least and the greatest ratio of the runs behind `ratios`, for example "82 to 85". */
-function rangeOf(ratios: readonly Ratio[], shown: (ratio: number) => string): string {
-  const all = ratios.flatMap(({ mean, runs = [mean] }) => runs);
-  return [...new Set([Math.min(...all), Math.max(...all)].map(shown))].join(" to ");
-}
-
-/** Speeds relative to others, for example "93 %", or "91 to 94 %" for several runs. */
-export function share(...ratios: readonly Ratio[]): string {
-  return `${rangeOf(ratios, (ratio) => (100 * ratio).toFixed(0))} %`;
-}
-
-/** For example " (4.8 to 5.4 in 3 runs)"; empty for a single run. */
-function inRuns(ratio: Ratio): string {
-  if (ratio.runs === undefined) return "";
-  const range = rangeOf([ratio], (each) => each.toFixed(each < SMALL_DIFFERENCE ? 2 : 1));
-  return ` (${range} in ${ratio.runs.length} runs)`;
+/**
+ * For example "channels run at 0.80x the speed of a lock in Go and 0.90x in TypeScript; the result is undecided in Python."
+ * Empty if there are no cases.
+ */
+export function speedsInWords(
+  subject: string,
+  verb: "run" | "runs",
+  other: string,
+  cases: readonly Case[],
+): string {
+  const open = cases.filter(({ ratio }) => verdictOf(ratio) === "noisy");
+  const undecided = `is undecided ${listed(open.map(({ where }) => where))}`;
+  const speeds = cases
+    .filter((each) => !open.includes(each))
+    .map(
+      ({ ratio, where }, i) =>
+        `${times(ratio.mean)} ${i === 0 ? `the speed of ${other} ` : ""}${where}`,
+    );
+  if (speeds.length === 0)
+    return open.length === 0 ? "" : `the speed of ${subject} relative to ${other} ${undecided}.`;
+  return `${subject} ${verb} at ${listed(speeds)}${open.length === 0 ? "" : `; the result ${undecided}`}.`;
 }
 
 /** Returns the paired ratio of two subjects of `suite/row`, as seen from the first. */
@@ -90,8 +84,7 @@ export function languagesInWords({ suites, machine }: Run): string {
     return isUndecided ? "This run does not decide between Go and Python." : "";
   }
   const where = machine.canPin ? "On one core" : "Without pinning, which slows Python";
-  const runs = inRuns(answer.verdict === "worse" ? inverseOf(answer.ratio) : answer.ratio);
-  return `${where}, a small Raft in Go with channels is ${relation(answer)} in Python with a lock${runs}.`;
+  return `${where}, a small Raft in Go with channels runs at ${relation(answer)} one in Python with a lock.`;
 }
 
 /** The speed with channels relative to that with a lock, in each language that has both figures. */
@@ -117,11 +110,10 @@ export function causeInWords({ suites }: Run): string {
 export function idiomsInWords({ suites }: Run): string {
   const idioms = idiomRatios(suites);
   if (idioms.length === 0) return "";
-  const languages = listed(idioms.map(({ language }) => language));
-  const effect = `${share(...idioms.map(({ ratio }) => ratio))} of a lock's speed`;
+  const cases = idioms.map(({ language, ratio }) => ({ where: `in ${language}`, ratio }));
   const cause = causeOf(suites);
-  const start = cause === "unknown" ? "Within" : `${CAUSES[cause]}: within`;
-  return `${start} ${languages}, channels reach ${effect}.`;
+  const start = cause === "unknown" ? "With" : `${CAUSES[cause]}: with`;
+  return `${start} 16 clients, ${speedsInWords("channels", "run", "a lock", cases)}`;
 }
 
 /** Returns what explains more than half of the difference between Go and Python, in both and at both ends of their intervals. */
@@ -139,23 +131,23 @@ export function causeOf(suites: Suites): "runtime" | "idiom" | "unknown" {
 /** The programs that get a second core: their subject with one, and their title. */
 const ON_TWO_CORES = [
   ["go", "Go"],
-  ["workers", "TypeScript's workers"],
-  ["free-python", "Python without the GIL"],
+  ["workers", "TypeScript"],
+  ["free-python", "free-threaded Python"],
   ["python", "Python with the GIL"],
 ] as const;
 
-/** Returns the gains from a second core in `suite/row`, for example "1.8 in Go"; empty if it has none. */
+/** Returns the gains from a second core in `suite/row`, as the end of a sentence; empty if it has none. */
 export function gainsIn(suites: Suites, id: string): string {
   const gains = ON_TWO_CORES.flatMap(([name, title]) => {
     const ratio = ratioIn(suites, id, `${name}-2`, name);
-    return ratio === undefined ? [] : `${rangeOf([ratio], rounded)} in ${title}`;
+    return ratio === undefined ? [] : { where: `in ${title}`, ratio };
   });
-  return listed(gains);
+  return speedsInWords("two cores", "run", "one", gains);
 }
 
 export function coresInWords({ suites }: Pick<Run, "suites">): string {
   const gains = gainsIn(suites, "cores/computation");
-  return gains && `On two cores, counting primes gains a factor of ${gains}.`;
+  return gains && `Counting primes, ${gains}`;
 }
 
 export function listed(parts: readonly string[]): string {
@@ -180,13 +172,17 @@ export function curveOf(suites: Suites, axis: "clients" | "nodes"): readonly Poi
 }
 
 /** The full Rafts under their usual load, and at the ends of the curve. */
-export function twinsInBrief({ suites }: Run): string {
+export function twinsInBrief({ suites }: Run, opening = "At full size"): string {
   const ratio = ratioIn(suites, "raft/commit-throughput", "csp-event-loop", "threads-event-loop");
   if (ratio === undefined) return "";
-  const found = `In the full Raft, goroutines and threads are both TypeScript on one event loop. Goroutines reach ${share(ratio)} of the threads' speed with 256 clients`;
   const points = curveOf(suites, "clients");
   const ends = points
     .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))
-    .map((point) => `${share(point.ratio)} with ${point.at.toLocaleString("en")}`);
-  return `${listed([found, ...ends])}.`;
+    .map((point) => caseOf(point, "client"));
+  const cases = [caseOf({ at: 256, ratio }, "client"), ...ends];
+  return `${opening}, ${speedsInWords("the goroutine Raft", "runs", "the thread-style Raft", cases)}`;
+}
+
+export function caseOf({ at, ratio }: Point, noun: string): Case {
+  return { where: `with ${at.toLocaleString("en")} ${noun}${at === 1 ? "" : "s"}`, ratio };
 }

@@ -2,18 +2,28 @@
 
 import { basename } from "node:path";
 import type { Run } from "../../src/measure/results.ts";
+import { verdictOf } from "../../src/measure/statistics.ts";
 import { rowIn } from "../../src/measure/text/answers.ts";
-import { amount } from "../../src/measure/text/words.ts";
+import { amount, times } from "../../src/measure/text/words.ts";
 import type { Totals } from "../../src/metrics/measure.ts";
 import { barsChart } from "../charts/bars.ts";
 import type { Chart } from "../charts/draw.ts";
 import { idiomColourOf } from "../charts/subjects.ts";
 import type { Material } from "../material.ts";
-import { LANGUAGES, ratioIn, SMALL_RAFT, share } from "./answer.ts";
+import { LANGUAGES, ratioIn, SMALL_RAFT } from "./answer.ts";
 
-export const IDIOMS_CAPTION =
-  "Commits a second of the small Raft with 16 clients. Python has a queue in place of channels. TypeScript runs " +
-  "both idioms as async functions on one event loop.";
+/** The caption of `idiomsTable`, which mentions only the languages that ran. */
+export function idiomsCaption({ suites }: Run): string {
+  const ran = (subject: string): boolean =>
+    rowIn(suites, SMALL_RAFT)?.subjects.some(
+      ({ name, summary }) => name === subject && summary !== undefined,
+    ) ?? false;
+  return [
+    "Small Raft throughput with 16 clients, in commits per second.",
+    ...(ran("python-queue") ? ["Python uses a queue in place of channels."] : []),
+    ...(ran("csp") ? ["TypeScript runs both idioms as async functions on one event loop."] : []),
+  ].join(" ");
+}
 
 /** Returns the lines of a table of three languages by two idioms, its head first; none if the row has no answers. */
 export function idiomsTable(
@@ -30,9 +40,10 @@ export function idiomsTable(
   };
   const lines = LANGUAGES.map(({ language, channels, lock }) => {
     const ratio = ratioIn(suites, id, channels, lock);
-    return [language, cellOf(channels), cellOf(lock), ratio === undefined ? "" : share(ratio)];
+    const speed = ratio && (verdictOf(ratio) === "noisy" ? "undecided" : times(ratio.mean));
+    return [language, cellOf(channels), cellOf(lock), speed ?? ""];
   });
-  return [["", "Channels", "Lock", "Relative speed"], ...lines];
+  return [["", "Channels", "Lock", "Speed ratio"], ...lines];
 }
 
 /** The same six programs as bars. */
@@ -42,12 +53,7 @@ export function idiomsChart({ suites }: Run): Chart | undefined {
   const subjects = LANGUAGES.flatMap(({ channels, lock }) => [channels, lock]).flatMap(
     (subject) => row.subjects.find(({ name }) => name === subject) ?? [],
   );
-  return barsChart(
-    "small-raft",
-    "Commits a second of the small Raft",
-    { ...row, subjects },
-    idiomColourOf,
-  );
+  return barsChart("small-raft", "Small Raft throughput", { ...row, subjects }, idiomColourOf);
 }
 
 /** The programs that are whole in one file. */
@@ -85,7 +91,7 @@ export function lengthInWords(material: Pick<Material, "comparisons">): string {
   const subclass = countOf(material, "raft_queue.py");
   if (lines.length === 0 || subclass === undefined) return "";
   return (
-    `Five of the six programs have ${Math.min(...lines)} to ${Math.max(...lines)} lines of code. Python with a queue ` +
-    `adds ${subclass.lines.source} to Python with a lock.`
+    `Five of the six programs have ${Math.min(...lines)} to ${Math.max(...lines)} lines of code. The sixth, Python with a queue, ` +
+    `subclasses the lock version and adds ${subclass.lines.source} lines.`
   );
 }

@@ -24,12 +24,17 @@ export interface DisplayOptions {
   readonly json: boolean;
 }
 
+const LEGEND =
+  'How to read a ratio: "0.80x the speed of B (0.75 to 0.85)" means slower than B. The range is the 95% confidence ' +
+  'interval. If it includes 1 there is no winner: "no difference" if it is within 10% of 1, and "undecided" if it is wider.';
+
 const ERASE_LINE = "\r\u001b[K";
 const STATUS_INTERRUPTED = 130;
 
 export class Display implements Listener {
   readonly #output: Output;
   readonly #options: DisplayOptions;
+  #hasBegun = false;
 
   constructor(output: Output, options: DisplayOptions) {
     this.#output = output;
@@ -37,13 +42,15 @@ export class Display implements Listener {
   }
 
   suite({ title, setting }: Suite): void {
+    if (!this.#hasBegun && this.#options.effort !== "quick") this.paragraph(LEGEND);
+    this.#hasBegun = true;
     this.paragraph(`== ${capitalized(title)}`);
     if (setting !== undefined && this.#options.effort !== "quick") this.paragraph(setting);
-    this.#status("building");
+    this.status("building");
   }
 
   round({ title, round, row, rows }: Progress): void {
-    this.#status(`row ${row} of ${rows}, round ${round}: ${title}`);
+    this.status(`row ${row} of ${rows}, round ${round}: ${title}`);
   }
 
   row(row: AnsweredRow): void {
@@ -52,12 +59,17 @@ export class Display implements Listener {
 
   /** Prints text as it is, unless it is empty. */
   block(text: string): void {
-    this.#status("");
+    this.status("");
     if (text !== "") this.#output[this.#options.json ? "err" : "out"](`${text}\n\n`);
   }
 
   paragraph(text: string): void {
     this.block(this.#wrapped(text));
+  }
+
+  /** Prints each text on its own line, wrapped. */
+  lines(texts: readonly string[]): void {
+    this.block(texts.map((text) => this.#wrapped(text)).join("\n"));
   }
 
   #wrapped(text: string): string {
@@ -66,11 +78,16 @@ export class Display implements Listener {
 
   /** Prints the warnings, the summary, the failures and the JSON. Returns the exit status. */
   conclude(results: ResultSet): number {
-    const { out, err, interrupted } = this.#output;
     const summary = renderSummary(results);
     for (const warning of renderWarnings(results)) this.paragraph(warning);
     if (summary.length > 0) this.paragraph("== Summary");
-    this.block(summary.map((text) => this.#wrapped(text)).join("\n"));
+    this.lines(summary);
+    return this.finish(results);
+  }
+
+  /** Prints the failures and the JSON. Returns the exit status. */
+  finish(results: ResultSet): number {
+    const { out, err, interrupted } = this.#output;
     const failures = renderFailures(results);
     for (const line of failures) err(`${line}\n`);
     if (this.#options.json) out(`${JSON.stringify(results, null, 2)}\n`);
@@ -78,7 +95,8 @@ export class Display implements Listener {
     return failures.length === 0 ? 0 : 1;
   }
 
-  #status(text: string): void {
+  /** Replaces the progress line, if the output is a terminal. */
+  status(text: string): void {
     const { out, isTerminal, width } = this.#output;
     if (isTerminal && !this.#options.json) out(ERASE_LINE + text.slice(0, width - 1));
   }

@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { headlinesOf } from "../../bench/headlines.ts";
 import { objectionsTo, withFigures } from "../../bench/report/figures.ts";
 import { withHeadlines } from "../../bench/report/readme.ts";
-import { idiomsTable } from "../../site/paper/small-raft.ts";
+import { idiomsCaption, idiomsTable } from "../../site/paper/small-raft.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { renderAnswered, renderSummary } from "../../src/measure/text/summary.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
@@ -33,12 +33,12 @@ describe("the headlines", () => {
   it.each([
     [
       six(10, 7, 80, 80),
-      /8 times as fast.*not the idiom: within Go, TypeScript and Python, channels reach 70 to 100 % of a lock's speed/,
+      /8\.0x the speed.*not the idiom: with 16 clients, channels run at 0\.70x the speed of a lock in Go, 0\.91x in TypeScript and 1\.00x in Python/,
     ],
-    [six(3, 3, 1, 1), /3 times as slow.*from the runtime/],
-    [six(1, 3, 1.3, 4), /4 times as fast.*The idiom makes most/],
-    [six(1, 3, 4, 4), /4 times as fast.*\. Within/],
-    [{ ...six(1, 1, 5, 5), go: [1, 5, 20] }, /not decide.*\. Within/],
+    [six(3, 3, 1, 1), /0\.33x the speed.*from the runtime/],
+    [six(1, 3, 1.3, 4), /4\.0x the speed.*The idiom makes most/],
+    [six(1, 3, 4, 4), /4\.0x the speed.*\. With 16/],
+    [{ ...six(1, 1, 5, 5), go: [1, 5, 20] }, /not decide.*\. With 16/],
   ])("follow from the times %j", async (times, says) => {
     const { headlines } = await resultsOf({ "small-raft/commit-throughput": times });
     expect(headlines.join(" ")).toMatch(says);
@@ -71,12 +71,24 @@ describe("the headlines", () => {
         { machine: { platform } },
       );
       expect(headlines).toEqual([
-        expect.stringContaining(`Published, not measured here: ${reference.headlines[0]}`),
+        expect.stringContaining(`Published, not measured here: ${reference.headlines[1]}`),
         `For your own figure, install Go 1.19 or later: ${advice}`,
-        "Within TypeScript, channels reach 50 % of a lock's speed.",
+        "With 16 clients, channels run at 0.50x the speed of a lock in TypeScript.",
       ]);
     },
   );
+
+  it("state no undecided ratio, and mention no language that did not run", async () => {
+    const [noisy, steady] = [[8, 9, 10.4], [10]];
+    const results = await resultsOf({
+      "raft/commit-throughput": { "csp-event-loop": noisy, "threads-event-loop": steady },
+      "small-raft/commit-throughput": { csp: noisy, threads: steady },
+      "cores/computation": { "workers-2": noisy, workers: steady },
+    });
+    expect(results.headlines).toEqual(new Array(3).fill(expect.stringContaining("is undecided")));
+    expect([...results.headlines, ...idiomsTable(results).flat()].join()).not.toMatch(/\dx|%/);
+    expect(idiomsCaption(results)).not.toContain("Python");
+  });
 
   it("fill at most twelve lines of a terminal, with their heading and the count of answers", () => {
     // A terminal shows one run, so its sentences have no ranges.
@@ -84,7 +96,8 @@ describe("the headlines", () => {
       JSON.stringify(reference, (key, value) => (/runs$/i.test(key) ? undefined : value)),
     );
     const summary = renderSummary({ ...single, headlines: headlinesOf(single) });
-    expect(summary[0]).toMatch(/Go .* Python/);
+    expect(summary[0]).toMatch(/^On this machine, the goroutine Raft/);
+    expect(summary[1]).toMatch(/Go .* Python/);
     expect(summary.at(-1)).toBe(renderAnswered(single));
     expect(
       1 + summary.flatMap((text) => wrapText(text, 80).split("\n")).length,
@@ -121,7 +134,8 @@ describe("the paper in docs", () => {
   it("has the answer of the reference, which has at least three runs", () => {
     expect(reference.runs).toBeGreaterThanOrEqual(3);
     expect(paper).toContain(`Measured on ${reference.startedAt.slice(0, 10)}`);
-    for (const sentence of headlinesOf(reference).slice(0, 4)) expect(paper).toContain(sentence);
+    for (const sentence of headlinesOf(reference).slice(0, 4))
+      expect(paper).toContain(sentence.replace("On this machine", ""));
     for (const line of idiomsTable(reference)) expect(paper).toContain(`| ${line.join(" | ")} |`);
     expect(paper).not.toMatch(/undefined|NaN|Power off/);
   });

@@ -24,16 +24,14 @@ const answerIn = (results: ResultSet, one: string, other: string) => {
 };
 
 describe("pooled runs", () => {
-  it("have all rounds, and a rounded headline with the range of the runs", async () => {
+  it("have all rounds, and a headline with their pooled ratio", async () => {
     const results = pooled(await runsWith(4.8, 6.3, 5.2));
     expect(rowIn(results.suites, ROW)?.subjects[1]?.summary).toMatchObject({
       rounds: 9,
       min: 4.8,
       max: 6.3,
     });
-    expect(results.headlines[0]).toMatch(
-      /is 4 to 7 times as fast .* \(4\.8 to 6\.3 in 3 runs\)\.$/,
-    );
+    expect(results.headlines[0]).toMatch(/runs at 5\.4x the speed of/);
   });
 
   it("have an interval that contains each run, from both sides", async () => {

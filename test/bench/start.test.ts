@@ -8,6 +8,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { start } from "../../bench/start.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { runCaptured } from "../run-captured.ts";
+import { folderWith } from "../temporary-folder.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-compare-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -39,6 +40,13 @@ describe("npm start", () => {
     expect(err).toContain(says);
     expect(err).toContain("usage: npm start");
   });
+});
+
+it("refuses a folder with the user's paper before it measures anything", async () => {
+  const thesis = folderWith({ "paper.md": "mine" });
+  const { status, out, err } = await run(["--quick", "--only", "threading/lock", "--out", thesis]);
+  expect([status, out, readFileSync(join(thesis, "paper.md"), "utf8")]).toEqual([2, "", "mine"]);
+  expect(err).toContain("refusing to overwrite paper.md");
 });
 
 describe("a quick run", () => {

@@ -25,7 +25,7 @@ describe("the block of a row", () => {
       { measured: { beside } },
     );
     expect(renderBlocks(results, wide)).toMatch(
-      /wall time.*\n +ours +100 ns +p99 70 µs\n +3 x .* go-1.*\n +460 x .* python.*\n +go-1 +300 ns/,
+      /wall time.*\n +ours +100 ns +p99 70 µs\n +3\.0x .* go-1.*\n +460x .* python.*\n +go-1 +300 ns/,
     );
   });
 
@@ -48,7 +48,9 @@ describe("the block of a row", () => {
       expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(
         Math.min(width, 100),
       );
-      expect(lines.join(" ").replace(/ +/g, " ")).toContain(`2 x as fast as ${title}-2 (2 to 2)`);
+      expect(lines.join(" ").replace(/ +/g, " ")).toContain(
+        `2.0x the speed of ${title}-2 (2.0 to 2.0)`,
+      );
     }
   });
 
@@ -75,7 +77,7 @@ describe("the summary", () => {
       "threading/queue": { ours: [10, 10, 30], other: [20, 10, 20] },
     });
     expect(renderAnswered(results)).toBe(
-      "1 of 2 questions answered; 1 undecided (try --full or a quieter machine).",
+      "1 of 2 questions answered; 1 undecided (add --rounds; --full takes hours).",
     );
   });
 

@@ -45,7 +45,7 @@ describe("a comparison", () => {
         other: "go-1",
         verdict: "better",
         ratio: { mean: 2, low: 2, high: 2, rounds: 3 },
-        words: "2 x as fast as go-1 (2 to 2)",
+        words: "2.0x the speed of go-1 (2.0 to 2.0)",
       },
     ]);
     expect(versions).toMatchObject({ channels: "1.0", raft: "1.0", Node: process.versions.node });
@@ -245,7 +245,9 @@ describe("the results of a run", () => {
           })),
       };
       const { suites } = await runComparison(request, [counted]);
-      expect(suites[0]?.rows[0]?.answers[0]?.words).toBe(`3 x as slow as etcd (3 to 3)${says}`);
+      expect(suites[0]?.rows[0]?.answers[0]?.words).toBe(
+        `0.33x the speed of etcd (0.33 to 0.33)${says}`,
+      );
     },
   );
 });

@@ -16,20 +16,20 @@ function wordsOf([mean = 0, low = 0, high = 0]: readonly number[], row = compute
 
 describe("answerInWords", () => {
   it.each([
-    [[1.5, 1.3, 1.8], computes, "1.50 x as fast as Go (1.30 to 1.80)"],
-    [[0.5, 0.4, 0.625], computes, "2 x as slow as Go (1.60 to 2.5)"],
-    [[1 / 1.04, 1 / 1.06, 1 / 1.004], computes, "4 % more CPU than Go (0.4 to 6 %)"],
+    [[1.5, 1.3, 1.8], computes, "1.50x the speed of Go (1.30 to 1.80)"],
+    [[0.5, 0.4, 0.625], computes, "0.50x the speed of Go (0.40 to 0.63)"],
+    [[1 / 1.04, 1 / 1.06, 1 / 1.004], computes, "0.96x the speed of Go (0.94 to 1.00)"],
     [
       [1 / 0.9, 1 / 0.95, 1 / 0.85],
       { unit: "1/s", better: "higher" },
-      "10 % less time than Go (5 to 15 %)",
+      "1.11x the speed of Go (1.05 to 1.18)",
     ],
     [[1.01, 0.95, 1.08], computes, "no difference from Go (0.95 to 1.08)"],
     [[1, 0.85, 1.2], computes, "undecided against Go (0.85 to 1.20)"],
     [[1.2, 0.001, 1_900], computes, "undecided against Go"],
-    [[4, 3.2, 5], memory, "0.25 x the bytes of Go (0.20 to 0.31)"],
+    [[4, 3.2, 5], memory, "0.25x the size of Go (0.20 to 0.31)"],
     [[2, 0.8, 5], memory, "undecided against Go (0.20 to 1.25)"],
-    [[2, 1.6, 2.5], { unit: "", better: "higher" }, "2 x the size of Go (1.60 to 2.5)"],
+    [[2, 1.6, 2.5], { unit: "", better: "higher" }, "2.0x the size of Go (1.60 to 2.5)"],
   ] as const)("says of %j in %j: %s", (ratio, row, says) => {
     expect(wordsOf(ratio, row)).toBe(says);
   });

@@ -37,7 +37,7 @@ describe("a chart of ratios", () => {
     const chart = ratiosChart("a", "Commits", "Go is faster", [
       { label: "Go", colour: "go", ratio: ratioOf(2, 8) },
     ]);
-    expect(chart?.description).toBe("Commits: Go 4 (2 to 8).");
+    expect(chart?.description).toBe("Commits: Go 4.0x (2.0 to 8.0).");
     for (const svg of [chart?.svg, chart?.narrowSvg])
       expect(svg).toContain("Right of 1: Go is faster");
     expect(ratiosChart("a", "Commits", "", [])).toBeUndefined();
@@ -63,7 +63,7 @@ describe("a chart of ratios", () => {
   it("is a curve if there are two points", () => {
     const points = [3, 7].map((at) => ({ at, ratio: ratioOf(at, at) }));
     expect(curveChart("a", "Commits", "nodes", points)?.description).toBe(
-      "Commits: 3 (3 to 3) at 3, 7 (7 to 7) at 7.",
+      "Commits: 3.0x (3.0 to 3.0) at 3, 7.0x (7.0 to 7.0) at 7.",
     );
     expect(curveChart("a", "Commits", "nodes", points.slice(1))).toBeUndefined();
   });

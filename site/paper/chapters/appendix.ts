@@ -36,8 +36,8 @@ export function appendix(facts: Facts): readonly Block[] {
 }
 
 const INTRODUCTION = paragraph(
-  "The programs in TypeScript are built on goroutine-kit. These charts compare its single operations with Go, Python " +
-    "and other libraries. Its goroutines are async functions (“await”) or generators, which need no promises.",
+  "The programs in TypeScript are built on goroutine-kit. These charts compare its single operations with the other " +
+    "languages and libraries that were measured. Its goroutines are async functions (“await”) or generators, which need no promises.",
 );
 
 /** The latency of timers while goroutines are busy. */

@@ -4,6 +4,7 @@ import { type Block, escaped, heading, list } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
 import { causeOf } from "../answer.ts";
 import type { Facts } from "../facts.ts";
+import { countOf } from "../small-raft.ts";
 import { idiomLengthInWords } from "./results-code.ts";
 import { largestEffectInWords } from "./results-small-raft.ts";
 
@@ -17,13 +18,23 @@ export function conclusion(material: Material, facts: Facts): readonly Block[] {
   ];
   const findings = [
     speed.filter(Boolean).join(" "),
-    `**Choose the idiom by the shape of the problem.** ${escaped(idiomLengthInWords(material))}`,
+    languagesCompared(material),
+    `**Code length does not decide between the idioms.** ${escaped(idiomLengthInWords(material))}`,
     "**Goroutines and channels suit a component that waits for many things.** A new kind of event is one more " +
       `case of a \`select\`, and one goroutine owns the state. A full node has ${goroutines} goroutines, or ${threads} ` +
-      "threads that share a lock.",
+      "threads that share a lock, counting the one that starts the others.",
     "**Threads and locks suit callers that share a little state.** A caller takes the lock and does the work " +
       "itself. It needs no request, no reply channel and no second goroutine.",
     "**For work that computes, choose what can use the cores:** Go, worker threads in TypeScript, or Python without the GIL.",
   ];
   return [heading(2, "Conclusion"), list(...findings.filter(Boolean))];
+}
+
+function languagesCompared(material: Material): string {
+  const [go, python] = [countOf(material, "raft.go"), countOf(material, "raft.py")];
+  if (go === undefined || python === undefined) return "";
+  return (
+    `**The small Raft takes ${go.lines.source} lines in Go and ${python.lines.source} in Python.** ` +
+    `Its cognitive complexity is ${go.cognitive} in Go and ${python.cognitive} in Python.`
+  );
 }

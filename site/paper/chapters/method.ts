@@ -44,7 +44,7 @@ export function method(results: ResultSet, figuresPage: string | undefined): rea
 function runsInWords({ runs }: ResultSet): string {
   return runs === undefined
     ? ""
-    : `The rounds come from ${runs} separate runs. A range in the text is that of the runs, and each interval is widened to contain it. `;
+    : `The rounds come from ${runs} separate runs, and each interval is widened to contain the ratio of every run. `;
 }
 
 function details(results: ResultSet): readonly Block[] {

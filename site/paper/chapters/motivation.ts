@@ -17,7 +17,7 @@ export function motivation(): readonly Block[] {
         "the state under a lock.",
     ),
     paragraph(
-      "The **full Raft** adds disks, snapshots and changes of members. It is written twice, both times in TypeScript. " +
+      "The **full Raft** adds disks, snapshots, membership changes and batching, which lets many commands share one message. It is written twice, both times in TypeScript. " +
         "There, goroutines and threads alike are async functions on one event loop, and not threads of the operating system.",
     ),
   ];

@@ -4,7 +4,7 @@ import { type Block, escaped, table } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
 import { idiomsInWords, twinsInBrief } from "../answer.ts";
 import { languagesOrPublished } from "../missing-language.ts";
-import { IDIOMS_CAPTION, idiomsTable, lengthInWords } from "../small-raft.ts";
+import { idiomsCaption, idiomsTable, lengthInWords } from "../small-raft.ts";
 
 const QUESTION =
   "How do Go and Python differ when they run a cluster? We wrote one Raft in Go, Python and TypeScript, each time with " +
@@ -19,7 +19,7 @@ export function opening(material: Material): readonly Block[] {
   ];
   return [
     { kind: "answer", question: QUESTION, sentences: answers.filter(Boolean).map(escaped) },
-    ...figuresTable(IDIOMS_CAPTION, idiomsTable(results)),
+    ...figuresTable(idiomsCaption(results), idiomsTable(results)),
   ];
 }
 

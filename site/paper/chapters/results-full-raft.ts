@@ -1,9 +1,10 @@
 /** The speed of the full Raft: goroutines against threads, and against etcd's raft and etcd's server. */
 
 import type { Run } from "../../../src/measure/results.ts";
+import { times } from "../../../src/measure/text/words.ts";
 import { curveChart } from "../../charts/curve.ts";
 import { type Block, charts, paragraph } from "../../document/document.ts";
-import { curveOf, decided, ratioIn, share, twinsInBrief } from "../answer.ts";
+import { caseOf, curveOf, decided, relation, speedsInWords, twinsInBrief } from "../answer.ts";
 import type { Facts } from "../facts.ts";
 import { contest, explained, type Question, section } from "../sections.ts";
 
@@ -12,7 +13,7 @@ const TWINS = ["csp-event-loop", "threads-event-loop"] as const;
 const CONDITIONS: readonly Question[] = [
   ["with logs on disk", "raft/commit-throughput-disk", ...TWINS],
   [
-    "on worker threads",
+    "with each node on its own worker",
     "raft/commit-throughput-workers",
     "csp-worker-threads",
     "threads-worker-threads",
@@ -51,12 +52,14 @@ export function fullRaftResults(run: Run, facts: Facts): readonly Block[] {
 
 function twins(run: Run, facts: Facts): readonly Block[] {
   const [clients, nodes] = [curveOf(run.suites, "clients"), curveOf(run.suites, "nodes")];
-  const caption = "Commits of goroutines relative to threads, by processor time.";
+  const caption = "Throughput of goroutines relative to threads, by CPU time.";
+  const rate = facts.amount("raft/commit-throughput", TWINS[0]);
   const byNodes = curveChart("raft-nodes", "The full Raft by nodes", "nodes", nodes);
   return [
     ...explained(
       [
         twinsInBrief(run),
+        rate && `With 256 clients, batching brings its throughput to ${rate}.`,
         "Each message costs the goroutines a select, and the threads only a queue and a lock. The more commands share a message, the less that weighs.",
         garbageInWords(run),
       ],
@@ -65,15 +68,19 @@ function twins(run: Run, facts: Facts): readonly Block[] {
     ...explained(
       [
         byNodes &&
-          `From ${nodes[0]?.at} to ${nodes.at(-1)?.at} nodes, with 256 clients, goroutines reach ${share(...nodes.map(({ ratio }) => ratio))} of the threads' speed.`,
+          `Under a load of 256 clients, ${speedsInWords(
+            "goroutines",
+            "run",
+            "threads",
+            nodes.map((point) => caseOf(point, "node")),
+          )}`,
       ],
       charts(caption, [byNodes]),
     ),
     ...contest(facts, "A real cluster also waits for disks and a network.", {
       chart: "raft-conditions",
       title: "Goroutines against threads in the full Raft",
-      caption:
-        "By wall time. There are 256 clients, unless a line says otherwise. A slow message takes 1 ms.",
+      caption: `By wall time. There are 256 clients, unless a line says otherwise.${facts.row("raft/throughput-256-clients-delayed") ? " A slow message takes 1 ms." : ""}`,
       wins: "Goroutines are faster",
       loses: "Threads are faster",
       questions: CONDITIONS,
@@ -84,9 +91,10 @@ function twins(run: Run, facts: Facts): readonly Block[] {
 /** Explains a lead of the goroutines under the largest load, if more memory ends it. */
 export function garbageInWords({ suites }: Pick<Run, "suites">): string | undefined {
   const usual = decided(suites, "raft/throughput-4096-clients", ...TWINS);
-  const tuned = ratioIn(suites, "raft/throughput-4096-clients-tuned-gc", ...TWINS);
-  if (usual?.verdict !== "better" || tuned === undefined || tuned.low > 1) return undefined;
-  return `The goroutines' lead with 4,096 clients depends on the garbage collector: if that has more memory, they reach ${share(tuned)}. They probably leave less garbage, since they reuse their reply channels, while a Future serves once.`;
+  const tuned = decided(suites, "raft/throughput-4096-clients-tuned-gc", ...TWINS);
+  if (usual?.verdict !== "better" || tuned === undefined || tuned.verdict === "better")
+    return undefined;
+  return `The goroutines' lead with 4,096 clients depends on the garbage collector: if that has more memory, they run at ${relation(tuned)} threads. They probably leave less garbage, since they reuse their reply channels, while a Future serves once.`;
 }
 
 function againstRaft(facts: Facts): readonly Block[] {
@@ -97,8 +105,7 @@ function againstRaft(facts: Facts): readonly Block[] {
     ...contest(facts, introduction, {
       chart: "raft-etcd",
       title: "Our Raft against etcd's raft",
-      caption:
-        "By processor time. There are 256 clients and commands of 16 bytes, unless a line says otherwise. A tuned garbage collector has more memory.",
+      caption: `By CPU time. There are 256 clients and commands of 16 bytes, unless a line says otherwise.${facts.row("raft/commit-throughput-tuned-gc") ? " A tuned garbage collector has more memory." : ""}`,
       wins: "Ours is faster",
       loses: "etcd's is faster",
       questions: ETCD,
@@ -109,17 +116,17 @@ function againstRaft(facts: Facts): readonly Block[] {
 
 /** The cost of a load that allocates each command by itself. */
 function allocation(facts: Facts): readonly Block[] {
-  const [ours, theirs] = [TWINS[0], "etcd-raft"].map((name) => {
+  const [ours = Number.NaN, theirs = Number.NaN] = [TWINS[0], "etcd-raft"].map((name) => {
     const [plain, pooled] = (["-plain", ""] as const).map(
       (kind) => facts.figure(`raft/commit-throughput-128-bytes${kind}`, name) ?? Number.NaN,
     );
-    return Math.round((100 * (plain as number)) / (pooled as number));
+    return (plain as number) / (pooled as number);
   });
   if (Number.isNaN(ours) || Number.isNaN(theirs)) return [];
   return [
     paragraph(
       "In both languages, the clients cut their commands from larger buffers. With a plain `new Uint8Array` or `make` for " +
-        `each command of 128 bytes, ours keeps ${ours} % of its speed, and etcd's ${theirs} %.`,
+        `each command of 128 bytes, ours runs at ${times(ours)} its usual speed, and etcd's at ${times(theirs)}.`,
     ),
   ];
 }
@@ -143,7 +150,7 @@ function againstServer(facts: Facts): readonly Block[] {
   return contest(facts, introduction, {
     chart: "raft-store",
     title: "Our store against etcd's server",
-    caption: "Writes a second, by wall time.",
+    caption: "Writes per second, by wall time.",
     wins: "Ours is faster",
     loses: "etcd is faster",
     questions: STORE,

@@ -10,11 +10,8 @@ import {
   gainsIn,
   LANGUAGES,
   languagesInWords,
-  ratioIn,
   relation,
-  roughly,
   SMALL_RAFT,
-  share,
 } from "../answer.ts";
 import type { Facts, RowId } from "../facts.ts";
 import { explained, section } from "../sections.ts";
@@ -31,11 +28,11 @@ export function smallRaftResults(run: Run, facts: Facts): readonly Block[] {
       "Speed of the small Raft",
       ...explained(
         [
-          "The bars compare the six programs, two for each language.",
+          "The bars compare channels with a lock, in each language that was measured.",
           languagesInWords(run),
           runtimesInWords(run),
         ],
-        charts("With 16 clients, by processor time.", [idiomsChart(run)]),
+        charts("With 16 clients, by CPU time.", [idiomsChart(run)]),
       ),
       ...explained(
         [
@@ -57,7 +54,7 @@ function runtimesInWords({ suites }: Run): string {
   const go = decided(suites, SMALL_RAFT, "go", "csp");
   const python = decided(suites, SMALL_RAFT, "threads", "python");
   if (go === undefined || python === undefined) return "";
-  return `With channels, Go is ${relation(go)} TypeScript. With a lock, TypeScript is ${relation(python)} Python.`;
+  return `With channels, Go runs at ${relation(go)} TypeScript. With a lock, TypeScript runs at ${relation(python)} Python.`;
 }
 
 /** Names the language and the load at which the two idioms of the small Raft are furthest apart. */
@@ -69,13 +66,13 @@ export function largestEffectInWords({ suites }: Run): string {
   const effects = loads.flatMap(([id, load]) =>
     LANGUAGES.flatMap(({ language, channels, lock }) => {
       const answer = decided(suites, id, channels, lock);
-      return answer === undefined ? [] : { language, load, ratio: answer.ratio };
+      return answer === undefined ? [] : { language, load, ...answer };
     }),
   );
   const sizeOf = ({ mean }: Ratio): number => Math.abs(Math.log(mean));
   const [largest] = effects.sort((a, b) => sizeOf(b.ratio) - sizeOf(a.ratio));
   if (largest === undefined) return "";
-  return `The idiom has its largest effect in ${largest.language} with ${largest.load}, where channels reach ${share(largest.ratio)} of a lock's speed.`;
+  return `The idiom has its largest effect in ${largest.language} with ${largest.load}, where channels run at ${relation(largest)} a lock.`;
 }
 
 /** The subjects of each language: the rules alone, on light threads, and on threads of the operating system. */
@@ -91,19 +88,19 @@ function costs({ suites }: Run, facts: Facts): readonly Block[] {
   const [go = [], python = []] = Object.values(KINDS_OF_THREAD).map((names) =>
     names.map(microsecondsOf),
   );
-  const rules = ratioIn(suites, SMALL_RAFT, "go-rules", "python-rules");
+  const rules = decided(suites, SMALL_RAFT, "go-rules", "python-rules");
   if (rules === undefined || [...go, ...python].some(Number.isNaN)) return [];
   const added = ([alone = 0, ...withThreads]: readonly number[], kind: 0 | 1): string =>
     `${((withThreads[kind] ?? 0) - alone).toFixed(0)} µs`;
-  const kinds = ["Rules alone", "Light threads", "Threads of the system"];
+  const kinds = ["Rules alone", "Light threads", "OS threads"];
   return explained(
     [
-      `The costs of a commit add up. With no threads, locks or timers, Raft's rules alone run ${roughly(rules)} times as fast in Go as in Python.`,
+      `The costs of a commit add up. With no threads, locks or timers, Go runs Raft's rules at ${relation(rules)} Python.`,
       `Go then adds ${added(go, 0)} for its goroutines, and Python ${added(python, 1)} for its threads, between which the operating system has to switch.`,
-      `Go would pay ${added(go, 1)} for such threads, and Python pays ${added(python, 0)} for the light ones of asyncio.`,
+      `OS threads would add ${added(go, 1)} per commit in Go, and asyncio adds ${added(python, 0)} in Python.`,
     ],
     figuresTable(
-      "Microseconds of processor time for a commit. Go gets threads of the system by locking each goroutine to one, " +
+      "Microseconds of CPU time per commit. Go gets OS threads by locking each goroutine to one, " +
         "which has costs of its own.",
       [
         ["", ...Object.keys(KINDS_OF_THREAD)],
@@ -143,13 +140,13 @@ function twoCores(facts: Facts): readonly Block[] {
     ...explained(
       [
         coresInWords(facts),
-        "This job falls into two halves that never wait for each other, so a runtime that uses both cores can come close to 2.",
+        "This job falls into two halves that never wait for each other, so a runtime that uses both cores can come close to 2x. TypeScript needs worker threads for that.",
       ],
       chartOf(COMPUTATION, "cores-computation", "Counting primes, split in two halves"),
     ),
     ...explained(
       [
-        `For the small Raft, the factor is ${gains}.`,
+        `For the small Raft, ${gains}`,
         "Every command passes through the leader, and a node does little work for each message, while waking a thread on another core takes microseconds.",
       ],
       chartOf(TWO_CORES, "cores-raft", "The small Raft, given a second core"),

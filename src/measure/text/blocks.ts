@@ -41,7 +41,7 @@ export function renderRow(row: Row, width: number): string {
     .join("\n");
 }
 
-/** For example "Prime sieve, 200 primes found (processor time, lower is better)". */
+/** For example "Prime sieve, 200 primes found (CPU time, lower is better)". */
 function headingOf(row: Row): string {
   const size = sizeOf(row.subjects);
   const how = [clockInWords(row), `${row.better} is better`].filter((part) => part !== "");
@@ -52,7 +52,8 @@ function headingOf(row: Row): string {
 export function clockInWords(row: Row): string {
   if (!isSpeed(row.unit)) return "";
   const clocks = new Set(row.subjects.map((subject) => clockOf(row, subject)));
-  return clocks.size > 1 ? "processor time on one core, else wall time" : `${[...clocks][0]} time`;
+  if (clocks.size > 1) return "CPU time on one core, else wall time";
+  return clocks.has("processor") ? "CPU time" : "wall time";
 }
 
 /** The size of the work, if it is the same whole number in all rounds. */

@@ -21,6 +21,8 @@ function renderUnreached({ ended, suites }: ResultSet): string {
       .filter(({ subjects }) => subjects.some(({ outcome }) => outcome.kind === "not reached"))
       .map(({ name }) => `${suite.name}/${name}`),
   );
+  const swept = names.filter((name) => name.includes("@")).length;
+  if (swept > 0) return `Ended early. ${swept} of the sweep's measurements are missing.`;
   return names.length === 0 ? "Ended early." : `Ended early. Not measured: ${names.join(", ")}.`;
 }
 
@@ -32,7 +34,7 @@ export function renderAnswered({ suites }: ResultSet): string {
     answers.filter((answer) => answer.verdict === verdict).length;
   const [noisy, different] = [count("noisy"), count("different work")];
   const lacking = [
-    ...(noisy === 0 ? [] : [`${noisy} undecided (try --full or a quieter machine)`]),
+    ...(noisy === 0 ? [] : [`${noisy} undecided (add --rounds; --full takes hours)`]),
     ...(different === 0
       ? []
       : [`${different} not compared, because the programs did different work`]),
@@ -42,15 +44,22 @@ export function renderAnswered({ suites }: ResultSet): string {
   return `${[of, ...lacking].join("; ")}.`;
 }
 
-/** One line for each failure. */
+/** One line for each failure. A failed build fails many measurements, so a reason of several lines is printed once. */
 export function renderFailures({ suites }: ResultSet): string[] {
-  return suites.flatMap(({ rows }) =>
+  const failures = suites.flatMap(({ rows }) =>
     rows.flatMap(({ title, subjects }) =>
       subjects.flatMap(({ title: subject, outcome }) =>
-        outcome.kind === "failed" ? [`FAILED ${title}, ${subject}: ${outcome.reason}`] : [],
+        outcome.kind === "failed" ? { what: `${title}, ${subject}`, reason: outcome.reason } : [],
       ),
     ),
   );
+  return failures.flatMap((failure) => {
+    const same = failure.reason.includes("\n")
+      ? failures.filter(({ reason }) => reason === failure.reason)
+      : [failure];
+    const more = same.length > 1 ? ` and ${same.length - 1} more` : "";
+    return same[0] === failure ? `FAILED ${failure.what}${more}: ${failure.reason}` : [];
+  });
 }
 
 /** The result of a quick run: how many programs gave the right answer. */

@@ -1,58 +1,53 @@
 /**
- * Figures and answers in words: "173 ns", "1.90 x as fast as Go (1.62 to 2.2)", "4 % more CPU than threads (2 to 6 %)".
+ * Figures and answers in words: "173 ns", "1.90x the speed of Go (1.62 to 2.2)".
  *
- * Invariants: an amount is shown to within a percent; each verdict has one name.
+ * Invariants: an amount is shown to within a percent; each verdict has one name; every ratio has the form "1.90x", and an
+ * undecided one is shown only as its interval.
  */
 
 import { inverseOf, type Ratio, type Verdict, verdictOf } from "../statistics.ts";
-import { clockOf, type RowPlan, type SubjectPlan, type Unit } from "../suite.ts";
+import type { RowPlan, SubjectPlan, Unit } from "../suite.ts";
 import type { WorkDifference } from "../work.ts";
 
 /** An interval whose ends are further apart than this factor says nothing, and is not shown. */
 const WIDEST_INTERVAL = 20;
 
-/** A difference in speed below this factor is stated in percent. */
-export const SMALL_DIFFERENCE = 1.2;
-
 /** The names of the verdicts that have no winner. */
-const NO_WINNER = { same: "no difference", noisy: "undecided" } as const satisfies Partial<
-  Record<Verdict, string>
->;
+export const NO_WINNER = { same: "no difference", noisy: "undecided" } as const;
 
 /** Compares a pair in words that follow the name and figure of the first. */
 export function answerInWords(
-  row: Pick<RowPlan, "unit" | "better" | "clock">,
-  other: Pick<SubjectPlan, "title" | "hasManyCores">,
+  row: Pick<RowPlan, "unit" | "better">,
+  other: Pick<SubjectPlan, "title">,
   ratio: Ratio,
+  verdict: Verdict = verdictOf(ratio),
 ): string {
-  const [name, verdict] = [shortTitle(other), verdictOf(ratio)];
+  const name = shortTitle(other);
   // Sizes are compared as they are, and times as speeds.
   const shown = !isSpeed(row.unit) && row.better === "lower" ? inverseOf(ratio) : ratio;
   if (verdict === "same") return `${NO_WINNER.same} from ${name} ${intervalOf(shown)}`;
-  if (verdict === "noisy") {
-    const interval = ratio.high / ratio.low < WIDEST_INTERVAL ? ` ${intervalOf(shown)}` : "";
-    return `${NO_WINNER.noisy} against ${name}${interval}`;
-  }
-  if (!isSpeed(row.unit))
-    return `${figure(shown.mean)} x the ${row.unit === "B" ? "bytes" : "size"} of ${name} ${intervalOf(shown)}`;
-  const factor = verdict === "better" ? ratio : inverseOf(ratio);
-  if (factor.mean >= SMALL_DIFFERENCE)
-    return `${figure(factor.mean)} x as ${verdict === "better" ? "fast" : "slow"} as ${name} ${intervalOf(factor)}`;
-  const cost = inverseOf(ratio);
-  const [near, far] = verdict === "better" ? [cost.high, cost.low] : [cost.low, cost.high];
-  const what = clockOf(row, other) === "processor" ? "CPU" : "time";
-  return `${percent(cost.mean)} % ${verdict === "better" ? "less" : "more"} ${what} than ${name} (${percent(near)} to ${percent(far)} %)`;
+  if (verdict === "noisy")
+    return `${NO_WINNER.noisy} against ${name} ${ratioText(shown, true)}`.trimEnd();
+  return `${times(shown.mean)} the ${isSpeed(row.unit) ? "speed" : "size"} of ${name} ${intervalOf(shown)}`;
+}
+
+/** For example "0.80x". */
+export function times(ratio: number): string {
+  return `${figure(ratio)}x`;
+}
+
+/** For example "0.80x (0.79 to 0.82)". An undecided ratio has only its interval, or nothing if that is too wide to inform. */
+export function ratioText(
+  ratio: Ratio,
+  isUndecided: boolean = verdictOf(ratio) === "noisy",
+): string {
+  if (!isUndecided) return `${times(ratio.mean)} ${intervalOf(ratio)}`;
+  return ratio.high / ratio.low < WIDEST_INTERVAL ? intervalOf(ratio) : "";
 }
 
 /** For example "(0.95 to 1.08)". */
-export function intervalOf({ low, high }: Ratio): string {
+function intervalOf({ low, high }: Ratio): string {
   return `(${figure(low)} to ${figure(high)})`;
-}
-
-/** The distance of a ratio from 1, in percent. Below one percent it has a decimal. */
-export function percent(ratio: number): string {
-  const distance = Math.abs(ratio - 1) * 100;
-  return distance.toFixed(distance < 0.95 ? 1 : 0);
 }
 
 /** For example "4 messages a commit against 8". */
@@ -77,6 +72,7 @@ export function isSpeed(unit: Unit): boolean {
 /** Formats a ratio with two decimals near 1, else with two significant digits: 0.054, 0.95, 1.38, 2.4, 170. */
 export function figure(ratio: number): string {
   if (ratio >= 0.1 && ratio < 2) return ratio.toFixed(2);
+  if (ratio >= 2 && ratio < 9.95) return ratio.toFixed(1);
   return ratio.toLocaleString("en-US", { maximumSignificantDigits: 2 });
 }
 

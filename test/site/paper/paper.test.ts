@@ -53,7 +53,7 @@ describe("the paper", () => {
     const unlisted = document.blocks.filter(({ kind }) => kind !== "listing" && kind !== "pair");
     const text = textOf({ ...document, blocks: unlisted });
     expect(text).toContain("## Conclusion");
-    expect(text).not.toMatch(/ (x|times) as (fast|slow)|undefined|NaN/);
+    expect(text).not.toMatch(/\dx the speed|undefined|NaN/);
   });
 
   it("quotes at most 18 lines of source at a time", async () => {
@@ -68,8 +68,8 @@ describe("the paper", () => {
   });
 
   it.each([
-    [8, /Go with channels is 8 times as fast/],
-    [0.5, /Go with channels is 2 times as slow/],
+    [8, /Go with channels runs at 8\.0x the speed/],
+    [0.5, /Go with channels runs at 0\.50x the speed/],
   ])(
     "answers before its first chapter, from the results: Python takes %d times as long",
     async (python, says) => {
@@ -80,11 +80,11 @@ describe("the paper", () => {
       const [first = ""] = textOf(document).split(/^## /m);
       expect(first).toMatch(says);
       expect(first).toMatch(
-        /TypeScript, channels reach 100 % of a lock's speed.*Five of the six programs have \d{3} to \d{3} lines.*\| Channels \| Lock \|/s,
+        /channels run at 1\.00x the speed of a lock in TypeScript.*Five of the six programs have \d{3} to \d{3} lines.*\| Channels \| Lock \|/s,
       );
       expect(first).not.toMatch(/second core|two cores/);
       expect(textOf(document)).toContain(
-        "counting primes gains a factor of 1.9 in Go and 0.8 in Python with the GIL",
+        "two cores run at 1.90x the speed of one in Go and 0.80x in Python with the GIL",
       );
     },
   );
@@ -123,7 +123,7 @@ describe("the paper", () => {
       await paper({ "small-raft/commit-latency": { csp: [1], threads: [2], go, python: [4] } }),
     );
     expect(text).toContain(
-      "| Go | not installed |  |  |\n| TypeScript | 1 ns | 2 ns | 200 % |\n| Python |  | 4 ns |  |",
+      "| Go | not installed |  |  |\n| TypeScript | 1 ns | 2 ns | 2.0x |\n| Python |  | 4 ns |  |",
     );
     expect(text.match(/^\| \w+, (channels|lock) \| \d{3} \| \d,\d{3} \|/gm)).toHaveLength(5);
   });
@@ -139,7 +139,7 @@ describe("the paper", () => {
     }).map(([name, microseconds]) => [name, [1e6 / microseconds]]);
     const found = { "small-raft/commit-throughput": Object.fromEntries(rates) };
     expect(textOf(await paper(found, { unit: "1/s", better: "higher" }))).toMatch(
-      /4 times as fast in Go.*Go then adds 3 µs.*Python 32 µs.*\| Rules alone \| 2\.0 \| 8\.0 \|\n.* 5\.0 \| 25\.0 \|\n.* 20\.0 \| 40\.0 \|/s,
+      /rules at 4\.0x the speed of Python.*Go then adds 3 µs.*Python 32 µs.*\| Rules alone \| 2\.0 \| 8\.0 \|\n.* 5\.0 \| 25\.0 \|\n.* 20\.0 \| 40\.0 \|/s,
     );
   });
 
@@ -186,7 +186,7 @@ describe("the paper", () => {
       "small-raft/commit-latency": { go: [5], "go-mutex": [4], csp: [2], threads: [1] },
     });
     expect(textOf(document).split("## Conclusion")[1]).toContain(
-      "largest effect in TypeScript with one client, where channels reach 50 %",
+      "largest effect in TypeScript with one client, where channels run at 0.50x",
     );
   });
 
@@ -236,7 +236,7 @@ describe("the paper", () => {
       "complexity-cognitive",
     ]);
     for (const { svg } of drawn) expect(svg).toContain("a quick run, which ranks nothing</text>");
-    expect(textOf(document)).not.toMatch(/ (x|times) as (fast|slow)/);
+    expect(textOf(document)).not.toMatch(/\dx the speed/);
   });
 
   it("says if the run was ended early", async () => {
