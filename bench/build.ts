@@ -47,13 +47,14 @@ async function compile(signal: AbortSignal | undefined): Promise<void> {
   const changedMs = Math.max(...SOURCES.map((folder) => newest(join(ROOT, folder))));
   if (existsSync(BUILT_SUITES) && existsSync(manifest) && changedMs <= statSync(manifest).mtimeMs)
     return;
-  const compiler = fileURLToPath(import.meta.resolve("typescript/package.json"));
-  const tsc = join(compiler, "..", "bin", "tsc");
   await mkdir(BENCH_DIST, { recursive: true });
   const fresh = await mkdtemp(join(BENCH_DIST, "fresh-"));
   try {
-    const args = [tsc, "-p", join(ROOT, "bench", "tsconfig.json"), "--outDir", fresh];
-    await runOrExplain(process.execPath, args, ROOT, {}, signal);
+    await runCompiler(
+      ["-p", join(ROOT, "bench", "tsconfig.json"), "--outDir", fresh],
+      ROOT,
+      signal,
+    );
     for (const path of readdirSync(fresh, { recursive: true, encoding: "utf8" }))
       await moveIntoDist(fresh, path);
     // With this manifest, "goroutine-kit" resolves to the copy that was just compiled. It comes last, and dates the build.
@@ -63,6 +64,21 @@ async function compile(signal: AbortSignal | undefined): Promise<void> {
   } finally {
     await rm(fresh, { recursive: true, force: true });
   }
+}
+
+/** Runs tsc in `folder`. Rejects with the command line, followed by the compiler's output. */
+export function runCompiler(
+  args: readonly string[],
+  folder: string,
+  signal?: AbortSignal,
+): Promise<void> {
+  const tsc = join(
+    fileURLToPath(import.meta.resolve("typescript/package.json")),
+    "..",
+    "bin",
+    "tsc",
+  );
+  return runOrExplain(process.execPath, [tsc, ...args], folder, {}, signal);
 }
 
 /** Replaces a file in one step, since a process of another run may be loading it. */

@@ -14,7 +14,7 @@ export interface LabelledRow {
 }
 
 /** The average width of a character in a wide font. */
-const CHARACTER_PX = FONT_SIZE * 0.64;
+export const CHARACTER_PX = FONT_SIZE * 0.64;
 const LINE_PX = FONT_SIZE * 1.15;
 const GAP_PX = 14;
 /** The largest share of the width that the names may take. */

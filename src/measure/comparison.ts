@@ -88,7 +88,7 @@ function costOf({ name, sameAs }: RowPlan, rows: readonly RowPlan[], { brief }: 
 }
 
 /** Returns the rounds of a row. Large differences need few; close pairs get what the row's cost allows. */
-function roundsOf(
+export function roundsOf(
   { effort, styles, rounds, budgetMs }: ComparisonRequest,
   cost: Cost,
   reference = 4,

@@ -29,7 +29,7 @@ export interface Answer extends Pair {
   readonly verdict: Verdict | "different work";
   /** The factor by which the first is better; missing if the two did different work. */
   readonly ratio?: Ratio;
-  /** Follows the name of the first: "1.9 x as fast as Go (1.6 to 2.2)". */
+  /** Follows the name of the first: "1.90x the speed of Go (1.62 to 2.2)". */
   readonly words: string;
 }
 
@@ -63,6 +63,8 @@ export interface ResultSet {
   readonly headlines: readonly string[];
   readonly machine: Machine;
   readonly commit: string | null;
+  /** The commit or file of `--against`. */
+  readonly baseline?: string;
   readonly versions: Readonly<Record<string, string>>;
   readonly suites: readonly AnsweredSuite[];
 }

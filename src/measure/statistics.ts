@@ -68,6 +68,7 @@ export function ratioOf(
   one: readonly number[],
   other: readonly number[],
   better: "lower" | "higher",
+  confidence: Confidence = 95,
 ): Ratio | undefined {
   const rounds = Math.min(one.length, other.length);
   const logs = one.slice(0, rounds).map((sample, round) => {
@@ -75,9 +76,49 @@ export function ratioOf(
     return better === "lower" ? -Math.log(ratio) : Math.log(ratio);
   });
   if (rounds < 2 || !logs.every(Number.isFinite)) return undefined;
-  const mean = sum(logs) / rounds;
-  const variance = sum(logs.map((log) => (log - mean) ** 2)) / (rounds - 1);
-  const margin = criticalT(rounds - 1) * Math.sqrt(variance / rounds);
+  const { mean, squaredError } = momentsOf(logs);
+  return fromLogs(mean, criticalT(rounds - 1, confidence) * Math.sqrt(squaredError), rounds);
+}
+
+/** Like `ratioOf`, for samples from separate runs, whose rounds do not correspond. Uses Welch's interval. */
+export function unpairedRatioOf(
+  one: readonly number[],
+  other: readonly number[],
+  better: "lower" | "higher",
+  confidence: Confidence,
+): Ratio | undefined {
+  const [a, b] = [momentsOf(one.map(Math.log)), momentsOf(other.map(Math.log))];
+  const [rounds, squaredError] = [
+    Math.min(one.length, other.length),
+    a.squaredError + b.squaredError,
+  ];
+  if (rounds < 2 || !Number.isFinite(squaredError)) return undefined;
+  const degrees =
+    squaredError ** 2 /
+    (a.squaredError ** 2 / (one.length - 1) + b.squaredError ** 2 / (other.length - 1));
+  const margin = criticalT(Math.floor(degrees) || 1, confidence) * Math.sqrt(squaredError);
+  return fromLogs(better === "higher" ? a.mean - b.mean : b.mean - a.mean, margin, rounds);
+}
+
+/** Returns the 95% confidence interval of a sample's geometric mean, under the conditions of `ratioOf`. */
+export function intervalAround(
+  sample: readonly number[],
+): Pick<Ratio, "mean" | "low" | "high"> | undefined {
+  return ratioOf(
+    sample,
+    sample.map(() => 1),
+    "higher",
+  );
+}
+
+/** Returns the mean and the square of its standard error. */
+function momentsOf(sample: readonly number[]): { mean: number; squaredError: number } {
+  const mean = sum(sample) / sample.length;
+  const variance = sum(sample.map((each) => (each - mean) ** 2)) / (sample.length - 1);
+  return { mean, squaredError: variance / sample.length };
+}
+
+function fromLogs(mean: number, margin: number, rounds: number): Ratio {
   return {
     mean: Math.exp(mean),
     low: Math.exp(mean - margin),
@@ -107,10 +148,18 @@ export function ratioOfRuns(
   return { ...pooled, low, high, runs };
 }
 
-/** The two-sided critical value of Student's t at 5 %: exact up to 5 degrees of freedom, then a series within 0.1 %. */
-function criticalT(degrees: number): number {
-  const exact = [12.706, 4.303, 3.182, 2.776, 2.571][degrees - 1];
-  return exact ?? 1.96 + 2.372 / degrees + 2.823 / degrees ** 2 + 2.556 / degrees ** 3;
+/** A confidence level in percent. */
+export type Confidence = 95 | 99;
+
+/** Two-sided critical values of Student's t: exact up to 5 degrees of freedom, then a series in 1/degrees within 0.1%. */
+const STUDENT = {
+  95: { exact: [12.706, 4.303, 3.182, 2.776, 2.571], series: [1.96, 2.372, 2.823, 2.556] },
+  99: { exact: [63.657, 9.925, 5.841, 4.604, 4.032], series: [2.576, 4.917, 8.835, 12.14, 12.06] },
+};
+
+function criticalT(degrees: number, confidence: Confidence): number {
+  const { exact, series } = STUDENT[confidence];
+  return exact[degrees - 1] ?? sum(series.map((term, power) => term / degrees ** power));
 }
 
 /** Returns the ratio as seen from the other program. */
@@ -130,4 +179,18 @@ export function verdictOf({ low, high }: Pick<Ratio, "low" | "high">): Verdict {
   if (low > 1) return "better";
   if (high < 1) return "worse";
   return low >= 1 / SAME && high <= SAME ? "same" : "noisy";
+}
+
+/** Two builds of identical code can differ by almost this factor. */
+export const NOISE = 1.02;
+
+/**
+ * Returns the verdict on an edit, given its 99% interval. One run asks about several programs and metrics, and with six
+ * questions the usual rule would find a change in identical code in one run out of four.
+ */
+export function verdictOnChange({ mean, low, high }: Ratio): Verdict {
+  if (low > NOISE) return "better";
+  if (high < 1 / NOISE) return "worse";
+  const isNegligible = (low <= 1 && high >= 1) || (mean >= 1 / NOISE && mean <= NOISE);
+  return isNegligible && low >= 1 / SAME && high <= SAME ? "same" : "noisy";
 }

@@ -34,6 +34,9 @@ export interface RowPlan {
   readonly note?: string;
   /** Groups rows that differ in one number, which becomes the axis of a chart. */
   readonly scale?: Scale;
+  /** What the row measures and in which setting; only in runs of `compare` and `npm run bench`. */
+  readonly metric?: Metric;
+  readonly parameters?: Setting;
   readonly subjects: readonly SubjectPlan[];
   /** The questions of this row. */
   readonly pairs: readonly Pair[];
@@ -42,6 +45,22 @@ export interface RowPlan {
    * outcomes are reused, or what they have for this row under `also`. If it is not in the run, this row has its own.
    */
   readonly sameAs?: RowPlan;
+}
+
+/** "latency" is the median under the full load of a setting. */
+export type Metric = "throughput" | "latency" | "latency-one-client" | "failover";
+
+/** One setting of a sweep. */
+export interface Setting {
+  readonly nodes: number;
+  readonly clients: number;
+  /** The size of a command. */
+  readonly bytes: number;
+  /** The one-way delay of a message. */
+  readonly delayMs: number;
+  /** The probability that a message is lost, from 0 to 1. */
+  readonly loss: number;
+  readonly storage: "memory" | "disk";
 }
 
 /** Processor time counts all threads of a process, and no waiting. Wall time is that of a clock on the wall. */
@@ -65,6 +84,8 @@ export interface Pair {
   readonly hasOtherEncoding?: true;
   /** Set if the two are expected to be close. They get more rounds than the other subjects of their row. */
   readonly isClose?: true;
+  /** Set if the other is an earlier version of the first, from the same rounds or from a saved run. See `verdictOnChange`. */
+  readonly baseline?: "interleaved" | "saved";
 }
 
 export interface Scale {

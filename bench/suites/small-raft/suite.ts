@@ -3,10 +3,9 @@
  * thread from the language, two run the rules alone, and one row gives Go and Python a second core.
  */
 
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { canPin, onTwoCores } from "../../../src/measure/processes/cores.ts";
+import { canPin } from "../../../src/measure/processes/cores.ts";
 import {
   type ClusterStart,
   type Flags,
@@ -21,7 +20,6 @@ import {
   rowOf,
   throughput,
 } from "../../../src/measure/raft/rows.ts";
-import type { Pace } from "../../../src/measure/raft/slices.ts";
 import {
   type Outcome,
   type Pair,
@@ -31,30 +29,24 @@ import {
   type Unavailable,
   WITH_ANOTHER,
 } from "../../../src/measure/suite.ts";
+import { ROOT } from "../../../src/tools/root.ts";
 import {
   BENCH_DIST,
-  BUILT_SUITES,
   buildPrograms,
   builtWithGo,
   findFreePython,
   findPython,
   type Toolchain,
 } from "../../build.ts";
-import {
-  type Languages,
-  languageNotices,
-  languageVersions,
-  NO_LANGUAGES,
-  NODE,
-} from "../../harness/languages.ts";
+import { languageNotices, languageVersions, NO_LANGUAGES } from "../../harness/languages.ts";
+import { buildSmallRafts, NOT_BUILT, paceOf, SLOW_SHARE, startOfRaft } from "./build.ts";
 import { buildGoDriver } from "./go.ts";
-import { type Idiom, sourceOf, translate } from "./program.ts";
 
 const ours = { side: "ours", substrate: "event loop" } as const;
 const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;
 const python = { side: "language", idiom: "threads", substrate: "OS threads" } as const;
 
-const CELLS: readonly SubjectPlan[] = [
+export const CELLS: readonly SubjectPlan[] = [
   { ...go, name: "go", title: "Go with channels" },
   { ...go, name: "go-mutex", title: "Go with a mutex", idiom: "threads" },
   { ...ours, name: "csp", title: "TypeScript with channels", idiom: "go" },
@@ -144,26 +136,15 @@ function rowsOf(styles: Styles): readonly RaftRow[] {
 
 const ROWS = rowsOf("all");
 
-const FLAGS: readonly string[] = ["measure", "nodes", "clients"];
-
-/** The slices of the slow programs are this much smaller, or the others would be measured only for a moment. */
-const SLOW_SHARE = 1 / 6;
-
-const PYTHON_MODULES: Readonly<Record<string, string>> = {
-  "python-queue": "raft_queue",
-  "python-asyncio": "raft_asyncio",
-};
-
 const MUTEX_PROGRAM = new URL("../../../examples/27-raft/variants/raft_mutex.go", import.meta.url);
 
-let languages: Languages = NO_LANGUAGES;
-let goWithMutex: Toolchain | Unavailable = NO_LANGUAGES.go;
+let languages = NOT_BUILT;
 let goRules: Toolchain | Unavailable = NO_LANGUAGES.go;
 let pythonRules: Toolchain | Unavailable = NO_LANGUAGES.python;
 
 export const smallRaftSuite: Suite = {
   name: "small-raft",
-  title: "a small Raft, in three languages and two idioms",
+  title: "a small Raft, by language and idiom",
   setting:
     "The programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
   brief: {
@@ -175,18 +156,12 @@ export const smallRaftSuite: Suite = {
   rows: ROWS.map(({ plan }) => plan.name),
   async prepare(rows, signal) {
     await buildPrograms(signal);
-    for (const idiom of ["csp", "threads"] as const)
-      await writeFile(translated(idiom), translate(sourceOf(idiom)));
     const driver = fileURLToPath(new URL("load.py", import.meta.url));
     const folder = join(BENCH_DIST, "go", "small-raft");
     languages = {
-      go: await builtWithGo(() => buildGoDriver(folder, { signal })),
-      python: await findPython(driver),
+      ...(await buildSmallRafts({ sources: ROOT, compiled: BENCH_DIST, hasGo: true }, signal)),
       freePython: await findFreePython(driver),
     };
-    goWithMutex = await builtWithGo(() =>
-      buildGoDriver(`${folder}-mutex`, { program: MUTEX_PROGRAM, signal }),
-    );
     if (!rows.some(({ subjects }) => subjects.some(isRules))) return;
     const rules = { driver: new URL("rules.go", import.meta.url), program: MUTEX_PROGRAM, signal };
     goRules = await builtWithGo(() => buildGoDriver(`${folder}-rules`, rules));
@@ -204,17 +179,6 @@ export const smallRaftSuite: Suite = {
   versions: () => languageVersions(languages),
 };
 
-function translated(idiom: Idiom): string {
-  return join(BUILT_SUITES, "small-raft", `${idiom}.cjs`);
-}
-
-/** The small Raft is compiled sooner than the full one. Its log only grows, so its collections are long and rare. */
-function paceOf(pace: Pace, subjects: readonly SubjectPlan[]): Pace {
-  if (subjects.every(({ side }) => side !== "ours")) return pace;
-  const [many, one] = pace.compileCommits;
-  return { ...pace, compileCommits: [many / 2, one / 2], runMs: pace.runMs * 1.2 };
-}
-
 function isRules({ name }: SubjectPlan): boolean {
   return RULES.some((subject) => subject.name === name);
 }
@@ -222,34 +186,14 @@ function isRules({ name }: SubjectPlan): boolean {
 /** The rules of a language get as many commands as its programs, so that their logs are equally long. */
 function startOfRules(
   { name }: SubjectPlan,
-  { measure: _measure, ...flags }: Flags,
+  { nodes = "", clients = "" }: Flags,
 ): ClusterStart | Outcome {
   const [program, share] = name === "go-rules" ? [goRules, 1] : [pythonRules, SLOW_SHARE];
   if ("kind" in program) return program;
   const start = { command: program.command, env: { GOMAXPROCS: "1", PYTHON_GIL: "1" } };
-  return { ...withFlags(start, flags), compiles: false, share };
+  return { ...withFlags(start, { nodes, clients }), compiles: false, share };
 }
 
-function startOf(subject: SubjectPlan, all: Flags): ClusterStart | Outcome {
-  const { name, hasManyCores } = subject;
-  const flags = Object.fromEntries(Object.entries(all).filter(([flag]) => FLAGS.includes(flag)));
-  if (isRules(subject)) return startOfRules(subject, flags);
-  if (name === "csp" || name === "threads") {
-    const command = [...NODE, join(BUILT_SUITES, "small-raft", "load.js")];
-    return withFlags({ command, env: {} }, { ...flags, idiom: name, translated: translated(name) });
-  }
-  const [isGo, isFree] = [name.startsWith("go"), name.startsWith("free")];
-  const hasMutex = name === "go-mutex" || name === "go-os-threads";
-  const program = hasMutex
-    ? goWithMutex
-    : languages[isGo ? "go" : isFree ? "freePython" : "python"];
-  if ("kind" in program) return program;
-  const env = { GOMAXPROCS: hasManyCores ? "2" : "1", PYTHON_GIL: isFree ? "0" : "1" };
-  const command = [...program.command, ...(name === "go-os-threads" ? ["--os-threads"] : [])];
-  const start = withFlags(
-    { command, env },
-    isGo ? flags : { ...flags, program: PYTHON_MODULES[name] ?? "raft" },
-  );
-  const share = isGo && name !== "go-os-threads" ? 1 : SLOW_SHARE;
-  return { ...(hasManyCores ? onTwoCores(start) : start), compiles: false, share };
+function startOf(subject: SubjectPlan, flags: Flags): ClusterStart | Outcome {
+  return isRules(subject) ? startOfRules(subject, flags) : startOfRaft(languages, subject, flags);
 }

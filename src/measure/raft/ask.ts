@@ -9,6 +9,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { onOneCore, type Start } from "../processes/cores.ts";
 import { type Ended, runInTurn } from "../processes/group.ts";
+import { sum } from "../statistics.ts";
 import {
   type Clock,
   clockOf,
@@ -25,7 +26,7 @@ import { BYTES, DROPS, IN_FLIGHT, MESSAGES, ONE_OPERATION, workOf } from "../wor
 import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
 import type { FailoverLine } from "./process.ts";
 import { type Question, type RaftRow, waits } from "./rows.ts";
-import { type Pace, type Part, slicesOf } from "./slices.ts";
+import { type Pace, type Part, runMsOf, slicesOf } from "./slices.ts";
 
 /** The commits of one client until V8 has compiled a node. From Node 24 on, it compiles in two steps, the last much later. */
 const ONE_CLIENT_WARM_UP = Number.parseInt(process.versions.node, 10) >= 24 ? 140_000 : 10_000;
@@ -55,12 +56,23 @@ const ELECTION_MS = 200;
 
 /** The same for all efforts, since it determines the duration of a failover. */
 const FAILOVER_ELECTION_MS = 150;
+/** An election timeout is at least this many message delays. A pre-vote and a vote take four. */
+const ELECTION_DELAYS = 10;
 const TIMEOUT_MS = 60_000;
 /**
  * The number of attempts at a measurement. It is void if the cluster had to elect again, because the machine was busy
  * or a disk sync took as long as the election timeout. Each further attempt has twice the timeout.
  */
 const ATTEMPTS = 4;
+
+export const P99_LATENCY = "p99 latency";
+export const LEADER_CHANGES = "leader changes";
+
+/** Under heavy loss, this is a result and not a failure. */
+const NO_LEADER: Outcome = {
+  kind: "cannot",
+  reason: "too many messages are lost to elect a leader",
+};
 
 /** A line of output: a measurement, or the reason why it is void. */
 type Line = object | { readonly interrupted: string };
@@ -153,10 +165,12 @@ export async function ask(asking: Asking, clusters: Clusters): Promise<readonly 
           : undefined;
       const ended = await runInTurn<Line>(starts, TIMEOUT_MS, signal, script);
       const failures = ended.map((each) => failureIn(each, clusters.effort));
-      if (failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
+      const isLossy = question.measure === "failover" && (question.loss ?? 0) > 0;
+      if (!isLossy && failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
       return plans.map((plan, i) => {
         if ("kind" in plan) return plan;
         const at = starts.indexOf(plan);
+        if (isLossy && failures[at]?.isVoid) return NO_LEADER;
         const reason = failures[at]?.reason;
         if (reason !== undefined) return { kind: "failed", reason };
         return judge((ended[at] as Ended<Line>).lines, subjects[i] as SubjectPlan);
@@ -179,8 +193,37 @@ function placed(
   return { ...start, ...onOneCore(start, lane) };
 }
 
-function paceOf({ question, subjects }: Asking, clusters: Clusters): Pace {
+/** Rough costs for `estimateRoundMs`: the start and exit of a process, and one node's part in an unbatched commit. */
+const START_MS = 300;
+const NODE_COMMIT_MS = 0.015;
+
+/** Returns the expected duration of a round on an idle machine. */
+export function estimateRoundMs(
+  asking: Pick<Asking, "question" | "loads" | "subjects">,
+  clusters: Clusters,
+): number {
+  const { question, loads, subjects } = asking;
+  if (question.measure === "failover")
+    return subjects.length * (START_MS + 2.5 * Number(flagsOf(question, 1)["election-ms"]));
+  const pace = paceOf(asking, clusters);
+  const [many, one] = pace.compileCommits;
+  const commitMs = NODE_COMMIT_MS * question.nodes;
+  const batchedMs = commitMs / Math.min(4, Math.max(...loads));
+  const compileMs =
+    Math.min(pace.compileMs, many * batchedMs) + Math.min(pace.compileMs, one * commitMs);
+  const loadsMs = sum(loads.map((clients) => pace.warmMs + runMsOf(pace, clients)));
+  // Go and Python compile nothing, and their turns are shorter.
+  return sum(
+    subjects.map(({ side }) => START_MS + (side === "ours" ? compileMs + loadsMs : loadsMs / 2)),
+  );
+}
+
+function paceOf(
+  { question, subjects }: Pick<Asking, "question" | "subjects">,
+  clusters: Clusters,
+): Pace {
   const pace = clusters.paceOf?.(PACES[clusters.effort], subjects) ?? PACES[clusters.effort];
+  if (question.loss !== undefined) return { ...pace, isContinuous: true };
   const hasWorkers = subjects.every(({ hasManyCores }) => hasManyCores);
   if (!waits(question) && !hasWorkers) return pace;
   // A single client would spend its warm-up waiting for a disk, a network or another thread.
@@ -220,7 +263,11 @@ function flagsOf(question: Question, attempt: number): Flags {
     "command-bytes": question.commandBytes,
     allocation: question.allocation,
     "delay-ms": question.delayMs,
-    "election-ms": measure === "failover" ? FAILOVER_ELECTION_MS : electionMs,
+    "election-ms": Math.max(
+      measure === "failover" ? FAILOVER_ELECTION_MS : electionMs,
+      Math.ceil(ELECTION_DELAYS * question.delayMs),
+    ),
+    ...(question.loss !== undefined && { loss: question.loss }),
     // A failover is mostly a random timeout, which would hide any difference unless both twins drew the same.
     seed: randomInt(2 ** 31),
   };
@@ -239,14 +286,15 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured
     ...(drops === undefined ? [] : [workOf(DROPS, drops / commits)]),
     ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * rate) / 1e6)]),
   ];
-  const p99 = latency("p99 latency", 0.99);
+  const p99 = latency(P99_LATENCY, 0.99);
+  const changes = line.elections === undefined ? [] : [workOf(LEADER_CHANGES, line.elections)];
   if (unit === "1/s")
     return {
       kind: "measured",
       samples: [rate],
       work,
       ...(clock === "processor" && { coreShares: [commitsASecond / rate] }),
-      beside: [latency("median latency", 0.5), p99],
+      beside: [latency("median latency", 0.5), p99, ...changes],
     };
   return {
     kind: "measured",

@@ -26,6 +26,8 @@ export interface ClusterSettings {
   readonly allocation?: Allocation;
   /** The time that a message takes, on an event loop. */
   readonly delayMs: number;
+  /** The probability that a message is lost. Set only for a FaultyCluster, whose clients retry. */
+  readonly loss?: number;
   readonly electionTimeoutMs: number;
   /** The seed of the election timeouts and the snapshot interval. Clusters with the same seed draw the same ones. */
   readonly seed: number;
@@ -80,7 +82,7 @@ export interface Cluster extends Loadable {
   stop(): Promise<void>;
 }
 
-const PATIENCE_MS = 20_000;
+export const PATIENCE_MS = 20_000;
 
 /** Waits until there is a leader. Throws LeaderLostError if there is none in time. */
 export async function awaitLeader(cluster: Cluster): Promise<number> {

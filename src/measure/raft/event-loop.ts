@@ -1,6 +1,6 @@
 /** A cluster whose nodes share one event loop and communicate in memory. */
 
-import { MemoryNetwork, reliableNetwork } from "../../raft/transport/index.ts";
+import { MemoryNetwork, type Transport } from "../../raft/transport/index.ts";
 import {
   addTraffic,
   type Cluster,
@@ -14,26 +14,37 @@ import { type Member, newMember } from "./member.ts";
 
 export class EventLoopCluster implements Cluster {
   readonly settings: ClusterSettings;
-  readonly #network: MemoryNetwork;
+  readonly #network = new MemoryNetwork();
   readonly #clients: Clients;
   #members: Member[] = [];
   #leader: Member | null = null;
+  /** The terms in which `leader` has found a leader. */
+  readonly #terms = new Set<number>();
   #stopping: Promise<void> = Promise.resolve();
 
   constructor(settings: ClusterSettings) {
     this.settings = settings;
     const { clients, delayMs } = settings;
     this.#clients = new Clients(clients);
-    this.#network = new MemoryNetwork({
-      ...reliableNetwork,
-      minDelayMs: delayMs,
-      maxDelayMs: delayMs,
-    });
+    this.setDelay(delayMs);
+  }
+
+  protected setDelay(delayMs: number): void {
+    this.#network.faults = { ...this.#network.faults, minDelayMs: delayMs, maxDelayMs: delayMs };
+  }
+
+  protected endpoint(id: number): Transport {
+    return this.#network.endpoint(id);
+  }
+
+  /** The number of won elections that the clients have seen. */
+  protected get elections(): number {
+    return this.#terms.size;
   }
 
   async start(): Promise<void> {
     for (let id = 1; id <= this.settings.nodes; id++)
-      this.#members.push(await newMember(this.settings, id, this.#network.endpoint(id)));
+      this.#members.push(await newMember(this.settings, id, this.endpoint(id)));
     await Promise.all(this.#members.map(({ node }) => node.start()));
   }
 
@@ -43,6 +54,7 @@ export class EventLoopCluster implements Cluster {
       const { role, term } = await member.node.status();
       if (role !== "leader" || term < latest) continue;
       latest = term;
+      this.#terms.add(term);
       this.#leader = member;
     }
     return latest === 0 ? null : (this.#leader?.node.id ?? null);

@@ -23,8 +23,11 @@ export class Ledger implements StateMachine<number> {
   #disorder = 0;
   #sum = 0;
   #last: Uint32Array;
+  readonly #skipsRetries: boolean;
 
-  constructor(clients: number) {
+  /** With `skipsRetries`, a repeat of a client's latest command is ignored instead of counting as out of order. */
+  constructor(clients: number, skipsRetries = false) {
+    this.#skipsRetries = skipsRetries;
     this.#last = new Uint32Array(clients);
   }
 
@@ -36,7 +39,10 @@ export class Ledger implements StateMachine<number> {
   apply(command: Uint8Array): number {
     const client = wordOf(command, 0);
     const sequence = sequenceOf(command);
-    if (sequence !== (this.#last[client] as number) + 1) this.#disorder++;
+    if (sequence !== (this.#last[client] as number) + 1) {
+      if (this.#skipsRetries && sequence === this.#last[client]) return this.#count;
+      this.#disorder++;
+    }
     this.#last[client] = sequence;
     this.#count++;
     this.#sum = (Math.imul(this.#sum, 31) + Math.imul(client, 7_919) + sequence) | 0;

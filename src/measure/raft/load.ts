@@ -14,17 +14,21 @@ export interface Order {
   readonly clients: number;
   /** The number of commands of each client. */
   readonly each: number;
+  /** For a FaultyCluster: the clients continue until this time is up. It is the fourth word of the line. */
+  readonly forMs?: number;
 }
 
 /** The order that ends the measurement of a load. */
 export const REPORT = "report";
 
-export function lineOf({ isMeasured, clients, each }: Order): string {
-  return `${isMeasured ? "run" : "warm"} ${clients} ${each}`;
+export function lineOf({ isMeasured, clients, each, forMs }: Order): string {
+  return `${isMeasured ? "run" : "warm"} ${clients} ${each}${forMs === undefined ? "" : ` ${forMs}`}`;
 }
 
 export interface Loaded {
   readonly wallMs: number;
+  /** Default: `each` for every client. */
+  readonly commits?: number;
   /** The latencies of an evenly drawn sample of the commands. */
   readonly latenciesMs: readonly number[];
 }
@@ -34,6 +38,8 @@ export interface Traffic {
   readonly messages: number;
   /** Those that found an inbox full; missing if the cluster does not tell. */
   readonly drops?: number;
+  /** The elections that were won; missing if a leader change voids the measurement. */
+  readonly elections?: number;
 }
 
 export interface Loadable {
@@ -145,10 +151,10 @@ class Window {
   add({ clients, each }: Order, loaded: Loaded): void {
     this.#turns.push(loaded);
     this.#clients = clients;
-    this.#commits += clients * each;
+    this.#commits += loaded.commits ?? clients * each;
   }
 
-  close(endedMs: number, { messages, drops }: Traffic): CommitsLine {
+  close(endedMs: number, { messages, drops, elections }: Traffic): CommitsLine {
     // Read first, since sorting the latencies takes memory too.
     const peak = peakBytes();
     const wallMs = this.#turns.reduce((sum, turn) => sum + turn.wallMs, 0);
@@ -160,6 +166,7 @@ class Window {
       processorMs: endedMs - this.#beganMs,
       messages: messages - this.#before.messages,
       ...(drops !== undefined && { drops: drops - (this.#before.drops ?? 0) }),
+      ...(elections !== undefined && { elections: elections - (this.#before.elections ?? 0) }),
       peakBytes: peak,
       latencyUs: LATENCY_SHARES.map(
         (share) => 1_000 * (sorted[Math.floor(share * (sorted.length - 1))] ?? 0),
@@ -170,10 +177,15 @@ class Window {
 
 async function* parentsOrders(): AsyncGenerator<Order | typeof REPORT> {
   for (let line = await turn(); line !== null; line = await turn()) {
-    const [kind, clients, each] = line.split(" ");
+    const [kind, clients, each, forMs = 0] = line.split(" ");
     yield kind === REPORT
       ? REPORT
-      : { isMeasured: kind === "run", clients: Number(clients), each: Number(each) };
+      : {
+          isMeasured: kind === "run",
+          clients: Number(clients),
+          each: Number(each),
+          forMs: Number(forMs),
+        };
   }
 }
 

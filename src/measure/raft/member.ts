@@ -35,7 +35,7 @@ export async function newMember(
 ): Promise<Member> {
   const { idiom, nodes, clients, batching, electionTimeoutMs } = settings;
   const newNode = await newNodeOf(idiom);
-  const ledger = new Ledger(clients);
+  const ledger = new Ledger(clients, settings.loss !== undefined);
   const counted = new CountedTransport(transport);
   const node = newNode({
     id,

@@ -21,7 +21,7 @@ import {
   type Substrate,
 } from "./cluster.ts";
 import { type Allocation, COMMAND_BYTES, commandOf, settled } from "./ledger.ts";
-import { type CommitsLine, followOrders, type LoadAlone, type Order } from "./load.ts";
+import { type CommitsLine, followOrders, type LoadAlone } from "./load.ts";
 
 export type NewCluster = (settings: ClusterSettings) => Cluster;
 
@@ -44,6 +44,7 @@ export async function measureAndExit(
       "command-bytes": { type: "string", default: `${COMMAND_BYTES}` },
       allocation: { type: "string", default: "slab" },
       "delay-ms": { type: "string", default: "0" },
+      loss: { type: "string" },
       "election-ms": { type: "string", default: "400" },
       "warm-ms": { type: "string", default: "500" },
       "run-ms": { type: "string", default: "1000" },
@@ -60,6 +61,7 @@ export async function measureAndExit(
     commandBytes: Number(values["command-bytes"]),
     allocation: values.allocation as Allocation,
     delayMs: Number(values["delay-ms"]),
+    ...(values.loss !== undefined && { loss: Number(values.loss) }),
     electionTimeoutMs: Number(values["election-ms"]),
     seed: Number(values.seed),
     folder: join(values.folder, `raft-${process.pid}`),
@@ -88,9 +90,10 @@ async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<Commi
   await cluster.start();
   await awaitLeader(cluster);
   let proposed = 0;
-  const load = (order: Order): ReturnType<Cluster["load"]> => {
-    proposed += order.clients * order.each;
-    return cluster.load(order);
+  const load: Cluster["load"] = async (order) => {
+    const loaded = await cluster.load(order);
+    proposed += loaded.commits ?? order.clients * order.each;
+    return loaded;
   };
   const lines = await followOrders({ load, traffic: () => cluster.traffic() }, alone);
   // Encoding the messages takes time, so they are weighed afterwards.

@@ -17,6 +17,8 @@ export interface Question {
   readonly collectors: "default" | "tuned";
   /** The time that a message takes. */
   readonly delayMs: number;
+  /** The probability that a message is lost. If set, even to 0, leader changes are measured too (faulty.ts). */
+  readonly loss?: number;
   /** One process for the whole cluster, or one for each node. */
   readonly where: "one process" | "processes";
 }
@@ -48,8 +50,8 @@ export interface Topic {
 }
 
 /** True if a cluster waits for a disk or a network, and so is measured by wall time. */
-export function waits({ storage, delayMs }: Question): boolean {
-  return storage === "disk" || delayMs > 0;
+export function waits({ storage, delayMs, loss = 0 }: Question): boolean {
+  return storage === "disk" || delayMs > 0 || loss > 0;
 }
 
 export function throughput(

@@ -2,7 +2,8 @@
  * The orders for a group of clusters: a warm-up, and then the measured slices of each load.
  *
  * Invariant: in each turn all clusters commit the same number of commands, so they are equally warm, and take their
- * snapshots in the same turns. Only a program with a `share` below 1 gets fewer.
+ * snapshots in the same turns. Only a program with a `share` below 1 gets fewer, and a continuous turn has equal time
+ * instead.
  */
 
 import type { Script } from "../processes/group.ts";
@@ -17,6 +18,8 @@ export interface Pace {
   /** The warm-up of each load, on average. */
   readonly warmMs: number;
   readonly runMs: number;
+  /** Set to measure each load in one turn. Between short turns, a cluster would recover from lost messages for free. */
+  readonly isContinuous?: true;
 }
 
 /** The place of a cluster in its group. */
@@ -57,13 +60,16 @@ export function* slicesOf(parts: readonly Part[], loads: readonly number[], pace
   for (const clients of loads) {
     // Collections and snapshots come at fixed points of a run. A window of its own for each group averages them out.
     const each = yield* warmUp(parts, clients, pace.warmMs * (0.5 + Math.random()));
-    yield* measure(
-      parts,
-      { isMeasured: true, clients, each },
-      pace.runMs * (clients === 1 ? ONE_CLIENT_SHARE : 1),
-    );
+    if (pace.isContinuous)
+      yield parts.map(() => lineOf({ isMeasured: true, clients, each: 1, forMs: pace.runMs }));
+    else yield* measure(parts, { isMeasured: true, clients, each }, runMsOf(pace, clients));
     yield parts.map(() => REPORT);
   }
+}
+
+/** Returns the time for which a load is measured. */
+export function runMsOf({ runMs, isContinuous }: Pace, clients: number): number {
+  return clients === 1 && !isContinuous ? runMs * ONE_CLIENT_SHARE : runMs;
 }
 
 type Phase<Result> = Generator<readonly (string | null)[], Result, readonly number[]>;

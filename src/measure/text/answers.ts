@@ -1,7 +1,16 @@
 /** The answers to the questions of a measured row. */
 
 import type { Answer, AnsweredRow, AnsweredSuite, SummedSubject } from "../results.ts";
-import { median, ratioOf, ratioOfRuns, typical, verdictOf } from "../statistics.ts";
+import {
+  median,
+  type Ratio,
+  ratioOf,
+  ratioOfRuns,
+  typical,
+  unpairedRatioOf,
+  verdictOf,
+  verdictOnChange,
+} from "../statistics.ts";
 import type { Pair, Row, Subject } from "../suite.ts";
 import { BYTES, differencesInWork } from "../work.ts";
 import { answerInWords, differenceInWords, shortTitle } from "./words.ts";
@@ -60,16 +69,26 @@ function answerOf(row: Row, pair: Pair): Answer | undefined {
     const words = `not compared with ${shortTitle(other)}: ${differences.map(differenceInWords).join(", ")}`;
     return { ...pair, verdict: "different work", words };
   }
-  const samples = [one.outcome.samples, other.outcome.samples] as const;
-  const ratio =
-    row.roundsOfRuns === undefined
-      ? ratioOf(...samples, row.better)
-      : ratioOfRuns(...samples, row.better, row.roundsOfRuns);
+  const ratio = ratioFor(row, pair, one.outcome.samples, other.outcome.samples);
   if (ratio === undefined) return undefined;
   // Two implementations differ in their encodings anyway.
   const beside = differences
     .filter(({ what, one, other }) => what !== BYTES && one !== undefined && other !== undefined)
     .map((difference) => `, with ${differenceInWords(difference)}`);
-  const words = answerInWords(row, other, ratio) + beside.join("");
-  return { ...pair, verdict: verdictOf(ratio), ratio, words };
+  const verdict = pair.baseline === undefined ? verdictOf(ratio) : verdictOnChange(ratio);
+  const words = answerInWords(row, other, ratio, verdict) + beside.join("");
+  return { ...pair, verdict, ratio, words };
+}
+
+function ratioFor(
+  { better, roundsOfRuns }: Row,
+  { baseline }: Pair,
+  one: readonly number[],
+  other: readonly number[],
+): Ratio | undefined {
+  if (baseline === "saved") return unpairedRatioOf(one, other, better, 99);
+  if (baseline === "interleaved") return ratioOf(one, other, better, 99);
+  return roundsOfRuns === undefined
+    ? ratioOf(one, other, better)
+    : ratioOfRuns(one, other, better, roundsOfRuns);
 }

@@ -15,13 +15,19 @@ const NOT_PINNED =
 
 /** Returns none for an idle machine that can pin a process. */
 export function machineNotices({ canPin }: Machine, rows: readonly Row[]): readonly string[] {
-  const measured = rows.flatMap(({ subjects }) =>
-    subjects.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
-  );
+  const measured = measuredIn(rows);
   if (measured.length === 0) return [];
-  const sign = sharingInWords(measured) ?? driftInWords(measured);
+  // Lost messages make rounds differ on an idle machine too.
+  const steady = measuredIn(rows.filter(({ parameters }) => !parameters?.loss));
+  const sign = sharingInWords(measured) ?? driftInWords(steady);
   const busy = `The machine was busy during the run: ${sign}. A quiet machine answers more questions.`;
   return [...(canPin ? [] : [NOT_PINNED]), ...(sign === null ? [] : [busy])];
+}
+
+function measuredIn(rows: readonly Row[]): readonly Measured[] {
+  return rows.flatMap(({ subjects }) =>
+    subjects.flatMap(({ outcome }) => (outcome.kind === "measured" ? outcome : [])),
+  );
 }
 
 function sharingInWords(measured: readonly Measured[]): string | null {
