@@ -54,7 +54,9 @@ export function guidePages(root: string, links: Links): Page[] {
     .filter((path) => path.endsWith(".md") && path !== "docs/paper.md") // the paper has a page of its own
     .map((path) => guideOf(path, readText(join(root, path))))
     .sort((a, b) => placeOf(a) - placeOf(b));
-  const programs = tutorialPrograms((path) => readText(join(root, path)));
+  const programs = tutorialPrograms(
+    (path) => guides.find((guide) => guide.path === path)?.text ?? "",
+  );
   return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, links, programs))];
 }
 

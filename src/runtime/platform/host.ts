@@ -62,6 +62,14 @@ export function realTimer<Name extends TimerName>(name: Name): (typeof globalThi
   return unfaked(timers as typeof globalThis, name);
 }
 
+const STARTERS = ["setTimeout", "setInterval", "setImmediate"] as const;
+const realStarters = /* @__PURE__ */ STARTERS.map(realTimer);
+
+/** Reports whether a test has replaced a function of node:timers. */
+export function hasFakeTimers(): boolean {
+  return STARTERS.some((name, i) => timers[name] !== realStarters[i]);
+}
+
 /** Returns the numbers of the system's signals by their names, if the platform has signals. */
 export function signalNumbers(): object | undefined {
   return attempt(() => node?.getBuiltinModule("node:os").constants.signals);

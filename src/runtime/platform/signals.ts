@@ -7,12 +7,18 @@
  */
 
 import { onSignal } from "./event-loop.ts";
-import { attempt, type NodeProcess, node, realTimer, signalNumbers, syncImports } from "./host.ts";
+import {
+  attempt,
+  hasFakeTimers,
+  type NodeProcess,
+  node,
+  realTimer,
+  signalNumbers,
+  syncImports,
+} from "./host.ts";
 
 const setTimeout = /* @__PURE__ */ realTimer("setTimeout");
 const clearTimeout = /* @__PURE__ */ realTimer("clearTimeout");
-const TIMERS = ["setTimeout", "setInterval", "setImmediate"] as const;
-const realTimers = /* @__PURE__ */ TIMERS.map(realTimer);
 
 /**
  * A terminal or a service manager sends these to a whole process group. A launcher in that group, such as npm, tsx or
@@ -62,8 +68,7 @@ function watchKill(process: NodeProcess): () => void {
   const install = (replacement: NodeProcess["kill"]) => {
     process.kill = replacement;
     // For a program that imports `kill` by name. Node can only update all imports, which would copy fake timers too.
-    const timers = process.getBuiltinModule("node:timers");
-    if (TIMERS.every((name, i) => timers[name] === realTimers[i])) syncImports();
+    if (!hasFakeTimers()) syncImports();
   };
   install(watched);
   return () => {
