@@ -58,8 +58,10 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   await copyFile(join(root, "site/style/icon.svg"), join(assets, "icon.svg"));
   await writeFile(join(assets, "style.css"), await styleSheet(root));
   await writeFile(join(assets, "clusters.js"), await clustersScript(root, source));
-  const copying = await bundle(root, { entry: "site/examples/copying.ts" });
-  await writeFile(join(assets, "examples.js"), copying);
+  for (const section of ["examples", "guides"]) {
+    const copying = await bundle(root, { entry: `site/${section}/copying.ts` });
+    await writeFile(join(assets, `${section}.js`), copying);
+  }
   const playground = await playgroundScript(root, [
     ...programs,
     ...tutorialPrograms(source),

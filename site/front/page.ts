@@ -23,7 +23,7 @@ export function homePage(source: (path: string) => string, weight: Weight): Page
     kind: "front",
     body: `<div class="hero">
 <h1>Go’s channels and <code>select</code>, in TypeScript.</h1>
-<p class="lead">Plain async functions that communicate over channels, in Node, Bun, Deno and browsers. A deadlock report names what each goroutine waits for, and a failing schedule can be replayed from its seed.</p>
+<p class="lead">Coordinate async functions with backpressure, timeouts and cancellation, in Node, Bun, Deno and browsers. Deadlock reports show where each goroutine is stuck, and race conditions replay from a seed.</p>
 </div>
 <section class="first" aria-label="A first program">
 <div class="tabs code">
@@ -36,23 +36,27 @@ ${tab("go", "Go", source("site/front/first.go"), "go", false)}
 <p class="label">Run it from a clone of the repository</p>
 <pre tabindex="0"><code>npm install
 npx tsx site/front/first.ts</code></pre>
-<p class="note">The package is not on npm yet; the README shows how to pack and install it.</p>
+<p class="note">The package is not on npm yet; <a href="guides/where-it-works.html#installing">pack it from a clone</a> to install it.</p>
 </div>
 </section>
-<nav class="ways" aria-label="Where to go on">
+<nav class="ways" aria-label="Where to go next">
 ${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in ten short programs. You need only async and await.")}
+${way("playground.html", "Playground", "Edit a program in your browser, and see its outcomes under a hundred schedules.")}
 ${way("examples/index.html", "Learn by example", "From a first goroutine to a whole Raft cluster, in TypeScript, Go and Python side by side.")}
 ${way("paper.html", "Go or Python, goroutines or threads?", "One Raft cluster in three languages and both idioms, compared by length, complexity and speed.")}
 ${way("clusters.html", "Watch it work", "Two Raft clusters run in your browser, one with goroutines, one with threads. Kill a leader.")}
 ${way("raft/index.html", "Read the two Rafts", "One proposal through both nodes, and their source files side by side.")}
+${way("guides/raft-exercises.html", "Break a Raft", "Remove a rule, predict what goes wrong, and let the checker find the failure.")}
+${way("guides/benchmarks.html", "Benchmarks", "Results against Go, Python and other libraries, and how to run your own experiments.")}
 ${way("api/index.html", "API", "Every export of the package, by import path, with search.")}
 </nav>
+<a class="picture" href="clusters.html"><img src="guides/clusters.png" width="1462" height="1035" loading="lazy" alt="Two live Raft clusters. One leader waits in a single select, the other in several threads."></a>
 <div class="facts">
 <section>
 <h2>When not to use it</h2>
 <ul>
 <li>You only need to await several tasks together: <code>Promise.all</code> is enough.</li>
-<li>You only need to limit how many run at once: <a href="https://github.com/sindresorhus/p-limit">p-limit</a> is enough.</li>
+<li>You only need to limit how many run concurrently: <a href="https://github.com/sindresorhus/p-limit">p-limit</a> is enough.</li>
 <li>You need to interrupt code that never awaits. Goroutines switch only at an <code>await</code>; run such code in a worker thread.</li>
 </ul>
 </section>
@@ -61,7 +65,7 @@ ${way("api/index.html", "API", "Every export of the package, by import path, wit
 <dl>
 <div><dt>${(weight.gzippedBytes / 1000).toFixed(1)} kB</dt><dd>minified and gzipped, for goroutines, channels and <code>select</code></dd></div>
 <div><dt>${weight.dependencies.length}</dt><dd>${weight.dependencies.length === 1 ? "dependency" : "dependencies"} of the package: ${weight.dependencies.map((name) => `<code>${escapeHtml(name)}</code>`).join(" and ")}, which channels do not load</dd></div>
-<div><dt>Node 20 to 26</dt><dd>and Bun, Deno and Chromium, each tested with the packed package</dd></div>
+<div><dt>Node 20 to 26</dt><dd>Bun, Deno, Chromium, Firefox and WebKit, each tested with the packed package</dd></div>
 </dl>
 </section>
 </div>`,

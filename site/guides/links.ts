@@ -10,6 +10,7 @@ export type Links = (from: string, href: string) => string | undefined;
 const PAGES: readonly (readonly [path: RegExp, page: string])[] = [
   [/^docs\/paper\.md$/, "paper.html"],
   [/^docs\/(?:extras\/)?([\w-]+)\.md$/, "guides/$1.html"],
+  [/^bench\/README\.md$/, "guides/benchmark-method.html"],
   [/^examples(\/README\.md)?$/, "examples/index.html"],
   [/^examples\/(\d\d-[\w-]+)(\/.*)?$/, "examples/$1.html"],
   [/^src\/raft(\/(README\.md|csp|threads))?$/, "raft/index.html"],

@@ -16,6 +16,9 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   python: "python",
 };
 
+/** The only HTML that is not escaped: the start or end of a collapsed section. */
+const COLLAPSIBLE = /^(?:<details>\s*<summary>[^<]*<\/summary>|<\/details>)\s*$/;
+
 /**
  * `resolve` returns the address on the site for a relative link. A link without one becomes plain text. A code block
  * that is one of `programs` gets a link to the playground.
@@ -33,11 +36,7 @@ export function renderMarkdown(
       },
       code({ text, lang = "" }) {
         const id = programs.find(({ source }) => source.trimEnd() === text)?.id;
-        const link =
-          id === undefined
-            ? ""
-            : `<p class="open"><a href="../playground.html#example=${id}">Open in the playground</a></p>\n`;
-        return `<pre tabindex="0"><code>${highlighted(text, LANGUAGES[lang.replace(/ .*/, "")] ?? "text")}</code></pre>\n${link}`;
+        return codeBlock(text, lang.replace(/ .*/, ""), id);
       },
       link({ href, tokens }) {
         const text = this.parser.parseInline(tokens);
@@ -56,8 +55,23 @@ export function renderMarkdown(
         );
         return `<table tabindex="0"${isWordy(cells) ? ' class="stacks"' : ""}><thead><tr>${heads.join("")}</tr></thead><tbody>${body.join("\n")}</tbody></table>\n`;
       },
-      html: ({ text }) => (text.startsWith("<!--") ? "" : escapeHtml(text)),
+      html({ text }) {
+        if (text.startsWith("<!--")) return "";
+        return COLLAPSIBLE.test(text) ? text : escapeHtml(text);
+      },
     },
   });
   return marked.parse(markdown, { async: false });
+}
+
+/** Output is styled apart from code. Programs get a row of actions, to which copying.ts adds its button. */
+function codeBlock(text: string, fence: string, playgroundId: string | undefined): string {
+  const language = LANGUAGES[fence];
+  const code = `<pre tabindex="0"${fence === "text" ? ' class="output"' : ""}><code>${highlighted(text, language ?? "text")}</code></pre>\n`;
+  if (language === undefined || !text.startsWith("import ")) return code;
+  const link =
+    playgroundId === undefined
+      ? ""
+      : `<a href="../playground.html#example=${playgroundId}">Open in the playground</a>`;
+  return `${code}<p class="actions">${link}</p>\n`;
 }

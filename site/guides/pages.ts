@@ -1,4 +1,4 @@
-/** The guides: the documents of `docs` and `docs/extras` as pages of the site. */
+/** The guides: the documents of `docs` and `docs/extras`, and the benchmark method, as pages of the site. */
 
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -31,9 +31,11 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "commands",
   ],
   "Core: the two Rafts": ["raft", "raft-exercises", "raft-paper"],
-  "Core: inside": ["how-it-works", "benchmarks"],
+  "Core: inside": ["how-it-works", "benchmarks", "benchmark-method"],
   Extras: ["store", "store-http", "store-operations", "nats", "code-metrics"],
 };
+
+const BENCHMARK_METHOD = "bench/README.md";
 
 const ORDER = Object.values(GROUPS).flat();
 
@@ -52,6 +54,7 @@ export function guidePages(root: string, links: Links): Page[] {
     .filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))
     .filter((path) => path.endsWith(".md") && path !== "docs/paper.md") // the paper has a page of its own
+    .concat(existsSync(join(root, BENCHMARK_METHOD)) ? BENCHMARK_METHOD : [])
     .map((path) => guideOf(path, readText(join(root, path))))
     .sort((a, b) => placeOf(a) - placeOf(b));
   const programs = tutorialPrograms(
@@ -66,7 +69,7 @@ function placeOf({ name }: Guide): number {
 }
 
 function guideOf(path: string, text: string): Guide {
-  const name = basename(path, ".md");
+  const name = path === BENCHMARK_METHOD ? "benchmark-method" : basename(path, ".md");
   const [heading = "", opening = ""] = text
     .split(/\n{2,}/)
     .map((part) => part.replaceAll("\n", " "));
@@ -112,5 +115,13 @@ function pageOf(
 ): Page {
   const file = `guides/${name}.html`;
   const body = renderMarkdown(text, (href) => links(path, href), programs);
-  return { file, title, description: plain(opening), kind: "guide", body };
+  return {
+    file,
+    title,
+    description: plain(opening),
+    kind: "guide",
+    hasOutline: true,
+    scripts: ["guides.js"],
+    body,
+  };
 }

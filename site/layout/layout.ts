@@ -18,13 +18,15 @@ export interface Page {
   readonly scripts?: readonly string[];
   /** The style and script of a page that must be a single file. */
   readonly inlined?: { readonly style: string; readonly script: string };
+  /** Whether wide screens show its headings in a sidebar. */
+  readonly hasOutline?: boolean;
   /** Classes of `body`. */
   readonly kind?: string;
 }
 
 const SECTIONS = [
   { file: "examples/index.html", title: "Examples" },
-  { file: "paper.html", title: "Goroutines or threads?" },
+  { file: "paper.html", title: "Paper" },
   { file: "clusters.html", title: "Live Raft" },
   { file: "raft/index.html", title: "Raft source" },
   { file: "playground.html", title: "Playground" },
@@ -34,6 +36,8 @@ const SECTIONS = [
 
 /** The URL of the repository, for the navigation. Set it once the project has one. */
 const PUBLIC_ADDRESS: string | undefined = undefined;
+
+const MAX_OUTLINE = 30;
 
 /** Fonts to preload. */
 const FONTS = ["sans", "serif", "code"];
@@ -53,6 +57,7 @@ ${inlined === undefined ? linkedAssets(page) : inlinedAssets(inlined)}
 </head>
 <body class="${kind}">
 ${inlined === undefined ? siteHeader(file) : ""}
+${page.hasOutline ? outlineOf(body) : ""}
 <main id="main-content">
 ${body}
 </main>
@@ -60,6 +65,18 @@ ${inlined === undefined ? "" : `<script>${inlined.script.replaceAll("</script", 
 </body>
 </html>
 `;
+}
+
+/** Links to the sections of a page, and to its subsections if they fit on a screen. */
+function outlineOf(body: string): string {
+  const all = [...body.matchAll(/<h([23]) id="([^"]+)">(.*?)<\/h\1>/g)];
+  const shown = all.length > MAX_OUTLINE ? all.filter(([, level]) => level === "2") : all;
+  if (shown.length < 2) return "";
+  const links = shown.map(
+    ([, level, id, title = ""]) =>
+      `<a class="level-${level}" href="#${id}">${title.replace(/<[^>]*>/g, "")}</a>`,
+  );
+  return `<nav class="outline" aria-label="On this page"><b>On this page</b>${links.join("")}</nav>`;
 }
 
 function up(file: string): string {

@@ -11,6 +11,7 @@ export function paperPage(paper: Document): Page {
     description:
       "One Raft cluster in Go, Python and TypeScript, with goroutines and with threads, compared in length, complexity and speed.",
     kind: "paper live",
+    hasOutline: true,
     scripts: ["clusters.js"],
     body: toHtml(paper),
   };

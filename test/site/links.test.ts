@@ -54,7 +54,8 @@ describe("a link", () => {
     ["src/raft/README.md", "../../docs/one.md#two", "../guides/one.html#two"],
     ["docs/one.md", "../src/raft/README.md", "../raft/index.html"],
     ["docs/one.md", "../examples/27-raft/raft.go", "../examples/27-raft.html"],
-    ["docs/one.md", "../bench/README.md", undefined],
+    ["docs/one.md", "../bench/README.md", "../guides/benchmark-method.html"],
+    ["docs/one.md", "../CONTRIBUTING.md", undefined],
     ["docs/one.md", "extras/store.md#limits", "../guides/store.html#limits"],
     ["docs/extras/store.md", "../one.md", "../guides/one.html"],
   ])("from %s to %s leads to %s", (from, href, address) => {

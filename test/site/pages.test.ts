@@ -171,6 +171,44 @@ describe.runIf(hasBrowser)("the site", () => {
     await page.close();
   });
 
+  it("keeps the header in place between sections, and to two rows on a phone", async () => {
+    const lefts = new Set<number | undefined>();
+    for (const file of ["index.html", "guides/tutorial.html", "examples/04-lock.html"]) {
+      const { page } = await site.open(file, SCREENS[0]);
+      lefts.add((await page.locator("header.site nav a").last().boundingBox())?.x);
+    }
+    expect([...lefts]).toEqual([expect.any(Number)]);
+    const { page } = await site.open("index.html", SCREENS[1]);
+    const tops = await page.$$eval("header.site nav a, header.site .home", (links) =>
+      links.map((link) => link.getBoundingClientRect().top),
+    );
+    expect(Math.max(...tops) - Math.min(...tops)).toBeLessThan(40);
+  });
+
+  it("keeps a guide's outline in view, and copies its programs", async () => {
+    const permissions = ["clipboard-read", "clipboard-write"];
+    const { page } = await site.open("guides/tutorial.html", {
+      ...SCREENS[0],
+      permissions,
+      reducedMotion: "reduce",
+    });
+    await page.getByRole("button", { name: "Copy" }).first().click();
+    await page.getByText("Copied", { exact: true }).waitFor();
+    const copied = await page.evaluate(() => navigator.clipboard.readText());
+    expect(await readFile("docs/tutorial.md", "utf8")).toContain(`\`ts\n${copied}\``);
+    await page.locator(".outline a").nth(5).click();
+    await page.waitForFunction(() => scrollY > 1000);
+    expect((await page.locator(".outline").boundingBox())?.y).toBe(0);
+  });
+
+  it("hides the answer to an exercise until it is opened", async () => {
+    const { page } = await site.open("guides/raft-exercises.html", SCREENS[0]);
+    const answer = page.locator("details p").first();
+    expect(await answer.isVisible()).toBe(false);
+    await page.click("summary");
+    expect(await answer.isVisible()).toBe(true);
+  });
+
   it("has no broken links", async () => {
     const missing: string[] = [];
     const texts = new Map<string, string>();
