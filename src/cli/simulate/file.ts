@@ -19,7 +19,9 @@ export const COMMAND: string = import.meta.url.endsWith(".ts")
 
 export const DEFAULT_SEEDS = 600;
 /** The default search stops early on a slow machine, or for a program that sends many messages. */
-const DEFAULT_BUDGET_MS = 14_000;
+const DEFAULT_BUDGET_MS = 15_000;
+/** A slow start counts against that budget, up to a point. */
+const MAX_STARTUP_MS = 5_000;
 
 const VIRTUAL_TIME = [".ts", ".mts", ".js", ".mjs"];
 const REAL_TIME = [".go", ".py"];
@@ -100,7 +102,8 @@ function findProgram(file: string): string {
 
 function runSeeds(path: string, request: FileRequest, output: Output): Promise<Verdict> {
   const { from = 1, seeds = DEFAULT_SEEDS } = request.range ?? {};
-  const budgetMs = request.range === undefined ? DEFAULT_BUDGET_MS : null;
+  const startupMs = Math.min(performance.now(), MAX_STARTUP_MS);
+  const budgetMs = request.range === undefined ? DEFAULT_BUDGET_MS - startupMs : null;
   const job = { path, from, seeds, budgetMs, transcript: request.transcript && !request.json };
   return checkTypeScript(job, output.interrupted, ({ text, seed, verdict }) => {
     if (text !== undefined) output.out(text);

@@ -41,6 +41,16 @@ const WITHOUT_PIPELINING = {
 
 /** Each mistake with a property that it violates, and its idiom if it applies to only one. */
 export const MISTAKES: readonly (readonly [string, Property, Edits, Idiom?])[] = [
+  [
+    "stale vote requests granted",
+    "Stale term",
+    { [STALE]: `${STALE} if (body.kind !== "RequestVote")` },
+  ],
+  [
+    "later terms ignored in replies",
+    "Stale term",
+    { "if (term > this.#disk.term)": 'if (term > this.#disk.term && body.kind !== "AppendReply")' },
+  ],
   ["Figure 8", "Unsafe commit", FIGURE_8],
   ["Figure 8 with batches of 100", "Unsafe commit", { ...FIGURE_8, ...batch(100) }],
   ["Figure 8 without no-op entries", "Unsafe commit", { ...FIGURE_8, ...WITHOUT_NO_OP }],

@@ -33,14 +33,33 @@ export function explainStall(
   command: string,
   wait: Wait,
 ): Violation {
+  const violation = findMissingStep(history, connected, command, wait);
+  const lateMs = (wait.fromMs + wait.toMs) / 2;
+  const senders = new Set(sentSince(history, lateMs).map(({ from }) => from));
+  const silent = connected.map(({ id }) => id).filter((id) => !senders.has(id));
+  if (silent.length > 0)
+    violation.message += `\nNo messages come from ${nameNodes(silent)} any more, which can also mean a deadlock or an endless loop.`;
+  return violation;
+}
+
+function sentSince({ events }: History, fromMs: number): Message[] {
+  return events.flatMap(({ ms, event }) =>
+    event.kind === "send" && ms >= fromMs ? [event.message] : [],
+  );
+}
+
+function findMissingStep(
+  history: History,
+  connected: readonly NodeState[],
+  command: string,
+  wait: Wait,
+): Violation {
   const { safety, events } = history;
   const isCalm = events.some(({ event }) => event.kind === "calm");
   const elected = safety.leaders.size - wait.leadersBefore;
   if (isCalm && elected >= TOO_MANY_LEADERS) return repeatedElections(safety, wait);
 
-  const sent = events.flatMap(({ ms, event }) =>
-    event.kind === "send" && ms >= wait.fromMs ? [event.message] : [],
-  );
+  const sent = sentSince(history, wait.fromMs);
   const ids = connected.map(({ id }) => id);
   const setting = `For ${during(wait)}, ${nameNodes(ids)} (of ${safety.nodes.length}) could reach each other`;
   const term = Math.max(...connected.map((node) => node.term));
@@ -62,7 +81,7 @@ export function explainStall(
     return new Violation("No commit", text, { index });
   }
   const reason = sameEntry(behind.log[index], safety.committed.get(index)?.entry)
-    ? "has the entry but never applied it. Check how it learns the leader's commit index."
+    ? "never applied it, despite having it in its log. Check how it learns the leader's commit index."
     : "never stored it. Check how the leader retries after a lost or refused AppendEntries.";
   const text = `${setting}. Entry ${index} is committed, but node ${behind.id} ${reason}`;
   return new Violation("Node never catches up", text, { nodes: [behind.id], index });

@@ -150,6 +150,10 @@ export class Safety {
   #checkVote({ id, votes }: NodeState, term: number, candidate: number): void {
     const first = votes.get(term) ?? candidate;
     votes.set(term, first);
+    if (this.node(candidate).votes.get(term) !== candidate) {
+      const text = `Node ${id} voted for node ${candidate} in term ${term}, in which node ${candidate} has not asked for votes.`;
+      throw new Violation("Stale term", text, { nodes: [id], term });
+    }
     if (first === candidate) return;
     const name = (other: number) => (other === id ? "itself" : `node ${other}`);
     const text = `In term ${term}, node ${id} voted for ${name(first)} and then for ${name(candidate)}.`;

@@ -18,6 +18,10 @@ export const PROPERTIES = {
     section: "§5.1",
     rule: "A node's term never decreases, even if it restarts.",
   },
+  "Stale term": {
+    section: "§5.1",
+    rule: "A node must refuse requests from earlier terms, and step down when it sees a later one.",
+  },
   "Leader Append-Only": {
     section: "§5.3",
     rule: "A leader may only add to its own log, never change or shorten it.",

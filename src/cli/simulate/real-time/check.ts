@@ -92,9 +92,7 @@ export class DriverLog {
       return new Violation("Endless loop", `The program stopped making progress. ${advice}`);
     const connected = this.history.safety.nodes.filter(({ id }) => !this.#cutOff.includes(id));
     const wait: Wait = { ...this.#start, toMs };
-    const violation = explainStall(this.history, connected, step.command, wait);
-    violation.message += "\nAn endless loop or a deadlock inside a node can also cause this.";
-    return violation;
+    return explainStall(this.history, connected, step.command, wait);
   }
 }
 

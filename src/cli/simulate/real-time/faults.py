@@ -4,7 +4,6 @@ The arguments are the program and the folder of the original raft.py, which a co
 
 from __future__ import annotations
 
-import dataclasses
 import json
 import os
 import sys
@@ -66,7 +65,8 @@ def load(path: Path, examples: str) -> Any:
 
 
 def describe(message: Any) -> dict[str, object]:
-    body = {field.name: getattr(message.body, field.name) for field in dataclasses.fields(message.body)}
+    names = getattr(message.body, "__match_args__", None) or vars(message.body)
+    body = {name: getattr(message.body, name) for name in names}
     # Only the length of a list is shown.
     body = {name: [0] * len(value) if isinstance(value, list) else value for name, value in body.items()}
     body["kind"] = type(message.body).__name__

@@ -65,5 +65,10 @@ export function explainCrash(path: string, { cause, stderr }: Exit): Violation {
     if (line.includes(name)) return `  ${name}${Number.parseInt(line.split(name)[1] ?? "", 10)}`;
     return /^(?:Previous )?(?:read|write)(?= at )|^Goroutine .* created at/i.exec(line)?.[0] ?? [];
   });
-  return new Violation("Exception", [lines[start], ...details.slice(0, SHOWN_LINES)].join("\n"));
+  // Keeps the top three frames of each stack.
+  const isFrame = (line = "") => line.startsWith(" ");
+  const tops = details.filter(
+    (_, at) => ![0, 1, 2, 3].every((back) => isFrame(details[at - back])),
+  );
+  return new Violation("Exception", [lines[start], ...tops.slice(0, SHOWN_LINES)].join("\n"));
 }

@@ -212,13 +212,14 @@ export function selectSteps(steps: readonly Step[], { nodes = [], index, term }:
   const isAboutVotes = index === undefined && term !== undefined;
   // From most to least important.
   const ranked = [
-    ...latest(1, (step) => step.node === culprit && step.kind !== "receive"),
+    ...latest(1, (step) => step.node === culprit && step.kind !== "receive" && step.kind !== "log"),
     ...latest(
       isAboutVotes ? 2 : 1,
       ({ kind, node }) => kind === "receive" && node === (culprit ?? node),
     ),
     ...latest(3, (step) => (touches(step) || inElection(step)) && isInvolved(step)),
     ...steps.filter((step) => step.kind === "apply" && touches(step)).slice(0, 1),
+    ...latest(2, (step) => step.kind === "vote" && inElection(step)),
     ...latest(isAboutVotes ? 1 : 3, ({ kind }) => kind === "lead"),
     ...latest(1, (step) => step.kind === "start" && isInvolved(step)),
     ...latest(2, ({ kind }) => kind === "network"),

@@ -5,7 +5,7 @@
  * Invariant: every line keeps its number, so stack traces need no source map.
  */
 
-import { type Token, tokenize, transform } from "./sucrase.ts";
+import { type Token, toCommonJs, tokenize } from "./sucrase.ts";
 
 /** The name under which compiled code expects its `Helpers`. */
 export const HELPERS = "__simulate";
@@ -65,10 +65,8 @@ interface Bracket {
 
 /** @throws {SyntaxError} with the position in `loc`. */
 export function compile(source: string): string {
-  const convert = (text: string) =>
-    transform(text, { transforms: ["typescript", "imports"], disableESTransforms: true }).code;
-  convert(source); // reports syntax errors at their original columns
-  return convert(new Rewriter(source).rewrite()).replace(/^#!/, "//");
+  toCommonJs(source); // reports syntax errors at their original columns
+  return toCommonJs(new Rewriter(source).rewrite()).replace(/^#!/, "//");
 }
 
 class Rewriter {

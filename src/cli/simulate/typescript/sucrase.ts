@@ -1,17 +1,22 @@
 /**
  * The parts of Sucrase that compile a reader's TypeScript, which Node 20 cannot do. The build bundles Sucrase into this
- * file, so it is not a dependency of the package.
+ * file, so it is not a dependency of the package. Do not re-export from Sucrase: Rollup would bypass this file.
  */
 
+import { transform } from "sucrase";
 // @ts-expect-error: Sucrase keeps the declarations of its parser in a separate folder.
 import * as parser from "sucrase/dist/parser/index.js";
 // @ts-expect-error: as above.
 import * as types from "sucrase/dist/parser/tokenizer/types.js";
 
-export { transform } from "sucrase";
-
 const { parse } = parser as typeof import("sucrase/dist/types/parser/index.js");
 const { formatTokenType } = types as typeof import("sucrase/dist/types/parser/tokenizer/types.js");
+
+/** Removes the types and converts the imports and exports, keeping every line in place. */
+export function toCommonJs(source: string): string {
+  return transform(source, { transforms: ["typescript", "imports"], disableESTransforms: true })
+    .code;
+}
 
 export interface Token {
   /** The keyword or punctuation itself, or a class such as "name" or "string". */

@@ -11,6 +11,7 @@ import type { Safety } from "../checker/safety.ts";
 import { Violation } from "../checker/violation.ts";
 import { type Cluster, checkMessage, newCluster, propose, readDisk } from "./contract.ts";
 import { Network } from "./network.ts";
+import { StepDownCheck } from "./step-down.ts";
 
 /** Allows for delays in a program that are unrelated to its election timeout, such as a client's retries. */
 export const GRACE_MS = 5_000;
@@ -38,6 +39,7 @@ export class Trial {
   triggers: Triggers = {};
   readonly #cluster: Cluster;
   readonly #recorder: Recorder;
+  readonly #stepDown: StepDownCheck;
   readonly #restarting = new Set<number>();
   #commands = 0;
 
@@ -47,8 +49,10 @@ export class Trial {
     this.safety = this.history.safety;
     this.ids = [...this.safety.nodes.keys()];
     this.timeoutMs = timeoutMs;
+    this.#stepDown = new StepDownCheck(this.safety, timeoutMs);
     this.network = new Network(timeoutMs, (message, sentMs) => {
       if (this.safety.node(message.to).isUp) recorder.record({ kind: "deliver", message, sentMs });
+      this.#stepDown.delivered(message);
       this.#cluster.deliver(message);
     });
     this.#cluster = newCluster(exports, this.ids.length, (id, index, command) =>
@@ -151,6 +155,7 @@ export class Trial {
     const isElected = body.kind === "AppendEntries" && !this.safety.leaders.has(term);
     const isCampaign = body.kind === "RequestVote" && !this.safety.node(from).votes.has(term);
     this.#report(from, { kind: "send", message });
+    this.#stepDown.sent(message);
     if (isElected) this.triggers.elected?.(from, term);
     if (isCampaign) this.triggers.campaigned?.(from, term);
     if (body.kind === "VoteReply" && body.granted) this.triggers.voted?.(from);
