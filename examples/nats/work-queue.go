@@ -1,4 +1,4 @@
-// Handles the jobs of a queue that goroutine-kit's NatsQueue has created, with
+// Processes jobs from a queue created by goroutine-kit's NatsQueue, using
 // the Go client (github.com/nats-io/nats.go), until you press Ctrl-C.
 package main
 

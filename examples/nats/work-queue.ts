@@ -1,4 +1,4 @@
-// Handles the jobs of the queue "jobs" until you press Ctrl-C.
+// Processes the "jobs" queue until you press Ctrl-C.
 
 import { connect } from "@nats-io/transport-node";
 import { chan, main, recv, select } from "goroutine-kit";

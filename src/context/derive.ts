@@ -367,12 +367,12 @@ export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopF
  * Go's `signal.NotifyContext`: returns a context that ends with `Canceled` when the process receives one of `signals`,
  * when `stop` is called, or when `parent` ends. After a signal, `cause(ctx)` is a SignalError that names it.
  *
- * The signals do not end the process until `stop` is called. Call it as soon as the shutdown begins, so that a second
- * Ctrl-C does. Launchers such as npm forward a copy of SIGINT, SIGTERM and SIGHUP, so for half a second after one of
- * these, the same signal from another process does not end this one even then. One that the program sends itself with
- * `process.kill` does. Browsers and worker threads receive no signals.
+ * The signals are intercepted until `stop` is called. Call it as soon as shutdown begins, so that a second Ctrl-C kills
+ * the process. Launchers such as npm can deliver SIGINT, SIGTERM or SIGHUP twice, so a duplicate from another process is
+ * ignored for half a second, even after `stop`. A signal that the program sends itself with `process.kill` is not
+ * ignored. Browsers and worker threads receive no signals.
  *
- * If the shutdown blocks the thread within that half second, later signals are ignored too, until it waits again.
+ * If shutdown code blocks the event loop during that half second, signals stay ignored until the loop runs again.
  *
  * @param signals their names; `"SIGINT"` and `"SIGTERM"` by default.
  * @throws {RangeError} if a name is not that of a signal which a process can catch.

@@ -204,12 +204,12 @@ const joined = new WeakMap<AbortSignal, WeakMap<Context, Context>>();
  * `DeadlineExceeded` if the signal was made by `AbortSignal.timeout()` or belongs to a context that ended so, and
  * `Canceled` otherwise. `cause(ctx)` is the signal's reason.
  *
- * It needs no cancelling: a long-lived parent keeps it only while something waits for it or listens to its signal, or
- * after it was sent to a worker thread. Outside Node, a signal made by `AbortSignal.any` does not count as a listener, so
- * keep the context or `signal` while you use one.
+ * You don't need to cancel this context. A long-lived parent retains it only while it has waiters or signal listeners,
+ * or once it has been sent to a worker thread. Outside Node, a signal derived with `AbortSignal.any` does not count as a
+ * listener, so hold a reference to the context or to `signal` while the derived signal is in use.
  *
  * @param parent `background()` by default.
- * @throws {NotAContextError} if `signal` is no AbortSignal, or `parent` no context.
+ * @throws {NotAContextError} if `signal` is not an AbortSignal, or `parent` is not a context.
  */
 export function contextFromSignal(signal: AbortSignal, parent?: Context | Cancel): Context {
   if (arguments.length > 2) warnOfExtra("contextFromSignal", arguments[2]);

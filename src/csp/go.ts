@@ -51,9 +51,9 @@ export interface RemoteFunction {
  * value is discarded. An error that escapes it is an uncaught exception that names the goroutine. A function
  * made by `parallel` of `goroutine-kit/parallel` runs on a worker thread.
  *
- * Goroutines that are started together begin before any timer or I/O callback, if at most 64 goroutines are ready; or up
- * to 1,024, if they take under 10 ms in all. Goroutines that they start in turn get about 10 ms more, and then timers and
- * I/O run.
+ * Goroutines started together all begin before any timer or I/O callback, provided that at most 64 are ready. The limit
+ * rises to 1,024 if they run for less than 10 ms in total. Any goroutines that they start get about 10 ms more before
+ * timers and I/O run.
  *
  * @throws {NotAFunctionError} if `fn` is not a function.
  * @throws {CannotCrossError} if `fn` runs on a worker thread and an argument cannot be sent to one.

@@ -37,8 +37,8 @@ type Nil = null | undefined;
  * A receive from `ch`, as a select case or for a generator goroutine: `const v = yield* recv(ch)`. The result
  * is undefined once the channel is closed and drained.
  *
- * @param cancel ends the wait of a generator: its reason is thrown, and no value was taken. A select warns of
- * it, and has a `cancel` of its own.
+ * @param cancel cancels a generator's wait, which throws the reason without receiving a value. In a select case it
+ * only causes a warning; pass it to `select` instead.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
  *
  * @example
@@ -84,8 +84,8 @@ function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
 /**
  * A send of `value` to `ch`, as a select case or for a generator goroutine: `yield* send(ch, v)`.
  *
- * @param cancel ends the wait of a generator: its reason is thrown, and nothing was sent. A select warns of it,
- * and has a `cancel` of its own.
+ * @param cancel cancels a generator's wait, which throws the reason without sending a value. In a select case it
+ * only causes a warning; pass it to `select` instead.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
  * @throws {SendOnClosedError} if the channel is closed when the send is performed or selected.
  *

@@ -142,7 +142,7 @@ export class RateLimiter {
    *
    * @param cancel ends the wait: the promise rejects with the signal's reason, and the events are returned to the
    * limiter, unless `reserve` has been called since, whose time is fixed.
-   * @throws {BurstError} (like all, as a rejection) if `n` is more than `burst`.
+   * @throws {BurstError} (as a rejection) if `n` is more than `burst`.
    * @throws {RateDeadlineError} at once, if `cancel` is a context whose deadline comes before the events are allowed.
    * Not at a rate of 0, since the pause may end in time.
    * @throws {EventsError} if `n` is not a whole number from 0.

@@ -181,8 +181,8 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
    *
    * @param cancel ends the wait: the promise rejects with its reason. The group keeps running; only another
    *   call of `wait` throws its error.
-   * @throws (as a rejection) the first error in the group, if any. If that only says that the context had ended, a later
-   *   error of another kind takes its place.
+   * @throws (as a rejection) the group's first error, if any. A real failure takes precedence over an earlier error that
+   *   only reports the context's cancellation.
    */
   wait(cancel?: Cancel): Promise<R> {
     return this.#members.wait(cancel).then(() => this.#finish());

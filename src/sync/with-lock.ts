@@ -60,8 +60,8 @@ interface LockOrSemaphore {
  *
  * @param locker a Mutex, an RWMutex (for writing), its `rLocker()`, a Semaphore, or one of these shared between threads.
  * @param fn async, a generator function or a plain one.
- * @param options or a context or a signal, which ends the wait: the promise rejects with its reason.
- * @throws {NotALockerError} (like all, as a rejection) if `locker` is none of these.
+ * @param options an options object, a context or a signal. If the wait is cancelled, the promise rejects with the reason.
+ * @throws {NotALockerError} (as a rejection) if `locker` is none of these.
  * @throws {NotAFunctionError} if `fn` is not a function.
  */
 export async function withLock<T>(

@@ -70,7 +70,7 @@ const DEFAULT_MAX_SCHEDULES = 100_000;
  * It does not vary the results of `external`. Without `stepMs` it assumes that code takes no time, so that no timer
  * falls due while a goroutine can run.
  *
- * @throws {ScheduleError} (like all, as a rejection) for the first schedule that fails; its `cause` is what
+ * @throws {ScheduleError} (as a rejection) for the first schedule that fails; its `cause` is what
  * `simulate` throws. {NotRepeatableError} if the program runs differently under the same choices;
  * {ConcurrentSimulationError}, {ProgramError} and {OptionError} as `simulate`; the reason of the option `signal`.
  */

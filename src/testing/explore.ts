@@ -78,7 +78,7 @@ const STEPS_PER_RUN = 20;
  * This check sees only the `setTimeout` and `setInterval` of the exploration's own runs. If other code has started the
  * package's timer before, reset the package, or explore in a file of its own.
  *
- * @throws {ExploreError} (like all, as a rejection) for the first seed that fails, with a shrunk schedule; its `cause`
+ * @throws {ExploreError} (as a rejection) for the first seed that fails, with a shrunk schedule; its `cause`
  * is what `simulate` throws for that seed. {NotRepeatableError} if a run depends on earlier ones; {SeedsError} if `seeds` is
  * not valid; {SeedError} when it comes to an invalid seed; {ConcurrentSimulationError}, {ProgramError} and
  * {OptionError} as `simulate`; the reason of the option `signal`.

@@ -44,7 +44,7 @@ import { following, parseSwitches, seeded } from "./switches.ts";
  * that has nothing to wait for but 10,000 unreferenced timers in a row counts as a deadlock.
  *
  * @param seed a whole number from 0 to 4,294,967,295, or a seed that `explore` has named.
- * @throws {DeadlockError} (like all, as a rejection) if all goroutines wait and no timer is left; {PanicError} if an
+ * @throws {DeadlockError} (as a rejection) if all goroutines wait and no timer is left; {PanicError} if an
  * error escapes `fn` or another goroutine, with that error as its `cause`; {StepLimitError} or {TimeLimitError} if a
  * limit is exceeded; {LeakError} if goroutines are left and the option `leaks` is `"fail"`;
  * {UnhandledRejectionError} if a rejection has no handler in time; {RealIOError} if time would pass during real I/O;

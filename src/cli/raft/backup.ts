@@ -24,16 +24,16 @@ import { withoutCredentials } from "./secrets.ts";
 const HELP = `usage: goroutine-kit raft backup --output FILE --from URL [--tls-ca FILE] [--token-file FILE]
        goroutine-kit raft backup --output FILE --data DIR
 
-Writes the keys, values and sessions of a cluster to a file, from which \`goroutine-kit raft restore\` creates a new
-cluster.
+Saves a cluster's keys, values and sessions to a file. Use \`goroutine-kit raft restore\` to create a new cluster
+from it.
 
   --output FILE      the file to write; an existing one is replaced only when the backup is complete. A
-                     symbolic link is followed; a pipe, a device or a file of a node is refused
-  --from URL         the HTTP address of a running node; the backup has every write acknowledged before
-  --data DIR         the data directory of a stopped node, for a cluster that has lost its majority. It may lack writes
-                     that were acknowledged, and contain writes that were not
-  --tls-ca FILE      the certificate authority of the node
-  --token-file FILE  the token of the cluster; or set RAFT_TOKEN
+                     symbolic link is followed; a pipe, a device or a node's data file is rejected
+  --from URL         the HTTP address of a running node; the backup includes every write acknowledged so far
+  --data DIR         the data directory of a stopped node, for a cluster that has lost its majority. The backup may
+                     miss acknowledged writes and include unacknowledged ones
+  --tls-ca FILE      the certificate authority that signed the node's certificate
+  --token-file FILE  the cluster's token; or set RAFT_TOKEN
   --help             print this text
 `;
 

@@ -17,13 +17,13 @@ import { type Environment, peersOf, required, runRaftCommand } from "./options.t
 
 const HELP = `usage: goroutine-kit raft restore --backup FILE --id N --data DIR --peers N=HOST:PORT,...
 
-Creates the data directory of one node from a backup, for a new cluster. Run it for each node, with the same file
+Restores a backup into one node's data directory, to start a new cluster. Run it for each node, with the same file
 and the same --peers, then start all nodes with \`goroutine-kit raft serve\`.
 
   --backup FILE           a file written by \`goroutine-kit raft backup\`
-  --id N                  the number of the node
-  --data DIR              the data directory of the node; must not contain a log yet
-  --peers 1=HOST:PORT,..  the addresses of all nodes of the new cluster
+  --id N                  the node's numeric id
+  --data DIR              the node's data directory; must not contain a log yet
+  --peers 1=HOST:PORT,..  the addresses of all nodes in the new cluster
   --help                  print this text
 `;
 
@@ -55,7 +55,7 @@ export function restore(
     const file = createReadStream(required("backup", values.backup), { highWaterMark: 4 << 20 });
     const store = new KvStore();
     const { nonce, version } = await decodeBackup(file, (state) => store.restoreFrom(state));
-    // The same for all nodes of the new cluster, and different from any other cluster's.
+    // The same for all nodes in the new cluster, and different from any other cluster's.
     const clusterId = createHash("sha256")
       .update(`${nonce} ${nodes.join()}`)
       .digest("hex")

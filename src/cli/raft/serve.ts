@@ -29,30 +29,30 @@ import {
 
 const HELP = `usage: goroutine-kit raft serve --id N --data DIR --peers N=HOST:PORT,... [options]
 
-Runs one node of a replicated key-value store. A write is acknowledged once it is on the disks of a majority.
+Runs one node of a replicated key-value store. A write is acknowledged once a majority of nodes have it on disk.
 
-  --id N                  the number of this node
+  --id N                  this node's numeric id
   --data DIR              the directory for its log and snapshots; created if it does not exist
   --peers 1=HOST:PORT,..  the addresses of all nodes, including this one; the default host is 127.0.0.1
   --listen HOST:PORT      the address to listen on, if it differs from the one in --peers
   --http HOST:PORT        serve HTTP on this address: /kv/KEY, /watch, /status, /ready, /metrics, and a page at /
-  --join                  wait to be added to an existing cluster, by PUT /members/N on one of its nodes
+  --join                  wait to be added to an existing cluster with PUT /members/N on one of its nodes
   --cluster NAME          refuse nodes and clients of any other cluster (default goroutine-kit)
 
 A node that listens only on this machine's loopback address needs no credentials. Otherwise all three TLS files and
 a token are required:
 
-  --tls-cert FILE         the certificate of this node (PEM)
+  --tls-cert FILE         this node's certificate (PEM)
   --tls-key FILE          its private key
-  --tls-ca FILE           the certificate authority of all nodes; others are refused
+  --tls-ca FILE           the certificate authority that must have signed every node's certificate
   --token-file FILE       the token that clients must present; or set RAFT_TOKEN
-  --insecure              run without them on a trusted network
+  --insecure              run without TLS or a token on a trusted network
   --http-names NAME,..    host names that browsers use for this node, if there is no token
 
-  --quota-mb N            the maximum total size of keys and values, in MB or such as 2GB (default 1024)
-  --election-timeout-ms N the time without a leader before an election, in milliseconds or such as 1.5s (default 1000)
+  --quota-mb N            the maximum total size of keys and values, in MB or with a unit, such as 2GB (default 1024)
+  --election-timeout-ms N the election timeout, in milliseconds or with a unit, such as 1.5s (default 1000)
   --heartbeat-ms N        the interval between a leader's heartbeats, in the same units (default 100)
-  --snapshot-every N      the number of log entries between two snapshots (default 100000); 128 MiB also start one
+  --snapshot-every N      take a snapshot every N log entries (default 100000) or 128 MiB, whichever comes first
   --twin csp|threads      the implementation to run (default csp)
   --help                  print this text
 
