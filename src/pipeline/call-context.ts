@@ -41,24 +41,24 @@ function keepWhileReachable(result: object, ctx: CancelContext): () => void {
   return () => void calls.delete(ctx);
 }
 
-/** A result with more fields is not searched for streams. It is remembered, since even counting them takes linear time. */
-const MOST_FIELDS = 64;
-const largeResults = new WeakSet<object>();
+/** Large results without a stream. A cached table is returned again and again, and searching it takes linear time. */
+const searched = new WeakSet<object>();
+const LARGE_FIELDS = 64;
 
-/** Returns the values in a small plain object, without calling its getters. */
-function fieldsOf(result: object): unknown[] {
-  if (Object.getPrototypeOf(result) !== Object.prototype || largeResults.has(result)) return [];
+/** Returns the streams and Responses in a plain object, without calling its getters. */
+function streamsIn(result: object): object[] {
+  if (Object.getPrototypeOf(result) !== Object.prototype || searched.has(result)) return [];
   const names = Object.getOwnPropertyNames(result);
-  if (names.length <= MOST_FIELDS)
-    return names.map((name): unknown => Object.getOwnPropertyDescriptor(result, name)?.value);
-  largeResults.add(result);
-  return [];
+  const streams = names
+    .map((name): unknown => Object.getOwnPropertyDescriptor(result, name)?.value)
+    .filter((value) => isAsyncIterable(value) || isResponse(value));
+  if (streams.length === 0 && names.length > LARGE_FIELDS) searched.add(result);
+  return streams as object[];
 }
 
 /** Returns `result`, and its parts that may outlive it: programs often keep only the stream in it, or the body of a Response. */
 function lastingPartsOf(result: object): object[] {
-  const streams = fieldsOf(result).filter((value) => isAsyncIterable(value) || isResponse(value));
-  return [result, ...(streams as object[])].map((part) =>
+  return [result, ...streamsIn(result)].map((part) =>
     isResponse(part) && isObject(part.body) ? part.body : part,
   );
 }

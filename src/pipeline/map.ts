@@ -40,7 +40,7 @@ const OPTIONS = ["limit", "stopOnError", "signal"];
  * A Response that was received can be read even if a later call fails or the loop is left.
  *
  * After success, `ctx` still ends with the context that was given to `map`. That holds while the result is reachable,
- * or a stream or a Response in one of its fields, if it is a plain object with at most 64. Beyond that, it holds for the
+ * or a stream or a Response in one of its fields. Beyond that, it holds for the
  * latest 1,000 finished calls whose signal has a listener, since many clients never remove theirs. Listeners on a worker
  * thread are not seen, nor, outside Node, those of `fetch` and `AbortSignal.any`.
  */

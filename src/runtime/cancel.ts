@@ -40,20 +40,20 @@ interface Resumer extends Interceptor {
 }
 
 /** A parked wait that a signal or a timer can end. It intercepts the wake-up of its waiter, to disarm them. */
-class Interruptible implements Listener {
+class Interruptible implements Listener, WakeUp {
   earlier: Listener | null = null;
   later: Listener | null = null;
   timer: ClockTimer | null = null;
   readonly #waiter: Waiter;
-  readonly #mode: WakeMode;
-  readonly #resume: unknown;
+  readonly mode: WakeMode;
+  resume: unknown;
   readonly #signal: CancelSignal | null;
   readonly #onInterrupt: (() => void) | undefined;
 
   constructor(w: Waiter, signal: CancelSignal | null, onInterrupt: (() => void) | undefined) {
     this.#waiter = w;
-    this.#mode = w.mode;
-    this.#resume = w.resume;
+    this.mode = w.mode;
+    this.resume = w.resume;
     this.#signal = signal;
     this.#onInterrupt = onInterrupt;
     w.mode = INTERCEPTED;
@@ -63,11 +63,11 @@ class Interruptible implements Listener {
   }
 
   woken(w: Waiter | null): WakeUp | undefined {
-    if (w === null) return { mode: this.#mode, resume: this.#resume };
+    if (w === null) return this;
     this.#signal?.remove(this);
     this.timer?.stop();
-    w.resume = this.#resume;
-    w.mode = w.mode === CALL_FAILURE ? waiters.failureOf(this.#mode) : this.#mode;
+    w.resume = this.resume;
+    w.mode = w.mode === CALL_FAILURE ? waiters.failureOf(this.mode) : this.mode;
     ready(w);
     return undefined;
   }
@@ -92,8 +92,8 @@ class Interruptible implements Listener {
     if (queue === null) return false;
     if (interrupts.hasSubscribers) publishInterrupt(w, queue.reason, queue.on.describe(), error);
     queue.remove(w);
-    w.mode = this.#mode;
-    w.resume = this.#resume;
+    w.mode = this.mode;
+    w.resume = this.resume;
     this.#onInterrupt?.();
     return true;
   }

@@ -36,7 +36,6 @@ export function exitWithDeadlock(format: (all: Snapshot) => string, isBlocked: b
 
 /**
  * Calls `report` with this thread's goroutines, before the next macrotask, or immediately if the thread `isBlocked`.
- * They cannot be woken afterwards.
  */
 export function inspectDeadlock(isBlocked: boolean, report: (all: Snapshot) => void): void {
   const live = liveGoroutines();
@@ -55,6 +54,9 @@ export function inspectDeadlock(isBlocked: boolean, report: (all: Snapshot) => v
       goroutine: stacks[i]?.goroutine ?? goroutine,
       wait: { ...wait, stack: wait.stack ?? stacks[i]?.stack },
     }));
+    // V8 cannot follow a promise that has several consumers, so such a wait may belong to any goroutine.
+    if (located.some(({ goroutine, wait }) => goroutine === null && !wait.stack))
+      return asDeadlocked(snapshotOf(live, located, true));
     return { ...snapshotOf(live, located, false), defaultState: "awaiting a promise" };
   };
   // The program's own `beforeExit` listeners come first, since they may cancel goroutines to let them clean up.

@@ -39,7 +39,7 @@ export interface OtherThreads {
   keepAlive(): boolean;
   /**
    * The report sections of the other threads. Blocks until they have answered. If `isDeadlock`, the sections include
-   * stacks, and the goroutines cannot be woken afterwards.
+   * stacks.
    */
   reports(isDeadlock: boolean): readonly string[];
 }

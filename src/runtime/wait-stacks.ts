@@ -2,12 +2,13 @@
  * Finds the goroutine and the stack of each wait after a deadlock, without tracing.
  *
  * V8 builds an async stack trace by following the promises that depend on the running function. Each parked promise is
- * resolved with the promise of a probe that never returns, so the probe's stack trace is that of the wait. One
+ * resolved with the promise of a probe that takes over the wait, so the probe's stack trace is that of the wait. One
  * `Promise.all` over the ends of all goroutines adds a frame whose index identifies the goroutine.
  *
  * Invariants:
- * - No goroutine gets past its wait.
- * - A probed async wait can never be woken, so this is only for a process that is exiting.
+ * - Probing lets no goroutine past its wait.
+ * - A probed wait can still be woken, for example by a clean-up that cancels it. It then resumes a few microtasks late,
+ *   so this is only for a process that is exiting.
  * - No wait is touched unless a trial shows that stack traces have the expected form.
  */
 
@@ -46,7 +47,7 @@ export async function findWaitStacks(
   goroutines: readonly AnyGoroutine[],
   waiters: readonly Waiter[],
 ): Promise<WaitStack[] | null> {
-  const trial = await asyncFrames((probe) => markEnds([probe]));
+  const trial = await asyncFrames((probe) => markEnds([probe]), new Promise(() => {}));
   if (!INDEX_FRAME.test(trial.at(-2) ?? "")) return null;
 
   const folder = withLongStacks(packageFolder);
@@ -80,20 +81,28 @@ async function framesOf(waiter: Waiter): Promise<string[]> {
   while (wakeUp.mode === INTERCEPTED) wakeUp = (wakeUp.resume as Interceptor)(null) as WakeUp;
   const { mode, resume } = wakeUp;
   if (mode >= CALL) return [];
-  if (mode > START) return asyncFrames(resume as Resume);
+  if (mode > START) {
+    const woken = new Promise((resolve) => {
+      wakeUp.resume = resolve;
+    });
+    return asyncFrames(resume as Resume, woken);
+  }
   const { owner } = waiter;
   return owner instanceof Goroutine ? generatorFrames(owner, resume as Generator) : [];
 }
 
-/** Passes a promise that never settles to `follow`, and returns the frames of the functions that then depend on it. */
-function asyncFrames(follow: (probe: Promise<void>) => void): Promise<string[]> {
+/** Passes `follow` a promise that settles as `result` does, and returns the frames of the functions that then depend on it. */
+function asyncFrames(
+  follow: (probe: Promise<unknown>) => void,
+  result: Promise<unknown>,
+): Promise<string[]> {
   return new Promise((found) => {
     const probe = async () => {
       // Resolving one promise with another takes a microtask, which runs between these two.
       await Promise.resolve();
       await Promise.resolve();
       found(currentFrames());
-      await new Promise(() => {});
+      return await result;
     };
     follow(probe());
   });

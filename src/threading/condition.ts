@@ -19,6 +19,7 @@ import {
   type WaitedOn,
   type Waiter,
   WaitQueue,
+  type WakeUp,
 } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
 import { ACQUIRE_RESTORE, type Held, IS_OWNED, type Lockable, RELEASE_SAVE } from "./lockable.ts";
@@ -87,12 +88,12 @@ export class Condition implements WaitedOn {
     }
     if (!owned) return Promise.reject(new RuntimeError("cannot wait on un-acquired lock"));
     const { waiter, promise } = asyncWaiter<boolean>(VALUE);
-    const { resume } = waiter;
+    const wakeUp: WakeUp = { mode: VALUE, resume: waiter.resume };
     waiter.mode = INTERCEPTED;
     const reacquire: Interceptor = (woken) => {
-      if (woken === null) return { mode: VALUE, resume };
+      if (woken === null) return wakeUp;
       waiter.mode = VALUE;
-      waiter.resume = resume;
+      waiter.resume = wakeUp.resume;
       this.#lock[ACQUIRE_RESTORE](waiter, depth);
       return undefined;
     };

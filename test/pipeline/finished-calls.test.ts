@@ -30,7 +30,7 @@ it.each(["retry", "map"])("running calls of %s do not evict a finished call", as
   expect(isHeard).toBe(true);
 });
 
-it("retry lists the fields of a large result once, and reads none", async () => {
+it("retry searches a large result for streams only once", async () => {
   const [parent, cancel] = withCancel(background());
   using _ = cancel;
   const traps = {
@@ -43,5 +43,5 @@ it("retry lists the fields of a large result once, and reads none", async () => 
   );
   for (let n = 0; n < 3; n++) await retry(load, {}, parent);
   expect(traps.ownKeys).toHaveBeenCalledOnce();
-  expect(traps.getOwnPropertyDescriptor).not.toHaveBeenCalled();
+  expect(traps.getOwnPropertyDescriptor).toHaveBeenCalledTimes(100);
 });

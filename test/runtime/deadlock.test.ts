@@ -170,7 +170,7 @@ describe("a deadlock report", () => {
     ["async stacks are turned off", "", "--no-async-stack-traces"],
     ["stacks are not strings", "Error.prepareStackTrace = (_, frames) => frames;"],
     ["the program exits first", `process.on("beforeExit", () => process.exit());`],
-  ])("lists the waits separately if %s", async ([, code, ...flags]) => {
+  ])("lists the waits separately if %s", { tags: "slow-platform" }, async ([, code, ...flags]) => {
     const { stderr, entry } = await deadlock(`${TWO_WAITS}${code}`, flags);
     expect([entry("main"), entry("worker")]).toEqual([["waiting"], ["waiting"]]);
     expect(stderr).toMatch(/callbacks:\n\t\[chan receive .*\n\t\[chan send .*\n\n/);
@@ -181,7 +181,24 @@ describe("a deadlock report", () => {
     expect(stdout).toBe("cleaned up\n");
   });
 
-  it("locates 10,000 goroutines", async () => {
+  it("lets a clean-up cancel or wake a goroutine after the report", async () => {
+    const { stdout } = await deadlock(`
+      const [[ctx, cancel], jobs] = [kit.withCancel(kit.background()), chan()];
+      const exit = process.exit;
+      process.exit = (status) => { cancel(); jobs.trySend(7); setImmediate(exit, status); };
+      go(async () => console.log(await jobs.recv()));
+      go(() => chan().recv(ctx).catch(() => console.log("cancelled")));
+      main(() => chan().recv());`);
+    expect(stdout.split("\n").sort()).toEqual(["", "7", "cancelled"]);
+  });
+
+  it("attributes a wait with two consumers by elimination", async () => {
+    const { entry } = await deadlock(`
+      main(async () => { await 0; const reply = chan().recv(); reply.catch(() => {}); await reply; });`);
+    expect(entry("main")).toEqual(["chan receive"]);
+  });
+
+  it("locates 10,000 goroutines", { tags: "slow-platform" }, async () => {
     const { stderr } = await deadlock(`
       const jobs = chan();
       async function worker() { await 0; await jobs.recv(); }

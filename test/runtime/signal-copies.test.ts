@@ -28,7 +28,7 @@ it("a spy on process.kill stays in place, and other mocks stay out of named impo
     const spy = (process.kill = () => true);
     const fake = (timers.setTimeout = () => {});
     const [, stop] = notifyContext(background());
-    process.emit("SIGTERM");
+    process.emit("SIGTERM", "SIGTERM");
     stop();
     console.log(process.kill === spy, delay !== fake);`);
   expect(stdout).toBe("true true\n");

@@ -62,12 +62,13 @@ export function realTimer<Name extends TimerName>(name: Name): (typeof globalThi
   return unfaked(timers as typeof globalThis, name);
 }
 
-const STARTERS = ["setTimeout", "setInterval", "setImmediate"] as const;
-const realStarters = /* @__PURE__ */ STARTERS.map(realTimer);
+const timerPromises = (): unknown[] =>
+  Object.values(attempt(() => node?.getBuiltinModule("node:timers/promises")) ?? {});
+const realTimerPromises = /* @__PURE__ */ timerPromises();
 
-/** Reports whether a test has replaced a function of node:timers. */
+/** Reports whether a test has faked the timers. Checks their promise forms, since tracing libraries wrap the others. */
 export function hasFakeTimers(): boolean {
-  return STARTERS.some((name, i) => timers[name] !== realStarters[i]);
+  return timerPromises().some((timer, i) => timer !== realTimerPromises[i]);
 }
 
 /** Returns the numbers of the system's signals by their names, if the platform has signals. */

@@ -72,7 +72,9 @@ function watchKill(process: NodeProcess): () => void {
   };
   install(watched);
   return () => {
-    if (process.kill === watched) install(kill);
+    // A test may have restored its mocks meanwhile, and the named imports must follow.
+    // oxlint-disable-next-line typescript/unbound-method -- it stays on `process`.
+    install(process.kill === watched ? kill : process.kill);
   };
 }
 
@@ -95,9 +97,9 @@ export function listenForSignals(
     );
   }
   const receiverOf = (name: string) =>
-    function receive(this: unknown, delivered?: string): void {
-      // Node passes the name of a real signal. One that a test imitates with `process.emit(name)` has no copies.
-      const isImitated = this === node && delivered === undefined;
+    function receive(this: unknown, _name?: string, number?: number): void {
+      // Node passes the number of a real signal. One that a test imitates with `process.emit` has no copies.
+      const isImitated = this === node && number === undefined;
       if (FORWARDED.includes(name) && !isImitated) ignoreCopies(name);
       listener(name);
     };
