@@ -6,8 +6,13 @@
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { runCommand, runIfMain, type Values } from "../src/cli/command-line.ts";
-import { runSession, SESSION_HELP, type Session } from "../src/cli/compare/session.ts";
+import { runIfMain, type Values } from "../src/cli/command-line.ts";
+import {
+  runSession,
+  runWithBriefErrors,
+  SESSION_HELP,
+  type Session,
+} from "../src/cli/compare/session.ts";
 import { SETTING_HELP } from "../src/cli/compare/settings.ts";
 import type { Output } from "../src/measure/display.ts";
 import { wrapLine } from "../src/tools/wrap.ts";
@@ -43,8 +48,11 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
     );
     return 2;
   }
-  return runCommand({ name: "bench", help: HELP, options: OPTIONS }, args, output, (values) =>
-    values.list ? list(output) : run(values, output),
+  return runWithBriefErrors(
+    { name: "bench", help: HELP, options: OPTIONS },
+    args,
+    output,
+    (values) => (values.list ? list(output) : run(values, output)),
   );
 }
 

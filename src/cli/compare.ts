@@ -11,8 +11,13 @@ import type { Output } from "../measure/display.ts";
 import { twinsLineup } from "../measure/raft/lineup.ts";
 import { planOf } from "../measure/workbench/plan.ts";
 import { ROOT } from "../tools/root.ts";
-import { runCommand, type Values } from "./command-line.ts";
-import { SESSION_OPTIONS as OPTIONS, runSession, SESSION_HELP } from "./compare/session.ts";
+import type { Values } from "./command-line.ts";
+import {
+  SESSION_OPTIONS as OPTIONS,
+  runSession,
+  runWithBriefErrors,
+  SESSION_HELP,
+} from "./compare/session.ts";
 import { DEFAULTS, readSettings } from "./compare/settings.ts";
 
 /** The time that a run of one setting plans for, and the time at which it is stopped. */
@@ -34,7 +39,7 @@ and npm start also measures the channels and writes the paper.
 /** Runs the command and returns its exit status. */
 export function compare(args: readonly string[], output: Output): Promise<number> {
   const command = { name: "compare", help: HELP, options: OPTIONS };
-  return runCommand(command, args, output, (values) => run(values, args, output));
+  return runWithBriefErrors(command, args, output, (values) => run(values, args, output));
 }
 
 async function run(

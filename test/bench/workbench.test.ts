@@ -206,7 +206,7 @@ describe("a comparison with a baseline", () => {
     [1.2, 995, 1_000],
   ])("with 4%% noise, reports a factor of %d in %d to %d of 1,000 runs", (factor, least, most) => {
     const noise = (seed: number, side: number) =>
-      Array.from({ length: 8 }, (_, round) => 0.93 + 0.14 * drawOf(seed, side, round));
+      Array.from({ length: 10 }, (_, round) => 0.93 + 0.14 * drawOf(seed, side, round));
     const changes = Array.from({ length: 1_000 }, (_, seed) =>
       verdictOnChange(
         ratioOf(

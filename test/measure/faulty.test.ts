@@ -78,6 +78,13 @@ it("loses messages only while it is measured", async () => {
   expect(await lostIn(true)).toBeGreaterThan(10);
 });
 
+it("ends a turn in which nothing commits, and reports the stall", async () => {
+  const cluster = await started({ loss: 1 });
+  const loaded = await cluster.load({ isMeasured: true, clients: 4, each: 1 });
+  expect(loaded).toMatchObject({ commits: 4, hasStalled: true });
+  await settled(() => cluster.tallies(), 4);
+});
+
 it("draws losses at the given rate, independently for each link", () => {
   const counts = Array.from({ length: 100_000 }, (_, count) => count);
   const lost = counts.filter((count) => drawOf(7, 1, count) < 0.05);

@@ -21,7 +21,7 @@ import type { Lineup } from "../../measure/workbench/lineup.ts";
 import { planOf } from "../../measure/workbench/plan.ts";
 import { durationText, ProgressBar } from "../../measure/workbench/progress.ts";
 import { renderTable } from "../../measure/workbench/table.ts";
-import type { Values } from "../command-line.ts";
+import { type Command, type Kinds, runCommand, UsageError, type Values } from "../command-line.ts";
 import { openHistory, saveRun } from "../run-history.ts";
 import { RUN_OPTIONS, readRun } from "../run-options.ts";
 import { EXPORT_OPTIONS, openExports, STDOUT, writeExport } from "./export-files.ts";
@@ -57,6 +57,24 @@ export interface Session {
   readonly amend?: (results: ResultSet) => ResultSet;
   /** Writes a page with charts next to the run's file, and returns its path. */
   readonly draw?: (findings: Findings, runFile: string) => Promise<string>;
+}
+
+/** Like `runCommand`, but follows a bad value with only the usage line. The whole help would scroll the message away. */
+export function runWithBriefErrors<const K extends Kinds>(
+  command: Command<K>,
+  args: readonly string[],
+  output: Output,
+  body: (values: Values<K>) => Promise<number>,
+): Promise<number> {
+  return runCommand(command, args, output, (values) =>
+    body(values).catch((error: unknown) => {
+      if (!(error instanceof UsageError)) throw error;
+      output.err(
+        `${command.name}: ${error.message}\n\n${command.help.split("\n")[0]}\nAdd --help to list the options.\n`,
+      );
+      return 2;
+    }),
+  );
 }
 
 /** Measures, prints and saves. Returns the exit status. */

@@ -66,6 +66,7 @@ const TIMEOUT_MS = 60_000;
 const ATTEMPTS = 4;
 
 export const P99_LATENCY = "p99 latency";
+export const STALLS = "stalls";
 export const LEADER_CHANGES = "leader changes";
 
 /** Under heavy loss, this is a result and not a failure. */
@@ -287,7 +288,10 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured
     ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * rate) / 1e6)]),
   ];
   const p99 = latency(P99_LATENCY, 0.99);
-  const changes = line.elections === undefined ? [] : [workOf(LEADER_CHANGES, line.elections)];
+  const changes =
+    line.elections === undefined
+      ? []
+      : [workOf(LEADER_CHANGES, line.elections), workOf(STALLS, line.hasStalled ? 1 : 0)];
   if (unit === "1/s")
     return {
       kind: "measured",

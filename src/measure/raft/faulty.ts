@@ -89,7 +89,12 @@ export class FaultyCluster extends EventLoopCluster {
     const healing = setTimeout(() => this.#setFaults(false), forMs + GRACE_MS);
     try {
       await Promise.all(Array.from({ length: clients }, (_, client) => runClient(client)));
-      return { wallMs: performance.now() - beganMs, latenciesMs, commits: latenciesMs.length };
+      return {
+        wallMs: performance.now() - beganMs,
+        latenciesMs,
+        commits: latenciesMs.length,
+        hasStalled: isMeasured && this.#sent === null,
+      };
     } finally {
       clearTimeout(healing);
       this.#setFaults(false);

@@ -29,6 +29,8 @@ export interface Loaded {
   readonly wallMs: number;
   /** Default: `each` for every client. */
   readonly commits?: number;
+  /** True if the last commands committed only after the faults were switched off. */
+  readonly hasStalled?: boolean;
   /** The latencies of an evenly drawn sample of the commands. */
   readonly latenciesMs: readonly number[];
 }
@@ -54,6 +56,7 @@ export interface CommitsLine extends Traffic {
   /** By the wall time of the measured turns. */
   readonly commitsASecond: number;
   readonly processorMs: number;
+  readonly hasStalled?: true;
   /** The size of the messages over TCP; missing if they have no encoding. */
   readonly bytes?: number;
   /** The peak resident memory of the process up to the end of this load; missing outside Linux. */
@@ -167,6 +170,7 @@ class Window {
       messages: messages - this.#before.messages,
       ...(drops !== undefined && { drops: drops - (this.#before.drops ?? 0) }),
       ...(elections !== undefined && { elections: elections - (this.#before.elections ?? 0) }),
+      ...(this.#turns.some((turn) => turn.hasStalled) && { hasStalled: true }),
       peakBytes: peak,
       latencyUs: LATENCY_SHARES.map(
         (share) => 1_000 * (sorted[Math.floor(share * (sorted.length - 1))] ?? 0),

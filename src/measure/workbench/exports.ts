@@ -7,6 +7,7 @@ import { shortTitle } from "../text/words.ts";
 import {
   answerFor,
   type Findings,
+  hasStalled,
   type SweepRow,
   samplesBeside,
   subjectsOf,
@@ -45,6 +46,7 @@ function recordsOf(
     delay_ms: row.parameters.delayMs,
     program: shortTitle(subject),
     status: outcome.kind === "cannot" ? "not applicable" : outcome.kind,
+    ...(hasStalled(subject) && { status: "stalled" }),
   };
   const pair = lineup.matches.find((match) => match.pair.one === subject.name)?.pair;
   const answer = pair && answerFor(row, pair);

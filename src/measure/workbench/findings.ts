@@ -4,7 +4,7 @@
  * Invariant: an undecided ratio is shown only as its interval.
  */
 
-import { LEADER_CHANGES } from "../raft/ask.ts";
+import { LEADER_CHANGES, STALLS } from "../raft/ask.ts";
 import type { Answer, AnsweredRow, ResultSet, SummedSubject } from "../results.ts";
 import { NOISE, sum } from "../statistics.ts";
 import type { Metric, Pair, Setting } from "../suite.ts";
@@ -177,9 +177,15 @@ export class Findings {
         ...row.subjects.flatMap(({ outcome }) =>
           outcome.kind === "cannot" ? `${where}: ${outcome.reason}.` : [],
         ),
+        ...(row.subjects.some(hasStalled)
+          ? [
+              `${where}: a cluster stalled until the network was healed, so its throughput and latency are optimistic.`,
+            ]
+          : []),
         ...row.answers
-          .filter((answer) =>
-            answer.verdict === "different work" ? this.#isMatch(answer) : isOther(answer),
+          .filter(
+            (answer) =>
+              isOther(answer) || (answer.verdict === "different work" && this.#isMatch(answer)),
           )
           .map(
             (answer) =>
@@ -226,6 +232,10 @@ export function samplesBeside(
 ): readonly number[] | undefined {
   if (subject?.outcome.kind !== "measured") return undefined;
   return subject.outcome.beside?.find(({ what }) => what === name)?.samples;
+}
+
+export function hasStalled(subject: SummedSubject): boolean {
+  return samplesBeside(subject, STALLS)?.includes(1) ?? false;
 }
 
 function leaderChanges(row: SweepRow, pair: Pair): readonly string[] {

@@ -33,7 +33,7 @@ export const ROW_NAMES: Readonly<Record<Metric, string>> = {
 };
 
 /** The rounds of a run without a time budget. The stricter test of a before-and-after comparison needs more. */
-const ROUNDS = { usual: 4, beforeAndAfter: 8 };
+const ROUNDS = { usual: 4, beforeAndAfter: 10 };
 
 export interface Plan {
   readonly suite: Suite;
