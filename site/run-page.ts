@@ -89,7 +89,12 @@ export function runDocument(findings: Findings): Document {
         notice(escaped(text)),
       ),
       ...(swept.length === 0
-        ? [...figures, ...ratioChart(findings, findings.metrics, "ratios"), ...sections]
+        ? [
+            heading(2, "Summary"),
+            ...figures,
+            ...ratioChart(findings, findings.metrics, "ratios"),
+            ...sections,
+          ]
         : [...sections, heading(2, "All results"), ...figures]),
     ],
   };
@@ -123,10 +128,9 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
       : `${capitalized(first.operation)}.`;
   if (axis === undefined) {
     const subjects = first.subjects.map((subject) => ({ ...subject, title: shortTitle(subject) }));
-    return withLink(
-      what,
-      barsChart(metric, METRIC_TITLES[metric], { ...first, subjects }, idiomColourOf),
-    );
+    const bars = barsChart(metric, METRIC_TITLES[metric], { ...first, subjects }, idiomColourOf);
+    // The heading of the section is its title.
+    return withLink(what, bars && { ...bars, title: "" });
   }
   const panelOf = ({ parameters }: SweepRow): string => settingText(parameters, others);
   const panels = [...new Set(rows.map(panelOf))].map((panel) => {
