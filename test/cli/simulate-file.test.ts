@@ -61,10 +61,6 @@ describe("the command", () => {
     expect([status, out]).toEqual([130, expect.stringMatching(/^Interrupted after/)]);
   });
 
-  it("says which Raft it tests without a file", async () => {
-    expect((await run([], AbortSignal.abort())).out).toMatch(/^Testing the library's full Raft/);
-  });
-
   it.each([
     [["missing.ts"], /missing.ts does not exist/],
     [[ROOT], /must be a file that ends in/],
@@ -134,6 +130,12 @@ describe("a broken program", () => {
     });
     expect(shortest?.violation?.message).toMatch(message);
   });
+});
+
+it("does not pass a program whose leaders it cannot recognise", async () => {
+  const program = new Program(EXAMPLE, readText(EXAMPLE).replaceAll("AppendEntries", "Append"));
+  const { shortest } = await search(program, { from: 1, seeds: 1 });
+  expect(shortest?.violation?.message).toMatch(/without any message of the kind "AppendEntries"/);
 });
 
 describe("the compiler", () => {

@@ -18,6 +18,7 @@ describe("simulate", () => {
     // Slow runs also print their progress.
     const other = err.replace(/^\w+: \d of 3 seeds \(\d+%\), .* a second\n/gm, "");
     expect({ status, other }).toEqual({ status: 0, other: "" });
+    expect(out).toMatch(/^Testing the library's full Raft/);
     expect(out).toMatch(/^csp: 3 of 3 seeds kept every property$/m);
     expect(out).toMatch(/^threads: 3 of 3 seeds kept every property$/m);
     expect(out).toMatch(/virtual seconds and [\d.]+ steps a second/);

@@ -5,17 +5,13 @@ import { extname, join, parse, resolve } from "node:path";
 import process from "node:process";
 import { ROOT } from "../../tools/root.ts";
 import { UsageError } from "../command-line.ts";
-import type { Terminal } from "../terminal.ts";
+import { COMMAND, type Output } from "./output.ts";
 import { pictureSaver, type SavePicture } from "./picture-file.ts";
 import { checkInRealTime } from "./real-time/check.ts";
 import type { Failure, Verdict } from "./report/failure.ts";
 import { drawFailure } from "./report/picture.ts";
 import { renderFailure } from "./report/screen.ts";
 import { checkTypeScript } from "./virtual-time/check.ts";
-
-export const COMMAND: string = import.meta.url.endsWith(".ts")
-  ? "npm run simulate --"
-  : "npx goroutine-kit simulate";
 
 export const DEFAULT_SEEDS = 600;
 /** The default search stops early on a slow machine, or for a program that sends many messages. */
@@ -34,8 +30,6 @@ export interface FileRequest {
   readonly json: boolean;
   readonly out: string | undefined;
 }
-
-type Output = Pick<Terminal, "out" | "err" | "isTerminal" | "interrupted">;
 
 /** Returns the exit status. */
 export async function checkFile(request: FileRequest, output: Output): Promise<number> {

@@ -237,6 +237,11 @@ export class Safety {
 
   /** A node may answer its client after the commit but before it applies the command. */
   #checkAcknowledgement(id: number, command: string): void {
+    if (this.committed.size > 0 && this.leaders.size === 0 && this.nodes.length > 1) {
+      const text =
+        'It commits without any message of the kind "AppendEntries", by which the checker recognises leaders.';
+      throw new Violation("Invalid program", text);
+    }
     if (this.indexOf(command) !== undefined) return;
     const node = this.node(id);
     const index = node.log.findIndex((entry) => entry.command === command);

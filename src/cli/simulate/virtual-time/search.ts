@@ -36,6 +36,7 @@ export async function search(
     seed++
   ) {
     const maxEvents = (result.shortest?.history.events.length ?? Number.POSITIVE_INFINITY) - 1;
+    if (maxEvents < 0) break;
     const run = await runSeed(program, timeoutMs, seed, { ...options, maxEvents });
     const { history, violation } = run;
     if (violation !== undefined) result.shortest = run;
