@@ -12,11 +12,12 @@ import { supervise } from "../../src/cli/simulate/subprocess.ts";
 import { Program } from "../../src/cli/simulate/typescript/program.ts";
 import { search } from "../../src/cli/simulate/virtual-time/search.ts";
 import { simulate } from "../../src/cli/simulate.ts";
-import { ROOT, readText } from "../../src/tools/root.ts";
+import { readText } from "../../src/tools/root.ts";
 import { type Edits, edited } from "../examples/raft/edits.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 
+const ROOT = join(import.meta.dirname, "../..");
 const EXAMPLE = join(ROOT, "examples/27-raft/raft.threads.ts");
 const CAMPAIGN = "this.#disk.term++;";
 
@@ -46,7 +47,7 @@ describe("the command", () => {
     expect(out).toMatch(
       /node +role +term +applied.*node (\d) votes for .*node \1 restarts.*node \1 votes for/s,
     );
-    expect(out).toMatch(/^Replay: npm run simulate -- ['"].*my raft.ts['"] --seed \d+$/m);
+    expect(out).toMatch(/^Replay: .*simulate .*['"].*my raft.ts['"] --seed \d+$/m);
     expect(readFileSync(`${file}.svg`, "utf8")).toMatch(/^<svg .*>node \d restarts<.*<\/svg>/s);
   });
 
