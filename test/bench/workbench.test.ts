@@ -204,22 +204,25 @@ describe("a comparison with a baseline", () => {
   it.each([
     [1, 0, 5],
     [1.2, 995, 1_000],
-  ])("with 4%% noise, reports a factor of %d in %d to %d of 1,000 runs", (factor, least, most) => {
-    const noise = (seed: number, side: number) =>
-      Array.from({ length: 10 }, (_, round) => 0.93 + 0.14 * drawOf(seed, side, round));
-    const changes = Array.from({ length: 1_000 }, (_, seed) =>
-      verdictOnChange(
-        ratioOf(
-          noise(seed, 0).map((time) => time * factor),
-          noise(seed, 1),
-          "lower",
-          99,
-        ) as Ratio,
-      ),
-    ).filter((verdict) => verdict === "better" || verdict === "worse");
-    expect(changes.length).toBeGreaterThanOrEqual(least);
-    expect(changes.length).toBeLessThanOrEqual(most);
-  });
+  ])(
+    "with 4 percent noise, reports a factor of %d in %d to %d of 1,000 runs",
+    (factor, least, most) => {
+      const noise = (seed: number, side: number) =>
+        Array.from({ length: 10 }, (_, round) => 0.93 + 0.14 * drawOf(seed, side, round));
+      const changes = Array.from({ length: 1_000 }, (_, seed) =>
+        verdictOnChange(
+          ratioOf(
+            noise(seed, 0).map((time) => time * factor),
+            noise(seed, 1),
+            "lower",
+            99,
+          ) as Ratio,
+        ),
+      ).filter((verdict) => verdict === "better" || verdict === "worse");
+      expect(changes.length).toBeGreaterThanOrEqual(least);
+      expect(changes.length).toBeLessThanOrEqual(most);
+    },
+  );
 
   it("does not pair the rounds of separate runs", () => {
     const ratio = unpairedRatioOf(

@@ -10,8 +10,7 @@ const node = { kind: "node", packageName: null } as const;
 export const threadingSuite: Suite = programSuite({
   name: "threading",
   title: "threads, locks and queues",
-  setting:
-    "Our threads are cooperative and share an event loop. Python's are threads of the operating system.",
+  setting: "Our threads are cooperative and share an event loop; they are not OS threads.",
   brief: { start: { ms: 2_000, rounds: 4 } },
   reference: ["queue"],
   workloads: WORKLOADS,
