@@ -21,15 +21,18 @@ function programOf(idiom: Idiom, edits: Edits = {}): Program {
   return new Program(join(root, "my-raft.ts"), edited(sourceOf(idiom, root), edits));
 }
 
-/** Both programs have the same rules, so the rows of a table take turns. */
+/** Both programs have the same rules, so the variations take turns. */
 const idiomOf = (row: number): Idiom => (row % 2 === 0 ? "csp" : "threads");
 
 describe.each(IDIOMS)("the small Raft in the idiom %s", (idiom) => {
-  it(`is safe, recovers and leaks nothing under ${SEEDS} seeds`, async () => {
-    const result = await search(programOf(idiom), { from: 1, seeds: SEEDS, leaks: "fail" });
+  it.each([
+    ["as it is", 1000, {}],
+    ["with one entry per message", 250, { "peer.nextIndex + MAX_ENTRIES": "peer.nextIndex + 1" }],
+  ])("%s is safe, recovers and leaks nothing under %i seeds", async (_name, seeds, edits) => {
+    const result = await search(programOf(idiom, edits), { from: 1, seeds, leaks: "fail" });
     expect(result.shortest?.violation).toBeUndefined();
-    expect(result.elections / SEEDS).toBeGreaterThan(3);
-    expect(result.commits / SEEDS).toBeGreaterThan(10);
+    expect(result.elections / seeds).toBeGreaterThan(3);
+    expect(result.commits / seeds).toBeGreaterThan(10);
   });
 
   it.each([1, 2, 4])("is safe and recovers with %i nodes", async (size) => {
@@ -56,19 +59,22 @@ describe("the checker", () => {
     });
   }
 
-  for (const [row, [name, property, edits, idiom = idiomOf(row)]] of MISTAKES.entries()) {
-    it(`catches ${name}, and explains it on one screen`, async () => {
-      const program = programOf(idiom, edits);
-      const timeoutMs = await measureTimeout(program);
-      let lines: string[] = [];
-      for (let seed = 1; seed <= SEEDS && lines.length === 0; seed++) {
-        const { violation, history } = await runSeed(program, timeoutMs, seed);
-        if (violation?.property === property)
-          lines = renderFailure("x", failureOf(violation, seed, history));
-      }
-      expect(lines[0]).toContain(property);
-      expect(lines.length).toBeLessThanOrEqual(27);
-    });
+  for (const [name, property, edits, only] of MISTAKES) {
+    it.each(only === undefined ? IDIOMS : [only])(
+      `catches ${name} in %s, and explains it on one screen`,
+      async (idiom) => {
+        const program = programOf(idiom, edits);
+        const timeoutMs = await measureTimeout(program);
+        let lines: string[] = [];
+        for (let seed = 1; seed <= SEEDS && lines.length === 0; seed++) {
+          const { violation, history } = await runSeed(program, timeoutMs, seed);
+          if (violation?.property === property)
+            lines = renderFailure("x", failureOf(violation, seed, history));
+        }
+        expect(lines[0]).toContain(property);
+        expect(lines.length).toBeLessThanOrEqual(27);
+      },
+    );
   }
 
   it("reports the shortest failure, which its seed replays even if the program has global state", async () => {

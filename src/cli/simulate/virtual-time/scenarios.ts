@@ -66,7 +66,7 @@ async function elect(
 
 /** A number of commands. Most backlogs are short, to keep runs fast, but some exceed even a large batch size. */
 function backlog(): number {
-  if (chance(0.08)) return chance(0.3) ? 300 : 130;
+  if (chance(0.18)) return chance(0.3) ? 300 : 130;
   return chance(0.4) ? 1 + randomBelow(6) : 17 + randomBelow(24);
 }
 
