@@ -96,18 +96,9 @@ function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
  * console.log(event.case); // => busy
  * ```
  */
-export function send<T, V extends T = T>(
-  ch: SendChan<T> | Nil,
-  value: V,
-  cancel?: Cancel,
-): SendCase;
-// `_V` keeps the type parameters identical, so that a function declared as `typeof send` gets its parameter types.
+export function send<T>(ch: SendChan<T> | Nil, value: Uninferred<T>, cancel?: Cancel): SendCase;
 /** @deprecated The value does not match the channel's element type. Fix the value, or widen the channel's type. */
-export function send<T, _V extends T = T>(
-  ch: SendChan<T> | Nil,
-  value: T,
-  cancel?: Cancel,
-): SendCase;
+export function send<T>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase;
 export function send<T>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase {
   return cancel === undefined && ch instanceof Channel
     ? (new Send(ch, value) as unknown as SendCase)
@@ -242,3 +233,9 @@ class NilCase<T> extends Case<T> {
     w.select.withdraw();
   }
 }
+
+/** `NoInfer<T>`, or plain `T` before TypeScript 5.4, where the unknown name becomes `any`. */
+type Uninferred<T> = NoInferBox<1> extends { value: 2 } ? T : NoInferBox<T>["value"];
+// oxlint-disable-next-line typescript/ban-ts-comment -- only some of the supported compilers report an error here.
+/** @ts-ignore The declarations must also compile with TypeScript 5.2. */
+type NoInferBox<T> = { value: NoInfer<T> };

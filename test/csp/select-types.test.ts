@@ -86,3 +86,28 @@ it("still compiles a send of a wider type, by the deprecated overload", () => {
   trySelect([send(state, "of")]);
   expect(state.tryRecv()).toBe("of");
 });
+
+it("compiles the wrappers of select that were written before it took arrays", async () => {
+  const logged =
+    <A extends unknown[], R>(f: (...args: A) => R) =>
+    (...args: A) =>
+      f(...args);
+  const named = <const C extends Cases>(cases: C): Promise<SelectEvent<C>> => select(cases);
+  const wrapped: typeof select = (cases) => named(cases);
+  expectTypeOf<Parameters<typeof select>[0]>().toExtend<Cases>();
+  const values: (number | undefined)[] = [
+    (await logged(select)({ a: holding(1) })).value,
+    (await Promise.resolve({ a: holding(2) }).then(select)).value,
+    [{ a: holding(3) }].map(trySelect)[0]?.value,
+    (await wrapped({ a: holding(4) })).value,
+  ];
+  expect(values).toEqual([1, 2, 3, 4]);
+});
+
+it("does not compile a misspelt property in a send, or an array of channels", () => {
+  const jobs = chan<{ id: number; urgent?: true }>();
+  // @ts-expect-error The property is misspelt.
+  expect(trySelect([send(jobs, { id: 1, urgnet: true })])).toBeUndefined();
+  // @ts-expect-error A channel is not a case.
+  expect(() => trySelect([jobs])).toThrow(TypeError);
+});
