@@ -59,10 +59,11 @@ await checkout.install(checkout.tarball);
 const differences = brokenTests(await checkout.test(suspectFiles(results)), results);
 const ownTypeErrors = await checkout.typeErrors();
 
-// Some tests wait for real time, and fail now and then on a busy machine. So a difference must show twice.
+// Some tests wait for real time, and fail now and then on a busy machine. So a difference must show twice. The
+// corrected tests are skipped this time, since a failed test can leave work running that disturbs the next.
 await checkout.install(current);
 const unexpected = [...differences.keys()].filter((name) => !listed.includes(name));
-const repeated = await checkout.test([...new Set(unexpected.map(fileOf))]);
+const repeated = await checkout.test([...new Set(unexpected.map(fileOf))], listed);
 for (const name of unexpected) {
   if (repeated.get(name) !== null) continue;
   console.log(`passed only the second time: ${name}`);

@@ -99,20 +99,26 @@ export class Checkout {
     return !isLong(file) && !isLongFile(file) && !hasChanged(file, this.#root, process.cwd());
   }
 
-  /** Runs the tests of `files`. A file that does not load has one result, with an empty name of a test. */
-  async test(files: readonly string[]): Promise<Results> {
+  /** Runs the tests of `files`, except `skipped`. A file that does not load has one result, with an empty name of a test. */
+  async test(files: readonly string[], skipped: readonly string[] = []): Promise<Results> {
     const others = files.filter((file) => !isLong(file));
-    const quick = await this.#runVitest("quick", others);
-    return new Map([...quick, ...(await this.#runVitest("all", files.filter(isLong)))]);
+    const quick = await this.#runVitest("quick", others, skipped);
+    return new Map([...quick, ...(await this.#runVitest("all", files.filter(isLong), skipped))]);
   }
 
-  async #runVitest(mode: keyof typeof timeoutsMs, files: readonly string[]): Promise<Results> {
+  async #runVitest(
+    mode: keyof typeof timeoutsMs,
+    files: readonly string[],
+    skipped: readonly string[],
+  ): Promise<Results> {
     const results = new Map<string, string | null>();
     if (files.length === 0) return results;
     const report = join(this.#root, "report.json");
     await rm(report, { force: true });
     const vitest = [process.execPath, "node_modules/vitest/vitest.mjs", "run", `--mode=${mode}`];
+    const titles = skipped.map((name) => name.replace(/^.*?: /, "").replace(/[^\w ]/g, "\\$&"));
     const options = [
+      ...(titles.length === 0 ? [] : [`--testNamePattern=^(?!(?:${titles.join("|")})$)`]),
       `--testTimeout=${timeoutsMs[mode]}`,
       "--reporter=json",
       `--outputFile=${report}`,

@@ -20,6 +20,69 @@ export interface Correction {
 export const corrections: readonly Correction[] = [
   {
     wrongResult:
+      "Correct programs were warned that an argument has no effect. These three warnings cannot be certain.",
+    tests: {
+      "9fcb571a": [
+        "test/runtime/misplaced.test.ts: warns once of a number in place of the options",
+        "test/runtime/misplaced.test.ts: map warns of the option stopOnError beside its signal",
+        "test/runtime/misplaced.test.ts: retry warns of the option attempts beside its signal",
+        "test/runtime/misplaced.test.ts: broadcast warns of the option keepOpen beside its signal",
+        "test/runtime/misplaced.test.ts: subscribe warns of the option capacity beside its signal",
+        "test/runtime/misplaced.test.ts: acquire warns of the option priority beside its signal",
+        "test/runtime/misplaced.test.ts: acquire warns of the option weight beside its signal",
+        "test/runtime/misplaced.test.ts: select warns of a context in a case",
+      ],
+    },
+  },
+  {
+    wrongResult:
+      "A latest-value broadcast fell ever further behind a CPU-bound reader, because it delivered whole bursts.",
+    tests: {
+      "9fcb571a": [
+        "test/pipeline/broadcast.test.ts: a burst, with dropOldest, reaches the readers that wait in full, with a capacity of 1",
+        "test/pipeline/broadcast.test.ts: a burst, with dropOldest, reaches a reader that waits for a tick after each value, as Node's streams do",
+        "test/pipeline/broadcast.test.ts: a burst, with dropOldest, is not held back by a stuck reader in a program that is never idle",
+        "test/pipeline/broadcast.test.ts: a burst, with dropOldest, takes no virtual time, and reaches a reader that has caught up again",
+      ],
+    },
+  },
+  {
+    wrongResult: "A running call evicted a finished one, which then missed its cancellation.",
+    tests: {
+      "9fcb571a": [
+        "test/context/listeners.test.ts: a map without a context keeps only its latest calls",
+      ],
+    },
+  },
+  {
+    wrongResult:
+      "A deadlock report lacked the source line of each wait. These tests expect nothing below a goroutine's heading.",
+    tests: {
+      "9fcb571a": [
+        "test/threading/main.test.ts: a program ends with status 2 and a report if its threads wait for each other",
+        "test/parallel/deadlock.test.ts: a program whose goroutines all wait forever exits with status 2 and a report that lists the goroutines of each thread",
+        "test/parallel/deadlock.test.ts: a program whose goroutines all wait forever exits with status 2 and a report if a worker is idle",
+      ],
+    },
+  },
+  {
+    wrongResult: "A stray argument was echoed although it may be a secret.",
+    tests: {
+      "9fcb571a": [
+        'test/cli/raft-serve.test.ts: the command line ["extra"] is refused with a reason',
+      ],
+    },
+  },
+  {
+    wrongResult: "A lease that 0.4.0 granted was refused needlessly.",
+    tests: {
+      "9fcb571a": [
+        "test/nats/lease.test.ts: a lease on NATS is refused if its bucket would drop it before the first renewal",
+      ],
+    },
+  },
+  {
+    wrongResult:
       "A signal that a process sent itself after `stop` did not end it. These tests send it in place of a launcher's copy.",
     tests: {
       "701523bb": [
