@@ -20,7 +20,7 @@ export type Program = (
   detach: (isDetached: boolean) => void,
 ) => unknown;
 
-type Main = () => unknown;
+type Main = Parameters<typeof kit.main>[0];
 type Module = (...args: unknown[]) => Promise<void>;
 
 /** The program cannot run in the playground. */
@@ -111,7 +111,7 @@ function start(
     launch = (fn) => {
       detach(false);
       const running = new sync.WaitGroup();
-      running.go(fn as () => void);
+      running.go(fn);
       running.wait().then(resolve, reject);
     };
     if (main !== undefined) launch(main);

@@ -40,9 +40,9 @@ const OPTIONS = ["limit", "stopOnError", "signal"];
  * A Response that was received can be read even if a later call fails or the loop is left.
  *
  * After success, `ctx` still ends with the context that was given to `map`. That holds while the result is reachable,
- * or a stream or a Response in one of its fields. Beyond that, it holds for the
- * latest 1,000 finished calls whose signal has a listener, since many clients never remove theirs. Listeners on a worker
- * thread are not seen, nor, outside Node, those of `fetch` and `AbortSignal.any`.
+ * or a stream or a Response that was in one of its fields when it was first returned. Beyond that, it holds for the latest
+ * 1,000 finished calls whose signal has a listener, since many clients never remove theirs. Listeners on a worker thread
+ * are not seen, nor, outside Node, those of `fetch` and `AbortSignal.any`.
  */
 export type Mapper<T, R> = (
   value: T,

@@ -108,6 +108,9 @@ export async function runSession(
   display.lines([
     ...(hasTable ? [findings.legend] : []),
     ...findings.notes,
+    ...(due.length < exports.length
+      ? ["No export was written, because nothing was measured."]
+      : []),
     ...renderWarnings(results),
   ]);
   const status = display.finish(results);

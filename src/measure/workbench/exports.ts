@@ -35,7 +35,7 @@ export function toCsv(findings: Findings): string {
 }
 
 function recordsOf(
-  { lineup }: Findings,
+  { lineup, results }: Findings,
   row: SweepRow,
   subject: SummedSubject,
 ): readonly CsvRecord[] {
@@ -46,6 +46,7 @@ function recordsOf(
     delay_ms: row.parameters.delayMs,
     program: shortTitle(subject),
     status: outcome.kind === "cannot" ? "not applicable" : outcome.kind,
+    ...(outcome.kind === "measured" && results.effort === "quick" && { status: "quick" }),
     ...(hasStalled(subject) && { status: "stalled" }),
   };
   const pair = lineup.matches.find((match) => match.pair.one === subject.name)?.pair;

@@ -48,9 +48,10 @@ function verdictOf({ shortest, ...totals }: SearchResult): Verdict {
 function proceed(seed: number, result: SearchResult): boolean {
   isPrinting = job.transcript;
   post({ seed, verdict: verdictOf(result) });
-  return (
-    job.budgetMs === null || seed < job.from + SCENARIO_COUNT || performance.now() < job.budgetMs
-  );
+  if (job.budgetMs === null || seed < job.from + SCENARIO_COUNT) return true;
+  // CPU time counts too, so that a busy machine makes the search slower rather than shallower.
+  const { user, system } = process.cpuUsage();
+  return Math.min(performance.now(), (user + system) / 1000) < job.budgetMs;
 }
 
 redirectOutput();
