@@ -59,8 +59,9 @@ async function publish(from: string | undefined, output: Output): Promise<number
     [...Object.keys(brief), ...reference].map((row) => `${name}/${row}`),
   );
   const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;
+  // A published run may predate some of the rows.
   const objections = new Set([
-    ...runs.flatMap((run) => objectionsTo(run, needed)),
+    ...runs.flatMap((run) => objectionsTo(run, given === undefined ? needed : [])),
     ...(given === undefined ? objectionsToPooling(runs) : []),
   ]);
   if (objections.size > 0) {

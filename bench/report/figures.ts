@@ -3,6 +3,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { barsChart } from "../../site/charts/bars.ts";
 import type { Chart } from "../../site/charts/draw.ts";
+import { chartsOf } from "../../site/document/document.ts";
+import { markdownOf } from "../../site/document/markdown.ts";
+import { againstEtcd } from "../../site/paper/chapters/etcd.ts";
+import { RunFacts } from "../../site/paper/facts.ts";
 import { LIBRARY_SUITES } from "../../site/report-folder.ts";
 import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
 import { LEAST_ROUNDS } from "../../src/measure/rounds.ts";
@@ -20,23 +24,38 @@ import {
 
 const HEADING = "## Reference run";
 
+/** The list that follows the first paragraph of the summary. */
+const SUMMARY = /(?<=\n## Summary\n\n.+\n\n)(?:- .*\n)+/;
+
 /** Returns the page with these results in place of everything from HEADING on. */
 export function withFigures(page: string, results: ResultSet): string {
   const [before = ""] = page.replaceAll("\r\n", "\n").split(`\n${HEADING}\n`);
   const parts = [
-    before.trimEnd(),
+    before.replace(SUMMARY, () => summaryOf(results)).trimEnd(),
     HEADING,
     originOf(results),
     ...results.notices,
     renderMissing(results),
+    ...againstEtcd(new RunFacts(results)).map((block) =>
+      markdownOf(block, (name) => `charts/${name}.svg`),
+    ),
     ...results.suites.flatMap(sectionOf),
   ];
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
+function summaryOf({ headlines }: ResultSet): string {
+  return headlines
+    .map((sentence) => `- ${sentence.replace("On this machine", "At full size")}\n`)
+    .join("");
+}
+
 /** The charts that the page links. */
-export function libraryCharts({ suites }: ResultSet): readonly Chart[] {
-  return suites.flatMap((suite) => suite.rows.flatMap((row) => chartOf(suite, row) ?? []));
+export function libraryCharts(results: ResultSet): readonly Chart[] {
+  return [
+    ...chartsOf({ blocks: againstEtcd(new RunFacts(results)) }),
+    ...results.suites.flatMap((suite) => suite.rows.flatMap((row) => chartOf(suite, row) ?? [])),
+  ];
 }
 
 /** A row of the library gets a chart if it has more than two programs. */
@@ -73,9 +92,10 @@ function sectionOf(suite: AnsweredSuite): readonly string[] {
     return chart === undefined ? [] : { row, chart };
   });
   const listed = distinct.filter((row) => !drawn.some((each) => each.row === row));
-  const notes = rows.flatMap(({ title: row, note }) =>
-    note === undefined ? [] : `${capitalized(row)}: ${note}`,
-  );
+  const notes = [...new Set(rows.flatMap(({ note }) => note ?? []))].map((note) => {
+    const titles = rows.filter((row) => row.note === note).map((row) => row.title);
+    return `*${capitalized(titles.join("; "))}.* ${note}`;
+  });
   return [
     `### ${capitalized(title)}`,
     setting,
@@ -83,9 +103,20 @@ function sectionOf(suite: AnsweredSuite): readonly string[] {
       [`**${capitalized(headingOf(row))}.**`, ...tiesIn(row)].join(" "),
       `![${chart.description}](charts/${chart.name}.svg)`,
     ]),
-    LIBRARY_SUITES.includes(suite.name) ? pairsTable(listed) : programsTable(listed),
+    LIBRARY_SUITES.includes(suite.name) ? pairsTable(listed) : programsTables(listed),
     ...notes,
+    ...listed.flatMap(unequalWorkIn),
   ];
+}
+
+/** A note for each pair that did different work, which an answer states after its interval. */
+function unequalWorkIn(row: AnsweredRow): readonly string[] {
+  return row.answers.flatMap(({ one, other, words }) => {
+    const work = /\), (with .*)/.exec(words)?.[1];
+    return work === undefined
+      ? []
+      : `*${capitalized(row.title)}.* The work differs between ${nameOf(row, one)} and ${nameOf(row, other)}, ${work}.`;
+  });
 }
 
 /** CPU time is the usual clock, so only the other is named. */
@@ -112,9 +143,8 @@ function ratioCell(
 ): string {
   if (ratio === undefined) return words;
   const shown = unit === "B" ? inverseOf(ratio) : ratio;
-  const text = shown.low === shown.high ? times(shown.mean) : ratioText(shown);
-  // Work that differs stands after the interval in the words.
-  return `${verdict === "noisy" ? "undecided " : ""}${text}${unit === "B" ? " in size" : ""}${/\)(, with .*)/.exec(words)?.[1] ?? ""}`;
+  const text = times(shown.low) === times(shown.high) ? times(shown.mean) : ratioText(shown);
+  return `${verdict === "noisy" ? "undecided " : ""}${text}${unit === "B" ? " in size" : ""}`;
 }
 
 function tableOf(head: readonly string[], lines: readonly (readonly string[])[]): string {
@@ -137,8 +167,29 @@ function pairsTable(rows: readonly AnsweredRow[]): string {
   return tableOf(["Benchmark", "Figures", "Ratio"], lines);
 }
 
+/** Separate tables for throughput, time and memory, each sorted by load. */
+function programsTables(rows: readonly AnsweredRow[]): string {
+  const kindOf = ({ unit }: AnsweredRow): string => {
+    if (unit === "B") return "Memory";
+    return unit === "1/s" ? "Throughput" : "Time";
+  };
+  const variantOf = ({ title }: AnsweredRow): string => title.replace(/, [\d,]+ clients?/, "");
+  const keyOf = (row: AnsweredRow): string => `${variantOf(row)}  ${row.title}`.replaceAll(",", "");
+  const sorted = [...rows].sort((a, b) =>
+    keyOf(a).localeCompare(keyOf(b), "en", { numeric: true }),
+  );
+  return [...new Set(rows.map(kindOf))]
+    .map((kind) =>
+      programsTable(
+        kind,
+        sorted.filter((row) => kindOf(row) === kind),
+      ),
+    )
+    .join("\n\n");
+}
+
 /** A line for each program, below one for its row. */
-function programsTable(rows: readonly AnsweredRow[]): string {
+function programsTable(kind: string, rows: readonly AnsweredRow[]): string {
   const lines = rows.flatMap((row) => [
     [`**${headingOf(row)}**`],
     ...measuredIn(row).map((subject) => [
@@ -150,7 +201,7 @@ function programsTable(rows: readonly AnsweredRow[]): string {
         .join("; "),
     ]),
   ]);
-  return tableOf(["Program", "Figure", "Ratio"], lines);
+  return tableOf(["Program", kind, "Ratio"], lines);
 }
 
 /** Returns the reasons why a run must not be published, given the names (`suite/row`) of the rows it needs. */

@@ -23,6 +23,11 @@ interface Peer {
 
 const OURS = "goroutine-kit";
 
+/** The closest measurement for a row that the published run predates, so that a loss stays visible. */
+const SUBSTITUTES: Readonly<Record<string, Contest>> = {
+  "weight/bundle-limit": ["bundle size, lock only", "weight/bundle-mutex", OURS, "p-limit"],
+};
+
 const PEERS: readonly Peer[] = [
   {
     link: "[ts-chan](https://github.com/joeycumines/ts-chan)",
@@ -46,10 +51,10 @@ const PEERS: readonly Peer[] = [
   },
   {
     link: "[p-limit](https://github.com/sindresorhus/p-limit)",
-    abilities: [["`map` cancels running calls", "**yes**", "no"]],
+    abilities: [["priorities and weights, `withLock`", "**yes**", "no"]],
     contests: [
       ["limited call, `withLock`", "everyday/limit", "ours", "p-limit"],
-      ["bundle size, `map`", "weight/bundle-map", OURS, "p-limit"],
+      ["bundle size, `withLock`", "weight/bundle-limit", OURS, "p-limit"],
     ],
   },
 ];
@@ -87,7 +92,11 @@ function figuresOf(results: ResultSet): string {
   ].join("\n");
 }
 
-function lineOf({ suites }: ResultSet, [title, id, ours, theirs]: Contest): readonly Ability[] {
+function lineOf({ suites }: ResultSet, contest: Contest): readonly Ability[] {
+  const [, wanted] = contest;
+  const [title, id, ours, theirs] = rowIn(suites, wanted)
+    ? contest
+    : (SUBSTITUTES[wanted] ?? contest);
   const row = rowIn(suites, id);
   const verdict = row && answerBetween(row, ours, theirs)?.verdict;
   if (row === undefined || verdict === undefined) return [];

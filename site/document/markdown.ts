@@ -26,7 +26,7 @@ export function toMarkdown(
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
-function markdownOf(block: Block, chartFile: (name: string) => string): string {
+export function markdownOf(block: Block, chartFile: (name: string) => string): string {
   switch (block.kind) {
     case "heading":
       return `${"#".repeat(block.level)} ${block.text}`;
@@ -68,7 +68,7 @@ function alternative(description: string): string {
 
 function listingOf({ title, language, source }: Listing): string {
   const fence = source.includes("```") ? "````" : "```";
-  return `${title}\n\n${fence}${language}\n${source.trimEnd()}\n${fence}`;
+  return `**${title}**\n\n${fence}${language}\n${source.trimEnd()}\n${fence}`;
 }
 
 function tableOf({ head, rows, caption, holds }: Table): string {

@@ -35,6 +35,13 @@ export function relation({ verdict, ratio }: Decided): string {
   return verdict === "same" ? "the same speed as" : `${times(ratio.mean)} the speed of`;
 }
 
+/** Completes "is" in prose: for example "about 6.5 times as fast as". */
+export function asFastAs({ verdict, ratio }: Decided): string {
+  return verdict === "same"
+    ? "about as fast as"
+    : `about ${times(ratio.mean).replace("x", " times")} as fast as`;
+}
+
 /** A ratio, and a phrase such as "in Go" that says where it was measured. */
 interface Case {
   readonly where: string;
@@ -84,7 +91,7 @@ export function languagesInWords({ suites, machine }: Run): string {
     return isUndecided ? "This run does not decide between Go and Python." : "";
   }
   const where = machine.canPin ? "On one core" : "Without pinning, which slows Python";
-  return `${where}, a small Raft in Go with channels runs at ${relation(answer)} one in Python with a lock.`;
+  return `${where}, a small Raft in Go with channels runs at ${relation(answer)} one in Python with a lock (16 clients).`;
 }
 
 /** The speed with channels relative to that with a lock, in each language that has both figures. */

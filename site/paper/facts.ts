@@ -29,15 +29,16 @@ const BARREL = "index";
 
 const ALL_FILES = /: all files$/;
 
-export class Facts {
-  readonly #material: Material;
+/** The facts that need only the results of a run. */
+export class RunFacts {
+  readonly #results: Material["results"];
 
-  constructor(material: Material) {
-    this.#material = material;
+  constructor(results: Material["results"]) {
+    this.#results = results;
   }
 
   get suites(): readonly AnsweredSuite[] {
-    return this.#material.results.suites;
+    return this.#results.suites;
   }
 
   row(id: RowId): Row | undefined {
@@ -55,6 +56,26 @@ export class Facts {
     return row && answerBetween(row, one, other);
   }
 
+  /** For example `173 ns`. */
+  amount(id: RowId, name: string): string | undefined {
+    const [row, figure] = [this.row(id), this.figure(id, name)];
+    return row === undefined || figure === undefined ? undefined : amount(figure, row.unit);
+  }
+
+  /** The version of a program of the run, by its title. */
+  version(title: string): string | undefined {
+    return this.#results.versions[title];
+  }
+}
+
+export class Facts extends RunFacts {
+  readonly #material: Material;
+
+  constructor(material: Material) {
+    super(material.results);
+    this.#material = material;
+  }
+
   /** The share of a full node's lines that belong to its idiom. The rest are its rules and the shared parts. */
   ownPercent(): number {
     const { whole } = this.codePairs();
@@ -67,17 +88,6 @@ export class Facts {
     const { goroutines, threads } = nodeCode(this.#material.source);
     // The list of goroutines lacks the owner of the state.
     return { goroutines: goroutines.length + 1, threads: threads.length };
-  }
-
-  /** For example `173 ns`. */
-  amount(id: RowId, name: string): string | undefined {
-    const [row, figure] = [this.row(id), this.figure(id, name)];
-    return row === undefined || figure === undefined ? undefined : amount(figure, row.unit);
-  }
-
-  /** The version of a program of the run, by its title. */
-  version(title: string): string | undefined {
-    return this.#material.results.versions[title];
   }
 
   /** The metrics of the Raft nodes for each file, with zeros if one idiom lacks it, and for all files together. */

@@ -6,6 +6,7 @@ import { type Block, type Document, escaped, notice } from "../document/document
 import type { Material } from "../material.ts";
 import { appendix } from "./chapters/appendix.ts";
 import { conclusion } from "./chapters/conclusion.ts";
+import { againstEtcd } from "./chapters/etcd.ts";
 import { implementation } from "./chapters/implementation.ts";
 import { method, SOURCES } from "./chapters/method.ts";
 import { motivation } from "./chapters/motivation.ts";
@@ -32,7 +33,7 @@ export function paperOf(material: Material, figuresPage?: string): Document {
     ),
     blocks: markedIn(results, [
       ...(results.effort === "quick" ? [QUICK_NOTICE] : []),
-      ...opening(material),
+      ...opening(material, facts),
       ...motivation(),
       ...raft(material),
       ...parallel(material),
@@ -40,7 +41,7 @@ export function paperOf(material: Material, figuresPage?: string): Document {
       ...resultsChapter(material, facts, notices(results)),
       ...conclusion(material, facts),
       ...method(results, figuresPage),
-      ...(figuresPage === undefined ? appendix(facts) : []),
+      ...(figuresPage === undefined ? [...appendix(facts), ...againstEtcd(facts)] : []),
       ...SOURCES,
     ]),
   };

@@ -8,7 +8,7 @@ import type { Verdict } from "../../src/measure/statistics.ts";
 import { type Line, ratiosChart } from "../charts/ratios.ts";
 import { type Block, charts, escaped, heading, paragraph } from "../document/document.ts";
 import { listed } from "./answer.ts";
-import type { Facts, RowId } from "./facts.ts";
+import type { RowId, RunFacts } from "./facts.ts";
 
 /** No blocks if `blocks` is empty. */
 export function section(title: string, ...blocks: readonly Block[]): readonly Block[] {
@@ -39,7 +39,7 @@ export interface Contest {
 
 /** Returns a chart of ratios after `introduction` and a sentence for each verdict, wins and losses alike. */
 export function contest(
-  facts: Facts,
+  facts: RunFacts,
   introduction: string,
   { chart, title, caption, wins, loses, questions }: Contest,
 ): readonly Block[] {

@@ -53,8 +53,20 @@ export interface Echo {
   move(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer>>;
 }
 
-export function sparseCalls(worker: Echo): Program {
-  return inLanes(1, async (n) => sleep(1, await worker.copy(n)));
+const WARM_UP_CALLS = 10_000;
+
+/** At one call per millisecond, the harness's own warm-up ends before V8 has optimised the calls. */
+export function sparseCalls(worker: Echo): Peer {
+  const sparse = inLanes(1, async (n) => sleep(1, await worker.copy(n)));
+  let runs = 0;
+  return {
+    "sparse-calls": sparse,
+    "sparse-calls-warm": async (size) => {
+      // The second run is still within the harness's warm-up, and a quick check makes only one.
+      if (++runs === 2) await inLanes(1, (n) => worker.copy(n))(WARM_UP_CALLS);
+      return sparse(size);
+    },
+  };
 }
 
 // Split and joined, which gives a flat string, as reading a file does.

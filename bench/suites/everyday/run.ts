@@ -14,6 +14,7 @@ const MOST: Readonly<Record<WorkloadName, number>> = {
   spawn: 1,
   "ping-pong": 1,
   "sparse-calls": 1.05,
+  "sparse-calls-warm": 1.05,
   "echo-ascii": 1.25,
   "echo-text": 1.25,
   "echo-records": 1.25,

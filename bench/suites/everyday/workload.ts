@@ -57,8 +57,14 @@ export const WORKLOADS = {
     "numbers",
   ),
   "sparse-calls": repeated(
-    "a small call a millisecond",
+    "one worker call per millisecond, during warm-up",
     "a number goes to a worker and back, then the caller sleeps for 1 ms",
+    20,
+    "calls",
+  ),
+  "sparse-calls-warm": repeated(
+    "one worker call per millisecond, after warm-up",
+    "a number goes to a warmed-up worker and back, then the caller sleeps for 1 ms",
     20,
     "calls",
   ),
@@ -71,7 +77,7 @@ export type EchoName = keyof typeof ECHOES;
 /** Our subject and its peer in a row. */
 export function subjectsOf(name: WorkloadName): readonly [ours: string, peer: string] {
   if (name in ECHOES) return ["ours-worker", "piscina-worker"];
-  if (name === "sparse-calls") return ["ours-sparse", "piscina-sparse"];
+  if (name.startsWith("sparse-calls")) return ["ours-sparse", "piscina-sparse"];
   if (name === "retry") return ["ours", "p-retry"];
   if (name === "limit") return ["ours", "p-limit"];
   if (name === "priorities") return ["ours", "p-queue"];

@@ -229,6 +229,16 @@ export const WEIGHT_ROWS: readonly WeightRow[] = [
     },
   },
   {
+    name: "bundle-limit",
+    title: "bundle of a concurrency limit",
+    unit: "bytes",
+    subjects: {
+      [OURS]: bundleOf(`import { Semaphore, withLock } from "goroutine-kit";
+        withLock(new Semaphore(8), () => console.log(2));`),
+      "p-limit": bundleOf(`import pLimit from "p-limit"; pLimit(8)(() => console.log(2));`),
+    },
+  },
+  {
     name: "bundle-map",
     title: "bundle of a map with a limit",
     unit: "bytes",

@@ -45,7 +45,7 @@ function inGo(quote: Quote): readonly Block[] {
       quote("ts", "async run()", "#resetTimer(durationMs"),
     ),
     paragraph(
-      "A client cannot touch the log. It sends its command with a channel for the answer, and waits on that.",
+      "A client cannot touch the log. It sends its command with a reply channel, and waits on that.",
     ),
     pair(
       quote("go", "func (n *node) propose", "func (n *node) onProposal"),
@@ -79,7 +79,7 @@ function inPython(quote: Quote): readonly Block[] {
 function differences(quote: Quote): readonly Block[] {
   return [
     paragraph(
-      "**The election timer** starts again whenever the leader is heard. The goroutine resets a timer, whose channel " +
+      "**The election timer** restarts whenever a node hears from the leader. The goroutine resets a timer, whose channel " +
         "is one more case. With threads, a deadline moves under the lock, and the timer's thread finds it when it " +
         "wakes.",
     ),

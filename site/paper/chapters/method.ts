@@ -26,16 +26,16 @@ export function method(results: ResultSet, figuresPage: string | undefined): rea
   return [
     heading(2, "How it was measured"),
     paragraph(
-      `In a round, each program gets a fresh process, ${cores}. They take turns of about 10 ms, so a busy moment of the ` +
-        "machine slows all alike. Each result is checked. Figures and ratios are geometric means over the rounds, and a " +
+      `In a round, each program gets a fresh process, ${cores}. They take turns of about 10 ms, so background load ` +
+        "affects them equally. Each result is checked. Figures and ratios are geometric means over the rounds, and a " +
         `ratio has a 95 % confidence interval. ${runsInWords(results)}Another day, processor or version, or a little ` +
         "tuning, can move a ratio by more than that.",
     ),
     paragraph(
       "To measure on your own machine, run `npm install && npm start` in a clone. " +
         (figuresPage === undefined
-          ? "The file `bench/README.md` has the whole method."
-          : `[Benchmarks](${figuresPage}) has every figure, the machine and the versions, and leads to the whole method.`),
+          ? "The file `bench/README.md` describes the method in full."
+          : `[Benchmarks](${figuresPage}) lists every result, the hardware and the versions, and compares our Raft with etcd.`),
     ),
     ...(figuresPage === undefined ? details(results) : []),
   ];

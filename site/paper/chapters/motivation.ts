@@ -11,14 +11,14 @@ export function motivation(): readonly Block[] {
         "headings without text; this page keeps his examples and adds the text.",
     ),
     paragraph(
-      "Two languages differ in much more than their concurrency: compilers, libraries, programmers. So the **small " +
+      "Two languages differ in much more than their concurrency: compilers, libraries, programmers. To separate these effects, the **small " +
         "Raft**, a whole cluster in one file, is written six times: in Go, Python and TypeScript, each in two idioms. " +
         "In Go's idiom, one goroutine owns the state, and the others reach it over channels. In Python's, threads share " +
         "the state under a lock.",
     ),
     paragraph(
-      "The **full Raft** adds disks, snapshots, membership changes and batching, which lets many commands share one message. It is written twice, both times in TypeScript. " +
-        "There, goroutines and threads alike are async functions on one event loop, and not threads of the operating system.",
+      "The **full Raft** adds persistence, snapshots, membership changes and batching, which lets many commands share one message. It is written twice, both times in TypeScript. " +
+        "There, goroutines and threads alike are async functions on one event loop, not OS threads.",
     ),
   ];
 }

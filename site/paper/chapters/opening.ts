@@ -3,18 +3,22 @@
 import { type Block, escaped, table } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
 import { idiomsInWords, twinsInBrief } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 import { languagesOrPublished } from "../missing-language.ts";
 import { idiomsCaption, idiomsTable, lengthInWords } from "../small-raft.ts";
+import { ratesInWords } from "./results-full-raft.ts";
 
 const QUESTION =
-  "How do Go and Python differ when they run a cluster? We wrote one Raft in Go, Python and TypeScript, each time with " +
-  "channels and with a lock. That separates the effect of the language from that of the idiom.";
+  "How do Go and Python differ when they run a cluster? We wrote a small Raft in Go, Python and TypeScript, each time with " +
+  "channels and with a lock. That separates the effect of the language from that of the idiom. We then wrote a full-size Raft in TypeScript, again in both idioms.";
 
-export function opening(material: Material): readonly Block[] {
+export function opening(material: Material, facts: Facts): readonly Block[] {
   const { results } = material;
   const answers = [
     ...languagesOrPublished(results),
-    idiomsInWords(results) || twinsInBrief(results),
+    idiomsInWords(results),
+    twinsInBrief(results),
+    ratesInWords(facts),
     lengthInWords(material),
   ];
   return [

@@ -11,7 +11,7 @@ export function parallel(material: Material): readonly Block[] {
     ...threads(material),
     heading(3, "In TypeScript"),
     paragraph(
-      "goroutine-kit has both idioms, and [the examples](examples/01-goroutine.html) have each program above in both.",
+      "goroutine-kit provides both idioms, and [the examples](examples/01-goroutine.html) show each program above in both.",
     ),
     words(),
     ...cores(),
@@ -26,7 +26,7 @@ function goroutines(material: Material): readonly Block[] {
   return [
     heading(3, "Goroutines"),
     paragraph(
-      "In Go, `go` before a call starts a goroutine, and the caller goes on. In the first program nothing orders the " +
+      "In Go, `go` before a call starts a goroutine, and the caller continues. In the first program nothing orders the " +
         "two multiplications, so it ends with `a = 4, b = 2` or with `a = 4, b = 8`. In the second, the caller waits to " +
         "receive from a channel, on which the goroutine sends when it is done. The result is always `a = 4, b = 2`.",
     ),
@@ -42,7 +42,7 @@ function threads(material: Material): readonly Block[] {
   return [
     heading(3, "Threads"),
     paragraph(
-      "In Python, a thread is an object. `start` runs its method `run` in the background, and `join` waits for its " +
+      "In Python, a thread is an object. `start` runs its `run` method in the background, and `join` waits for its " +
         "end. This program joins each thread before it starts the next, so their output never mixes.",
     ),
     listing(linesListing(material, path, "A Thread, and join", "class ServerThread")),
@@ -69,7 +69,7 @@ function words(): Block {
     ["", "Goroutines", "Threads"],
     [
       ["start work", "`go(f)`", "`new Thread({ target: f }).start()`"],
-      ["wait for its end", "a channel, or `WaitGroup.wait()`", "`thread.join()`"],
+      ["wait for it to finish", "a channel, or `WaitGroup.wait()`", "`thread.join()`"],
       ["pass a value", "`await ch.send(v)`", "`await queue.put(v)`"],
       [
         "wait for the first of several",

@@ -70,7 +70,7 @@ function basics(): readonly Block[] {
         "candidate that lacks one; so every leader has them all.",
     ),
     paragraph(
-      "So no two nodes ever apply different commands at one place of the log. The full Rafts run in a simulator that " +
+      "As a result, no two nodes ever apply different commands at the same log index. The full Rafts run in a simulator that " +
         "checks this, and Raft's four other safety properties, after every step.",
     ),
   ];

@@ -6,7 +6,7 @@ import { type Block, charts, table } from "../../document/document.ts";
 import type { Material } from "../../material.ts";
 import type { Facts } from "../facts.ts";
 import { explained, section } from "../sections.ts";
-import { countOf, lengthInWords, smallRafts } from "../small-raft.ts";
+import { countOf, smallRafts } from "../small-raft.ts";
 
 export function codeResults(material: Material, facts: Facts): readonly Block[] {
   const { files, whole } = facts.codePairs();
@@ -32,18 +32,15 @@ export function codeResults(material: Material, facts: Facts): readonly Block[] 
       "Code length",
       ...explained(
         [
-          lengthInWords(material),
+          "The tables omit Python with a queue, because it inherits most of its code from the lock version.",
           idiomLengthInWords(material),
-          `The two full Rafts share most of a node: only ${facts.ownPercent()} % of its lines are written in an idiom, and only those are counted here.`,
+          `The two full Rafts share most of a node: only ${facts.ownPercent()} % of its lines are specific to an idiom, and only those are counted here.`,
         ],
         [
-          tableOf(
-            "Tokens are the words and signs of the code, which do not depend on its layout.",
-            {
-              Lines: ({ lines }) => lines.source,
-              Tokens: ({ tokens }) => tokens,
-            },
-          ),
+          tableOf("Unlike line counts, token counts do not depend on formatting.", {
+            Lines: ({ lines }) => lines.source,
+            Tokens: ({ tokens }) => tokens,
+          }),
         ],
       ),
     ),
@@ -51,7 +48,7 @@ export function codeResults(material: Material, facts: Facts): readonly Block[] 
       "Code complexity",
       ...explained(
         [
-          "Cognitive complexity counts each branch, and nested branches more, but a whole select only once. Cyclomatic complexity counts every case and every function.",
+          "Cognitive complexity counts each branch, penalises nesting, and counts a whole select only once. Cyclomatic complexity counts every case and every function.",
           cognitive.length === 0
             ? undefined
             : `The small Rafts follow the same rules, and have a cognitive complexity of ${Math.min(...cognitive)} to ${Math.max(...cognitive)}.`,
@@ -68,7 +65,7 @@ export function codeResults(material: Material, facts: Facts): readonly Block[] 
           "The idiom decides where the complexity is. With goroutines, most is in the owner of the state, whose select has a case for everything that can happen to a node.",
           "With threads it is spread over the files, and no metric counts the difficult part: which condition each thread waits for, and who notifies it.",
         ],
-        charts("The files that each full Raft has for itself.", [
+        charts("The idiom-specific files of the two full Rafts.", [
           complexityChart(
             "complexity-cognitive",
             "Cognitive complexity",
@@ -82,7 +79,7 @@ export function codeResults(material: Material, facts: Facts): readonly Block[] 
 }
 
 /** The largest difference in length between the two whole programs of one language. */
-export function idiomLengthInWords(material: Material): string {
+function idiomLengthInWords(material: Material): string {
   const factors = [
     ["raft.go", "raft_mutex.go"],
     ["raft.ts", "raft.threads.ts"],

@@ -5,11 +5,11 @@ import type { Ratio } from "../../../src/measure/statistics.ts";
 import { type Line, ratiosChart } from "../../charts/ratios.ts";
 import { type Block, charts, notice } from "../../document/document.ts";
 import {
+  asFastAs,
   coresInWords,
   decided,
   gainsIn,
   LANGUAGES,
-  languagesInWords,
   relation,
   SMALL_RAFT,
 } from "../answer.ts";
@@ -29,20 +29,16 @@ export function smallRaftResults(run: Run, facts: Facts): readonly Block[] {
       ...explained(
         [
           "The bars compare channels with a lock, in each language that was measured.",
-          languagesInWords(run),
           runtimesInWords(run),
+          "Ratios between languages depend on the machine: on those we have used, Go was 5 to 8 times as fast as Python.",
         ],
         charts("With 16 clients, by CPU time.", [idiomsChart(run)]),
       ),
       ...explained(
         [
-          "A single client waits for every hand-over between goroutines, while with a lock it appends its command itself.",
-          largestEffectInWords(run),
+          "Latency shows the idiom's overhead directly. With channels, a single client waits for every handoff between goroutines; with a lock, it appends its command itself.",
         ],
-        figuresTable(
-          "The median time that a single client waits for its commit.",
-          idiomsTable(run, LATENCY),
-        ),
+        figuresTable("Median commit latency with one client.", idiomsTable(run, LATENCY)),
       ),
     ),
     ...section("Where the time goes", ...costs(run, facts)),
@@ -51,10 +47,17 @@ export function smallRaftResults(run: Run, facts: Facts): readonly Block[] {
 }
 
 function runtimesInWords({ suites }: Run): string {
-  const go = decided(suites, SMALL_RAFT, "go", "csp");
-  const python = decided(suites, SMALL_RAFT, "threads", "python");
-  if (go === undefined || python === undefined) return "";
-  return `With channels, Go runs at ${relation(go)} TypeScript. With a lock, TypeScript runs at ${relation(python)} Python.`;
+  const comparisons = [
+    ["With each language in its own idiom, Go", "go", "python", "Python"],
+    ["When both use channels, Go", "go", "csp", "TypeScript"],
+    ["When both use a lock, TypeScript", "threads", "python", "Python"],
+  ] as const;
+  return comparisons
+    .flatMap(([subject, one, other, object]) => {
+      const answer = decided(suites, SMALL_RAFT, one, other);
+      return answer === undefined ? [] : `${subject} is ${asFastAs(answer)} ${object}.`;
+    })
+    .join(" ");
 }
 
 /** Names the language and the load at which the two idioms of the small Raft are furthest apart. */
@@ -92,11 +95,11 @@ function costs({ suites }: Run, facts: Facts): readonly Block[] {
   if (rules === undefined || [...go, ...python].some(Number.isNaN)) return [];
   const added = ([alone = 0, ...withThreads]: readonly number[], kind: 0 | 1): string =>
     `${((withThreads[kind] ?? 0) - alone).toFixed(0)} µs`;
-  const kinds = ["Rules alone", "Light threads", "OS threads"];
+  const kinds = ["Rules alone", "Goroutines or asyncio", "OS threads"];
   return explained(
     [
-      `The costs of a commit add up. With no threads, locks or timers, Go runs Raft's rules at ${relation(rules)} Python.`,
-      `Go then adds ${added(go, 0)} for its goroutines, and Python ${added(python, 1)} for its threads, between which the operating system has to switch.`,
+      `A commit costs CPU time for the algorithm and for concurrency. With no threads, locks or timers, Go runs Raft's rules at ${relation(rules)} Python.`,
+      `Go then adds ${added(go, 0)} for its goroutines, and Python ${added(python, 1)} for its threads, which need OS context switches.`,
       `OS threads would add ${added(go, 1)} per commit in Go, and asyncio adds ${added(python, 0)} in Python.`,
     ],
     figuresTable(
@@ -130,7 +133,7 @@ function twoCores(facts: Facts): readonly Block[] {
       const ratio = facts.answer(row, `${name}-2`, name)?.ratio;
       return ratio === undefined ? [] : [{ label, colour, ratio }];
     });
-    return charts("Speed with two cores, relative to the same program with one. Wall time.", [
+    return charts(`${title}: speedup over one core, by wall time.`, [
       ratiosChart(chart, title, "two cores are faster", lines),
     ]);
   };
@@ -140,7 +143,7 @@ function twoCores(facts: Facts): readonly Block[] {
     ...explained(
       [
         coresInWords(facts),
-        "This job falls into two halves that never wait for each other, so a runtime that uses both cores can come close to 2x. TypeScript needs worker threads for that.",
+        "This job splits into two independent halves, so a runtime that uses both cores can come close to 2x. TypeScript needs worker threads for that.",
       ],
       chartOf(COMPUTATION, "cores-computation", "Counting primes, split in two halves"),
     ),

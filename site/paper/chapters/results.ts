@@ -27,6 +27,6 @@ export function results(
 }
 
 const READING = paragraph(
-  "Lengths and complexities are counted in the code, and speeds are [measured](#how-it-was-measured). In a chart of " +
-    "ratios, a dot is the ratio and its bar the interval. A program wins if the whole bar is on its side of 1.",
+  "Length and complexity are computed from the source, and speed is [measured](#how-it-was-measured). In a chart of " +
+    "ratios, a dot is the ratio and its bar the confidence interval. A program wins if the whole bar is on its side of 1.",
 );

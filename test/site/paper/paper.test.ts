@@ -203,6 +203,16 @@ describe("the paper", () => {
       expect(block).toEqual({ kind: "paragraph", text: expect.stringMatching(/.{60}/) });
   });
 
+  it("repeats no sentence of its findings, concludes on the code first, and leaves etcd to the benchmarks", () => {
+    const text = textOf(paperOf({ ...real, results: readReferenceRun() }, "benchmarks.md"));
+    const findings = text.replace(/## Motivation.*## Results/s, "").replace(/^[|!].*|^- |\*/gm, "");
+    const sentences = findings.split(/(?<=\.) |\n/).filter((each) => each.endsWith("."));
+    expect(sentences).toEqual([...new Set(sentences)]);
+    expect(text).toMatch(/## Conclusion\n\n- \*\*Code length: .*\n- \*\*Code complexity: /);
+    expect(text.split("## Motivation")[0]).toMatch(/batch .* 256 clients .*\d\/s/);
+    expect(text).not.toContain("Against etcd");
+  });
+
   it("does not claim one core where nothing was pinned", async () => {
     const found = { "small-raft/commit-throughput": { go: [1], python: [8] } };
     expect(textOf(await paper(found))).toContain("share one core");

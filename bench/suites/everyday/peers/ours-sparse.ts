@@ -3,4 +3,4 @@
 import { worker } from "../our-worker.ts";
 import { type Peer, sparseCalls } from "../programs.ts";
 
-export const peer: Peer = { "sparse-calls": sparseCalls(worker) };
+export const peer: Peer = sparseCalls(worker);
