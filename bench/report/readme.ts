@@ -23,11 +23,6 @@ interface Peer {
 
 const OURS = "goroutine-kit";
 
-/** The closest measurement for a row that the published run predates, so that a loss stays visible. */
-const SUBSTITUTES: Readonly<Record<string, Contest>> = {
-  "weight/bundle-limit": ["bundle size, lock only", "weight/bundle-mutex", OURS, "p-limit"],
-};
-
 const PEERS: readonly Peer[] = [
   {
     link: "[ts-chan](https://github.com/joeycumines/ts-chan)",
@@ -92,11 +87,7 @@ function figuresOf(results: ResultSet): string {
   ].join("\n");
 }
 
-function lineOf({ suites }: ResultSet, contest: Contest): readonly Ability[] {
-  const [, wanted] = contest;
-  const [title, id, ours, theirs] = rowIn(suites, wanted)
-    ? contest
-    : (SUBSTITUTES[wanted] ?? contest);
+function lineOf({ suites }: ResultSet, [title, id, ours, theirs]: Contest): readonly Ability[] {
   const row = rowIn(suites, id);
   const verdict = row && answerBetween(row, ours, theirs)?.verdict;
   if (row === undefined || verdict === undefined) return [];

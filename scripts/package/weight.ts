@@ -11,6 +11,7 @@ const BUNDLE_LIMITS: Readonly<Record<string, number>> = {
   "bundle-select": 14_000,
   "bundle-generators": 12_450,
   "bundle-mutex": 5_750,
+  "bundle-limit": 11_200,
   "bundle-map": 23_000,
 };
 

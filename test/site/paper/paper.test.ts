@@ -209,7 +209,7 @@ describe("the paper", () => {
     const sentences = findings.split(/(?<=\.) |\n/).filter((each) => each.endsWith("."));
     expect(sentences).toEqual([...new Set(sentences)]);
     expect(text).toMatch(/## Conclusion\n\n- \*\*Code length: .*\n- \*\*Code complexity: /);
-    expect(text.split("## Motivation")[0]).toMatch(/batch .* 256 clients .*\d\/s/);
+    expect(text.split("## Motivation")[0]).toMatch(/batch .* 256 clients, .*\d\/s/);
     expect(text).not.toContain("Against etcd");
   });
 
