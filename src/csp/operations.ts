@@ -38,7 +38,7 @@ type Nil = null | undefined;
  * is undefined once the channel is closed and drained.
  *
  * @param cancel cancels a generator's wait, which throws the reason without receiving a value. In a select case it
- * only causes a warning; pass it to `select` instead.
+ * has no effect; pass it to `select` instead.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
  *
  * @example
@@ -85,7 +85,7 @@ function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
  * A send of `value` to `ch`, as a select case or for a generator goroutine: `yield* send(ch, v)`.
  *
  * @param cancel cancels a generator's wait, which throws the reason without sending a value. In a select case it
- * only causes a warning; pass it to `select` instead.
+ * has no effect; pass it to `select` instead.
  * @throws {NotAChannelError} if `ch` is neither a channel nor nil.
  * @throws {SendOnClosedError} if the channel is closed when the send is performed or selected.
  *
@@ -96,9 +96,14 @@ function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
  * console.log(event.case); // => busy
  * ```
  */
-export function send<T>(ch: SendChan<T> | Nil, value: Uninferred<T>, cancel?: Cancel): SendCase;
+export function send<T, V = never>(
+  ch: SendChan<T> | Nil,
+  value: Uninferred<T> | IfAny<V>,
+  cancel?: Cancel,
+): SendCase;
+// `_V` keeps the type parameters identical, so that a function declared as `typeof send` gets its parameter types.
 /** @deprecated The value does not match the channel's element type. Fix the value, or widen the channel's type. */
-export function send<T>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase;
+export function send<T, _V = never>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase;
 export function send<T>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase {
   return cancel === undefined && ch instanceof Channel
     ? (new Send(ch, value) as unknown as SendCase)
@@ -233,6 +238,9 @@ class NilCase<T> extends Case<T> {
     w.select.withdraw();
   }
 }
+
+/** Without this, TypeScript would prefer the deprecated overload for a value of type `any`. */
+type IfAny<V> = 0 extends 1 & V ? V : never;
 
 /** `NoInfer<T>`, or plain `T` before TypeScript 5.4, where the unknown name becomes `any`. */
 type Uninferred<T> = NoInferBox<1> extends { value: 2 } ? T : NoInferBox<T>["value"];

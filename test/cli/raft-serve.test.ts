@@ -53,7 +53,7 @@ describe("the command line", () => {
     ],
     [["--id", "1", "--data", "d", "--peers", "1=:1", "--heartbeat-ms", "x"], "a whole number"],
     [["--id", "1", "--data", "d", "--peers", "1=:1", "--loud"], "--loud"],
-    [["extra"], "extra"],
+    [["extra"], "Unexpected argument at position 1"],
   ])("%j is refused with a reason", async (args, reason) => {
     const { status, err } = await run(args);
     expect(status).toBe(2);

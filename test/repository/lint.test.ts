@@ -60,7 +60,7 @@ const snippets = [
   },
   {
     mistake: "nothing for send cases with values of the right type",
-    body: `await select([send(chan<{ is: "on" | "off" }>(), { is: "on" }), send<number>(ch, 1), send(null, 1), send(chan<void>(), undefined), send(ch, JSON.parse("1"))]);`,
+    body: `await select([send(chan<{ is: "on" | "off" }>(), { is: "on" }), send<number>(ch, 1), send(null, 1), send(chan<Set<number>>(), new Set()), send(chan<void>(), undefined), send(ch, JSON.parse("1"))]);`,
     codes: [],
   },
   {
