@@ -7,6 +7,7 @@ import { chartsOf } from "../../site/document/document.ts";
 import { markdownOf } from "../../site/document/markdown.ts";
 import { againstEtcd } from "../../site/paper/chapters/etcd.ts";
 import { RunFacts } from "../../site/paper/facts.ts";
+import type { Question } from "../../site/paper/sections.ts";
 import { LIBRARY_SUITES } from "../../site/report-folder.ts";
 import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
 import { LEAST_ROUNDS } from "../../src/measure/rounds.ts";
@@ -24,8 +25,21 @@ import {
 
 const HEADING = "## Reference run";
 
-/** The list that follows the first paragraph of the summary. */
-const SUMMARY = /(?<=\n## Summary\n\n.+\n\n)(?:- .*\n)+/;
+/** The table that follows the first paragraph of the summary. */
+const SUMMARY = /(?<=\n## Summary\n\n.+\n\n)(?:\|.*\n)+/;
+
+/** The lines of the summary. They are fixed, so a loss is shown like a win. */
+const MAIN_RESULTS: readonly Question[] = [
+  ["Full Raft, 256 clients", "raft/commit-throughput", "csp-event-loop", "threads-event-loop"],
+  ["Full Raft, 1 client", "raft/throughput-1-clients", "csp-event-loop", "threads-event-loop"],
+  ["Against etcd, 256 clients", "raft/commit-throughput", "csp-event-loop", "etcd-raft"],
+  ["Small Raft, 16 clients", "small-raft/commit-throughput", "go", "python"],
+  ["Channel round trip", "channels/ping-pong", "ours-async", "go-1"],
+  ["Channel round trip", "channels/ping-pong", "ours-async", "ts-chan-unsafe"],
+  ["Concurrency limit", "everyday/limit", "ours", "p-limit"],
+  ["Map over an async source", "everyday/map-source", "ours", "p-map"],
+  ["Bundle with `select`", "weight/bundle-select", "goroutine-kit", "ts-chan"],
+];
 
 /** Returns the page with these results in place of everything from HEADING on. */
 export function withFigures(page: string, results: ResultSet): string {
@@ -44,10 +58,13 @@ export function withFigures(page: string, results: ResultSet): string {
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
-function summaryOf({ headlines }: ResultSet): string {
-  return headlines
-    .map((sentence) => `- ${sentence.replace("On this machine", "At full size")}\n`)
-    .join("");
+function summaryOf(results: ResultSet): string {
+  const facts = new RunFacts(results);
+  const lines = MAIN_RESULTS.flatMap(([label, id, one, other]) => {
+    const [row, answer] = [facts.row(id), facts.answer(id, one, other)];
+    return row === undefined || answer === undefined ? [] : [[label, ...pairCells(row, answer)]];
+  });
+  return `${tableOf(["Benchmark", "Results", "Speed ratio"], lines)}\n`;
 }
 
 /** The charts that the page links. */
@@ -133,7 +150,11 @@ function nameOf({ subjects }: AnsweredRow, name: string): string {
 function tiesIn(row: AnsweredRow): readonly string[] {
   return row.answers
     .filter(({ verdict }) => verdict !== "better" && verdict !== "worse")
-    .map(({ one, words }) => `${capitalized(nameOf(row, one))}: ${words}.`);
+    .map((answer) => {
+      const [one, other] = [answer.one, answer.other].map((name) => nameOf(row, name));
+      if (answer.ratio === undefined) return `No ratio for ${one}: ${answer.words}.`;
+      return `${`Too close to call: ${one} against ${other} ${ratioText(answer.ratio, true)}`.trimEnd()}.`;
+    });
 }
 
 /** The speed of a pair's first program over the other's, or its size over the other's; for example "1.41x (1.38 to 1.45)". */
@@ -156,15 +177,18 @@ function tableOf(head: readonly string[], lines: readonly (readonly string[])[])
 /** A line for each row of two programs. */
 function pairsTable(rows: readonly AnsweredRow[]): string {
   const lines = rows.flatMap((row) =>
-    row.answers.map((answer) => {
-      const [one, other] = [answer.one, answer.other].map((name) => {
-        const mean = row.subjects.find((subject) => subject.name === name)?.summary?.mean ?? 0;
-        return `${nameOf(row, name).replace("goroutine-kit", "ours")} ${amount(mean, row.unit)}`;
-      });
-      return [headingOf(row), `${one}, ${other}`, ratioCell(row, answer)];
-    }),
+    row.answers.map((answer) => [headingOf(row), ...pairCells(row, answer)]),
   );
-  return tableOf(["Benchmark", "Figures", "Ratio"], lines);
+  return tableOf(["Benchmark", "Results", "Ratio"], lines);
+}
+
+/** The figures of both programs, and their ratio. */
+function pairCells(row: AnsweredRow, answer: AnsweredRow["answers"][number]): readonly string[] {
+  const [one, other] = [answer.one, answer.other].map((name) => {
+    const mean = row.subjects.find((subject) => subject.name === name)?.summary?.mean ?? 0;
+    return `${nameOf(row, name).replace(/goroutine-kit|our await/, "ours")} ${amount(mean, row.unit)}`;
+  });
+  return [`${one}, ${other}`, ratioCell(row, answer)];
 }
 
 /** Separate tables for throughput, time and memory, each sorted by load. */

@@ -5,6 +5,7 @@
  */
 
 import { idiomsInWords, languagesInWords } from "../../site/paper/answer.ts";
+import { PROSE } from "../../site/paper/phrasing.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
 import { amount } from "../../src/measure/text/words.ts";
@@ -71,7 +72,9 @@ function withSection(readme: string, name: string, text: string): string {
 }
 
 function answerOf(results: ResultSet): string {
-  return [languagesInWords(results), idiomsInWords(results)].filter(Boolean).join("\n");
+  return [languagesInWords(results, PROSE), idiomsInWords(results, PROSE)]
+    .filter(Boolean)
+    .join("\n");
 }
 
 function figuresOf(results: ResultSet): string {

@@ -5,9 +5,9 @@
  */
 
 import type { Answer, AnsweredRow, AnsweredSuite, Run } from "../../src/measure/results.ts";
-import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
+import type { Ratio } from "../../src/measure/statistics.ts";
 import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
-import { times } from "../../src/measure/text/words.ts";
+import { type Case, type Phrasing, relation, speedsInWords } from "./phrasing.ts";
 
 type Suites = readonly AnsweredSuite[];
 
@@ -30,47 +30,6 @@ export function decided(
     : (answer as Decided);
 }
 
-/** Completes "runs at": for example "6.5x the speed of" or "the same speed as". */
-export function relation({ verdict, ratio }: Decided): string {
-  return verdict === "same" ? "the same speed as" : `${times(ratio.mean)} the speed of`;
-}
-
-/** Completes "is" in prose: for example "about 6.5 times as fast as". */
-export function asFastAs({ verdict, ratio }: Decided): string {
-  return verdict === "same"
-    ? "about as fast as"
-    : `about ${times(ratio.mean).replace("x", " times")} as fast as`;
-}
-
-/** A ratio, and a phrase such as "in Go" that says where it was measured. */
-interface Case {
-  readonly where: string;
-  readonly ratio: Ratio;
-}
-
-/**
- * For example "channels run at 0.80x the speed of a lock in Go and 0.90x in TypeScript; the result is undecided in Python."
- * Empty if there are no cases.
- */
-export function speedsInWords(
-  subject: string,
-  verb: "run" | "runs",
-  other: string,
-  cases: readonly Case[],
-): string {
-  const open = cases.filter(({ ratio }) => verdictOf(ratio) === "noisy");
-  const undecided = `is undecided ${listed(open.map(({ where }) => where))}`;
-  const speeds = cases
-    .filter((each) => !open.includes(each))
-    .map(
-      ({ ratio, where }, i) =>
-        `${times(ratio.mean)} ${i === 0 ? `the speed of ${other} ` : ""}${where}`,
-    );
-  if (speeds.length === 0)
-    return open.length === 0 ? "" : `the speed of ${subject} relative to ${other} ${undecided}.`;
-  return `${subject} ${verb} at ${listed(speeds)}${open.length === 0 ? "" : `; the result ${undecided}`}.`;
-}
-
 /** Returns the paired ratio of two subjects of `suite/row`, as seen from the first. */
 export function ratioIn(suites: Suites, id: string, one: string, other: string): Ratio | undefined {
   const row = rowIn(suites, id);
@@ -84,14 +43,14 @@ export const LANGUAGES = [
   { language: "Python", channels: "python-queue", lock: "python" },
 ] as const;
 
-export function languagesInWords({ suites, machine }: Run): string {
+export function languagesInWords({ suites, machine }: Run, phrasing: Phrasing): string {
   const answer = decided(suites, SMALL_RAFT, "go", "python");
   if (answer === undefined) {
     const isUndecided = ratioIn(suites, SMALL_RAFT, "go", "python") !== undefined;
     return isUndecided ? "This run does not decide between Go and Python." : "";
   }
   const where = machine.canPin ? "On one core" : "Without pinning, which slows Python";
-  return `${where}, a small Raft in Go with channels runs at ${relation(answer)} one in Python with a lock (16 clients).`;
+  return `${where}, a small Raft in Go with channels ${phrasing.verbs.singular} ${relation(answer.ratio, phrasing)} one in Python with a lock (16 clients).`;
 }
 
 /** The speed with channels relative to that with a lock, in each language that has both figures. */
@@ -114,13 +73,13 @@ export function causeInWords({ suites }: Run): string {
 }
 
 /** The cause, and the effect of the idiom in all languages together. */
-export function idiomsInWords({ suites }: Run): string {
+export function idiomsInWords({ suites }: Run, phrasing: Phrasing): string {
   const idioms = idiomRatios(suites);
   if (idioms.length === 0) return "";
   const cases = idioms.map(({ language, ratio }) => ({ where: `in ${language}`, ratio }));
   const cause = causeOf(suites);
   const start = cause === "unknown" ? "With" : `${CAUSES[cause]}: with`;
-  return `${start} 16 clients, ${speedsInWords("channels", "run", "a lock", cases)}`;
+  return `${start} 16 clients, ${speedsInWords(["channels", "plural"], "a lock", cases, phrasing)}`;
 }
 
 /** Returns what explains more than half of the difference between Go and Python, in both and at both ends of their intervals. */
@@ -144,21 +103,17 @@ const ON_TWO_CORES = [
 ] as const;
 
 /** Returns the gains from a second core in `suite/row`, as the end of a sentence; empty if it has none. */
-export function gainsIn(suites: Suites, id: string): string {
+export function gainsIn(suites: Suites, id: string, phrasing: Phrasing): string {
   const gains = ON_TWO_CORES.flatMap(([name, title]) => {
     const ratio = ratioIn(suites, id, `${name}-2`, name);
     return ratio === undefined ? [] : { where: `in ${title}`, ratio };
   });
-  return speedsInWords("two cores", "run", "one", gains);
+  return speedsInWords(["two cores", "plural"], "one", gains, phrasing);
 }
 
-export function coresInWords({ suites }: Pick<Run, "suites">): string {
-  const gains = gainsIn(suites, "cores/computation");
+export function coresInWords({ suites }: Pick<Run, "suites">, phrasing: Phrasing): string {
+  const gains = gainsIn(suites, "cores/computation", phrasing);
   return gains && `Counting primes, ${gains}`;
-}
-
-export function listed(parts: readonly string[]): string {
-  return new Intl.ListFormat("en-GB").format(parts);
 }
 
 /** A point of a curve: the speed of goroutines relative to threads, at one number of clients or nodes. */
@@ -179,7 +134,7 @@ export function curveOf(suites: Suites, axis: "clients" | "nodes"): readonly Poi
 }
 
 /** The full Rafts under their usual load, and at the ends of the curve. */
-export function twinsInBrief({ suites }: Run, opening = "At full size"): string {
+export function twinsInBrief({ suites }: Run, opening: string, phrasing: Phrasing): string {
   const ratio = ratioIn(suites, "raft/commit-throughput", "csp-event-loop", "threads-event-loop");
   if (ratio === undefined) return "";
   const points = curveOf(suites, "clients");
@@ -187,7 +142,7 @@ export function twinsInBrief({ suites }: Run, opening = "At full size"): string 
     .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))
     .map((point) => caseOf(point, "client"));
   const cases = [caseOf({ at: 256, ratio }, "client"), ...ends];
-  return `${opening}, ${speedsInWords("the goroutine Raft", "runs", "the thread-style Raft", cases)}`;
+  return `${opening}, ${speedsInWords(["the goroutine Raft", "singular"], "the thread-style Raft", cases, phrasing)}`;
 }
 
 export function caseOf({ at, ratio }: Point, noun: string): Case {

@@ -7,8 +7,8 @@
 import type { Verdict } from "../../src/measure/statistics.ts";
 import { type Line, ratiosChart } from "../charts/ratios.ts";
 import { type Block, charts, escaped, heading, paragraph } from "../document/document.ts";
-import { listed } from "./answer.ts";
 import type { RowId, RunFacts } from "./facts.ts";
+import { listed } from "./phrasing.ts";
 
 /** No blocks if `blocks` is empty. */
 export function section(title: string, ...blocks: readonly Block[]): readonly Block[] {

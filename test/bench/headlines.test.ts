@@ -6,6 +6,13 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { headlinesOf } from "../../bench/headlines.ts";
 import { objectionsTo, withFigures } from "../../bench/report/figures.ts";
 import { withHeadlines } from "../../bench/report/readme.ts";
+import {
+  coresInWords,
+  idiomsInWords,
+  languagesInWords,
+  twinsInBrief,
+} from "../../site/paper/answer.ts";
+import { PROSE } from "../../site/paper/phrasing.ts";
 import { idiomsCaption, idiomsTable } from "../../site/paper/small-raft.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { renderAnswered, renderSummary } from "../../src/measure/text/summary.ts";
@@ -134,8 +141,9 @@ describe("the paper in docs", () => {
   it("has the answer of the reference, which has at least three runs", () => {
     expect(reference.runs).toBeGreaterThanOrEqual(3);
     expect(paper).toContain(`Measured on ${reference.startedAt.slice(0, 10)}`);
-    for (const sentence of headlinesOf(reference).slice(0, 4))
-      expect(paper).toContain(sentence.replace("On this machine", ""));
+    for (const inWords of [languagesInWords, idiomsInWords, coresInWords])
+      expect(paper).toContain(inWords(reference, PROSE));
+    expect(paper).toContain(twinsInBrief(reference, "At full size", PROSE));
     for (const line of idiomsTable(reference)) expect(paper).toContain(`| ${line.join(" | ")} |`);
     expect(paper).not.toMatch(/undefined|NaN|Power off/);
   });
@@ -155,6 +163,11 @@ describe("the paper in docs", () => {
 describe("the page of figures", () => {
   it("shows the reference run", () => {
     expect(read("docs/benchmarks.md")).toBe(withFigures(read("docs/benchmarks.md"), reference));
+  });
+
+  it("lacks no line of its summary", () => {
+    const [, summary = ""] = read("docs/benchmarks.md").split(/^## /m);
+    expect(summary.match(/^\| .+ \| .*\d.*, .*\d.* \| .+ \|$/gm)).toHaveLength(9);
   });
 
   it("keeps its text and replaces its figures", async () => {

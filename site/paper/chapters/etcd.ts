@@ -15,8 +15,8 @@ const ETCD: readonly Question[] = (
     ["with 4,096 clients", "raft/throughput-4096-clients"],
     ["with commands of 128 bytes", "raft/commit-throughput-128-bytes"],
     ["with 128 bytes, allocated separately", "raft/commit-throughput-128-bytes-plain"],
-    ["with tuned collectors", "raft/commit-throughput-tuned-gc"],
-    ["when both are tuned for 4,096", "raft/throughput-4096-clients-tuned-gc"],
+    ["with tuned GCs", "raft/commit-throughput-tuned-gc"],
+    ["with tuned GCs and 4,096 clients", "raft/throughput-4096-clients-tuned-gc"],
   ] as const
 ).map(([label, row]) => [label, row, OURS, "etcd-raft"]);
 
@@ -39,7 +39,7 @@ function againstRaft(facts: RunFacts): readonly Block[] {
     ...contest(facts, introduction, {
       chart: "raft-etcd",
       title: "Our Raft against etcd's raft",
-      caption: `By CPU time. There are 256 clients and commands of 16 bytes, unless a line says otherwise.${facts.row("raft/commit-throughput-tuned-gc") ? " A tuned garbage collector has more memory." : ""}`,
+      caption: `By CPU time. There are 256 clients and commands of 16 bytes, unless a line says otherwise.${facts.row("raft/commit-throughput-tuned-gc") ? " A tuned garbage collector (GC) gets a larger heap." : ""}`,
       wins: "Ours is faster",
       loses: "etcd's is faster",
       questions: ETCD,

@@ -28,7 +28,7 @@ export function method(results: ResultSet, figuresPage: string | undefined): rea
     paragraph(
       `In a round, each program gets a fresh process, ${cores}. They take turns of about 10 ms, so background load ` +
         "affects them equally. Each result is checked. Figures and ratios are geometric means over the rounds, and a " +
-        `ratio has a 95 % confidence interval. ${runsInWords(results)}Another day, processor or version, or a little ` +
+        `ratio has a 95% confidence interval. ${runsInWords(results)}Another day, processor or version, or a little ` +
         "tuning, can move a ratio by more than that.",
     ),
     paragraph(

@@ -5,6 +5,7 @@ import type { Material } from "../../material.ts";
 import { idiomsInWords, twinsInBrief } from "../answer.ts";
 import type { Facts } from "../facts.ts";
 import { languagesOrPublished } from "../missing-language.ts";
+import { PROSE } from "../phrasing.ts";
 import { idiomsCaption, idiomsTable, lengthInWords } from "../small-raft.ts";
 import { ratesInWords } from "./results-full-raft.ts";
 
@@ -15,9 +16,9 @@ const QUESTION =
 export function opening(material: Material, facts: Facts): readonly Block[] {
   const { results } = material;
   const answers = [
-    ...languagesOrPublished(results),
-    idiomsInWords(results),
-    twinsInBrief(results),
+    ...languagesOrPublished(results, PROSE),
+    idiomsInWords(results, PROSE),
+    twinsInBrief(results, "At full size", PROSE),
     ratesInWords(facts),
     lengthInWords(material),
   ];

@@ -34,7 +34,7 @@ export function codeResults(material: Material, facts: Facts): readonly Block[] 
         [
           "The tables omit Python with a queue, because it inherits most of its code from the lock version.",
           idiomLengthInWords(material),
-          `The two full Rafts share most of a node: only ${facts.ownPercent()} % of its lines are specific to an idiom, and only those are counted here.`,
+          `The two full Rafts share most of a node: only ${facts.ownPercent()}% of its lines are specific to an idiom, and only those are counted here.`,
         ],
         [
           tableOf("Unlike line counts, token counts do not depend on formatting.", {
@@ -90,5 +90,5 @@ function idiomLengthInWords(material: Material): string {
   const most = Math.ceil(100 * (Math.max(...factors) - 1));
   return Number.isNaN(most)
     ? ""
-    : `Within Go and within TypeScript, the idioms differ in length by at most ${most} %.`;
+    : `Within Go and within TypeScript, the idioms differ in length by at most ${most}%.`;
 }

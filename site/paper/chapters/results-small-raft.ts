@@ -4,16 +4,9 @@ import type { Run } from "../../../src/measure/results.ts";
 import type { Ratio } from "../../../src/measure/statistics.ts";
 import { type Line, ratiosChart } from "../../charts/ratios.ts";
 import { type Block, charts, notice } from "../../document/document.ts";
-import {
-  asFastAs,
-  coresInWords,
-  decided,
-  gainsIn,
-  LANGUAGES,
-  relation,
-  SMALL_RAFT,
-} from "../answer.ts";
+import { coresInWords, decided, gainsIn, LANGUAGES, SMALL_RAFT } from "../answer.ts";
 import type { Facts, RowId } from "../facts.ts";
+import { PROSE, relation } from "../phrasing.ts";
 import { explained, section } from "../sections.ts";
 import { idiomsChart, idiomsTable } from "../small-raft.ts";
 import { figuresTable } from "./opening.ts";
@@ -55,7 +48,9 @@ function runtimesInWords({ suites }: Run): string {
   return comparisons
     .flatMap(([subject, one, other, object]) => {
       const answer = decided(suites, SMALL_RAFT, one, other);
-      return answer === undefined ? [] : `${subject} is ${asFastAs(answer)} ${object}.`;
+      return answer === undefined
+        ? []
+        : `${subject} is ${relation(answer.ratio, PROSE)} ${object}.`;
     })
     .join(" ");
 }
@@ -75,7 +70,7 @@ export function largestEffectInWords({ suites }: Run): string {
   const sizeOf = ({ mean }: Ratio): number => Math.abs(Math.log(mean));
   const [largest] = effects.sort((a, b) => sizeOf(b.ratio) - sizeOf(a.ratio));
   if (largest === undefined) return "";
-  return `The idiom has its largest effect in ${largest.language} with ${largest.load}, where channels run at ${relation(largest)} a lock.`;
+  return `The idiom has its largest effect in ${largest.language} with ${largest.load}, where channels are ${relation(largest.ratio, PROSE)} a lock.`;
 }
 
 /** The subjects of each language: the rules alone, on light threads, and on threads of the operating system. */
@@ -98,7 +93,7 @@ function costs({ suites }: Run, facts: Facts): readonly Block[] {
   const kinds = ["Rules alone", "Goroutines or asyncio", "OS threads"];
   return explained(
     [
-      `A commit costs CPU time for the algorithm and for concurrency. With no threads, locks or timers, Go runs Raft's rules at ${relation(rules)} Python.`,
+      `A commit costs CPU time for the algorithm and for concurrency. Running Raft's rules alone, with no threads, locks or timers, Go is ${relation(rules.ratio, PROSE)} Python.`,
       `Go then adds ${added(go, 0)} for its goroutines, and Python ${added(python, 1)} for its threads, which need OS context switches.`,
       `OS threads would add ${added(go, 1)} per commit in Go, and asyncio adds ${added(python, 0)} in Python.`,
     ],
@@ -128,31 +123,39 @@ const NO_FREE_PYTHON =
   "This run found no free-threaded Python. Put python3.14t on the PATH, or name it in `FREE_THREADED_PYTHON`.";
 
 function twoCores(facts: Facts): readonly Block[] {
-  const chartOf = (row: RowId, chart: string, title: string): readonly Block[] => {
+  const chartOf = (row: RowId, chart: string, title: string, caption: string): readonly Block[] => {
     const lines = PROGRAMS.flatMap(({ name, title: label, colour }): Line[] => {
       const ratio = facts.answer(row, `${name}-2`, name)?.ratio;
       return ratio === undefined ? [] : [{ label, colour, ratio }];
     });
-    return charts(`${title}: speedup over one core, by wall time.`, [
-      ratiosChart(chart, title, "two cores are faster", lines),
-    ]);
+    return charts(caption, [ratiosChart(chart, title, "two cores are faster", lines)]);
   };
   const free = facts.row(COMPUTATION)?.subjects.find(({ name }) => name === "free-python");
-  const gains = gainsIn(facts.suites, TWO_CORES);
+  const gains = gainsIn(facts.suites, TWO_CORES, PROSE);
   return [
     ...explained(
       [
-        coresInWords(facts),
-        "This job splits into two independent halves, so a runtime that uses both cores can come close to 2x. TypeScript needs worker threads for that.",
+        coresInWords(facts, PROSE),
+        "This job splits into two independent halves, so a runtime that uses both cores can be nearly twice as fast. TypeScript needs worker threads for that.",
       ],
-      chartOf(COMPUTATION, "cores-computation", "Counting primes, split in two halves"),
+      chartOf(
+        COMPUTATION,
+        "cores-computation",
+        "Counting primes, split in two halves",
+        "Speedup over one core, by wall time.",
+      ),
     ),
     ...explained(
       [
         `For the small Raft, ${gains}`,
         "Every command passes through the leader, and a node does little work for each message, while waking a thread on another core takes microseconds.",
       ],
-      chartOf(TWO_CORES, "cores-raft", "The small Raft, given a second core"),
+      chartOf(
+        TWO_CORES,
+        "cores-raft",
+        "The small Raft, given a second core",
+        "Throughput on two cores relative to one, with 16 clients, by wall time.",
+      ),
     ),
     ...(free?.outcome.kind === "not installed" ? [notice(NO_FREE_PYTHON)] : []),
   ];

@@ -53,7 +53,7 @@ describe("the paper", () => {
     const unlisted = document.blocks.filter(({ kind }) => kind !== "listing" && kind !== "pair");
     const text = textOf({ ...document, blocks: unlisted });
     expect(text).toContain("## Conclusion");
-    expect(text).not.toMatch(/\dx the speed|undefined|NaN/);
+    expect(text).not.toMatch(/\dx the speed|times as fast|% (faster|slower)|undefined|NaN/);
   });
 
   it("quotes at most 18 lines of source at a time", async () => {
@@ -68,8 +68,8 @@ describe("the paper", () => {
   });
 
   it.each([
-    [8, /Go with channels runs at 8\.0x the speed/],
-    [0.5, /Go with channels runs at 0\.50x the speed/],
+    [8, /Go with channels is about 8\.0 times as fast as one in Python/],
+    [0.5, /Go with channels is 50% slower than one in Python/],
   ])(
     "answers before its first chapter, from the results: Python takes %d times as long",
     async (python, says) => {
@@ -80,11 +80,11 @@ describe("the paper", () => {
       const [first = ""] = textOf(document).split(/^## /m);
       expect(first).toMatch(says);
       expect(first).toMatch(
-        /channels run at 1\.00x the speed of a lock in TypeScript.*Five of the six programs have \d{3} to \d{3} lines.*\| Channels \| Lock \|/s,
+        /channels are about as fast as a lock in TypeScript.*Five of the six programs have \d{3} to \d{3} lines.*\| Channels \| Lock \|/s,
       );
       expect(first).not.toMatch(/second core|two cores/);
       expect(textOf(document)).toContain(
-        "two cores run at 1.90x the speed of one in Go and 0.80x in Python with the GIL",
+        "two cores are 90% faster than one in Go and 20% slower in Python with the GIL",
       );
     },
   );
@@ -106,9 +106,7 @@ describe("the paper", () => {
   });
 
   it("says how small a part of a node its figures about the full Rafts describe", async () => {
-    expect(textOf(await paper({}))).toMatch(
-      /only \d\d % of its lines.*7 goroutines, or 9 threads/s,
-    );
+    expect(textOf(await paper({}))).toMatch(/only \d\d% of its lines.*7 goroutines, or 9 threads/s);
   });
 
   it("shows a loss against a library outside of the folded parts", async () => {
@@ -139,7 +137,7 @@ describe("the paper", () => {
     }).map(([name, microseconds]) => [name, [1e6 / microseconds]]);
     const found = { "small-raft/commit-throughput": Object.fromEntries(rates) };
     expect(textOf(await paper(found, { unit: "1/s", better: "higher" }))).toMatch(
-      /rules at 4\.0x the speed of Python.*Go then adds 3 µs.*Python 32 µs.*\| Rules alone \| 2\.0 \| 8\.0 \|\n.* 5\.0 \| 25\.0 \|\n.* 20\.0 \| 40\.0 \|/s,
+      /rules alone.*Go is about 4\.0 times as fast as Python.*Go then adds 3 µs.*Python 32 µs.*\| Rules alone \| 2\.0 \| 8\.0 \|\n.* 5\.0 \| 25\.0 \|\n.* 20\.0 \| 40\.0 \|/s,
     );
   });
 
@@ -186,7 +184,7 @@ describe("the paper", () => {
       "small-raft/commit-latency": { go: [5], "go-mutex": [4], csp: [2], threads: [1] },
     });
     expect(textOf(document).split("## Conclusion")[1]).toContain(
-      "largest effect in TypeScript with one client, where channels run at 0.50x",
+      "largest effect in TypeScript with one client, where channels are 50% slower",
     );
   });
 
