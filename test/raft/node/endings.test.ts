@@ -2,7 +2,7 @@
 // the reason.
 
 import { getActiveResourcesInfo } from "node:process";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { NotRunningError, OutcomeUnknownError } from "../../../src/raft/node/errors.ts";
 import type { RaftNode } from "../../../src/raft/node/node.ts";
 import type { NodeOptions } from "../../../src/raft/node/options.ts";
@@ -167,6 +167,8 @@ const endings: readonly Ending[] = [
     name: "has a state machine that fails to apply a command",
     reason: PlannedError,
     end: (fixture) => {
+      const warning = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+      onTestFinished(() => warning.mockRestore());
       fixture.machine.apply = fail;
       return fixture.snapshot();
     },
