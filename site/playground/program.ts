@@ -152,7 +152,7 @@ function supportsUsing(): boolean {
   }
 }
 
-function requirer(main: (fn: () => unknown) => void): (name: string) => object {
+function requirer(main: (fn: Main) => void): (name: string) => object {
   return (name) => {
     const found = MODULES[name];
     if (found !== undefined) return "main" in found ? { ...found, main } : found;
