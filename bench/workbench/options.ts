@@ -32,7 +32,7 @@ export const OPTIONS = {
 type Options = Values<typeof OPTIONS>;
 
 /** Leaves time to start and to draw the charts within 45 seconds. */
-const BUDGET_MS = 37_000;
+const BUDGET_MS = 34_000;
 
 export const SMALL = {
   clients: 16,

@@ -18,7 +18,7 @@ export const channelsSuite: Suite = programSuite({
     "ping-pong": { ms: 12_000, rounds: 8 },
     "stream-128": { ms: 8_000, rounds: 6 },
   },
-  reference: ["select-2", "spawn", "spawn-100", "memory"],
+  reference: ["select-2", "for-select-2", "for-select-15", "spawn", "spawn-100", "memory"],
   workloads: WORKLOADS,
   roster: ROSTER,
   takesPart(peer, name) {
