@@ -25,8 +25,8 @@ const HELP = `usage: npm run reference -- [--from FILE,...]
 Runs npm start -- --reference ${LEAST_RUNS} times and pools the rounds. Then writes ${REFERENCE_RUN}, the paper in
 docs, and the figures in README.md and docs/benchmarks.md. It takes about 40 minutes; use an idle machine.
 
-  --from  take the results.json of ${LEAST_RUNS} or more such runs instead of measuring; or take ${REFERENCE_RUN},
-          to write the pages again
+  --from  pool the results.json of ${LEAST_RUNS} or more such runs instead of measuring, or regenerate the pages
+          from ${REFERENCE_RUN}
   --help  show this help
 `;
 

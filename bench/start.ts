@@ -36,7 +36,7 @@ For a quick comparison, a parameter sweep or the effect of an edit, use npm run 
   --json       print the results as JSON to standard output, and everything else to standard error
   --help       show this help
 
-A Python without the GIL takes part if python3.14t or its like is on the PATH, or FREE_THREADED_PYTHON names it.
+To include free-threaded Python, put a build such as python3.14t on the PATH, or set FREE_THREADED_PYTHON.
 `;
 
 const OPTIONS = { ...RUN_OPTIONS, all: "boolean", reference: "boolean" } as const;

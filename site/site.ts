@@ -18,13 +18,13 @@ import { serveSite } from "./build/server.ts";
 
 const HELP = `usage: npm run site -- [--out FOLDER] [--no-api] [--serve [--port N]]
 
-Builds the pages of goroutine-kit into one folder, which works from any static server and from a file.
+Builds the site into one folder, which you can open from disk or host on any static server.
 
-  --out     the folder, "site/dist" by default; your own files in it are never overwritten
-  --no-api  leaves out the documentation of the API, which takes longer than all the rest
-  --serve   shows the pages until Ctrl-C, and builds them anew, but for the API, when a source changes
-  --port    the port to show them at; any free one by default
-  --help    this text
+  --out     the output folder (default site/dist); your own files in it are never overwritten
+  --no-api  skip the API reference, which takes most of the build time
+  --serve   serve the site until Ctrl-C, and rebuild all but the API reference when a source changes
+  --port    the port to listen on (default: any free port)
+  --help    print this text
 `;
 
 export type Output = Pick<Terminal, "out" | "err" | "interrupted">;
