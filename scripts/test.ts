@@ -85,7 +85,7 @@ const longStages: readonly Stage[] = [
       ["publint", "--strict", tarball],
       ["attw", tarball, "--no-emoji"],
       ["npm", "run", "test:package", "--", "--quick", "--package", tarball],
-      ["npm", "run", "test:package", "--", "--package", tarball, "clients"],
+      ["npm", "run", "test:package", "--", "--package", tarball, "clients", "typescript 5.2"],
     ),
   },
   {

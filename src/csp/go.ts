@@ -49,7 +49,7 @@ export interface RemoteFunction {
  * Starts a goroutine that calls `fn(...args)`. `fn` may be an async function, a generator function, or a
  * plain function. `go` returns at once; `fn` is called later, once the caller waits or finishes. Its return
  * value is discarded. An error that escapes it is an uncaught exception that names the goroutine. A function
- * made by `parallel` of `goroutine-kit/parallel` runs on a worker thread.
+ * made by `parallel` from `goroutine-kit/parallel` runs on a worker thread.
  *
  * Goroutines started together all begin before any timer or I/O callback, provided that at most 64 are ready. The limit
  * rises to 1,024 if they run for less than 10 ms in total. Any goroutines that they start get about 10 ms more before
@@ -100,7 +100,7 @@ export function Goexit(): never {
 
 /**
  * Lets the goroutines that are ready run first: Go's runtime.Gosched. Generator goroutines use `yield*
- * Gosched()` of `goroutine-kit/gen`.
+ * Gosched()` from `goroutine-kit/gen`.
  */
 export function Gosched(): Promise<void> {
   resumeDelayed();

@@ -96,14 +96,9 @@ function recvFromAny<T>(ch: unknown, cancel: Cancel | undefined): RecvCase<T> {
  * console.log(event.case); // => busy
  * ```
  */
-export function send<T, V = never>(
-  ch: SendChan<T> | Nil,
-  value: Uninferred<T> | IfAny<V>,
-  cancel?: Cancel,
-): SendCase;
-// `_V` keeps the type parameters identical, so that a function declared as `typeof send` gets its parameter types.
+export function send<T>(ch: SendChan<T> | Nil, value: Uninferred<T>, cancel?: Cancel): SendCase;
 /** @deprecated The value does not match the channel's element type. Fix the value, or widen the channel's type. */
-export function send<T, _V = never>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase;
+export function send<T>(ch: LastResort<SendChan<T>> | Nil, value: T, cancel?: Cancel): SendCase;
 export function send<T>(ch: SendChan<T> | Nil, value: T, cancel?: Cancel): SendCase {
   return cancel === undefined && ch instanceof Channel
     ? (new Send(ch, value) as unknown as SendCase)
@@ -239,11 +234,11 @@ class NilCase<T> extends Case<T> {
   }
 }
 
-/** Without this, TypeScript would prefer the deprecated overload for a value of type `any`. */
-type IfAny<V> = 0 extends 1 & V ? V : never;
+/** `T` is assignable to this but is not its subtype, so a value that contains `any` does not select the deprecated overload. */
+type LastResort<T> = T & { readonly lastResort?: never };
 
 /** `NoInfer<T>`, or plain `T` before TypeScript 5.4, where the unknown name becomes `any`. */
 type Uninferred<T> = NoInferBox<1> extends { value: 2 } ? T : NoInferBox<T>["value"];
 // oxlint-disable-next-line typescript/ban-ts-comment -- only some of the supported compilers report an error here.
-/** @ts-ignore The declarations must also compile with TypeScript 5.2. */
-type NoInferBox<T> = { value: NoInfer<T> };
+/** @ts-ignore The declarations must also compile with TypeScript 5.2, so this must be emitted on one line. */
+type NoInferBox<T> = Record<"value", NoInfer<T>>;

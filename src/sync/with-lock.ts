@@ -49,7 +49,7 @@ interface LockOrSemaphore {
 
 /**
  * Calls `fn` while it holds a lock, and returns its result: `await withLock(mutex, () => save(state), ctx)`. In a
- * generator goroutine: `yield* withLock(...)` of `goroutine-kit/gen`.
+ * generator goroutine: `yield* withLock(...)` from `goroutine-kit/gen`.
  *
  * @example
  * ```ts

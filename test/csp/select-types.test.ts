@@ -63,6 +63,19 @@ describe("a select", () => {
     expect(await out.recv()).toBe(7);
   });
 
+  it("over an array of sends reports the index", async () => {
+    const event = await select([chan<number>(), chan<number>(1)].map((peer) => send(peer, 1)));
+    expectTypeOf(event.case).toEqualTypeOf<`${number}`>();
+    expect(event.case).toBe("1");
+  });
+
+  it("has a name that generic code can index its event for", async () => {
+    async function winner<C extends Cases>(cases: C): Promise<SelectEvent<C>["case"]> {
+      return (await select(cases)).case;
+    }
+    expect(await winner({ only: holding(1) })).toBe("only");
+  });
+
   it("rejects an empty array", async () => {
     await expect(select([])).rejects.toThrow(NoCasesError);
   });
@@ -85,6 +98,16 @@ it("still compiles a send of a wider type, by the deprecated overload", () => {
   const state = chan<"on" | "off">(1);
   trySelect([send(state, "of")]);
   expect(state.tryRecv()).toBe("of");
+});
+
+it("compiles a wrapper of send that uses its value", () => {
+  const twice: typeof send = (ch, value, cancel) => {
+    ch?.trySend(value);
+    return send(ch, value, cancel);
+  };
+  const numbers = chan<number>(2);
+  trySelect([twice(numbers, 7)]);
+  expect([numbers.tryRecv(), numbers.tryRecv()]).toEqual([7, 7]);
 });
 
 it("compiles the wrappers of select that were written before it took arrays", async () => {
