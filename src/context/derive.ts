@@ -370,7 +370,8 @@ export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopF
  * The signals are intercepted until `stop` is called. Call it as soon as shutdown begins, so that a second Ctrl-C kills
  * the process. Launchers such as npm can deliver SIGINT, SIGTERM or SIGHUP twice, so a duplicate from another process is
  * ignored for half a second, even after `stop`. A signal that the program sends itself with `process.kill` is not
- * ignored. Browsers and worker threads receive no signals.
+ * ignored; under fake timers, call it as `process.kill` rather than through a named import. Browsers and worker threads
+ * receive no signals.
  *
  * If shutdown code blocks the event loop during that half second, signals stay ignored until the loop runs again.
  *

@@ -55,3 +55,20 @@ it.runIf(hasSignals)(
     expect(stdout).toBe("1 true\n");
   },
 );
+
+it("the end of the filter does not copy a later test's mocks into named imports", async () => {
+  const { stdout } = await runModule(`
+    import { once } from "node:events";
+    import fs, { existsSync } from "node:fs";
+    import { background, notifyContext } from "goroutine-kit";
+    const [, stop] = notifyContext(background());
+    process.emit("SIGTERM", "SIGTERM", 15);
+    stop();
+    process.kill = () => true;
+    const fake = (fs.existsSync = () => false);
+    const alive = setInterval(() => {}, 1000);
+    while (process.listenerCount("SIGTERM") > 0) await once(process, "removeListener");
+    clearInterval(alive);
+    console.log(existsSync === fake);`);
+  expect(stdout).toBe("false\n");
+});

@@ -72,9 +72,7 @@ function watchKill(process: NodeProcess): () => void {
   };
   install(watched);
   return () => {
-    // A test may have restored its mocks meanwhile, and the named imports must follow.
-    // oxlint-disable-next-line typescript/unbound-method -- it stays on `process`.
-    install(process.kill === watched ? kill : process.kill);
+    if (process.kill === watched) install(kill);
   };
 }
 
