@@ -139,7 +139,21 @@ it("does not pass a program whose leaders it cannot recognise", async () => {
   expect(shortest?.violation?.message).toMatch(/without any message of the kind "AppendEntries"/);
 });
 
+it("shows the RequestVote with which an outdated node won", async () => {
+  const file = copy({ "= this.#termAt(lastIndex);": "= this.#disk.term - 1;" });
+  const { out } = await run([file]);
+  expect(out).toMatch(/Leader Completeness.*gets RequestVote\(.*lastTerm=.*becomes the leader/s);
+});
+
 describe("the compiler", () => {
+  it("resolves the import of a folder to its index", async () => {
+    const folder = folderWith({
+      "lib/index.ts": "export const size: number = 3;",
+      "main.ts": 'export { size } from "./lib";',
+    });
+    expect((await new Program(join(folder, "main.ts")).load())["size"]).toBe(3);
+  });
+
   it.each([
     ["{ using a = r(1), b: Disposable = r(2); using c = null; log.push(0); }", [0, 2, 1]],
     ["{ using a = r(1)\n let x = 2, y = 3\n { using b = r(y) } log.push(x) }", [3, 2, 1]],

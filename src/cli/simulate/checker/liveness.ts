@@ -101,7 +101,7 @@ function describeElections(safety: Safety, sent: readonly Message[]): string {
     return `${elections}, and then stopped. Check that a candidate times out and tries again in a new term.`;
   return best >= safety.majority
     ? `${elections}, and a candidate was granted ${best} votes, which is a majority, but it sent no AppendEntries.`
-    : `${elections}, but no candidate got more than ${best} of the ${safety.majority} votes it needed. Check the conditions for granting a vote, and that election timeouts are random.`;
+    : `${elections}, but no candidate got more than ${best} of the ${safety.majority} votes it needed. Check the conditions for granting a vote, that a refused vote does not reset the timer, and that election timeouts are random.`;
 }
 
 function noCommit(safety: Safety, leader: NodeState, command: string, setting: string): Violation {

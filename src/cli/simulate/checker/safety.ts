@@ -245,11 +245,15 @@ export class Safety {
     if (this.indexOf(command) !== undefined) return;
     const node = this.node(id);
     const index = node.log.findIndex((entry) => entry.command === command);
-    const what = `Node ${id} told a client that ${quote(command)} was committed`;
+    const what = `A client was told that node ${id} had committed ${quote(command)}`;
     if (index < 0) {
-      throw new Violation("False acknowledgement", `${what}, but the command is not in its log.`, {
-        nodes: [id],
-      });
+      throw new Violation(
+        "False acknowledgement",
+        `${what}, but the command is not in that node's log.`,
+        {
+          nodes: [id],
+        },
+      );
     }
     const holders = this.#holders(index, node.log[index]);
     if (holders.length >= this.majority) return this.#checkCommit(node, index);

@@ -220,6 +220,15 @@ export function selectSteps(steps: readonly Step[], { nodes = [], index, term }:
     ...latest(3, (step) => (touches(step) || inElection(step)) && isInvolved(step)),
     ...steps.filter((step) => step.kind === "apply" && touches(step)).slice(0, 1),
     ...latest(2, (step) => step.kind === "vote" && inElection(step)),
+    // What the winner claimed about its log.
+    ...latest(
+      1,
+      ({ message }) =>
+        !isAboutVotes &&
+        message?.body.kind === "RequestVote" &&
+        message.from === culprit &&
+        message.term === term,
+    ),
     ...latest(isAboutVotes ? 1 : 3, ({ kind }) => kind === "lead"),
     ...latest(1, (step) => step.kind === "start" && isInvolved(step)),
     ...latest(2, ({ kind }) => kind === "network"),

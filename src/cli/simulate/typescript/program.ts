@@ -6,7 +6,7 @@
  * - Each run evaluates the program and its relative imports afresh, so no state leaks from one seed to the next.
  */
 
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -127,8 +127,9 @@ export class Program {
 function findSource(name: string, importer: string): string | undefined {
   if (!name.startsWith(".")) return undefined;
   const path = resolve(dirname(importer), name);
-  return [path.replace(/\.(m?)js$/, ".$1ts"), path, `${path}.ts`, `${path}.js`].find(
-    (file) => /\.m?[jt]s$/.test(file) && statSync(file, { throwIfNoEntry: false })?.isFile(),
+  const completed = [".ts", ".js", "/index.ts", "/index.js"].map((end) => resolve(path + end));
+  return [path.replace(/\.(m?)js$/, ".$1ts"), path, ...completed].find(
+    (file) => /\.m?[jt]s$/.test(file) && existsSync(file) && statSync(file).isFile(),
   );
 }
 
