@@ -4,6 +4,7 @@
 // - "loners" has single files of the other folders, which can neither share a process nor run compiled sources.
 // - "seeds" runs many seeds of the simulator, in files named .seeds.test.ts, and takes longer.
 // - "shared" has the library's tests that depend on no global state, so their files share a process and its modules.
+//   A test that counts goroutines outside a simulation does not belong here, since other files leave some parked.
 // - "shared-workers" does the same for tests that can also share the pool of worker threads.
 // - "simulations" does the same for the simulator's tests, which replace the platform's timers.
 // - "stores" does the same for Raft.
@@ -44,7 +45,7 @@ const sharing = {
     "test/{csp,pipeline,sync,time}/**/*.test.ts",
     "test/threading/*.test.ts",
     "test/context/{after-func,cancel,cause,context,deadline,errors,everywhere,operations,scopes,signal,without-cancel}.test.ts",
-    "test/interop/{events,lost-errors,streams,ts-chan}.test.ts",
+    "test/interop/{lost-errors,ts-chan}.test.ts",
     "test/runtime/{cancel,cancel-errors,fake-globals,fifo,signals}.test.ts",
   ],
   "shared-workers": [
