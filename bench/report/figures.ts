@@ -34,8 +34,8 @@ const MAIN_RESULTS: readonly Question[] = [
   ["Full Raft, 1 client", "raft/throughput-1-clients", "csp-event-loop", "threads-event-loop"],
   ["Against etcd, 256 clients", "raft/commit-throughput", "csp-event-loop", "etcd-raft"],
   ["Small Raft, 16 clients", "small-raft/commit-throughput", "go", "python"],
-  ["Channel round trip", "channels/ping-pong", "ours-async", "go-1"],
-  ["Channel round trip", "channels/ping-pong", "ours-async", "ts-chan-unsafe"],
+  ["Ping-pong, against Go", "channels/ping-pong", "ours-async", "go-1"],
+  ["Ping-pong, against ts-chan", "channels/ping-pong", "ours-async", "ts-chan-unsafe"],
   ["Concurrency limit", "everyday/limit", "ours", "p-limit"],
   ["Map over an async source", "everyday/map-source", "ours", "p-map"],
   ["Bundle with `select`", "weight/bundle-select", "goroutine-kit", "ts-chan"],
@@ -132,7 +132,7 @@ function unequalWorkIn(row: AnsweredRow): readonly string[] {
     const work = /\), (with .*)/.exec(words)?.[1];
     return work === undefined
       ? []
-      : `*${capitalized(row.title)}.* The work differs between ${nameOf(row, one)} and ${nameOf(row, other)}, ${work}.`;
+      : `*${capitalized(row.title)}.* The ratio of "${nameOf(row, one)}" to "${nameOf(row, other)}" compares unequal work: they ran ${work}.`;
   });
 }
 

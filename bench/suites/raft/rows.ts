@@ -88,7 +88,7 @@ const plainCommands: Topic = throughput(
   {
     name: "commit-throughput-128-bytes-plain",
     title: "commits, 256 clients, commands of 128 bytes, each allocated by itself",
-    note: "Each command is a new Uint8Array or a make. The other rows cut their commands from slabs of 8 kB.",
+    note: "Each command is a new Uint8Array or a make. The other rows slice their commands from 8 kB buffers.",
   },
   { commandBytes: 128, allocation: "plain" },
 );

@@ -21,7 +21,7 @@ export function implementation(material: Material): readonly Block[] {
     heading(2, "The Raft cluster implemented"),
     paragraph(
       "The simplest cluster [copies a status to every node](examples/26-replicated-status.html), but fails when two " +
-        "nodes are updated at once. So Raft [elects a leader](examples/07-election.html), which alone accepts " +
+        "nodes are updated concurrently. Raft therefore [elects a leader](examples/07-election.html), which alone accepts " +
         "updates. The whole cluster, with elections, replication and restarts, fits in one file: " +
         "[the small Raft](examples/27-raft.html). Its six programs follow the same rules, and differ in how they wait.",
     ),

@@ -27,7 +27,7 @@ function theory(): readonly Block[] {
       "Several computers should behave like one that does not fail. If each starts in the same state and applies " +
         "the same commands in the same order, all arrive at the same state; so a log is all they have to agree on. " +
         "This is state machine replication, and agreeing on the next entry of the log is consensus. Messages may be " +
-        "lost, duplicated, delayed or reordered, and computers may stop and restart from their disks; none of them lies.",
+        "lost, duplicated, delayed or reordered, and computers may stop and restart from their disks; there are no Byzantine faults.",
     ),
     paragraph(
       "If messages can be delayed without bound and a node may stop, no protocol can guarantee both that it never " +
@@ -48,12 +48,12 @@ function basics(): readonly Block[] {
   return [
     paragraph(
       "Time is divided into numbered *terms*, each with one leader or none. Every message carries its sender's term: " +
-        "a node that sees a higher term adopts it and becomes a follower, and it ignores messages of a lower one. A " +
+        "a node that sees a higher term adopts it and becomes a follower, and it rejects requests from a lower term. A " +
         "node has one of three roles:",
     ),
     list(
       "A **follower** only answers requests. If it hears from no leader within a random time, between one and two " +
-        "election timeouts, it starts an election. Since the time is random, two nodes seldom start at once.",
+        "election timeouts, it starts an election. Since the time is random, two nodes seldom start simultaneously.",
       "A **candidate** begins a new term, votes for itself and asks the others for their votes. A node votes once in " +
         "each term, for the first candidate whose log is at least as complete as its own, and writes its vote to disk " +
         "before it answers. The votes of a majority make the candidate leader. (Before that it asks, without raising " +

@@ -41,7 +41,7 @@ export function smallRaftResults(run: Run, facts: Facts): readonly Block[] {
 
 function runtimesInWords({ suites }: Run): string {
   const comparisons = [
-    ["With each language in its own idiom, Go", "go", "python", "Python"],
+    ["With 16 clients and each language in its own idiom, Go", "go", "python", "Python"],
     ["When both use channels, Go", "go", "csp", "TypeScript"],
     ["When both use a lock, TypeScript", "threads", "python", "Python"],
   ] as const;

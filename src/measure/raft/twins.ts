@@ -47,7 +47,7 @@ export function settingOf({ nodes, storage }: Pick<Question, "nodes" | "storage"
   const disk = storage === "disk" ? "a log on disk for each and no network" : "no disk or network";
   return (
     `Unless a row says otherwise, ${cluster} on one event loop of one process, with ${disk}. ` +
-    "A Thread is cooperative, like a goroutine: it is not a thread of the operating system. " +
+    "A Thread is cooperative, like a goroutine: it is not an OS thread. " +
     "The two Rafts share most of their code, and differ only in how they wait."
   );
 }

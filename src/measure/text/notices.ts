@@ -11,7 +11,7 @@ const MIN_IDLE_SHARE = 0.8;
 
 const NOT_PINNED =
   "The programs were not pinned to a core, which takes Linux and taskset. The figures are noisier, and " +
-  "programs with threads of the operating system, such as Python's, are slower than on one core.";
+  "programs with OS threads, such as Python's, are slower than on one core.";
 
 /** Returns none for an idle machine that can pin a process. */
 export function machineNotices({ canPin }: Machine, rows: readonly Row[]): readonly string[] {
