@@ -1,4 +1,5 @@
 // The data directories and backups of each release open whole; see fixtures/README.md.
+// @module-tag slow-platform
 
 import { cp, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -77,13 +78,9 @@ it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
   },
 );
 
-it.each(withBackups)(
-  "the backup of %s is restored whole",
-  { tags: "slow-platform" },
-  async (name) => {
-    const file = fixture(`${name}.backup`);
-    const args = ["--backup", file, "--id", "1", "--data", folder, "--peers", "1=:1"];
-    expect(await runCaptured((output) => restore(args, output, {}))).toMatchObject({ status: 0 });
-    await expectContentOf(name);
-  },
-);
+it.each(withBackups)("the backup of %s is restored whole", async (name) => {
+  const file = fixture(`${name}.backup`);
+  const args = ["--backup", file, "--id", "1", "--data", folder, "--peers", "1=:1"];
+  expect(await runCaptured((output) => restore(args, output, {}))).toMatchObject({ status: 0 });
+  await expectContentOf(name);
+});

@@ -1,4 +1,5 @@
 // The work that the two implementations do under load, counted on the real event loop.
+// @module-tag slow-platform
 
 import { setImmediate as nextRound } from "node:timers/promises";
 import { describe, expect, it } from "vitest";

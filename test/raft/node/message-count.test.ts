@@ -1,4 +1,5 @@
 // The number of messages per commit, which must be the same in all implementations so that their speeds can be compared.
+// @module-tag slow-platform
 
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../src/raft/simulation/index.ts";
