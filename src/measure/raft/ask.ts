@@ -195,7 +195,7 @@ function placed(
 }
 
 /** Rough costs for `estimateRoundMs`: the start and exit of a process, and one node's part in an unbatched commit. */
-const START_MS = 300;
+const START_MS = 450;
 const NODE_COMMIT_MS = 0.015;
 
 /** Returns the expected duration of a round on an idle machine. */
