@@ -42,8 +42,8 @@ function threads(material: Material): readonly Block[] {
   return [
     heading(3, "Threads"),
     paragraph(
-      "In Python, a thread is an object. `start` runs its `run` method in the background, and `join` waits for its " +
-        "end. This program joins each thread before it starts the next, so their output never mixes.",
+      "In Python, a thread is an object. `start` runs its `run` method in the background, and `join` waits for it " +
+        "to finish. This program joins each thread before it starts the next, so their output never mixes.",
     ),
     listing(linesListing(material, path, "A Thread, and join", "class ServerThread")),
   ];
