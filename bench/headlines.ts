@@ -26,5 +26,5 @@ function channelsInWords({ suites }: Run): string {
     const answer = decided(suites, "channels/ping-pong", "ours-async", other);
     return answer === undefined ? [] : `${relation(answer.ratio, FACTORS)} ${title}`;
   });
-  return findings.length === 0 ? "" : `Ping-pong with await runs at ${findings.join(" and ")}.`;
+  return findings.length === 0 ? "" : `Async ping-pong runs at ${findings.join(" and ")}.`;
 }

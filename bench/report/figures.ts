@@ -33,6 +33,7 @@ const MAIN_RESULTS: readonly Question[] = [
   ["Full Raft, 256 clients", "raft/commit-throughput", "csp-event-loop", "threads-event-loop"],
   ["Full Raft, 1 client", "raft/throughput-1-clients", "csp-event-loop", "threads-event-loop"],
   ["Against etcd, 256 clients", "raft/commit-throughput", "csp-event-loop", "etcd-raft"],
+  ["Against etcd, tuned GCs", "raft/commit-throughput-tuned-gc", "csp-event-loop", "etcd-raft"],
   ["Small Raft, 16 clients", "small-raft/commit-throughput", "go", "python"],
   ["Ping-pong, against Go", "channels/ping-pong", "ours-async", "go-1"],
   ["Ping-pong, against ts-chan", "channels/ping-pong", "ours-async", "ts-chan-unsafe"],

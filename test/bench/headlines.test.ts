@@ -167,7 +167,7 @@ describe("the page of figures", () => {
 
   it("lacks no line of its summary", () => {
     const [, summary = ""] = read("docs/benchmarks.md").split(/^## /m);
-    expect(summary.match(/^\| .+ \| .*\d.*, .*\d.* \| .+ \|$/gm)).toHaveLength(9);
+    expect(summary.match(/^\| .+ \| .*\d.*, .*\d.* \| .+ \|$/gm)).toHaveLength(10);
   });
 
   it("keeps its text and replaces its figures", async () => {

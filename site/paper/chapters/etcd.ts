@@ -14,7 +14,7 @@ const ETCD: readonly Question[] = (
     ["with 256 clients", "raft/commit-throughput"],
     ["with 4,096 clients", "raft/throughput-4096-clients"],
     ["with commands of 128 bytes", "raft/commit-throughput-128-bytes"],
-    ["with 128 bytes, allocated separately", "raft/commit-throughput-128-bytes-plain"],
+    ["with separately allocated commands", "raft/commit-throughput-128-bytes-plain"],
     ["with tuned GCs", "raft/commit-throughput-tuned-gc"],
     ["with tuned GCs and 4,096 clients", "raft/throughput-4096-clients-tuned-gc"],
   ] as const

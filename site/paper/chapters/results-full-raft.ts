@@ -94,11 +94,11 @@ function twins(run: Run, facts: Facts): readonly Block[] {
   ];
 }
 
-/** Explains a lead of the goroutines under the largest load, if more memory ends it. */
+/** Explains a lead of the goroutines under the largest load, if more memory reduces it. */
 export function garbageInWords({ suites }: Pick<Run, "suites">): string | undefined {
   const usual = decided(suites, "raft/throughput-4096-clients", ...TWINS);
   const tuned = decided(suites, "raft/throughput-4096-clients-tuned-gc", ...TWINS);
-  if (usual?.verdict !== "better" || tuned === undefined || tuned.verdict === "better")
-    return undefined;
-  return `The goroutines' lead with 4,096 clients depends on the garbage collector: given a larger heap, they are ${relation(tuned.ratio, PROSE)} threads. They probably leave less garbage, since they reuse their reply channels, while each Future is used only once.`;
+  if (usual?.verdict !== "better" || tuned === undefined) return undefined;
+  if (tuned.verdict === "better" && tuned.ratio.high >= usual.ratio.low) return undefined;
+  return `The goroutines' lead with 4,096 clients is at least partly due to garbage collection: given a larger heap, they are ${relation(tuned.ratio, PROSE)} threads. They probably leave less garbage, since they reuse their reply channels, while each Future is used only once.`;
 }

@@ -168,8 +168,9 @@ describe("the paper", () => {
 
   it.each([
     [2, true],
+    [1.9, true],
     [1, false],
-  ])("puts a lead down to garbage only if more memory ends it: %i", async (tuned, isSaid) => {
+  ])("puts a lead down to garbage only if more memory reduces it: %d", async (tuned, isSaid) => {
     const twins = (ours: number) => ({ "csp-event-loop": [ours], "threads-event-loop": [2] });
     const { suites } = await resultsOf({
       "raft/throughput-4096-clients": twins(1),
@@ -207,7 +208,9 @@ describe("the paper", () => {
     const sentences = findings.split(/(?<=\.) |\n/).filter((each) => each.endsWith("."));
     expect(sentences).toEqual([...new Set(sentences)]);
     expect(text).toMatch(/## Conclusion\n\n- \*\*Code length: .*\n- \*\*Code complexity: /);
-    expect(text.split("## Motivation")[0]).toMatch(/batch .* 256 clients, .*\d\/s/);
+    expect(text.split("## Motivation")[0]).toMatch(
+      /batch .* 256 clients, .*\d commands per second/,
+    );
     expect(text).not.toContain("Against etcd");
   });
 
