@@ -3,6 +3,19 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { WaitGroup } from "../../src/index.ts";
+import { currentSlice, spend } from "../../src/runtime/time-slice.ts";
+
+const blocker = new Int32Array(new SharedArrayBuffer(4));
+const firstStride = currentSlice.stride;
+
+/** After cheap operations, such as those that end each test, the scheduler reads its clock less often. This undoes that. */
+async function restoreStride() {
+  while (currentSlice.stride > firstStride) {
+    Atomics.wait(blocker, 0, 0, 2);
+    spend(currentSlice.stride + 1);
+    await nextTurn();
+  }
+}
 
 it.each([
   [1, "immediately"],
@@ -10,9 +23,9 @@ it.each([
   [8, "immediately"],
   [2, "after an await"],
 ])("goroutines that each start %d more %s", async (children, when) => {
+  await restoreStride();
   for (let n = 0; n < 2; n++) await nextTurn();
   const group = new WaitGroup();
-  const blocker = new Int32Array(new SharedArrayBuffer(4));
   let [steps, inTurn, most] = [0, 0, 0];
   const visit = async () => {
     if (++steps > 60) return;
