@@ -49,12 +49,14 @@ const webStream: Make = (then) => {
 const releasable: Record<string, Make> = {
   "a Web stream": webStream,
   "a Node stream": (then) => {
+    // A value pushed in advance would make Node call `read` on the next tick, and fail before the stream has a reader.
+    let reads = 0;
     const read = () => {
-      if (then === "fails") source.destroy(failure);
-      if (then === "ends") source.push(null);
+      if (reads++ === 0) source.push(7);
+      else if (then === "fails") source.destroy(failure);
+      else if (then === "ends") source.push(null);
     };
     const source: Readable = new Readable({ objectMode: true, read });
-    source.push(7);
     return { source, isReleased: () => source.destroyed };
   },
   "another stage": (then) => {
