@@ -22,6 +22,7 @@ it.each([
   [2, "immediately"],
   [8, "immediately"],
   [2, "after an await"],
+  [8, "after an await"],
 ])("goroutines that each start %d more %s", async (children, when) => {
   await restoreStride();
   for (let n = 0; n < 2; n++) await nextTurn();
@@ -39,3 +40,29 @@ it.each([
   await group.wait();
   expect(most).toBeLessThanOrEqual(16);
 });
+
+it.each([
+  [8, 3],
+  [20, 3],
+  [1, 60],
+])(
+  "%d slow goroutines each start %d listeners, which all hear an event that is due",
+  async (services, listeners) => {
+    await restoreStride();
+    for (let n = 0; n < 2; n++) await nextTurn();
+    const group = new WaitGroup();
+    let [isOver, inTime] = [false, 0];
+    setImmediate(() => (isOver = true));
+    const listen = () => {
+      Atomics.wait(blocker, 0, 0, 1);
+      if (!isOver) inTime++;
+    };
+    for (let service = 0; service < services; service++)
+      group.go(() => {
+        Atomics.wait(blocker, 0, 0, 5);
+        for (let n = 0; n < listeners; n++) group.go(listen);
+      });
+    await group.wait();
+    expect(inTime).toBe(services * listeners);
+  },
+);
