@@ -7,7 +7,7 @@
  */
 
 import { liveGoroutines } from "./live.ts";
-import { exit, onExit } from "./platform/exit.ts";
+import { exit, onExitFirst } from "./platform/exit.ts";
 import { writeReport } from "./platform/output.ts";
 import { afterMicrotasks } from "./platform/tasks.ts";
 import { asDeadlocked, parkedWaits, type Snapshot, snapshot, snapshotOf } from "./report.ts";
@@ -29,7 +29,7 @@ export function exitWithDeadlock(format: (all: Snapshot) => string, isBlocked: b
     isWritten = true;
   };
   const withoutStacks = asDeadlocked(snapshot());
-  onExit(() => write(withoutStacks));
+  onExitFirst(() => write(withoutStacks));
   inspectDeadlock(isBlocked, write);
   exit(STATUS_DEADLOCK);
 }

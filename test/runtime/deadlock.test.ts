@@ -170,6 +170,10 @@ describe("a deadlock report", () => {
     ["async stacks are turned off", "", "--no-async-stack-traces"],
     ["stacks are not strings", "Error.prepareStackTrace = (_, frames) => frames;"],
     ["the program exits first", `process.on("beforeExit", () => process.exit());`],
+    [
+      "the program exits first, and so does its exit listener",
+      `process.on("beforeExit", () => process.exit()).on("exit", process.exit);`,
+    ],
   ])("lists the waits separately if %s", { tags: "slow-platform" }, async ([, code, ...flags]) => {
     const { stderr, entry } = await deadlock(`${TWO_WAITS}${code}`, flags);
     expect([entry("main"), entry("worker")]).toEqual([["waiting"], ["waiting"]]);

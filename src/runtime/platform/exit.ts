@@ -33,6 +33,11 @@ export function onExit(listener: () => void): void {
   node?.on("exit", listener);
 }
 
+/** Like `onExit`, but ahead of the program's own listeners, which may end the process immediately. */
+export function onExitFirst(listener: () => void): void {
+  node?.prependListener("exit", listener);
+}
+
 /** The longest time for which a slow reader of the output keeps a failed process alive. */
 const FLUSH_BEFORE_CRASH_MS = 5000;
 /** Errors that `throwUncaught` has yet to throw. */
