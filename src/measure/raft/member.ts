@@ -77,7 +77,6 @@ type Message = Parameters<Transport["send"]>[0];
 /** A transport that counts its messages. */
 class CountedTransport implements Transport {
   readonly maxCommandBytes: number | undefined;
-  readonly passesByReference: boolean | undefined;
   readonly #transport: Transport;
   #messages = 0;
   #bytes = 0;
@@ -87,7 +86,6 @@ class CountedTransport implements Transport {
   constructor(transport: Transport) {
     this.#transport = transport;
     this.maxCommandBytes = transport.maxCommandBytes;
-    this.passesByReference = transport.passesByReference;
   }
 
   get traffic(): WeighedTraffic {

@@ -61,15 +61,11 @@ export function proposalOf<Answer>(
 }
 
 function commandForLog(command: Uint8Array, carriers: Carriers): Uint8Array {
-  if (serializes(carriers)) {
-    if (isBytes(command)) return carriers.sharesCommands ? command : new Uint8Array(command);
-    // The text of a command may be long or confidential.
-    const found = typeof command === "string" ? "a string" : describe(command);
-    throw new TypeError(
-      `propose: the command is ${found}, not a Uint8Array; encode it first, for example with TextEncoder`,
-    );
-  }
-  if (carriers.transport.passesByReference && carriers.storage.passesByReference) return command;
-  // A custom part that declares nothing may carry any value, and may deliver Buffers, so the copy keeps its class.
-  return isBytes(command) ? Uint8Array.prototype.slice.call(command) : command;
+  if (!serializes(carriers)) return command;
+  if (isBytes(command)) return carriers.sharesCommands ? command : new Uint8Array(command);
+  // The text of a command may be long or confidential.
+  const found = typeof command === "string" ? "a string" : describe(command);
+  throw new TypeError(
+    `propose: the command is ${found}, not a Uint8Array; encode it first, for example with TextEncoder`,
+  );
 }

@@ -45,9 +45,6 @@ export interface Storage {
    */
   readonly maxCommandBytes?: number | undefined;
 
-  /** True if entries never leave this thread's memory. If the transport says so too, the node does not copy commands. */
-  readonly passesByReference?: boolean | undefined;
-
   /** Returns the durable state; `nothingRecovered` if the storage is new. */
   load(): Promise<Recovered>;
 

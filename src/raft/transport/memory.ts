@@ -180,7 +180,6 @@ interface Link {
 }
 
 class Endpoint implements Transport {
-  readonly passesByReference?: boolean = true;
   readonly id: NodeId;
   readonly #network: MemoryNetwork;
   #receiver: Receiver | null = null;

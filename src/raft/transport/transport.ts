@@ -26,8 +26,6 @@ export interface Transport {
    * Infinity. The node then accepts only Uint8Arrays up to that size. A wrapper should forward this property.
    */
   readonly maxCommandBytes?: number | undefined;
-  /** True if messages never leave this thread's memory. If the storage says so too, the node does not copy commands. */
-  readonly passesByReference?: boolean | undefined;
   /** Connects to the network. From then on, `receiver` gets the messages. */
   open(receiver: Receiver): Promise<void>;
   /**

@@ -123,13 +123,26 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
       expect(await node.propose(command as never)).toBe(command);
   });
 
-  it("copies bytes but keeps their class with a custom transport that declares nothing", async () => {
+  it("passes commands by reference with a custom transport that declares nothing", async () => {
     const transport: Transport = { async open() {}, send() {}, async close() {} };
-    const node = await start(newNode, 1, { transport }, String);
-    const buffer = Buffer.from("hi");
+    const node = await start(newNode, 1, { transport }, echo);
+    for (const command of [Buffer.from("hi"), "text"])
+      expect(await node.propose(command as never)).toBe(command);
+  });
+
+  it("copies and checks commands with a custom transport that declares maxCommandBytes", async () => {
+    const transport: Transport = {
+      maxCommandBytes: Number.POSITIVE_INFINITY,
+      async open() {},
+      send() {},
+      async close() {},
+    };
+    const node = await start(newNode, 1, { transport }, echo);
+    const buffer = Buffer.of(7);
     const answer = node.propose(buffer);
     buffer.fill(0);
-    expect([await answer, await node.propose("text" as never)]).toEqual(["hi", "text"]);
+    expect(await answer).toStrictEqual(Uint8Array.of(7));
+    await expect(node.propose("text" as never)).rejects.toThrow("not a Uint8Array");
   });
 
   it("ends with the error of apply, which names the log index and the remedy", async () => {
