@@ -117,6 +117,24 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
     });
   });
 
+  it("lets only a sole founder raise its limit above the transport's", async () => {
+    const [limits, command] = [{ maxCommandBytes: 2 * MAX_BYTES }, new Uint8Array(MAX_BYTES + 1)];
+    const alone = { bootstrap: configurationOf([1]) };
+    const propose = async (parts: Parts) =>
+      (await start(newNode, 1, { ...serializing.TCP()(1), ...parts }, echo)).propose(command);
+    expect(await propose({ ...alone, limits })).toEqual(command);
+    await expect(propose(alone)).rejects.toThrow(LimitError);
+    await expect(propose({ limits })).rejects.toThrow(LimitError);
+  });
+
+  it("accepts a transport whose limit is not a whole number", async () => {
+    const inboxes = new Map([1, 2].map((id) => [id, sharedChan<Uint8Array>(16)]));
+    const transport = new WorkerTransport(1, inboxes, { maxEntries: 100, maxBytes: 100.5 });
+    const node = await start(newNode, 1, { transport }, echo);
+    expect(await node.propose(new Uint8Array(100))).toHaveLength(100);
+    await expect(node.propose(new Uint8Array(101))).rejects.toThrow(LimitError);
+  });
+
   it("passes commands by reference in memory", async () => {
     const node = await start(newNode, 1, {}, echo);
     for (const command of [Buffer.from("hi"), "text"])
