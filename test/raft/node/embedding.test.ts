@@ -46,7 +46,7 @@ async function start(newNode: NewNode, id: number, parts: Parts, apply: Apply) {
 }
 
 /** Each makes the parts of one cluster, which can carry commands of MAX_BYTES. */
-const serializing: Record<string, () => (id: number) => Parts> = {
+const serializing = {
   TCP() {
     let first: TcpTransport | undefined;
     return (id) => {
@@ -70,7 +70,7 @@ const serializing: Record<string, () => (id: number) => Parts> = {
       storage: new DiskStorage(nodeDirectory(folderWith({})), { maxWriteBytes: MAX_BYTES + 51 }),
     });
   },
-};
+} satisfies Record<string, () => (id: number) => Parts>;
 
 const echo: Apply = (command) => command;
 
