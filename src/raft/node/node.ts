@@ -49,15 +49,16 @@ export interface RaftNode<Answer> {
    * Replicates a command and returns the state machine's answer once it has been applied. Works only on the
    * leader. Waits while too many bytes are uncommitted.
    *
-   * The command is copied, so you can reuse its buffer as soon as this call returns. The exception is a node with both
-   * a MemoryNetwork and a MemoryStorage: there the cluster owns the buffer from now on, and nobody may modify it.
+   * If the transport or storage declares `maxCommandBytes`, as TcpTransport, WorkerTransport and DiskStorage do, the
+   * command is copied and you can reuse its buffer. Otherwise the cluster owns the buffer, and nobody may modify it.
    *
    * @throws {TypeError} if the command is not a Uint8Array and the transport or storage serializes it. Nothing has
    *   changed.
    * @throws {NotLeaderError} if this node is not the leader. Nothing has changed.
    * @throws {TransferInProgressError} during a leadership transfer. Nothing has changed.
    * @throws {LimitError} if the command exceeds `limits.maxCommandBytes` (1 MiB by default), or what the transport or
-   *   storage can carry. Nothing has changed.
+   *   storage can carry. Nothing has changed. In a cluster founded with one node, an explicit limit overrides the
+   *   transport's, even after members are added.
    * @throws {OutcomeUnknownError} if the node lost its leadership or stopped. The command may still be
    *   applied.
    * @throws {NotRunningError} if the node is not running.
