@@ -52,8 +52,8 @@ export interface RemoteFunction {
  * made by `parallel` from `goroutine-kit/parallel` runs on a worker thread.
  *
  * Goroutines started together all begin before any timer or I/O callback, provided that at most 64 are ready. The limit
- * rises to 1,024 if they run for less than 10 ms in total. Up to 64 goroutines that they start begin first too, but if
- * those start or wake yet more, timers and I/O run after about 10 ms.
+ * rises to 1,024 if they run for less than 10 ms in total. Once goroutines have spent about 10 ms starting or waking others,
+ * timers and I/O may run first, so register a listener before any such chain of CPU-bound work.
  *
  * @throws {NotAFunctionError} if `fn` is not a function.
  * @throws {CannotCrossError} if `fn` runs on a worker thread and an argument cannot be sent to one.
