@@ -2,7 +2,7 @@
  * The checks and copies that keep a command the same on every node.
  *
  * Invariants, if the transport or the storage declares that it serializes commands:
- * - The log holds only commands that both can carry, unless a sole founder sets a limit above its transport's.
+ * - A command enters the log only if it fits the storage and, while the cluster has other members, the transport.
  * - Neither the caller of `propose` nor the state machine shares memory with the log.
  * - `apply` gets a plain Uint8Array that fills its buffer, whether it came from a caller, the network or the disk.
  *
@@ -10,7 +10,7 @@
  */
 
 import { describe } from "../../runtime/describe.ts";
-import { checkOptions, isBytes, membersOf, type RaftOptions } from "../rules/index.ts";
+import { checkOptions, isBytes, type RaftOptions } from "../rules/index.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { Proposal } from "./proposals.ts";
@@ -33,18 +33,20 @@ export function copiesForApply(carriers: Carriers): boolean {
   return serializes(carriers) && !carriers.sharesCommands;
 }
 
-/** Returns the options with their size limits lowered to what the transport and the storage can carry. */
+/** Returns the size limit that a transport or storage declares, in whole bytes, or Infinity. */
+export function sizeLimitOf({ maxCommandBytes }: Transport | Storage): number {
+  return Math.floor(maxCommandBytes ?? Number.POSITIVE_INFINITY);
+}
+
+/** Returns the options with commands limited to what the storage can write, and messages to what the transport can send. */
 export function withCarrierLimits(options: RaftOptions, carriers: Carriers): RaftOptions {
-  const { maxCommandBytes, maxAppendBytes } = checkOptions(options);
-  const sendable = Math.floor(carriers.transport.maxCommandBytes ?? Number.POSITIVE_INFINITY);
-  const storable = Math.floor(carriers.storage.maxCommandBytes ?? Number.POSITIVE_INFINITY);
-  // A cluster of one sends nothing, so a limit that its program has chosen may exceed the transport's.
-  const ignoresTransport =
-    options.maxCommandBytes !== undefined && membersOf(options.bootstrap).length === 1;
+  const { maxCommandBytes, maxAppendBytes, maxChunkBytes } = checkOptions(options);
+  const sendable = sizeLimitOf(carriers.transport);
   return {
     ...options,
-    maxCommandBytes: Math.min(maxCommandBytes, storable, ...(ignoresTransport ? [] : [sendable])),
+    maxCommandBytes: Math.min(maxCommandBytes, sizeLimitOf(carriers.storage)),
     maxAppendBytes: Math.min(maxAppendBytes, sendable),
+    maxChunkBytes: Math.min(maxChunkBytes, sendable),
   };
 }
 

@@ -57,8 +57,7 @@ export interface RaftNode<Answer> {
    * @throws {NotLeaderError} if this node is not the leader. Nothing has changed.
    * @throws {TransferInProgressError} during a leadership transfer. Nothing has changed.
    * @throws {LimitError} if the command exceeds `limits.maxCommandBytes` (1 MiB by default), or what the transport or
-   *   storage can carry. Nothing has changed. In a cluster founded with one node, an explicit limit overrides the
-   *   transport's, even after members are added.
+   *   storage can carry. Nothing has changed. The transport's limit applies only while the cluster has other members.
    * @throws {OutcomeUnknownError} if the node lost its leadership or stopped. The command may still be
    *   applied.
    * @throws {NotRunningError} if the node is not running.

@@ -47,7 +47,7 @@ import {
   type Work,
 } from "./application.ts";
 import { hasRoom, owesNotice } from "./batching.ts";
-import { copiesForApply, withCarrierLimits } from "./commands.ts";
+import { copiesForApply, sizeLimitOf, withCarrierLimits } from "./commands.ts";
 import type { CheckedNodeOptions } from "./options.ts";
 import { Proposals } from "./proposals.ts";
 import { AppliedWaits, MembershipChanges, Reads, Transfers } from "./requests.ts";
@@ -84,7 +84,7 @@ type PendingWorkOptions<Answer> = Pick<
 const MAX_APPLIED_AT_ONCE = 256;
 
 export class PendingWork<Answer> {
-  readonly proposals: Proposals<Answer> = new Proposals();
+  readonly proposals: Proposals<Answer>;
   readonly reads: Reads = new Reads();
   readonly membership: MembershipChanges = new MembershipChanges();
   readonly transfers: Transfers = new Transfers();
@@ -100,6 +100,7 @@ export class PendingWork<Answer> {
   readonly #requested: ChunkRequest[] = [];
 
   constructor(raft: Raft, application: Application<Answer>, options: PendingWorkOptions<Answer>) {
+    this.proposals = new Proposals(sizeLimitOf(options.transport));
     this.raft = raft;
     this.application = application;
     this.#options = options;

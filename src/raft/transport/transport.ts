@@ -23,7 +23,8 @@ export interface Receiver {
 export interface Transport {
   /**
    * Set this if the transport serializes messages: the maximum total size of the commands in one message, in bytes, or
-   * Infinity. The node then accepts only Uint8Arrays up to that size. A wrapper should forward this property.
+   * Infinity. The node then accepts only Uint8Arrays, and keeps its appends and snapshot chunks within that size. A
+   * wrapper should forward this property.
    */
   readonly maxCommandBytes?: number | undefined;
   /** Connects to the network. From then on, `receiver` gets the messages. */

@@ -2,7 +2,12 @@
 
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { sharedChan } from "../../../src/parallel/index.ts";
-import { configurationOf, LimitError, type NodeOptions } from "../../../src/raft/node/index.ts";
+import {
+  configurationOf,
+  LimitError,
+  type NodeOptions,
+  noConfiguration,
+} from "../../../src/raft/node/index.ts";
 import {
   DiskStorage,
   MemoryDisk,
@@ -117,14 +122,44 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
     });
   });
 
-  it("lets only a sole founder raise its limit above the transport's", async () => {
-    const [limits, command] = [{ maxCommandBytes: 2 * MAX_BYTES }, new Uint8Array(MAX_BYTES + 1)];
+  describe.each(["TCP", "shared channels"] as const)("the size limit of %s", (carrier) => {
+    const large = new Uint8Array(MAX_BYTES + 1);
+    const tooLarge = new LimitError("bytes of a command", large.length, MAX_BYTES);
     const alone = { bootstrap: configurationOf([1]) };
-    const propose = async (parts: Parts) =>
-      (await start(newNode, 1, { ...serializing.TCP()(1), ...parts }, echo)).propose(command);
-    expect(await propose({ ...alone, limits })).toEqual(command);
-    await expect(propose(alone)).rejects.toThrow(LimitError);
-    await expect(propose({ limits })).rejects.toThrow(LimitError);
+
+    it.each([{}, { maxCommandBytes: 2 * MAX_BYTES }])(
+      "applies only while there are other members, with the limits %j",
+      async (limits) => {
+        const parts = { ...serializing[carrier]()(1), ...alone, limits };
+        const node = await start(newNode, 1, parts, echo);
+        expect(await node.propose(large)).toEqual(large);
+        await node.changeMembership([{ kind: "addLearner", node: 2 }]);
+        await expect(node.propose(large)).rejects.toEqual(tooLarge);
+        await node.changeMembership([{ kind: "remove", node: 2 }]);
+        expect(await node.propose(large)).toEqual(large);
+      },
+    );
+
+    it("gives way to a lower limit of the node", async () => {
+      const parts = { ...serializing[carrier]()(1), limits: { maxCommandBytes: 10 } };
+      const node = await start(newNode, 1, parts, echo);
+      await expect(node.propose(large)).rejects.toEqual(
+        new LimitError("bytes of a command", large.length, 10),
+      );
+    });
+
+    it("lets a new member get a larger command through a snapshot", async () => {
+      const partsOf = serializing[carrier]();
+      const stateMachine = { apply: echo, capture: () => () => large, restore: vi.fn<Apply>() };
+      const common = { stateMachine, snapshotEveryEntries: 2, limits: { keptEntries: 0 } };
+      const leader = await start(newNode, 1, { ...partsOf(1), ...alone, ...common }, echo);
+      await leader.propose(large);
+      await leader.changeMembership([{ kind: "addLearner", node: 2 }]);
+      const joining = { ...partsOf(2), bootstrap: noConfiguration, ...common };
+      const learner = await start(newNode, 2, joining, echo);
+      await learner.applied((await leader.status()).commitIndex);
+      expect(stateMachine.restore).toHaveBeenCalledWith(large);
+    });
   });
 
   it("accepts a transport whose limit is not a whole number", async () => {
