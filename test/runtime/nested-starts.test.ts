@@ -17,19 +17,13 @@ async function restoreStride() {
   }
 }
 
-it.each([
-  [1, "immediately"],
-  [2, "immediately"],
-  [8, "immediately"],
-  [2, "after an await"],
-  [8, "after an await"],
-])("goroutines that each start %d more %s", async (children, when) => {
-  await restoreStride();
+/** Walks a tree in steps of 5 ms, and returns the most steps that ran in one turn of the event loop. */
+async function mostStepsInTurn(children: number, when: string, total: number) {
   for (let n = 0; n < 2; n++) await nextTurn();
   const group = new WaitGroup();
   let [steps, inTurn, most] = [0, 0, 0];
   const visit = async () => {
-    if (++steps > 60) return;
+    if (++steps > total) return;
     if (inTurn === 0) setImmediate(() => (inTurn = 0));
     most = Math.max(most, ++inTurn);
     Atomics.wait(blocker, 0, 0, 5);
@@ -38,8 +32,28 @@ it.each([
   };
   group.go(visit);
   await group.wait();
-  expect(most).toBeLessThanOrEqual(16);
+  return most;
+}
+
+it.each([
+  [1, "immediately"],
+  [2, "immediately"],
+  [8, "immediately"],
+  [2, "after an await"],
+  [8, "after an await"],
+])("goroutines that each start %d more %s", async (children, when) => {
+  await restoreStride();
+  expect(await mostStepsInTurn(children, when, 60)).toBeLessThanOrEqual(16);
 });
+
+// The clock is first read after up to 24 starts, and the goroutines that are ready by then still begin together.
+it.each([1, 2])(
+  "goroutines that each start %d more, after many cheap operations",
+  async (children) => {
+    while (currentSlice.stride < 512) if (!spend()) await nextTurn();
+    expect(await mostStepsInTurn(children, "immediately", 100)).toBeLessThanOrEqual(32 * children);
+  },
+);
 
 it.each([
   [8, 3],

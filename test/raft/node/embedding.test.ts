@@ -150,7 +150,11 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
 
     it("lets a new member get a larger command through a snapshot", async () => {
       const partsOf = serializing[carrier]();
-      const stateMachine = { apply: echo, capture: () => () => large, restore: vi.fn<Apply>() };
+      const stateMachine = {
+        apply: echo,
+        capture: () => () => large,
+        restore: vi.fn<() => void>(),
+      };
       const common = { stateMachine, snapshotEveryEntries: 2, limits: { keptEntries: 0 } };
       const leader = await start(newNode, 1, { ...partsOf(1), ...alone, ...common }, echo);
       await leader.propose(large);
