@@ -22,7 +22,7 @@ const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--on
 
 Compares Raft with goroutines and Raft with threads, then Go and Python, then goroutine-kit's channels.
 Prints each answer when it is measured, and writes a report: JSON, charts and the paper (paper.html, paper.md).
-Takes at most four minutes. After Ctrl-C, the report has the results so far.
+Takes at most four minutes. Ctrl-C keeps the results so far.
 For a quick comparison, a parameter sweep or the effect of an edit, use npm run bench.
 
   --quick      run every program once on a small input to check its answer; compares nothing
@@ -31,7 +31,7 @@ For a quick comparison, a parameter sweep or the effect of an edit, use npm run 
   --all        include every program and variant in each row, with no time limit
   --only       measure only these suites or rows, for example channels,raft/commit-latency
   --rounds     measure exactly this many rounds, with no time limit
-  --out        the folder of the report; "report" by default. Your own files in it are never overwritten,
+  --out        the report folder; "report" by default. Your own files in it are never overwritten,
                and every run is kept in its "runs" subfolder
   --json       print the results as JSON to standard output, and everything else to standard error
   --help       show this help

@@ -65,7 +65,7 @@ function summaryOf(results: ResultSet): string {
     const [row, answer] = [facts.row(id), facts.answer(id, one, other)];
     return row === undefined || answer === undefined ? [] : [[label, ...pairCells(row, answer)]];
   });
-  return `${tableOf(["Benchmark", "Results", "Speed ratio"], lines)}\n`;
+  return `${tableOf(["Benchmark", "Results", "Ratio"], lines)}\n`;
 }
 
 /** The charts that the page links. */

@@ -64,8 +64,8 @@ ${way("api/index.html", "API", "Every export of the package, by import path, wit
 <h2>Size and support</h2>
 <dl>
 <div><dt>${(weight.gzippedBytes / 1000).toFixed(1)} kB</dt><dd>minified and gzipped, for goroutines, channels and <code>select</code></dd></div>
-<div><dt>${weight.dependencies.length}</dt><dd>${weight.dependencies.length === 1 ? "dependency" : "dependencies"} of the package: ${weight.dependencies.map((name) => `<code>${escapeHtml(name)}</code>`).join(" and ")}, which channels do not load</dd></div>
-<div><dt>Node 20 to 26</dt><dd>Bun, Deno, Chromium, Firefox and WebKit, each tested with the packed package</dd></div>
+<div><dt>${weight.dependencies.length}</dt><dd>${weight.dependencies.length === 1 ? "dependency" : "dependencies"}: ${weight.dependencies.map((name) => `<code>${escapeHtml(name)}</code>`).join(" and ")}, which channels do not load</dd></div>
+<div><dt>Node 20 to 26</dt><dd>Bun, Deno, Chromium, Firefox and WebKit, each tested with the release tarball</dd></div>
 </dl>
 </section>
 </div>`,

@@ -48,7 +48,9 @@ export function contest(
     return ratio === undefined ? [] : { label, ratio, verdict: verdict as Verdict };
   });
   const labelsOf = (...verdicts: readonly Verdict[]): readonly string[] =>
-    answered.filter(({ verdict }) => verdicts.includes(verdict)).map(({ label }) => label);
+    answered
+      .filter(({ verdict }) => verdicts.includes(verdict))
+      .map(({ label, ratio, verdict }) => label + narrowMargin(ratio.mean, verdict));
   const outcomes = outcomesInWords([
     [wins, labelsOf("better")],
     [loses, labelsOf("worse")],
@@ -59,6 +61,12 @@ export function contest(
     [introduction, ...outcomes],
     charts(caption, [ratiosChart(chart, title, wins.toLowerCase(), lines)]),
   );
+}
+
+/** Returns a remark for a win of less than 5%, which "is faster" alone would overstate. */
+function narrowMargin(ratio: number, verdict: Verdict): string {
+  const isWin = verdict === "better" || verdict === "worse";
+  return isWin && Math.max(ratio, 1 / ratio) < 1.05 ? " (by less than 5%)" : "";
 }
 
 /** A sentence for each outcome that has cases. The most common one comes last, and counts its cases if they are many. */

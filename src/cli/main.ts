@@ -21,7 +21,7 @@ interface Command {
 const COMMANDS: readonly Command[] = [
   {
     name: "compare",
-    summary: "measure the Raft written with goroutines against the one written with threads",
+    summary: "benchmark the goroutine Raft against the thread-style Raft",
     run: async (args, terminal) => (await import("./compare.ts")).compare(args, terminal),
   },
   {
@@ -46,7 +46,7 @@ const COMMANDS: readonly Command[] = [
   },
   {
     name: "raft restore",
-    summary: "create a node of a new cluster from a backup",
+    summary: "restore a backup onto a node in a new cluster",
     run: async (args, terminal) => (await import("./raft/restore.ts")).restore(args, terminal),
   },
   {

@@ -23,9 +23,9 @@ TypeScript runs in virtual time, and a seed replays a run. Go and Python run onc
 See docs/raft-exercises.md for exercises and for what the file must export.
 
 Without FILE, tests the library's full Raft in virtual time, with lost, late and duplicated messages, partitions,
-power failures, torn writes, clock drift, and membership and leader changes. The seed determines all that happens.
-Raft's properties are checked at every step; at the end the cluster must recover, and the answers that its clients
-got must be linearizable. A run of 100 seeds or more also fails if it did not reach the rare states that it should.
+power failures, torn writes, clock drift, and membership and leader changes. Each seed is deterministic.
+Raft's properties are checked at every step; at the end the cluster must recover, and the client history
+must be linearizable. A run of 100 seeds or more also fails if it misses one of the expected rare states.
 
   --seeds N         run N seeds (default 100; with FILE, up to ${DEFAULT_SEEDS})
   --from SEED       start with this seed (default 1)

@@ -16,7 +16,7 @@ const threads = { substrate: "worker threads" } as const;
 
 export const everydaySuite: Suite = programSuite({
   name: "everyday",
-  title: "everyday uses, beside their best-known libraries",
+  title: "common tasks, compared with popular libraries",
   brief: {},
   reference: Object.keys(WORKLOADS),
   // A row with a worker needs both cores for each round.

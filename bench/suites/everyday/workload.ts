@@ -37,9 +37,9 @@ export const WORKLOADS = {
     "maps",
   ),
   retry: repeated("retry that succeeds", "a call succeeds at its first attempt", 2000, "calls"),
-  limit: repeated("a limit", "a call waits for one of 8 places", 10_000, "calls at once"),
+  limit: repeated("concurrency limit", "a call waits for one of 8 places", 10_000, "calls at once"),
   priorities: repeated(
-    "a limit with priorities",
+    "concurrency limit with priorities",
     "a call with one of 10 priorities waits for one of 8 places",
     10_000,
     "calls at once",

@@ -87,8 +87,8 @@ const longCommands: Topic = throughput(
 const plainCommands: Topic = throughput(
   {
     name: "commit-throughput-128-bytes-plain",
-    title: "commits, 256 clients, commands of 128 bytes, each allocated by itself",
-    note: "Each command is a new Uint8Array or a make. The other rows slice their commands from 8 kB buffers.",
+    title: "commits, 256 clients, separately allocated 128-byte commands",
+    note: "Each command is allocated with new Uint8Array or make. The other rows slice their commands from 8 kB buffers.",
   },
   { commandBytes: 128, allocation: "plain" },
 );

@@ -121,7 +121,7 @@ const twoCores = rowOf(
 );
 
 const NO_WINNER =
-  "It is mostly a random timeout of 150 to 300 ms, which each program draws by itself, so it has no winner.";
+  "It is mostly a random timeout of 150 to 300 ms, which each program draws independently, so it has no winner.";
 
 function rowsOf(styles: Styles): readonly RaftRow[] {
   const subjects = styles === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];

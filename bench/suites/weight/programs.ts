@@ -154,13 +154,13 @@ function bundleOf(program: string): Sample {
 export const WEIGHT_ROWS: readonly WeightRow[] = [
   {
     name: "import",
-    title: "import of the package",
+    title: "loading with import",
     unit: "ms",
     subjects: loading("import.mjs", (name) => `await import("${name}");`),
   },
   {
     name: "require",
-    title: "require of the package",
+    title: "loading with require",
     unit: "ms",
     subjects: loading("require.cjs", (name) => `require("${name}");`),
   },

@@ -42,7 +42,7 @@ let project: Project | undefined;
 
 export const weightSuite: Suite = {
   name: "weight",
-  title: "the weight of the package",
+  title: "load time and bundle size",
   brief: {},
   reference: WEIGHT_ROWS.map(({ name }) => name),
   rows: WEIGHT_ROWS.map(({ name }) => name),

@@ -45,7 +45,7 @@ function threads(material: Material): readonly Block[] {
       "In Python, a thread is an object. `start` runs its `run` method in the background, and `join` waits for it " +
         "to finish. This program joins each thread before it starts the next, so their output never mixes.",
     ),
-    listing(linesListing(material, path, "A Thread, and join", "class ServerThread")),
+    listing(linesListing(material, path, "Starting and joining a thread", "class ServerThread")),
   ];
 }
 

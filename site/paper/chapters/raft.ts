@@ -32,7 +32,7 @@ function theory(): readonly Block[] {
     paragraph(
       "If messages can be delayed without bound and a node may stop, no protocol can guarantee both that it never " +
         "decides wrongly and that it always decides (Fischer, Lynch and Paterson, 1985). Raft, like Paxos before it, " +
-        "always keeps the first guarantee, and the second whenever a majority of the nodes can communicate quickly " +
+        "is always safe, and makes progress whenever a majority of the nodes can communicate quickly " +
         "enough. The argument rests on majorities: any two of them share a node, so whatever one majority accepted, " +
         "some node of the next one knows. A cluster of three survives the loss of one node, a cluster of five of two.",
     ),
@@ -61,7 +61,7 @@ function basics(): readonly Block[] {
         "others when it returns.)",
       "A **leader** accepts commands from clients, appends them to its log and sends them to the followers, together " +
         "with the index and term of the entry before them. A follower without that entry refuses, and the leader goes " +
-        "back until both logs agree; conflicting entries of the follower are replaced.",
+        "back until both logs agree; the follower's conflicting entries are replaced.",
     ),
     paragraph(
       "An entry of the leader's own term is *committed* once a majority has it on disk, and so are all entries before " +

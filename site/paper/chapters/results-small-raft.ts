@@ -21,7 +21,6 @@ export function smallRaftResults(run: Run, facts: Facts): readonly Block[] {
       "Speed of the small Raft",
       ...explained(
         [
-          "The bars compare channels with a lock, in each language that was measured.",
           runtimesInWords(run),
           "Ratios between languages depend on the machine: on those we have used, Go was 5 to 8 times as fast as Python.",
         ],
@@ -94,12 +93,12 @@ function costs({ suites }: Run, facts: Facts): readonly Block[] {
   return explained(
     [
       `A commit costs CPU time for the algorithm and for concurrency. Running Raft's rules alone, with no threads, locks or timers, Go is ${relation(rules.ratio, PROSE)} Python.`,
-      `Go then adds ${added(go, 0)} for its goroutines, and Python ${added(python, 1)} for its threads, which need OS context switches.`,
+      `Go then adds ${added(go, 0)} for its goroutines and mutex, and Python ${added(python, 1)} for its threads, which need OS context switches.`,
       `OS threads would add ${added(go, 1)} per commit in Go, and asyncio adds ${added(python, 0)} in Python.`,
     ],
     figuresTable(
-      "Microseconds of CPU time per commit. Go gets OS threads by locking each goroutine to one, " +
-        "which has costs of its own.",
+      "Microseconds of CPU time per commit, for the lock versions and asyncio. Go gets OS threads by locking each goroutine to one, " +
+        "which has costs of its own. The rules-only programs can differ in how many clients are in flight, so their ratio is approximate.",
       [
         ["", ...Object.keys(KINDS_OF_THREAD)],
         ...kinds.map((kind, i) => [

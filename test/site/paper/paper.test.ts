@@ -153,6 +153,13 @@ describe("the paper", () => {
     );
   });
 
+  it("says when a win is narrow", async () => {
+    const document = await paper({
+      "raft/commit-throughput": { "csp-event-loop": [102], "etcd-raft": [100] },
+    });
+    expect(textOf(document)).toContain("etcd's is faster with 256 clients (by less than 5%).");
+  });
+
   it("counts the cases of the most common outcome, if they are many", async () => {
     const against = (ours: number) => ({ "csp-event-loop": [ours], "etcd-raft": [2] });
     const losses = {
