@@ -65,7 +65,8 @@ const OPTIONS = [
  *
  * After success, `ctx` follows the caller's context within the same limits as that of a `Mapper`. As a consequence, if
  * the attempt leaves an abort listener on `ctx.signal`, its result keeps alive everything that the listener refers to, until
- * the caller's context ends. Remove the listener if you cache the result.
+ * the caller's context ends. Remove the listener if you cache the result. That also saves a linear search of the result's
+ * fields for streams.
  */
 export type Attempt<T> = (
   attempt: number,

@@ -142,7 +142,7 @@ export class Application<Answer> {
     try {
       answer = this.#stateMachine.apply(command, index);
     } catch (error) {
-      explainThrow(error, index);
+      explainThrow(error, index, this.#copiesCommands);
       throw error;
     }
     warnIfAsync(answer);

@@ -202,7 +202,7 @@ export interface StateMachine<Answer> {
   /**
    * Replaces the state with the encoded one. If that takes long, return a promise and yield to the event loop
    * now and then. Until it resolves, the node makes no other call, but your own reads of the state machine
-   * may still come.
+   * may still come. `state` may be a plain Uint8Array even if a Buffer was captured, so decode text with TextDecoder.
    */
   restore(state: Uint8Array): void | Promise<void>;
 

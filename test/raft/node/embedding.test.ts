@@ -202,6 +202,17 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
     await expect(node.propose("text" as never)).rejects.toThrow("not a Uint8Array");
   });
 
+  it("points to TextDecoder if apply throws on a command that is no longer a Buffer", async () => {
+    using _ = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const parse: Apply = (command) => JSON.parse(command.toString());
+    const node = await start(newNode, 1, serializing.TCP()(1), parse);
+    await expect(node.propose(Buffer.from("{}"))).rejects.toThrow("stopped");
+    await expect(node.ended()).rejects.toHaveProperty(
+      "stack",
+      expect.stringContaining("with TextDecoder"),
+    );
+  });
+
   it("ends with the error of apply, which names the log index and the remedy", async () => {
     using _ = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     const [disk, error] = [new MemoryDisk(), new RangeError("overdrawn")];
@@ -212,6 +223,7 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
     await expect(node.ended()).rejects.toBe(error);
     expect(error.message).toBe("overdrawn");
     expect(error.stack).toMatch(/log index 2,.*return a refusal/);
+    expect(error.stack).not.toContain("TextDecoder");
 
     const fixed = vi.fn<Apply>(() => "refused");
     await (await start(newNode, 1, { storage: new MemoryStorage(disk) }, fixed)).applied(2);
