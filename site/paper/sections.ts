@@ -37,6 +37,8 @@ export interface Contest {
   readonly questions: readonly Question[];
 }
 
+const NO_WINNER = "There is no winner";
+
 /** Returns a chart of ratios after `introduction` and a sentence for each verdict, wins and losses alike. */
 export function contest(
   facts: RunFacts,
@@ -54,7 +56,7 @@ export function contest(
   const outcomes = outcomesInWords([
     [wins, labelsOf("better")],
     [loses, labelsOf("worse")],
-    ["There is no winner", labelsOf("same", "noisy")],
+    [NO_WINNER, labelsOf("same", "noisy")],
   ]);
   const lines = answered.map(({ label, ratio }): Line => ({ label, ratio, colour: "go" }));
   return explained(
@@ -78,6 +80,7 @@ function outcomesInWords(
     .sort(([, one], [, other]) => one.length - other.length);
   return found.map(([start, labels], i) => {
     if (i < found.length - 1 || labels.length < 3) return `${start} ${listed(labels)}.`;
-    return `${start} in ${i === 0 ? "all" : "the other"} ${labels.length} cases.`;
+    const all = start === NO_WINNER ? "any of the" : "all";
+    return `${start} in ${i === 0 ? all : "the other"} ${labels.length} cases.`;
   });
 }
