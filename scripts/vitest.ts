@@ -40,8 +40,8 @@ interface VitestReport {
   }[];
 }
 
-/** Enough time for all vitest tests on a busy machine. */
-export const vitestLimitMs: number = 30 * 60_000;
+/** Enough time for all vitest tests on a slow, busy machine. */
+export const vitestLimitMs: number = 50 * 60_000;
 
 /** A warning of Node, a line of a stack trace, or vitest's heading for what a test has logged as an error. */
 const NOISE = /^(?:\(node:\d+\) | {4}at |stderr \| ).*/m;
