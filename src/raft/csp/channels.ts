@@ -13,9 +13,9 @@
 
 import { type Chan, chan } from "../../index.ts";
 import type { Applied, Work } from "../node/application.ts";
+import type { Proposal } from "../node/commands.ts";
 import type { NodeStatus } from "../node/node.ts";
 import type { DiskBatch, Input, SnapshotReport, SnapshotToSave } from "../node/pending-work.ts";
-import type { Proposal } from "../node/proposals.ts";
 import type { Reply } from "../node/replies.ts";
 import type { AppliedWait, ChangeRequest, Read, Transfer } from "../node/requests.ts";
 import type { ChunkRequest } from "../rules/index.ts";

@@ -12,11 +12,11 @@
 
 import { type Context, newTimer, recv, select, send, type Timer } from "../../index.ts";
 import { expectsMore, hasRoom, owesNotice } from "../node/batching.ts";
+import type { Proposal } from "../node/commands.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import { statusOf } from "../node/node.ts";
 import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
 import type { PendingWork } from "../node/pending-work.ts";
-import type { Proposal } from "../node/proposals.ts";
 import { broadcastCommit, type Raft } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
 import { Heartbeat } from "./heartbeat.ts";

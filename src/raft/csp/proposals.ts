@@ -10,8 +10,8 @@
 
 import type { Chan, Context, RecvChan, SendChan } from "../../index.ts";
 import { hasRoom } from "../node/batching.ts";
+import type { Proposal } from "../node/commands.ts";
 import type { PendingWork } from "../node/pending-work.ts";
-import type { Proposal } from "../node/proposals.ts";
 import { yieldToCallers } from "../node/yield.ts";
 
 /** The yielder. It waits in the owner's place, so that the owner goes on handling messages and timers. */

@@ -18,6 +18,7 @@ import {
 } from "../storage/storage.ts";
 import { WorkSlice } from "../storage/work-slice.ts";
 import { explainThrow, warnIfAsync } from "./apply-mistakes.ts";
+import { copyForApply } from "./commands.ts";
 import { OutcomeUnknownError } from "./errors.ts";
 import type { StateMachine } from "./node.ts";
 import type { CheckedNodeOptions } from "./options.ts";
@@ -137,12 +138,12 @@ export class Application<Answer> {
     this.#index = index;
     if (kind !== "command") return;
     this.#bytesSinceCapture += data.length;
-    const command = this.#copiesCommands ? new Uint8Array(data) : data;
+    const command = this.#copiesCommands ? copyForApply(data) : data;
     let answer: Answer;
     try {
       answer = this.#stateMachine.apply(command, index);
     } catch (error) {
-      explainThrow(error, index, this.#copiesCommands);
+      explainThrow(error, index, this.#copiesCommands && command.constructor === Uint8Array);
       throw error;
     }
     warnIfAsync(answer);

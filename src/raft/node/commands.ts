@@ -5,6 +5,7 @@
  * - A command enters the log only if it fits the storage and, while the cluster has other members, the transport.
  * - Neither the caller of `propose` nor the state machine shares memory with the log.
  * - `apply` gets a plain Uint8Array that fills its buffer, whether it came from a caller, the network or the disk.
+ *   The exception is a Buffer proposed to a cluster of one whose log is in memory, where nothing is serialized.
  *
  * The key-value store needs only the first, and saves the copies with `sharesCommands`.
  */
@@ -13,11 +14,16 @@ import { describe } from "../../runtime/describe.ts";
 import { checkOptions, isBytes, type RaftOptions } from "../rules/index.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { Transport } from "../transport/transport.ts";
-import type { Proposal } from "./proposals.ts";
 import type { Reply } from "./replies.ts";
 
+/** A command to replicate. */
+export interface Proposal<Answer> {
+  readonly command: Uint8Array;
+  readonly reply: Reply<Answer>;
+}
+
 /** The parts of a node that carry its commands. */
-interface Carriers {
+export interface Carriers {
   readonly transport: Transport;
   readonly storage: Storage;
   readonly sharesCommands?: boolean | undefined;
@@ -31,6 +37,24 @@ function serializes({ transport, storage }: Carriers): boolean {
 /** Reports whether `apply` gets its own copy of each command. */
 export function copiesForApply(carriers: Carriers): boolean {
   return serializes(carriers) && !carriers.sharesCommands;
+}
+
+/** The commands in a log that are applied as Buffers. A transport may deliver Buffers too, so the class does not tell. */
+const keptBuffers = new WeakSet<Uint8Array>();
+
+function isBuffer(command: Uint8Array): boolean {
+  return typeof Buffer === "function" && Buffer.isBuffer(command);
+}
+
+/** Makes `apply` get the command as a Buffer if the log holds it as one. Only for a leader without followers. */
+export function keepBuffer(command: Uint8Array, carriers: Carriers): void {
+  if (copiesForApply(carriers) && isBuffer(command)) keptBuffers.add(command);
+}
+
+/** Returns the state machine's own copy of a command in the log. */
+export function copyForApply(command: Uint8Array): Uint8Array {
+  const copy = new Uint8Array(command);
+  return keptBuffers.has(command) ? Buffer.from(copy.buffer) : copy;
 }
 
 /** Returns the size limit that a transport or storage declares, in whole bytes, or Infinity. */
@@ -67,10 +91,17 @@ export function proposalOf<Answer>(
 
 function commandForLog(command: Uint8Array, carriers: Carriers): Uint8Array {
   if (!serializes(carriers)) return command;
-  if (isBytes(command)) return carriers.sharesCommands ? command : new Uint8Array(command);
+  if (isBytes(command))
+    return carriers.sharesCommands ? command : copyForLog(command, carriers.storage);
   // The text of a command may be long or confidential.
   const found = typeof command === "string" ? "a string" : describe(command);
   throw new TypeError(
     `propose: the command is ${found}, not a Uint8Array; encode it first, for example with TextEncoder`,
   );
+}
+
+function copyForLog(command: Uint8Array, storage: Storage): Uint8Array {
+  return storage.maxCommandBytes === undefined && isBuffer(command)
+    ? Uint8Array.prototype.slice.call(command) // Buffer's own `slice` does not copy
+    : new Uint8Array(command);
 }

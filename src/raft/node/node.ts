@@ -188,7 +188,8 @@ export interface StateMachine<Answer> {
    * - After a restart it is called again for each command since the last snapshot, so side effects are repeated.
    *
    * If the transport or storage serializes commands, `command` is a plain Uint8Array on every node, even if a Buffer was
-   * proposed, and is yours to keep or modify. Otherwise it is shared with the log and must not be modified.
+   * proposed, and is yours to keep or modify. Otherwise it is shared with the log and must not be modified. As an
+   * exception, a cluster of one with its log in memory copies a Buffer as a Buffer; members that join later do not.
    */
   apply(command: Uint8Array, index: number): Answer;
 

@@ -47,7 +47,7 @@ import {
   type Work,
 } from "./application.ts";
 import { hasRoom, owesNotice } from "./batching.ts";
-import { copiesForApply, sizeLimitOf, withCarrierLimits } from "./commands.ts";
+import { copiesForApply, withCarrierLimits } from "./commands.ts";
 import type { CheckedNodeOptions } from "./options.ts";
 import { Proposals } from "./proposals.ts";
 import { AppliedWaits, MembershipChanges, Reads, Transfers } from "./requests.ts";
@@ -100,7 +100,7 @@ export class PendingWork<Answer> {
   readonly #requested: ChunkRequest[] = [];
 
   constructor(raft: Raft, application: Application<Answer>, options: PendingWorkOptions<Answer>) {
-    this.proposals = new Proposals(sizeLimitOf(options.transport));
+    this.proposals = new Proposals(options);
     this.raft = raft;
     this.application = application;
     this.#options = options;

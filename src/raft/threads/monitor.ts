@@ -14,9 +14,9 @@
 
 import { Condition, type Held, Lock, Queue } from "../../threading/index.ts";
 import { hasRoom, owesNotice } from "../node/batching.ts";
+import type { Proposal } from "../node/commands.ts";
 import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
 import type { PendingWork } from "../node/pending-work.ts";
-import type { Proposal } from "../node/proposals.ts";
 import type { Raft } from "../rules/index.ts";
 
 /** The error that a node has failed with. A record, because any value can be thrown, even undefined. */

@@ -9,7 +9,7 @@
  */
 
 import { expectsMore, hasRoom, owesNotice } from "../node/batching.ts";
-import type { Proposal } from "../node/proposals.ts";
+import type { Proposal } from "../node/commands.ts";
 import { yieldToCallers } from "../node/yield.ts";
 import { broadcastCommit } from "../rules/index.ts";
 import type { Monitor } from "./monitor.ts";
