@@ -28,8 +28,8 @@ export interface Target {
   readonly run: (place: Place) => AsyncIterable<Attempt>;
 }
 
-/** Much longer than any of these takes. */
-const limitMs = 180_000;
+/** Enough for an install from git, which builds the package, on a slow, busy machine. */
+const limitMs = 480_000;
 
 /** Runs commands in order until one fails. */
 export async function attempt(
