@@ -7,7 +7,7 @@
  * - `apply` gets a plain Uint8Array that fills its buffer, whether it came from a caller, the network or the disk.
  *   The exception is a Buffer proposed to a cluster of one whose log is in memory, where nothing is serialized.
  *
- * The key-value store needs only the first, and saves the copies with `sharesCommands`.
+ * With `sharesCommands`, which the key-value store sets, only the first holds.
  */
 
 import { describe } from "../../runtime/describe.ts";

@@ -50,7 +50,8 @@ export interface RaftNode<Answer> {
    * leader. Waits while too many bytes are uncommitted.
    *
    * If the transport or storage declares `maxCommandBytes`, as TcpTransport, WorkerTransport and DiskStorage do, the
-   * command is copied and you can reuse its buffer. Otherwise the cluster owns the buffer, and nobody may modify it.
+   * command is copied and you can reuse its buffer. Otherwise, or with `sharesCommands`, the cluster owns the buffer, and
+   * nobody may modify it.
    *
    * @throws {TypeError} if the command is not a Uint8Array and the transport or storage serializes it. Nothing has
    *   changed.
@@ -188,8 +189,9 @@ export interface StateMachine<Answer> {
    * - After a restart it is called again for each command since the last snapshot, so side effects are repeated.
    *
    * If the transport or storage serializes commands, `command` is a plain Uint8Array on every node, even if a Buffer was
-   * proposed, and is yours to keep or modify. Otherwise it is shared with the log and must not be modified. As an
-   * exception, a cluster of one with its log in memory copies a Buffer as a Buffer; members that join later do not.
+   * proposed, and is yours to keep or modify. As an exception, a cluster of one with its log in memory copies a Buffer as a
+   * Buffer; members that join later do not. If neither serializes, or with `sharesCommands`, the command is shared with the
+   * log and must not be modified.
    */
   apply(command: Uint8Array, index: number): Answer;
 

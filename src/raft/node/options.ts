@@ -72,7 +72,11 @@ export interface NodeOptions<Answer> {
   readonly observer?: NodeObserver | undefined;
   /** The decisions of the Raft rules. Only for checkers that prove themselves on an incorrect node. */
   readonly decisions?: Decisions | undefined;
-  /** @internal Turns off the copies of commands, for a program that never modifies them and accepts any view of bytes. */
+  /**
+   * Skips the copies that protect each command if the transport or storage serializes it, for higher throughput. Neither the
+   * caller of `propose` nor `apply` may then modify a command, and `apply` must accept both a Buffer and a plain Uint8Array,
+   * which may be a view of a larger buffer. Otherwise replicas diverge. Types and sizes are still checked. Default: false.
+   */
   readonly sharesCommands?: boolean | undefined;
 }
 
@@ -119,8 +123,9 @@ const optionNames = Object.keys({
   limits: true,
   observer: true,
   decisions: true,
+  sharesCommands: true,
   ...defaults,
-} satisfies Record<Exclude<keyof NodeOptions<unknown>, "sharesCommands">, unknown>);
+} satisfies Record<keyof NodeOptions<unknown>, unknown>);
 
 /**
  * Returns the options with defaults filled in. `limits` is checked when the node starts.
@@ -128,8 +133,7 @@ const optionNames = Object.keys({
  * @throws {OptionError} if an option is out of range.
  */
 export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedNodeOptions<Answer> {
-  const { sharesCommands: _, ...documented } = options;
-  warnOfUnknown("newNode", documented, optionNames);
+  warnOfUnknown("newNode", options, optionNames);
   warnOfUnknown("the limits of newNode", options.limits ?? {}, limitNames);
   const checked = withDefaults(defaults, options);
   for (const name of Object.keys(wholeNumbers) as (keyof typeof wholeNumbers)[])

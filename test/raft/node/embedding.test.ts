@@ -100,6 +100,20 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
       expect(seen).toEqual([expected, expected]);
     });
 
+    it("skips the copies with sharesCommands, but not the checks", async () => {
+      const partsOf = newCluster();
+      const leader = await start(newNode, 1, { ...partsOf(1), sharesCommands: true }, echo);
+      const command = Buffer.from([1, 2, 3, 4]).subarray(1, 3);
+      expect(await leader.propose(command)).toBe(command);
+      await expect(leader.propose("text" as never)).rejects.toThrow("not a Uint8Array");
+      await expect(leader.propose(new Uint8Array(MAX_BYTES + 1))).rejects.toThrow(LimitError);
+      const seen: number[][] = [];
+      const parts = { ...partsOf(2), sharesCommands: true };
+      const learner = await start(newNode, 2, parts, (bytes) => seen.push([...bytes]));
+      await learner.applied((await leader.status()).commitIndex);
+      expect(seen).toEqual([[2, 3]]);
+    });
+
     it("keeps a command that cannot be carried out of the log", async () => {
       const node = await start(newNode, 1, newCluster()(1), echo);
       const { lastIndex } = await node.status();
