@@ -1,6 +1,7 @@
 /** The options of a node, in either idiom. */
 
 import { now } from "../../runtime/clock.ts";
+import { describe } from "../../runtime/describe.ts";
 import { warnOfUnknown } from "../../runtime/options.ts";
 import { randomUnit } from "../../runtime/random.ts";
 import {
@@ -139,7 +140,9 @@ export function checkNodeOptions<Answer>(options: NodeOptions<Answer>): CheckedN
   for (const name of Object.keys(wholeNumbers) as (keyof typeof wholeNumbers)[])
     if (!Number.isSafeInteger(checked[name]) || checked[name] < 1)
       throw new OptionError(`${name} is ${checked[name]}, not a whole number from 1`);
-  const { heartbeatMs, electionTimeoutMs } = checked;
+  const { heartbeatMs, electionTimeoutMs, sharesCommands = false } = checked;
+  if (typeof sharesCommands !== "boolean")
+    throw new OptionError(`sharesCommands is ${describe(sharesCommands)}, not a boolean`);
   if (!(heartbeatMs > 0) || !(heartbeatMs < electionTimeoutMs))
     throw new OptionError(
       `heartbeatMs is ${heartbeatMs}; it must be above 0 and below electionTimeoutMs, ${electionTimeoutMs}`,

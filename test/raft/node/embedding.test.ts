@@ -180,6 +180,12 @@ describe.each(twins)("a node in %s", (_name, newNode) => {
     });
   });
 
+  it("does not take the text of an environment variable for sharesCommands", async () => {
+    await expect(start(newNode, 1, { sharesCommands: "false" as never }, echo)).rejects.toThrow(
+      /sharesCommands is .*"false", not a boolean/,
+    );
+  });
+
   it("accepts a transport whose limit is not a whole number", async () => {
     const inboxes = new Map([1, 2].map((id) => [id, sharedChan<Uint8Array>(16)]));
     const transport = new WorkerTransport(1, inboxes, { maxEntries: 100, maxBytes: 100.5 });
