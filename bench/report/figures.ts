@@ -11,17 +11,18 @@ import type { Question } from "../../site/paper/sections.ts";
 import { LIBRARY_SUITES } from "../../site/report-folder.ts";
 import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
 import { LEAST_ROUNDS } from "../../src/measure/rounds.ts";
-import { inverseOf } from "../../src/measure/statistics.ts";
-import { clockInWords } from "../../src/measure/text/blocks.ts";
 import { renderMissing } from "../../src/measure/text/summary.ts";
+import { capitalized, digits, ratioText } from "../../src/measure/text/words.ts";
 import {
-  amount,
-  capitalized,
-  digits,
-  ratioText,
-  shortTitle,
-  times,
-} from "../../src/measure/text/words.ts";
+  headingOf,
+  measuredIn,
+  nameOf,
+  pairCells,
+  pairsTable,
+  programsTables,
+  sideBySideTables,
+  tableOf,
+} from "./tables.ts";
 
 const HEADING = "## Reference run";
 
@@ -82,10 +83,6 @@ function chartOf({ name }: AnsweredSuite, row: AnsweredRow): Chart | undefined {
   return isDrawn ? barsChart(`${name}-${row.name}`, capitalized(row.title), row) : undefined;
 }
 
-function measuredIn({ subjects }: AnsweredRow): AnsweredRow["subjects"] {
-  return subjects.filter(({ summary }) => summary !== undefined);
-}
-
 function originOf({ machine, versions, commit, startedAt, lastedMs, runs = 1 }: ResultSet): string {
   const { cores, cpu, memoryBytes, platform, arch } = machine;
   const at = commit === null ? "" : ` at commit ${commit.slice(0, 7)}`;
@@ -121,10 +118,15 @@ function sectionOf(suite: AnsweredSuite): readonly string[] {
       [`**${capitalized(headingOf(row))}.**`, ...tiesIn(row)].join(" "),
       `![${chart.description}](charts/${chart.name}.svg)`,
     ]),
-    LIBRARY_SUITES.includes(suite.name) ? pairsTable(listed) : programsTables(listed),
+    tablesOf(suite, listed),
     ...notes,
     ...listed.flatMap(unequalWorkIn),
   ];
+}
+
+function tablesOf({ name }: AnsweredSuite, rows: readonly AnsweredRow[]): string {
+  if (LIBRARY_SUITES.includes(name)) return pairsTable(rows);
+  return name === "raft" ? sideBySideTables(rows) : programsTables(rows);
 }
 
 /** A note for each pair that did different work, which an answer states after its interval. */
@@ -137,16 +139,6 @@ function unequalWorkIn(row: AnsweredRow): readonly string[] {
   });
 }
 
-/** CPU time is the usual clock, so only the other is named. */
-function headingOf(row: AnsweredRow): string {
-  const clock = clockInWords(row);
-  return clock === "" || clock === "CPU time" ? row.title : `${row.title} (${clock})`;
-}
-
-function nameOf({ subjects }: AnsweredRow, name: string): string {
-  return shortTitle(subjects.find((subject) => subject.name === name) ?? { title: name });
-}
-
 /** A chart shows no intervals, so its text names the pairs that have no winner. */
 function tiesIn(row: AnsweredRow): readonly string[] {
   return row.answers
@@ -156,77 +148,6 @@ function tiesIn(row: AnsweredRow): readonly string[] {
       if (answer.ratio === undefined) return `No ratio for ${one}: ${answer.words}.`;
       return `${`Too close to call: ${one} against ${other} ${ratioText(answer.ratio, true)}`.trimEnd()}.`;
     });
-}
-
-/** The speed of a pair's first program over the other's, or its size over the other's; for example "1.41x (1.38 to 1.45)". */
-function ratioCell(
-  { unit }: AnsweredRow,
-  { ratio, verdict, words }: AnsweredRow["answers"][number],
-): string {
-  if (ratio === undefined) return words;
-  const shown = unit === "B" ? inverseOf(ratio) : ratio;
-  const text = times(shown.low) === times(shown.high) ? times(shown.mean) : ratioText(shown);
-  return `${verdict === "noisy" ? "undecided " : ""}${text}${unit === "B" ? " in size" : ""}`;
-}
-
-function tableOf(head: readonly string[], lines: readonly (readonly string[])[]): string {
-  const rule = `|${head.map(() => "---").join("|")}|`;
-  const lineOf = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
-  return lines.length === 0 ? "" : [lineOf(head), rule, ...lines.map(lineOf)].join("\n");
-}
-
-/** A line for each row of two programs. */
-function pairsTable(rows: readonly AnsweredRow[]): string {
-  const lines = rows.flatMap((row) =>
-    row.answers.map((answer) => [headingOf(row), ...pairCells(row, answer)]),
-  );
-  return tableOf(["Benchmark", "Results", "Ratio"], lines);
-}
-
-/** The figures of both programs, and their ratio. */
-function pairCells(row: AnsweredRow, answer: AnsweredRow["answers"][number]): readonly string[] {
-  const [one, other] = [answer.one, answer.other].map((name) => {
-    const mean = row.subjects.find((subject) => subject.name === name)?.summary?.mean ?? 0;
-    return `${nameOf(row, name).replace(/goroutine-kit|our await/, "ours")} ${amount(mean, row.unit)}`;
-  });
-  return [`${one}, ${other}`, ratioCell(row, answer)];
-}
-
-/** Separate tables for throughput, time and memory, each sorted by load. */
-function programsTables(rows: readonly AnsweredRow[]): string {
-  const kindOf = ({ unit }: AnsweredRow): string => {
-    if (unit === "B") return "Memory";
-    return unit === "1/s" ? "Throughput" : "Time";
-  };
-  const variantOf = ({ title }: AnsweredRow): string => title.replace(/, [\d,]+ clients?/, "");
-  const keyOf = (row: AnsweredRow): string => `${variantOf(row)}  ${row.title}`.replaceAll(",", "");
-  const sorted = [...rows].sort((a, b) =>
-    keyOf(a).localeCompare(keyOf(b), "en", { numeric: true }),
-  );
-  return [...new Set(rows.map(kindOf))]
-    .map((kind) =>
-      programsTable(
-        kind,
-        sorted.filter((row) => kindOf(row) === kind),
-      ),
-    )
-    .join("\n\n");
-}
-
-/** A line for each program, below one for its row. */
-function programsTable(kind: string, rows: readonly AnsweredRow[]): string {
-  const lines = rows.flatMap((row) => [
-    [`**${headingOf(row)}**`],
-    ...measuredIn(row).map((subject) => [
-      shortTitle(subject),
-      amount(subject.summary?.mean ?? 0, row.unit),
-      row.answers
-        .filter(({ one }) => one === subject.name)
-        .map((answer) => `vs. ${nameOf(row, answer.other)}: ${ratioCell(row, answer)}`)
-        .join("; "),
-    ]),
-  ]);
-  return tableOf(["Program", kind, "Ratio"], lines);
 }
 
 /** Returns the reasons why a run must not be published, given the names (`suite/row`) of the rows it needs. */

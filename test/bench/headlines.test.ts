@@ -170,6 +170,21 @@ describe("the page of figures", () => {
     expect(summary.match(/^\| .+ \| .*\d.*, .*\d.* \| .+ \|$/gm)).toHaveLength(10);
   });
 
+  it("shows the full Rafts side by side, with ours first as in the summary", () => {
+    const page = withFigures(read("docs/benchmarks.md"), reference);
+    const summary = /Against etcd, 256 clients \| goroutines (\S+), etcd's raft (\S+) \| (.+) \|/;
+    const [, ours, theirs, ratio] = summary.exec(page) ?? [];
+    const table = page
+      .split("\n\n")
+      .find((block) => block.startsWith("| Benchmark | goroutines | etcd's raft | Ratio |"));
+    expect(table).toContain(`| commits, 256 clients | ${ours} | ${theirs} | ${ratio} |`);
+  });
+
+  it("keeps the figure of a Raft that has nothing to be compared with", async () => {
+    const results = await resultsOf({ "raft/a": { "csp-event-loop": [7] } });
+    expect(withFigures("# Text\n", results)).toMatch(/\| 7\sns \|/);
+  });
+
   it("keeps its text and replaces its figures", async () => {
     const won = withFigures("# Text\n", await resultsOf({ "channels/a": against([1], 2) }));
     const lost = withFigures(
