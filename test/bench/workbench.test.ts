@@ -25,7 +25,7 @@ import { Findings } from "../../src/measure/workbench/findings.ts";
 import type { Lineup } from "../../src/measure/workbench/lineup.ts";
 import { type Axis, productOf } from "../../src/measure/workbench/parameters.ts";
 import { planOf } from "../../src/measure/workbench/plan.ts";
-import { ProgressBar } from "../../src/measure/workbench/progress.ts";
+import { estimateText, ProgressBar } from "../../src/measure/workbench/progress.ts";
 import { renderTable } from "../../src/measure/workbench/table.ts";
 import { folderWith } from "../temporary-folder.ts";
 
@@ -267,4 +267,13 @@ it("the progress bar corrects its estimate on a slow machine", () => {
   expect(bar.render(19_000)).toContain("23%");
   bar.enter(1, 20_000);
   expect(bar.render(20_000)).toContain("25%  60 s left");
+});
+
+it.each([
+  [54_000, undefined, "54 s to 2 min"],
+  [30_000, 40_000, "30 s to 40 s"],
+  [40_000, 40_000, "40 s"],
+  [50_000, 40_000, "50 s"],
+])("an estimate of %d ms with a budget of %s is printed as %s", (estimateMs, budgetMs, text) => {
+  expect(estimateText(estimateMs, budgetMs)).toBe(text);
 });

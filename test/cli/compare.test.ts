@@ -61,7 +61,7 @@ describe("compare", () => {
         [0, 0.07].map((loss) => ({ parameters: { bytes, delayMs: 2, loss } })),
       ),
     );
-    expect(err).toMatch(/Estimated time: .* for 4 settings/);
+    expect(err).toMatch(/Estimated time: .+ to .+ for 4 settings/);
   });
 
   it("says why a cluster of two has no failover", async () => {

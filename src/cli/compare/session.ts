@@ -19,7 +19,7 @@ import { capitalized } from "../../measure/text/words.ts";
 import { conditionsOf, Findings } from "../../measure/workbench/findings.ts";
 import type { Lineup } from "../../measure/workbench/lineup.ts";
 import { planOf } from "../../measure/workbench/plan.ts";
-import { durationText, ProgressBar } from "../../measure/workbench/progress.ts";
+import { estimateText, ProgressBar } from "../../measure/workbench/progress.ts";
 import { renderTable } from "../../measure/workbench/table.ts";
 import { type Command, type Kinds, runCommand, UsageError, type Values } from "../command-line.ts";
 import { openHistory, saveRun } from "../run-history.ts";
@@ -95,7 +95,7 @@ export async function runSession(
     capitalized(lineup.title),
     ...conditionsOf(lineup, settings),
     ...remarks,
-    `Estimated time: ${durationText(sum(stepsMs))}${count}. Ctrl-C keeps the results so far.`,
+    `Estimated time: ${estimateText(sum(stepsMs), request.budgetMs)}${count}. Ctrl-C keeps the results so far.`,
   ]);
   const results = amend(await measureWithProgress(request, suite, stepsMs, display));
   const runFile = folder && saveRun(folder, results);

@@ -39,8 +39,21 @@ export class ProgressBar {
   }
 }
 
+/** Estimates assume a fast machine. On a 2 GHz cloud VM, sweeps take 1.4 to 1.8 times as long. */
+const SLOW_MACHINE = 2;
+
+/** For example "54 s to 2 min". A run with a time budget drops rounds on a slow machine instead of taking longer. */
+export function estimateText(
+  estimateMs: number,
+  budgetMs: number = Number.POSITIVE_INFINITY,
+): string {
+  const longestMs = Math.max(estimateMs, Math.min(SLOW_MACHINE * estimateMs, budgetMs));
+  const [shortest, longest] = [durationText(estimateMs), durationText(longestMs)];
+  return shortest === longest ? shortest : `${shortest} to ${longest}`;
+}
+
 /** For example "40 s", "3 min" or "2.5 hours". */
-export function durationText(ms: number): string {
+function durationText(ms: number): string {
   if (ms < 100_000) return `${Math.ceil(ms / 1_000)} s`;
   return ms < 5_400_000 ? `${Math.round(ms / 60_000)} min` : `${(ms / 3_600_000).toFixed(1)} hours`;
 }
