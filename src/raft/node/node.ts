@@ -199,6 +199,9 @@ export interface StateMachine<Answer> {
    * Captures the current state and returns at once. The returned function is called once, later, and encodes
    * the captured state, while the state machine keeps applying commands. It may return the bytes in pieces,
    * so that the node can do other work in between.
+   *
+   * The state, or each piece of it, must be a Uint8Array. This is not checked at run time: anything else, such as a string
+   * or a Float64Array, either stops the node or is saved as a corrupt or empty snapshot, which loses the state.
    */
   capture(): () => StateBytes | PromiseLike<StateBytes>;
 

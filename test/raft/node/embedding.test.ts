@@ -1,12 +1,13 @@
 // Ordinary mistakes in a program that embeds a node: reused buffers, invalid commands, and an apply that awaits or throws.
 
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, expectTypeOf, it, onTestFinished, vi } from "vitest";
 import { sharedChan } from "../../../src/parallel/index.ts";
 import {
   configurationOf,
   LimitError,
   type NodeOptions,
   noConfiguration,
+  type StateMachine,
 } from "../../../src/raft/node/index.ts";
 import {
   DiskStorage,
@@ -292,4 +293,16 @@ it("an async apply still answers, and causes one warning", async () => {
   expect(warn.mock.calls).toEqual([
     [expect.stringContaining("must be synchronous"), { code: "GOROUTINE_KIT_ASYNC_APPLY" }],
   ]);
+});
+
+// Nothing checks a snapshot at run time, so looser types would let these mistakes lose data.
+it("the type of capture accepts only bytes", () => {
+  type Capture = StateMachine<unknown>["capture"];
+  expectTypeOf<() => () => Buffer>().toExtend<Capture>();
+  expectTypeOf<() => () => AsyncIterable<Uint8Array>>().toExtend<Capture>();
+  expectTypeOf<() => () => string>().not.toExtend<Capture>();
+  expectTypeOf<() => () => number[]>().not.toExtend<Capture>();
+  expectTypeOf<() => () => Float64Array>().not.toExtend<Capture>();
+  expectTypeOf<() => () => AsyncIterable<ArrayBuffer>>().not.toExtend<Capture>();
+  expectTypeOf<() => Promise<() => Uint8Array>>().not.toExtend<Capture>();
 });
