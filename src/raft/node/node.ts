@@ -200,8 +200,12 @@ export interface StateMachine<Answer> {
    * the captured state, while the state machine keeps applying commands. It may return the bytes in pieces,
    * so that the node can do other work in between.
    *
-   * The state, or each piece of it, must be a Uint8Array. This is not checked at run time: anything else, such as a string
-   * or a Float64Array, either stops the node or is saved as a corrupt or empty snapshot, which loses the state.
+   * The encoded state, or each piece of it, must be a Uint8Array. This is not checked at run time: a string or a
+   * Float64Array can stop the node, or be saved as a corrupt or empty snapshot, which loses the state.
+   *
+   * To save a Float64Array `a`, copy its bytes in `capture` itself, not in the returned function, with
+   * `new Uint8Array(a.buffer, a.byteOffset, a.byteLength).slice()`. Restore it with
+   * `new Float64Array(new Uint8Array(state).buffer)`.
    */
   capture(): () => StateBytes | PromiseLike<StateBytes>;
 
