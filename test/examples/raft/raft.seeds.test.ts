@@ -36,9 +36,15 @@ describe.each(IDIOMS)("the small Raft in the idiom %s", (idiom) => {
   });
 
   it.each([1, 2, 4])("is safe and recovers with %i nodes", async (size) => {
-    const result = await search(programOf(idiom), { from: 1, seeds: 10, size, leaks: "fail" });
-    expect(result.shortest?.violation).toBeUndefined();
-    expect(result.commits).toBeGreaterThan(20);
+    const program = programOf(idiom);
+    let commits = 0;
+    for (let seed = 1; seed <= 10; seed++) {
+      const result = await search(program, { from: seed, seeds: 1, size, leaks: "fail" });
+      expect(result.shortest?.violation).toBeUndefined();
+      expect(result.commits, `seed ${seed}`).toBeGreaterThan(1);
+      commits += result.commits;
+    }
+    expect(commits).toBeGreaterThan(20);
   });
 
   it("passes with its private members renamed", async () => {

@@ -1,6 +1,6 @@
-// A write that is cancelled before the client has sent it is never made.
+// A write that is cancelled or times out before the client has sent it is never made.
 
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { newNode } from "../../../src/raft/csp/index.ts";
 import { ServerCluster } from "./servers.ts";
 
@@ -37,5 +37,19 @@ it("a write is not sent when its signal first cancels the watch that held it bac
   controller.abort("enough");
   expect(await Promise.all(calls)).toEqual(["enough", "enough"]);
   await client.set("other", "later");
+  expect(await client.getText("mode")).toBe("before");
+});
+
+it("a write that times out while the cluster is down is never sent", async () => {
+  const { cluster, client } = await connected();
+  const hasty = cluster.client({ timeoutMs: 500 });
+  const writeOther = () => vi.waitFor(() => hasty.set("other", "value"), { timeout: 30_000 });
+  await writeOther();
+  await cluster.stop(1);
+  // Once a read has failed, the client has seen its connection close.
+  await expect(hasty.get("mode")).rejects.toThrow("get mode");
+  await expect(hasty.set("mode", "late")).rejects.toHaveProperty("name", "KvTimeoutError");
+  await cluster.start(1);
+  await writeOther();
   expect(await client.getText("mode")).toBe("before");
 });
