@@ -119,7 +119,7 @@ function programsTable(kind: string, rows: readonly AnsweredRow[]): string {
     [`**${headingOf(row)}**`],
     ...measuredIn(row).map((subject) => [
       shortTitle(subject),
-      amount(subject.summary?.mean ?? 0, row.unit),
+      amountOf(row, subject.name),
       row.answers
         .filter(({ one }) => one === subject.name)
         .map((answer) => `vs. ${nameOf(row, answer.other)}: ${ratioCell(row, answer)}`)

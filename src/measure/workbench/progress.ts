@@ -39,7 +39,7 @@ export class ProgressBar {
   }
 }
 
-/** Estimates assume a fast machine. On a 2 GHz cloud VM, sweeps take 1.4 to 1.8 times as long. */
+/** Estimates assume a fast machine. On a 2 GHz cloud VM, sweeps take up to 1.8 times as long. */
 const SLOW_MACHINE = 2;
 
 /** For example "54 s to 2 min". A run with a time budget drops rounds on a slow machine instead of taking longer. */
