@@ -64,7 +64,7 @@ export function asBaseline<Subject extends SubjectPlan>(
 /** @throws {UsageError} if the commit lacks the programs or their dependencies. */
 export function withCommit(session: Session, ref: string, commit: string): Session {
   const { name } = session.benchmark;
-  const isSmall = name.startsWith("small-raft");
+  const isSmall = name.startsWith("small-raft") || name === "scale";
   for (const path of isSmall
     ? [SMALL_RAFT]
     : name.startsWith("raft")

@@ -4,8 +4,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { startDriver } from "../../bench/suites/small-raft/scale/driver-process.ts";
 import { findLimit } from "../../bench/suites/small-raft/scale/search.ts";
+import { scaleSuite } from "../../bench/suites/small-raft/scale/suite.ts";
 import { type Driver, MAX_BYTES, runTrial } from "../../bench/suites/small-raft/scale/trial.ts";
 import { parsePs, usageOf } from "../../bench/suites/small-raft/scale/usage.ts";
+import { interleaved } from "../../bench/workbench/baseline.ts";
 import type { Trial } from "../../site/paper/scale.ts";
 
 const SHAPE = { clusters: 10, nodes: 3 };
@@ -150,4 +152,9 @@ describe.skipIf(process.platform === "win32")("a driver's process", () => {
     expect(seen).toBeLessThan(after + 30);
     expect(parsePs(" 2048 1:02.50\n")).toEqual({ residentBytes: 2 ** 21, cpuMs: 62_500 });
   });
+});
+
+it("compares all six programs with their versions at a commit", () => {
+  const session = { benchmark: scaleSuite, rows: scaleSuite.plan("brief", "usual") };
+  expect(interleaved(session, "abc", "HEAD").rows.map(({ pairs }) => pairs.length)).toEqual([6, 6]);
 });

@@ -87,6 +87,7 @@ export const scaleSuite: Benchmark = {
       outcomes.push(await measureLimit(row, subject, effort, signal).catch(failureOf));
     return outcomes;
   },
+  hasBaseline: () => true,
   hasOwnReport: true,
   tables: scaleTables,
 };
