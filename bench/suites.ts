@@ -19,7 +19,8 @@ import { smallRaftSweep } from "./suites/small-raft/sweep.ts";
 import { threadingSuite } from "./suites/threading/suite.ts";
 import { weightSuite } from "./suites/weight/suite.ts";
 
-const fixedRates = loadSuite([10_000, 50_000, 200_000, 2_000_000]);
+/** Only the reference run measures this suite. `npm run bench` has `--rate` instead. */
+export const fixedRates: Benchmark = loadSuite([10_000, 50_000, 200_000, 500_000, 2_000_000]);
 
 /** The suites of `npm start` and of the reference run, in running order: the main question first. */
 export const SUITES: readonly Suite[] = [

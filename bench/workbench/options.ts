@@ -13,7 +13,7 @@ import { Findings } from "../../src/measure/workbench/findings.ts";
 import { settingsOf } from "../../src/measure/workbench/parameters.ts";
 import { ownRaft, RAFT_FILE } from "../suites/small-raft/own-file.ts";
 import { installedSmallRafts } from "../suites/small-raft/sweep.ts";
-import { BENCHMARKS } from "../suites.ts";
+import { BENCHMARKS, fixedRates } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
 import { withProfiles } from "./profile.ts";
 import { readSavedRun, type SavedRun, savedRows, withSavedRun } from "./saved-run.ts";
@@ -97,7 +97,8 @@ export function savedReport(typed: string, values: Options): readonly Findings[]
     const fixed = suite.rows.every(({ metric }) => metric === undefined)
       ? benchmarkNamed(`${suite.name}-peers`)
       : undefined;
-    return new Findings(results, suite, fixed ?? benchmarkNamed(suite.name));
+    const named = [...BENCHMARKS, fixedRates].find(({ name }) => name === suite.name);
+    return new Findings(results, suite, fixed ?? named);
   });
 }
 
