@@ -3,12 +3,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { barsChart } from "../../site/charts/bars.ts";
 import type { Chart } from "../../site/charts/draw.ts";
-import { electionTables } from "../../site/charts/elections.ts";
-import { chartsOf } from "../../site/document/document.ts";
+import { medianTables } from "../../site/charts/elections.ts";
 import { markdownOf } from "../../site/document/markdown.ts";
 import { againstEtcd } from "../../site/paper/chapters/etcd.ts";
 import { RunFacts } from "../../site/paper/facts.ts";
-import { scaleTables } from "../../site/paper/scale.ts";
 import type { Question } from "../../site/paper/sections.ts";
 import { LIBRARY_SUITES } from "../../site/report-folder.ts";
 import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
@@ -28,10 +26,8 @@ import {
   tableOf,
 } from "./tables.ts";
 
-const OWN_TABLES: Readonly<Record<string, typeof scaleTables>> = {
-  elections: electionTables,
-  scale: scaleTables,
-};
+/** The paper has the figures of these suites. */
+const IN_PAPER: readonly string[] = ["cores", "scale", "load"];
 
 const HEADING = "## Reference run";
 
@@ -61,10 +57,11 @@ export function withFigures(page: string, results: ResultSet): string {
     originOf(results),
     ...results.notices,
     renderMissing(results),
-    ...againstEtcd(new RunFacts(results)).map((block) =>
-      markdownOf(block, (name) => `charts/${name}.svg`),
-    ),
-    ...results.suites.flatMap(sectionOf),
+    // The tables that follow have the figures of these charts.
+    ...againstEtcd(new RunFacts(results))
+      .filter(({ kind }) => kind !== "charts")
+      .map((block) => markdownOf(block, String)),
+    ...results.suites.filter(({ name }) => !IN_PAPER.includes(name)).flatMap(sectionOf),
   ];
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
@@ -80,10 +77,7 @@ function summaryOf(results: ResultSet): string {
 
 /** The charts that the page links. */
 export function libraryCharts(results: ResultSet): readonly Chart[] {
-  return [
-    ...chartsOf({ blocks: againstEtcd(new RunFacts(results)) }),
-    ...results.suites.flatMap((suite) => suite.rows.flatMap((row) => chartOf(suite, row) ?? [])),
-  ];
+  return results.suites.flatMap((suite) => suite.rows.flatMap((row) => chartOf(suite, row) ?? []));
 }
 
 /** A row of the library gets a chart if it has more than two programs. */
@@ -134,13 +128,17 @@ function sectionOf(suite: AnsweredSuite): readonly string[] {
 }
 
 function tablesOf({ name }: AnsweredSuite, rows: readonly AnsweredRow[]): string {
-  const own = OWN_TABLES[name]?.(rows).flatMap((table) => {
-    const layout = layoutOf(table);
-    return [`${table.title}. ${table.note ?? ""}`.trimEnd(), tableOf(layout.head, layout.rows)];
-  });
-  if (own !== undefined) return own.join("\n\n");
+  if (name === "elections")
+    return medianTables(rows)
+      .map(
+        (table) => `${table.title}. ${table.note}\n\n${tableOf(table.head, layoutOf(table).rows)}`,
+      )
+      .join("\n\n");
   if (LIBRARY_SUITES.includes(name)) return pairsTable(rows);
-  return name === "raft" ? sideBySideTables(rows) : programsTables(rows);
+  // The failover of a small Raft is a random timeout, as its note says.
+  return name === "raft"
+    ? sideBySideTables(rows)
+    : programsTables(rows.filter((row) => row.name !== "failover"));
 }
 
 /** A note for each pair that did different work, which an answer states after its interval. */

@@ -92,7 +92,7 @@ function byKind(rows: readonly AnsweredRow[]): readonly (readonly [string, Answe
 export function sideBySideTables(rows: readonly AnsweredRow[]): string {
   const tables = new Map<string, { readonly head: string[]; readonly lines: string[][] }>();
   for (const row of byKind(rows).flatMap(([, group]) => group))
-    for (const answer of answersInOrder(row)) {
+    for (const answer of answersOfFirst(row)) {
       const pair = [answer.one, answer.other];
       const names = pair.map((name) => nameOf(row, name));
       const title = capitalized(names.join(" against "));
@@ -108,11 +108,10 @@ export function sideBySideTables(rows: readonly AnsweredRow[]): string {
   ].join("\n\n");
 }
 
-/** The row's comparisons, with the programs of each in the order in which the row lists them. */
-function answersInOrder(row: AnsweredRow): AnsweredRow["answers"] {
-  return row.subjects.flatMap((one, at) =>
-    row.subjects.slice(at + 1).flatMap((other) => answerBetween(row, one.name, other.name) ?? []),
-  );
+/** The comparisons of the row's first program. Those between the others follow from them. */
+function answersOfFirst(row: AnsweredRow): AnsweredRow["answers"] {
+  const [first, ...others] = measuredIn(row);
+  return others.flatMap((other) => answerBetween(row, first?.name ?? "", other.name) ?? []);
 }
 
 /** Separate tables for throughput, time and memory. This suits many programs measured under a few loads. */

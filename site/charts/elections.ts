@@ -14,6 +14,8 @@ export const FIGURES = {
   unstable: "unstable trials",
 } as const;
 
+const NO_PRE_VOTE = "The paper's Raft has no pre-vote.";
+
 const COLOURS = ["ink", "threads", "python", "leader", "keyword", "go"] as const;
 
 /** Returns a table for each timing: the paper's medians beside ours. */
@@ -23,7 +25,7 @@ export function electionTables(rows: readonly AnsweredRow[]): readonly Table[] {
     const limitMs = figureOf(subjects, "limit");
     const isUnstable = subjects.some((subject) => figureOf([subject], "unstable"));
     const notes = [
-      "The paper's Raft has no pre-vote.",
+      NO_PRE_VOTE,
       limitMs &&
         `No leader: trials that elected nobody within ${limitMs / 1_000} s; they count towards the median and p90.`,
       isUnstable && "Unstable: trials left out because no leader lasted until the crash.",
@@ -47,18 +49,40 @@ export function electionTables(rows: readonly AnsweredRow[]): readonly Table[] {
   });
 }
 
+/** Returns only the medians, with a column for each kind of election. */
+export function medianTables(rows: readonly AnsweredRow[]): readonly Table[] {
+  return byTiming(rows).map(([timing, own]) => ({
+    title: `Median downtime in ms: ${timing}`,
+    head: ["timeout", "Raft paper", ...(own[0] as AnsweredRow).subjects.map(({ title }) => title)],
+    rows: own.map((row) => [
+      rangeOf(row),
+      whole(figureOf(row.subjects, "paper")),
+      ...row.subjects.map((subject) =>
+        subject.outcome.kind === "measured" ? timeOf(subject, subject.outcome.samples[0]) : "-",
+      ),
+    ]),
+    note: NO_PRE_VOTE,
+  }));
+}
+
+function whole(ms: number | undefined): string {
+  return ms?.toLocaleString("en-US", { maximumFractionDigits: 0 }) ?? "";
+}
+
+/** A time at the limit of a trial is a lower bound. */
+function timeOf(subject: SummedSubject, ms = 0): string {
+  return `${ms >= (figureOf([subject], "limit") ?? 0) ? "> " : ""}${whole(ms)}`;
+}
+
 function cellsOf(row: AnsweredRow, subject: SummedSubject): readonly string[] {
   const { title, outcome } = subject;
-  const whole = (ms: number | undefined): string =>
-    ms?.toLocaleString("en-US", { maximumFractionDigits: 0 }) ?? "";
   const labels = [title, rangeOf(row), whole(figureOf(row.subjects, "paper"))];
   if (outcome.kind !== "measured") return [...labels, "-", "-", "-", ""];
   const own = (name: keyof typeof FIGURES): number => figureOf([subject], name) ?? 0;
-  const time = (ms = 0): string => `${ms >= own("limit") ? "> " : ""}${whole(ms)}`;
   return [
     ...labels,
-    time(outcome.samples[0]),
-    time(own("p90")),
+    timeOf(subject, outcome.samples[0]),
+    timeOf(subject, own("p90")),
     `${own("noLeader")} of ${own("trials") - own("unstable")}`,
     `${own("unstable") || ""}`,
   ];
@@ -71,7 +95,7 @@ export function electionCharts(rows: readonly AnsweredRow[]): readonly LineChart
       (ranges[0]?.subjects ?? []).map(
         ({ name, title }): LineChart => ({
           name: `elections-${panel}-${name}${timings.length > 1 ? `-${i + 1}` : ""}`,
-          title: `Downtime ${title}, by election timeout`,
+          title: `Downtime ${title} for each election timeout`,
           caption: `Five servers, ${timing}. A curve that ends below 100% has trials that elected nobody.`,
           isCumulative: true,
           x: { label: "time without a leader", unit: "ms" },

@@ -46,7 +46,9 @@ export function sweepChart(chart: LineChart): Chart | undefined {
   const lines = styled(chart.series.filter(({ points }) => points.length > 0));
   if (lines.length === 0) return undefined;
   const described = lines.map(({ label, points }) => {
-    const told = isCumulative ? points.filter((point) => point.y >= 0.5).slice(0, 1) : points;
+    // A distribution is described by its median, or by its end if it stays below 50%.
+    const median = points.findIndex((point) => point.y >= 0.5);
+    const told = isCumulative ? points.slice(median).slice(0, 1) : points;
     return `${label} ${told.map((point) => `${textOn(y, point.y)} at ${textOn(x, point.x)}`).join(", ")}`;
   });
   const description = `${title}, by ${x.label}: ${described.join("; ")}.`;

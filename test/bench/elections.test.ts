@@ -5,7 +5,8 @@ import type { Conditions, Downtime } from "../../bench/suites/elections/conditio
 import { outcomeOf } from "../../bench/suites/elections/outcome.ts";
 import { electionsSuite } from "../../bench/suites/elections/suite.ts";
 import { runTrial } from "../../bench/suites/elections/trial.ts";
-import { electionCharts, electionTables } from "../../site/charts/elections.ts";
+import { electionCharts, electionTables, medianTables } from "../../site/charts/elections.ts";
+import { sweepChart } from "../../site/charts/sweep.ts";
 import { readSettings } from "../../src/cli/compare/settings.ts";
 import type { RowPlan } from "../../src/measure/suite.ts";
 import { answeredRow } from "../../src/measure/text/answers.ts";
@@ -81,6 +82,15 @@ describe("the report", () => {
     ]);
     const curve = electionCharts(rows)[0]?.series[0]?.points.map(({ x, y }) => `${x}: ${y}`);
     expect(curve).toEqual(["20: 0", "20: 0.2", "100: 0.4", "300: 0.6", "10000: 0.6"]);
+  });
+
+  it.each([
+    [[20, 100, 300, 400], "100", "50% at 100 ms"],
+    [[20, "no leader", "no leader", "no leader"], "> 10,000", "25% at 10 s"],
+  ] as const)("summarises %j by its median, or else by the time limit", (trials, cell, text) => {
+    const rows = rowsWith([...trials], { timeout: "150-300ms" });
+    expect(medianTables(rows)[0]?.rows).toEqual([["150-300", "171", cell, cell]]);
+    expect(electionCharts(rows).map(sweepChart)[0]?.description).toContain(`150-300 ms ${text}.`);
   });
 
   it("says why a range has no figure", () => {

@@ -6,12 +6,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { headlinesOf } from "../../bench/headlines.ts";
 import { objectionsTo, withFigures } from "../../bench/report/figures.ts";
 import { withHeadlines } from "../../bench/report/readme.ts";
-import {
-  coresInWords,
-  idiomsInWords,
-  languagesInWords,
-  twinsInBrief,
-} from "../../site/paper/answer.ts";
+import { idiomsInWords, languagesInWords, twinsInBrief } from "../../site/paper/answer.ts";
 import { PROSE } from "../../site/paper/phrasing.ts";
 import { idiomsCaption, idiomsTable } from "../../site/paper/small-raft.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
@@ -141,7 +136,7 @@ describe("the paper in docs", () => {
   it("has the answer of the reference, which has at least three runs", () => {
     expect(reference.runs).toBeGreaterThanOrEqual(3);
     expect(paper).toContain(`Measured on ${reference.startedAt.slice(0, 10)}`);
-    for (const inWords of [languagesInWords, idiomsInWords, coresInWords])
+    for (const inWords of [languagesInWords, idiomsInWords])
       expect(paper).toContain(inWords(reference, PROSE));
     expect(paper).toContain(twinsInBrief(reference, "At full size", PROSE));
     for (const line of idiomsTable(reference)) expect(paper).toContain(`| ${line.join(" | ")} |`);

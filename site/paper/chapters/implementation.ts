@@ -11,12 +11,7 @@ import {
 import type { Material } from "../../material.ts";
 import { linesListing } from "../listings.ts";
 
-const PROGRAMS = {
-  go: "Go",
-  ts: "TypeScript, Go idiom",
-  py: "Python",
-  "threads.ts": "TypeScript, thread idiom",
-} as const;
+const PROGRAMS = { go: "Go", py: "Python" } as const;
 
 /** Quotes a program of the small Raft, from the line with `from` to the one before `until`. */
 type Quote = (ending: keyof typeof PROGRAMS, from: string, until: string) => Listing;
@@ -29,8 +24,8 @@ export function implementation(material: Material): readonly Block[] {
     paragraph(
       "The simplest cluster [copies a status to every node](examples/26-replicated-status.html), but fails when two " +
         "nodes are updated concurrently. Raft therefore [elects a leader](examples/07-election.html), which alone accepts " +
-        "updates. The whole cluster, with elections, replication and restarts, fits in one file: " +
-        "[the small Raft](examples/27-raft.html). Its six programs follow the same rules, and differ in how they wait.",
+        "updates. [The small Raft](examples/27-raft.html) adds replication and restarts. Its six programs follow the same " +
+        "rules, and differ in how they wait.",
     ),
     ...inGo(quote),
     ...inPython(quote),
@@ -48,10 +43,7 @@ function inGo(quote: Quote): readonly Block[] {
       "A node is one goroutine that owns its state, so it needs no lock. A single `select` waits for messages, " +
         "clients, the timer and the stop signal.",
     ),
-    pair(
-      quote("go", "select {\n\t\tcase m :=", "if len(n.inbox) == 0"),
-      quote("ts", "async run()", "#resetTimer(durationMs"),
-    ),
+    listing(quote("go", "select {\n\t\tcase m :=", "if len(n.inbox) == 0")),
     paragraph(
       "A client cannot touch the log. It sends its command with a reply channel, and waits on that.",
     ),
@@ -66,10 +58,7 @@ function inPython(quote: Quote): readonly Block[] {
       "A node is state under one lock. It has a thread for messages and one for the timer, and each holds the lock " +
         "while it handles an event.",
     ),
-    pair(
-      quote("py", "def receive(", "def keep_time("),
-      quote("threads.ts", "async #receive()", "async #keepTime()"),
-    ),
+    listing(quote("py", "def receive(", "def keep_time(")),
     paragraph(
       "A client takes the lock and appends its command itself. It then waits on a queue of its own.",
     ),

@@ -35,7 +35,7 @@ export function method(results: ResultSet, figuresPage: string | undefined): rea
       "To measure on your own machine, run `npm install && npm start` in a clone. " +
         (figuresPage === undefined
           ? "The file `bench/README.md` describes the method in full."
-          : `[Benchmarks](${figuresPage}) lists every result, the hardware and the versions, and compares our Raft with etcd.`),
+          : `[Benchmarks](${figuresPage}) has the hardware, versions and further results, including etcd's.`),
     ),
     ...(figuresPage === undefined ? details(results) : []),
   ];

@@ -13,13 +13,13 @@ export function motivation(): readonly Block[] {
     ),
     paragraph(
       "Two languages differ in much more than their concurrency: compilers, libraries, programmers. To separate these effects, the **small " +
-        "Raft**, a whole cluster in one file, is written six times: in Go, Python and TypeScript, each in two idioms. " +
+        "Raft**, a whole cluster in one file, uses both idioms in each language. " +
         "In Go's idiom, one goroutine owns the state, and the others reach it over channels. In Python's, threads share " +
         "the state under a lock.",
     ),
     paragraph(
-      "The **full Raft** adds persistence, snapshots, membership changes and batching, which lets many commands share one message. It is written twice, both times in TypeScript. " +
-        "There, goroutines and threads alike are async functions on one event loop, not OS threads.",
+      "The **full Raft** adds persistence, snapshots, membership changes and batching, which lets many commands share one message. It has both idioms in TypeScript, " +
+        "where goroutines and threads alike are async functions on one event loop, not OS threads.",
     ),
   ];
 }

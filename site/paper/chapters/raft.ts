@@ -24,22 +24,19 @@ export function raft(material: Material): readonly Block[] {
 function theory(): readonly Block[] {
   return [
     paragraph(
-      "Several computers should behave like one that does not fail. If each starts in the same state and applies " +
-        "the same commands in the same order, all arrive at the same state; so a log is all they have to agree on. " +
-        "This is state machine replication, and agreeing on the next entry of the log is consensus. Messages may be " +
-        "lost, duplicated, delayed or reordered, and computers may stop and restart from their disks; there are no Byzantine faults.",
+      "Servers that start in the same state and apply the same commands in the same order stay identical. This is state " +
+        "machine replication, and agreeing on the log of commands is consensus. Messages may be lost, duplicated, delayed " +
+        "or reordered, and servers may restart from their disks; there are no Byzantine faults.",
     ),
     paragraph(
-      "If messages can be delayed without bound and a node may stop, no protocol can guarantee both that it never " +
-        "decides wrongly and that it always decides (Fischer, Lynch and Paterson, 1985). Raft, like Paxos before it, " +
-        "is always safe, and makes progress whenever a majority of the nodes can communicate quickly " +
-        "enough. The argument rests on majorities: any two of them share a node, so whatever one majority accepted, " +
-        "some node of the next one knows. A cluster of three survives the loss of one node, a cluster of five of two.",
+      "With unbounded delays and one crash, no deterministic protocol can guarantee both safety and progress (Fischer, " +
+        "Lynch and Paterson, 1985). Raft (Ongaro and Ousterhout, 2014) is always safe, and makes progress whenever a " +
+        "majority can communicate quickly enough. Any two majorities share a node, so whatever one accepted is known " +
+        "to the next. Three nodes survive one failure, and five survive two.",
     ),
     paragraph(
-      "Ongaro and Ousterhout (2014) designed Raft to be understood. One node, the leader, decides what comes next in " +
-        "the log, and never changes what it has written. What remains is to agree on a leader, and to make sure that " +
-        "every new leader has all committed entries.",
+      "One node, the leader, orders the log and never changes what it has written. What remains is to elect a leader " +
+        "that has all committed entries.",
     ),
   ];
 }
@@ -53,12 +50,11 @@ function basics(): readonly Block[] {
     ),
     list(
       "A **follower** only answers requests. If it hears from no leader within a random time, between one and two " +
-        "election timeouts, it starts an election. Since the time is random, two nodes seldom start simultaneously.",
+        "election timeouts, it starts an election. The randomness makes ties rare.",
       "A **candidate** begins a new term, votes for itself and asks the others for their votes. A node votes once in " +
         "each term, for the first candidate whose log is at least as complete as its own, and writes its vote to disk " +
-        "before it answers. The votes of a majority make the candidate leader. (Before that it asks, without raising " +
-        "its term, whether it would win. Thanks to this *pre-vote*, a node that was cut off does not disturb the " +
-        "others when it returns.)",
+        "before it answers. A majority makes the candidate leader. In the full Raft, it first asks whether it would win; " +
+        "this *pre-vote* keeps a reconnecting node from disturbing the others.",
       "A **leader** accepts commands from clients, appends them to its log and sends them to the followers, together " +
         "with the index and term of the entry before them. A follower without that entry refuses, and the leader goes " +
         "back until both logs agree; the follower's conflicting entries are replaced.",
@@ -83,8 +79,7 @@ function timelines(material: Material): readonly Block[] {
   ] as const;
   return [
     paragraph(
-      `The two drawings show a simulated cluster of ${material.election.nodes.length} nodes: its first election, and ` +
-        "the failover after its leader loses power. Time runs downwards. A column is " +
+      `In these simulations of ${material.election.nodes.length} nodes, time runs downwards. A column is ` +
         "thick while its node is a candidate (amber) or the leader (green), and thin and amber during a pre-vote. " +
         "Arrows are messages: amber for votes, green for log entries. Heartbeats are left out.",
     ),

@@ -36,7 +36,7 @@ export function ratesInWords(facts: Facts): string {
   const id = "raft/commit-throughput";
   if (facts.answer(id, ...TWINS)?.ratio === undefined) return "";
   const [goroutines, threads] = TWINS.map((name) => rateOf(facts, id, name));
-  return `The full Rafts batch many commands into each message. With 256 clients, the goroutine Raft commits ${goroutines} commands per second of CPU time, and the thread-style Raft ${threads}, without a disk or network.`;
+  return `Both batch their messages. With 256 clients, and no disk or network, goroutines commit ${goroutines} commands per second of CPU time and threads ${threads}.`;
 }
 
 /** Commits per second, rounded for prose. */

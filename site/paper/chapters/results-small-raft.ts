@@ -4,7 +4,7 @@ import type { Run } from "../../../src/measure/results.ts";
 import type { Ratio } from "../../../src/measure/statistics.ts";
 import { type Line, ratiosChart } from "../../charts/ratios.ts";
 import { type Block, charts, notice } from "../../document/document.ts";
-import { coresInWords, decided, gainsIn, LANGUAGES, SMALL_RAFT } from "../answer.ts";
+import { decided, gainsIn, LANGUAGES, SMALL_RAFT } from "../answer.ts";
 import type { Facts, RowId } from "../facts.ts";
 import { PROSE, relation } from "../phrasing.ts";
 import { explained, section } from "../sections.ts";
@@ -20,9 +20,7 @@ export function smallRaftResults(run: Run, facts: Facts): readonly Block[] {
     ...section(
       "Speed of the small Raft",
       ...explained(
-        [
-          "Compare the two bars of a language for the effect of the idiom, and bars of one colour for that of the language.",
-        ],
+        ["Each pair of bars compares the idioms, and each colour compares the languages."],
         charts("With 16 clients, by CPU time.", [idiomsChart(run)]),
       ),
       ...explained(
@@ -131,8 +129,7 @@ function twoCores(facts: Facts): readonly Block[] {
   return [
     ...explained(
       [
-        coresInWords(facts, PROSE),
-        "This job splits into two independent halves, so a runtime that uses both cores can be nearly twice as fast. TypeScript needs worker threads for that.",
+        "Counting primes splits into two independent halves, so a runtime that uses both cores can be nearly twice as fast. TypeScript needs worker threads for that.",
       ],
       chartOf(
         COMPUTATION,

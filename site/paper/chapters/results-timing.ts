@@ -37,7 +37,7 @@ function elections(run: Run): readonly Block[] {
   return explained(
     [
       "This repeats Figure 16 of the Raft paper in virtual time. With little randomness in the timeouts, candidates keep splitting the vote.",
-      "How long that lasts depends strongly on the assumed network and disk, so compare the order of the curves with the original, not their size.",
+      "How long that lasts depends strongly on the assumed network and disk.",
     ],
     charts(label + chart.caption, [sweepChart(chart)]),
   );

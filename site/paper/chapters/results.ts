@@ -26,11 +26,11 @@ export function results(
     ...codeResults(material, facts),
     ...scaleResults(material.results),
     ...speed,
-    ...timingResults(material.results),
+    // A quick run marks every chart as meaningless, which the published ones are not.
+    ...(material.results.effort === "quick" ? [] : timingResults(material.results)),
   ];
 }
 
 const READING = paragraph(
-  "Length and complexity are computed from the source, and speed is [measured](#how-it-was-measured). In a chart of " +
-    "ratios, a dot is the ratio and its bar the confidence interval. A program wins if the whole bar is on its side of 1.",
+  "In a chart of ratios, a bar is the [confidence interval](#how-it-was-measured). A program wins if the whole bar is on its side of 1.",
 );

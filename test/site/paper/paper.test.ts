@@ -83,8 +83,8 @@ describe("the paper", () => {
         /equally long.*harder to understand.*larger clusters.*channels are about as fast as a lock in TypeScript.*\| Channels \| Lock \|/s,
       );
       expect(first).not.toMatch(/second core|two cores/);
-      expect(textOf(document)).toContain(
-        "two cores are 90% faster than one in Go and 20% slower in Python with the GIL",
+      expect(textOf(document)).toMatch(
+        /Counting primes.*: Go 1\.90x .*, Python with the GIL 0\.80x /,
       );
     },
   );
@@ -106,7 +106,9 @@ describe("the paper", () => {
   });
 
   it("says how small a part of a node its figures about the full Rafts describe", async () => {
-    expect(textOf(await paper({}))).toMatch(/only \d\d% of its lines.*7 goroutines, or 9 threads/s);
+    expect(textOf(await paper({}))).toMatch(
+      /only the \d\d% of a node's lines.*7 goroutines, or 9 threads/s,
+    );
   });
 
   it("shows a loss against a library outside of the folded parts", async () => {
