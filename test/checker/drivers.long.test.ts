@@ -1,5 +1,7 @@
 // The drivers of Go and Python: replays, errors, the race detector, and the fallback to real time.
 
+import { copyFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { describe, expect, it, type TestContext } from "vitest";
 import { copyOf, siteOf, useGo, useToolchain, verdictOf } from "./programs.ts";
 import { GO_APPLIER, pyImport } from "./variants.ts";
@@ -53,6 +55,45 @@ describe.for([
     });
     expect(replay.failure).toEqual(failure);
   });
+
+  it.for([
+    [
+      "reads a later time at each call, and after each deadline",
+      {
+        ...pyImport(`import time
+from datetime import datetime, timedelta
+def check_clocks():
+    for read, span in [(monotonic, RETRY), (time.time, RETRY), (datetime.now, timedelta(seconds=RETRY))]:
+        readings = [read() for _ in range(20)]
+        assert readings == sorted(set(readings))
+        sleep(RETRY)
+        assert read() - readings[-1] > span`),
+        "self.threads = [": "self.threads = [Thread(target=check_clocks),",
+      },
+    ],
+    [
+      "wraps the buffer of its output",
+      pyImport(
+        "import io, sys; sys.stdout = io.TextIOWrapper(sys.stdout.buffer); print(flush=True)",
+      ),
+    ],
+    [
+      "reopens its output",
+      pyImport("import sys; sys.stdout = open(sys.stdout.fileno(), 'w'); print(flush=True)"),
+    ],
+    [
+      "lists its threads",
+      {
+        ...pyImport("import threading; assert threading.active_count() == 1"),
+        "thread.start()": "thread.start(); assert thread in threading.enumerate()",
+        "thread.join()": "thread.join(); assert thread not in threading.enumerate()",
+      },
+    ],
+  ] as const)("accepts a program that %s", async ([, edits], context) => {
+    await useToolchain(context, "raft.py", row);
+    const verdict = await verdictOf(context, copyOf("raft.py", edits), { seeds: 1 });
+    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+  });
 });
 
 it("exposes a missing lock in Python", async (context) => {
@@ -67,6 +108,7 @@ it("exposes a missing lock in Python", async (context) => {
 it("ends each kind of wait in Go after its deadline, on one clock", async (context) => {
   useGo(context, "current");
   const path = copyOf("raft.go", {
+    "package main": "/* To start it,\ntype go run raft.go */\npackage main",
     '"fmt"': '"context"; "fmt"',
     "delete(n.peers, id)": "delete(n.peers, id); go checkWaits(time.Millisecond)",
     "func main() {": `func checkWaits(d time.Duration) {
@@ -83,13 +125,53 @@ it("ends each kind of wait in Go after its deadline, on one clock", async (conte
         func() time.Time { return expiry(context.WithDeadline(context.TODO(), time.Now().Add(d))) },
       } {
         deadline := time.Now().Add(d)
-        if end := wait(); !end.After(deadline) || end.After(time.Now()) { panic(i) }
+        if end := wait(); end.UnixMicro() <= deadline.UnixMicro() || end.After(time.Now()) { panic(i) }
       }
     }
     func main() {`,
   });
   const verdict = await verdictOf(context, path, { seeds: 1 });
   expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+});
+
+it("repeats neither the time nor, after rand.Seed, a random number in Go", async (context) => {
+  useGo(context, "current");
+  const path = copyOf("raft.go", {
+    "delete(n.peers, id)": `delete(n.peers, id)
+    if !time.Now().Before(time.Now()) { panic("same time") }
+    draw := func() int64 { rand.Seed(1); return rand.Int63() }
+    if draw() == draw() { panic("same number") }`,
+  });
+  const verdict = await verdictOf(context, path, { seeds: 1 });
+  expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+});
+
+it.for(["raft.go", "variants/raft_mutex.go", "raft.py", "variants/raft_queue.py"])(
+  "accepts %s, but not if it commits without a majority",
+  async (file, context) => {
+    await useToolchain(context, file);
+    const path = copyOf(file);
+    const { failure, elections, commits } = await verdictOf(context, path, { seeds: 7 });
+    expect(failure).toBeNull();
+    expect(elections).toBeGreaterThan(4);
+    expect(commits).toBeGreaterThan(32);
+    // Python's variant imports its rules from raft.py, and finds the edited copy first.
+    const rules = file.endsWith(".py")
+      ? copyOf("raft.py", { "-self.cluster.majority]": "-1]" })
+      : copyOf(file, { "-n.cluster.majority]": "-1]" });
+    copyFileSync(rules, join(dirname(path), basename(rules)));
+    const broken = await verdictOf(context, path, { seeds: 1 });
+    expect(broken.failure?.property).toBe("Commit without a majority");
+  },
+);
+
+it("names the connected nodes of a stall, ignoring the program's own output", async (context) => {
+  await useToolchain(context, "raft.py");
+  const path = copyOf("raft.py", {
+    "self.become_candidate()": 'print("{ debug", end=""); self.reset_timer(self.timeout)',
+  });
+  const { failure } = await verdictOf(context, path, { seeds: 1, transcript: true });
+  expect(failure?.message).toMatch(/nodes 0 and 1 \(of 3\) .* No node sent a RequestVote/);
 });
 
 it("repeats the start of a run in Go", async (context) => {

@@ -317,6 +317,7 @@ func checkerServe(onTurn func()) {
 	begin := request.Begin
 	checkerRedirect(begin.ShowsOutput)
 	rand.Seed(begin.Seed)
+	os.Unsetenv("GODEBUG") // from Go 1.24, the program's own calls of rand.Seed must do nothing
 	d := &checkerDriver{
 		began: time.Now(), showsOutput: begin.ShowsOutput,
 		news: make(chan struct{}, 1), lifecycle: make(chan struct{}, 1),

@@ -12,8 +12,8 @@ import { explainBuildError, explainCrash } from "./errors.ts";
 
 /** The minor version that added `testing/synctest`. */
 const FIRST_WITH_VIRTUAL_TIME = 25;
-/** The end of the imports. */
-const FIRST_DECLARATION = /^(?:const|var|type|func)\b/m;
+/** The text up to the first declaration outside a comment, which includes all imports. */
+const HEADER = /(?:\/\/[^\n]*|\/\*.*?\*\/|(?!^(?:const|var|type|func)\b).)*/ms;
 /** The standard packages that the checker replaces in virtual time. */
 const STAND_INS = ["context", "sync", "time"];
 const STAND_IN_IMPORT = new RegExp(`"(${STAND_INS.join("|")})"`, "g");
@@ -91,8 +91,9 @@ async function writeModule(
   const copy = async (source: string, name: string) =>
     write(name, await readFile(new URL(source, import.meta.url), "utf8"));
   const source = new TextDecoder().decode(await readFile(path));
-  const end = isVirtual ? source.search(FIRST_DECLARATION) : 0;
-  const program = source.slice(0, end).replace(STAND_IN_IMPORT, '"raft/$1"') + source.slice(end);
+  const program = isVirtual
+    ? source.replace(HEADER, (header) => header.replace(STAND_IN_IMPORT, '"raft/$1"'))
+    : source;
   await write("go.mod", `module raft\n\ngo 1.${minor}\n`);
   // The directive keeps the program's own name in compiler errors and stack traces.
   await write("raft.go", `//line ${basename(path)}:1:1\n${program}`);

@@ -29,7 +29,7 @@ func TestChecker(t *testing.T) {
 func checkerSettle() { checkersynctest.Wait() }
 
 // Lets a moment pass, since nodes may seed their random numbers with the time.
-func checkerStagger() { time.Sleep(time.Duration(1 + rand.Intn(1000))) }
+func checkerStagger() { time.Sleep(time.Microsecond + time.Duration(rand.Intn(1000))) }
 
 // Returns the line that took the lock for which a goroutine waits at the given line. Returns nil unless there is exactly
 // one, since goroutines of several nodes may wait there.

@@ -1,12 +1,13 @@
 //go:build ignore
 
-// Package time stands in for the standard one in virtual time, to keep two properties of a real clock that
-// testing/synctest lacks: the time is past a timer's deadline when it fires, and past any time that was read during
-// the initialization of the program.
+// Package time stands in for the standard one in virtual time, to keep the properties of a real clock that
+// testing/synctest lacks: the time is past a timer's deadline when it fires, and past any time that was read before,
+// even during the initialization of the program.
 package time
 
 import (
 	"math"
+	"sync/atomic"
 	"time"
 )
 
@@ -41,6 +42,13 @@ var (
 	LoadLocation, LoadLocationFromTZData  = time.LoadLocation, time.LoadLocationFromTZData
 )
 
+const (
+	maxLead  = Microsecond           // of Now over virtual time, so that polling cannot move the clock
+	lateness = maxLead + Microsecond // visible to a program that counts microseconds
+)
+
+var lastReading atomic.Int64
+
 var (
 	started = time.Now().Truncate(Second)
 	// Shortly before the start of virtual time.
@@ -52,18 +60,24 @@ func Now() Time {
 	if isReal := !now.Before(started); isReal {
 		return eve.Add(now.Sub(started))
 	}
-	return now
+	for {
+		last := lastReading.Load()
+		lead := min(max(0, Duration(last+1-now.UnixNano())), maxLead)
+		if reading := now.Add(lead); lastReading.CompareAndSwap(last, reading.UnixNano()) {
+			return reading
+		}
+	}
 }
 
 func Since(t Time) Duration { return Now().Sub(t) }
 func Until(t Time) Duration { return t.Sub(Now()) }
 
-// Late adds a nanosecond to a wait, so that it ends after its deadline.
+// Late lengthens a wait, so that it ends after its deadline.
 func Late(d Duration) Duration {
-	if d < 0 || d == math.MaxInt64 {
+	if d < 0 || d > math.MaxInt64-lateness {
 		return d
 	}
-	return d + Nanosecond
+	return d + lateness
 }
 
 // Keeps a period of zero invalid.

@@ -37,9 +37,9 @@ class Waiters(deque):
 
 
 def wait_until(predicate: Callable[[], Any], wait: Callable[[float | None], bool], timeout: float | None) -> Any:
-    deadline = None if timeout is None else scheduler.now + timeout
-    while not (result := predicate()) and (deadline is None or scheduler.now < deadline):
-        wait(None if deadline is None else deadline - scheduler.now)
+    deadline = None if timeout is None else scheduler.read_clock() + timeout
+    while not (result := predicate()) and (deadline is None or scheduler.read_clock() < deadline):
+        wait(None if deadline is None else deadline - scheduler.read_clock())
     return result
 
 
@@ -222,6 +222,7 @@ class Thread(threading.Thread):
     """A real thread, so that names and thread-local data work, which runs only when it has the baton."""
 
     __ended: Event | None = None
+    __task: scheduler.Task | None = None
 
     def start(self) -> None:
         if self.__ended is not None:
@@ -238,7 +239,7 @@ class Thread(threading.Thread):
             baton.acquire()
             scheduler.resume(scheduler.execute(task))
 
-        task = scheduler.spawn(run_to_end, scheduler.caller().node, None)
+        task = self.__task = scheduler.spawn(run_to_end, scheduler.caller().node, None)
         baton = task.baton = scheduler.new_baton()
         self.run = run_when_chosen
         super().start()
@@ -251,7 +252,13 @@ class Thread(threading.Thread):
         self.__ended.wait(timeout)
 
     def is_alive(self) -> bool:
-        return self.__ended is not None and not self.__ended.is_set()
+        return self.__task in scheduler.tasks
+
+
+def live_threads() -> list[threading.Thread]:
+    """Leaves out the threads of the driver and of earlier runs."""
+    own = [each for each in threading.enumerate() if isinstance(each, Thread) and each.is_alive()]
+    return [threading.main_thread(), *own]
 
 
 class Timer(Thread):

@@ -11,18 +11,22 @@ from importlib import import_module
 from types import ModuleType
 from typing import Any
 
-from . import primitives, scheduler
+from . import primitives, program, scheduler
 
 EPOCH = 946_684_800  # the year 2000, as in Go's testing/synctest
 CLASSES = ("Lock", "RLock", "Condition", "Event", "Semaphore", "BoundedSemaphore", "Thread", "Timer")
 
 
 def monotonic(*_clock_id: int) -> float:
-    return scheduler.now
+    frame = sys._getframe()
+    while frame.f_globals is globals():
+        frame = frame.f_back
+    # The standard library reads the clock on import, in only the first run of a process, which must not affect a replay.
+    return scheduler.read_clock(advances=not frame.f_code.co_filename.startswith(program.STANDARD_LIBRARY))
 
 
 def wall_time() -> float:
-    return EPOCH + scheduler.now
+    return EPOCH + monotonic()
 
 
 class Datetime(datetime.datetime):
@@ -56,6 +60,8 @@ def install() -> None:
     replace("time", sleep=scheduler.sleep, **clocks, **nanoseconds)
     replace("datetime", datetime=Datetime)
     replace("random", Random=Random, seed=lambda a=None, version=2: random.seed(seed_or_default(a), version))
-    replace("threading", **{name: getattr(primitives, name) for name in CLASSES})
+    classes = {name: getattr(primitives, name) for name in CLASSES}
+    threads = primitives.live_threads
+    replace("threading", enumerate=threads, active_count=lambda: len(threads()), **classes)
     del sys.modules["queue"]  # a new import builds Queue on the replacements
     replace("queue", SimpleQueue=primitives.SimpleQueue)

@@ -36,7 +36,9 @@ class Output(io.RawIOBase):
         return len(data)
 
 
-sys.stdout = sys.stderr = io.TextIOWrapper(Output(), "utf-8", "replace", "\n", write_through=True)
+# The reference keeps their buffers open for a program that wraps them in streams of its own.
+streams = tuple(io.TextIOWrapper(Output(), "utf-8", "replace", "\n", write_through=True) for _ in range(2))
+sys.stdout, sys.stderr = streams
 
 
 def show_output(is_shown: bool) -> None:

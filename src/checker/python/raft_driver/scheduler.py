@@ -19,7 +19,9 @@ from typing import Any
 
 from . import program, reports
 
-LATENESS = 1e-7  # of every timer, as programs expect the time to be past a deadline afterwards
+# Programs expect the time to be past the last reading, and past a timer's deadline, even in datetime's microseconds.
+TICK = 2e-6
+MAX_LEAD = 1e-3  # of the program's clock over virtual time, so that polling cannot move it far
 PREEMPTING_SEEDS = 5  # one in this many; coprime with the number of scenarios
 PREEMPTION_RATE = 0.02  # for each line
 MAX_ABANDONED_THREADS = 200
@@ -47,7 +49,7 @@ class Task:
 
 serials = count()
 runs = turns = abandoned = 0
-now = origin = latency = 0.0
+now = origin = last_reading = latency = 0.0
 is_preempting = is_in_turn = has_news = False
 choices = random.Random()
 agenda: list[tuple[float, int, Task, int]] = []
@@ -62,14 +64,14 @@ def install() -> None:
 
 
 def begin(seed: int, message_latency: float) -> None:
-    global runs, abandoned, now, origin, latency, is_preempting, is_in_turn
+    global runs, abandoned, now, origin, last_reading, latency, is_preempting, is_in_turn
     main.run = runs = runs + 1
     abandoned += len(tasks)
     tasks.clear()
     agenda.clear()
     choices.seed(f"schedule {seed}")
     random.seed(seed)
-    now = origin = 1000 + choices.random()
+    now = origin = last_reading = 1000 + choices.random()
     latency, is_preempting, is_in_turn = message_latency, seed % PREEMPTING_SEEDS == 2, True
 
 
@@ -82,8 +84,15 @@ def elapsed() -> float:
     return now - origin
 
 
+def read_clock(advances: bool = False) -> float:
+    """Returns the time as the program sees it."""
+    global last_reading
+    last_reading = min(max(now, last_reading + (TICK if advances else 0)), now + MAX_LEAD)
+    return last_reading
+
+
 def is_reusable() -> bool:
-    return abandoned + len(tasks) < MAX_ABANDONED_THREADS
+    return abandoned + len(tasks) < MAX_ABANDONED_THREADS and (sys.stdout, sys.stderr) == reports.streams
 
 
 def wake(task: Task, delay: float = 0.0) -> None:
@@ -123,7 +132,8 @@ def park(timeout: float | None, awaited: object = None) -> None:
     if timeout is None:
         me.awaited = awaited
     else:
-        wake(me, timeout + LATENESS if timeout > 0 else 0)
+        lead = 0 if me is main else read_clock() - now
+        wake(me, lead + timeout + TICK if timeout > 0 else 0)
     if (task := choose()) is not me:
         resume(task)
         me.baton.acquire()
