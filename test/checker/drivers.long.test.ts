@@ -1,8 +1,9 @@
 // The drivers of Go and Python: replays, errors, the race detector, and the fallback to real time.
 
-import { copyFileSync } from "node:fs";
+import { copyFileSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { describe, expect, it, type TestContext } from "vitest";
+import { describe, expect, it, type TestContext, vi } from "vitest";
+import { folderWith } from "../temporary-folder.ts";
 import { copyOf, siteOf, useGo, useToolchain, verdictOf } from "./programs.ts";
 import { GO_APPLIER, pyImport } from "./variants.ts";
 
@@ -236,6 +237,19 @@ it("gives no verdict when it is interrupted", async (context) => {
     if (seed === 2) setImmediate(() => controller.abort());
   });
   expect(verdict).toMatchObject({ passed: 1, failure: null, stages: { elections: "not checked" } });
+});
+
+it("leaves no files when it is interrupted while Go compiles", async (context) => {
+  useGo(context, "current");
+  const [path, folder] = [copyOf("raft.go"), folderWith({})];
+  for (const name of ["TMPDIR", "TEMP", "TMP"]) vi.stubEnv(name, folder);
+  const controller = new AbortController();
+  const verdict = verdictOf(controller, path);
+  const files = () => readdirSync(folder, { recursive: true }).join();
+  await expect.poll(files, { interval: 5, timeout: 60_000 }).toContain("go-build");
+  controller.abort();
+  await verdict;
+  expect(files()).toBe("");
 });
 
 it("stops at the CPU budget, but not before every scenario has run", async (context) => {

@@ -29,7 +29,8 @@ export async function prepare(
     promisify(execFile)("go", args, {
       cwd,
       signal,
-      env: { ...process.env, GOWORK: "off", GO111MODULE: "on" },
+      // An interrupted build leaves its temporary files behind.
+      env: { ...process.env, GOWORK: "off", GO111MODULE: "on", GOTMPDIR: folder, TMPDIR: folder },
     });
   const { stdout } = await go(folder, "version").catch(() => {
     throw new Violation("Invalid program", "Go is not installed, or not on the PATH.");

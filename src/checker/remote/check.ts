@@ -63,7 +63,8 @@ export async function checkRemote(
     if (error instanceof Violation) return { ...NO_RUNS, failure: failureOf(error, null) };
     throw error;
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    // An interrupted compiler may still be writing.
+    await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
