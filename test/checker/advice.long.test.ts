@@ -1,9 +1,14 @@
 // A report points at the side that made the mistake, and a pass names the next command.
 
 import { expect, it } from "vitest";
-import { NO_RUNS } from "../../src/checker/report/failure.ts";
+import { measureTimeout, runSeed } from "../../src/checker/faults/run.ts";
+import { failureOf, NO_RUNS } from "../../src/checker/report/failure.ts";
+import { Program } from "../../src/checker/typescript/program.ts";
+import { runnerOf } from "../../src/checker/typescript/runner.ts";
 import { renderPass } from "../../src/cli/simulate/file.ts";
-import { copyOf, verdictOf } from "./programs.ts";
+import type { Edits } from "../examples/raft/edits.ts";
+import { copyOf, useGo, verdictOf } from "./programs.ts";
+import { slowNode } from "./variants.ts";
 
 it.for([
   [
@@ -31,6 +36,48 @@ it.for([
     seeds: 1,
   });
   expect(failure?.message).toMatch(message);
+});
+
+/** Returns the report of one seed, without the slow replay that looks for a deadlock. */
+async function messageOf(edits: Edits, seed: number): Promise<string | undefined> {
+  const runner = { ...runnerOf(new Program(copyOf("raft.ts", edits))), needsTracing: false };
+  const { violation, history } = await runSeed(runner, await measureTimeout(runner), seed);
+  return violation && failureOf(violation, seed, history).message;
+}
+
+it("waits for a slow node to clear its backlog, and reports one that never does", async () => {
+  expect(await messageOf(slowNode(10), 25)).toBeUndefined();
+  expect(await messageOf(slowNode(15), 123)).toMatch(/overloaded.*a commit takes \d{4,} ms/);
+});
+
+it("explains a livelock of pipelined requests, with advice that ends it", async () => {
+  const mistake = { "Math.max(index - MAX_ENTRIES, this.#commitIndex)": "0" };
+  expect(await messageOf(mistake, 272)).toMatch(
+    /livelock.*indexes 0 and \d+\. Never go back past matchIndex/,
+  );
+  const fix = { "Math.min(reply.index,": "Math.min(Math.max(reply.index, peer.matchIndex)," };
+  expect(await messageOf({ ...mistake, ...fix }, 272)).toBeUndefined();
+});
+
+it("points at a follower that acknowledges its whole log after an empty heartbeat", async (context) => {
+  const path = copyOf("raft.ts", {
+    "success: true, index }": "success: true, index: this.#lastIndex() }",
+    "this.#append(NO_OP);": "this.#onTimeout(); this.#append(NO_OP);",
+  });
+  const { failure } = await verdictOf(context, path, { from: 9, seeds: 1 });
+  expect(failure?.message).toContain("acknowledges only the entries that match");
+});
+
+it("points at a Go message that shares a slice with the log", async (context) => {
+  useGo(context, "current");
+  const path = copyOf("raft.go", {
+    "copy(entries, n.log[p.nextIndex:])": "entries = n.log[p.nextIndex:][:len(entries)]",
+  });
+  const controller = new AbortController();
+  const { failure } = await verdictOf(controller, path, { from: 12, seeds: 300 }, ({ verdict }) => {
+    if (verdict?.failure) controller.abort();
+  });
+  expect(failure?.message).toContain("carries a copy of the entries");
 });
 
 it.each([

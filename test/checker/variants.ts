@@ -33,8 +33,11 @@ export const GO_APPLIER: Edits = {
     n.ready <- func() { n.cluster.apply(n.id, index, command) }`,
 };
 
+export const slowNode = (ms: number): Edits => ({ [TS_STOP]: `${TS_STOP} await sleep(${ms});` });
+
 export const CORRECT: readonly (readonly [file: string, design: string, edits: Edits])[] = [
-  ["raft.ts", "a slow disk", { [TS_STOP]: `${TS_STOP} await sleep(2);` }],
+  ["raft.ts", "a slow disk", slowNode(2)],
+  ["raft.ts", "10 ms for every event", slowNode(10)],
   [
     "raft.threads.ts",
     "a slow disk under the lock",

@@ -4,7 +4,9 @@
  */
 
 import {
+  commitLatency,
   explainStall,
+  overloaded,
   repeatedElections,
   sentSince,
   TOO_MANY_LEADERS,
@@ -19,8 +21,10 @@ const TIMEOUTS_PER_ENTRY = 2;
 /** Nodes that bounce messages back and forth to no effect get a shorter deadline, since they are slow to simulate. */
 const BUSY_TIMEOUTS = 10;
 const BUSY_EVENTS = 100_000;
-/** The extra time for a client that has backed off, in a cluster that demonstrably works. */
-const BACKOFF_MS = { virtual: 300_000, real: 30_000 };
+/** The extra time for a backlog or a client's backoff, in a cluster that demonstrably works. */
+const EXTRA_MS = { virtual: 300_000, real: 30_000 };
+/** A commit that takes this many election timeouts, which is at least 25 round trips, has waited in a queue. */
+const SLOW_COMMIT_TIMEOUTS = 0.5;
 
 export async function calmPhase(trial: Trial): Promise<void> {
   const { ids, safety, random } = trial;
@@ -74,9 +78,19 @@ async function expectCommit(trial: Trial, client: Client): Promise<void> {
   await trial.observeAll();
   const stall = explainStall(trial.history, connectedNodes(trial), client.command, wait());
   const mayBeSlowClient = stall.property === "No commit" && !client.isAcknowledged;
-  if (!mayBeSlowClient || !(await servesNewClient(trial))) throw stall;
+  if (!mayBeSlowClient) throw stall;
 
-  const extraMs = BACKOFF_MS[trial.harness.isVirtual ? "virtual" : "real"];
+  const extraMs = EXTRA_MS[trial.harness.isVirtual ? "virtual" : "real"];
+  const deadlineMs = wait().toMs + extraMs;
+  // A slow node commits every retry too late for the client, until it has worked off its backlog.
+  for (;;) {
+    const latencyMs = commitLatency(trial.history, wait());
+    if (latencyMs < SLOW_COMMIT_TIMEOUTS * trial.timeoutMs) break;
+    if (wait().toMs > deadlineMs) throw overloaded(stall, latencyMs, wait());
+    if (await trial.until(() => client.isAcknowledged, BASE_TIMEOUTS))
+      return expectCommit(trial, client);
+  }
+  if (!(await servesNewClient(trial))) throw stall;
   const isAnswered = await trial.until(() => client.isAcknowledged, extraMs / trial.timeoutMs);
   if (isAnswered) return expectCommit(trial, client);
   stall.message += "\nThe leader does answer other clients, so check how Cluster.update retries.";

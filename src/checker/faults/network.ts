@@ -95,8 +95,13 @@ export class Network {
   replayStale(to: number, term: number): void {
     for (const { message, sentMs } of this.#latest.values()) {
       if (message.to === to && message.term < term && this.#random.chance(0.7))
-        this.#schedule(message, sentMs, this.#latencyMs * this.#random.next());
+        this.replay(message, sentMs);
     }
+  }
+
+  /** Delivers a late duplicate of a message. */
+  replay(message: Message, sentMs: number): void {
+    this.#schedule(message, sentMs, this.#latencyMs * this.#random.next());
   }
 
   #isBlocked({ from, to }: Message): boolean {

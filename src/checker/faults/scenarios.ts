@@ -14,6 +14,8 @@ export interface Scenario {
 
 const direction = (random: Random): Direction => (random.chance(0.5) ? "incoming" : "outgoing");
 
+const latestLeader = ({ safety }: Trial): number => [...safety.leaders.values()].at(-1) ?? 0;
+
 /** A node restarts just after it has voted, and a leader is cut off just after it has won. */
 async function randomFaults(trial: Trial): Promise<void> {
   const { ids, network, random } = trial;
@@ -153,10 +155,10 @@ async function stalledLeader(trial: Trial): Promise<void> {
 
 /** A leader can send but not receive, or the reverse, so its entries spread while their acknowledgements do not. */
 async function oneWayPartitions(trial: Trial): Promise<void> {
-  const { ids, safety, random } = trial;
+  const { ids, random } = trial;
   await elect(trial);
   for (let round = 0; round < 3; round++) {
-    const leader = [...safety.leaders.values()].at(-1) ?? 0;
+    const leader = latestLeader(trial);
     trial.partition(
       [...new Set([leader, ...random.sample(ids, random.below(2))])],
       direction(random),
@@ -165,6 +167,34 @@ async function oneWayPartitions(trial: Trial): Promise<void> {
     await trial.pause(0.5 + 1.5 * random.next());
     for (const id of ids) trial.propose(id);
   }
+  if (trial.stage !== "elections" && random.chance(0.5)) await lateDuplicates(trial);
+}
+
+/** A follower gets a leader's messages again after that leader's log, with which they may share memory, is overwritten. */
+async function lateDuplicates(trial: Trial): Promise<void> {
+  const { ids, history, network, random } = trial;
+  trial.partition([]);
+  await trial.pause(1);
+  const leader = latestLeader(trial);
+  const follower = random.sample(
+    ids.filter((id) => id !== leader),
+    1,
+  );
+  trial.partition([leader, ...follower]);
+  const eventsBefore = history.events.length;
+  trial.propose(leader, 3);
+  await trial.pause(0.1);
+  const events = history.events.slice(eventsBefore);
+  const successor = await elect(trial);
+  if (successor === undefined) return;
+  trial.partition(follower);
+  trial.propose(successor, 2);
+  await trial.pause(0.3);
+  for (const { event } of events) {
+    if (event.kind === "deliver" && event.message.from === leader)
+      network.replay(event.message, event.sentMs);
+  }
+  await trial.pause(0.1);
 }
 
 /** A replaced leader gets nothing but replies, which must make it step down. It has no backlog, so even a slow node can. */

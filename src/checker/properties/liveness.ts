@@ -22,7 +22,7 @@ function during({ fromMs, toMs }: Wait): string {
 
 export function repeatedElections({ leaders }: Safety, wait: Wait): Stall {
   const [term, id] = [...leaders].at(-1) ?? [0, 0];
-  const text = `The cluster elected ${leaders.size - wait.leadersBefore} leaders in ${during(wait)}, although no node crashed and no message was lost. Check that heartbeats are sent well within the election timeout, and that they reset the followers' timers.`;
+  const text = `The cluster elected ${leaders.size - wait.leadersBefore} leaders in ${during(wait)}, although no node crashed and no message was lost. Check that heartbeats are sent well within the election timeout, that they reset the followers' timers, and that no node is too slow to keep up with its messages.`;
   return new Stall("Repeated elections", text, { nodes: [id], term });
 }
 
@@ -64,6 +64,23 @@ export function sentSince({ events }: History, fromMs: number): Message[] {
   return events
     .slice(events.findLastIndex(({ ms }) => ms < fromMs) + 1)
     .flatMap(({ event }) => (event.kind === "send" ? [event.message] : []));
+}
+
+/** Returns the part of a wait that the latest commit took, or 0 if nothing was committed in its second half. */
+export function commitLatency({ events, safety }: History, { fromMs, toMs }: Wait): number {
+  const index = safety.committed.size;
+  const entry = safety.committed.get(index)?.entry;
+  const added = events.find(
+    ({ event }) => event.kind === "disk" && sameEntry(event.added[index - event.kept], entry),
+  );
+  const applied = events.find(({ event }) => event.kind === "apply" && event.index >= index);
+  if (added === undefined || applied === undefined || applied.ms < (fromMs + toMs) / 2) return 0;
+  return applied.ms - Math.max(added.ms, fromMs);
+}
+
+export function overloaded({ focus }: Stall, latencyMs: number, wait: Wait): Stall {
+  const text = `The cluster looks overloaded: after ${during(wait)} without faults, a commit takes ${Math.round(latencyMs)} ms, and Cluster.update is still retrying. Every heartbeat and retry adds to a slow node's backlog, so spend less time on each message, or send fewer. If the client does wait that long, check that a commit answers it.`;
+  return new Stall("No commit", text, focus);
 }
 
 function findMissingStep(

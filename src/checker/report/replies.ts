@@ -1,9 +1,12 @@
-/** Quotes the follower's reply behind a failure that would otherwise look like the leader's fault. */
+/** Points to the messages behind a failure that would otherwise look like another node's fault. */
 
 import { type Message, sameEntry } from "../properties/events.ts";
 import type { History } from "../properties/history.ts";
 import type { Violation } from "../properties/violation.ts";
 import { describeMessage } from "./story.ts";
+
+/** Enough replies to span several rounds of a livelock. */
+const LIVELOCK_REPLIES = 100;
 
 /** Returns a further line for the message, or "" if no reply with the skeleton's fields explains it. */
 export function noteOnReplies({ property, focus }: Violation, history: History): string {
@@ -11,10 +14,12 @@ export function noteOnReplies({ property, focus }: Violation, history: History):
   if (id === undefined || index === undefined) return "";
   if (property === "Commit without a majority" || property === "State Machine Safety")
     return noteOnSuccess(history, id, index);
-  return property === "Node never catches up" ? noteOnRefusal(history, id) : "";
+  if (property === "Log Matching") return noteOnSharedLog(history, id);
+  if (property !== "Node never catches up") return "";
+  return noteOnLivelock(history, id) || noteOnRefusal(history, id);
 }
 
-function delivered({ events }: History, kind: string): Message[] {
+function delivered({ events }: Pick<History, "events">, kind: string): Message[] {
   return events.flatMap(({ event }) =>
     event.kind === "deliver" && event.message.body.kind === kind ? [event.message] : [],
   );
@@ -35,6 +40,36 @@ function noteOnSuccess({ events, safety }: History, id: number, index: number): 
       return `\nNode ${from} sent ${describeMessage(event.message)} without having node ${id}'s entry ${index}. Check that a follower acknowledges only the entries that match the leader's.`;
   }
   return "";
+}
+
+/** No leader has entries from a later term than its own, so such an entry got into a message after it was sent. */
+function noteOnSharedLog(history: History, id: number): string {
+  const requests = delivered(history, "AppendEntries").filter(({ to }) => to === id);
+  const node = history.safety.node(id);
+  const latest = requests.reduce((most, { term }) => Math.max(most, term), node.term);
+  if (node.log.every(({ term }) => term <= latest)) return "";
+  return `\nNode ${id} has heard from no leader after term ${latest}, so a message may have changed in flight. Check that AppendEntries carries a copy of the entries, and shares no memory with the sender's log.`;
+}
+
+/** Recognises a leader that does go back far enough, but loses its place again at the next refusal. */
+function noteOnLivelock({ events }: History, id: number): string {
+  const changedAt = events.findLastIndex(
+    ({ event }) => event.kind === "calm" || (event.kind === "disk" && event.id === id),
+  );
+  const replies = delivered({ events: events.slice(changedAt + 1) }, "AppendReply").filter(
+    ({ from }) => from === id,
+  );
+  if (replies.length < 2 * LIVELOCK_REPLIES) return "";
+  const indexes = (success: boolean) =>
+    replies
+      .slice(-LIVELOCK_REPLIES)
+      .flatMap(({ body }) =>
+        body.success === success && typeof body.index === "number" ? [body.index] : [],
+      );
+  const matched = Math.max(...indexes(true));
+  const [low, high] = [Math.min(...indexes(false)), Math.max(...indexes(false))];
+  if (matched <= low || matched >= high) return "";
+  return `\nThis is a livelock: node ${id} sent ${replies.length} replies while its log stayed the same. It accepts entries up to ${matched}, but its refusals of other requests keep sending the leader to indexes ${low} and ${high}. Never go back past matchIndex, or keep only one request in flight after a refusal.`;
 }
 
 function noteOnRefusal(history: History, id: number): string {
