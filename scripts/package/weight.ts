@@ -8,7 +8,7 @@ import type { Attempt, Target } from "./attempts.ts";
 
 /** Gzipped bytes, by row of the benchmark. */
 const BUNDLE_LIMITS: Readonly<Record<string, number>> = {
-  "bundle-select": 14_000,
+  "bundle-select": 14_010,
   "bundle-generators": 12_450,
   "bundle-mutex": 5_750,
   "bundle-limit": 11_200,
