@@ -175,6 +175,35 @@ it("names the connected nodes of a stall, ignoring the program's own output", as
   expect(failure?.message).toMatch(/nodes 0 and 1 \(of 3\) .* No node sent a RequestVote/);
 });
 
+it.for([
+  ["raft.py", pyImport("import os, tempfile; os.mkdir(f'{tempfile.gettempdir()}/{os.getpid()}')")],
+  [
+    "raft.go",
+    {
+      '"fmt"': '"fmt"; "os"',
+      "c := &cluster{": `if err := os.Mkdir(fmt.Sprint(os.TempDir(), "/", time.Now().UnixNano()), 0700); err != nil { panic(err) }
+    c := &cluster{`,
+    },
+  ],
+] as const)("gives each run of %s an empty temporary folder", async ([file, edits], context) => {
+  await useToolchain(context, file);
+  const verdict = await verdictOf(context, copyOf(file, edits), { seeds: 1 });
+  expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+});
+
+it("accepts a program whose concurrent runs overwrite each other's file", async (context) => {
+  useGo(context, "old");
+  const file = JSON.stringify(join(folderWith({}), "state"));
+  const path = copyOf("raft.go", {
+    '"fmt"': '"fmt"; "os"',
+    "c := &cluster{": `os.WriteFile(${file}, []byte(fmt.Sprint(os.Getpid())), 0600); c := &cluster{`,
+    "n.append(noOp)": `if saved, _ := os.ReadFile(${file}); string(saved) != fmt.Sprint(os.Getpid()) { panic("overwritten") }
+    n.append(noOp)`,
+  });
+  const verdict = await verdictOf(context, path, { seeds: 2, stage: "elections" });
+  expect(verdict).toMatchObject({ failure: null, passed: 2, clock: "real" });
+});
+
 it("repeats the start of a run in Go", async (context) => {
   useGo(context, "current");
   const path = copyOf("raft.go", {

@@ -17,6 +17,7 @@ const HEADER = /(?:\/\/[^\n]*|\/\*.*?\*\/|(?!^(?:const|var|type|func)\b).)*/ms;
 /** The standard packages that the checker replaces in virtual time. */
 const STAND_INS = ["context", "sync", "time"];
 const STAND_IN_IMPORT = new RegExp(`"(${STAND_INS.join("|")})"`, "g");
+const FILE_IMPORT = /"(os|io\/ioutil|syscall)"/;
 
 type Mode = "virtual" | "real" | "race";
 
@@ -60,6 +61,8 @@ export async function prepare(
         GOTRACEBACK: "single",
       },
       isVirtual: mode === "virtual",
+      folder,
+      mayUseFiles: FILE_IMPORT.test(await readFile(path, "utf8")),
       explainCrash: (stderr) => explainCrash(path, stderr),
     };
   };

@@ -7,7 +7,7 @@ import { ROOT } from "../../tools/root.ts";
 import { Violation } from "../properties/violation.ts";
 import type { Language } from "../remote/check.ts";
 
-export async function prepare(path: string): Promise<Language> {
+export async function prepare(path: string, folder: string): Promise<Language> {
   const python = await findPython();
   if (python === undefined)
     throw new Violation("Invalid program", "Python 3 is not installed, or not on the PATH.");
@@ -18,6 +18,8 @@ export async function prepare(path: string): Promise<Language> {
     // The order of a set of strings must be the same in a replay.
     env: { PYTHONHASHSEED: "0", PYTHONSAFEPATH: "" },
     isVirtual: clock === "virtual",
+    folder,
+    mayUseFiles: true,
   });
   return { inVirtualTime: () => launch("virtual"), inRealTime: () => launch("real") };
 }

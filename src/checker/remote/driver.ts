@@ -5,6 +5,8 @@
  */
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync } from "node:fs";
+import { join } from "node:path";
 import process from "node:process";
 import { tooSlow, Violation } from "../properties/violation.ts";
 import { type Action, type Ending, MARKER, type Output, type Request } from "./protocol.ts";
@@ -23,6 +25,10 @@ export interface Launch {
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly isVirtual: boolean;
+  /** The parent of each driver's own temporary folder. The caller removes it. */
+  readonly folder: string;
+  /** Whether concurrent runs could disturb each other through files with fixed names. */
+  readonly mayUseFiles: boolean;
   /** Recognises a crash in the standard error of a driver that has exited. */
   readonly explainCrash?: (stderr: string) => Violation | Ending | undefined;
 }
@@ -34,7 +40,8 @@ export interface Turn {
 
 export class Driver {
   cpuMs = 0;
-  isReusable = false;
+  #offersReuse = false;
+  readonly #temporary: string;
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
   readonly #reports: Turn["reports"] = [];
@@ -44,10 +51,15 @@ export class Driver {
   #answer: ((turn: Turn) => void) | undefined;
 
   constructor(
-    { command: [executable = "", ...args], env, explainCrash }: Launch,
+    { command: [executable = "", ...args], env, folder, explainCrash }: Launch,
     signal: AbortSignal,
   ) {
-    const child = spawn(executable, args, { env: { ...process.env, ...env } });
+    // File names made from the process id or the virtual time repeat between runs.
+    const temporary = mkdtempSync(join(folder, "t"));
+    this.#temporary = temporary;
+    const child = spawn(executable, args, {
+      env: { ...process.env, ...env, TMPDIR: temporary, TEMP: temporary, TMP: temporary },
+    });
     this.#child = child;
     let stderr = "";
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
@@ -74,6 +86,12 @@ export class Driver {
         resolve();
       });
     });
+  }
+
+  get isReusable(): boolean {
+    return (
+      this.#offersReuse && existsSync(this.#temporary) && readdirSync(this.#temporary).length === 0
+    );
   }
 
   exchange(request: Request): Promise<Turn> {
@@ -110,7 +128,7 @@ export class Driver {
     const isIdle = "kind" in ending && ending.kind === "idle";
     if (isIdle) this.cpuMs = ending.cpuMs;
     else this.#finalEnding ??= ending;
-    this.isReusable = isIdle && ending.isReusable;
+    this.#offersReuse = isIdle && ending.isReusable;
     this.#silentSeconds = 0;
     this.#answer?.({ reports: this.#reports.splice(0), ending });
     this.#answer = undefined;

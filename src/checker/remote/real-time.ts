@@ -11,7 +11,7 @@ import { RemoteRunner } from "./runner.ts";
 const CONCURRENT_RUNS = 7;
 const STOP_MS = 3_000;
 
-/** Ends at the first failure. A seed that was too slow to judge gets a second run, alone. */
+/** Ends at the first failure. A seed that other runs may have slowed down or shared files with gets a second run, alone. */
 export async function searchInRealTime(
   launch: Launch,
   timeoutMs: number,
@@ -26,7 +26,8 @@ export async function searchInRealTime(
     if (proceed?.(seed, result) === false) return;
     const run = await runSeed(runner, timeoutMs, seed, options);
     if (run.violation === undefined) addPass(result, run);
-    else if (run.violation.property === "Too slow to judge" && !isAlone) postponed.push(seed);
+    else if (!isAlone && (launch.mayUseFiles || run.violation.property === "Too slow to judge"))
+      postponed.push(seed);
     else {
       result.shortest ??= run;
       ended.abort();
