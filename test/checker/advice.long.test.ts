@@ -50,6 +50,26 @@ it("waits for a slow node to clear its backlog, and reports one that never does"
   expect(await messageOf(slowNode(15), 123)).toMatch(/overloaded.*a commit takes \d{4,} ms/);
 });
 
+it("reports an unanswered client, not an overload, if commits wait for a heartbeat", async () => {
+  const edits = {
+    "HEARTBEAT_MS = 50": "HEARTBEAT_MS = 125",
+    "command });\n    for (const peer of this.#peers.values()) this.#replicate(peer);":
+      "command });",
+    "this.#append(NO_OP);": "this.#append(NO_OP); this.#onTimeout();",
+    "reply.index;\n      this.#advanceCommit();": "reply.index;",
+    "return this.#becomeCandidate();": "return this.#becomeCandidate(); this.#advanceCommit();",
+    "this.#waiting.get(index)?.trySend(true);": "",
+  };
+  expect(await messageOf(edits, 1)).toContain("the client was never told");
+});
+
+it("does not blame shared memory for an entry created with the wrong term", async () => {
+  const mistake = { "push({ term: this.#disk.term,": "push({ term: this.#disk.log.length," };
+  const message = await messageOf(mistake, 2);
+  expect(message).toContain("stored an entry from term");
+  expect(message).not.toContain("changed in flight");
+});
+
 it("explains a livelock of pipelined requests, with advice that ends it", async () => {
   const mistake = { "Math.max(index - MAX_ENTRIES, this.#commitIndex)": "0" };
   expect(await messageOf(mistake, 272)).toMatch(

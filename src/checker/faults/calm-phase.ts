@@ -8,6 +8,7 @@ import {
   explainStall,
   overloaded,
   repeatedElections,
+  retryInterval,
   sentSince,
   TOO_MANY_LEADERS,
   type Wait,
@@ -82,10 +83,15 @@ async function expectCommit(trial: Trial, client: Client): Promise<void> {
 
   const extraMs = EXTRA_MS[trial.harness.isVirtual ? "virtual" : "real"];
   const deadlineMs = wait().toMs + extraMs;
+  // A commit that is done long before the next retry is not late, even if it has waited for a heartbeat.
+  const slowMs = Math.max(
+    SLOW_COMMIT_TIMEOUTS * trial.timeoutMs,
+    retryInterval(trial.history, client.command) / 2,
+  );
   // A slow node commits every retry too late for the client, until it has worked off its backlog.
   for (;;) {
     const latencyMs = commitLatency(trial.history, wait());
-    if (latencyMs < SLOW_COMMIT_TIMEOUTS * trial.timeoutMs) break;
+    if (latencyMs < slowMs) break;
     if (wait().toMs > deadlineMs) throw overloaded(stall, latencyMs, wait());
     if (await trial.until(() => client.isAcknowledged, BASE_TIMEOUTS))
       return expectCommit(trial, client);

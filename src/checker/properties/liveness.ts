@@ -78,6 +78,18 @@ export function commitLatency({ events, safety }: History, { fromMs, toMs }: Wai
   return applied.ms - Math.max(added.ms, fromMs);
 }
 
+/** Returns the shortest time between two attempts at a command that reached a leader's log, or 0 without a retry. */
+export function retryInterval({ events, safety }: History, command: string): number {
+  const attempts = events.filter(
+    ({ event }) =>
+      event.kind === "disk" &&
+      safety.leaders.get(event.term) === event.id &&
+      event.added.some((entry) => entry.command === command),
+  );
+  const gaps = attempts.slice(1).map(({ ms }, i) => ms - (attempts[i]?.ms ?? 0));
+  return gaps.reduce((least, gap) => Math.min(least, gap), gaps[0] ?? 0);
+}
+
 export function overloaded({ focus }: Stall, latencyMs: number, wait: Wait): Stall {
   const text = `The cluster looks overloaded: after ${during(wait)} without faults, a commit takes ${Math.round(latencyMs)} ms, and Cluster.update is still retrying. Every heartbeat and retry adds to a slow node's backlog, so spend less time on each message, or send fewer. If the client does wait that long, check that a commit answers it.`;
   return new Stall("No commit", text, focus);

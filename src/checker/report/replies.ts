@@ -47,7 +47,13 @@ function noteOnSharedLog(history: History, id: number): string {
   const requests = delivered(history, "AppendEntries").filter(({ to }) => to === id);
   const node = history.safety.node(id);
   const latest = requests.reduce((most, { term }) => Math.max(most, term), node.term);
-  if (node.log.every(({ term }) => term <= latest)) return "";
+  const entry = node.log.find(({ term }) => term > latest);
+  if (entry === undefined) return "";
+  const origin = history.events.find(
+    ({ event }) => event.kind === "disk" && event.added.some((each) => sameEntry(each, entry)),
+  )?.event;
+  // An entry that was created with the wrong term says nothing about messages.
+  if (origin?.kind !== "disk" || origin.term < entry.term) return "";
   return `\nNode ${id} has heard from no leader after term ${latest}, so a message may have changed in flight. Check that AppendEntries carries a copy of the entries, and shares no memory with the sender's log.`;
 }
 
