@@ -204,6 +204,18 @@ it("accepts a program whose concurrent runs overwrite each other's file", async 
   expect(verdict).toMatchObject({ failure: null, passed: 2, clock: "real" });
 });
 
+it("warns of a failure that does not recur in a run alone", async (context) => {
+  useGo(context, "old");
+  const marker = JSON.stringify(join(folderWith({}), "failed"));
+  const path = copyOf("raft.go", {
+    '"fmt"': '"fmt"; "os"',
+    "n.append(noOp)": `if os.Mkdir(${marker}, 0700) == nil { panic("only once") }; n.append(noOp)`,
+  });
+  const { failure, notes } = await verdictOf(context, path, { seeds: 2, stage: "elections" });
+  expect(failure).toBeNull();
+  expect(notes.at(-1)).toMatch(/passed alone.*panic: only once/);
+});
+
 it("repeats the start of a run in Go", async (context) => {
   useGo(context, "current");
   const path = copyOf("raft.go", {

@@ -147,11 +147,21 @@ async function checkInRealTime(
   const launch = typeof racing === "object" ? racing : await language.inRealTime();
   const timeoutMs = await measureTimeout(new RemoteRunner(launch, signal));
   const mark = (verdict: Verdict): Verdict => ({ ...verdict, clock: "real", notes });
+  const retried: Violation[] = [];
+  const onRetry = (violation: Violation) => void retried.push(violation);
   const verdict = await judge(
     job.budgetMs === null ? job : { ...job, seeds: SCENARIO_COUNT, budgetMs: null },
-    { search: (range) => searchInRealTime(launch, timeoutMs, range, signal), cpuMs: ownCpuMs },
+    {
+      search: (range) => searchInRealTime(launch, timeoutMs, range, signal, onRetry),
+      cpuMs: ownCpuMs,
+    },
     (progress) =>
       report(progress.verdict ? { ...progress, verdict: mark(progress.verdict) } : progress),
   );
+  const doubt = retried.find(({ property }) => property !== "Too slow to judge");
+  if (doubt !== undefined && verdict.failure === null)
+    notes.push(
+      `Warning: a run failed beside other runs, but passed alone. Unless the runs share files, this is a rare bug. ${doubt.property}: ${doubt.message.replace(/\s+/g, " ")}`,
+    );
   return mark(verdict);
 }

@@ -11,12 +11,16 @@ import { RemoteRunner } from "./runner.ts";
 const CONCURRENT_RUNS = 7;
 const STOP_MS = 3_000;
 
-/** Ends at the first failure. A seed that other runs may have slowed down or shared files with gets a second run, alone. */
+/**
+ * Ends at the first failure. A seed that other runs may have slowed down or shared files with gets a second run, alone,
+ * and `onRetry` receives the failure of its first.
+ */
 export async function searchInRealTime(
   launch: Launch,
   timeoutMs: number,
   { from, seeds, stride = 1, proceed, ...options }: Search,
   signal: AbortSignal,
+  onRetry: (violation: Violation) => void,
 ): Promise<SearchResult> {
   const ended = new AbortController();
   const runner = new RemoteRunner(launch, AbortSignal.any([signal, ended.signal]));
@@ -26,9 +30,10 @@ export async function searchInRealTime(
     if (proceed?.(seed, result) === false) return;
     const run = await runSeed(runner, timeoutMs, seed, options);
     if (run.violation === undefined) addPass(result, run);
-    else if (!isAlone && (launch.mayUseFiles || run.violation.property === "Too slow to judge"))
+    else if (!isAlone && (launch.mayUseFiles || run.violation.property === "Too slow to judge")) {
       postponed.push(seed);
-    else {
+      onRetry(run.violation);
+    } else {
       result.shortest ??= run;
       ended.abort();
     }
