@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import os
+import sys
+import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import dataclass, field
 from time import perf_counter, process_time
 
@@ -37,6 +41,16 @@ class Window:
         }
 
 
+def set_batch_scheduling(is_on: bool) -> None:
+    """Keeps a woken thread from preempting its waker, only to wait for the GIL. With several clients, some would starve."""
+    if sys.platform != "linux":
+        return
+    policy = os.SCHED_BATCH if is_on else os.SCHED_OTHER
+    for thread in threading.enumerate():
+        with suppress(OSError):  # the thread may have ended
+            os.sched_setscheduler(thread.native_id or 0, policy, os.sched_param(0))
+
+
 class Clients:
     """Clients that keep their threads and their sequence numbers from turn to turn."""
 
@@ -49,7 +63,7 @@ class Clients:
         self, traffic: Callable[[], tuple[int, int]], warm_ms: float, run_ms: float
     ) -> list[dict[str, object]]:
         """Returns a line for each report. `traffic` tells the messages so far, and how many were dropped."""
-        lines, window = [], None
+        lines, window, is_single = [], None, False
         for order in self.own_orders(warm_ms, run_ms) if is_alone() else iter(turn, None):
             kind, *numbers = order.split()
             if kind == "report" and window:
@@ -57,6 +71,9 @@ class Clients:
                 window = None
                 continue
             clients, each = map(int, numbers)
+            if is_single != (clients == 1):
+                is_single = clients == 1
+                set_batch_scheduling(is_single)
             if kind == "run":
                 window = window or Window(clients, traffic(), process_time())
             began = perf_counter()
