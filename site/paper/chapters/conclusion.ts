@@ -20,7 +20,7 @@ export function conclusion(material: Material, facts: Facts): readonly Block[] {
       `case of a \`select\`, and one goroutine owns the state. A full node has ${goroutines} goroutines, or ${threads} ` +
       "threads that share a lock, counting the one that starts the others.",
     "**Threads and locks suit callers that share a little state.** A caller takes the lock and does the work " +
-      "itself. It needs no request, no reply channel and no second goroutine.",
+      "itself, without a round trip to an owner.",
     "**For CPU-bound work, choose a runtime that uses several cores:** Go, worker threads in TypeScript, or Python without the GIL.",
   ];
   return [heading(2, "Conclusion"), list(...findings.filter(Boolean))];

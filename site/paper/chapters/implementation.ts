@@ -94,8 +94,8 @@ function differences(quote: Quote): readonly Block[] {
       quote("py", "def keep_time(", "def propose("),
     ),
     paragraph(
-      "**Shutdown.** Closing a channel wakes whoever waits on it. Threads have to be woken, each in the place where " +
-        "it waits, to check a flag. If one is forgotten, `join` never returns.",
+      "**Shutdown.** Closing a channel wakes whoever waits on it. Each thread must be woken " +
+        "separately to check a flag. If one is forgotten, `join` never returns.",
     ),
     pair(
       quote("go", "func (n *node) stop()", "func (n *node) deliver"),

@@ -24,11 +24,7 @@ const CONDITIONS: readonly Question[] = [
 ];
 
 export function fullRaftResults(run: Run, facts: Facts): readonly Block[] {
-  return section(
-    "Speed of the full Raft",
-    ...byClients(run, facts),
-    ...otherConditions(run, facts),
-  );
+  return section("Speed of the full Raft", ...byClients(run), ...otherConditions(run, facts));
 }
 
 /** The absolute throughput of both full Rafts under their usual load; empty if the run did not compare them. */
@@ -44,19 +40,10 @@ function rateOf(facts: Facts, id: RowId, name: string): string | undefined {
   return facts.figure(id, name)?.toLocaleString("en", { maximumSignificantDigits: 2 });
 }
 
-function loadsInWords(facts: Facts): string {
-  const [alone, usual] = (["raft/throughput-1-clients", "raft/commit-throughput"] as const).map(
-    (id) => rateOf(facts, id, TWINS[0]),
-  );
-  if (alone === undefined || usual === undefined) return "";
-  return `That takes the goroutine Raft from ${alone} commits per CPU second with one client to ${usual} with 256.`;
-}
-
-function byClients(run: Run, facts: Facts): readonly Block[] {
+function byClients(run: Run): readonly Block[] {
   return explained(
     [
       "The leader batches the commands that are waiting, so more clients mean fewer messages per commit.",
-      loadsInWords(facts),
       "Each message costs the goroutines a select, and the threads only a queue and a lock. Larger batches spread that overhead over more commands.",
       garbageInWords(run),
     ],

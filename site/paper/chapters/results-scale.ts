@@ -37,9 +37,10 @@ export function scaleResults(run: Run): readonly Block[] {
     ...explained(
       [
         "We grew each small Raft in one process until it could no longer elect a leader, keep it for two seconds and commit.",
-        causesInWords(rows),
-        "A busy process sends its heartbeats late, so the programs do unequal work at their limits.",
-        "Python is tuned for many threads; the others run with their defaults.",
+        `Many small clusters run out of CPU time: heartbeats alone take ${busyShares(rows)} of a core. They are then sent late, so the work is unequal.`,
+        // bench/suites/small-raft/scale/README.md has the experiments.
+        "One large cluster fails in the election. Go and TypeScript with channels stop near 2,050 nodes, where a majority's votes overflow our inbox.",
+        "Python with a lock is swamped earlier by rival candidates, which each write to every node. Python is tuned for many threads, which about doubles its limits.",
       ],
       figuresTable(
         `${label}The largest size that held, with the smallest that failed in parentheses. Costs per node are those of the three-node clusters.${spreadInWords(rows)}`,
@@ -53,17 +54,10 @@ function bracketOf({ held, failed }: Limit): string {
   return `${whole(held)} (${failed > 0 ? whole(failed) : "none"})`;
 }
 
-function causesInWords(rows: readonly AnsweredRow[]): string {
-  const sharesIn = (row: string): string => {
-    const subjects = rows.find(({ name }) => name === row)?.subjects ?? [];
-    const shares = subjects.flatMap((subject) => medianLimit(subject)?.coreShare ?? []);
-    return `${percent(Math.min(...shares))} to ${percent(Math.max(...shares))}`;
-  };
-  return (
-    `Many small clusters isolate the runtime: at the limit, heartbeats alone take ${sharesIn("many-clusters")} of a core. ` +
-    `In one large cluster they take ${sharesIn("one-cluster")}, but Raft's quadratic costs come first: every candidate writes to every node, and the leader sorts all nodes' progress for each acknowledgement. ` +
-    "Beyond 1,024 nodes, replies can also overflow an inbox."
-  );
+function busyShares(rows: readonly AnsweredRow[]): string {
+  const subjects = rows.find(({ name }) => name === "many-clusters")?.subjects ?? [];
+  const shares = subjects.flatMap((subject) => medianLimit(subject)?.coreShare ?? []);
+  return `${percent(Math.min(...shares))} to ${percent(Math.max(...shares))}`;
 }
 
 function spreadInWords(rows: readonly AnsweredRow[]): string {

@@ -25,7 +25,7 @@ export function smallRaftResults(run: Run, facts: Facts): readonly Block[] {
       ),
       ...explained(
         [
-          "Latency shows the idiom's overhead directly. With channels, a single client waits for every handoff between goroutines; with a lock, it appends its command itself.",
+          "With channels, a single client waits for every handoff between goroutines; with a lock, it appends its command itself.",
         ],
         figuresTable("Median commit latency with one client.", idiomsTable(run, LATENCY)),
       ),
@@ -79,7 +79,7 @@ function costs({ suites }: Run, facts: Facts): readonly Block[] {
   const kinds = ["Rules alone", "Goroutines or asyncio", "OS threads"];
   return explained(
     [
-      `A commit costs CPU time for the algorithm and for concurrency. Running Raft's rules alone, with no threads, locks or timers, Go is ${relation(rules.ratio, PROSE)} Python.`,
+      `Running Raft's rules alone, with no threads, locks or timers, Go is ${relation(rules.ratio, PROSE)} Python.`,
       `Go then adds ${added(go, 0)} for its goroutines and mutex, and Python ${added(python, 1)} for its threads.`,
     ],
     figuresTable(

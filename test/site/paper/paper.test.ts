@@ -206,7 +206,7 @@ describe("the paper", () => {
     const before = results.filter((_, i) =>
       ["table", "charts"].includes(results[i + 1]?.kind ?? ""),
     );
-    expect(before.length).toBeGreaterThan(8);
+    expect(before.length).toBeGreaterThan(10);
     for (const block of before)
       expect(block).toEqual({ kind: "paragraph", text: expect.stringMatching(/.{60}/) });
   });
