@@ -3,13 +3,13 @@
 
 import type { Edits } from "../examples/raft/edits.ts";
 
-const MUTEX = "variants/raft_mutex.go";
-const TS_STOP = 'if (event.case === "stop") break;';
+export const MUTEX = "variants/raft_mutex.go";
+export const TS_STOP = 'if (event.case === "stop") break;';
 const TS_MESSAGE = "this.#onMessage(message);";
 const TS_APPLY = "this.#cluster.apply(this.#id, index, command);";
 const GO_APPLY = "n.cluster.apply(n.id, n.commitIndex, n.log[n.commitIndex].command)";
 const GO_SEND = "n.cluster.network(message{n.id, to, n.term, body})";
-const PY_APPLY = "self.cluster.apply(self.id, self.commit_index, entry.command)";
+export const PY_APPLY = "self.cluster.apply(self.id, self.commit_index, entry.command)";
 const PY_SEND = "self.cluster.network(Message(self.id, to, self.disk.term, body))";
 const PY_MESSAGE = "self.on_message(message)";
 

@@ -99,7 +99,9 @@ async function expectCommit(trial: Trial, client: Client): Promise<void> {
   if (!(await servesNewClient(trial))) throw stall;
   const isAnswered = await trial.until(() => client.isAcknowledged, extraMs / trial.timeoutMs);
   if (isAnswered) return expectCommit(trial, client);
-  stall.message += "\nThe leader does answer other clients, so check how Cluster.update retries.";
+  stall.message +=
+    "\nThe leader does answer other clients, so check how Cluster.update retries, and that propose returns on a follower and on a deposed leader.";
+  stall.lacksOnlyAnswer = true;
   throw stall;
 }
 

@@ -1,96 +1,56 @@
-/**
- * Finds out whether a stall is a deadlock.
- *
- * Invariant: a long wait alone is no deadlock, since idle and leaked goroutines wait forever too. It must be a wait for
- * a lock, a wait of a node that does not answer or cannot stop, or a send of a node that has stalled.
- */
+/** Collects the waits of a cluster, from which properties/blame.ts decides whether a stall is a deadlock. */
 
-import { type Blocked, deadlock, kindOf, listWaits, rank } from "../properties/deadlock.ts";
-import { Stall, type Violation } from "../properties/violation.ts";
-import type { Cluster, Harness } from "./harness.ts";
+import { type Evidence, isLifecycleStall } from "../properties/blame.ts";
+import { type Blocked, kindOf } from "../properties/deadlock.ts";
+import { type Stall, Violation } from "../properties/violation.ts";
+import type { Cluster, Harness, Runner } from "./harness.ts";
+import { latencyOf } from "./network.ts";
 
 const SAMPLES = 5;
+/** The time for nodes to start without any of them campaigning, in election timeouts. */
+const START_TIMEOUTS = 0.25;
 /** The time after which a wait counts as endless. The network is down by then, so even a slow node has become idle. */
 const patienceOf = ({ isVirtual }: Harness): number => (isVirtual ? 10_000 : 1_500);
 
-/** Returns a deadlock, or else the stall with any waits that may help to explain it. */
-export async function diagnose(
+/** May stop the `running` nodes, to find one that is blocked. */
+export async function examine(
   harness: Harness,
   cluster: Cluster,
   running: readonly number[],
   stall: Stall,
-): Promise<Violation> {
+): Promise<Evidence> {
   const waits = await lastingWaits(harness, cluster);
-  if (waits.length === 0) return stall;
-  const blame = (id: number | null, all: readonly Blocked[]) => {
-    const [cause, ...others] = rank(all.filter(({ node }) => node === id || node === null));
-    return cause === undefined
-      ? stall
-      : deadlock(
-          { ...cause, node: id },
-          others.filter((wait) =>
-            kindOf(cause) === "other" ? isNotable(wait) : kindOf(wait) !== "other",
-          ),
-        );
-  };
-
-  const locks = rank(waits.filter((wait) => kindOf(wait) === "lock"));
-  const lock = locks.find(({ node }) => node !== null) ?? locks[0];
-  if (lock !== undefined) return blame(lock.node, waits);
-
-  if (stall.property === "Node never stops" || stall.property === "Node never starts") {
-    const [id = null] = stall.focus.nodes ?? [];
-    const own = waits.filter(({ node }) => node === id);
-    return own.some(isNotable) ? blame(id, waits) : annotate(stall, own);
-  }
+  if (isLifecycleStall(stall) || waits.some((wait) => kindOf(wait) === "lock"))
+    return { stall, waits };
   for (const id of running) {
-    if (!(await stops(harness, cluster, id)))
-      return blame(id, await lastingWaits(harness, cluster));
+    if (!(await stops(harness, cluster, id, patienceOf(harness))))
+      return { stall, waits: await lastingWaits(harness, cluster), unstoppable: id };
   }
-  return explainWaits(stall, waits);
+  return { stall, waits };
 }
 
-/** Explains a stall in which no lock is stuck and every node can stop. */
-function explainWaits(stall: Stall, waits: readonly Blocked[]): Violation {
-  const stalled = waits.filter(
-    ({ node, call }) => call === "update" || (call === null && stall.silent.includes(node ?? -1)),
-  );
-  const [send] = rank(stalled.filter((wait) => kindOf(wait) === "send"));
-  if (send !== undefined) return deadlock(send, []);
-  const own = rank(
-    waits.filter(({ node, call }) => call === null && stall.unresponsive.includes(node ?? -1)),
-  );
-  // Such as a select between a send and the stop signal.
-  const interruptible = own.find((wait) => isNotable(wait) || wait.operation === "select");
-  if (interruptible !== undefined) return deadlock(interruptible, []);
-  // Such as an applier, beside a node that still answers.
-  const helper = waits.find(
-    (wait) => kindOf(wait) === "send" && wait.node === stall.focus.nodes?.[0],
-  );
-  if (helper !== undefined) {
-    const violation = deadlock(helper, []);
-    violation.message += `\n${stall.message}`;
-    return violation;
+/** Returns the waits of nodes that have just started and have nothing to do. */
+export async function idleWaits(runner: Runner, timeoutMs: number): Promise<Blocked[]> {
+  let waits: Blocked[] = [];
+  const script = async (harness: Harness) => {
+    const ids = [0, 1, 2];
+    let hasSent = false;
+    const sent = () => void (hasSent = true);
+    const cluster = harness.newCluster(ids.length, { sent, applied() {}, stored() {} });
+    for (const id of ids) harness.go(() => cluster.start(id));
+    await harness.sleep(START_TIMEOUTS * timeoutMs);
+    const found = await cluster.inspect();
+    if (!hasSent) waits = found;
+  };
+  try {
+    await runner.execute({ seed: 0, latencyMs: latencyOf(timeoutMs), isTracing: true }, script);
+  } catch (error) {
+    if (!(error instanceof Violation)) throw error;
   }
-  return annotate(stall, [
-    ...waits.filter((wait) => kindOf(wait) === "send"),
-    // A client's select usually has a timeout, and Go does not tell one such wait from the next.
-    ...stalled.filter((wait) =>
-      wait.call === null ? isNotable(wait) : wait.operation !== "select",
-    ),
-  ]);
+  return waits;
 }
 
-function annotate({ property, message, focus }: Stall, waits: readonly Blocked[]): Stall {
-  return new Stall(property, message + listWaits(rank(waits)), focus);
-}
-
-/** Reports whether a wait differs from those of an idle node and its callers. */
-function isNotable(wait: Blocked): boolean {
-  return kindOf(wait) !== "other" || (wait.call === null && wait.frames.length > 1);
-}
-
-async function lastingWaits(harness: Harness, cluster: Cluster): Promise<Blocked[]> {
+export async function lastingWaits(harness: Harness, cluster: Cluster): Promise<Blocked[]> {
   let waits = (await cluster.inspect()).filter(
     ({ operation, frames }) => operation !== "sleep" && frames.length > 0,
   );
@@ -102,9 +62,14 @@ async function lastingWaits(harness: Harness, cluster: Cluster): Promise<Blocked
   return waits;
 }
 
-function stops(harness: Harness, cluster: Cluster, id: number): Promise<boolean> {
+export function stops(
+  harness: Harness,
+  cluster: Cluster,
+  id: number,
+  limitMs: number,
+): Promise<boolean> {
   return new Promise((resolve) => {
-    harness.after(patienceOf(harness), () => resolve(false));
+    harness.after(limitMs, () => resolve(false));
     harness.go(async () => {
       await cluster.stop(id);
       resolve(true);

@@ -42,6 +42,8 @@ export interface Execution {
   readonly latencyMs: number;
   /** Asks for the waits of a program whose runner `needsTracing`. */
   readonly isTracing?: boolean;
+  /** Leaves the network of a Go or Python program in place, so that the listener hears of no messages. */
+  readonly keepsNetwork?: boolean;
   /** Receives the program's own output, which is otherwise discarded. */
   readonly onOutput?: ((text: string) => void) | undefined;
 }

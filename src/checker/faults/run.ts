@@ -6,11 +6,13 @@
  * - The history ends at the first failure.
  */
 
+import { blame, type Evidence } from "../properties/blame.ts";
 import type { Event, Message } from "../properties/events.ts";
 import { History } from "../properties/history.ts";
 import type { Stage } from "../properties/stages.ts";
 import { Stall, Violation } from "../properties/violation.ts";
 import { calmPhase } from "./calm-phase.ts";
+import { idleWaits } from "./diagnosis.ts";
 import { Abandoned, type Execution, type Harness, type Runner } from "./harness.ts";
 import { latencyOf } from "./network.ts";
 import { scenarioOf } from "./scenarios.ts";
@@ -77,6 +79,7 @@ export async function runSeed(
     if (history.events.length === options.maxEvents) throw new Abandoned();
     options.onEvent?.(ms, event);
   };
+  let evidence: Evidence | undefined;
   const script = async (harness: Harness) => {
     const trial = new Trial(harness, { seed, stage, timeoutMs, history, onEvent });
     const stall = await trial.play(async () => {
@@ -85,7 +88,10 @@ export async function runSeed(
       await calmPhase(trial);
       for (const id of trial.ids) await trial.stop(id);
     });
-    if (stall !== undefined) throw await trial.diagnose(stall);
+    if (stall === undefined) return;
+    if (runner.needsTracing && !isTracing) throw stall;
+    evidence = await trial.examine(stall);
+    throw blame(evidence);
   };
   const violation = await runner
     .execute({ seed, latencyMs: latencyOf(timeoutMs), isTracing, onOutput }, script)
@@ -95,6 +101,9 @@ export async function runSeed(
     // A program with random numbers of its own may not fail again.
     if (replay.violation !== undefined) return replay;
   }
+  // It takes another run to tell idle goroutines from blocked ones.
+  if (evidence?.waits.length && violation?.property !== "Too slow to judge")
+    return { seed, stage, history, violation: blame(evidence, await idleWaits(runner, timeoutMs)) };
   return { seed, stage, history, violation };
 }
 

@@ -5,12 +5,13 @@
  * Invariant: an operation that belongs to a later stage does nothing, so every scenario serves every stage.
  */
 
+import type { Evidence } from "../properties/blame.ts";
 import type { Direction, Event, Message } from "../properties/events.ts";
 import type { History } from "../properties/history.ts";
 import type { Safety } from "../properties/safety.ts";
 import type { Stage } from "../properties/stages.ts";
-import { Stall, type Violation } from "../properties/violation.ts";
-import { diagnose } from "./diagnosis.ts";
+import { Stall } from "../properties/violation.ts";
+import { examine } from "./diagnosis.ts";
 import type { Cluster, Harness } from "./harness.ts";
 import { Network } from "./network.ts";
 import { Random } from "./random.ts";
@@ -19,6 +20,11 @@ import { Random } from "./random.ts";
 export const GRACE_MS = 5_000;
 /** A slow node may work through its whole inbox before it stops. Virtual time can afford to wait for that. */
 const VIRTUAL_STOP_MS = 30_000;
+
+/** Returns the milliseconds that a node may take to start or to stop. */
+export function callLimitOf({ isVirtual }: Harness, timeoutMs: number): number {
+  return (isVirtual ? VIRTUAL_STOP_MS : GRACE_MS) + 10 * timeoutMs;
+}
 
 export interface Setup {
   readonly seed: number;
@@ -103,9 +109,9 @@ export class Trial {
     return stall;
   }
 
-  diagnose(stall: Stall): Promise<Violation> {
+  examine(stall: Stall): Promise<Evidence> {
     const running = this.ids.filter((id) => this.safety.node(id).isUp);
-    return diagnose(this.harness, this.#cluster, running, stall);
+    return examine(this.harness, this.#cluster, running, stall);
   }
 
   pause(timeouts: number): Promise<void> {
@@ -199,8 +205,7 @@ export class Trial {
   }
 
   async #call(method: "start" | "stop", id: number): Promise<void> {
-    const graceMs = this.harness.isVirtual ? VIRTUAL_STOP_MS : GRACE_MS;
-    const deadline = this.harness.after(graceMs + 10 * this.timeoutMs, () => {
+    const deadline = this.harness.after(callLimitOf(this.harness, this.timeoutMs), () => {
       const text = `Cluster.${method}(${id}) did not return. Look for a wait that nothing ends.`;
       this.#onStall(new Stall(`Node never ${method}s`, text, { nodes: [id] }));
     });

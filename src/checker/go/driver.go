@@ -29,10 +29,11 @@ type checkerCall struct {
 
 type checkerRequest struct {
 	Begin struct {
-		Seed        int64
-		Size        int
-		LatencyMs   float64
-		ShowsOutput bool
+		Seed         int64
+		Size         int
+		LatencyMs    float64
+		ShowsOutput  bool
+		KeepsNetwork bool
 	}
 	Calls   []checkerCall
 	UntilMs float64
@@ -325,7 +326,9 @@ func checkerServe(onTurn func()) {
 		scratch: checkerDisk{entries: make([]entry, 64)},
 	}
 	d.cluster = newCluster(begin.Size, d.apply)
-	d.cluster.network = d.send
+	if !begin.KeepsNetwork {
+		d.cluster.network = d.send
+	}
 	for ; ; request = next() {
 		d.takeTurn(request, begin.LatencyMs)
 		onTurn()

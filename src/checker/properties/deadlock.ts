@@ -18,6 +18,8 @@ export interface Blocked {
   readonly heldAt?: string | null | undefined;
   /** True if the goroutine is known to hold a lock that is awaited. */
   readonly holdsLock?: boolean;
+  /** True if a node with nothing to do is known to wait at the same line. */
+  readonly isIdle?: boolean;
 }
 
 const SHOWN_FRAMES = 3;
@@ -48,6 +50,7 @@ function suspicionOf(wait: Blocked): number {
   if (wait.holdsLock) return Number.MAX_SAFE_INTEGER - 1;
   // The checker's calls normally wait for the node's own goroutines.
   if (call !== null && kind === "other") return 0;
+  if (wait.isIdle) return 0.25;
   const passesCluster = call !== null && call !== "propose";
   const depth = frames.length - (passesCluster ? 1 : 0);
   if (kind === "send") return depth + (call === null ? 1.25 : -0.5);
@@ -72,6 +75,11 @@ export function listFrames(frames: readonly string[]): string {
     .slice(0, SHOWN_FRAMES)
     .map((frame) => `\n  ${frame}`)
     .join("");
+}
+
+/** Describes a wait without claiming that it is endless. */
+export function describeWait(wait: Blocked): string {
+  return `${subjectOf(wait)} is blocked in ${wait.operation}:${listFrames(wait.frames)}`;
 }
 
 /** Lists waits that may or may not matter. The text is empty, or starts with a line break. */

@@ -34,7 +34,10 @@ export function explainStall(
   wait: Wait,
 ): Stall {
   const stall = findMissingStep(history, connected, command, wait);
-  if (sentSince(history, 0).length === 0) return stall;
+  if (sentSince(history, 0).length === 0) {
+    stall.dormant = connected.map(({ id }) => id);
+    return stall;
+  }
   const lateMs = (wait.fromMs + wait.toMs) / 2;
   const senders = new Set(sentSince(history, lateMs).map(({ from }) => from));
   stall.silent = connected.map(({ id }) => id).filter((id) => !senders.has(id));
@@ -130,13 +133,18 @@ function findMissingStep(
   const behind = connected.find(({ applied }) => applied < index);
   if (behind === undefined) {
     const text = `${setting}. They committed "${command}" as entry ${index}, but the client was never told: Cluster.update did not return. Check that a commit answers its client, and that the leader is fast enough to do so before the client times out.`;
-    return new Stall("No commit", text, { index });
+    const stall = new Stall("No commit", text, { index });
+    stall.lacksOnlyAnswer = true;
+    return stall;
   }
-  const reason = sameEntry(behind.log[index], safety.committed.get(index)?.entry)
-    ? "never applied it, despite having it in its log. Check how it learns the leader's commit index."
+  const hasEntry = sameEntry(behind.log[index], safety.committed.get(index)?.entry);
+  const reason = hasEntry
+    ? "never applied it, despite having it in its log. Check how it learns the leader's commit index, and that a commit wakes its applier if it has one."
     : "never stored it. Check how it answers AppendEntries, and how the leader retries after a lost or refused one.";
   const text = `${setting}. Entry ${index} is committed, but node ${behind.id} ${reason}`;
-  return new Stall("Node never catches up", text, { nodes: [behind.id], index });
+  const stall = new Stall("Node never catches up", text, { nodes: [behind.id], index });
+  if (hasEntry) stall.dormant = [behind.id];
+  return stall;
 }
 
 function describeElections(safety: Safety, sent: readonly Message[]): string {

@@ -109,6 +109,10 @@ export class Stall extends Violation {
   silent: readonly number[] = [];
   /** Those of them that have also left a request unanswered. */
   unresponsive: readonly number[] = [];
+  /** The nodes that need no message to take the missing step, and so may have missed a wake-up. */
+  dormant: readonly number[] = [];
+  /** True if the cluster commits, but one client gets no answer. */
+  lacksOnlyAnswer = false;
 }
 
 export function tooSlow(evidence: string): Violation {

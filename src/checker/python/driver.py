@@ -40,7 +40,8 @@ class Run:
         self.disks: list[tuple[int, list[tuple[int, str]]]] = [(0, [])] * begin["size"]
         self.observing = threading.Lock()
         self.cluster = program.load().Cluster(begin["size"], self.apply)
-        self.cluster.network = self.send
+        if not begin["keepsNetwork"]:
+            self.cluster.network = self.send
         clock.start()
 
     def report(self, kind: str, **fields: object) -> None:

@@ -23,6 +23,7 @@ export async function prepare(path: string, folder: string): Promise<Language> {
   });
   return {
     mayUseFiles: true,
+    needsNonBlockingDeliver: true,
     inVirtualTime: () => launch("virtual"),
     inRealTime: () => launch("real"),
   };

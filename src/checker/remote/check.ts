@@ -11,6 +11,7 @@ import { failureOf, NO_RUNS, type Verdict } from "../report/failure.ts";
 import { type Search, search } from "../search.ts";
 import type { Launch } from "./driver.ts";
 import { avoidLeftovers } from "./leftovers.ts";
+import { deadlockOnOwnNetwork } from "./own-network.ts";
 import { hangsInRealTime, searchInRealTime } from "./real-time.ts";
 import { RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
@@ -23,6 +24,8 @@ const HEALTHY_SEED = 1;
 
 /** The ways to start a program. A string is the reason why one is not available, as a clause. */
 export interface Language extends Pick<Launch, "mayUseFiles"> {
+  /** Whether a deadlock on the program's own network is a failure, rather than a warning. */
+  readonly needsNonBlockingDeliver?: boolean;
   inVirtualTime(): Promise<Launch | string>;
   inRealTime(): Promise<Launch>;
   withRaceDetector?(): Promise<Launch | string>;
@@ -105,10 +108,25 @@ async function checkInVirtualTime(check: Check, launch: Launch): Promise<Verdict
       races.catch(() => {}); // awaited below
     });
     if (verdict.failure !== null || job.seeds === 1) return verdict;
-    return { ...verdict, ...(await (races ?? detectRaces(check, timeoutMs))) };
+    const raced = { ...verdict, ...(await (races ?? detectRaces(check, timeoutMs))) };
+    return await checkOwnNetwork(check, runner, timeoutMs, raced);
   } finally {
     await races?.catch(() => {});
   }
+}
+
+async function checkOwnNetwork(
+  { job, language }: Check,
+  runner: RemoteRunner,
+  timeoutMs: number,
+  verdict: Verdict,
+): Promise<Verdict> {
+  if (verdict.failure !== null || job.seeds === 1) return verdict;
+  const found = await deadlockOnOwnNetwork(runner, timeoutMs, job.stage);
+  if (!found?.failure) return verdict;
+  if (language.needsNonBlockingDeliver) return { ...verdict, ...found };
+  const warning = `Warning: the program deadlocks without the checker's network.\n${found.failure.message}`;
+  return { ...verdict, notes: [...verdict.notes, warning] };
 }
 
 /** Returns the changes to a passing verdict. */
@@ -156,10 +174,8 @@ async function fallBack(check: Check, stopped: unknown): Promise<Verdict> {
   return checkInRealTime(check, stopped.message + where);
 }
 
-async function checkInRealTime(
-  { job, language, inEmptyFolder, signal, report }: Check,
-  reason: string,
-): Promise<Verdict> {
+async function checkInRealTime(check: Check, reason: string): Promise<Verdict> {
+  const { job, language, inEmptyFolder, signal, report } = check;
   const notes = [
     `The program ran in real time, because ${reason}. Real time allows few runs and no exact replay, so rare bugs such as a forgotten vote or Figure 8 may be missed.`,
   ];
@@ -167,7 +183,8 @@ async function checkInRealTime(
   if (typeof racing === "string") notes.push(noRaceDetector(racing));
   const built = typeof racing === "object" ? racing : await language.inRealTime();
   const launch = { ...built, inEmptyFolder };
-  const timeoutMs = await measureTimeout(new RemoteRunner(launch, signal));
+  const runner = new RemoteRunner(launch, signal);
+  const timeoutMs = await measureTimeout(runner);
   const mark = (verdict: Verdict): Verdict => ({ ...verdict, clock: "real", notes });
   const verdict = await judge(
     job.budgetMs === null ? job : { ...job, seeds: SCENARIO_COUNT, budgetMs: null },
@@ -178,5 +195,5 @@ async function checkInRealTime(
     (progress) =>
       report(progress.verdict ? { ...progress, verdict: mark(progress.verdict) } : progress),
   );
-  return mark(verdict);
+  return checkOwnNetwork(check, runner, timeoutMs, mark(verdict));
 }

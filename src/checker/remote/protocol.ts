@@ -27,6 +27,7 @@ export interface Begin {
   /** The time for which the program runs on after the first event of a turn. It saves turns. */
   readonly latencyMs: number;
   readonly showsOutput: boolean;
+  readonly keepsNetwork: boolean;
 }
 
 export interface Request {

@@ -110,8 +110,8 @@ export class Session implements Harness {
   }
 
   newCluster(size: number, listener: Listener): Cluster {
-    const { seed, latencyMs, onOutput } = this.#execution;
-    this.#begin = { seed, size, latencyMs, showsOutput: onOutput !== undefined };
+    const { seed, latencyMs, onOutput, keepsNetwork = false } = this.#execution;
+    this.#begin = { seed, size, latencyMs, showsOutput: onOutput !== undefined, keepsNetwork };
     this.#listener = listener;
     return {
       start: (id) => this.#call({ name: "start", id }),

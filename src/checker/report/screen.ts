@@ -49,5 +49,7 @@ export function renderStages({ stages, notes, failure }: Verdict): string[] {
     )
       lines.push(`Next: ${failure === null ? "" : "finish "}${next}. ${TASKS[next]}`);
   }
-  return [...lines, ...notes].flatMap((line) => wrapLine(line, WIDTH, ""));
+  return [...lines, ...notes.flatMap((note) => note.split("\n"))].flatMap((line) =>
+    wrapLine(line, WIDTH, ""),
+  );
 }
