@@ -114,4 +114,5 @@ it.each([
     json: false,
   };
   expect(renderPass(request, { ...NO_RUNS, passed: 92 }, false).join("\n")).toMatch(advice);
+  expect(renderPass(request, { ...NO_RUNS, notes: ["Real time."] }, true)).toContain("Real time.");
 });

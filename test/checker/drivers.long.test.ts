@@ -1,6 +1,6 @@
 // The drivers of Go and Python: replays, errors, the race detector, and the fallback to real time.
 
-import { copyFileSync, mkdirSync, readdirSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished, type TestContext, vi } from "vitest";
 import type { Edits } from "../examples/raft/edits.ts";
@@ -251,6 +251,10 @@ describe("files outside the temporary folder", () => {
 
   it.for([
     ["a saved term", () => savesTermInPython('"."', "0")],
+    [
+      "a term saved under the year",
+      () => savesTermInPython('"."', "time.gmtime(time.time()).tm_year"),
+    ],
     ["a term that loads slowly", () => savesTermInPython('"."', "0", loadsSlowly)],
     ["a folder that must be new", () => makesFolderInGo('"."', "0")],
   ] as const)("get an empty working folder for %s", async ([, write], context) => {
@@ -261,6 +265,43 @@ describe("files outside the temporary folder", () => {
     const verdict = await verdictOf(context, path, { seeds: 2, stage: "elections" });
     expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
     expect(verdict.notes[0]).toContain("empty working folder");
+  });
+
+  it("get an empty working folder after a fallback to real time", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = savesTermInPython('"."', "0", {
+      "self.stopping = False":
+        "self.stopping = False; import asyncio; asyncio.run(asyncio.sleep(0.001))",
+    });
+    const verdict = await verdictOf(context, path, { seeds: 1, stage: "elections" });
+    expect(verdict).toMatchObject({ failure: null, clock: "real" });
+    expect(verdict.notes[0]).toContain("empty working folder");
+  });
+
+  it("keep their settings, but not their state, in an empty working folder", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    writeFileSync("slow.txt", "");
+    writeFileSync("0-1", "7");
+    const path = savesTermInPython('"."', "0", {
+      "HEARTBEAT = 0.050": 'HEARTBEAT = 0.4 if os.path.exists("slow.txt") else 0.05  # "0-1"',
+    });
+    const { failure, notes } = await verdictOf(context, path, { stage: "elections" });
+    expect(failure?.property).toBe("Repeated elections");
+    expect(notes[0]).toContain("empty working folder, except for slow.txt.");
+  });
+
+  it("may be named by the second", async (context) => {
+    await useToolchain(context, "raft.py");
+    const folder = JSON.stringify(folderWith({}));
+    const path = copyOf("raft.py", {
+      ...pyImport(`import os, time; os.mkdir(os.path.join(${folder}, str(int(time.time()))))`),
+      "ELECTION_TIMEOUT = 0.150": "ELECTION_TIMEOUT = 0.075",
+      "HEARTBEAT = 0.050": "HEARTBEAT = 0.020",
+    });
+    const verdict = await verdictOf(context, path, { seeds: 2, stage: "elections" });
+    expect(verdict).toMatchObject({ failure: null, clock: "real" });
   });
 
   it("keep the working folder if real time is enough", async (context) => {
@@ -510,6 +551,15 @@ describe("real time", () => {
       "raft.py",
       { ...pyImport("import asyncio"), "sleep(RETRY)": "asyncio.run(asyncio.sleep(RETRY))" },
       /such as I\/O.*raft.py:\d+/,
+    ],
+    [
+      "raft.py",
+      {
+        ...pyImport("import os, threading"),
+        "sleep(RETRY)":
+          "r, w = os.pipe(); threading.Timer(RETRY, os.close, [w]).start(); os.read(r, 1); os.close(r)",
+      },
+      /such as I\/O.*os.read/,
     ],
     [
       "raft.go",

@@ -34,10 +34,11 @@ export interface Language extends Pick<Launch, "mayUseFiles"> {
 /** Prepares the program at `path`, with `folder` for temporary files. Rejects with a Violation if it cannot run. */
 export type Prepare = (path: string, folder: string, signal: AbortSignal) => Promise<Language>;
 
-interface Check {
+interface Check extends Pick<Launch, "isolatedWith"> {
   readonly job: Job;
   readonly language: Language;
-  readonly inEmptyFolder: boolean;
+  /** True until it is known whether the program finds the files of its earlier runs. */
+  readonly needsTrialRuns: boolean;
   readonly signal: AbortSignal;
   readonly report: (progress: Progress) => void;
 }
@@ -56,8 +57,10 @@ export async function checkRemote(
   };
   try {
     const language = await prepare(job.path, folder, signal);
-    const check = { job, language, inEmptyFolder: false, signal, report };
-    return await checkWithCleanStarts(check).catch((error: unknown) => fallBack(check, error));
+    const check = { job, language, needsTrialRuns: language.mayUseFiles, signal, report };
+    return await checkWithCleanStarts(check, await language.inVirtualTime()).catch(
+      (error: unknown) => fallBack(check, error),
+    );
   } catch (error) {
     if (signal.aborted) return soFar;
     if (error instanceof Violation) return { ...NO_RUNS, failure: failureOf(error, null) };
@@ -68,21 +71,23 @@ export async function checkRemote(
   }
 }
 
-async function checkWithCleanStarts(check: Check): Promise<Verdict> {
-  const { language, signal } = check;
-  const virtual = await language.inVirtualTime();
-  if (!language.mayUseFiles) return checkWith(check, virtual);
+/** `virtual` starts the program in virtual time, or is the reason to use real time. */
+async function checkWithCleanStarts(check: Check, virtual: Launch | string): Promise<Verdict> {
+  const { job, language, signal } = check;
+  if (!check.needsTrialRuns) return checkWith(check, virtual);
   const launch = typeof virtual === "string" ? await language.inRealTime() : virtual;
-  const remedy = await avoidLeftovers(launch, () => language.inRealTime(), signal);
-  const { inEmptyFolder = false, reasonForRealTime, note } = remedy;
-  const verdict = await checkWith({ ...check, inEmptyFolder }, reasonForRealTime ?? virtual);
+  const remedy = await avoidLeftovers(job.path, launch, () => language.inRealTime(), signal);
+  const { isolatedWith, reasonForRealTime, note } = remedy ?? {};
+  const verdict = await checkWith(
+    { ...check, isolatedWith, needsTrialRuns: remedy === undefined },
+    reasonForRealTime ?? virtual,
+  );
   return note === undefined ? verdict : { ...verdict, notes: [note, ...verdict.notes] };
 }
 
-/** `virtual` starts the program in virtual time, or is the reason to use real time. */
 function checkWith(check: Check, virtual: Launch | string): Promise<Verdict> {
   if (typeof virtual === "string") return checkInRealTime(check, virtual);
-  const launch = { ...virtual, inEmptyFolder: check.inEmptyFolder };
+  const launch = { ...virtual, isolatedWith: check.isolatedWith };
   return checkInVirtualTime(check, launch).catch((error: unknown) => fallBack(check, error));
 }
 
@@ -131,13 +136,13 @@ async function checkOwnNetwork(
 
 /** Returns the changes to a passing verdict. */
 async function detectRaces(
-  { job, language, inEmptyFolder, signal }: Check,
+  { job, language, isolatedWith, signal }: Check,
   timeoutMs: number,
 ): Promise<Partial<Verdict>> {
   const racing = await language.withRaceDetector?.();
   if (racing === undefined) return {};
   if (typeof racing === "string") return { notes: [noRaceDetector(racing)] };
-  const runner = new RemoteRunner({ ...racing, inEmptyFolder }, signal);
+  const runner = new RemoteRunner({ ...racing, isolatedWith }, signal);
   const run = await runSeed(runner, timeoutMs, RACE_SEED, { stage: job.stage });
   const clean = "Go's race detector found nothing in one more run, in real time.";
   if (run.violation === undefined) return { notes: [clean] };
@@ -156,11 +161,11 @@ function noRaceDetector(reason: string): string {
 /** Continues in real time if the program has stopped the virtual clock, and rethrows any other error. */
 async function fallBack(check: Check, stopped: unknown): Promise<Verdict> {
   if (!(stopped instanceof ClockStopped)) throw stopped;
-  const { job, language, inEmptyFolder, signal } = check;
+  const { job, language, isolatedWith, signal } = check;
   if (
     stopped.isSpinning &&
     (await hangsInRealTime(
-      { ...(await language.inRealTime()), inEmptyFolder },
+      { ...(await language.inRealTime()), isolatedWith },
       stopped.atMs,
       job.stage,
       signal,
@@ -171,18 +176,18 @@ async function fallBack(check: Check, stopped: unknown): Promise<Verdict> {
       failure: failureOf(stopped.asEndlessLoop(), job.from, undefined, job.stage),
     };
   const where = stopped.frames.length === 0 ? "" : ` (${stopped.frames[0]})`;
-  return checkInRealTime(check, stopped.message + where);
+  return checkWithCleanStarts(check, stopped.message + where);
 }
 
 async function checkInRealTime(check: Check, reason: string): Promise<Verdict> {
-  const { job, language, inEmptyFolder, signal, report } = check;
+  const { job, language, isolatedWith, signal, report } = check;
   const notes = [
     `The program ran in real time, because ${reason}. Real time allows few runs and no exact replay, so rare bugs such as a forgotten vote or Figure 8 may be missed.`,
   ];
   const racing = await language.withRaceDetector?.();
   if (typeof racing === "string") notes.push(noRaceDetector(racing));
   const built = typeof racing === "object" ? racing : await language.inRealTime();
-  const launch = { ...built, inEmptyFolder };
+  const launch = { ...built, isolatedWith };
   const runner = new RemoteRunner(launch, signal);
   const timeoutMs = await measureTimeout(runner);
   const mark = (verdict: Verdict): Verdict => ({ ...verdict, clock: "real", notes });

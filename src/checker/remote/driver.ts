@@ -5,7 +5,7 @@
  */
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync } from "node:fs";
+import { copyFileSync, existsSync, mkdtempSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { tooSlow, Violation } from "../properties/violation.ts";
@@ -29,8 +29,8 @@ export interface Launch {
   readonly folder: string;
   /** Whether runs could disturb each other through files. */
   readonly mayUseFiles: boolean;
-  /** Whether the driver's temporary folder is also its working folder. */
-  readonly inEmptyFolder?: boolean;
+  /** If set, the driver works in its temporary folder, with copies of these files from the working folder. */
+  readonly isolatedWith?: readonly string[] | undefined;
   /** Recognises a crash in the standard error of a driver that has exited. */
   readonly explainCrash?: (stderr: string) => Violation | Ending | undefined;
 }
@@ -53,14 +53,15 @@ export class Driver {
   #answer: ((turn: Turn) => void) | undefined;
 
   constructor(
-    { command: [executable = "", ...args], env, folder, inEmptyFolder, explainCrash }: Launch,
+    { command: [executable = "", ...args], env, folder, isolatedWith, explainCrash }: Launch,
     signal: AbortSignal,
   ) {
     // File names made from the process id or the virtual time repeat between runs.
     const temporary = mkdtempSync(join(folder, "t"));
     this.#temporary = temporary;
+    for (const name of isolatedWith ?? []) copyFileSync(name, join(temporary, name));
     const child = spawn(executable, args, {
-      cwd: inEmptyFolder ? temporary : undefined,
+      cwd: isolatedWith ? temporary : undefined,
       env: { ...process.env, ...env, TMPDIR: temporary, TEMP: temporary, TMP: temporary },
     });
     this.#child = child;

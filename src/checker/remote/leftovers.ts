@@ -3,13 +3,16 @@
  * Python's process id, so a file name that is unique in real time may not be.
  */
 
+import { existsSync, statSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { readText } from "../../tools/root.ts";
 import type { Harness, Runner } from "../faults/harness.ts";
 import { latencyOf } from "../faults/network.ts";
 import { measureTimeout } from "../faults/run.ts";
 import { GRACE_MS } from "../faults/trial.ts";
 import { Violation } from "../properties/violation.ts";
 import type { Launch } from "./driver.ts";
-import { RemoteRunner } from "./runner.ts";
+import { NAME_RESOLUTION_MS, RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
 
 const IDS = [0, 1, 2];
@@ -18,8 +21,7 @@ const LOAD_TIMEOUTS = 0.25;
 const SAVE_TIMEOUTS = 2;
 const ADVICE = "keep them in the temporary folder instead";
 
-export interface Remedy {
-  readonly inEmptyFolder?: boolean;
+export interface Remedy extends Pick<Launch, "isolatedWith"> {
   /** A clause. */
   readonly reasonForRealTime?: string;
   readonly note?: string;
@@ -27,10 +29,6 @@ export interface Remedy {
 
 const REAL_TIME: Remedy = {
   reasonForRealTime: `in virtual time its nodes load the files of an earlier run (${ADVICE})`,
-};
-const EMPTY_FOLDER: Remedy = {
-  inEmptyFolder: true,
-  note: "The program finds the files of its earlier runs, so each run had an empty working folder, without your settings or log files. To avoid that, keep its state in the temporary folder.",
 };
 const WARNING: Remedy = {
   note: `New nodes load old files, so a failure may come from an earlier run. Delete them in the cluster's constructor, or ${ADVICE}.`,
@@ -42,12 +40,17 @@ interface Probe {
   readonly failure?: string;
 }
 
-/** Finds a way to give each run a clean start. The result is empty if the program needs none. */
+/**
+ * Finds a way to give each run of the program at `path` a clean start. The result is empty if it needs none, and
+ * undefined if it stops the virtual clock.
+ */
 export async function avoidLeftovers(
+  path: string,
   launch: Launch,
   inRealTime: () => Promise<Launch>,
   signal: AbortSignal,
-): Promise<Remedy> {
+): Promise<Remedy | undefined> {
+  const findSettings = watchNamedFiles(path);
   await using runner = new RemoteRunner(launch, signal);
   const timeoutMs = await measureTimeout(runner);
   try {
@@ -58,32 +61,58 @@ export async function avoidLeftovers(
     await runner[Symbol.asyncDispose](); // its process may hold a lock
     // A crash ends the process, so the run after it may be clean.
     const crash = [second, first].find(({ loaded }) => !Number.isFinite(loaded));
-    const worksInRealTime = async () =>
-      launch.isVirtual &&
-      (await probe(new RemoteRunner(await inRealTime(), signal), timeoutMs)).loaded <
-        (crash ?? second).loaded;
-    const worksInEmptyFolder = async () => {
-      await using moved = new RemoteRunner({ ...launch, inEmptyFolder: true }, signal);
-      const { loaded, failure } = await probe(moved, timeoutMs);
-      if (loaded >= most || (failure !== undefined && failure !== second.failure)) return false;
-      // The first run may be clean only because its process is new.
-      return (await probe(moved, timeoutMs)).loaded <= loaded;
+    const staysClean = async (other: Launch, isClean: (result: Probe) => boolean) => {
+      await using trial = new RemoteRunner(other, signal);
+      const result = await probe(trial, timeoutMs);
+      // The first run may be clean only because its process or its date is new.
+      return isClean(result) && (await probe(trial, timeoutMs)).loaded <= result.loaded;
     };
+    const worksInRealTime = async () => {
+      if (!launch.isVirtual) return false;
+      await sleep(NAME_RESOLUTION_MS, undefined, { signal });
+      return staysClean(await inRealTime(), ({ loaded }) => loaded < (crash ?? second).loaded);
+    };
+    const isolatedWith = findSettings();
+    const worksInEmptyFolder = () =>
+      staysClean(
+        { ...launch, isolatedWith },
+        ({ loaded, failure }) =>
+          loaded < most && (failure === undefined || failure === second.failure),
+      );
 
     if (crash !== undefined) {
-      if (await worksInEmptyFolder()) return EMPTY_FOLDER;
+      if (await worksInEmptyFolder()) return emptyFolder(isolatedWith);
       const reasonForRealTime = `it fails to start in virtual time (${crash.failure})`;
       return (await worksInRealTime()) ? { reasonForRealTime } : {};
     }
-    // Real time comes first, since an empty folder also hides the program's settings and loses its log files.
+    // Real time comes first, since an empty folder may hide the program's settings, and loses its log files.
     if (await worksInRealTime()) return REAL_TIME;
-    if (await worksInEmptyFolder()) return EMPTY_FOLDER;
+    if (await worksInEmptyFolder()) return emptyFolder(isolatedWith);
     return second.loaded > first.loaded ? WARNING : {};
   } catch (error) {
     // Only the search can tell an endless loop from polling.
-    if (error instanceof ClockStopped) return {};
+    if (error instanceof ClockStopped) return undefined;
     throw error;
   }
+}
+
+function emptyFolder(isolatedWith: readonly string[]): Remedy {
+  const except = isolatedWith.length === 0 ? "" : `, except for ${isolatedWith.join(", ")}`;
+  return {
+    isolatedWith,
+    note: `The program finds the files of its earlier runs, so each run had an empty working folder${except}. Other settings were not read, and log files were not kept. To avoid that, keep its state in the temporary folder.`,
+  };
+}
+
+/** Returns a function that lists the files of the working folder that the program names, but has not changed since. */
+function watchNamedFiles(path: string): () => string[] {
+  const changedAt = (name: string) => {
+    const stats = existsSync(name) ? statSync(name) : undefined;
+    return stats?.isFile() ? stats.ctimeMs : Number.NaN;
+  };
+  const literals = readText(path).match(/(?<=["'`](?:\.\/)?)[\w.-]+(?=["'`])/g) ?? [];
+  const before = new Map(literals.map((name) => [name, changedAt(name)]));
+  return () => [...before.keys()].filter((name) => changedAt(name) === before.get(name));
 }
 
 /** Gives a new cluster a command, and restarts it to see that it can save its state. */

@@ -138,7 +138,8 @@ export function renderPass(
   const { passed, elections, commits } = verdict;
   const isRealTime = verdict.clock === "real";
   const runs = count(passed, isRealTime ? "run" : "seed");
-  if (interrupted) return [`Interrupted after ${runs} of ${file}, with no violation so far.`];
+  if (interrupted)
+    return [`Interrupted after ${runs} of ${file}, with no violation so far.`, ...verdict.notes];
   const headline = `PASS ${file}: no safety or liveness violation in ${runs} (${count(elections, "election")}, ${count(commits, "commit")}).`;
   const lines = [headline, ...renderStages(verdict)];
   const command = `  ${COMMAND} ${quoted(file)}`;

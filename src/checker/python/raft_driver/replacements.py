@@ -11,7 +11,7 @@ from importlib import import_module
 from types import ModuleType
 from typing import Any
 
-from . import primitives, program, scheduler
+from . import primitives, program, reports, scheduler
 
 EPOCH = 946_684_800  # the year 2000, as in Go's testing/synctest
 CLASSES = ("Lock", "RLock", "Condition", "Event", "Semaphore", "BoundedSemaphore", "Thread", "Timer")
@@ -21,6 +21,8 @@ def monotonic(*_clock_id: int) -> float:
     frame = sys._getframe()
     while frame.f_globals is globals():
         frame = frame.f_back
+    if frame.f_globals.get("__name__") == "asyncio.base_events":
+        reports.end("frozen")  # its event loop would wait in real time for this clock to move
     # The standard library reads the clock on import, in only the first run of a process, which must not affect a replay.
     return scheduler.read_clock(advances=not frame.f_code.co_filename.startswith(program.STANDARD_LIBRARY))
 
