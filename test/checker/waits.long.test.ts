@@ -39,6 +39,17 @@ it.for([
     { "self.inbox.put(None)": "pass", "self.inbox.get()": "self.inbox.get()  # HERE" },
   ],
   [
+    "a Condition that is not woken to stop, before the queue that it feeds",
+    "raft.py",
+    "Node never stops",
+    {
+      ...pyImport(`def consume(): SimpleQueue().get()
+def produce():
+    with (ready := Condition()): ready.wait()  # HERE`),
+      "self.threads = [": "self.threads = [Thread(target=consume), Thread(target=produce),",
+    },
+  ],
+  [
     "a WaitGroup that counts too many",
     MUTEX,
     "Node never stops",

@@ -5,7 +5,15 @@
  * a lock, a wait of a node that does not answer or cannot stop, or a send of a node that has stalled.
  */
 
-import { type Blocked, deadlock, describeWait, kindOf, listWaits, rank } from "./deadlock.ts";
+import {
+  awaitsSignal,
+  type Blocked,
+  deadlock,
+  describeWait,
+  kindOf,
+  listWaits,
+  rank,
+} from "./deadlock.ts";
 import { Stall, type Violation } from "./violation.ts";
 
 export interface Evidence {
@@ -83,7 +91,7 @@ function explainWaits(stall: Stall, waits: readonly Blocked[]): Violation {
     ...waits.filter(isSend),
     ...clients,
     ...waitsOf(stall.silent).filter(isNotable),
-    ...waitsOf(stall.dormant).filter(({ operation }) => /Cond|Event|chan receive/.test(operation)),
+    ...waitsOf(stall.dormant).filter(awaitsSignal),
   ]);
   return new Stall(stall.property, stall.message + listWaits(hints), stall.focus);
 }

@@ -39,6 +39,11 @@ export function kindOf({ operation }: Blocked): keyof typeof ADVICE {
   return /Lock/.test(operation) ? "lock" : "other";
 }
 
+/** Reports whether a wait needs a signal, which is easier to forget than a message. */
+export function awaitsSignal({ operation }: Blocked): boolean {
+  return /Cond|Event/.test(operation);
+}
+
 /**
  * Ranks a wait as a cause. The goroutine at fault stops in the middle of a handler, while its victims and idle
  * goroutines wait at the top of their loops, so the depth of the stack decides unless a lock's holder is known.
@@ -50,7 +55,7 @@ function suspicionOf(wait: Blocked): number {
   if (wait.holdsLock) return Number.MAX_SAFE_INTEGER - 1;
   // The checker's calls normally wait for the node's own goroutines.
   if (call !== null && kind === "other") return 0;
-  if (wait.isIdle) return 0.25;
+  if (wait.isIdle) return awaitsSignal(wait) ? 0.25 : 0.125;
   const passesCluster = call !== null && call !== "propose";
   const depth = frames.length - (passesCluster ? 1 : 0);
   if (kind === "send") return depth + (call === null ? 1.25 : -0.5);
