@@ -74,6 +74,15 @@ def check_clocks():
       },
     ],
     [
+      "formats the time that it reads",
+      pyImport(`import logging, time
+now = time.localtime(time.time())
+assert time.localtime()[:5] == now[:5] and time.gmtime()[:5] == time.gmtime(time.time())[:5]
+assert time.strftime("%Y") == time.ctime()[-4:] == time.asctime()[-4:] == str(now.tm_year)
+assert time.strftime("%Y", time.gmtime(0)) == "1970"
+assert logging.Formatter().formatTime(logging.makeLogRecord({})).startswith(str(now.tm_year))`),
+    ],
+    [
       "wraps the buffer of its output",
       pyImport(
         "import io, sys; sys.stdout = io.TextIOWrapper(sys.stdout.buffer); print(flush=True)",
@@ -296,7 +305,7 @@ describe("files outside the temporary folder", () => {
     await useToolchain(context, "raft.py");
     const folder = JSON.stringify(folderWith({}));
     const path = copyOf("raft.py", {
-      ...pyImport(`import os, time; os.mkdir(os.path.join(${folder}, str(int(time.time()))))`),
+      ...pyImport(`import os, time; os.mkdir(os.path.join(${folder}, time.strftime("%Y%H%M%S")))`),
       "ELECTION_TIMEOUT = 0.150": "ELECTION_TIMEOUT = 0.075",
       "HEARTBEAT = 0.050": "HEARTBEAT = 0.020",
     });

@@ -4,7 +4,6 @@
  */
 
 import { existsSync, statSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { readText } from "../../tools/root.ts";
 import type { Harness, Runner } from "../faults/harness.ts";
 import { latencyOf } from "../faults/network.ts";
@@ -12,7 +11,7 @@ import { measureTimeout } from "../faults/run.ts";
 import { GRACE_MS } from "../faults/trial.ts";
 import { Violation } from "../properties/violation.ts";
 import type { Launch } from "./driver.ts";
-import { NAME_RESOLUTION_MS, RemoteRunner } from "./runner.ts";
+import { RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
 
 const IDS = [0, 1, 2];
@@ -69,7 +68,6 @@ export async function avoidLeftovers(
     };
     const worksInRealTime = async () => {
       if (!launch.isVirtual) return false;
-      await sleep(NAME_RESOLUTION_MS, undefined, { signal });
       return staysClean(await inRealTime(), ({ loaded }) => loaded < (crash ?? second).loaded);
     };
     const isolatedWith = findSettings();

@@ -7,6 +7,7 @@ from __future__ import annotations
 import datetime
 import random
 import sys
+import time
 from importlib import import_module
 from types import ModuleType
 from typing import Any
@@ -29,6 +30,25 @@ def monotonic(*_clock_id: int) -> float:
 
 def wall_time() -> float:
     return EPOCH + monotonic()
+
+
+class Calendar:
+    """The functions of `time` that default to the present. Like built-ins, bound methods also work as class attributes."""
+
+    def gmtime(self, seconds: float | None = None) -> time.struct_time:
+        return time.gmtime(wall_time() if seconds is None else seconds)
+
+    def localtime(self, seconds: float | None = None) -> time.struct_time:
+        return time.localtime(wall_time() if seconds is None else seconds)
+
+    def ctime(self, seconds: float | None = None) -> str:
+        return time.asctime(self.localtime(seconds))
+
+    def asctime(self, moment: time.struct_time | None = None) -> str:
+        return time.asctime(moment or self.localtime())
+
+    def strftime(self, format: str, moment: time.struct_time | None = None) -> str:
+        return time.strftime(format, moment or self.localtime())
 
 
 class Datetime(datetime.datetime):
@@ -59,7 +79,8 @@ def replace(name: str, **members: object) -> None:
 def install() -> None:
     clocks = {"monotonic": monotonic, "perf_counter": monotonic, "clock_gettime": monotonic, "time": wall_time}
     nanoseconds = {f"{name}_ns": lambda *_, read=read: round(read() * 1e9) for name, read in clocks.items()}
-    replace("time", sleep=scheduler.sleep, **clocks, **nanoseconds)
+    calendar = {name: getattr(Calendar(), name) for name in ("gmtime", "localtime", "ctime", "asctime", "strftime")}
+    replace("time", sleep=scheduler.sleep, **clocks, **nanoseconds, **calendar)
     replace("datetime", datetime=Datetime)
     replace("random", Random=Random, seed=lambda a=None, version=2: random.seed(seed_or_default(a), version))
     classes = {name: getattr(primitives, name) for name in CLASSES}
