@@ -83,6 +83,13 @@ assert time.strftime("%Y", time.gmtime(0)) == "1970"
 assert logging.Formatter().formatTime(logging.makeLogRecord({})).startswith(str(now.tm_year))`),
     ],
     [
+      "starts one node at a time",
+      {
+        "self.nodes[id].start()":
+          "self.starting = id; sleep(0.001); assert self.starting == id; self.nodes[id].start()",
+      },
+    ],
+    [
       "wraps the buffer of its output",
       pyImport(
         "import io, sys; sys.stdout = io.TextIOWrapper(sys.stdout.buffer); print(flush=True)",
@@ -299,6 +306,14 @@ describe("files outside the temporary folder", () => {
     const { failure, notes } = await verdictOf(context, path, { stage: "elections" });
     expect(failure?.property).toBe("Repeated elections");
     expect(notes[0]).toContain("empty working folder, except for slow.txt.");
+  });
+
+  it("leave a stale lock file out of an empty working folder", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    writeFileSync("raft.lock", "");
+    const path = copyOf("raft.py", pyImport('open("raft.lock", "x").close()'));
+    expect((await verdictOf(context, path, { seeds: 1 })).failure).toBeNull();
   });
 
   it("may be named by the second", async (context) => {

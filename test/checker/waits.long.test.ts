@@ -101,8 +101,11 @@ it("reports a node that awaits a plain promise as blocked", async (context) => {
   expect(failure?.message).toMatch(/^Node \d .*promise/s);
 });
 
-it("does not blame the select of a Go follower that never replies", async (context) => {
-  const edits = { "n.send(m.from, n.onAppendEntries(body))": "n.onAppendEntries(body)" };
+it.for([
+  ["its own select", ""],
+  ["a later goroutine", "; go func() { select { case <-n.stopping: case <-n.stopped: } }()"],
+])("does not blame %s if a Go follower never replies", async ([, more], context) => {
+  const edits = { "n.send(m.from, n.onAppendEntries(body))": `n.onAppendEntries(body)${more}` };
   expect((await reportOf(context, "raft.go", edits)).property).toBe("No commit");
 });
 
@@ -116,6 +119,15 @@ describe("a deliver that takes the receiver's lock", () => {
   const inPython = {
     "self.inbox.put(message)": "with self.lock: self.stopping or self.on_message(message)  # HERE",
   };
+
+  it("fails in Python, even if it needs two nodes to send at once", async (context) => {
+    await useToolchain(context, "raft.py");
+    const path = copyOf("raft.py", {
+      "self.inbox.put(message)": "with self.lock: self.inbox.put(message)  # HERE",
+    });
+    const { failure } = await verdictOf(context, path, { seeds: 2 });
+    expect(failure?.message.split("\n")[1]).toContain(siteOf(path, "HERE"));
+  });
 
   it("fails in Python", async (context) => {
     await useToolchain(context, "raft.py");
@@ -139,12 +151,13 @@ describe("a deliver that takes the receiver's lock", () => {
     expect(notes.join()).toContain(`sync.Mutex.Lock:\n  ${siteOf(path, "HERE")}`);
   });
 
-  it.for(["lambda message: Thread(target=self.deliver, args=[message]).start()", "None"])(
-    "passes if the program's network is %s",
-    async (network, context) => {
-      await useToolchain(context, "raft.py");
-      const path = copyOf("raft.py", { ...inPython, "] = self.deliver": `] = ${network}` });
-      expect(await verdictOf(context, path, job)).toMatchObject({ failure: null, notes: [] });
-    },
-  );
+  it.for([
+    "lambda message: Thread(target=self.deliver, args=[message]).start()",
+    "None",
+    "__import__('queue').Queue(1).put",
+  ])("passes if the program's network is %s", async (network, context) => {
+    await useToolchain(context, "raft.py");
+    const path = copyOf("raft.py", { ...inPython, "] = self.deliver": `] = ${network}` });
+    expect(await verdictOf(context, path, job)).toMatchObject({ failure: null, notes: [] });
+  });
 });

@@ -62,6 +62,8 @@ export class Trial {
   readonly #cluster: Cluster;
   readonly #onEvent: Setup["onEvent"];
   readonly #restarting = new Set<number>();
+  /** The nodes that have sent a message since the history ended. */
+  readonly #lateSenders = new Set<number>();
   #commands = 0;
   #onStall: (stall: Stall) => void = () => {};
   #isOver = false;
@@ -109,9 +111,12 @@ export class Trial {
     return stall;
   }
 
-  examine(stall: Stall): Promise<Evidence> {
+  async examine(stall: Stall): Promise<Evidence> {
     const running = this.ids.filter((id) => this.safety.node(id).isUp);
-    return examine(this.harness, this.#cluster, running, stall);
+    const evidence = await examine(this.harness, this.#cluster, running, stall);
+    // A node that campaigns once the network is down was not blocked: it chose not to answer.
+    stall.unresponsive = stall.unresponsive.filter((id) => !this.#lateSenders.has(id));
+    return evidence;
   }
 
   pause(timeouts: number): Promise<void> {
@@ -225,7 +230,7 @@ export class Trial {
   }
 
   #send(message: Message): void {
-    if (this.#isOver) return;
+    if (this.#isOver) return void this.#lateSenders.add(message.from);
     const { from, term, body } = message;
     const isElected = body.kind === "AppendEntries" && !this.safety.leaders.has(term);
     const isCampaign = body.kind === "RequestVote" && !this.safety.node(from).votes.has(term);

@@ -18,7 +18,7 @@ import (
 type checkerFrame struct {
 	Path     string `json:"path"`
 	Line     int    `json:"line"`
-	function string
+	Function string `json:"function"`
 }
 
 type checkerWait struct {
@@ -124,7 +124,7 @@ func checkerHoldsLock(wait checkerWait, all []checkerWait) bool {
 			continue
 		}
 		for _, frame := range wait.Frames {
-			if frame.function == other.HeldAt.function && frame.Line > other.HeldAt.Line {
+			if frame.Function == other.HeldAt.Function && frame.Line > other.HeldAt.Line {
 				return true
 			}
 		}

@@ -50,7 +50,7 @@ export function blame(evidence: Evidence, idle: readonly Blocked[] = []): Violat
 }
 
 /** Returns undefined if the node has no known wait. */
-export function blameNode(id: number | null, waits: readonly Blocked[]): Violation | undefined {
+function blameNode(id: number | null, waits: readonly Blocked[]): Violation | undefined {
   const [cause, ...others] = rank(waits.filter(({ node }) => node === id || node === null));
   if (cause === undefined) return undefined;
   const isCertain = kindOf(cause) !== "other" || cause.holdsLock === true;

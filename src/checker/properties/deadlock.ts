@@ -18,6 +18,8 @@ export interface Blocked {
   readonly heldAt?: string | null | undefined;
   /** True if the goroutine is known to hold a lock that is awaited. */
   readonly holdsLock?: boolean;
+  /** True if it is known to wait inside the program's `deliver`. */
+  readonly isInDeliver?: boolean;
   /** True if a node with nothing to do is known to wait at the same line. */
   readonly isIdle?: boolean;
 }

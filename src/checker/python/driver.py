@@ -9,6 +9,7 @@ import os
 import sys
 import threading
 from functools import partial
+from importlib import import_module
 from inspect import signature
 from time import process_time
 from typing import Any
@@ -39,6 +40,8 @@ class Run:
         self.messages: list[object] = []
         self.disks: list[tuple[int, list[tuple[int, str]]]] = [(0, [])] * begin["size"]
         self.observing = threading.Lock()
+        # A lock around start and stop, from the program's `threading`, so that virtual time can pass under it.
+        self.lifecycle = import_module("threading").Semaphore()
         self.cluster = program.load().Cluster(begin["size"], self.apply)
         if not begin["keepsNetwork"]:
             self.cluster.network = self.send
@@ -95,10 +98,12 @@ class Run:
                 self.observe(each)
             value = clock.waits()
         elif name == "start":
-            clock.sleep(0.000_001 * (id + 1))  # nodes may seed their random numbers with the time
-            self.cluster.start(id)
+            with self.lifecycle:
+                clock.sleep(0.000_001 * (id + 1))  # nodes may seed their random numbers with the time
+                self.cluster.start(id)
         elif name == "stop":
-            self.cluster.stop(id)
+            with self.lifecycle:
+                self.cluster.stop(id)
         elif name == "propose" and self.can_propose(id):
             value = id if self.cluster.nodes[id].propose(command) is True else None
         else:

@@ -70,23 +70,24 @@ export async function avoidLeftovers(
       if (!launch.isVirtual) return false;
       return staysClean(await inRealTime(), ({ loaded }) => loaded < (crash ?? second).loaded);
     };
-    const isolatedWith = findSettings();
-    const worksInEmptyFolder = () =>
-      staysClean(
-        { ...launch, isolatedWith },
-        ({ loaded, failure }) =>
-          loaded < most && (failure === undefined || failure === second.failure),
-      );
+    const settings = findSettings();
+    const tryEmptyFolder = async () => {
+      const isClean = ({ loaded, failure }: Probe) =>
+        loaded < most && (failure === undefined || failure === second.failure);
+      // An unchanged file may also be a stale lock.
+      for (const isolatedWith of settings.length === 0 ? [[]] : [settings, []])
+        if (await staysClean({ ...launch, isolatedWith }, isClean))
+          return emptyFolder(isolatedWith);
+      return undefined;
+    };
 
     if (crash !== undefined) {
-      if (await worksInEmptyFolder()) return emptyFolder(isolatedWith);
       const reasonForRealTime = `it fails to start in virtual time (${crash.failure})`;
-      return (await worksInRealTime()) ? { reasonForRealTime } : {};
+      return (await tryEmptyFolder()) ?? ((await worksInRealTime()) ? { reasonForRealTime } : {});
     }
     // Real time comes first, since an empty folder may hide the program's settings, and loses its log files.
     if (await worksInRealTime()) return REAL_TIME;
-    if (await worksInEmptyFolder()) return emptyFolder(isolatedWith);
-    return second.loaded > first.loaded ? WARNING : {};
+    return (await tryEmptyFolder()) ?? (second.loaded > first.loaded ? WARNING : {});
   } catch (error) {
     // Only the search can tell an endless loop from polling.
     if (error instanceof ClockStopped) return undefined;

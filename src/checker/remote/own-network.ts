@@ -4,15 +4,16 @@ import { lastingWaits, stops } from "../faults/diagnosis.ts";
 import type { Harness, Runner } from "../faults/harness.ts";
 import { latencyOf } from "../faults/network.ts";
 import { callLimitOf } from "../faults/trial.ts";
-import { blameNode } from "../properties/blame.ts";
-import { rank } from "../properties/deadlock.ts";
+import { deadlock, rank } from "../properties/deadlock.ts";
 import { type Stage, stageResults, stagesBefore } from "../properties/stages.ts";
 import { Violation } from "../properties/violation.ts";
 import { failureOf, type Verdict } from "../report/failure.ts";
 import { ClockStopped } from "./session.ts";
 
 const IDS = [0, 1, 2];
-const COMMANDS = ["c1", "c2", "c3", "c4"];
+const COMMANDS = Array.from({ length: 32 }, (_, i) => `c${i + 1}`);
+/** One of the seeds with which Python's scheduler switches threads between any two lines. */
+const PREEMPTING_SEED = 2;
 /** The time for an election, and again for the commands, in election timeouts. */
 const PHASE_TIMEOUTS = 2;
 const ADVICE =
@@ -36,14 +37,17 @@ export async function deadlockOnOwnNetwork(
     for (const id of IDS) {
       if (await stops(harness, cluster, id, callLimitOf(harness, timeoutMs))) continue;
       const waits = await lastingWaits(harness, cluster);
-      // The goroutine at fault may belong to another node, and be running this one's code.
-      const node = rank(waits).find((wait) => wait.node !== null)?.node ?? id;
-      const violation = blameNode(node, waits);
-      if (violation !== undefined) throw violation;
+      // A wait elsewhere may be for a part of the network that only `main` starts.
+      const [cause, ...others] = rank(waits.filter(({ isInDeliver }) => isInDeliver));
+      if (cause === undefined) return;
+      throw deadlock({ ...cause, node: cause.node ?? id }, others);
     }
   };
   try {
-    await runner.execute({ seed: 0, latencyMs: latencyOf(timeoutMs), keepsNetwork: true }, script);
+    await runner.execute(
+      { seed: PREEMPTING_SEED, latencyMs: latencyOf(timeoutMs), keepsNetwork: true },
+      script,
+    );
   } catch (error) {
     if (!(error instanceof Violation || error instanceof ClockStopped)) throw error;
     // A program need not have a working network of its own, so other failures do not count.

@@ -42,6 +42,8 @@ export interface Request {
 export interface Frame {
   readonly path: string;
   readonly line: number;
+  /** In Go, it includes the package and the receiver. */
+  readonly function?: string;
 }
 
 export interface Wait extends Omit<Blocked, "frames" | "heldAt"> {

@@ -127,6 +127,7 @@ export class Session implements Harness {
         (await this.#call<Wait[]>({ name: "inspect" })).map(({ frames, heldAt, ...wait }) => ({
           ...wait,
           frames: [...new Set(frames.map(quote))],
+          isInDeliver: frames.some((frame) => frame.function?.split(".").at(-1) === "deliver"),
           heldAt: heldAt && quote(heldAt),
         })),
     };

@@ -23,8 +23,11 @@ def is_own(path: str) -> bool:
 
 
 def own_frames(stack: Iterable[tuple[FrameType, int]]) -> Frames:
-    lines = [(frame.f_code.co_filename, line or frame.f_code.co_firstlineno) for frame, line in stack]
-    return [{"path": path, "line": line} for path, line in lines if is_own(path)]
+    return [
+        {"path": code.co_filename, "line": line or code.co_firstlineno, "function": code.co_name}
+        for code, line in ((frame.f_code, line) for frame, line in stack)
+        if is_own(code.co_filename)
+    ]
 
 
 def stack_of(frame: FrameType | None) -> list[tuple[FrameType, int]]:
