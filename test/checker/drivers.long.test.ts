@@ -3,6 +3,10 @@
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished, type TestContext, vi } from "vitest";
+import { measureTimeout } from "../../src/checker/faults/run.ts";
+import { prepare } from "../../src/checker/python/language.ts";
+import type { Launch } from "../../src/checker/remote/driver.ts";
+import { RemoteRunner } from "../../src/checker/remote/runner.ts";
 import type { Edits } from "../examples/raft/edits.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { copyOf, siteOf, useGo, useToolchain, verdictOf } from "./programs.ts";
@@ -112,6 +116,20 @@ assert logging.Formatter().formatTime(logging.makeLogRecord({})).startswith(str(
     const verdict = await verdictOf(context, copyOf("raft.py", edits), { seeds: 1 });
     expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
   });
+});
+
+it("allows for calls that queue behind a slow stop", async (context) => {
+  await useToolchain(context, "raft.py");
+  const path = copyOf("raft.py", { "self.nodes[id].stop()": "self.nodes[id].stop(); sleep(20)" });
+  expect((await verdictOf(context, path, { from: 7, seeds: 1 })).failure).toBeNull();
+});
+
+it("does not count the wait for other nodes to start as an election timeout", async (context) => {
+  await useToolchain(context, "raft.py");
+  const path = copyOf("raft.py", { "self.nodes[id].start()": "self.nodes[id].start(); sleep(1)" });
+  const launch = await (await prepare(path, folderWith({}))).inVirtualTime();
+  await using runner = new RemoteRunner(launch as Launch, context.signal);
+  expect(await measureTimeout(runner)).toBeLessThan(300); // in virtual time
 });
 
 it("exposes a missing lock in Python", async (context) => {
@@ -312,7 +330,11 @@ describe("files outside the temporary folder", () => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();
     writeFileSync("raft.lock", "");
-    const path = copyOf("raft.py", pyImport('open("raft.lock", "x").close()'));
+    writeFileSync("raft.ini", "");
+    const path = copyOf(
+      "raft.py",
+      pyImport('open("raft.ini").close()\nopen("raft.lock", "x").close()'),
+    );
     expect((await verdictOf(context, path, { seeds: 1 })).failure).toBeNull();
   });
 

@@ -51,7 +51,14 @@ export async function measureTimeout(runner: Runner): Promise<number> {
       node.sentMs = harness.now();
     };
     const cluster = harness.newCluster(nodes.length, { sent, applied() {}, stored() {} });
-    for (const id of nodes.keys()) harness.go(() => cluster.start(id));
+    for (const id of nodes.keys()) {
+      harness.go(async () => {
+        await cluster.start(id);
+        // In Go and Python, the next node has been waiting for its turn.
+        const next = nodes[id + 1];
+        if (next?.sentMs === 0) next.sentMs = harness.now();
+      });
+    }
     const isComplete = () => nodes.every(({ silences }) => silences.length === 2);
     while (harness.now() < runner.longestSilenceMs && !isComplete())
       await harness.sleep(1 + harness.now() / 4);

@@ -64,6 +64,8 @@ export class Trial {
   readonly #restarting = new Set<number>();
   /** The nodes that have sent a message since the history ended. */
   readonly #lateSenders = new Set<number>();
+  /** The deadlines of the starts and stops in progress. */
+  readonly #deadlinesMs = new Set<number>();
   #commands = 0;
   #onStall: (stall: Stall) => void = () => {};
   #isOver = false;
@@ -210,12 +212,17 @@ export class Trial {
   }
 
   async #call(method: "start" | "stop", id: number): Promise<void> {
-    const deadline = this.harness.after(callLimitOf(this.harness, this.timeoutMs), () => {
+    // Go and Python run these calls one at a time, so each gets its allowance after those before it.
+    const nowMs = this.harness.now();
+    const dueMs = Math.max(nowMs, ...this.#deadlinesMs) + callLimitOf(this.harness, this.timeoutMs);
+    this.#deadlinesMs.add(dueMs);
+    const deadline = this.harness.after(dueMs - nowMs, () => {
       const text = `Cluster.${method}(${id}) did not return. Look for a wait that nothing ends.`;
       this.#onStall(new Stall(`Node never ${method}s`, text, { nodes: [id] }));
     });
     await this.#cluster[method](id);
     deadline.stop();
+    this.#deadlinesMs.delete(dueMs);
   }
 
   #newCommand(): string {

@@ -74,8 +74,11 @@ export async function avoidLeftovers(
     const tryEmptyFolder = async () => {
       const isClean = ({ loaded, failure }: Probe) =>
         loaded < most && (failure === undefined || failure === second.failure);
-      // An unchanged file may also be a stale lock.
-      for (const isolatedWith of settings.length === 0 ? [[]] : [settings, []])
+      // An unchanged file may also be a stale lock, which the error is likely to name.
+      const choices = [settings, settings.filter((name) => !crash?.failure?.includes(name)), []];
+      for (const isolatedWith of choices.filter(
+        ({ length }, at) => length !== choices[at - 1]?.length,
+      ))
         if (await staysClean({ ...launch, isolatedWith }, isClean))
           return emptyFolder(isolatedWith);
       return undefined;
