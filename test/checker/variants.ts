@@ -252,6 +252,15 @@ export const DEADLOCKS: readonly (readonly [
     "proposal{}",
     { "n.append(noOp)": "select { case n.proposals <- proposal{}: case <-n.stopping: }" },
   ],
+  [
+    "raft.go",
+    "select",
+    "// then sends",
+    {
+      "n.append(noOp)":
+        "select { case n.proposals <- proposal{}: case <-n.stopping: } // then sends\nn.append(noOp)",
+    },
+  ],
   ["raft.go", "chan send", "make(chan int)", { [GO_APPLY]: "go func() { make(chan int) <- 1 }()" }],
   ["raft.go", "chan receive", "<-n.timer.C // before", { " && len(n.timer.C) > 0": "" }],
   [

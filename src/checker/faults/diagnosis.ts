@@ -12,14 +12,17 @@ const START_TIMEOUTS = 0.25;
 /** The time after which a wait counts as endless. The network is down by then, so even a slow node has become idle. */
 const patienceOf = ({ isVirtual }: Harness): number => (isVirtual ? 10_000 : 1_500);
 
-/** May stop the `running` nodes, to find one that is blocked. */
+/** May stop the `running` nodes, to find one that is blocked. `senders` collects the nodes that send meanwhile. */
 export async function examine(
   harness: Harness,
   cluster: Cluster,
   running: readonly number[],
   stall: Stall,
+  senders: ReadonlySet<number>,
 ): Promise<Evidence> {
   const waits = await lastingWaits(harness, cluster);
+  // A node that campaigns once the network is down is not blocked. Later sends prove nothing, since stopping frees a node.
+  stall.unresponsive = stall.unresponsive.filter((id) => !senders.has(id));
   if (isLifecycleStall(stall) || waits.some((wait) => kindOf(wait) === "lock"))
     return { stall, waits };
   for (const id of running) {

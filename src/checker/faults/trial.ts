@@ -113,12 +113,9 @@ export class Trial {
     return stall;
   }
 
-  async examine(stall: Stall): Promise<Evidence> {
+  examine(stall: Stall): Promise<Evidence> {
     const running = this.ids.filter((id) => this.safety.node(id).isUp);
-    const evidence = await examine(this.harness, this.#cluster, running, stall);
-    // A node that campaigns once the network is down was not blocked: it chose not to answer.
-    stall.unresponsive = stall.unresponsive.filter((id) => !this.#lateSenders.has(id));
-    return evidence;
+    return examine(this.harness, this.#cluster, running, stall, this.#lateSenders);
   }
 
   pause(timeouts: number): Promise<void> {
