@@ -50,6 +50,12 @@ def produce():
     },
   ],
   [
+    "a start that never returns, beside idle threads",
+    "raft.py",
+    "Node never starts",
+    { "self.nodes[id].start()": "self.nodes[id].start(); id == 2 and SimpleQueue().get()  # HERE" },
+  ],
+  [
     "a WaitGroup that counts too many",
     MUTEX,
     "Node never stops",
@@ -90,6 +96,15 @@ it.for([
   const { property, text, site } = await reportOf(context, "raft.py", edits);
   expect(property).toBe(expected);
   expect(text).toContain(`Condition.wait:\n  ${site}`);
+});
+
+it("gives a stuck start no more time for having been last", async (context) => {
+  await useToolchain(context, "raft.py");
+  const path = copyOf("raft.py", {
+    "self.running.add(id)": "self.running.add(id) if id < 2 else sleep(60)",
+  });
+  const { failure } = await verdictOf(context, path, { seeds: 1 });
+  expect(failure?.message).toContain("Cluster.start(2) did not return");
 });
 
 it("reports a node that awaits a plain promise as blocked", async (context) => {

@@ -64,8 +64,9 @@ export class Trial {
   readonly #restarting = new Set<number>();
   /** The nodes that have sent a message since the history ended. */
   readonly #lateSenders = new Set<number>();
-  /** The deadlines of the starts and stops in progress. */
-  readonly #deadlinesMs = new Set<number>();
+  /** The starts and stops in progress, oldest first. */
+  readonly #calls: { readonly method: "start" | "stop"; readonly id: number }[] = [];
+  #deadline: { stop(): unknown } | undefined;
   #commands = 0;
   #onStall: (stall: Stall) => void = () => {};
   #isOver = false;
@@ -209,17 +210,23 @@ export class Trial {
   }
 
   async #call(method: "start" | "stop", id: number): Promise<void> {
-    // Go and Python run these calls one at a time, so each gets its allowance after those before it.
-    const nowMs = this.harness.now();
-    const dueMs = Math.max(nowMs, ...this.#deadlinesMs) + callLimitOf(this.harness, this.timeoutMs);
-    this.#deadlinesMs.add(dueMs);
-    const deadline = this.harness.after(dueMs - nowMs, () => {
+    const call = { method, id };
+    if (this.#calls.push(call) === 1) this.#timeOldestCall();
+    await this.#cluster[method](id);
+    const position = this.#calls.indexOf(call);
+    this.#calls.splice(position, 1);
+    if (position === 0) this.#timeOldestCall();
+  }
+
+  /** The others may only be waiting their turn, since Go and Python start and stop one node at a time. */
+  #timeOldestCall(): void {
+    this.#deadline?.stop();
+    if (this.#calls[0] === undefined) return;
+    const { method, id } = this.#calls[0];
+    this.#deadline = this.harness.after(callLimitOf(this.harness, this.timeoutMs), () => {
       const text = `Cluster.${method}(${id}) did not return. Look for a wait that nothing ends.`;
       this.#onStall(new Stall(`Node never ${method}s`, text, { nodes: [id] }));
     });
-    await this.#cluster[method](id);
-    deadline.stop();
-    this.#deadlinesMs.delete(dueMs);
   }
 
   #newCommand(): string {

@@ -44,7 +44,10 @@ export function blame(evidence: Evidence, idle: readonly Blocked[] = []): Violat
   if (!isLifecycleStall(stall)) return explainWaits(stall, waits);
 
   const [id = null] = stall.focus.nodes ?? [];
-  const own = waits.filter(({ node, call }) => node === id && call !== "propose");
+  // A stop must end the idle waits, but a start need not, so it comes first.
+  const own = rank(waits.filter(({ node, call }) => node === id && call !== "propose")).toSorted(
+    (a, b) => Number(b.call === "start") - Number(a.call === "start"),
+  );
   const isDeadlock = waits.some((wait) => wait.node === id && isNotable(wait));
   return isDeadlock ? (blameNode(id, waits) ?? stall) : leadWith(own, stall);
 }
@@ -86,7 +89,7 @@ function explainWaits(stall: Stall, waits: readonly Blocked[]): Violation {
     violation.message += `\n${stall.message}`;
     return violation;
   }
-  if (stall.lacksOnlyAnswer && clients.length > 0) return leadWith(clients, stall);
+  if (stall.lacksOnlyAnswer && clients.length > 0) return leadWith(rank(clients), stall);
   const hints = rank([
     ...waits.filter(isSend),
     ...clients,
@@ -96,8 +99,7 @@ function explainWaits(stall: Stall, waits: readonly Blocked[]): Violation {
   return new Stall(stall.property, stall.message + listWaits(hints), stall.focus);
 }
 
-function leadWith(waits: readonly Blocked[], stall: Stall): Stall {
-  const [first, ...others] = rank(waits);
+function leadWith([first, ...others]: readonly Blocked[], stall: Stall): Stall {
   if (first === undefined) return stall;
   const text = `${describeWait(first)}\n${stall.message}${listWaits(others)}`;
   return new Stall(stall.property, text, stall.focus);
