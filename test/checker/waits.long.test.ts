@@ -101,7 +101,7 @@ it.for([
 it("gives a stuck start no more time for having been last", async (context) => {
   await useToolchain(context, "raft.py");
   const path = copyOf("raft.py", {
-    "self.running.add(id)": "self.running.add(id) if id < 2 else sleep(60)",
+    "self.nodes[id].start()": "self.nodes[id].start(); id == 2 and sleep(60)",
   });
   const { failure } = await verdictOf(context, path, { seeds: 1 });
   expect(failure?.message).toContain("Cluster.start(2) did not return");
