@@ -571,6 +571,14 @@ describe.for(["current", "old"] as const)(
 );
 
 describe("real time", () => {
+  it("waits ten seconds for a node to stop", async (context) => {
+    useGo(context, "old");
+    const path = copyOf("raft.go", {
+      "close(n.stopping)": "close(n.stopping); if n.id == 2 { time.Sleep(10 * time.Second) }",
+    });
+    expect((await verdictOf(context, path, { seeds: 1, stage: "elections" })).failure).toBeNull();
+  });
+
   it("catches a commit without a majority in an old Go", async (context) => {
     useGo(context, "old");
     const verdict = await verdictOf(context, copyOf("raft.go", { "-n.cluster.majority]": "-1]" }), {

@@ -18,12 +18,12 @@ import { Random } from "./random.ts";
 
 /** Allows for delays in a program that are unrelated to its election timeout, such as a client's retries. */
 export const GRACE_MS = 5_000;
-/** A slow node may work through its whole inbox before it stops. Virtual time can afford to wait for that. */
-const VIRTUAL_STOP_MS = 30_000;
+/** A slow node may work through its whole inbox before it stops. Virtual time can afford to wait longer. */
+const CALL_MS = { virtual: 30_000, real: 15_000 };
 
 /** Returns the milliseconds that a node may take to start or to stop. */
 export function callLimitOf({ isVirtual }: Harness, timeoutMs: number): number {
-  return (isVirtual ? VIRTUAL_STOP_MS : GRACE_MS) + 10 * timeoutMs;
+  return CALL_MS[isVirtual ? "virtual" : "real"] + 30 * timeoutMs;
 }
 
 export interface Setup {
