@@ -53,7 +53,10 @@ def produce():
     "a start that never returns, beside idle threads",
     "raft.py",
     "Node never starts",
-    { "self.nodes[id].start()": "self.nodes[id].start(); id == 2 and SimpleQueue().get()  # HERE" },
+    {
+      "self.threads = [": "self.threads = [Thread(target=lambda: SimpleQueue().get()),",
+      "self.nodes[id].start()": "self.nodes[id].start(); id == 2 and SimpleQueue().get()  # HERE",
+    },
   ],
   [
     "a WaitGroup that counts too many",
@@ -97,6 +100,26 @@ it.for([
   expect(property).toBe(expected);
   expect(text).toContain(`Condition.wait:\n  ${site}`);
 });
+
+it.for([
+  [
+    "raft.ts",
+    {
+      "this.#onTimeout();":
+        "await select({ a: send(chan(), 1), b: recv(this.#stopping) }); // HERE",
+    },
+  ],
+  [
+    "raft.go",
+    { "n.onTimeout()": "select { case make(chan int) <- 1: case <-n.stopping: } // HERE" },
+  ],
+] as const)(
+  "shows a select that blocks %s before its first message",
+  async ([file, edits], context) => {
+    const { text, site } = await reportOf(context, file, edits);
+    expect(text).toContain(`select:\n  ${site}`);
+  },
+);
 
 it("gives a stuck start no more time for having been last", async (context) => {
   await useToolchain(context, "raft.py");

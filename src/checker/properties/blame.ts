@@ -94,7 +94,7 @@ function explainWaits(stall: Stall, waits: readonly Blocked[]): Violation {
     ...waits.filter(isSend),
     ...clients,
     ...waitsOf(stall.silent).filter(isNotable),
-    ...waitsOf(stall.dormant).filter(awaitsSignal),
+    ...waitsOf(stall.dormant).filter((wait) => awaitsSignal(wait) || !wait.isIdle),
   ]);
   return new Stall(stall.property, stall.message + listWaits(hints), stall.focus);
 }

@@ -48,7 +48,8 @@ export function awaitsSignal({ operation }: Blocked): boolean {
 
 /**
  * Ranks a wait as a cause. The goroutine at fault stops in the middle of a handler, while its victims and idle
- * goroutines wait at the top of their loops, so the depth of the stack decides unless a lock's holder is known.
+ * goroutines wait at the top of their loops, so the depth of the stack decides unless a wait is known to be idle or to
+ * hold a lock.
  */
 function suspicionOf(wait: Blocked): number {
   const { call, frames } = wait;
