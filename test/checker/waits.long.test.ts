@@ -126,7 +126,7 @@ it("gives a stuck start no more time for having been last", async (context) => {
   const path = copyOf("raft.py", {
     "self.nodes[id].start()": "self.nodes[id].start(); id == 2 and sleep(60)",
   });
-  const { failure } = await verdictOf(context, path, { seeds: 1 });
+  const { failure } = await verdictOf(context, path, { seeds: 1, stage: "elections" });
   expect(failure?.message).toContain("Cluster.start(2) did not return");
 });
 
