@@ -55,6 +55,12 @@ function connectedNodes({ safety, network }: Trial): NodeState[] {
   return safety.nodes.filter(({ id, isUp }) => isUp && !network.partition.cutOff.includes(id));
 }
 
+/** Returns the milliseconds within which a cluster with logs of this length must make progress. */
+function limitOf({ harness, timeoutMs }: Trial, entries = 0): number {
+  const timeouts = BASE_TIMEOUTS + TIMEOUTS_PER_ENTRY * entries;
+  return Math.max(harness.minDeadlineMs ?? 0, GRACE_MS + timeouts * timeoutMs);
+}
+
 /** Waits for a heartbeat in the latest term. */
 async function expectLeader(trial: Trial): Promise<void> {
   const { history, harness, timeoutMs } = trial;
@@ -67,7 +73,7 @@ async function expectLeader(trial: Trial): Promise<void> {
         connected.some(({ id }) => id === from) &&
         connected.every((node) => node.term <= term),
     );
-  if (await trial.until(hasLeader, BASE_TIMEOUTS + GRACE_MS / timeoutMs)) return;
+  if (await trial.until(hasLeader, limitOf(trial) / timeoutMs)) return;
   await trial.observeAll();
   throw explainStall(history, connected, undefined, wait());
 }
@@ -109,7 +115,7 @@ async function commits(trial: Trial, client: Client): Promise<boolean> {
   const { history, harness, safety, timeoutMs } = trial;
   const connected = connectedNodes(trial);
   const entries = Math.max(...connected.map(({ log }) => log.length));
-  const limitMs = GRACE_MS + (BASE_TIMEOUTS + TIMEOUTS_PER_ENTRY * entries) * timeoutMs;
+  const limitMs = limitOf(trial, entries);
   const [fromMs, eventsBefore] = [harness.now(), history.events.length];
   let leaders = safety.leaders.size;
   for (;;) {

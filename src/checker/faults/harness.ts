@@ -32,6 +32,8 @@ export interface Cluster {
 
 /** A fresh instance of a program, for one run. An error in any callback ends the run. */
 export interface Harness extends Clock {
+  /** The least time that a cluster gets to make progress, however short its election timeout. */
+  readonly minDeadlineMs?: number;
   newCluster(size: number, listener: Listener): Cluster;
   go(task: () => Promise<void>): void;
 }
