@@ -9,6 +9,9 @@ import { formatStep } from "./story.ts";
 
 const WIDTH = 100;
 
+/** Keeps the rest of a quoted source line indented. */
+const wrap = (line: string): string[] => wrapLine(line, WIDTH, line.startsWith(" ") ? "    " : "");
+
 export function headlineOf({ property, section }: Failure): string {
   return section === null ? property : `${property} (Raft paper, ${section})`;
 }
@@ -19,7 +22,7 @@ export function renderFailure(file: string, failure: Failure): string[] {
   const prose = [...(rule === undefined ? [] : [rule]), ...message.split("\n")];
   const lines = [
     `${property === "Too slow to judge" ? "NO VERDICT" : "FAIL"} ${file}: ${headlineOf(failure)}`,
-    ...prose.flatMap((line) => wrapLine(line, WIDTH, "")),
+    ...prose.flatMap(wrap),
   ];
   const hasEntries = nodes.some(({ log }) => log.length > 0);
   const heading = hasEntries ? "Logs (t2 is an entry from term 2):" : "Nodes (all logs are empty):";
@@ -49,7 +52,5 @@ export function renderStages({ stages, notes, failure }: Verdict): string[] {
     )
       lines.push(`Next: ${failure === null ? "" : "finish "}${next}. ${TASKS[next]}`);
   }
-  return [...lines, ...notes.flatMap((note) => note.split("\n"))].flatMap((line) =>
-    wrapLine(line, WIDTH, ""),
-  );
+  return [...lines, ...notes.flatMap((note) => note.split("\n"))].flatMap(wrap);
 }
