@@ -1,12 +1,13 @@
 // The drivers of Go and Python: replays, errors, the race detector, and the fallback to real time.
 
-import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { appendFileSync, copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished, type TestContext, vi } from "vitest";
 import { measureTimeout } from "../../src/checker/faults/run.ts";
 import { prepare } from "../../src/checker/python/language.ts";
 import type { Launch } from "../../src/checker/remote/driver.ts";
 import { RemoteRunner } from "../../src/checker/remote/runner.ts";
+import { renderFailure } from "../../src/checker/report/screen.ts";
 import type { Edits } from "../examples/raft/edits.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { copyOf, siteOf, useGo, useToolchain, verdictOf } from "./programs.ts";
@@ -350,6 +351,60 @@ describe("files outside the temporary folder", () => {
     expect(verdict).toMatchObject({ failure: null, clock: "real" });
   });
 
+  const beside = "os.path.dirname(os.path.abspath(__file__))";
+
+  it.for([
+    ["a saved term", () => savesTermInPython(beside, "0")],
+    [
+      "a folder named by the minute",
+      () =>
+        copyOf(
+          "raft.py",
+          pyImport(`import os, time; os.mkdir(${beside} + time.strftime("/%Y%H%M"))`),
+        ),
+    ],
+  ] as const)("get an empty folder beside the program for %s", async ([, write], context) => {
+    await useToolchain(context, "raft.py");
+    const path = write();
+    writeFileSync(join(dirname(path), "raft.ini"), "");
+    appendFileSync(path, `open(os.path.join(${beside}, "raft.ini")).close()`);
+    const verdict = await verdictOf(context, path, { seeds: 2 });
+    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+    expect(verdict.notes[0]).toMatch(/except for raft.ini.*__file__/);
+  });
+
+  it.for([
+    ["virtual", (): string => "."],
+    ["real", () => folderWith({})],
+  ] as const)("may be created at each shutdown, in %s time", async ([clock, folder], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport("import os, time"),
+      "self.nodes[id].stop()": `self.nodes[id].stop()
+            if not self.running: os.mkdir(${JSON.stringify(folder())} + time.strftime("/%Y%H%M%S"))`,
+    });
+    expect(await verdictOf(context, path, { seeds: 2 })).toMatchObject({ failure: null, clock });
+  });
+
+  it.for([
+    ["every run", "True"],
+    ["the trial runs and one seed", "DRAW in DRAWS"],
+  ] as const)("are not blamed for an exception in %s", async ([, condition], context) => {
+    await useToolchain(context, "raft.py");
+    const path = copyOf("raft.py", {
+      ...pyImport(
+        "from random import Random; DRAW, DRAWS = random(), [Random(seed).random() for seed in (0, 9)]",
+      ),
+      "self.append(NO_OP)": `assert not ${condition}; self.append(NO_OP)`,
+    });
+    expect(await verdictOf(context, path)).toMatchObject({
+      failure: { property: "Exception" },
+      clock: "virtual",
+      notes: [],
+    });
+  });
+
   it("keep the working folder if real time is enough", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();
@@ -417,6 +472,21 @@ describe("files outside the temporary folder", () => {
     const verdict = await verdictOf(context, path, { seeds: 1 });
     expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
   });
+});
+
+it.for([
+  ["elections", 13, undefined],
+  ["restarts", 13, undefined],
+  ["restarts", 60, "No leader"],
+] as const)("judges %s after a warm-up of %i s", async ([stage, seconds, property], context) => {
+  await useToolchain(context, "raft.py");
+  const path = copyOf("raft.py", {
+    "ELECTION_TIMEOUT = 0.150": `ELECTION_TIMEOUT = 0.060; READY = monotonic() + ${seconds}`,
+    "HEARTBEAT = 0.050": "HEARTBEAT = 0.020",
+    "self.on_message(message)": "monotonic() > READY and self.on_message(message)",
+  });
+  const { failure } = await verdictOf(context, path, { seeds: 1, stage });
+  expect(failure?.property).toBe(property);
 });
 
 it("reports an endless loop that only a split vote reaches", async (context) => {
@@ -508,6 +578,15 @@ it.for([
     expect(failure).toMatchObject({ property, message: expect.stringMatching(message) });
   },
 );
+
+it("indents the whole of a long source line", async (context) => {
+  await useToolchain(context, "raft.py");
+  const path = copyOf("raft.py", { "self.votes.clear()": `1 / 0  # ${"remark ".repeat(14)}` });
+  const { failure } = await verdictOf(context, path, { seeds: 1 });
+  expect(failure && renderFailure("raft.py", failure)).toContainEqual(
+    expect.stringMatching(/^ {4}remark/),
+  );
+});
 
 it("gives no verdict when it is interrupted", async (context) => {
   await useToolchain(context, "raft.py");

@@ -34,7 +34,7 @@ export interface Language extends Pick<Launch, "mayUseFiles"> {
 /** Prepares the program at `path`, with `folder` for temporary files. Rejects with a Violation if it cannot run. */
 export type Prepare = (path: string, folder: string, signal: AbortSignal) => Promise<Language>;
 
-interface Check extends Pick<Launch, "isolatedWith"> {
+interface Check extends Pick<Launch, "isolation"> {
   readonly job: Job;
   readonly language: Language;
   /** True until it is known whether the program finds the files of its earlier runs. */
@@ -77,9 +77,9 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
   if (!check.needsTrialRuns) return checkWith(check, virtual);
   const launch = typeof virtual === "string" ? await language.inRealTime() : virtual;
   const remedy = await avoidLeftovers(job.path, launch, () => language.inRealTime(), signal);
-  const { isolatedWith, reasonForRealTime, note } = remedy ?? {};
+  const { isolation, reasonForRealTime, note } = remedy ?? {};
   const verdict = await checkWith(
-    { ...check, isolatedWith, needsTrialRuns: remedy === undefined },
+    { ...check, isolation, needsTrialRuns: remedy === undefined },
     reasonForRealTime ?? virtual,
   );
   return note === undefined ? verdict : { ...verdict, notes: [note, ...verdict.notes] };
@@ -87,7 +87,7 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
 
 function checkWith(check: Check, virtual: Launch | string): Promise<Verdict> {
   if (typeof virtual === "string") return checkInRealTime(check, virtual);
-  const launch = { ...virtual, isolatedWith: check.isolatedWith };
+  const launch = { ...virtual, isolation: check.isolation };
   return checkInVirtualTime(check, launch).catch((error: unknown) => fallBack(check, error));
 }
 
@@ -136,13 +136,13 @@ async function checkOwnNetwork(
 
 /** Returns the changes to a passing verdict. */
 async function detectRaces(
-  { job, language, isolatedWith, signal }: Check,
+  { job, language, isolation, signal }: Check,
   timeoutMs: number,
 ): Promise<Partial<Verdict>> {
   const racing = await language.withRaceDetector?.();
   if (racing === undefined) return {};
   if (typeof racing === "string") return { notes: [noRaceDetector(racing)] };
-  const runner = new RemoteRunner({ ...racing, isolatedWith }, signal);
+  const runner = new RemoteRunner({ ...racing, isolation }, signal);
   const run = await runSeed(runner, timeoutMs, RACE_SEED, { stage: job.stage });
   const clean = "Go's race detector found nothing in one more run, in real time.";
   if (run.violation === undefined) return { notes: [clean] };
@@ -161,11 +161,11 @@ function noRaceDetector(reason: string): string {
 /** Continues in real time if the program has stopped the virtual clock, and rethrows any other error. */
 async function fallBack(check: Check, stopped: unknown): Promise<Verdict> {
   if (!(stopped instanceof ClockStopped)) throw stopped;
-  const { job, language, isolatedWith, signal } = check;
+  const { job, language, isolation, signal } = check;
   if (
     stopped.isSpinning &&
     (await hangsInRealTime(
-      { ...(await language.inRealTime()), isolatedWith },
+      { ...(await language.inRealTime()), isolation },
       stopped.atMs,
       job.stage,
       signal,
@@ -180,14 +180,14 @@ async function fallBack(check: Check, stopped: unknown): Promise<Verdict> {
 }
 
 async function checkInRealTime(check: Check, reason: string): Promise<Verdict> {
-  const { job, language, isolatedWith, signal, report } = check;
+  const { job, language, isolation, signal, report } = check;
   const notes = [
     `The program ran in real time, because ${reason}. Real time allows few runs and no exact replay, so rare bugs such as a forgotten vote or Figure 8 may be missed.`,
   ];
   const racing = await language.withRaceDetector?.();
   if (typeof racing === "string") notes.push(noRaceDetector(racing));
   const built = typeof racing === "object" ? racing : await language.inRealTime();
-  const launch = { ...built, isolatedWith };
+  const launch = { ...built, isolation };
   const runner = new RemoteRunner(launch, signal);
   const timeoutMs = await measureTimeout(runner);
   const mark = (verdict: Verdict): Verdict => ({ ...verdict, clock: "real", notes });

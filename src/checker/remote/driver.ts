@@ -6,7 +6,7 @@
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { copyFileSync, existsSync, mkdtempSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import process from "node:process";
 import { tooSlow, Violation } from "../properties/violation.ts";
 import { type Action, type Ending, MARKER, type Output, type Request } from "./protocol.ts";
@@ -21,6 +21,14 @@ const ENDINGS: readonly string[] = [
   "frozen",
 ] satisfies Ending["kind"][];
 
+/** Makes a driver work in its temporary folder. */
+export interface Isolation {
+  /** The files to copy there. */
+  readonly files: readonly string[];
+  /** Whether the program is told that its own file is there too. */
+  readonly movesProgram: boolean;
+}
+
 export interface Launch {
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
@@ -29,8 +37,9 @@ export interface Launch {
   readonly folder: string;
   /** Whether runs could disturb each other through files. */
   readonly mayUseFiles: boolean;
-  /** If set, the driver works in its temporary folder, with copies of these files from the working folder. */
-  readonly isolatedWith?: readonly string[] | undefined;
+  readonly isolation?: Isolation | undefined;
+  /** Whether the driver takes the program's apparent folder as a last argument. */
+  readonly canMoveProgram?: boolean;
   /** Recognises a crash in the standard error of a driver that has exited. */
   readonly explainCrash?: (stderr: string) => Violation | Ending | undefined;
 }
@@ -53,15 +62,16 @@ export class Driver {
   #answer: ((turn: Turn) => void) | undefined;
 
   constructor(
-    { command: [executable = "", ...args], env, folder, isolatedWith, explainCrash }: Launch,
+    { command: [executable = "", ...args], env, folder, isolation, explainCrash }: Launch,
     signal: AbortSignal,
   ) {
     // File names made from the process id or the virtual time repeat between runs.
     const temporary = mkdtempSync(join(folder, "t"));
     this.#temporary = temporary;
-    for (const name of isolatedWith ?? []) copyFileSync(name, join(temporary, name));
-    const child = spawn(executable, args, {
-      cwd: isolatedWith ? temporary : undefined,
+    for (const [name, file] of new Map(isolation?.files.map((each) => [basename(each), each])))
+      copyFileSync(file, join(temporary, name));
+    const child = spawn(executable, isolation?.movesProgram ? [...args, temporary] : args, {
+      cwd: isolation ? temporary : undefined,
       env: { ...process.env, ...env, TMPDIR: temporary, TEMP: temporary, TMP: temporary },
     });
     this.#child = child;

@@ -4,23 +4,18 @@
  */
 
 import { existsSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { readText } from "../../tools/root.ts";
-import type { Harness, Runner } from "../faults/harness.ts";
-import { latencyOf } from "../faults/network.ts";
 import { measureTimeout } from "../faults/run.ts";
-import { GRACE_MS } from "../faults/trial.ts";
-import { Violation } from "../properties/violation.ts";
-import type { Launch } from "./driver.ts";
+import type { Isolation, Launch } from "./driver.ts";
+import { type Probe, probe } from "./probe.ts";
 import { RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
 
-const IDS = [0, 1, 2];
-/** The time for nodes to load their state, and then to elect a leader and save it, in election timeouts. */
-const LOAD_TIMEOUTS = 0.25;
-const SAVE_TIMEOUTS = 2;
+const OTHER_SEEDS = [1, 2];
 const ADVICE = "keep them in the temporary folder instead";
 
-export interface Remedy extends Pick<Launch, "isolatedWith"> {
+export interface Remedy extends Pick<Launch, "isolation"> {
   /** A clause. */
   readonly reasonForRealTime?: string;
   readonly note?: string;
@@ -33,12 +28,6 @@ const WARNING: Remedy = {
   note: `New nodes load old files, so a failure may come from an earlier run. Delete them in the cluster's constructor, or ${ADVICE}.`,
 };
 
-interface Probe {
-  /** The most state with which a node started, as its term plus its entries. Infinite if the start failed. */
-  readonly loaded: number;
-  readonly failure?: string;
-}
-
 /**
  * Finds a way to give each run of the program at `path` a clean start. The result is empty if it needs none, and
  * undefined if it stops the virtual clock.
@@ -49,48 +38,63 @@ export async function avoidLeftovers(
   inRealTime: () => Promise<Launch>,
   signal: AbortSignal,
 ): Promise<Remedy | undefined> {
-  const findSettings = watchNamedFiles(path);
+  const findSettings = watchNamedFiles(path, ".");
+  const findNeighbours = watchNamedFiles(path, dirname(path));
   await using runner = new RemoteRunner(launch, signal);
   const timeoutMs = await measureTimeout(runner);
   try {
     const first = await probe(runner, timeoutMs);
     const second = await probe(runner, timeoutMs);
     const most = Math.max(first.loaded, second.loaded);
-    if (most === 0) return {};
+    if (
+      most === 0 &&
+      (second.failure === undefined || !(await failsOnOtherSeeds(runner, timeoutMs)))
+    )
+      return {};
     await runner[Symbol.asyncDispose](); // its process may hold a lock
     // A crash ends the process, so the run after it may be clean.
-    const crash = [second, first].find(({ loaded }) => !Number.isFinite(loaded));
-    const staysClean = async (other: Launch, isClean: (result: Probe) => boolean) => {
+    const crash =
+      most === 0 ? second : [second, first].find(({ loaded }) => !Number.isFinite(loaded));
+    const staysClean = async (other: Launch, loadsLess: (result: Probe) => boolean) => {
       await using trial = new RemoteRunner(other, signal);
-      const result = await probe(trial, timeoutMs);
-      // The first run may be clean only because its process or its date is new.
-      return isClean(result) && (await probe(trial, timeoutMs)).loaded <= result.loaded;
+      // The first run may be clean only because its process or its date is new, and the second because its minute is.
+      const runs = other.isVirtual ? 2 : 3;
+      let initial: Probe | undefined;
+      for (let run = 0; run < runs; run++) {
+        const result = await probe(trial, timeoutMs);
+        initial ??= result;
+        const isBetter = most === 0 ? result.failure === undefined : loadsLess(initial);
+        if (!isBetter || result.loaded > initial.loaded) return false;
+      }
+      return true;
     };
-    const worksInRealTime = async () => {
-      if (!launch.isVirtual) return false;
-      return staysClean(await inRealTime(), ({ loaded }) => loaded < (crash ?? second).loaded);
+    const tryRealTime = async (remedy: Remedy) => {
+      const loadsLess = ({ loaded }: Probe) => loaded < (crash ?? second).loaded;
+      return launch.isVirtual && (await staysClean(await inRealTime(), loadsLess))
+        ? remedy
+        : undefined;
     };
-    const settings = findSettings();
-    const tryEmptyFolder = async () => {
-      const isClean = ({ loaded, failure }: Probe) =>
+    const [settings, neighbours] = [findSettings(), findNeighbours()];
+    const tryEmptyFolder = async (named: readonly string[], movesProgram = false) => {
+      const loadsLess = ({ loaded, failure }: Probe) =>
         loaded < most && (failure === undefined || failure === second.failure);
-      // An unchanged file may also be a stale lock, which the error is likely to name.
-      const choices = [settings, settings.filter((name) => !crash?.failure?.includes(name)), []];
-      for (const isolatedWith of choices.filter(
-        ({ length }, at) => length !== choices[at - 1]?.length,
-      ))
-        if (await staysClean({ ...launch, isolatedWith }, isClean))
-          return emptyFolder(isolatedWith);
+      // An unchanged file may be a stale lock, which the error is likely to name. After a clean start, it is a setting.
+      const withoutLocks = named.filter((file) => !crash?.failure?.includes(basename(file)));
+      const choices = most === 0 ? [named] : [named, withoutLocks, []];
+      for (const files of choices.filter(({ length }, at) => length !== choices[at - 1]?.length)) {
+        const isolation = { files, movesProgram };
+        if (await staysClean({ ...launch, isolation }, loadsLess)) return emptyFolder(isolation);
+      }
       return undefined;
     };
 
-    if (crash !== undefined) {
-      const reasonForRealTime = `it fails to start in virtual time (${crash.failure})`;
-      return (await tryEmptyFolder()) ?? ((await worksInRealTime()) ? { reasonForRealTime } : {});
-    }
-    // Real time comes first, since an empty folder may hide the program's settings, and loses its log files.
-    if (await worksInRealTime()) return REAL_TIME;
-    return (await tryEmptyFolder()) ?? (second.loaded > first.loaded ? WARNING : {});
+    const reasonForRealTime = `it fails ${most === 0 ? "only" : "to start"} in virtual time (${crash?.failure})`;
+    // Without a crash, real time comes first, since an empty folder may hide the program's settings, and loses its log files.
+    let remedy = crash
+      ? ((await tryEmptyFolder(settings)) ?? (await tryRealTime({ reasonForRealTime })))
+      : ((await tryRealTime(REAL_TIME)) ?? (await tryEmptyFolder(settings)));
+    if (launch.canMoveProgram) remedy ??= await tryEmptyFolder([...settings, ...neighbours], true);
+    return remedy ?? (!crash && second.loaded > first.loaded ? WARNING : {});
   } catch (error) {
     // Only the search can tell an endless loop from polling.
     if (error instanceof ClockStopped) return undefined;
@@ -98,68 +102,32 @@ export async function avoidLeftovers(
   }
 }
 
-function emptyFolder(isolatedWith: readonly string[]): Remedy {
-  const except = isolatedWith.length === 0 ? "" : `, except for ${isolatedWith.join(", ")}`;
+/** Leftovers fail the second run of any seed. A failure that depends on the seed is a bug for the search to report. */
+async function failsOnOtherSeeds(runner: RemoteRunner, timeoutMs: number): Promise<boolean> {
+  const passes = async (seed: number) =>
+    (await probe(runner, timeoutMs, seed)).failure === undefined;
+  for (const seed of OTHER_SEEDS) if ((await passes(seed)) && (await passes(seed))) return false;
+  return true;
+}
+
+function emptyFolder(isolation: Isolation): Remedy {
+  const names = new Set(isolation.files.map((file) => basename(file)));
+  const except = names.size === 0 ? "" : `, except for ${[...names].join(", ")}`;
+  const moved = isolation.movesProgram ? ", and __file__ pointed there" : "";
   return {
-    isolatedWith,
-    note: `The program finds the files of its earlier runs, so each run had an empty working folder${except}. Other settings were not read, and log files were not kept. To avoid that, keep its state in the temporary folder.`,
+    isolation,
+    note: `The program finds the files of its earlier runs, so each run had an empty working folder${except}${moved}. Other settings were not read, and log files were not kept. To avoid that, keep its state in the temporary folder.`,
   };
 }
 
-/** Returns a function that lists the files of the working folder that the program names, but has not changed since. */
-function watchNamedFiles(path: string): () => string[] {
-  const changedAt = (name: string) => {
-    const stats = existsSync(name) ? statSync(name) : undefined;
+/** Returns a function that lists the files of `folder` that the program names, but has not changed since. */
+function watchNamedFiles(path: string, folder: string): () => string[] {
+  const changedAt = (file: string) => {
+    const stats = existsSync(file) ? statSync(file) : undefined;
     return stats?.isFile() ? stats.ctimeMs : Number.NaN;
   };
   const literals = readText(path).match(/(?<=["'`](?:\.\/)?)[\w.-]+(?=["'`])/g) ?? [];
-  const before = new Map(literals.map((name) => [name, changedAt(name)]));
-  return () => [...before.keys()].filter((name) => changedAt(name) === before.get(name));
-}
-
-/** Gives a new cluster a command, and restarts it to see that it can save its state. */
-async function probe(runner: Runner, timeoutMs: number): Promise<Probe> {
-  let loaded = Number.POSITIVE_INFINITY;
-  const script = async (harness: Harness) => {
-    const silent = new Map(IDS.map((id) => [id, 0]));
-    const terms = new Map<number, number>();
-    const cluster = harness.newCluster(IDS.length, {
-      sent(message) {
-        silent.delete(message.from); // its term may be that of its own campaign
-        if (Number.isFinite(loaded)) harness.after(timeoutMs / 10, () => cluster.deliver(message));
-      },
-      applied() {},
-      stored(change) {
-        if (change.term < (terms.get(change.id) ?? 0))
-          throw new Violation("Forgotten term", "A node lost its term.");
-        terms.set(change.id, change.term);
-        if (silent.has(change.id))
-          silent.set(change.id, change.term + change.kept - 1 + change.added.length);
-      },
-    });
-    /** Resolves to false if a call hangs, which the search will explain. */
-    const callAll = async (method: "start" | "stop") => {
-      const results = await Promise.race([
-        Promise.all(IDS.map((id) => cluster[method](id))),
-        harness.sleep(GRACE_MS),
-      ]);
-      await harness.sleep(LOAD_TIMEOUTS * timeoutMs);
-      await cluster.inspect();
-      return results !== undefined;
-    };
-    const hasStarted = await callAll("start");
-    loaded = Math.max(0, ...silent.values());
-    if (!hasStarted) return;
-    await harness.sleep(SAVE_TIMEOUTS * timeoutMs);
-    for (const id of IDS) harness.go(async () => void (await cluster.propose(id, "probe")));
-    await harness.sleep(timeoutMs);
-    for (const method of ["stop", "start", "stop"] as const) if (!(await callAll(method))) return;
-  };
-  try {
-    await runner.execute({ seed: 0, latencyMs: latencyOf(timeoutMs) }, script);
-    return { loaded };
-  } catch (error) {
-    if (error instanceof Violation) return { loaded, failure: error.message.replace(/\s+/g, " ") };
-    throw error;
-  }
+  const files = literals.map((name) => join(folder, name));
+  const before = new Map(files.map((file) => [file, changedAt(file)]));
+  return () => [...before.keys()].filter((file) => changedAt(file) === before.get(file));
 }

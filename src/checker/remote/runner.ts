@@ -12,7 +12,7 @@ const TOLERATED_LAGS = 2;
 /** A single lag of this length can make any deadline pass. */
 const FREEZE_MS = 1_000;
 /** A program may name its files by the second, so two runs in real time must not start within one. */
-const NAME_RESOLUTION_MS = 1_000;
+export const NAME_RESOLUTION_MS = 1_000;
 
 export class RemoteRunner implements Runner, AsyncDisposable {
   readonly needsTracing = false;

@@ -10,6 +10,7 @@ from types import CodeType, FrameType, ModuleType
 from typing import Any
 
 PATH, EXAMPLES = sys.argv[2:4]
+APPARENT_PATH = os.path.join(sys.argv[4], os.path.basename(PATH)) if sys.argv[4:] else PATH
 DRIVER = os.path.dirname(os.path.dirname(__file__)) + os.sep
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 
@@ -73,6 +74,6 @@ def load() -> Any:
             del sys.modules[name]
     close_log_handlers()
     module = sys.modules["program"] = ModuleType("program")
-    module.__file__ = PATH
+    module.__file__ = APPARENT_PATH
     exec(compiled(), vars(module))
     return module
