@@ -405,6 +405,17 @@ describe("files outside the temporary folder", () => {
     });
   });
 
+  it("do not hide an exception that needs a subfolder", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("data");
+    const path = copyOf("raft.py", {
+      ...pyImport("import os"),
+      "self.append(NO_OP)": 'assert not os.path.isdir("data"); self.append(NO_OP)',
+    });
+    expect((await verdictOf(context, path, { seeds: 1 })).failure?.property).toBe("Exception");
+  });
+
   it("keep the working folder if real time is enough", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();

@@ -27,6 +27,8 @@ export interface Isolation {
   readonly files: readonly string[];
   /** Whether the program is told that its own file is there too. */
   readonly movesProgram: boolean;
+  /** Replaces the temporary folder with one that all runs share, so that they do find each other's files. */
+  readonly sharedFolder?: string;
 }
 
 export interface Launch {
@@ -53,6 +55,7 @@ export class Driver {
   cpuMs = 0;
   #offersReuse = false;
   readonly #temporary: string;
+  readonly #sharesFolder: boolean;
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
   readonly #reports: Turn["reports"] = [];
@@ -66,7 +69,8 @@ export class Driver {
     signal: AbortSignal,
   ) {
     // File names made from the process id or the virtual time repeat between runs.
-    const temporary = mkdtempSync(join(folder, "t"));
+    const temporary = isolation?.sharedFolder ?? mkdtempSync(join(folder, "t"));
+    this.#sharesFolder = isolation?.sharedFolder !== undefined;
     this.#temporary = temporary;
     for (const [name, file] of new Map(isolation?.files.map((each) => [basename(each), each])))
       copyFileSync(file, join(temporary, name));
@@ -103,6 +107,7 @@ export class Driver {
   }
 
   get isReusable(): boolean {
+    if (this.#sharesFolder) return this.#offersReuse;
     return (
       this.#offersReuse && existsSync(this.#temporary) && readdirSync(this.#temporary).length === 0
     );

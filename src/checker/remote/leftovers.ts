@@ -3,7 +3,7 @@
  * Python's process id, so a file name that is unique in real time may not be.
  */
 
-import { existsSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { readText } from "../../tools/root.ts";
 import { measureTimeout } from "../faults/run.ts";
@@ -46,15 +46,13 @@ export async function avoidLeftovers(
     const first = await probe(runner, timeoutMs);
     const second = await probe(runner, timeoutMs);
     const most = Math.max(first.loaded, second.loaded);
-    if (
-      most === 0 &&
-      (second.failure === undefined || !(await failsOnOtherSeeds(runner, timeoutMs)))
-    )
+    const failed = [second, first].find(({ failure }) => failure !== undefined);
+    if (most === 0 && (failed === undefined || !(await failsOnOtherSeeds(runner, timeoutMs))))
       return {};
     await runner[Symbol.asyncDispose](); // its process may hold a lock
     // A crash ends the process, so the run after it may be clean.
     const crash =
-      most === 0 ? second : [second, first].find(({ loaded }) => !Number.isFinite(loaded));
+      most === 0 ? failed : [second, first].find(({ loaded }) => !Number.isFinite(loaded));
     const staysClean = async (other: Launch, loadsLess: (result: Probe) => boolean) => {
       await using trial = new RemoteRunner(other, signal);
       // The first run may be clean only because its process or its date is new, and the second because its minute is.
@@ -83,7 +81,12 @@ export async function avoidLeftovers(
       const choices = most === 0 ? [named] : [named, withoutLocks, []];
       for (const files of choices.filter(({ length }, at) => length !== choices[at - 1]?.length)) {
         const isolation = { files, movesProgram };
-        if (await staysClean({ ...launch, isolation }, loadsLess)) return emptyFolder(isolation);
+        if (!(await staysClean({ ...launch, isolation }, loadsLess))) continue;
+        if (most > 0) return emptyFolder(isolation);
+        // An empty folder may merely turn off faulty code. Leftovers fail again once runs share it.
+        const shared = { ...isolation, sharedFolder: mkdtempSync(join(launch.folder, "s")) };
+        if (!(await staysClean({ ...launch, isolation: shared }, loadsLess)))
+          return emptyFolder(isolation);
       }
       return undefined;
     };
