@@ -73,7 +73,7 @@ export class Driver {
     this.#sharesFolder = isolation?.sharedFolder !== undefined;
     this.#temporary = temporary;
     for (const [name, file] of new Map(isolation?.files.map((each) => [basename(each), each])))
-      copyFileSync(file, join(temporary, name));
+      if (!existsSync(join(temporary, name))) copyFileSync(file, join(temporary, name));
     const child = spawn(executable, isolation?.movesProgram ? [...args, temporary] : args, {
       cwd: isolation ? temporary : undefined,
       env: { ...process.env, ...env, TMPDIR: temporary, TEMP: temporary, TMP: temporary },
