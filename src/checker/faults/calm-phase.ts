@@ -125,7 +125,7 @@ async function commits(trial: Trial, client: Client): Promise<boolean> {
     if (safety.leaders.size > leaders && client.isAcknowledged)
       for (const { id } of connected) trial.propose(id);
     leaders = safety.leaders.size;
-    const isBusy = history.events.length - eventsBefore > BUSY_EVENTS;
+    const isBusy = history.events.length - eventsBefore > (harness.busyEvents ?? BUSY_EVENTS);
     if (harness.now() - fromMs > (isBusy ? BUSY_TIMEOUTS * timeoutMs : limitMs)) return false;
     await trial.pause(0.2);
   }

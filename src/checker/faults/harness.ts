@@ -34,6 +34,8 @@ export interface Cluster {
 export interface Harness extends Clock {
   /** The least time that a cluster gets to make progress, however short its election timeout. */
   readonly minDeadlineMs?: number;
+  /** The number of events without progress after which a cluster gets a shorter deadline. */
+  readonly busyEvents?: number;
   newCluster(size: number, listener: Listener): Cluster;
   go(task: () => Promise<void>): void;
 }

@@ -50,6 +50,7 @@ interface Timer {
 export class Session implements Harness {
   readonly isVirtual: boolean;
   readonly minDeadlineMs = 15_000;
+  readonly busyEvents = 300_000;
   /** The time that each turn lost to the machine, in real time. */
   readonly lagsMs: number[] = [];
   readonly #driver: Driver;
