@@ -387,6 +387,63 @@ describe("files outside the temporary folder", () => {
     expect(await verdictOf(context, path, { seeds: 2 })).toMatchObject({ failure: null, clock });
   });
 
+  const TENTH_COMMIT = ["self.commit_index += 1", "self.commit_index == 10"] as const;
+
+  it.for([
+    ["at the tenth commit", "virtual", TENTH_COMMIT, (): string => '"."', "int(time.time())"],
+    ["beside the program", "virtual", TENTH_COMMIT, (): string => beside, "int(time.time())"],
+    [
+      "at an absolute path",
+      "real",
+      TENTH_COMMIT,
+      () => JSON.stringify(folderWith({})),
+      "int(time.time())",
+    ],
+    [
+      "in a late term",
+      "virtual",
+      ["self.disk.term += 1", "self.disk.term == 4"],
+      (): string => '"."',
+      "0",
+    ],
+    [
+      "once per process",
+      "virtual",
+      ["self.disk.term += 1", "True"],
+      (): string => '"."',
+      "os.getpid()",
+    ],
+  ] as const)("may be created %s", async ([, clock, [line, condition], folder, name], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport(`import os, time; UNMADE = [os.path.join(${folder()}, str(${name}))]`),
+      [line]: `${line}; ${condition} and UNMADE and os.mkdir(UNMADE.pop())`,
+    });
+    const verdict = await verdictOf(context, path, { seeds: clock === "real" ? 3 : 14 });
+    expect(verdict).toMatchObject({ failure: null, clock });
+    expect(verdict.notes[0]).toMatch(/empty working folder|virtual time \(FileExistsError[^()]*\)/);
+  });
+
+  it.for([
+    [undefined, {}],
+    ["Exception", { "self.disk.term += 1": "self.disk.term += 1; assert self.disk.term < 4" }],
+  ] as const)("give the verdict %s despite an old snapshot", async ([property, bug], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport('import pathlib, pickle; SNAPSHOT = pathlib.Path("snapshot")'),
+      "self.commit_index += 1":
+        "self.commit_index += 1; self.commit_index == 10 and SNAPSHOT.write_bytes(pickle.dumps(self.disk.log))",
+      "self.majority = size // 2 + 1": `self.majority = size // 2 + 1
+        if SNAPSHOT.exists(): self.disks[0].log = pickle.loads(SNAPSHOT.read_bytes())`,
+      ...bug,
+    });
+    const { failure, notes } = await verdictOf(context, path, { seeds: 28 });
+    expect(failure?.property).toBe(property);
+    if (property === undefined) expect(notes[0]).toContain("empty working folder");
+  });
+
   it.for([
     ["every run", "True"],
     ["the trial runs and one seed", "DRAW in DRAWS"],
@@ -498,6 +555,16 @@ it.for([
   });
   const { failure } = await verdictOf(context, path, { seeds: 1, stage });
   expect(failure?.property).toBe(property);
+});
+
+it("waits for a slow restart while the other nodes exchange many messages", async (context) => {
+  useGo(context, "current");
+  const path = copyOf("raft.go", {
+    "defer n.timer.Stop()":
+      "defer n.timer.Stop(); if n.term > 0 { time.Sleep(3 * time.Second); n.resetTimer(n.timeout) }",
+    "if p.nextIndex <= n.lastIndex() {": "if true {",
+  });
+  expect((await verdictOf(context, path, { from: 4, seeds: 1 })).failure).toBeNull();
 });
 
 it("reports an endless loop that only a split vote reaches", async (context) => {

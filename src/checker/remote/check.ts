@@ -13,6 +13,8 @@ import type { Launch } from "./driver.ts";
 import { avoidLeftovers } from "./leftovers.ts";
 import { deadlockOnOwnNetwork } from "./own-network.ts";
 import { hangsInRealTime, searchInRealTime } from "./real-time.ts";
+import { type Remedy, watchSettings } from "./remedy.ts";
+import { retry } from "./retrial.ts";
 import { RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
 
@@ -76,10 +78,28 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
   const { job, language, signal } = check;
   if (!check.needsTrialRuns) return checkWith(check, virtual);
   const launch = typeof virtual === "string" ? await language.inRealTime() : virtual;
-  const remedy = await avoidLeftovers(job.path, launch, () => language.inRealTime(), signal);
-  const { isolation, reasonForRealTime, note } = remedy ?? {};
+  const inRealTime = () => language.inRealTime();
+  const suspect = { launch, signal, inRealTime, isolations: watchSettings(job.path, launch) };
+  const remedy = await avoidLeftovers(suspect);
+  if (remedy === undefined) return checkWith(check, virtual);
+  const verdict = await checkWithRemedy(check, virtual, remedy);
+  if (verdict.failure === null || remedy.isolation) return verdict;
+
+  const failed = verdict.clock === "real" ? { ...suspect, launch: await inRealTime() } : suspect;
+  const better = await retry(failed, verdict.failure, job.stage);
+  if (better === undefined) return verdict;
+  const text = "\nThat run may have failed because of old files, so it starts again.\n\n";
+  check.report({ verdict: NO_RUNS, ...(job.transcript ? { text } : {}) });
+  return checkWithRemedy(check, virtual, { ...remedy, ...better });
+}
+
+async function checkWithRemedy(
+  check: Check,
+  virtual: Launch | string,
+  { isolation, reasonForRealTime, note }: Remedy,
+): Promise<Verdict> {
   const verdict = await checkWith(
-    { ...check, isolation, needsTrialRuns: remedy === undefined },
+    { ...check, isolation, needsTrialRuns: false },
     reasonForRealTime ?? virtual,
   );
   return note === undefined ? verdict : { ...verdict, notes: [note, ...verdict.notes] };

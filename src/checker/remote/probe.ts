@@ -18,7 +18,7 @@ export interface Probe {
 }
 
 /** Gives a new cluster a command, and restarts it to see that it can save its state. */
-export async function probe(runner: Runner, timeoutMs: number, seed = 0): Promise<Probe> {
+export async function probe(runner: Runner, timeoutMs: number): Promise<Probe> {
   let loaded = Number.POSITIVE_INFINITY;
   const script = async (harness: Harness) => {
     const silent = new Map(IDS.map((id) => [id, 0]));
@@ -58,7 +58,7 @@ export async function probe(runner: Runner, timeoutMs: number, seed = 0): Promis
     if (await callAll("start")) await callAll("stop");
   };
   try {
-    await runner.execute({ seed, latencyMs: latencyOf(timeoutMs) }, script);
+    await runner.execute({ seed: 0, latencyMs: latencyOf(timeoutMs) }, script);
     return { loaded };
   } catch (error) {
     if (error instanceof Violation) return { loaded, failure: error.message.replace(/\s+/g, " ") };
