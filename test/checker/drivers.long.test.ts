@@ -444,6 +444,77 @@ describe("files outside the temporary folder", () => {
     if (property === undefined) expect(notes[0]).toContain("empty working folder");
   });
 
+  const auditsInPython = (database: string, edits: Edits = {}) =>
+    copyOf("raft.py", {
+      ...pyImport(`import os, sqlite3, tempfile, time
+ROWS = [(int(time.time()),)]
+def audit():
+    with sqlite3.connect(${database}) as db:
+        db.execute("create table if not exists runs(start primary key)")
+        db.execute("insert into runs values(?)", ROWS.pop())`),
+      "self.append(NO_OP)": "ROWS and audit(); self.append(NO_OP)",
+      ...edits,
+    });
+
+  it("may be a database from an earlier check, beside settings", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    writeFileSync("raft.ini", "");
+    const path = auditsInPython('"audit.db"');
+    appendFileSync(path, 'open("raft.ini").close()');
+    for (let check = 0; check < 2; check++)
+      expect(await verdictOf(context, path, { seeds: 2 })).toMatchObject({
+        failure: null,
+        clock: "virtual",
+      });
+  });
+
+  it("do not take the blame for a later exception", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = auditsInPython('"audit.db"', { "self.commit_index += 1": "1 / 0" });
+    const { failure } = await verdictOf(context, path, { seeds: 2 });
+    expect(failure?.message).toContain("ZeroDivisionError");
+  });
+
+  it.for([
+    ['"audit.db"', '"config/slow"'],
+    ['"audit.db"', 'os.path.join("config", "slow")'],
+    ['tempfile.gettempdir() + "/audit.db"', '"config"'],
+    ["os.urandom(8).hex()", '"config"'],
+  ] as const)("in %s do not hide a bug that %s turns on", async ([database, setting], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("config");
+    writeFileSync("config/slow", "");
+    const path = auditsInPython(database, {
+      "HEARTBEAT = 0.050": `HEARTBEAT = 0.4 if os.path.exists(${setting}) else 0.05`,
+    });
+    const processes = () =>
+      process.getActiveResourcesInfo().filter((kind) => kind === "ProcessWrap");
+    const { failure } = await verdictOf(context, path, { seeds: 14, stage: "elections" });
+    expect(failure?.property).toBe("Repeated elections");
+    await expect.poll(processes).toEqual([]);
+  });
+
+  it("give no verdict if the check is interrupted while they are in doubt", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const [controller, signals] = [new AbortController(), folderWith({})];
+    const path = auditsInPython('"audit.db"');
+    mkdirSync("original");
+    appendFileSync(
+      path,
+      `os.path.isdir("original") or os.makedirs(${JSON.stringify(join(signals, "retried"))}, exist_ok=True)`,
+    );
+    const verdict = verdictOf(controller, path);
+    await expect
+      .poll(() => readdirSync(signals), { interval: 5, timeout: 60_000 })
+      .toContain("retried");
+    controller.abort();
+    expect((await verdict).failure).toBeNull();
+  });
+
   it.for([
     ["every run", "True"],
     ["the trial runs and one seed", "DRAW in DRAWS"],

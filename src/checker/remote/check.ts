@@ -85,11 +85,12 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
   const verdict = await checkWithRemedy(check, virtual, remedy);
   if (verdict.failure === null || remedy.isolation) return verdict;
 
+  check.report({ verdict: NO_RUNS }); // an interruption must not print a failure that is in doubt
   const failed = verdict.clock === "real" ? { ...suspect, launch: await inRealTime() } : suspect;
   const better = await retry(failed, verdict.failure, job.stage);
   if (better === undefined) return verdict;
   const text = "\nThat run may have failed because of old files, so it starts again.\n\n";
-  check.report({ verdict: NO_RUNS, ...(job.transcript ? { text } : {}) });
+  if (job.transcript) check.report({ text });
   return checkWithRemedy(check, virtual, { ...remedy, ...better });
 }
 

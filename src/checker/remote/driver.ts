@@ -5,8 +5,8 @@
  */
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { copyFileSync, existsSync, mkdtempSync, readdirSync } from "node:fs";
-import { basename, join } from "node:path";
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import process from "node:process";
 import { tooSlow, Violation } from "../properties/violation.ts";
 import { type Action, type Ending, MARKER, type Output, type Request } from "./protocol.ts";
@@ -23,11 +23,11 @@ const ENDINGS: readonly string[] = [
 
 /** Makes a driver work in its temporary folder. */
 export interface Isolation {
-  /** The files to copy there. */
-  readonly files: readonly string[];
+  /** The files to copy there. `name` is the relative path of the copy. */
+  readonly files: readonly { readonly path: string; readonly name: string }[];
   /** Whether the program is told that its own file is there too. */
   readonly movesProgram: boolean;
-  /** Replaces the temporary folder with one that all runs share, so that they do find each other's files. */
+  /** A working folder for all runs to use instead, so that they do find each other's files. */
   readonly sharedFolder?: string;
 }
 
@@ -55,7 +55,6 @@ export class Driver {
   cpuMs = 0;
   #offersReuse = false;
   readonly #temporary: string;
-  readonly #sharesFolder: boolean;
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
   readonly #reports: Turn["reports"] = [];
@@ -69,13 +68,16 @@ export class Driver {
     signal: AbortSignal,
   ) {
     // File names made from the process id or the virtual time repeat between runs.
-    const temporary = isolation?.sharedFolder ?? mkdtempSync(join(folder, "t"));
-    this.#sharesFolder = isolation?.sharedFolder !== undefined;
+    const temporary = mkdtempSync(join(folder, "t"));
     this.#temporary = temporary;
-    for (const [name, file] of new Map(isolation?.files.map((each) => [basename(each), each])))
-      if (!existsSync(join(temporary, name))) copyFileSync(file, join(temporary, name));
-    const child = spawn(executable, isolation?.movesProgram ? [...args, temporary] : args, {
-      cwd: isolation ? temporary : undefined,
+    const cwd = isolation?.sharedFolder ?? temporary;
+    for (const { path, name } of isolation?.files ?? []) {
+      const copy = join(cwd, name);
+      mkdirSync(dirname(copy), { recursive: true });
+      if (existsSync(path) && !existsSync(copy)) copyFileSync(path, copy);
+    }
+    const child = spawn(executable, isolation?.movesProgram ? [...args, cwd] : args, {
+      cwd: isolation ? cwd : undefined,
       env: { ...process.env, ...env, TMPDIR: temporary, TEMP: temporary, TMP: temporary },
     });
     this.#child = child;
@@ -107,7 +109,6 @@ export class Driver {
   }
 
   get isReusable(): boolean {
-    if (this.#sharesFolder) return this.#offersReuse;
     return (
       this.#offersReuse && existsSync(this.#temporary) && readdirSync(this.#temporary).length === 0
     );

@@ -54,7 +54,7 @@ export async function avoidLeftovers(suspect: Suspect): Promise<Remedy | undefin
       const loadsLess = ({ loaded, failure }: Probe) =>
         loaded < most && (failure === undefined || failure === second.failure);
       // An unchanged file may be a stale lock, which the error is likely to name.
-      const withoutLocks = named.filter((file) => !crash?.failure?.includes(basename(file)));
+      const withoutLocks = named.filter(({ name }) => !crash?.failure?.includes(basename(name)));
       const choices = [named, withoutLocks, []];
       for (const files of choices.filter(({ length }, at) => length !== choices[at - 1]?.length)) {
         const isolation = { files, movesProgram };

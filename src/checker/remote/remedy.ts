@@ -4,7 +4,7 @@
  */
 
 import { existsSync, statSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { readText } from "../../tools/root.ts";
 import type { Isolation, Launch } from "./driver.ts";
 
@@ -24,8 +24,8 @@ export interface Suspect {
 }
 
 export function emptyFolder(isolation: Isolation): Remedy {
-  const names = new Set(isolation.files.map((file) => basename(file)));
-  const except = names.size === 0 ? "" : `, except for ${[...names].join(", ")}`;
+  const names = isolation.files.map(({ name }) => name);
+  const except = names.length === 0 ? "" : `, except for ${names.join(", ")}`;
   const moved = isolation.movesProgram ? ", and __file__ pointed there" : "";
   return {
     isolation,
@@ -36,22 +36,29 @@ export function emptyFolder(isolation: Isolation): Remedy {
 /** Must be called before the program runs, since its settings are the files that it names but does not change. */
 export function watchSettings(path: string, { canMoveProgram }: Launch): Suspect["isolations"] {
   const source = readText(path);
-  const names = source.match(/(?<=["'`](?:\.\/)?)[\w.-]+(?=["'`])/g) ?? [];
-  const findSettings = watchFiles(names);
-  const findNeighbours = watchFiles(names.map((name) => join(dirname(path), name)));
+  const literals = source.match(/(?<=["'`])[\w.-]+(?:\/[\w.-]*)*(?=["'`])/g) ?? [];
+  const names = [...new Set(literals)].filter((name) => !name.includes(".."));
+  const findSettings = watchFiles(".", names);
+  const findNeighbours = watchFiles(dirname(path), names);
   return () => {
     const mild = { files: findSettings(), movesProgram: false };
     if (!canMoveProgram || !source.includes("__file__")) return [mild];
-    return [mild, { files: [...mild.files, ...findNeighbours()], movesProgram: true }];
+    const byName = new Map([...mild.files, ...findNeighbours()].map((file) => [file.name, file]));
+    return [mild, { files: [...byName.values()], movesProgram: true }];
   };
 }
 
-/** Returns a function that lists those of the files that exist and have not changed since. */
-function watchFiles(files: readonly string[]): () => string[] {
-  const changedAt = (file: string) => {
-    const stats = existsSync(file) ? statSync(file) : undefined;
-    return stats?.isFile() ? stats.ctimeMs : Number.NaN;
-  };
-  const before = new Map(files.map((file) => [file, changedAt(file)]));
-  return () => [...before.keys()].filter((file) => changedAt(file) === before.get(file));
+/** Returns a function that lists the named files, in `folder` or a named subfolder, that have not changed since. */
+function watchFiles(folder: string, names: readonly string[]): () => Isolation["files"] {
+  const statsOf = (name: string) =>
+    existsSync(join(folder, name)) ? statSync(join(folder, name)) : undefined;
+  const subfolders = names.filter((name) => statsOf(name)?.isDirectory());
+  const files = [".", ...subfolders]
+    .flatMap((subfolder) => names.map((name) => join(subfolder, name)))
+    .filter((name) => statsOf(name)?.isFile());
+  const changedAt = new Map(files.map((name) => [name, statsOf(name)?.ctimeMs]));
+  return () =>
+    [...changedAt.keys()]
+      .filter((name) => statsOf(name)?.ctimeMs === changedAt.get(name))
+      .map((name) => ({ path: join(folder, name), name }));
 }

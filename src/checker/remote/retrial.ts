@@ -5,8 +5,8 @@
  */
 
 import { mkdtempSync, readdirSync } from "node:fs";
-import { basename, join } from "node:path";
-import { measureTimeout, runSeed } from "../faults/run.ts";
+import { join, sep } from "node:path";
+import { measureTimeout, type Run, runSeed } from "../faults/run.ts";
 import { SCENARIO_COUNT } from "../faults/scenarios.ts";
 import type { Stage } from "../properties/stages.ts";
 import { type Property, Violation } from "../properties/violation.ts";
@@ -16,8 +16,10 @@ import { emptyFolder, type Remedy, type Suspect } from "./remedy.ts";
 import { RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
 
-/** These failures get no retrial, since it would double a long wait. In real time, only exceptions get one. */
+/** These failures get no retrial, since it would double a long wait. */
 const SLOW_TO_REPEAT: readonly Property[] = ["Endless loop", "Too slow to judge"];
+/** For the same reason, a failure other than an exception stands if its repeat reaches this many events. */
+const MAX_EVENTS = 30_000;
 /** Go does not replay a seed exactly, so one pass followed by a failure may be chance. */
 const ROUNDS = 3;
 /** A real bug that shows in this many scenarios is common enough for a search in real time to find it. */
@@ -29,6 +31,9 @@ interface Retrial extends Suspect {
   readonly stage: Stage;
   /** The last stage of the search, whose other runs may have left the files. */
   readonly lastStage: Stage;
+  readonly maxEvents: number;
+  /** Whether a run shows the failure again. */
+  readonly recurs: (run: Run) => boolean;
 }
 
 /** Resolves to undefined if the failure stands. */
@@ -39,11 +44,18 @@ export async function retry(
 ): Promise<Remedy | undefined> {
   const { isVirtual } = suspect.launch;
   const isException = property === "Exception";
-  if (seed === null || SLOW_TO_REPEAT.includes(property) || !(isVirtual || isException))
-    return undefined;
-  const retrial = { ...suspect, seed, stage: upToStage, lastStage };
+  if (seed === null || SLOW_TO_REPEAT.includes(property)) return undefined;
+  // In real time, any other failure may take a long wait for a deadline.
+  if (!isVirtual && !isException) return undefined;
+  // An exception from an old file may have hidden a real bug, which must not count as the same failure.
+  const recurs = ({ violation }: Run) =>
+    isException
+      ? violation?.property === property && siteOf(violation.message) === siteOf(message)
+      : violation !== undefined;
+  const maxEvents = isException ? Number.POSITIVE_INFINITY : MAX_EVENTS;
+  const retrial = { ...suspect, seed, stage: upToStage, lastStage, maxEvents, recurs };
   try {
-    for (const isolation of suspect.isolations())
+    for (const isolation of suspect.isolations().flatMap(withFewerFiles))
       if (await needsEmptyFolder(retrial, isolation)) return emptyFolder(isolation);
     if (isVirtual && isException && (await needsRealTime(retrial)))
       return { reasonForRealTime: `it fails only in virtual time (${message.split("\n")[0]})` };
@@ -53,12 +65,26 @@ export async function retry(
   return undefined;
 }
 
+/** Returns the first source line in the report of an exception. Its text may differ from folder to folder. */
+function siteOf(message: string): string | undefined {
+  return /\.(?:go|py):\d+/.exec(message)?.[0];
+}
+
+/** An unchanged file may be no setting, but a database that has refused a duplicate row. */
+function withFewerFiles(isolation: Isolation): Isolation[] {
+  const { files } = isolation;
+  const choices = [files, ...files.map((file) => files.filter((other) => other !== file))];
+  if (files.length > 1) choices.push([]);
+  return choices.map((kept) => ({ ...isolation, files: kept }));
+}
+
 /** A pass in an empty folder is not enough, since missing settings may merely turn off the faulty code. */
 async function needsEmptyFolder(retrial: Retrial, isolation: Isolation): Promise<boolean> {
-  const { launch, signal, seed, stage } = retrial;
+  const { launch, signal, seed, stage, maxEvents, recurs } = retrial;
   await using runner = new RemoteRunner({ ...launch, isolation }, signal);
   const timeoutMs = await measureTimeout(runner);
-  if ((await runSeed(runner, timeoutMs, seed, { stage })).violation) return false;
+  const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
+  if (recurs(run) || run.history.events.length >= maxEvents) return false;
   for (let round = 0; round < ROUNDS; round++)
     if (!(await failsOnceFilesExist(retrial, isolation, timeoutMs))) return false;
   return true;
@@ -66,32 +92,33 @@ async function needsEmptyFolder(retrial: Retrial, isolation: Isolation): Promise
 
 /** Lets runs share a new folder, and reports whether the seed passes there at first and fails later. */
 async function failsOnceFilesExist(
-  { launch, signal, seed, stage, lastStage }: Retrial,
+  { launch, signal, seed, stage, lastStage, recurs }: Retrial,
   isolation: Isolation,
   timeoutMs: number,
 ): Promise<boolean> {
   const sharedFolder = mkdtempSync(join(launch.folder, "s"));
-  const settings = isolation.files.map((file) => basename(file));
-  const hasFiles = () => readdirSync(sharedFolder).some((name) => !settings.includes(name));
+  const isCopied = (entry: string) =>
+    isolation.files.some(({ name }) => (name + sep).startsWith(entry + sep));
+  const hasFiles = () =>
+    !readdirSync(sharedFolder, { encoding: "utf8", recursive: true }).every(isCopied);
   const shared = { ...launch, isolation: { ...isolation, sharedFolder } };
   await using runner = new RemoteRunner(shared, signal);
-  const fails = async () =>
-    (await runSeed(runner, timeoutMs, seed, { stage })).violation !== undefined;
+  const fails = async () => recurs(await runSeed(runner, timeoutMs, seed, { stage }));
   if (await fails()) return false;
   if (hasFiles() && (await fails())) return true;
   if (!launch.isVirtual) return false;
   for (let other = 1; other <= SCENARIO_COUNT; other++)
     await runSeed(runner, timeoutMs, other, { stage: lastStage });
-  return hasFiles() && fails();
+  return hasFiles() && (await fails());
 }
 
-/** Files at an absolute path get new names only in real time, which would miss a rare exception. */
+/** Reports whether the exception is common in virtual time, but absent in real time, where file names do not repeat. */
 async function needsRealTime(retrial: Retrial): Promise<boolean> {
-  const { launch, signal, lastStage: stage } = retrial;
+  const { launch, signal, lastStage: stage, recurs } = retrial;
   await using virtual = new RemoteRunner(launch, signal);
   const timeoutMs = await measureTimeout(virtual);
   const throws = async (runner: RemoteRunner, seed: number) =>
-    (await runSeed(runner, timeoutMs, seed, { stage })).violation?.property === "Exception";
+    recurs(await runSeed(runner, timeoutMs, seed, { stage }));
   const seeds = [retrial.seed];
   for (let step = 1; seeds.length < COMMON_SCENARIOS; step++) {
     if (step === SCENARIO_COUNT) return false;
