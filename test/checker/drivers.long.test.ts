@@ -497,6 +497,31 @@ def audit():
     await expect.poll(processes).toEqual([]);
   });
 
+  it("keep a subfolder that only a late snapshot needs", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("data/snapshots", { recursive: true });
+    const path = auditsInPython('"audit.db"', {
+      "self.commit_index += 1":
+        'self.commit_index += 1; self.commit_index % 20 or open(f"data/snapshots/{self.id}", "w").close()',
+    });
+    expect(await verdictOf(context, path, { seeds: 14 })).toMatchObject({
+      failure: null,
+      clock: "virtual",
+    });
+  });
+
+  it("do not cost a deadlock the setting that turns it on", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    writeFileSync("raft.ini", "");
+    const path = auditsInPython('"audit.db"', {
+      'self.role = "leader"':
+        'self.role = "leader"; os.path.exists("raft.ini") and self.lock.acquire()',
+    });
+    expect((await verdictOf(context, path, { seeds: 1 })).failure?.property).toBe("Deadlock");
+  });
+
   it("give no verdict if the check is interrupted while they are in doubt", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();

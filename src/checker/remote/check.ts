@@ -13,7 +13,7 @@ import type { Launch } from "./driver.ts";
 import { avoidLeftovers } from "./leftovers.ts";
 import { deadlockOnOwnNetwork } from "./own-network.ts";
 import { hangsInRealTime, searchInRealTime } from "./real-time.ts";
-import { type Remedy, watchSettings } from "./remedy.ts";
+import { namedSubfolders, type Remedy, type Suspect, watchSettings } from "./remedy.ts";
 import { retry } from "./retrial.ts";
 import { RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
@@ -79,19 +79,25 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
   if (!check.needsTrialRuns) return checkWith(check, virtual);
   const launch = typeof virtual === "string" ? await language.inRealTime() : virtual;
   const inRealTime = () => language.inRealTime();
-  const suspect = { launch, signal, inRealTime, isolations: watchSettings(job.path, launch) };
-  const remedy = await avoidLeftovers(suspect);
+  const isolations = watchSettings(job.path, launch);
+  const suspect = { launch, signal, inRealTime, isolations, subfolders: namedSubfolders(job.path) };
+  let remedy = await avoidLeftovers(suspect);
   if (remedy === undefined) return checkWith(check, virtual);
-  const verdict = await checkWithRemedy(check, virtual, remedy);
-  if (verdict.failure === null || remedy.isolation) return verdict;
-
-  check.report({ verdict: NO_RUNS }); // an interruption must not print a failure that is in doubt
-  const failed = verdict.clock === "real" ? { ...suspect, launch: await inRealTime() } : suspect;
-  const better = await retry(failed, verdict.failure, job.stage);
-  if (better === undefined) return verdict;
-  const text = "\nThat run may have failed because of old files, so it starts again.\n\n";
-  if (job.transcript) check.report({ text });
-  return checkWithRemedy(check, virtual, { ...remedy, ...better });
+  // Each round adds one of real time, an empty folder and subfolders, so there are at most four.
+  for (;;) {
+    const verdict = await checkWithRemedy(check, virtual, remedy);
+    if (verdict.failure === null) return verdict;
+    check.report({ verdict: NO_RUNS }); // an interruption must not print a failure that is in doubt
+    const used = verdict.clock === "real" ? await inRealTime() : launch;
+    const failed: Suspect = { ...suspect, launch: { ...used, isolation: remedy.isolation } };
+    const better = await retry(failed, verdict.failure, job.stage);
+    if (better === undefined) return verdict;
+    remedy = { ...remedy, ...better };
+    if (job.transcript)
+      check.report({
+        text: "\nOld or missing files may have failed that run, so it starts again.\n\n",
+      });
+  }
 }
 
 async function checkWithRemedy(

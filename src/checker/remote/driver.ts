@@ -9,8 +9,10 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync } from "n
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { tooSlow, Violation } from "../properties/violation.ts";
-import { type Action, type Ending, MARKER, type Output, type Request } from "./protocol.ts";
+import type { Action, Ending, Output, Request } from "./protocol.ts";
 
+/** Sets a report apart from the program's own output. */
+const MARKER = "@raft-event ";
 const PATIENCE_SECONDS = 120;
 const KEPT_CHARACTERS = 256_000;
 const SHOWN_LINES = 8;
@@ -25,6 +27,8 @@ const ENDINGS: readonly string[] = [
 export interface Isolation {
   /** The files to copy there. `name` is the relative path of the copy. */
   readonly files: readonly { readonly path: string; readonly name: string }[];
+  /** The empty subfolders to create there. */
+  readonly subfolders?: readonly string[];
   /** Whether the program is told that its own file is there too. */
   readonly movesProgram: boolean;
   /** A working folder for all runs to use instead, so that they do find each other's files. */
@@ -71,6 +75,7 @@ export class Driver {
     const temporary = mkdtempSync(join(folder, "t"));
     this.#temporary = temporary;
     const cwd = isolation?.sharedFolder ?? temporary;
+    for (const name of isolation?.subfolders ?? []) mkdirSync(join(cwd, name), { recursive: true });
     for (const { path, name } of isolation?.files ?? []) {
       const copy = join(cwd, name);
       mkdirSync(dirname(copy), { recursive: true });

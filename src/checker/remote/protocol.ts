@@ -3,15 +3,12 @@
  *
  * The two take turns. The checker sends a request; the driver starts its calls, lets time pass, and reports what the
  * program did, ending with "idle". A driver knows nothing about faults or Raft's rules, and only its clock tells
- * virtual from real time.
+ * virtual from real time. Each report follows the marker in driver.ts.
  */
 
 import type { Blocked } from "../properties/deadlock.ts";
 import type { DiskChange, Message } from "../properties/events.ts";
 import type { Property } from "../properties/violation.ts";
-
-/** Sets a report apart from the program's own output. */
-export const MARKER = "@raft-event ";
 
 export type Call =
   | { readonly name: "start" | "stop"; readonly id: number }

@@ -3,7 +3,7 @@
  * Python's process id, so a file name that is unique in real time may not be.
  */
 
-import { existsSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { readText } from "../../tools/root.ts";
 import type { Isolation, Launch } from "./driver.ts";
@@ -18,6 +18,8 @@ export interface Remedy extends Pick<Launch, "isolation"> {
 export interface Suspect {
   readonly launch: Launch;
   readonly signal: AbortSignal;
+  /** The subfolders that it names, and that existed before it ran. */
+  readonly subfolders: readonly string[];
   inRealTime(): Promise<Launch>;
   /** Returns the isolations to try, the mildest first. */
   isolations(): [Isolation, ...Isolation[]];
@@ -31,6 +33,21 @@ export function emptyFolder(isolation: Isolation): Remedy {
     isolation,
     note: `The program finds the files of its earlier runs, so each run had an empty working folder${except}${moved}. Other settings were not read, and log files were not kept. To avoid that, keep its state in the temporary folder.`,
   };
+}
+
+/** Lists the folders, below the working folder or beside the program, whose paths consist of words in its source. */
+export function namedSubfolders(path: string): string[] {
+  const words = new Set(readText(path).match(/[\w.-]+/g));
+  const below = (folder: string): string[] => {
+    try {
+      return readdirSync(folder, { withFileTypes: true })
+        .filter((entry) => entry.isDirectory() && words.has(entry.name))
+        .flatMap(({ name }) => [name, ...below(join(folder, name)).map((sub) => join(name, sub))]);
+    } catch {
+      return []; // an unreadable folder must not stop the check
+    }
+  };
+  return [".", dirname(path)].flatMap(below);
 }
 
 /** Must be called before the program runs, since its settings are the files that it names but does not change. */

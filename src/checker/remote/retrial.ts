@@ -1,5 +1,5 @@
 /**
- * Tests whether the files of earlier runs caused a failure, by repeating its seed with and without them.
+ * Tests whether the files of earlier runs, or the empty folder that avoids them, caused a failure, by repeating its seed.
  *
  * Invariant: a retrial passes no program. It only chooses the conditions of a second search.
  */
@@ -18,7 +18,7 @@ import { ClockStopped } from "./session.ts";
 
 /** These failures get no retrial, since it would double a long wait. */
 const SLOW_TO_REPEAT: readonly Property[] = ["Endless loop", "Too slow to judge"];
-/** For the same reason, a failure other than an exception stands if its repeat reaches this many events. */
+/** For the same reason, a failure other than an exception stands if its first repeat reaches this many events. */
 const MAX_EVENTS = 30_000;
 /** Go does not replay a seed exactly, so one pass followed by a failure may be chance. */
 const ROUNDS = 3;
@@ -42,7 +42,7 @@ export async function retry(
   { seed, property, message, upToStage }: Failure,
   lastStage: Stage,
 ): Promise<Remedy | undefined> {
-  const { isVirtual } = suspect.launch;
+  const { isVirtual, isolation: current } = suspect.launch;
   const isException = property === "Exception";
   if (seed === null || SLOW_TO_REPEAT.includes(property)) return undefined;
   // In real time, any other failure may take a long wait for a deadline.
@@ -55,7 +55,10 @@ export async function retry(
   const maxEvents = isException ? Number.POSITIVE_INFINITY : MAX_EVENTS;
   const retrial = { ...suspect, seed, stage: upToStage, lastStage, maxEvents, recurs };
   try {
-    for (const isolation of suspect.isolations().flatMap(withFewerFiles))
+    if (current) return isException ? await addSubfolders(retrial, current) : undefined;
+    const isolations = suspect.isolations();
+    // Only an exception has a site, which tells it from a new failure once a setting is left out.
+    for (const isolation of isException ? isolations.flatMap(withFewerFiles) : isolations)
       if (await needsEmptyFolder(retrial, isolation)) return emptyFolder(isolation);
     if (isVirtual && isException && (await needsRealTime(retrial)))
       return { reasonForRealTime: `it fails only in virtual time (${message.split("\n")[0]})` };
@@ -65,7 +68,7 @@ export async function retry(
   return undefined;
 }
 
-/** Returns the first source line in the report of an exception. Its text may differ from folder to folder. */
+/** Identifies an exception by its line, since the rest of its message may differ from folder to folder. */
 function siteOf(message: string): string | undefined {
   return /\.(?:go|py):\d+/.exec(message)?.[0];
 }
@@ -74,7 +77,6 @@ function siteOf(message: string): string | undefined {
 function withFewerFiles(isolation: Isolation): Isolation[] {
   const { files } = isolation;
   const choices = [files, ...files.map((file) => files.filter((other) => other !== file))];
-  if (files.length > 1) choices.push([]);
   return choices.map((kept) => ({ ...isolation, files: kept }));
 }
 
@@ -110,6 +112,23 @@ async function failsOnceFilesExist(
   for (let other = 1; other <= SCENARIO_COUNT; other++)
     await runSeed(runner, timeoutMs, other, { stage: lastStage });
   return hasFiles() && (await fails());
+}
+
+/** Gives the empty folder the user's subfolders, if the exception occurs only without them. */
+async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy | undefined> {
+  const { launch, signal, seed, stage, subfolders, recurs } = retrial;
+  if (bare.subfolders || subfolders.length === 0) return undefined;
+  const throwsIn = async (isolation: Isolation) => {
+    await using runner = new RemoteRunner({ ...launch, isolation }, signal);
+    return recurs(await runSeed(runner, await measureTimeout(runner), seed, { stage }));
+  };
+  const furnished = { ...bare, subfolders };
+  let failures = 0;
+  for (let round = 0; round < ROUNDS; round++) {
+    if (await throwsIn(furnished)) return undefined;
+    if (await throwsIn(bare)) failures++;
+  }
+  return failures > ROUNDS / 2 ? emptyFolder(furnished) : undefined;
 }
 
 /** Reports whether the exception is common in virtual time, but absent in real time, where file names do not repeat. */

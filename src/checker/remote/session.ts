@@ -49,7 +49,7 @@ interface Timer {
 
 export class Session implements Harness {
   readonly isVirtual: boolean;
-  // Programs that passed release 0.6.0 depend on these two limits.
+  // Lowering either limit would fail programs that release 0.6.0 passes.
   readonly minDeadlineMs = 15_000;
   readonly busyEvents = 300_000;
   /** The time that each turn lost to the machine, in real time. */
