@@ -511,6 +511,24 @@ def audit():
     });
   });
 
+  it("are found, like missing subfolders, even if the program catches the error", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    for (let id = 0; id < 5; id++) mkdirSync(`más datos/node${id}`, { recursive: true });
+    const path = auditsInPython('"audit.db"', {
+      "self.append(NO_OP)": "self.append(NO_OP)  # audits at the first command instead",
+      "self.on_message(message)": `try: self.on_message(message)
+                except Exception: pass`,
+      "self.commit_index += 1":
+        'self.commit_index += 1; entry.command and ROWS and audit(); self.commit_index % 20 or open(f"más datos/node{self.id}/last", "w").close()',
+    });
+    for (let check = 0; check < 2; check++)
+      expect(await verdictOf(context, path, { seeds: 14 })).toMatchObject({
+        failure: null,
+        clock: "virtual",
+      });
+  });
+
   it("do not cost a deadlock the setting that turns it on", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();

@@ -3,7 +3,7 @@
  * Python's process id, so a file name that is unique in real time may not be.
  */
 
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { readText } from "../../tools/root.ts";
 import type { Isolation, Launch } from "./driver.ts";
@@ -37,12 +37,19 @@ export function emptyFolder(isolation: Isolation): Remedy {
 
 /** Lists the folders, below the working folder or beside the program, whose paths consist of words in its source. */
 export function namedSubfolders(path: string): string[] {
-  const words = new Set(readText(path).match(/[\w.-]+/g));
+  const wordsOf = (text: string): string[] => text.match(/[\p{L}\w.-]+/gu) ?? [text];
+  const words = new Set(wordsOf(readText(path)));
+  // A last digit may be a node's id.
+  const isNamed = (word: string) => words.has(word) || words.has(word.replace(/\d$/, ""));
   const below = (folder: string): string[] => {
     try {
-      return readdirSync(folder, { withFileTypes: true })
-        .filter((entry) => entry.isDirectory() && words.has(entry.name))
-        .flatMap(({ name }) => [name, ...below(join(folder, name)).map((sub) => join(name, sub))]);
+      const entries = readdirSync(folder, { withFileTypes: true });
+      return entries.flatMap((entry) => {
+        const child = join(folder, entry.name);
+        if (!wordsOf(entry.name).every(isNamed) || !statsOf(child)?.isDirectory()) return [];
+        const nested = entry.isSymbolicLink() ? [] : below(child); // links may form a cycle
+        return [entry.name, ...nested.map((name) => join(entry.name, name))];
+      });
     } catch {
       return []; // an unreadable folder must not stop the check
     }
@@ -67,15 +74,18 @@ export function watchSettings(path: string, { canMoveProgram }: Launch): Suspect
 
 /** Returns a function that lists the named files, in `folder` or a named subfolder, that have not changed since. */
 function watchFiles(folder: string, names: readonly string[]): () => Isolation["files"] {
-  const statsOf = (name: string) =>
-    existsSync(join(folder, name)) ? statSync(join(folder, name)) : undefined;
-  const subfolders = names.filter((name) => statsOf(name)?.isDirectory());
+  const statsIn = (name: string) => statsOf(join(folder, name));
+  const subfolders = names.filter((name) => statsIn(name)?.isDirectory());
   const files = [".", ...subfolders]
     .flatMap((subfolder) => names.map((name) => join(subfolder, name)))
-    .filter((name) => statsOf(name)?.isFile());
-  const changedAt = new Map(files.map((name) => [name, statsOf(name)?.ctimeMs]));
+    .filter((name) => statsIn(name)?.isFile());
+  const changedAt = new Map(files.map((name) => [name, statsIn(name)?.ctimeMs]));
   return () =>
     [...changedAt.keys()]
-      .filter((name) => statsOf(name)?.ctimeMs === changedAt.get(name))
+      .filter((name) => statsIn(name)?.ctimeMs === changedAt.get(name))
       .map((name) => ({ path: join(folder, name), name }));
+}
+
+function statsOf(path: string): Stats | undefined {
+  return existsSync(path) ? statSync(path) : undefined;
 }

@@ -47,19 +47,22 @@ export async function retry(
   if (seed === null || SLOW_TO_REPEAT.includes(property)) return undefined;
   // In real time, any other failure may take a long wait for a deadline.
   if (!isVirtual && !isException) return undefined;
-  // An exception from an old file may have hidden a real bug, which must not count as the same failure.
-  const recurs = ({ violation }: Run) =>
-    isException
-      ? violation?.property === property && siteOf(violation.message) === siteOf(message)
-      : violation !== undefined;
+  const isSame = ({ violation }: Run) =>
+    violation?.property === property &&
+    (!isException || siteOf(violation.message) === siteOf(message));
+  // Old state may break any rule. An exception, though, may have hidden a real bug, which must not count as a repeat.
+  const recurs = isException ? isSame : ({ violation }: Run) => violation !== undefined;
   const maxEvents = isException ? Number.POSITIVE_INFINITY : MAX_EVENTS;
   const retrial = { ...suspect, seed, stage: upToStage, lastStage, maxEvents, recurs };
   try {
-    if (current) return isException ? await addSubfolders(retrial, current) : undefined;
-    const isolations = suspect.isolations();
-    // Only an exception has a site, which tells it from a new failure once a setting is left out.
-    for (const isolation of isException ? isolations.flatMap(withFewerFiles) : isolations)
-      if (await needsEmptyFolder(retrial, isolation)) return emptyFolder(isolation);
+    if (current) return await addSubfolders(retrial, current);
+    for (const full of suspect.isolations()) {
+      if (await needsEmptyFolder(retrial, full)) return emptyFolder(full);
+      // Without a setting, the program may fail for a new reason.
+      for (const fewer of withoutOneFile(full))
+        if (await needsEmptyFolder({ ...retrial, recurs: isSame }, fewer))
+          return emptyFolder(fewer);
+    }
     if (isVirtual && isException && (await needsRealTime(retrial)))
       return { reasonForRealTime: `it fails only in virtual time (${message.split("\n")[0]})` };
   } catch (error) {
@@ -74,10 +77,9 @@ function siteOf(message: string): string | undefined {
 }
 
 /** An unchanged file may be no setting, but a database that has refused a duplicate row. */
-function withFewerFiles(isolation: Isolation): Isolation[] {
+function withoutOneFile(isolation: Isolation): Isolation[] {
   const { files } = isolation;
-  const choices = [files, ...files.map((file) => files.filter((other) => other !== file))];
-  return choices.map((kept) => ({ ...isolation, files: kept }));
+  return files.map((file) => ({ ...isolation, files: files.filter((other) => other !== file) }));
 }
 
 /** A pass in an empty folder is not enough, since missing settings may merely turn off the faulty code. */
@@ -114,19 +116,20 @@ async function failsOnceFilesExist(
   return hasFiles() && (await fails());
 }
 
-/** Gives the empty folder the user's subfolders, if the exception occurs only without them. */
+/** Gives the empty folder the user's subfolders, if the failure occurs only without them. */
 async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy | undefined> {
-  const { launch, signal, seed, stage, subfolders, recurs } = retrial;
+  const { launch, signal, seed, stage, subfolders, maxEvents, recurs } = retrial;
   if (bare.subfolders || subfolders.length === 0) return undefined;
-  const throwsIn = async (isolation: Isolation) => {
+  const failsIn = async (isolation: Isolation) => {
     await using runner = new RemoteRunner({ ...launch, isolation }, signal);
-    return recurs(await runSeed(runner, await measureTimeout(runner), seed, { stage }));
+    const run = await runSeed(runner, await measureTimeout(runner), seed, { stage, maxEvents });
+    return recurs(run) || run.history.events.length >= maxEvents;
   };
   const furnished = { ...bare, subfolders };
   let failures = 0;
   for (let round = 0; round < ROUNDS; round++) {
-    if (await throwsIn(furnished)) return undefined;
-    if (await throwsIn(bare)) failures++;
+    if (await failsIn(furnished)) return undefined;
+    if (await failsIn(bare)) failures++;
   }
   return failures > ROUNDS / 2 ? emptyFolder(furnished) : undefined;
 }
