@@ -529,6 +529,38 @@ def audit():
       });
   });
 
+  it("get no empty copy of a folder that the program makes itself", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    for (const name of ["logs", "node0", "node4"]) {
+      mkdirSync(name);
+      writeFileSync(join(name, "vote0"), "");
+    }
+    const path = auditsInPython('"audit.db"', {
+      "self.nodes[id] = self": `if os.path.isdir(f"node{id}"): open(f"node{id}/vote0").close()
+            else: os.mkdir(f"node{id}"); open(f"node{id}/vote0", "w").close()
+            self.nodes[id] = self`,
+      "self.commit_index += 1":
+        'self.commit_index += 1; self.commit_index % 20 or open(f"logs/{self.id}", "w").close()',
+    });
+    expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
+  });
+
+  it("may be a journal that only a restart reads", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport("import os"),
+      "self.nodes[id] = self": `disk = self.disks[id]
+            for saved in map(eval, open(f"{os.getpid()}-{id}")) if id in self.nodes else []:
+                if saved["term"] >= disk.term: vars(disk).update(saved)
+            self.nodes[id] = self`,
+      "self.nodes[id].stop()": `self.nodes[id].stop()
+            with open(f"{os.getpid()}-{id}", "a") as journal: print(vars(self.disks[id]), file=journal)`,
+    });
+    expect((await verdictOf(context, path, { seeds: 28 })).failure).toBeNull();
+  });
+
   it("do not cost a deadlock the setting that turns it on", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();

@@ -4,7 +4,7 @@
  * Invariant: a retrial passes no program. It only chooses the conditions of a second search.
  */
 
-import { mkdtempSync, readdirSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync } from "node:fs";
 import { join, sep } from "node:path";
 import { measureTimeout, type Run, runSeed } from "../faults/run.ts";
 import { SCENARIO_COUNT } from "../faults/scenarios.ts";
@@ -94,7 +94,7 @@ async function needsEmptyFolder(retrial: Retrial, isolation: Isolation): Promise
   return true;
 }
 
-/** Lets runs share a new folder, and reports whether the seed passes there at first and fails later. */
+/** Lets runs share a new folder, and reports whether a seed fails there only after other runs. */
 async function failsOnceFilesExist(
   { launch, signal, seed, stage, lastStage, recurs }: Retrial,
   isolation: Isolation,
@@ -111,8 +111,14 @@ async function failsOnceFilesExist(
   if (await fails()) return false;
   if (hasFiles() && (await fails())) return true;
   if (!launch.isVirtual) return false;
-  for (let other = 1; other <= SCENARIO_COUNT; other++)
-    await runSeed(runner, timeoutMs, other, { stage: lastStage });
+  for (let other = 1; other <= SCENARIO_COUNT; other++) {
+    const failsOn = async (on: RemoteRunner) =>
+      recurs(await runSeed(on, timeoutMs, other, { stage: lastStage }));
+    if (!(await failsOn(runner)) || !hasFiles()) continue;
+    // Which seed the old files break may depend on the order of the runs.
+    await using clean = new RemoteRunner({ ...launch, isolation }, signal);
+    if (!(await failsOn(clean))) return true;
+  }
   return hasFiles() && (await fails());
 }
 
@@ -120,12 +126,22 @@ async function failsOnceFilesExist(
 async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy | undefined> {
   const { launch, signal, seed, stage, subfolders, maxEvents, recurs } = retrial;
   if (bare.subfolders || subfolders.length === 0) return undefined;
+  const newFolder = () => mkdtempSync(join(launch.folder, "s"));
+  const runnerIn = (isolation: Isolation) => new RemoteRunner({ ...launch, isolation }, signal);
+  const [afterStart, afterSeed] = [newFolder(), newFolder()];
+  await using starter = runnerIn({ ...bare, sharedFolder: afterStart });
+  const timeoutMs = await measureTimeout(starter);
   const failsIn = async (isolation: Isolation) => {
-    await using runner = new RemoteRunner({ ...launch, isolation }, signal);
-    const run = await runSeed(runner, await measureTimeout(runner), seed, { stage, maxEvents });
+    await using runner = runnerIn(isolation);
+    const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
     return recurs(run) || run.history.events.length >= maxEvents;
   };
-  const furnished = { ...bare, subfolders };
+  await failsIn({ ...bare, sharedFolder: afterSeed });
+  // A program may expect its own files in a folder that it makes itself.
+  const isMissing = (name: string) =>
+    ![afterStart, afterSeed].some((folder) => existsSync(join(folder, name)));
+  const furnished = { ...bare, subfolders: subfolders.filter(isMissing) };
+  if (furnished.subfolders.length === 0) return undefined;
   let failures = 0;
   for (let round = 0; round < ROUNDS; round++) {
     if (await failsIn(furnished)) return undefined;
