@@ -546,6 +546,34 @@ def audit():
     expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
   });
 
+  it.for([
+    [
+      "makes it too late",
+      () => ({
+        "self.on_message(message)": `try: self.on_message(message)
+                except OSError: os.makedirs("logs", exist_ok=True)`,
+      }),
+    ],
+    [
+      "holds a lock",
+      () => ({
+        "HEARTBEAT = 0.050": `HEARTBEAT = 0.050
+LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=0); LOCK.execute("begin exclusive")`,
+      }),
+    ],
+  ] as const)("keep a subfolder for a program that %s", async ([, edits], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("logs");
+    const path = copyOf("raft.py", {
+      ...pyImport('import os, sqlite3; os.mkdir("run")'),
+      "self.commit_index += 1":
+        'self.commit_index += 1; self.commit_index % 20 or open(f"logs/{self.id}", "w").close()',
+      ...edits(),
+    });
+    expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
+  });
+
   it("may be a journal that only a restart reads", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();

@@ -131,6 +131,7 @@ async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy 
   const [afterStart, afterSeed] = [newFolder(), newFolder()];
   await using starter = runnerIn({ ...bare, sharedFolder: afterStart });
   const timeoutMs = await measureTimeout(starter);
+  await starter[Symbol.asyncDispose](); // its process may hold a lock
   const failsIn = async (isolation: Isolation) => {
     await using runner = runnerIn(isolation);
     const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
@@ -140,14 +141,20 @@ async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy 
   // A program may expect its own files in a folder that it makes itself.
   const isMissing = (name: string) =>
     ![afterStart, afterSeed].some((folder) => existsSync(join(folder, name)));
-  const furnished = { ...bare, subfolders: subfolders.filter(isMissing) };
-  if (furnished.subfolders.length === 0) return undefined;
-  let failures = 0;
-  for (let round = 0; round < ROUNDS; round++) {
-    if (await failsIn(furnished)) return undefined;
-    if (await failsIn(bare)) failures++;
-  }
-  return failures > ROUNDS / 2 ? emptyFolder(furnished) : undefined;
+  const tryWith = async (names: readonly string[]) => {
+    if (names.length === 0) return undefined;
+    const furnished = { ...bare, subfolders: names };
+    let failures = 0;
+    for (let round = 0; round < ROUNDS; round++) {
+      if (await failsIn(furnished)) return undefined;
+      if (await failsIn(bare)) failures++;
+    }
+    return failures > ROUNDS / 2 ? emptyFolder(furnished) : undefined;
+  };
+  const missing = subfolders.filter(isMissing);
+  const remedy = await tryWith(missing);
+  // It may also make a folder only after it first needs it.
+  return remedy ?? (missing.length < subfolders.length ? await tryWith(subfolders) : undefined);
 }
 
 /** Reports whether the exception is common in virtual time, but absent in real time, where file names do not repeat. */
