@@ -574,6 +574,28 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
     expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
   });
 
+  it.for([
+    ["start", "self.running.add(id)"],
+    ["stop", "self.nodes[id].stop()"],
+  ] as const)(
+    "in a folder made at each %s do not replace a real exception",
+    async ([, line], context) => {
+      await useToolchain(context, "raft.py");
+      enterEmptyFolder();
+      mkdirSync("node0");
+      writeFileSync("node0/vote0", "");
+      const path = copyOf("raft.py", {
+        ...pyImport('import os; os.mkdir("run")'),
+        "self.nodes[id] = self": `if os.path.isdir(f"node{id}"): open(f"node{id}/vote0").close()
+            self.nodes[id] = self`,
+        [line]: `${line}; os.makedirs(f"node{id}", exist_ok=True); open(f"node{id}/vote0", "w").close()`,
+        "self.commit_index += 1": "self.commit_index += 1; 1 / (self.commit_index - 5)",
+      });
+      const { failure } = await verdictOf(context, path, { seeds: 3 });
+      expect(failure?.message).toContain("ZeroDivisionError");
+    },
+  );
+
   it("may be a journal that only a restart reads", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();

@@ -135,7 +135,9 @@ async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy 
   const failsIn = async (isolation: Isolation) => {
     await using runner = runnerIn(isolation);
     const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
-    return recurs(run) || run.history.events.length >= maxEvents;
+    const { events } = run.history;
+    const failsToStart = !events.some(({ event }) => event.kind === "send");
+    return recurs(run) || failsToStart || events.length >= maxEvents;
   };
   await failsIn({ ...bare, sharedFolder: afterSeed });
   // A program may expect its own files in a folder that it makes itself.
@@ -154,7 +156,8 @@ async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy 
   const missing = subfolders.filter(isMissing);
   const remedy = await tryWith(missing);
   // It may also make a folder only after it first needs it.
-  return remedy ?? (missing.length < subfolders.length ? await tryWith(subfolders) : undefined);
+  const late = subfolders.filter((name) => !existsSync(join(afterStart, name)));
+  return remedy ?? (missing.length < late.length ? await tryWith(late) : undefined);
 }
 
 /** Reports whether the exception is common in virtual time, but absent in real time, where file names do not repeat. */
