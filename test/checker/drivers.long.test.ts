@@ -596,6 +596,38 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
     },
   );
 
+  it.for([
+    [
+      "are restored if only a candidate makes one",
+      undefined,
+      {
+        "self.disk.term += 1": 'self.disk.term += 1; os.makedirs(f"node{self.id}", exist_ok=True)',
+        "self.commit_index += 1":
+          'self.commit_index += 1; self.commit_index % 20 or open(f"node{self.id}/last", "w").close()',
+      },
+    ],
+    [
+      "are not restored if that only changes the exception",
+      "ZeroDivisionError",
+      {
+        "self.nodes[id] = self": `if not os.path.isdir(f"node{id}"): os.mkdir(f"node{id}"); open(f"node{id}/vote0", "w").close()
+            self.nodes[id] = self`,
+        "self.commit_index += 1":
+          'self.commit_index += 1; self.commit_index == 5 and open(f"node{self.id}/vote0").close()\n            1 / (self.commit_index - 6)',
+      },
+    ],
+  ] as const)("have node folders that %s", async ([, error, edits], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    for (let id = 0; id < 5; id++) {
+      mkdirSync(`node${id}`);
+      writeFileSync(`node${id}/vote0`, "");
+    }
+    const path = copyOf("raft.py", { ...pyImport('import os; os.mkdir("run")'), ...edits });
+    const { failure } = await verdictOf(context, path, { seeds: 14 });
+    expect(failure?.message.split(":")[0]).toBe(error);
+  });
+
   it("may be a journal that only a restart reads", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();

@@ -51,7 +51,7 @@ export async function retry(
     violation?.property === property &&
     (!isException || siteOf(violation.message) === siteOf(message));
   // Old state may break any rule. An exception, though, may have hidden a real bug, which must not count as a repeat.
-  const recurs = isException ? isSame : ({ violation }: Run) => violation !== undefined;
+  const recurs = isException ? isSame : hasViolation;
   const maxEvents = isException ? Number.POSITIVE_INFINITY : MAX_EVENTS;
   const retrial = { ...suspect, seed, stage: upToStage, lastStage, maxEvents, recurs };
   try {
@@ -69,6 +69,10 @@ export async function retry(
     if (!(error instanceof ClockStopped || error instanceof Violation)) throw error;
   }
   return undefined;
+}
+
+function hasViolation({ violation }: Run): boolean {
+  return violation !== undefined;
 }
 
 /** Identifies an exception by its line, since the rest of its message may differ from folder to folder. */
@@ -132,32 +136,32 @@ async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy 
   await using starter = runnerIn({ ...bare, sharedFolder: afterStart });
   const timeoutMs = await measureTimeout(starter);
   await starter[Symbol.asyncDispose](); // its process may hold a lock
-  const failsIn = async (isolation: Isolation) => {
+  const failsIn = async (isolation: Isolation, isFailure = recurs) => {
     await using runner = runnerIn(isolation);
     const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
     const { events } = run.history;
     const failsToStart = !events.some(({ event }) => event.kind === "send");
-    return recurs(run) || failsToStart || events.length >= maxEvents;
+    return isFailure(run) || failsToStart || events.length >= maxEvents;
   };
-  await failsIn({ ...bare, sharedFolder: afterSeed });
-  // A program may expect its own files in a folder that it makes itself.
-  const isMissing = (name: string) =>
-    ![afterStart, afterSeed].some((folder) => existsSync(join(folder, name)));
-  const tryWith = async (names: readonly string[]) => {
-    if (names.length === 0) return undefined;
+  const tryWith = async (names: readonly string[], isFailure = recurs) => {
     const furnished = { ...bare, subfolders: names };
     let failures = 0;
     for (let round = 0; round < ROUNDS; round++) {
-      if (await failsIn(furnished)) return undefined;
+      if (await failsIn(furnished, isFailure)) return undefined;
       if (await failsIn(bare)) failures++;
     }
     return failures > ROUNDS / 2 ? emptyFolder(furnished) : undefined;
   };
-  const missing = subfolders.filter(isMissing);
-  const remedy = await tryWith(missing);
-  // It may also make a folder only after it first needs it.
+
+  // A program may expect its files in a folder that it makes itself, so the sooner it makes one, the later that is tried.
+  await failsIn({ ...bare, sharedFolder: afterSeed });
   const late = subfolders.filter((name) => !existsSync(join(afterStart, name)));
-  return remedy ?? (missing.length < late.length ? await tryWith(late) : undefined);
+  const missing = late.filter((name) => !existsSync(join(afterSeed, name)));
+  let remedy = missing.length > 0 ? await tryWith(missing) : undefined;
+  if (late.length > missing.length) remedy ??= await tryWith(late);
+  // These are the likeliest to replace one failure with another, so only a pass counts.
+  if (subfolders.length > late.length) remedy ??= await tryWith(subfolders, hasViolation);
+  return remedy;
 }
 
 /** Reports whether the exception is common in virtual time, but absent in real time, where file names do not repeat. */
