@@ -610,10 +610,20 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
       "are not restored if that only changes the exception",
       "ZeroDivisionError",
       {
+        "self.cluster.network(Message(": `if not os.path.isdir(f"node{self.id}"): os.mkdir(f"node{self.id}"); open(f"node{self.id}/vote0", "w").close()
+        self.cluster.network(Message(`,
+        "self.commit_index += 1":
+          'self.commit_index += 1; self.commit_index == 5 and open(f"node{self.id}/vote0").close()\n            1 / (self.commit_index - 6)',
+      },
+    ],
+    [
+      "are not restored if every start makes one",
+      "ZeroDivisionError",
+      {
         "self.nodes[id] = self": `if not os.path.isdir(f"node{id}"): os.mkdir(f"node{id}"); open(f"node{id}/vote0", "w").close()
             self.nodes[id] = self`,
         "self.commit_index += 1":
-          'self.commit_index += 1; self.commit_index == 5 and open(f"node{self.id}/vote0").close()\n            1 / (self.commit_index - 6)',
+          'self.commit_index += 1; os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)',
       },
     ],
   ] as const)("have node folders that %s", async ([, error, edits], context) => {
