@@ -598,12 +598,12 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
 
   it.for([
     [
-      "are restored if only a candidate makes one",
+      "stay in place if only a candidate makes one",
       undefined,
       {
         "self.disk.term += 1": 'self.disk.term += 1; os.makedirs(f"node{self.id}", exist_ok=True)',
         "self.commit_index += 1":
-          'self.commit_index += 1; self.commit_index % 20 or open(f"node{self.id}/last", "w").close()',
+          'self.commit_index += 1; self.commit_index % 5 or open(f"node{self.id}/last", "w").close()',
       },
     ],
     [
@@ -626,6 +626,16 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
           'self.commit_index += 1; os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)',
       },
     ],
+    [
+      "do not hide a bug if the first message makes one",
+      "ZeroDivisionError",
+      {
+        "self.cluster.network(Message(": `if not os.path.isdir(f"node{self.id}"): os.mkdir(f"node{self.id}"); open(f"node{self.id}/vote0", "w").close()
+        self.cluster.network(Message(`,
+        "self.commit_index += 1":
+          'self.commit_index += 1; os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)',
+      },
+    ],
   ] as const)("have node folders that %s", async ([, error, edits], context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();
@@ -633,9 +643,13 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
       mkdirSync(`node${id}`);
       writeFileSync(`node${id}/vote0`, "");
     }
-    const path = copyOf("raft.py", { ...pyImport('import os; os.mkdir("run")'), ...edits });
-    const { failure } = await verdictOf(context, path, { seeds: 14 });
+    const path = copyOf("raft.py", {
+      ...pyImport('import os, time; os.mkdir(f"run-{int(time.time())}")'),
+      ...edits,
+    });
+    const { failure, clock } = await verdictOf(context, path, { seeds: 2 });
     expect(failure?.message.split(":")[0]).toBe(error);
+    expect(clock).toBe(error ? "virtual" : "real");
   });
 
   it("may be a journal that only a restart reads", async (context) => {

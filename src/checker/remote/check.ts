@@ -13,7 +13,7 @@ import type { Launch } from "./driver.ts";
 import { avoidLeftovers } from "./leftovers.ts";
 import { deadlockOnOwnNetwork } from "./own-network.ts";
 import { hangsInRealTime, searchInRealTime } from "./real-time.ts";
-import { namedSubfolders, type Remedy, type Suspect, watchSettings } from "./remedy.ts";
+import { IN_PLACE, namedSubfolders, type Remedy, type Suspect, watchSettings } from "./remedy.ts";
 import { retry } from "./retrial.ts";
 import { RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
@@ -92,11 +92,15 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
     const failed: Suspect = { ...suspect, launch: { ...used, isolation: remedy.isolation } };
     const better = await retry(failed, verdict.failure, job.stage);
     if (better === undefined) return verdict;
-    remedy = { ...remedy, ...better };
     if (job.transcript)
       check.report({
         text: "\nOld or missing files may have failed that run, so it starts again.\n\n",
       });
+    if (better === IN_PLACE) {
+      const inPlace = await checkWithRemedy(check, virtual, IN_PLACE);
+      return inPlace.failure === null ? inPlace : verdict;
+    }
+    remedy = { ...remedy, ...better };
   }
 }
 

@@ -1,4 +1,4 @@
-/** Short runs without faults that show what a program loads and saves. */
+/** A short run without faults that shows whether a program starts with saved state. */
 
 import type { Harness, Runner } from "../faults/harness.ts";
 import { latencyOf } from "../faults/network.ts";
@@ -64,14 +64,4 @@ export async function probe(runner: Runner, timeoutMs: number): Promise<Probe> {
     if (error instanceof Violation) return { loaded, failure: error.message.replace(/\s+/g, " ") };
     throw error;
   }
-}
-
-/** Starts the largest cluster, and ends the run before its first election. */
-export function startNodes(runner: Runner, timeoutMs: number): Promise<void> {
-  const ids = [0, 1, 2, 3, 4];
-  return runner.execute({ seed: 0, latencyMs: latencyOf(timeoutMs) }, async (harness) => {
-    const cluster = harness.newCluster(ids.length, { sent() {}, applied() {}, stored() {} });
-    await Promise.race([Promise.all(ids.map((id) => cluster.start(id))), harness.sleep(GRACE_MS)]);
-    await harness.sleep(LOAD_TIMEOUTS * timeoutMs);
-  });
 }

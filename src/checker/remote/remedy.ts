@@ -14,6 +14,12 @@ export interface Remedy extends Pick<Launch, "isolation"> {
   readonly note?: string;
 }
 
+/** The last resort. Old files may disturb it too, so only its pass replaces the earlier verdict. */
+export const IN_PLACE: Remedy = {
+  reasonForRealTime:
+    "it finds old files in its working folder, but fails in an empty one (create each folder before you use it)",
+};
+
 /** A program that may leave files behind. */
 export interface Suspect {
   readonly launch: Launch;

@@ -12,8 +12,7 @@ import type { Stage } from "../properties/stages.ts";
 import { type Property, Violation } from "../properties/violation.ts";
 import type { Failure } from "../report/failure.ts";
 import type { Isolation } from "./driver.ts";
-import { startNodes } from "./probe.ts";
-import { emptyFolder, type Remedy, type Suspect } from "./remedy.ts";
+import { emptyFolder, IN_PLACE, type Remedy, type Suspect } from "./remedy.ts";
 import { RemoteRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
 
@@ -133,10 +132,10 @@ async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy 
   if (bare.subfolders || subfolders.length === 0) return undefined;
   const newFolder = () => mkdtempSync(join(launch.folder, "s"));
   const runnerIn = (isolation: Isolation) => new RemoteRunner({ ...launch, isolation }, signal);
-  const [afterCampaigns, afterSeed] = [newFolder(), newFolder()];
-  await using campaigner = runnerIn({ ...bare, sharedFolder: afterCampaigns });
-  const timeoutMs = await measureTimeout(campaigner);
-  await campaigner[Symbol.asyncDispose](); // its process may hold a lock
+  const [afterStart, afterSeed] = [newFolder(), newFolder()];
+  await using starter = runnerIn({ ...bare, sharedFolder: afterStart });
+  const timeoutMs = await measureTimeout(starter);
+  await starter[Symbol.asyncDispose](); // its process may hold a lock
   const failsIn = async (isolation: Isolation, isFailure = recurs) => {
     await using runner = runnerIn(isolation);
     const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
@@ -156,19 +155,13 @@ async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy 
 
   // A program may expect its files in a folder that it makes itself, so the sooner it makes one, the later that is tried.
   await failsIn({ ...bare, sharedFolder: afterSeed });
-  const late = subfolders.filter((name) => !existsSync(join(afterCampaigns, name)));
+  const late = subfolders.filter((name) => !existsSync(join(afterStart, name)));
   const missing = late.filter((name) => !existsSync(join(afterSeed, name)));
   let remedy = missing.length > 0 ? await tryWith(missing) : undefined;
   if (late.length > missing.length) remedy ??= await tryWith(late);
   if (remedy || late.length === subfolders.length) return remedy;
-
-  const afterStart = newFolder();
-  await using starter = runnerIn({ ...bare, sharedFolder: afterStart });
-  await startNodes(starter, timeoutMs);
-  await starter[Symbol.asyncDispose]();
-  const unmade = subfolders.filter((name) => !existsSync(join(afterStart, name)));
-  // These are the likeliest to replace one failure with another, so only a pass counts.
-  return unmade.length > late.length ? await tryWith(unmade, hasViolation) : undefined;
+  // Empty copies of the rest may just as well turn off a bug, so only the real folders can tell.
+  return (await tryWith(subfolders, hasViolation)) ? IN_PLACE : undefined;
 }
 
 /** Reports whether the exception is common in virtual time, but absent in real time, where file names do not repeat. */
