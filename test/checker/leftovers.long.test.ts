@@ -1,0 +1,577 @@
+// Go and Python programs that find the files of their earlier runs.
+
+import { appendFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { Edits } from "../examples/raft/edits.ts";
+import { folderWith } from "../temporary-folder.ts";
+import { copyOf, useGo, useToolchain, verdictOf } from "./programs.ts";
+import { pyImport } from "./variants.ts";
+
+// One verdict may take three searches and a process for every run.
+describe("files outside the temporary folder", { timeout: 240_000 }, () => {
+  const savesTermInPython = (folder: string, name: string, edits: Edits = {}) =>
+    copyOf("raft.py", {
+      ...pyImport("import os, pathlib, time"),
+      "self.majority = size // 2 + 1": `self.majority = size // 2 + 1
+        self.files = [pathlib.Path(${folder}, f"{${name}}-{id}") for id in range(size)]
+        for disk, file in zip(self.disks, self.files):
+            disk.term = int(file.read_text() or 0) if file.exists() else 0`,
+      "self.cluster.network(Message(": `self.cluster.files[self.id].write_text(str(self.disk.term))
+        self.cluster.network(Message(`,
+      ...edits,
+    });
+  const makesFolderInGo = (folder: string, name: string) =>
+    copyOf("raft.go", {
+      '"fmt"': '"fmt"; "os"',
+      "c := &cluster{": `if err := os.Mkdir(fmt.Sprint(${folder}, "/", ${name}), 0700); err != nil { panic(err) }
+      c := &cluster{`,
+    });
+
+  it.for([
+    ["os.getpid()", savesTermInPython, "load the files of an earlier run"],
+    ["time.time()", savesTermInPython, "load the files of an earlier run"],
+    ["rand.Int()", makesFolderInGo, "file exists"],
+  ] as const)("need real time if named by %s", async ([name, write, reason], context) => {
+    const path = write(JSON.stringify(folderWith({})), name);
+    await useToolchain(context, path);
+    const verdict = await verdictOf(context, path, { seeds: 1 });
+    expect(verdict).toMatchObject({ failure: null, clock: "real" });
+    expect(verdict.notes[0]).toContain(reason);
+  });
+
+  it("need real time if one is locked until the process ends", async (context) => {
+    context.skip(process.platform === "win32", "Windows has no flock");
+    await useToolchain(context, "raft.py");
+    const lock = JSON.stringify(join(folderWith({}), "lock"));
+    const path = copyOf(
+      "raft.py",
+      pyImport(
+        `import fcntl, os; fcntl.flock(os.open(${lock}, os.O_CREAT), fcntl.LOCK_EX | fcntl.LOCK_NB)`,
+      ),
+    );
+    const verdict = await verdictOf(context, path, { seeds: 1 });
+    expect(verdict).toMatchObject({ failure: null, clock: "real" });
+  });
+
+  const enterEmptyFolder = () => {
+    const before = process.cwd();
+    process.chdir(folderWith({}));
+    onTestFinished(() => process.chdir(before));
+  };
+  const loadsSlowly = {
+    "for disk, file in zip(self.disks, self.files):": `def load(disk, file):
+            sleep(0.1)`,
+    "self.apply = apply": "self.apply, self.load = apply, load",
+    "self.nodes[id] = self": "self.load(self.disks[id], self.files[id]); self.nodes[id] = self",
+  };
+
+  it.for([
+    ["a saved term", () => savesTermInPython('"."', "0")],
+    [
+      "a term saved under the year",
+      () => savesTermInPython('"."', "time.gmtime(time.time()).tm_year"),
+    ],
+    ["a term that loads slowly", () => savesTermInPython('"."', "0", loadsSlowly)],
+    ["a folder that must be new", () => makesFolderInGo('"."', "0")],
+  ] as const)("get an empty working folder for %s", async ([, write], context) => {
+    const path = write();
+    if (path.endsWith(".go")) useGo(context, "current", true);
+    else await useToolchain(context, path);
+    enterEmptyFolder();
+    const verdict = await verdictOf(context, path, { seeds: 2, stage: "elections" });
+    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+    expect(verdict.notes[0]).toContain("empty working folder");
+  });
+
+  it("get an empty working folder after a fallback to real time", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = savesTermInPython('"."', "0", {
+      "self.stopping = False":
+        "self.stopping = False; import asyncio; asyncio.run(asyncio.sleep(0.001))",
+    });
+    const verdict = await verdictOf(context, path, { seeds: 1, stage: "elections" });
+    expect(verdict).toMatchObject({ failure: null, clock: "real" });
+    expect(verdict.notes[0]).toContain("empty working folder");
+  });
+
+  it("keep their settings, but not their state, in an empty working folder", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    writeFileSync("slow.txt", "");
+    writeFileSync("0-1", "7");
+    const path = savesTermInPython('"."', "0", {
+      "HEARTBEAT = 0.050": 'HEARTBEAT = 0.4 if os.path.exists("slow.txt") else 0.05  # "0-1"',
+    });
+    const { failure, notes } = await verdictOf(context, path, { stage: "elections" });
+    expect(failure?.property).toBe("Repeated elections");
+    expect(notes[0]).toContain("empty working folder, except for slow.txt.");
+  });
+
+  it("leave a stale lock file out of an empty working folder", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    writeFileSync("raft.lock", "");
+    writeFileSync("raft.ini", "");
+    const path = copyOf(
+      "raft.py",
+      pyImport('open("raft.ini").close()\nopen("raft.lock", "x").close()'),
+    );
+    expect((await verdictOf(context, path, { seeds: 1 })).failure).toBeNull();
+  });
+
+  it("may be named by the second", async (context) => {
+    await useToolchain(context, "raft.py");
+    const folder = JSON.stringify(folderWith({}));
+    const path = copyOf("raft.py", {
+      ...pyImport(`import os, time; os.mkdir(os.path.join(${folder}, time.strftime("%Y%H%M%S")))`),
+      "ELECTION_TIMEOUT = 0.150": "ELECTION_TIMEOUT = 0.075",
+      "HEARTBEAT = 0.050": "HEARTBEAT = 0.020",
+    });
+    const verdict = await verdictOf(context, path, { seeds: 2, stage: "elections" });
+    expect(verdict).toMatchObject({ failure: null, clock: "real" });
+  });
+
+  const beside = "os.path.dirname(os.path.abspath(__file__))";
+
+  it.for([
+    ["a saved term", () => savesTermInPython(beside, "0")],
+    [
+      "a folder named by the minute",
+      () =>
+        copyOf(
+          "raft.py",
+          pyImport(`import os, time; os.mkdir(${beside} + time.strftime("/%Y%H%M"))`),
+        ),
+    ],
+  ] as const)("get an empty folder beside the program for %s", async ([, write], context) => {
+    await useToolchain(context, "raft.py");
+    const path = write();
+    writeFileSync(join(dirname(path), "raft.ini"), "");
+    appendFileSync(path, `open(os.path.join(${beside}, "raft.ini")).close()`);
+    const verdict = await verdictOf(context, path, { seeds: 2 });
+    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+    expect(verdict.notes[0]).toMatch(/except for raft.ini.*__file__/);
+  });
+
+  it.for([
+    ["virtual", (): string => "."],
+    ["real", () => folderWith({})],
+  ] as const)("may be created at each shutdown, in %s time", async ([clock, folder], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport("import os, time"),
+      "self.nodes[id].stop()": `self.nodes[id].stop()
+            if not self.running: os.mkdir(${JSON.stringify(folder())} + time.strftime("/%Y%H%M%S"))`,
+    });
+    expect(await verdictOf(context, path, { seeds: 2 })).toMatchObject({ failure: null, clock });
+  });
+
+  const TENTH_COMMIT = ["self.commit_index += 1", "self.commit_index == 10"] as const;
+
+  it.for([
+    ["at the tenth commit", "virtual", TENTH_COMMIT, (): string => '"."', "int(time.time())"],
+    ["beside the program", "virtual", TENTH_COMMIT, (): string => beside, "int(time.time())"],
+    [
+      "at an absolute path",
+      "real",
+      TENTH_COMMIT,
+      () => JSON.stringify(folderWith({})),
+      "int(time.time())",
+    ],
+    [
+      "in a late term",
+      "virtual",
+      ["self.disk.term += 1", "self.disk.term == 4"],
+      (): string => '"."',
+      "0",
+    ],
+    [
+      "once per process",
+      "virtual",
+      ["self.disk.term += 1", "True"],
+      (): string => '"."',
+      "os.getpid()",
+    ],
+  ] as const)("may be created %s", async ([, clock, [line, condition], folder, name], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport(`import os, time; UNMADE = [os.path.join(${folder()}, str(${name}))]`),
+      [line]: `${line}; ${condition} and UNMADE and os.mkdir(UNMADE.pop())`,
+    });
+    const verdict = await verdictOf(context, path, { seeds: clock === "real" ? 3 : 14 });
+    expect(verdict).toMatchObject({ failure: null, clock });
+    expect(verdict.notes[0]).toMatch(/empty working folder|virtual time \(FileExistsError[^()]*\)/);
+  });
+
+  it.for([
+    [undefined, {}],
+    ["Exception", { "self.disk.term += 1": "self.disk.term += 1; assert self.disk.term < 4" }],
+  ] as const)("give the verdict %s despite an old snapshot", async ([property, bug], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport('import pathlib, pickle; SNAPSHOT = pathlib.Path("snapshot")'),
+      "self.commit_index += 1":
+        "self.commit_index += 1; self.commit_index == 10 and SNAPSHOT.write_bytes(pickle.dumps(self.disk.log))",
+      "self.majority = size // 2 + 1": `self.majority = size // 2 + 1
+        if SNAPSHOT.exists(): self.disks[0].log = pickle.loads(SNAPSHOT.read_bytes())`,
+      ...bug,
+    });
+    const { failure, notes } = await verdictOf(context, path, { seeds: 28 });
+    expect(failure?.property).toBe(property);
+    if (property === undefined) expect(notes[0]).toContain("empty working folder");
+  });
+
+  const auditsInPython = (database: string, edits: Edits = {}) =>
+    copyOf("raft.py", {
+      ...pyImport(`import os, sqlite3, tempfile, time
+ROWS = [(int(time.time()),)]
+def audit():
+    with sqlite3.connect(${database}) as db:
+        db.execute("create table if not exists runs(start primary key)")
+        db.execute("insert into runs values(?)", ROWS.pop())`),
+      "self.append(NO_OP)": "ROWS and audit(); self.append(NO_OP)",
+      ...edits,
+    });
+
+  it("may be a database from an earlier check, beside settings", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    writeFileSync("raft.ini", "");
+    const path = auditsInPython('"audit.db"');
+    appendFileSync(path, 'open("raft.ini").close()');
+    for (let check = 0; check < 2; check++)
+      expect(await verdictOf(context, path, { seeds: 2 })).toMatchObject({
+        failure: null,
+        clock: "virtual",
+      });
+  });
+
+  it("do not take the blame for a later exception", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = auditsInPython('"audit.db"', { "self.commit_index += 1": "1 / 0" });
+    const { failure } = await verdictOf(context, path, { seeds: 2 });
+    expect(failure?.message).toContain("ZeroDivisionError");
+  });
+
+  it.for([
+    ['"audit.db"', '"config/slow"'],
+    ['"audit.db"', 'os.path.join("config", "slow")'],
+    ['tempfile.gettempdir() + "/audit.db"', '"config"'],
+    ["os.urandom(8).hex()", '"config"'],
+  ] as const)("in %s do not hide a bug that %s turns on", async ([database, setting], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("config");
+    writeFileSync("config/slow", "");
+    const path = auditsInPython(database, {
+      "HEARTBEAT = 0.050": `HEARTBEAT = 0.4 if os.path.exists(${setting}) else 0.05`,
+    });
+    const processes = () =>
+      process.getActiveResourcesInfo().filter((kind) => kind === "ProcessWrap");
+    const { failure } = await verdictOf(context, path, { seeds: 14, stage: "elections" });
+    expect(failure?.property).toBe("Repeated elections");
+    await expect.poll(processes).toEqual([]);
+  });
+
+  it("keep a subfolder that only a late snapshot needs", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("data/snapshots", { recursive: true });
+    const path = auditsInPython('"audit.db"', {
+      "self.commit_index += 1":
+        'self.commit_index += 1; self.commit_index % 20 or open(f"data/snapshots/{self.id}", "w").close()',
+    });
+    expect(await verdictOf(context, path, { seeds: 14 })).toMatchObject({
+      failure: null,
+      clock: "virtual",
+    });
+  });
+
+  it("are found, like missing subfolders, even if the program catches the error", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    for (let id = 0; id < 5; id++) mkdirSync(`más datos/node${id}`, { recursive: true });
+    const path = auditsInPython('"audit.db"', {
+      "self.append(NO_OP)": "self.append(NO_OP)  # audits at the first command instead",
+      "self.on_message(message)": `try: self.on_message(message)
+                except Exception: pass`,
+      "self.commit_index += 1":
+        'self.commit_index += 1; entry.command and ROWS and audit(); self.commit_index % 20 or open(f"más datos/node{self.id}/last", "w").close()',
+    });
+    for (let check = 0; check < 2; check++)
+      expect(await verdictOf(context, path, { seeds: 14 })).toMatchObject({
+        failure: null,
+        clock: "virtual",
+      });
+  });
+
+  it("get no empty copy of a folder that the program makes itself", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    for (const name of ["logs", "node0", "node4"]) {
+      mkdirSync(name);
+      writeFileSync(join(name, "vote0"), "");
+    }
+    const path = auditsInPython('"audit.db"', {
+      "self.nodes[id] = self": `if os.path.isdir(f"node{id}"): open(f"node{id}/vote0").close()
+            else: os.mkdir(f"node{id}"); open(f"node{id}/vote0", "w").close()
+            self.nodes[id] = self`,
+      "self.commit_index += 1":
+        'self.commit_index += 1; self.commit_index % 20 or open(f"logs/{self.id}", "w").close()',
+    });
+    expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
+  });
+
+  it.for([
+    [
+      "makes it too late",
+      () => ({
+        "self.on_message(message)": `try: self.on_message(message)
+                except OSError: os.makedirs("logs", exist_ok=True)`,
+      }),
+    ],
+    [
+      "holds a lock",
+      () => ({
+        "HEARTBEAT = 0.050": `HEARTBEAT = 0.050
+LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=0); LOCK.execute("begin exclusive")`,
+      }),
+    ],
+  ] as const)("keep a subfolder for a program that %s", async ([, edits], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("logs");
+    const path = copyOf("raft.py", {
+      ...pyImport('import os, sqlite3; os.mkdir("run")'),
+      "self.commit_index += 1":
+        'self.commit_index += 1; self.commit_index % 20 or open(f"logs/{self.id}", "w").close()',
+      ...edits(),
+    });
+    expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
+  });
+
+  it.for([
+    ["start", "self.running.add(id)"],
+    ["stop", "self.nodes[id].stop()"],
+  ] as const)(
+    "in a folder made at each %s do not replace a real exception",
+    async ([, line], context) => {
+      await useToolchain(context, "raft.py");
+      enterEmptyFolder();
+      mkdirSync("node0");
+      writeFileSync("node0/vote0", "");
+      const path = copyOf("raft.py", {
+        ...pyImport('import os; os.mkdir("run")'),
+        "self.nodes[id] = self": `if os.path.isdir(f"node{id}"): open(f"node{id}/vote0").close()
+            self.nodes[id] = self`,
+        [line]: `${line}; os.makedirs(f"node{id}", exist_ok=True); open(f"node{id}/vote0", "w").close()`,
+        "self.commit_index += 1": "self.commit_index += 1; 1 / (self.commit_index - 5)",
+      });
+      const { failure } = await verdictOf(context, path, { seeds: 3 });
+      expect(failure?.message).toContain("ZeroDivisionError");
+    },
+  );
+
+  it.for([
+    [
+      "stay in place if only a candidate makes one",
+      undefined,
+      {
+        "self.disk.term += 1": 'self.disk.term += 1; os.makedirs(f"node{self.id}", exist_ok=True)',
+        "self.commit_index += 1":
+          'self.commit_index += 1; self.commit_index % 5 or open(f"node{self.id}/last", "w").close()',
+      },
+    ],
+    [
+      "are not restored if that only changes the exception",
+      "ZeroDivisionError",
+      {
+        "self.cluster.network(Message(": `if not os.path.isdir(f"node{self.id}"): os.mkdir(f"node{self.id}"); open(f"node{self.id}/vote0", "w").close()
+        self.cluster.network(Message(`,
+        "self.commit_index += 1":
+          'self.commit_index += 1; self.commit_index == 5 and open(f"node{self.id}/vote0").close()\n            1 / (self.commit_index - 6)',
+      },
+    ],
+    [
+      "are not restored if every start makes one",
+      "ZeroDivisionError",
+      {
+        "self.nodes[id] = self": `if not os.path.isdir(f"node{id}"): os.mkdir(f"node{id}"); open(f"node{id}/vote0", "w").close()
+            self.nodes[id] = self`,
+        "self.commit_index += 1":
+          'self.commit_index += 1; os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)',
+      },
+    ],
+    [
+      "do not hide a bug if the first message makes one",
+      "ZeroDivisionError",
+      {
+        "self.cluster.network(Message(": `if not os.path.isdir(f"node{self.id}"): os.mkdir(f"node{self.id}"); open(f"node{self.id}/vote0", "w").close()
+        self.cluster.network(Message(`,
+        "self.commit_index += 1":
+          'self.commit_index += 1; os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)',
+      },
+    ],
+  ] as const)("have node folders that %s", async ([, error, edits], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    for (let id = 0; id < 5; id++) {
+      mkdirSync(`node${id}`);
+      writeFileSync(`node${id}/vote0`, "");
+    }
+    const path = copyOf("raft.py", {
+      ...pyImport('import os, time; os.mkdir(f"run-{int(time.time())}")'),
+      ...edits,
+    });
+    const { failure, clock } = await verdictOf(context, path, { seeds: 2 });
+    expect(failure?.message.split(":")[0]).toBe(error);
+    expect(clock).toBe(error ? "virtual" : "real");
+  });
+
+  it("may be a journal that only a restart reads", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport("import os"),
+      "self.nodes[id] = self": `disk = self.disks[id]
+            for saved in map(eval, open(f"{os.getpid()}-{id}")) if id in self.nodes else []:
+                if saved["term"] >= disk.term: vars(disk).update(saved)
+            self.nodes[id] = self`,
+      "self.nodes[id].stop()": `self.nodes[id].stop()
+            with open(f"{os.getpid()}-{id}", "a") as journal: print(vars(self.disks[id]), file=journal)`,
+    });
+    expect((await verdictOf(context, path, { seeds: 28 })).failure).toBeNull();
+  });
+
+  it("do not cost a deadlock the setting that turns it on", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    writeFileSync("raft.ini", "");
+    const path = auditsInPython('"audit.db"', {
+      'self.role = "leader"':
+        'self.role = "leader"; os.path.exists("raft.ini") and self.lock.acquire()',
+    });
+    expect((await verdictOf(context, path, { seeds: 1 })).failure?.property).toBe("Deadlock");
+  });
+
+  it("give no verdict if the check is interrupted while they are in doubt", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const [controller, signals] = [new AbortController(), folderWith({})];
+    const path = auditsInPython('"audit.db"');
+    mkdirSync("original");
+    appendFileSync(
+      path,
+      `os.path.isdir("original") or os.makedirs(${JSON.stringify(join(signals, "retried"))}, exist_ok=True)`,
+    );
+    const verdict = verdictOf(controller, path);
+    await expect
+      .poll(() => readdirSync(signals), { interval: 5, timeout: 60_000 })
+      .toContain("retried");
+    controller.abort();
+    expect((await verdict).failure).toBeNull();
+  });
+
+  it.for([
+    ["every run", "True"],
+    ["the trial runs and one seed", "DRAW in DRAWS"],
+  ] as const)("are not blamed for an exception in %s", async ([, condition], context) => {
+    await useToolchain(context, "raft.py");
+    const path = copyOf("raft.py", {
+      ...pyImport(
+        "from random import Random; DRAW, DRAWS = random(), [Random(seed).random() for seed in (0, 9)]",
+      ),
+      "self.append(NO_OP)": `assert not ${condition}; self.append(NO_OP)`,
+    });
+    expect(await verdictOf(context, path)).toMatchObject({
+      failure: { property: "Exception" },
+      clock: "virtual",
+      notes: [],
+    });
+  });
+
+  it("do not hide an exception that needs a subfolder", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("data");
+    const path = copyOf("raft.py", {
+      ...pyImport("import os"),
+      "self.append(NO_OP)": 'assert not os.path.isdir("data"); self.append(NO_OP)',
+    });
+    expect((await verdictOf(context, path, { seeds: 1 })).failure?.property).toBe("Exception");
+  });
+
+  it("keep the working folder if real time is enough", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const verdict = await verdictOf(context, savesTermInPython('"."', "os.getpid()"), { seeds: 1 });
+    expect(verdict).toMatchObject({ failure: null, clock: "real" });
+  });
+
+  it("keep a subfolder that only a command needs", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("logs");
+    const path = savesTermInPython('"."', "0", {
+      "self.append(command)": 'pathlib.Path("logs/last").write_text(command); self.append(command)',
+    });
+    expect((await verdictOf(context, path, { seeds: 1 })).failure).toBeNull();
+  });
+
+  it("do not hide a forgotten term behind an old log", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    const path = copyOf("raft.py", {
+      ...pyImport("import pathlib, pickle"),
+      "self.nodes[id] = self": `file, self.disks[id].term = pathlib.Path(str(id)), 0
+            if file.exists(): self.disks[id].log = pickle.loads(file.read_bytes())
+            self.nodes[id] = self`,
+      "self.cluster.network(Message(": `pathlib.Path(str(self.id)).write_bytes(pickle.dumps(self.disk.log))
+        self.cluster.network(Message(`,
+    });
+    const { failure, notes } = await verdictOf(context, path, { seeds: 7 });
+    expect(failure?.property).toBe("Forgotten term");
+    expect(notes[0]).toContain("empty working folder");
+  });
+
+  it("get an empty working folder in real time too", async (context) => {
+    useGo(context, "old");
+    enterEmptyFolder();
+    const job = { seeds: 1, stage: "elections" } as const;
+    const verdict = await verdictOf(context, makesFolderInGo('"."', "0"), job);
+    expect(verdict).toMatchObject({ failure: null, clock: "real" });
+  });
+
+  it.for([
+    ["raises", {}],
+    [
+      "is ignored",
+      {
+        ...loadsSlowly,
+        "self.cluster.files[self.id]": 'if os.path.isdir("state"): self.cluster.files[self.id]',
+      },
+    ],
+  ] as const)("keep a subfolder whose absence %s, with a warning", async ([, edits], context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("state");
+    const verdict = await verdictOf(context, savesTermInPython('"state"', "0", edits), {
+      seeds: 1,
+    });
+    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+    expect(verdict.notes[0]).toContain("a failure may come from an earlier run");
+  });
+
+  it("keep virtual time if their names never repeat", async (context) => {
+    await useToolchain(context, "raft.py");
+    const path = savesTermInPython(JSON.stringify(folderWith({})), "os.urandom(8).hex()");
+    const verdict = await verdictOf(context, path, { seeds: 1 });
+    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+  });
+});
