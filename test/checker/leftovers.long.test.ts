@@ -353,7 +353,9 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
         'self.commit_index += 1; self.commit_index % 20 or open(f"logs/{self.id}", "w").close()',
       ...edits(),
     });
-    expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
+    const { failure, notes } = await verdictOf(context, path, { seeds: 14 });
+    expect(failure).toBeNull();
+    expect(notes[0]).toContain("empty copies of these subfolders: logs.");
   });
 
   it.for([
@@ -418,6 +420,15 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
           'self.commit_index += 1; os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)',
       },
     ],
+    [
+      "do not hide a bug if the first command makes one",
+      "ZeroDivisionError",
+      {
+        "self.commit_index += 1": `self.commit_index += 1
+            if entry.command and not os.path.isdir(f"node{self.id}"): os.mkdir(f"node{self.id}"); open(f"node{self.id}/vote0", "w").close()
+            os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)`,
+      },
+    ],
   ] as const)("have node folders that %s", async ([, error, edits], context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();
@@ -432,6 +443,24 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
     const { failure, clock } = await verdictOf(context, path, { seeds: 2 });
     expect(failure?.message.split(":")[0]).toBe(error);
     expect(clock).toBe(error ? "virtual" : "real");
+  });
+
+  it("report both failures if the working folder fails differently", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    for (let id = 0; id < 5; id++) {
+      mkdirSync(`node${id}`);
+      writeFileSync(`node${id}/vote0`, "");
+    }
+    const path = copyOf("raft.py", {
+      ...pyImport('import os, time; os.mkdir(f"run-{int(time.time())}")'),
+      "self.disk.term += 1": 'self.disk.term += 1; os.makedirs(f"node{self.id}", exist_ok=True)',
+      "self.commit_index += 1": `self.commit_index += 1; self.commit_index % 5 or open(f"node{self.id}/last", "w").close()
+            os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)`,
+    });
+    const { failure, notes } = await verdictOf(context, path, { seeds: 2 });
+    expect(failure?.message).toContain("FileNotFoundError");
+    expect(notes.at(-1)).toMatch(/own working folder.*ZeroDivisionError.*raft\.py:\d+/s);
   });
 
   it("may be a journal that only a restart reads", async (context) => {

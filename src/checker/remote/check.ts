@@ -98,7 +98,11 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
       });
     if (better === IN_PLACE) {
       const inPlace = await checkWithRemedy(check, virtual, IN_PLACE);
-      return inPlace.failure === null ? inPlace : verdict;
+      if (inPlace.failure === null) return inPlace;
+      const { property, message } = inPlace.failure;
+      if (message === verdict.failure.message) return verdict;
+      const note = `A second search, in real time in the program's own working folder, did not pass either.\n${property}: ${message}`;
+      return { ...verdict, notes: [...verdict.notes, note] };
     }
     remedy = { ...remedy, ...better };
   }

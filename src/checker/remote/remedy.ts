@@ -6,6 +6,8 @@
 import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { readText } from "../../tools/root.ts";
+import type { Run } from "../faults/run.ts";
+import type { Stage } from "../properties/stages.ts";
 import type { Isolation, Launch } from "./driver.ts";
 
 export interface Remedy extends Pick<Launch, "isolation"> {
@@ -31,13 +33,37 @@ export interface Suspect {
   isolations(): [Isolation, ...Isolation[]];
 }
 
+/** A failed seed of a suspect, to be repeated under other conditions. */
+export interface Retrial extends Suspect {
+  readonly seed: number;
+  /** The last stage of the failed run. */
+  readonly stage: Stage;
+  /** The last stage of the search, whose other runs may have left the files. */
+  readonly lastStage: Stage;
+  readonly maxEvents: number;
+  /** Whether a run violates the same property, and on the same line if it throws. */
+  readonly isSame: (run: Run) => boolean;
+  /** Whether a run counts as a repeat of the failure. */
+  readonly recurs: (run: Run) => boolean;
+}
+
+/** Go does not replay a seed exactly, so one pass followed by a failure may be chance. */
+export const ROUNDS = 3;
+
+export function hasViolation({ violation }: Run): boolean {
+  return violation !== undefined;
+}
+
 export function emptyFolder(isolation: Isolation): Remedy {
   const names = isolation.files.map(({ name }) => name);
   const except = names.length === 0 ? "" : `, except for ${names.join(", ")}`;
   const moved = isolation.movesProgram ? ", and __file__ pointed there" : "";
+  const subfolders = [...new Set(isolation.subfolders)].join(", ");
+  const copies =
+    subfolders === "" ? "" : ` It had empty copies of these subfolders: ${subfolders}.`;
   return {
     isolation,
-    note: `The program finds the files of its earlier runs, so each run had an empty working folder${except}${moved}. Other settings were not read, and log files were not kept. To avoid that, keep its state in the temporary folder.`,
+    note: `The program finds the files of its earlier runs, so each run had an empty working folder${except}${moved}.${copies} Other settings were not read, and log files were not kept. To avoid that, keep its state in the temporary folder.`,
   };
 }
 

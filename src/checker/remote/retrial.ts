@@ -4,7 +4,7 @@
  * Invariant: a retrial passes no program. It only chooses the conditions of a second search.
  */
 
-import { existsSync, mkdtempSync, readdirSync } from "node:fs";
+import { mkdtempSync, readdirSync } from "node:fs";
 import { join, sep } from "node:path";
 import { measureTimeout, type Run, runSeed } from "../faults/run.ts";
 import { SCENARIO_COUNT } from "../faults/scenarios.ts";
@@ -12,29 +12,24 @@ import type { Stage } from "../properties/stages.ts";
 import { type Property, Violation } from "../properties/violation.ts";
 import type { Failure } from "../report/failure.ts";
 import type { Isolation } from "./driver.ts";
-import { emptyFolder, IN_PLACE, type Remedy, type Suspect } from "./remedy.ts";
-import { RemoteRunner } from "./runner.ts";
+import {
+  emptyFolder,
+  hasViolation,
+  type Remedy,
+  type Retrial,
+  ROUNDS,
+  type Suspect,
+} from "./remedy.ts";
+import { RemoteRunner, withRunner } from "./runner.ts";
 import { ClockStopped } from "./session.ts";
+import { addSubfolders } from "./subfolders.ts";
 
 /** These failures get no retrial, since it would double a long wait. */
 const SLOW_TO_REPEAT: readonly Property[] = ["Endless loop", "Too slow to judge"];
 /** For the same reason, a failure other than an exception stands if its first repeat reaches this many events. */
 const MAX_EVENTS = 30_000;
-/** Go does not replay a seed exactly, so one pass followed by a failure may be chance. */
-const ROUNDS = 3;
 /** A real bug that shows in this many scenarios is common enough for a search in real time to find it. */
 const COMMON_SCENARIOS = 4;
-
-interface Retrial extends Suspect {
-  readonly seed: number;
-  /** The last stage of the failed run. */
-  readonly stage: Stage;
-  /** The last stage of the search, whose other runs may have left the files. */
-  readonly lastStage: Stage;
-  readonly maxEvents: number;
-  /** Whether a run shows the failure again. */
-  readonly recurs: (run: Run) => boolean;
-}
 
 /** Resolves to undefined if the failure stands. */
 export async function retry(
@@ -53,7 +48,7 @@ export async function retry(
   // Old state may break any rule. An exception, though, may have hidden a real bug, which must not count as a repeat.
   const recurs = isException ? isSame : hasViolation;
   const maxEvents = isException ? Number.POSITIVE_INFINITY : MAX_EVENTS;
-  const retrial = { ...suspect, seed, stage: upToStage, lastStage, maxEvents, recurs };
+  const retrial = { ...suspect, seed, stage: upToStage, lastStage, maxEvents, isSame, recurs };
   try {
     if (current) return await addSubfolders(retrial, current);
     for (const full of suspect.isolations()) {
@@ -69,10 +64,6 @@ export async function retry(
     if (!(error instanceof ClockStopped || error instanceof Violation)) throw error;
   }
   return undefined;
-}
-
-function hasViolation({ violation }: Run): boolean {
-  return violation !== undefined;
 }
 
 /** Identifies an exception by its line, since the rest of its message may differ from folder to folder. */
@@ -120,48 +111,9 @@ async function failsOnceFilesExist(
       recurs(await runSeed(on, timeoutMs, other, { stage: lastStage }));
     if (!(await failsOn(runner)) || !hasFiles()) continue;
     // Which seed the old files break may depend on the order of the runs.
-    await using clean = new RemoteRunner({ ...launch, isolation }, signal);
-    if (!(await failsOn(clean))) return true;
+    if (!(await withRunner({ ...launch, isolation }, signal, failsOn))) return true;
   }
   return hasFiles() && (await fails());
-}
-
-/** Gives the empty folder the user's subfolders, if the failure occurs only without them. */
-async function addSubfolders(retrial: Retrial, bare: Isolation): Promise<Remedy | undefined> {
-  const { launch, signal, seed, stage, subfolders, maxEvents, recurs } = retrial;
-  if (bare.subfolders || subfolders.length === 0) return undefined;
-  const newFolder = () => mkdtempSync(join(launch.folder, "s"));
-  const runnerIn = (isolation: Isolation) => new RemoteRunner({ ...launch, isolation }, signal);
-  const [afterStart, afterSeed] = [newFolder(), newFolder()];
-  await using starter = runnerIn({ ...bare, sharedFolder: afterStart });
-  const timeoutMs = await measureTimeout(starter);
-  await starter[Symbol.asyncDispose](); // its process may hold a lock
-  const failsIn = async (isolation: Isolation, isFailure = recurs) => {
-    await using runner = runnerIn(isolation);
-    const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
-    const { events } = run.history;
-    const failsToStart = !events.some(({ event }) => event.kind === "send");
-    return isFailure(run) || failsToStart || events.length >= maxEvents;
-  };
-  const tryWith = async (names: readonly string[], isFailure = recurs) => {
-    const furnished = { ...bare, subfolders: names };
-    let failures = 0;
-    for (let round = 0; round < ROUNDS; round++) {
-      if (await failsIn(furnished, isFailure)) return undefined;
-      if (await failsIn(bare)) failures++;
-    }
-    return failures > ROUNDS / 2 ? emptyFolder(furnished) : undefined;
-  };
-
-  // A program may expect its files in a folder that it makes itself, so the sooner it makes one, the later that is tried.
-  await failsIn({ ...bare, sharedFolder: afterSeed });
-  const late = subfolders.filter((name) => !existsSync(join(afterStart, name)));
-  const missing = late.filter((name) => !existsSync(join(afterSeed, name)));
-  let remedy = missing.length > 0 ? await tryWith(missing) : undefined;
-  if (late.length > missing.length) remedy ??= await tryWith(late);
-  if (remedy || late.length === subfolders.length) return remedy;
-  // Empty copies of the rest may just as well turn off a bug, so only the real folders can tell.
-  return (await tryWith(subfolders, hasViolation)) ? IN_PLACE : undefined;
 }
 
 /** Reports whether the exception is common in virtual time, but absent in real time, where file names do not repeat. */
