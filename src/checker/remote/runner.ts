@@ -65,13 +65,17 @@ export class RemoteRunner implements Runner, AsyncDisposable {
 }
 
 /** The runner's process has exited, and so released its locks, by the time this settles. */
-export function withRunner<T>(
+export async function withRunner<T>(
   launch: Launch,
   signal: AbortSignal,
   use: (runner: RemoteRunner) => Promise<T>,
 ): Promise<T> {
   const runner = new RemoteRunner(launch, signal);
-  return use(runner).finally(() => runner[Symbol.asyncDispose]());
+  try {
+    return await use(runner);
+  } finally {
+    await runner[Symbol.asyncDispose]();
+  }
 }
 
 /** Safety does not depend on timing, but liveness does. */
