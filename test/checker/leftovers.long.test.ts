@@ -445,6 +445,63 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
     expect(clock).toBe(error ? "virtual" : "real");
   });
 
+  it("do not hide a bug that needs a subfolder's files, if no second run can start", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("store");
+    writeFileSync("store/keys0", "");
+    const path = copyOf("raft.py", {
+      ...pyImport('import os, sqlite3; sqlite3.connect("audit.db").execute("create table t(a)")'),
+      "self.commit_index += 1": `self.commit_index += 1
+            if entry.command and not os.path.isdir("store"): os.mkdir("store"); open(f"store/keys{0}", "w").close()
+            os.path.exists(f"store/keys{0}") and 1 / (self.commit_index - 10)`,
+    });
+    const { failure } = await verdictOf(context, path, { seeds: 14 });
+    expect(failure?.message).toContain("ZeroDivisionError");
+  });
+
+  it("may be snapshots that must be new, in a folder made too late", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    mkdirSync("snapshots");
+    const path = copyOf("raft.py", {
+      ...pyImport('import os, time; os.mkdir(f"run-{int(time.time())}"); SAVED = set()'),
+      "self.on_message(message)": `try: self.on_message(message)
+                except OSError: os.makedirs("snapshots", exist_ok=True)`,
+      "self.commit_index += 1": `self.commit_index += 1
+            if self.commit_index == 20 and self.id not in SAVED: SAVED.add(self.id); open(f"snapshots/{self.id}", "x").close()`,
+    });
+    expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
+  });
+
+  it("get more subfolders if another seed needs them", async (context) => {
+    await useToolchain(context, "raft.py");
+    enterEmptyFolder();
+    for (let id = 0; id < 5; id++) mkdirSync(`node${id}`);
+    const path = savesTermInPython('"."', "0", {
+      "self.append(command)": 'os.makedirs(f"node{self.id}", exist_ok=True); self.append(command)',
+      "self.commit_index += 1":
+        'self.commit_index += 1; self.commit_index % 5 or open(f"node{self.id}/last", "w").close()',
+    });
+    expect((await verdictOf(context, path, { seeds: 14 })).failure).toBeNull();
+  });
+
+  it("keep a subfolder that the race detector's run is the first to need", async (context) => {
+    useGo(context, "current", true);
+    enterEmptyFolder();
+    mkdirSync("snapshots");
+    const path = copyOf("raft.go", {
+      '"fmt"': '"fmt"; "os"',
+      "c := &cluster{": `if err := os.Mkdir("run", 0700); err != nil { panic(err) }
+      c := &cluster{`,
+      "n.commitIndex++": `n.commitIndex++
+      if n.id == 4 { if err := os.WriteFile("snapshots/last", nil, 0600); err != nil { panic(err) } }`,
+    });
+    const { failure, notes } = await verdictOf(context, path, { seeds: 2 });
+    expect(failure).toBeNull();
+    expect(notes.join()).toMatch(/subfolders: snapshots.*race detector found nothing/);
+  });
+
   it("report both failures if the working folder fails differently", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();

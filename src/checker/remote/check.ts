@@ -80,17 +80,21 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
   const launch = typeof virtual === "string" ? await language.inRealTime() : virtual;
   const inRealTime = () => language.inRealTime();
   const isolations = watchSettings(job.path, launch);
-  const suspect = { launch, signal, inRealTime, isolations, subfolders: namedSubfolders(job.path) };
+  const suspect = { launch, signal, inRealTime, isolations, ...namedSubfolders(job.path) };
   let remedy = await avoidLeftovers(suspect);
   if (remedy === undefined) return checkWith(check, virtual);
-  // Each round adds one of real time, an empty folder and subfolders, so there are at most four.
+  // Each round adds real time, an empty folder or at least one more subfolder, so the loop ends.
   for (;;) {
     const verdict = await checkWithRemedy(check, virtual, remedy);
     if (verdict.failure === null) return verdict;
     check.report({ verdict: NO_RUNS }); // an interruption must not print a failure that is in doubt
     const used = verdict.clock === "real" ? await inRealTime() : launch;
     const failed: Suspect = { ...suspect, launch: { ...used, isolation: remedy.isolation } };
-    const better = await retry(failed, verdict.failure, job.stage);
+    // The race detector's run has no seed to replay, but may be the first to need a subfolder.
+    const mayLackSubfolder =
+      remedy.isolation !== undefined && verdict.failure.property === "Exception";
+    const seed = verdict.failure.seed ?? (mayLackSubfolder ? RACE_SEED : null);
+    const better = await retry(failed, { ...verdict.failure, seed }, job.stage);
     if (better === undefined) return verdict;
     if (job.transcript)
       check.report({
@@ -101,7 +105,7 @@ async function checkWithCleanStarts(check: Check, virtual: Launch | string): Pro
       if (inPlace.failure === null) return inPlace;
       const { property, message } = inPlace.failure;
       if (message === verdict.failure.message) return verdict;
-      const note = `A second search, in real time in the program's own working folder, did not pass either.\n${property}: ${message}`;
+      const note = `A second search, in real time in the program's own working folder, did not pass either. Old files may have affected it, and the replay command does not repeat it.\n${property}: ${message}`;
       return { ...verdict, notes: [...verdict.notes, note] };
     }
     remedy = { ...remedy, ...better };

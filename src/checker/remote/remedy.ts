@@ -28,6 +28,8 @@ export interface Suspect {
   readonly signal: AbortSignal;
   /** The subfolders that it names, and that existed before it ran. */
   readonly subfolders: readonly string[];
+  /** The files that those held. */
+  readonly contents: Isolation["files"];
   inRealTime(): Promise<Launch>;
   /** Returns the isolations to try, the mildest first. */
   isolations(): [Isolation, ...Isolation[]];
@@ -58,35 +60,40 @@ export function emptyFolder(isolation: Isolation): Remedy {
   const names = isolation.files.map(({ name }) => name);
   const except = names.length === 0 ? "" : `, except for ${names.join(", ")}`;
   const moved = isolation.movesProgram ? ", and __file__ pointed there" : "";
-  const subfolders = [...new Set(isolation.subfolders)].join(", ");
+  const subfolders = isolation.subfolders?.join(", ") ?? "";
   const copies =
-    subfolders === "" ? "" : ` It had empty copies of these subfolders: ${subfolders}.`;
+    subfolders === "" ? "" : ` That folder had empty copies of these subfolders: ${subfolders}.`;
   return {
     isolation,
-    note: `The program finds the files of its earlier runs, so each run had an empty working folder${except}${moved}.${copies} Other settings were not read, and log files were not kept. To avoid that, keep its state in the temporary folder.`,
+    note: `The program finds the files of its earlier runs, so each run had an empty working folder${except}${moved}.${copies} Other settings were not read, and log files were not kept. To avoid that, keep the program's state in the temporary folder.`,
   };
 }
 
 /** Lists the folders, below the working folder or beside the program, whose paths consist of words in its source. */
-export function namedSubfolders(path: string): string[] {
+export function namedSubfolders(path: string): Pick<Suspect, "subfolders" | "contents"> {
   const wordsOf = (text: string): string[] => text.match(/[\p{L}\w.-]+/gu) ?? [text];
   const words = new Set(wordsOf(readText(path)));
   // A last digit may be a node's id.
   const isNamed = (word: string) => words.has(word) || words.has(word.replace(/\d$/, ""));
-  const below = (folder: string): string[] => {
+  const subfolders = new Set<string>();
+  const contents: Isolation["files"][number][] = [];
+  const visit = (root: string, folder: string, isLink: boolean): void => {
     try {
-      const entries = readdirSync(folder, { withFileTypes: true });
-      return entries.flatMap((entry) => {
-        const child = join(folder, entry.name);
-        if (!wordsOf(entry.name).every(isNamed) || !statsOf(child)?.isDirectory()) return [];
-        const nested = entry.isSymbolicLink() ? [] : below(child); // links may form a cycle
-        return [entry.name, ...nested.map((name) => join(entry.name, name))];
-      });
+      for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
+        const name = join(folder, entry.name);
+        const child = join(root, name);
+        if (folder !== "." && entry.isFile()) contents.push({ path: child, name });
+        if (isLink) continue; // links may form a cycle
+        if (!wordsOf(entry.name).every(isNamed) || !statsOf(child)?.isDirectory()) continue;
+        subfolders.add(name);
+        visit(root, name, entry.isSymbolicLink());
+      }
     } catch {
-      return []; // an unreadable folder must not stop the check
+      // An unreadable folder must not stop the check.
     }
   };
-  return [".", dirname(path)].flatMap(below);
+  for (const root of [".", dirname(path)]) visit(root, ".", false);
+  return { subfolders: [...subfolders], contents };
 }
 
 /** Must be called before the program runs, since its settings are the files that it names but does not change. */

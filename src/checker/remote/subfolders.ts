@@ -1,9 +1,9 @@
 /** Tests whether a program fails in an empty working folder only because the user's subfolders are missing. */
 
 import { existsSync, mkdtempSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { measureTimeout, runSeed } from "../faults/run.ts";
-import type { Isolation, Launch } from "./driver.ts";
+import type { Isolation } from "./driver.ts";
 import {
   emptyFolder,
   hasViolation,
@@ -15,25 +15,30 @@ import {
 import { withRunner } from "./runner.ts";
 
 /**
- * Resolves to undefined if the failure in `bare` stands.
+ * Resolves to undefined if the failure in `current` stands.
  *
  * An empty copy of a folder that the program makes itself may turn off a bug, since the program then skips filling it.
  * So the sooner it makes a folder, the less a copy is trusted.
  */
 export async function addSubfolders(
   retrial: Retrial,
-  bare: Isolation,
+  current: Isolation,
 ): Promise<Remedy | undefined> {
-  const { launch, signal, seed, stage, subfolders, maxEvents, isSame, recurs } = retrial;
-  if (bare.subfolders || subfolders.length === 0) return undefined;
+  const { launch, signal, seed, stage, maxEvents, isSame, recurs } = retrial;
+  const present = current.subfolders ?? [];
+  const subfolders = retrial.subfolders.filter((name) => !present.includes(name));
+  if (subfolders.length === 0) return undefined;
+  const adding = (names: readonly string[]) => ({ ...current, subfolders: [...present, ...names] });
   const newFolder = () => mkdtempSync(join(launch.folder, "s"));
   const [afterCampaigns, afterSeed] = [newFolder(), newFolder()];
-  const campaigning = { ...launch, isolation: { ...bare, sharedFolder: afterCampaigns } };
+  const campaigning = { ...launch, isolation: { ...current, sharedFolder: afterCampaigns } };
   const timeoutMs = await withRunner(campaigning, signal, measureTimeout);
-  const repeat = (other: Launch) =>
-    withRunner(other, signal, (runner) => runSeed(runner, timeoutMs, seed, { stage, maxEvents }));
+  const repeatIn = (isolation: Isolation) =>
+    withRunner({ ...launch, isolation }, signal, (runner) =>
+      runSeed(runner, timeoutMs, seed, { stage, maxEvents }),
+    );
   const failsIn = async (isolation: Isolation, isFailure = recurs) => {
-    const run = await repeat({ ...launch, isolation });
+    const run = await repeatIn(isolation);
     const { events } = run.history;
     const failsToStart = !events.some(({ event }) => event.kind === "send");
     return isFailure(run) || failsToStart || events.length >= maxEvents;
@@ -41,24 +46,26 @@ export async function addSubfolders(
   const passesOnlyWith = async (names: readonly string[], isFailure = recurs) => {
     let failures = 0;
     for (let round = 0; round < ROUNDS; round++) {
-      if (await failsIn({ ...bare, subfolders: names }, isFailure)) return false;
-      if (await failsIn(bare)) failures++;
+      if (await failsIn(adding(names), isFailure)) return false;
+      if (await failsIn(current)) failures++;
     }
     return failures > ROUNDS / 2;
   };
-  const failsInPlace = async () => {
-    const inPlace = await retrial.inRealTime();
-    for (let round = 0; round < ROUNDS; round++) if (isSame(await repeat(inPlace))) return true;
+  const failsWithContents = async (names: readonly string[]) => {
+    const contents = retrial.contents.filter(({ name }) => names.includes(dirname(name)));
+    const filled = { ...adding(names), files: [...current.files, ...contents] };
+    for (let round = 0; round < ROUNDS; round++) if (isSame(await repeatIn(filled))) return true;
     return false;
   };
 
-  await failsIn({ ...bare, sharedFolder: afterSeed });
+  await failsIn({ ...current, sharedFolder: afterSeed });
   const lateOrMissing = subfolders.filter((name) => !existsSync(join(afterCampaigns, name)));
   const missing = lateOrMissing.filter((name) => !existsSync(join(afterSeed, name)));
-  if (missing.length > 0 && (await passesOnlyWith(missing)))
-    return emptyFolder({ ...bare, subfolders: missing });
+  if (missing.length > 0 && (await passesOnlyWith(missing))) return emptyFolder(adding(missing));
   if (lateOrMissing.length > missing.length && (await passesOnlyWith(lateOrMissing)))
-    return (await failsInPlace()) ? undefined : emptyFolder({ ...bare, subfolders: lateOrMissing });
+    return (await failsWithContents(lateOrMissing))
+      ? undefined
+      : emptyFolder(adding(lateOrMissing));
   if (lateOrMissing.length === subfolders.length) return undefined;
   return (await passesOnlyWith(subfolders, hasViolation)) ? IN_PLACE : undefined;
 }
