@@ -1,5 +1,6 @@
 // Go and Python programs that find the files of their earlier runs.
 
+import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -445,20 +446,29 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
     expect(clock).toBe(error ? "virtual" : "real");
   });
 
-  it("do not hide a bug that needs a subfolder's files, if no second run can start", async (context) => {
-    await useToolchain(context, "raft.py");
-    enterEmptyFolder();
-    mkdirSync("store");
-    writeFileSync("store/keys0", "");
-    const path = copyOf("raft.py", {
-      ...pyImport('import os, sqlite3; sqlite3.connect("audit.db").execute("create table t(a)")'),
-      "self.commit_index += 1": `self.commit_index += 1
-            if entry.command and not os.path.isdir("store"): os.mkdir("store"); open(f"store/keys{0}", "w").close()
-            os.path.exists(f"store/keys{0}") and 1 / (self.commit_index - 10)`,
-    });
-    const { failure } = await verdictOf(context, path, { seeds: 14 });
-    expect(failure?.message).toContain("ZeroDivisionError");
-  });
+  it.for([
+    ["store", "store"],
+    ["store/port8001", "store/port{8000 + 1}"],
+  ] as const)(
+    "do not hide a bug that needs a file in %s, if no second run can start",
+    async ([folder, inPython], context) => {
+      await useToolchain(context, "raft.py");
+      enterEmptyFolder();
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, "keys0"), "");
+      // Only root can copy the first, and nobody the second.
+      writeFileSync("store/a.log", "", { mode: 0 });
+      if (process.platform !== "win32") execFileSync("mkfifo", ["store/a.pipe"]);
+      const path = copyOf("raft.py", {
+        ...pyImport('import os, sqlite3; sqlite3.connect("audit.db").execute("create table t(a)")'),
+        "self.commit_index += 1": `self.commit_index += 1
+            if entry.command and not os.path.isdir("store"): os.makedirs(f"${inPython}"); open(f"${inPython}/keys{0}", "w").close()
+            os.path.exists(f"${inPython}/keys{0}") and 1 / (self.commit_index - 10)`,
+      });
+      const { failure } = await verdictOf(context, path, { seeds: 14 });
+      expect(failure?.message).toContain("ZeroDivisionError");
+    },
+  );
 
   it("may be snapshots that must be new, in a folder made too late", async (context) => {
     await useToolchain(context, "raft.py");

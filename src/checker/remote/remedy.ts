@@ -28,7 +28,7 @@ export interface Suspect {
   readonly signal: AbortSignal;
   /** The subfolders that it names, and that existed before it ran. */
   readonly subfolders: readonly string[];
-  /** The files that those held. */
+  /** The files and other folders that those held. */
   readonly contents: Isolation["files"];
   inRealTime(): Promise<Launch>;
   /** Returns the isolations to try, the mildest first. */
@@ -82,11 +82,11 @@ export function namedSubfolders(path: string): Pick<Suspect, "subfolders" | "con
       for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
         const name = join(folder, entry.name);
         const child = join(root, name);
-        if (folder !== "." && entry.isFile()) contents.push({ path: child, name });
-        if (isLink) continue; // links may form a cycle
-        if (!wordsOf(entry.name).every(isNamed) || !statsOf(child)?.isDirectory()) continue;
-        subfolders.add(name);
-        visit(root, name, entry.isSymbolicLink());
+        // Links may form a cycle.
+        if (!isLink && wordsOf(entry.name).every(isNamed) && statsOf(child)?.isDirectory()) {
+          subfolders.add(name);
+          visit(root, name, entry.isSymbolicLink());
+        } else if (folder !== ".") contents.push({ path: child, name });
       }
     } catch {
       // An unreadable folder must not stop the check.

@@ -1,6 +1,7 @@
 /** Tests whether a program fails in an empty working folder only because the user's subfolders are missing. */
 
 import { existsSync, mkdtempSync } from "node:fs";
+import { cp } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { measureTimeout, runSeed } from "../faults/run.ts";
 import type { Isolation } from "./driver.ts";
@@ -53,8 +54,15 @@ export async function addSubfolders(
   };
   const failsWithContents = async (names: readonly string[]) => {
     const contents = retrial.contents.filter(({ name }) => names.includes(dirname(name)));
-    const filled = { ...adding(names), files: [...current.files, ...contents] };
-    for (let round = 0; round < ROUNDS; round++) if (isSame(await repeatIn(filled))) return true;
+    for (let round = 0; round < ROUNDS; round++) {
+      const sharedFolder = newFolder();
+      for (const { path, name } of contents) {
+        const copying = cp(path, join(sharedFolder, name), { recursive: true, force: false });
+        await copying.catch(() => {}); // an unreadable or deleted file must not stop the check
+        signal.throwIfAborted();
+      }
+      if (isSame(await repeatIn({ ...adding(names), sharedFolder }))) return true;
+    }
     return false;
   };
 
