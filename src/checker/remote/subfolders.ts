@@ -1,7 +1,7 @@
 /** Tests whether a program fails in an empty working folder only because the user's subfolders are missing. */
 
 import { existsSync, mkdtempSync } from "node:fs";
-import { cp } from "node:fs/promises";
+import { copyFile, lstat, mkdir, readdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { measureTimeout, runSeed } from "../faults/run.ts";
 import type { Isolation } from "./driver.ts";
@@ -56,11 +56,8 @@ export async function addSubfolders(
     const contents = retrial.contents.filter(({ name }) => names.includes(dirname(name)));
     for (let round = 0; round < ROUNDS; round++) {
       const sharedFolder = newFolder();
-      for (const { path, name } of contents) {
-        const copying = cp(path, join(sharedFolder, name), { recursive: true, force: false });
-        await copying.catch(() => {}); // an unreadable or deleted file must not stop the check
-        signal.throwIfAborted();
-      }
+      for (const { path, name } of contents)
+        await copyReadable(path, join(sharedFolder, name), signal);
       if (isSame(await repeatIn({ ...adding(names), sharedFolder }))) return true;
     }
     return false;
@@ -76,4 +73,21 @@ export async function addSubfolders(
       : emptyFolder(adding(lateOrMissing));
   if (lateOrMissing.length === subfolders.length) return undefined;
   return (await passesOnlyWith(subfolders, hasViolation)) ? IN_PLACE : undefined;
+}
+
+/** Unlike `fs.cp`, this skips what it cannot copy, and creates neither links nor read-only folders. */
+export async function copyReadable(from: string, to: string, signal: AbortSignal): Promise<void> {
+  try {
+    signal.throwIfAborted();
+    if ((await lstat(from)).isDirectory()) {
+      await mkdir(to, { recursive: true });
+      for (const name of await readdir(from))
+        await copyReadable(join(from, name), join(to, name), signal);
+    } else if ((await stat(from)).isFile() && !existsSync(to)) {
+      await mkdir(dirname(to), { recursive: true });
+      await copyFile(from, to);
+    }
+  } catch {
+    signal.throwIfAborted();
+  }
 }
