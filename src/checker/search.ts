@@ -62,7 +62,7 @@ export async function search(
     if (violation !== undefined) result.shortest = run;
     if (violation !== undefined && FINAL.includes(violation.property)) break;
     if (result.shortest === undefined) addPass(result, run);
-    else budget -= SETUP_EVENTS + history.events.length;
+    else budget -= SETUP_EVENTS + history.events.length + (runner.restartEvents ?? 0);
   }
   return result;
 }

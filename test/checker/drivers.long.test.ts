@@ -8,6 +8,7 @@ import { prepare } from "../../src/checker/python/language.ts";
 import type { Launch } from "../../src/checker/remote/driver.ts";
 import { RemoteRunner } from "../../src/checker/remote/runner.ts";
 import { renderFailure } from "../../src/checker/report/screen.ts";
+import type { Edits } from "../examples/raft/edits.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { copyOf, siteOf, useGo, useToolchain, verdictOf } from "./programs.ts";
 import { GO_APPLIER, pyImport } from "./variants.ts";
@@ -115,6 +116,38 @@ assert logging.Formatter().formatTime(logging.makeLogRecord({})).startswith(str(
     await useToolchain(context, "raft.py", row);
     const verdict = await verdictOf(context, copyOf("raft.py", edits), { seeds: 1 });
     expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
+  });
+});
+
+describe("the search for a shorter failure in Python", () => {
+  const seedsTried = async (context: TestContext, edits: Edits) => {
+    await useToolchain(context, "raft.py");
+    const seeds: number[] = [];
+    const job = { seeds: 600, stage: "elections" } as const;
+    const { failure } = await verdictOf(context, copyOf("raft.py", edits), job, ({ seed }) => {
+      if (seed !== undefined) seeds.push(seed);
+    });
+    return { property: failure?.property, count: seeds.length };
+  };
+
+  it.for(["self.disk.term += 1", "self.votes.add(sender)"])(
+    "ends soon if `%s` crashes every process",
+    async (line, context) => {
+      const { property, count } = await seedsTried(context, { [line]: `${line}; self.typo` });
+      expect(property).toBe("Exception");
+      expect(count).toBeGreaterThan(1);
+      expect(count).toBeLessThan(8);
+    },
+  );
+
+  it.for([
+    ["reuses its process", {}],
+    ["saves files", pyImport("import os, tempfile; os.close(tempfile.mkstemp()[0])")],
+  ] as const)("goes on for a program that %s", async ([, edits], context) => {
+    const winsAlone = { ">= self.cluster.majority": ">= 1", ...edits };
+    const { property, count } = await seedsTried(context, winsAlone);
+    expect(property).toBe("Election Safety");
+    expect(count).toBeGreaterThan(20);
   });
 });
 

@@ -59,6 +59,8 @@ export interface Runner {
   readonly longestSilenceMs: number;
   /** The budget for finding a shorter failure. It counts events instead of time, so that the result is deterministic. */
   readonly shorteningEvents: number;
+  /** The part of that budget that it takes to replace a process that the last run has lost. */
+  readonly restartEvents?: number;
   /** Rejects with a Violation if the program fails, or with the first error of `script` or its callbacks. */
   execute(execution: Execution, script: (harness: Harness) => Promise<void>): Promise<void>;
 }

@@ -19,6 +19,7 @@ export async function prepare(path: string, folder: string): Promise<Language> {
     env: { PYTHONHASHSEED: "0", PYTHONSAFEPATH: "" },
     isVirtual: clock === "virtual",
     folder,
+    startEvents: 2_000,
     canMoveProgram: true,
     mayUseFiles: true,
   });

@@ -43,6 +43,8 @@ export interface Launch {
   readonly folder: string;
   /** Whether runs could disturb each other through files. */
   readonly mayUseFiles: boolean;
+  /** The cost of starting a process, in events. Omitted if it is negligible. */
+  readonly startEvents?: number;
   readonly isolation?: Isolation | undefined;
   /** Whether the driver takes the program's apparent folder as a last argument. */
   readonly canMoveProgram?: boolean;
@@ -57,7 +59,7 @@ export interface Turn {
 
 export class Driver {
   cpuMs = 0;
-  #offersReuse = false;
+  offersReuse = false;
   readonly #temporary: string;
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
@@ -115,7 +117,7 @@ export class Driver {
 
   get isReusable(): boolean {
     return (
-      this.#offersReuse && existsSync(this.#temporary) && readdirSync(this.#temporary).length === 0
+      this.offersReuse && existsSync(this.#temporary) && readdirSync(this.#temporary).length === 0
     );
   }
 
@@ -153,7 +155,7 @@ export class Driver {
     const isIdle = "kind" in ending && ending.kind === "idle";
     if (isIdle) this.cpuMs = ending.cpuMs;
     else this.#finalEnding ??= ending;
-    this.#offersReuse = isIdle && ending.isReusable;
+    this.offersReuse = isIdle && ending.isReusable;
     this.#silentSeconds = 0;
     this.#answer?.({ reports: this.#reports.splice(0), ending });
     this.#answer = undefined;

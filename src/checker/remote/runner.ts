@@ -20,6 +20,7 @@ export class RemoteRunner implements Runner, AsyncDisposable {
   readonly longestSilenceMs: number;
   /** The CPU time of all drivers so far. */
   cpuMs = 0;
+  restartEvents = 0;
   readonly #launch: Launch;
   readonly #signal: AbortSignal;
   #spare: Driver | undefined;
@@ -50,6 +51,8 @@ export class RemoteRunner implements Runner, AsyncDisposable {
         : error;
     } finally {
       this.cpuMs += driver.cpuMs - cpuBeforeMs;
+      // A program that saves files needs a new process for every run, and still deserves a short report.
+      this.restartEvents = driver.offersReuse ? 0 : (this.#launch.startEvents ?? 0);
       if (driver.isReusable) this.#spare = driver;
       else await driver.close();
       if (this.#launch.mayUseFiles && !this.#launch.isVirtual && !this.#signal.aborted)
