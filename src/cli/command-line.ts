@@ -108,7 +108,11 @@ function parse<K extends Kinds>(
     return { flags: values, positionals };
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    const isStray = "code" in error && error.code === "ERR_PARSE_ARGS_UNEXPECTED_POSITIONAL";
+    const code = "code" in error ? error.code : undefined;
+    // Node goes on to explain how to pass a file whose name starts with a dash.
+    if (code === "ERR_PARSE_ARGS_UNKNOWN_OPTION")
+      throw new UsageError(error.message.replace(/\. To specify a positional .*/s, ""));
+    const isStray = code === "ERR_PARSE_ARGS_UNEXPECTED_POSITIONAL";
     if (!isStray || command.redact === undefined) throw new UsageError(error.message);
     const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
     const position = (tokens.find(({ kind }) => kind === "positional")?.index ?? 0) + 1;

@@ -45,6 +45,11 @@ describe("goroutine-kit", () => {
     expect(err).toContain(`usage: goroutine-kit ${command} `);
   });
 
+  it("says no more than that an option is unknown, even if the command takes a file", async () => {
+    const { err } = await run("simulate", "my-raft.py", "--stages", "elections");
+    expect(err.split("\n")[0]).toBe("simulate: Unknown option '--stages'");
+  });
+
   it("refuses an unknown command", async () => {
     const { status, out, err } = await run("compile", "--fast");
     expect({ status, out }).toEqual({ status: 2, out: "" });
