@@ -59,6 +59,7 @@ export interface Turn {
 
 export class Driver {
   cpuMs = 0;
+  /** True if the process could begin another run, whatever files it has saved. */
   offersReuse = false;
   readonly #temporary: string;
   readonly #child: ChildProcessWithoutNullStreams;

@@ -51,7 +51,7 @@ export class RemoteRunner implements Runner, AsyncDisposable {
         : error;
     } finally {
       this.cpuMs += driver.cpuMs - cpuBeforeMs;
-      // A program that saves files needs a new process for every run, and still deserves a short report.
+      // Restarts that only avoid saved files are free, so that such programs still get a short report.
       this.restartEvents = driver.offersReuse ? 0 : (this.#launch.startEvents ?? 0);
       if (driver.isReusable) this.#spare = driver;
       else await driver.close();
