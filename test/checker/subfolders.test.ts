@@ -9,7 +9,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { copyReadable } from "../../src/checker/remote/subfolders.ts";
+import { copyReadable } from "../../src/checker/remote/old-files/subfolders.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 describe.skipIf(process.platform === "win32")("a copy of a user's folder", () => {

@@ -254,3 +254,11 @@ export const SCENARIO_COUNT: number = ROTATION.length;
 export function scenarioOf(seed: number): Scenario {
   return ROTATION[seed % ROTATION.length] as Scenario;
 }
+
+function firstSeedOf({ name }: Pick<Scenario, "name">, size: number): number {
+  return ROTATION.findIndex((each) => each.name === name && each.size === size);
+}
+
+export const HEALTHY_SEED: number = firstSeedOf(HEALTHY, 3);
+/** The seed that reaches the most code in one run. */
+export const WIDEST_SEED: number = firstSeedOf(RANDOM, 5);

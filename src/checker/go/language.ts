@@ -6,8 +6,8 @@ import { basename, dirname, join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
 import { Violation } from "../properties/violation.ts";
-import type { Language } from "../remote/check.ts";
 import type { Launch } from "../remote/driver.ts";
+import type { Language } from "../remote/language.ts";
 import { explainBuildError, explainCrash } from "./errors.ts";
 
 /** The minor version that added `testing/synctest`. */

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { findPython } from "../../tools/python.ts";
 import { ROOT } from "../../tools/root.ts";
 import { Violation } from "../properties/violation.ts";
-import type { Language } from "../remote/check.ts";
+import type { Language } from "../remote/language.ts";
 
 export async function prepare(path: string, folder: string): Promise<Language> {
   const python = await findPython();

@@ -5,25 +5,25 @@
 
 import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { readText } from "../../tools/root.ts";
-import type { Run } from "../faults/run.ts";
-import type { Stage } from "../properties/stages.ts";
-import type { Isolation, Launch } from "./driver.ts";
+import { readText } from "../../../tools/root.ts";
+import type { Run } from "../../faults/run.ts";
+import type { Stage } from "../../properties/stages.ts";
+import type { Isolation, Launch } from "../driver.ts";
 
-export interface Remedy extends Pick<Launch, "isolation"> {
+export interface IsolationPlan extends Pick<Launch, "isolation"> {
   /** A clause. */
   readonly reasonForRealTime?: string;
   readonly note?: string;
 }
 
 /** The last resort. Old files may disturb it too, so only its pass replaces the earlier verdict. */
-export const IN_PLACE: Remedy = {
+export const IN_PLACE: IsolationPlan = {
   reasonForRealTime:
     "it finds old files in its working folder, but fails in an empty one (create each folder before you use it)",
 };
 
 /** A program that may leave files behind. */
-export interface Suspect {
+export interface FileUsingProgram {
   readonly launch: Launch;
   readonly signal: AbortSignal;
   /** The subfolders that it names, and that existed before it ran. */
@@ -35,8 +35,8 @@ export interface Suspect {
   isolations(): [Isolation, ...Isolation[]];
 }
 
-/** A failed seed of a suspect, to be repeated under other conditions. */
-export interface Retrial extends Suspect {
+/** A failed seed of a program, to be repeated under other conditions. */
+export interface Rerun extends FileUsingProgram {
   readonly seed: number;
   /** The last stage of the failed run. */
   readonly stage: Stage;
@@ -56,7 +56,7 @@ export function hasViolation({ violation }: Run): boolean {
   return violation !== undefined;
 }
 
-export function emptyFolder(isolation: Isolation): Remedy {
+export function emptyFolder(isolation: Isolation): IsolationPlan {
   const names = isolation.files.map(({ name }) => name);
   const except = names.length === 0 ? "" : `, except for ${names.join(", ")}`;
   const moved = isolation.movesProgram ? ", and __file__ pointed there" : "";
@@ -70,7 +70,7 @@ export function emptyFolder(isolation: Isolation): Remedy {
 }
 
 /** Lists the folders, below the working folder or beside the program, whose paths consist of words in its source. */
-export function namedSubfolders(path: string): Pick<Suspect, "subfolders" | "contents"> {
+export function namedSubfolders(path: string): Pick<FileUsingProgram, "subfolders" | "contents"> {
   const wordsOf = (text: string): string[] => text.match(/[\p{L}\w.-]+/gu) ?? [text];
   const words = new Set(wordsOf(readText(path)));
   // A last digit may be a node's id.
@@ -97,7 +97,10 @@ export function namedSubfolders(path: string): Pick<Suspect, "subfolders" | "con
 }
 
 /** Must be called before the program runs, since its settings are the files that it names but does not change. */
-export function watchSettings(path: string, { canMoveProgram }: Launch): Suspect["isolations"] {
+export function watchSettings(
+  path: string,
+  { canMoveProgram }: Launch,
+): FileUsingProgram["isolations"] {
   const source = readText(path);
   const literals = source.match(/(?<=["'`])[\w.-]+(?:\/[\w.-]*)*(?=["'`])/g) ?? [];
   const names = [...new Set(literals)].filter((name) => !name.includes(".."));

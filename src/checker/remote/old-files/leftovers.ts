@@ -1,18 +1,18 @@
 /** Detects, before the search, a program whose nodes start with the files of its earlier runs. */
 
 import { basename } from "node:path";
-import { measureTimeout } from "../faults/run.ts";
-import type { Isolation, Launch } from "./driver.ts";
+import { measureTimeout } from "../../faults/run.ts";
+import type { Isolation, Launch } from "../driver.ts";
+import { RemoteRunner } from "../runner.ts";
+import { ClockStopped } from "../session.ts";
+import { emptyFolder, type FileUsingProgram, type IsolationPlan } from "./plan.ts";
 import { type Probe, probe } from "./probe.ts";
-import { emptyFolder, type Remedy, type Suspect } from "./remedy.ts";
-import { RemoteRunner } from "./runner.ts";
-import { ClockStopped } from "./session.ts";
 
 const ADVICE = "keep them in the temporary folder instead";
-const REAL_TIME: Remedy = {
+const REAL_TIME: IsolationPlan = {
   reasonForRealTime: `in virtual time its nodes load the files of an earlier run (${ADVICE})`,
 };
-const WARNING: Remedy = {
+const WARNING: IsolationPlan = {
   note: `New nodes load old files, so a failure may come from an earlier run. Delete them in the cluster's constructor, or ${ADVICE}.`,
 };
 
@@ -20,8 +20,10 @@ const WARNING: Remedy = {
  * Finds a way to give each run of a program a clean start. The result is empty if it needs none, and undefined if it
  * stops the virtual clock.
  */
-export async function avoidLeftovers(suspect: Suspect): Promise<Remedy | undefined> {
-  const { launch, signal } = suspect;
+export async function avoidLeftovers(
+  program: FileUsingProgram,
+): Promise<IsolationPlan | undefined> {
+  const { launch, signal } = program;
   await using runner = new RemoteRunner(launch, signal);
   const timeoutMs = await measureTimeout(runner);
   try {
@@ -44,10 +46,10 @@ export async function avoidLeftovers(suspect: Suspect): Promise<Remedy | undefin
       }
       return true;
     };
-    const tryRealTime = async (remedy: Remedy) => {
+    const tryRealTime = async (plan: IsolationPlan) => {
       const loadsLess = ({ loaded }: Probe) => loaded < (crash ?? second).loaded;
-      return launch.isVirtual && (await staysClean(await suspect.inRealTime(), loadsLess))
-        ? remedy
+      return launch.isVirtual && (await staysClean(await program.inRealTime(), loadsLess))
+        ? plan
         : undefined;
     };
     const tryEmptyFolder = async ({ files: named, movesProgram }: Isolation) => {
@@ -63,14 +65,14 @@ export async function avoidLeftovers(suspect: Suspect): Promise<Remedy | undefin
       return undefined;
     };
 
-    const [mild, strict] = suspect.isolations();
+    const [mild, strict] = program.isolations();
     const reasonForRealTime = `it fails to start in virtual time (${crash?.failure})`;
     // Without a crash, real time comes first, since an empty folder may hide the program's settings, and loses its log files.
-    let remedy = crash
+    let plan = crash
       ? ((await tryEmptyFolder(mild)) ?? (await tryRealTime({ reasonForRealTime })))
       : ((await tryRealTime(REAL_TIME)) ?? (await tryEmptyFolder(mild)));
-    if (strict) remedy ??= await tryEmptyFolder(strict);
-    return remedy ?? (!crash && second.loaded > first.loaded ? WARNING : {});
+    if (strict) plan ??= await tryEmptyFolder(strict);
+    return plan ?? (!crash && second.loaded > first.loaded ? WARNING : {});
   } catch (error) {
     // Only the search can tell an endless loop from polling.
     if (error instanceof ClockStopped) return undefined;

@@ -3,17 +3,17 @@
 import { existsSync, mkdtempSync } from "node:fs";
 import { copyFile, lstat, mkdir, readdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { measureTimeout, runSeed } from "../faults/run.ts";
-import type { Isolation } from "./driver.ts";
+import { measureTimeout, runSeed } from "../../faults/run.ts";
+import type { Isolation } from "../driver.ts";
+import { withRunner } from "../runner.ts";
 import {
   emptyFolder,
   hasViolation,
   IN_PLACE,
-  type Remedy,
-  type Retrial,
+  type IsolationPlan,
+  type Rerun,
   ROUNDS,
-} from "./remedy.ts";
-import { withRunner } from "./runner.ts";
+} from "./plan.ts";
 
 /**
  * Resolves to undefined if the failure in `current` stands.
@@ -22,12 +22,12 @@ import { withRunner } from "./runner.ts";
  * So the sooner it makes a folder, the less a copy is trusted.
  */
 export async function addSubfolders(
-  retrial: Retrial,
+  rerun: Rerun,
   current: Isolation,
-): Promise<Remedy | undefined> {
-  const { launch, signal, seed, stage, maxEvents, isSame, recurs } = retrial;
+): Promise<IsolationPlan | undefined> {
+  const { launch, signal, seed, stage, maxEvents, isSame, recurs } = rerun;
   const present = current.subfolders ?? [];
-  const subfolders = retrial.subfolders.filter((name) => !present.includes(name));
+  const subfolders = rerun.subfolders.filter((name) => !present.includes(name));
   if (subfolders.length === 0) return undefined;
   const adding = (names: readonly string[]) => ({ ...current, subfolders: [...present, ...names] });
   const newFolder = () => mkdtempSync(join(launch.folder, "s"));
@@ -53,7 +53,7 @@ export async function addSubfolders(
     return failures > ROUNDS / 2;
   };
   const failsWithContents = async (names: readonly string[]) => {
-    const contents = retrial.contents.filter(({ name }) => names.includes(dirname(name)));
+    const contents = rerun.contents.filter(({ name }) => names.includes(dirname(name)));
     for (let round = 0; round < ROUNDS; round++) {
       const sharedFolder = newFolder();
       for (const { path, name } of contents)

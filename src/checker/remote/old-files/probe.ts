@@ -1,10 +1,10 @@
 /** A short run without faults that shows whether a program starts with saved state. */
 
-import type { Harness, Runner } from "../faults/harness.ts";
-import { latencyOf } from "../faults/network.ts";
-import { GRACE_MS } from "../faults/trial.ts";
-import { Violation } from "../properties/violation.ts";
-import { NAME_RESOLUTION_MS } from "./runner.ts";
+import type { Harness, Runner } from "../../faults/harness.ts";
+import { latencyOf } from "../../faults/network.ts";
+import { GRACE_MS } from "../../faults/trial.ts";
+import { Violation } from "../../properties/violation.ts";
+import { NAME_RESOLUTION_MS } from "../runner.ts";
 
 const IDS = [0, 1, 2];
 /** The time for nodes to load their state, and then to elect a leader and save it, in election timeouts. */

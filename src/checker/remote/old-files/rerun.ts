@@ -1,30 +1,30 @@
 /**
  * Tests whether the files of earlier runs, or the empty folder that avoids them, caused a failure, by repeating its seed.
  *
- * Invariant: a retrial passes no program. It only chooses the conditions of a second search.
+ * Invariant: a rerun passes no program. It only chooses the conditions of a second search.
  */
 
 import { mkdtempSync, readdirSync } from "node:fs";
 import { join, sep } from "node:path";
-import { measureTimeout, type Run, runSeed } from "../faults/run.ts";
-import { SCENARIO_COUNT } from "../faults/scenarios.ts";
-import type { Stage } from "../properties/stages.ts";
-import { type Property, Violation } from "../properties/violation.ts";
-import type { Failure } from "../report/failure.ts";
-import type { Isolation } from "./driver.ts";
+import { measureTimeout, type Run, runSeed } from "../../faults/run.ts";
+import { SCENARIO_COUNT } from "../../faults/scenarios.ts";
+import type { Stage } from "../../properties/stages.ts";
+import { type Property, Violation } from "../../properties/violation.ts";
+import type { Failure } from "../../report/failure.ts";
+import type { Isolation } from "../driver.ts";
+import { RemoteRunner, withRunner } from "../runner.ts";
+import { ClockStopped } from "../session.ts";
 import {
   emptyFolder,
+  type FileUsingProgram,
   hasViolation,
-  type Remedy,
-  type Retrial,
+  type IsolationPlan,
+  type Rerun,
   ROUNDS,
-  type Suspect,
-} from "./remedy.ts";
-import { RemoteRunner, withRunner } from "./runner.ts";
-import { ClockStopped } from "./session.ts";
+} from "./plan.ts";
 import { addSubfolders } from "./subfolders.ts";
 
-/** These failures get no retrial, since it would double a long wait. */
+/** These failures get no rerun, since it would double a long wait. */
 const SLOW_TO_REPEAT: readonly Property[] = ["Endless loop", "Too slow to judge"];
 /** For the same reason, a failure other than an exception stands if its first repeat reaches this many events. */
 const MAX_EVENTS = 30_000;
@@ -32,12 +32,12 @@ const MAX_EVENTS = 30_000;
 const COMMON_SCENARIOS = 4;
 
 /** Resolves to undefined if the failure stands. */
-export async function retry(
-  suspect: Suspect,
+export async function revisePlan(
+  program: FileUsingProgram,
   { seed, property, message, upToStage }: Failure,
   lastStage: Stage,
-): Promise<Remedy | undefined> {
-  const { isVirtual, isolation: current } = suspect.launch;
+): Promise<IsolationPlan | undefined> {
+  const { isVirtual, isolation: current } = program.launch;
   const isException = property === "Exception";
   if (seed === null || SLOW_TO_REPEAT.includes(property)) return undefined;
   // In real time, any other failure may take a long wait for a deadline.
@@ -48,17 +48,16 @@ export async function retry(
   // Old state may break any rule. An exception, though, may have hidden a real bug, which must not count as a repeat.
   const recurs = isException ? isSame : hasViolation;
   const maxEvents = isException ? Number.POSITIVE_INFINITY : MAX_EVENTS;
-  const retrial = { ...suspect, seed, stage: upToStage, lastStage, maxEvents, isSame, recurs };
+  const rerun = { ...program, seed, stage: upToStage, lastStage, maxEvents, isSame, recurs };
   try {
-    if (current) return await addSubfolders(retrial, current);
-    for (const full of suspect.isolations()) {
-      if (await needsEmptyFolder(retrial, full)) return emptyFolder(full);
+    if (current) return await addSubfolders(rerun, current);
+    for (const full of program.isolations()) {
+      if (await needsEmptyFolder(rerun, full)) return emptyFolder(full);
       // Without a setting, the program may fail for a new reason.
       for (const fewer of withoutOneFile(full))
-        if (await needsEmptyFolder({ ...retrial, recurs: isSame }, fewer))
-          return emptyFolder(fewer);
+        if (await needsEmptyFolder({ ...rerun, recurs: isSame }, fewer)) return emptyFolder(fewer);
     }
-    if (isVirtual && isException && (await needsRealTime(retrial)))
+    if (isVirtual && isException && (await needsRealTime(rerun)))
       return { reasonForRealTime: `it fails only in virtual time (${message.split("\n")[0]})` };
   } catch (error) {
     if (!(error instanceof ClockStopped || error instanceof Violation)) throw error;
@@ -78,20 +77,20 @@ function withoutOneFile(isolation: Isolation): Isolation[] {
 }
 
 /** A pass in an empty folder is not enough, since missing settings may merely turn off the faulty code. */
-async function needsEmptyFolder(retrial: Retrial, isolation: Isolation): Promise<boolean> {
-  const { launch, signal, seed, stage, maxEvents, recurs } = retrial;
+async function needsEmptyFolder(rerun: Rerun, isolation: Isolation): Promise<boolean> {
+  const { launch, signal, seed, stage, maxEvents, recurs } = rerun;
   await using runner = new RemoteRunner({ ...launch, isolation }, signal);
   const timeoutMs = await measureTimeout(runner);
   const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
   if (recurs(run) || run.history.events.length >= maxEvents) return false;
   for (let round = 0; round < ROUNDS; round++)
-    if (!(await failsOnceFilesExist(retrial, isolation, timeoutMs))) return false;
+    if (!(await failsOnceFilesExist(rerun, isolation, timeoutMs))) return false;
   return true;
 }
 
 /** Lets runs share a new folder, and reports whether a seed fails there only after other runs. */
 async function failsOnceFilesExist(
-  { launch, signal, seed, stage, lastStage, recurs }: Retrial,
+  { launch, signal, seed, stage, lastStage, recurs }: Rerun,
   isolation: Isolation,
   timeoutMs: number,
 ): Promise<boolean> {
@@ -117,20 +116,20 @@ async function failsOnceFilesExist(
 }
 
 /** Reports whether the exception is common in virtual time, but absent in real time, where file names do not repeat. */
-async function needsRealTime(retrial: Retrial): Promise<boolean> {
-  const { launch, signal, lastStage: stage, recurs } = retrial;
+async function needsRealTime(rerun: Rerun): Promise<boolean> {
+  const { launch, signal, lastStage: stage, recurs } = rerun;
   await using virtual = new RemoteRunner(launch, signal);
   const timeoutMs = await measureTimeout(virtual);
   const throws = async (runner: RemoteRunner, seed: number) =>
     recurs(await runSeed(runner, timeoutMs, seed, { stage }));
-  const seeds = [retrial.seed];
+  const seeds = [rerun.seed];
   for (let step = 1; seeds.length < COMMON_SCENARIOS; step++) {
     if (step === SCENARIO_COUNT) return false;
-    const seed = retrial.seed + step;
+    const seed = rerun.seed + step;
     // A name made from the process id or a random number repeats only in the second run.
     if ((await throws(virtual, seed)) || (await throws(virtual, seed))) seeds.push(seed);
   }
-  const real = new RemoteRunner(await retrial.inRealTime(), signal);
+  const real = new RemoteRunner(await rerun.inRealTime(), signal);
   for (const seed of seeds) if (await throws(real, seed)) return false;
   return true;
 }

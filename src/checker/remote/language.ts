@@ -1,0 +1,26 @@
+/** What Go and Python each supply to a check, and the context that the steps of that check share. */
+
+import type { Job, Progress } from "../judge.ts";
+import type { Launch } from "./driver.ts";
+import type { IsolationPlan } from "./old-files/index.ts";
+
+/** The ways to start a program. A string is the reason why one is not available, as a clause. */
+export interface Language extends Pick<Launch, "mayUseFiles"> {
+  /** Whether a deadlock on the program's own network is a failure, rather than a warning. */
+  readonly needsNonBlockingDeliver?: boolean;
+  inVirtualTime(): Promise<Launch | string>;
+  inRealTime(): Promise<Launch>;
+  withRaceDetector?(): Promise<Launch | string>;
+}
+
+/** Prepares the program at `path`, with `folder` for temporary files. Rejects with a Violation if it cannot run. */
+export type Prepare = (path: string, folder: string, signal: AbortSignal) => Promise<Language>;
+
+export interface Check {
+  readonly job: Job;
+  readonly language: Language;
+  /** Undefined until it is known whether the program finds the files of its earlier runs. */
+  readonly plan: IsolationPlan | undefined;
+  readonly signal: AbortSignal;
+  readonly report: (progress: Progress) => void;
+}
