@@ -18,7 +18,7 @@ import { fileURLToPath } from "node:url";
 import { configDefaults, defineConfig } from "vitest/config";
 import manifest from "./package.json" with { type: "json" };
 import { compiledSources, importCompiled } from "./test/compiled.ts";
-import { leftOut, SLOW_TAGS } from "./test/selection.ts";
+import { isLongPart, leftOut, SLOW_TAGS } from "./test/selection.ts";
 
 /** The source of each entry point of the package. */
 const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
@@ -89,11 +89,11 @@ export default defineConfig(({ mode }) => ({
   resolve: { alias: sources },
   test: {
     // Some tests wait, for which one more worker than cores is useful. The long ones share the cores with other stages.
-    maxWorkers: availableParallelism() + (mode === "long" ? 0 : 1),
+    maxWorkers: availableParallelism() + (isLongPart(mode) ? 0 : 1),
     // Some suites first build the site or the package, perhaps on a busy machine.
     hookTimeout: 120_000,
     coverage: { provider: "v8", include: ["src/**/*.ts"], reporter: ["text-summary", "html"] },
-    testTimeout: mode === "long" ? 160_000 : 60_000,
+    testTimeout: isLongPart(mode) ? 160_000 : 60_000,
     // The progress has a line for each file, and for each test that takes longer than this.
     slowTestThreshold: 20_000,
     globalSetup: ["test/compiled.ts"],

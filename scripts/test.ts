@@ -1,4 +1,4 @@
-// `npm test` runs the product's tests, which need only Node. `npm run test:long` runs all other checks. Either takes
+// `npm test` runs the product's tests, which need only Node. `npm run test:long` runs the long checks. Either takes
 // the names of stages, as in `npm test -- lint types`, and then runs only these and those they need. It also takes test
 // files or folders, and then runs all of their tests, including the slow ones. If a stage fails,
 // the others still run. In the total, each vitest test and each other stage counts as one.
@@ -105,7 +105,10 @@ const longStages: readonly Stage[] = [
   },
 ];
 
-const stages = [...quickStages, ...longStages];
+/** These run only if they are named. */
+const optionalStages: readonly Stage[] = [{ name: "exhaustive-tests", run: testsOf("exhaustive") }];
+
+const stages = [...quickStages, ...longStages, ...optionalStages];
 
 /** Former names of stages. */
 const aliases = new Map([

@@ -9,7 +9,7 @@
 
 import { readFile } from "node:fs/promises";
 import { relative, sep } from "node:path";
-import { hasTestsOf, type Part, partOf, TAG_FILTERS } from "../test/selection.ts";
+import { hasTestsOf, isLongPart, type Part, partOf, TAG_FILTERS } from "../test/selection.ts";
 import { isCi, runCommand } from "./command.ts";
 
 /** The counts of a stage, and its output. */
@@ -68,12 +68,13 @@ export function judgePart(part: Part, run: Run, isStrict: boolean): Outcome {
     else if (!hasTestsOf(own, test.file))
       faults.add(`${test.file} has a test that would never run: write tags: "${own}" in that file`);
   }
-  const noise = isStrict && part !== "long" && run.passed ? NOISE.exec(run.output)?.[0] : undefined;
+  const noise =
+    isStrict && !isLongPart(part) && run.passed ? NOISE.exec(run.output)?.[0] : undefined;
   if (noise !== undefined)
     faults.add(`a test has printed this, which in CI is a failure: ${noise}`);
   const outcome = count({ ...run, tests }, [...faults]);
   const { passed, failed, skipped, output } = outcome;
-  if (!isStrict || part !== "long" || skipped === 0) return outcome;
+  if (!isStrict || !isLongPart(part) || skipped === 0) return outcome;
   const reason = `${skipped} tests could not run, which in CI is a failure`;
   return { passed, failed: failed + skipped, skipped: 0, output: `${output}\n${reason}` };
 }

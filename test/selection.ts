@@ -1,5 +1,6 @@
 // Divides the tests between `npm test` and `npm run test:long`. Each test belongs to exactly one part:
-// - "long": every test in a file that matches a pattern below.
+// - "exhaustive": every test in a file named *.exhaustive.test.ts. Neither command runs these unless it is asked to.
+// - "long": every test in any other file that matches a pattern below.
 // - "slow" and "slow-platform": tests with that tag in any other file.
 // - "quick": the rest, which is what `npm test` runs.
 
@@ -19,7 +20,7 @@ export const SLOW_TAGS = [
 ] as const;
 
 /** A part of the tests, which is also the `--mode` of vitest that selects its files. */
-export type Part = "quick" | "long" | (typeof SLOW_TAGS)[number]["name"];
+export type Part = "quick" | "long" | "exhaustive" | (typeof SLOW_TAGS)[number]["name"];
 
 /** The `--tagsFilter` of vitest that selects a part's tests within its files. */
 export const TAG_FILTERS: Readonly<Record<Part, string | undefined>> = {
@@ -27,10 +28,17 @@ export const TAG_FILTERS: Readonly<Record<Part, string | undefined>> = {
   slow: "slow && !slow-platform",
   "slow-platform": "slow-platform",
   long: undefined,
+  exhaustive: undefined,
 };
+
+/** Reports whether a part consists of whole files, whose tests may need other programs. */
+export function isLongPart(part: string): boolean {
+  return part === "long" || part === "exhaustive";
+}
 
 /** The part of a test with these tags. `file` is its path from the root. */
 export function partOf(file: string, tags: readonly string[]): Part {
+  if (isExhaustiveFile(file)) return "exhaustive";
   if (isLongFile(file)) return "long";
   return SLOW_TAGS.findLast(({ name }) => tags.includes(name))?.name ?? "quick";
 }
@@ -53,6 +61,10 @@ export function isLongFile(file: string): boolean {
   return long.some((pattern) => pattern.test(file));
 }
 
+function isExhaustiveFile(file: string): boolean {
+  return file.endsWith(".exhaustive.test.ts");
+}
+
 /** The test files that a `--mode` of vitest leaves out. A mode that is not a part runs them all. */
 export function leftOut(mode: string): string[] {
   if (!Object.hasOwn(TAG_FILTERS, mode)) return [];
@@ -63,8 +75,8 @@ export function leftOut(mode: string): string[] {
 
 /** Looks for tags in the file's text, since loading a file only to skip its tests is expensive. */
 export function hasTestsOf(part: Part, file: string): boolean {
-  if (part === "long") return isLongFile(file);
-  if (isLongFile(file)) return false;
+  if (isExhaustiveFile(file) || isLongFile(file)) return part === partOf(file, []);
+  if (isLongPart(part)) return false;
   const text = readFileSync(join(import.meta.dirname, "..", file), "utf8");
   const moduleTag = /^\/\/ @module-tag (slow(?:-platform)?)\r?$/m.exec(text)?.[1];
   if (part === "quick") return moduleTag === undefined;

@@ -22,11 +22,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        os: [ubuntu-24.04, macos-latest, windows-latest]
         node: [20, 24]
         include:
-          - { os: ubuntu-latest, node: 22 }
-          - { os: ubuntu-latest, node: 26 }
+          - { os: ubuntu-24.04, node: 22 }
+          - { os: ubuntu-24.04, node: 26 }
     defaults:
       run:
         shell: bash # PowerShell drops the -- of npm's arguments
@@ -39,13 +39,13 @@ jobs:
       - run: npm ci
       # The job below runs these tests on Linux with Node 20.
       - run: npm test && npm test -- slow-platform-tests
-        if: matrix.os != 'ubuntu-latest' || matrix.node != 20
+        if: matrix.os != 'ubuntu-24.04' || matrix.node != 20
       - run: npm start -- --quick
       - run: npm run test:package -- --quick node git command tsx vitest typescript
 
   all:
     name: all checks, with Go, Python, NATS, etcd and browsers
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
       image: node:20-bookworm
@@ -64,9 +64,28 @@ jobs:
         env:
           NODE_MAJORS: "" # the job above tests the other versions
 
+  exhaustive:
+    name: the tables that .ci/run only samples
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: node:20-bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          generate-run-shell: false
+          init-shell: none
+      - run: bash .ci/run exhaustive-tests
+        env:
+          NODE_MAJORS: ""
+
   package:
     name: packed, in the runtimes, browsers and tools of its users
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4

@@ -13,8 +13,9 @@ it.each([
   ["test/api/names.test.ts", ["slow"]],
   ["test/parallel/scheduling.test.ts", ["slow-platform"]],
   ["test/parallel/scheduling.long.test.ts", ["long"]],
+  ["test/checker/old-files.exhaustive.test.ts", ["exhaustive"]],
 ])("%s is loaded by the parts %j", (file, expected) => {
-  const parts: Part[] = ["quick", "slow", "slow-platform", "long"];
+  const parts: Part[] = ["quick", "slow", "slow-platform", "long", "exhaustive"];
   expect(parts.filter((part) => hasTestsOf(part, file))).toEqual(expected);
 });
 
@@ -44,6 +45,12 @@ it.each<[string, Part, string, TestResult]>([
     "long",
     "",
     { file: "test/a.long.test.ts", status: "skipped", tags: [] },
+  ],
+  [
+    "an exhaustive test that cannot run",
+    "exhaustive",
+    "",
+    { file: "test/a.exhaustive.test.ts", status: "skipped", tags: [] },
   ],
 ])("%s is a failure only in CI", (_what, part, output, test) => {
   const run = { passed: true, output, tests: [test] };

@@ -1,34 +1,23 @@
-// Go and Python programs that find the files of their earlier runs.
+// Go and Python programs that find the files of their earlier runs: the cases beyond those of old-files.long.test.ts.
 
 import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
-import type { Edits } from "../examples/raft/edits.ts";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
 import { folderWith } from "../temporary-folder.ts";
+import {
+  auditsInPython,
+  beside,
+  enterEmptyFolder,
+  loadsSlowly,
+  makesFolderInGo,
+  savesTermInPython,
+} from "./old-files.ts";
 import { copyOf, useGo, useToolchain, verdictOf } from "./programs.ts";
 import { pyImport } from "./variants.ts";
 
 // One verdict may take three searches and a process for every run.
 describe("files outside the temporary folder", { timeout: 240_000 }, () => {
-  const savesTermInPython = (folder: string, name: string, edits: Edits = {}) =>
-    copyOf("raft.py", {
-      ...pyImport("import os, pathlib, time"),
-      "self.majority = size // 2 + 1": `self.majority = size // 2 + 1
-        self.files = [pathlib.Path(${folder}, f"{${name}}-{id}") for id in range(size)]
-        for disk, file in zip(self.disks, self.files):
-            disk.term = int(file.read_text() or 0) if file.exists() else 0`,
-      "self.cluster.network(Message(": `self.cluster.files[self.id].write_text(str(self.disk.term))
-        self.cluster.network(Message(`,
-      ...edits,
-    });
-  const makesFolderInGo = (folder: string, name: string) =>
-    copyOf("raft.go", {
-      '"fmt"': '"fmt"; "os"',
-      "c := &cluster{": `if err := os.Mkdir(fmt.Sprint(${folder}, "/", ${name}), 0700); err != nil { panic(err) }
-      c := &cluster{`,
-    });
-
   it.for([
     ["os.getpid()", savesTermInPython, "load the files of an earlier run"],
     ["time.time()", savesTermInPython, "load the files of an earlier run"],
@@ -54,18 +43,6 @@ describe("files outside the temporary folder", { timeout: 240_000 }, () => {
     const verdict = await verdictOf(context, path, { seeds: 1 });
     expect(verdict).toMatchObject({ failure: null, clock: "real" });
   });
-
-  const enterEmptyFolder = () => {
-    const before = process.cwd();
-    process.chdir(folderWith({}));
-    onTestFinished(() => process.chdir(before));
-  };
-  const loadsSlowly = {
-    "for disk, file in zip(self.disks, self.files):": `def load(disk, file):
-            sleep(0.1)`,
-    "self.apply = apply": "self.apply, self.load = apply, load",
-    "self.nodes[id] = self": "self.load(self.disks[id], self.files[id]); self.nodes[id] = self",
-  };
 
   it.for([
     ["a saved term", () => savesTermInPython('"."', "0")],
@@ -97,19 +74,6 @@ describe("files outside the temporary folder", { timeout: 240_000 }, () => {
     expect(verdict.notes[0]).toContain("empty working folder");
   });
 
-  it("keep their settings, but not their state, in an empty working folder", async (context) => {
-    await useToolchain(context, "raft.py");
-    enterEmptyFolder();
-    writeFileSync("slow.txt", "");
-    writeFileSync("0-1", "7");
-    const path = savesTermInPython('"."', "0", {
-      "HEARTBEAT = 0.050": 'HEARTBEAT = 0.4 if os.path.exists("slow.txt") else 0.05  # "0-1"',
-    });
-    const { failure, notes } = await verdictOf(context, path, { stage: "elections" });
-    expect(failure?.property).toBe("Repeated elections");
-    expect(notes[0]).toContain("empty working folder, except for slow.txt.");
-  });
-
   it("leave a stale lock file out of an empty working folder", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();
@@ -132,28 +96,6 @@ describe("files outside the temporary folder", { timeout: 240_000 }, () => {
     });
     const verdict = await verdictOf(context, path, { seeds: 2, stage: "elections" });
     expect(verdict).toMatchObject({ failure: null, clock: "real" });
-  });
-
-  const beside = "os.path.dirname(os.path.abspath(__file__))";
-
-  it.for([
-    ["a saved term", () => savesTermInPython(beside, "0")],
-    [
-      "a folder named by the minute",
-      () =>
-        copyOf(
-          "raft.py",
-          pyImport(`import os, time; os.mkdir(${beside} + time.strftime("/%Y%H%M"))`),
-        ),
-    ],
-  ] as const)("get an empty folder beside the program for %s", async ([, write], context) => {
-    await useToolchain(context, "raft.py");
-    const path = write();
-    writeFileSync(join(dirname(path), "raft.ini"), "");
-    appendFileSync(path, `open(os.path.join(${beside}, "raft.ini")).close()`);
-    const verdict = await verdictOf(context, path, { seeds: 2 });
-    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
-    expect(verdict.notes[0]).toMatch(/except for raft.ini.*__file__/);
   });
 
   it.for([
@@ -227,31 +169,6 @@ describe("files outside the temporary folder", { timeout: 240_000 }, () => {
     if (property === undefined) expect(notes[0]).toContain("empty working folder");
   });
 
-  const auditsInPython = (database: string, edits: Edits = {}) =>
-    copyOf("raft.py", {
-      ...pyImport(`import os, sqlite3, tempfile, time
-ROWS = [(int(time.time()),)]
-def audit():
-    with sqlite3.connect(${database}) as db:
-        db.execute("create table if not exists runs(start primary key)")
-        db.execute("insert into runs values(?)", ROWS.pop())`),
-      "self.append(NO_OP)": "ROWS and audit(); self.append(NO_OP)",
-      ...edits,
-    });
-
-  it("may be a database from an earlier check, beside settings", async (context) => {
-    await useToolchain(context, "raft.py");
-    enterEmptyFolder();
-    writeFileSync("raft.ini", "");
-    const path = auditsInPython('"audit.db"');
-    appendFileSync(path, 'open("raft.ini").close()');
-    for (let check = 0; check < 2; check++)
-      expect(await verdictOf(context, path, { seeds: 2 })).toMatchObject({
-        failure: null,
-        clock: "virtual",
-      });
-  });
-
   it("do not take the blame for a later exception", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();
@@ -278,20 +195,6 @@ def audit():
     const { failure } = await verdictOf(context, path, { seeds: 14, stage: "elections" });
     expect(failure?.property).toBe("Repeated elections");
     await expect.poll(processes).toEqual([]);
-  });
-
-  it("keep a subfolder that only a late snapshot needs", async (context) => {
-    await useToolchain(context, "raft.py");
-    enterEmptyFolder();
-    mkdirSync("data/snapshots", { recursive: true });
-    const path = auditsInPython('"audit.db"', {
-      "self.commit_index += 1":
-        'self.commit_index += 1; self.commit_index % 20 or open(f"data/snapshots/{self.id}", "w").close()',
-    });
-    expect(await verdictOf(context, path, { seeds: 14 })).toMatchObject({
-      failure: null,
-      clock: "virtual",
-    });
   });
 
   it("are found, like missing subfolders, even if the program catches the error", async (context) => {
@@ -512,24 +415,6 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
     expect(notes.join()).toMatch(/subfolders: snapshots.*race detector found nothing/);
   });
 
-  it("report both failures if the working folder fails differently", async (context) => {
-    await useToolchain(context, "raft.py");
-    enterEmptyFolder();
-    for (let id = 0; id < 5; id++) {
-      mkdirSync(`node${id}`);
-      writeFileSync(`node${id}/vote0`, "");
-    }
-    const path = copyOf("raft.py", {
-      ...pyImport('import os, time; os.mkdir(f"run-{int(time.time())}")'),
-      "self.disk.term += 1": 'self.disk.term += 1; os.makedirs(f"node{self.id}", exist_ok=True)',
-      "self.commit_index += 1": `self.commit_index += 1; self.commit_index % 5 or open(f"node{self.id}/last", "w").close()
-            os.path.exists(f"node{self.id}/vote0") and 1 / (self.commit_index - 6)`,
-    });
-    const { failure, notes } = await verdictOf(context, path, { seeds: 2 });
-    expect(failure?.message).toContain("FileNotFoundError");
-    expect(notes.at(-1)).toMatch(/own working folder.*ZeroDivisionError.*raft\.py:\d+/s);
-  });
-
   it("may be a journal that only a restart reads", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();
@@ -603,13 +488,6 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
     expect((await verdictOf(context, path, { seeds: 1 })).failure?.property).toBe("Exception");
   });
 
-  it("keep the working folder if real time is enough", async (context) => {
-    await useToolchain(context, "raft.py");
-    enterEmptyFolder();
-    const verdict = await verdictOf(context, savesTermInPython('"."', "os.getpid()"), { seeds: 1 });
-    expect(verdict).toMatchObject({ failure: null, clock: "real" });
-  });
-
   it("keep a subfolder that only a command needs", async (context) => {
     await useToolchain(context, "raft.py");
     enterEmptyFolder();
@@ -634,40 +512,5 @@ LOCK = sqlite3.connect(${JSON.stringify(join(folderWith({}), "lock"))}, timeout=
     const { failure, notes } = await verdictOf(context, path, { seeds: 7 });
     expect(failure?.property).toBe("Forgotten term");
     expect(notes[0]).toContain("empty working folder");
-  });
-
-  it("get an empty working folder in real time too", async (context) => {
-    useGo(context, "old");
-    enterEmptyFolder();
-    const job = { seeds: 1, stage: "elections" } as const;
-    const verdict = await verdictOf(context, makesFolderInGo('"."', "0"), job);
-    expect(verdict).toMatchObject({ failure: null, clock: "real" });
-  });
-
-  it.for([
-    ["raises", {}],
-    [
-      "is ignored",
-      {
-        ...loadsSlowly,
-        "self.cluster.files[self.id]": 'if os.path.isdir("state"): self.cluster.files[self.id]',
-      },
-    ],
-  ] as const)("keep a subfolder whose absence %s, with a warning", async ([, edits], context) => {
-    await useToolchain(context, "raft.py");
-    enterEmptyFolder();
-    mkdirSync("state");
-    const verdict = await verdictOf(context, savesTermInPython('"state"', "0", edits), {
-      seeds: 1,
-    });
-    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
-    expect(verdict.notes[0]).toContain("a failure may come from an earlier run");
-  });
-
-  it("keep virtual time if their names never repeat", async (context) => {
-    await useToolchain(context, "raft.py");
-    const path = savesTermInPython(JSON.stringify(folderWith({})), "os.urandom(8).hex()");
-    const verdict = await verdictOf(context, path, { seeds: 1 });
-    expect(verdict).toMatchObject({ failure: null, clock: "virtual" });
   });
 });
