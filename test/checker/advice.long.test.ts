@@ -3,6 +3,7 @@
 import { expect, it } from "vitest";
 import { measureTimeout, runSeed } from "../../src/checker/faults/run.ts";
 import { failureOf, NO_RUNS } from "../../src/checker/report/failure.ts";
+import { narrate } from "../../src/checker/report/story.ts";
 import { Program } from "../../src/checker/typescript/program.ts";
 import { runnerOf } from "../../src/checker/typescript/runner.ts";
 import { renderPass } from "../../src/cli/simulate/file.ts";
@@ -86,6 +87,37 @@ it("points at a follower that acknowledges its whole log after an empty heartbea
   });
   const { failure } = await verdictOf(context, path, { from: 9, seeds: 1 });
   expect(failure?.message).toContain("acknowledges only the entries that match");
+});
+
+it("points at the reply from an earlier term that a leader has counted", async (context) => {
+  const path = copyOf("raft.ts", {
+    "if (term < this.#disk.term)": 'if (term < this.#disk.term && body.kind !== "AppendReply")',
+  });
+  const { failure } = await verdictOf(context, path, { seeds: 240, stage: "replication" });
+  const [, own, stale] =
+    /leader of term (\d+), it got AppendReply\(term=(\d+) success=true/.exec(
+      failure?.message ?? "",
+    ) ?? [];
+  expect(Number(stale)).toBeLessThan(Number(own));
+});
+
+it.each([
+  [[2], ["deletes entries 1-3", "stores entry 1 from term 2"]],
+  [
+    [2, 1, 1],
+    ["deletes entry 1", "stores entry 1 from term 2"],
+  ],
+  [
+    [2, 1],
+    ["deletes entry 1", "deletes entry 3", "stores entry 1 from term 2"],
+  ],
+])("tells only what changed when the terms 1, 1, 1 of a log become %j", (after, deeds) => {
+  const events = [[1, 1, 1], after].map((terms) => {
+    const added = terms.map((term) => ({ term, command: "" }));
+    return { ms: 0, event: { kind: "disk", id: 0, term: 2, kept: 1, added } } as const;
+  });
+  const [, ...steps] = narrate(events);
+  expect(steps.map(({ text }) => text)).toEqual(deeds.map((deed) => `node 0 ${deed}`));
 });
 
 it("points at a Go message that shares a slice with the log", async (context) => {

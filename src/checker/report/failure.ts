@@ -12,7 +12,7 @@ export interface Failure {
   readonly property: Property;
   readonly section: string | null;
   readonly message: string;
-  /** Null for the runs with the race detector and the program's own network, or if the program could not run. */
+  /** Null for the extra runs that follow a search, or if the program could not run. */
   readonly seed: number | null;
   /** The last stage that the run checked, which a replay needs too. */
   readonly upToStage: Stage;

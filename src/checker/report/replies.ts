@@ -10,10 +10,12 @@ const LIVELOCK_REPLIES = 100;
 
 /** Returns a further line for the message, or "" if no reply with the skeleton's fields explains it. */
 export function noteOnReplies({ property, focus }: Violation, history: History): string {
-  const { nodes: [id] = [], index } = focus;
+  const { nodes: [id] = [], index, term } = focus;
+  if (property === "Election Safety" && id !== undefined && term !== undefined)
+    return noteOnFormerLeader(history, id, term);
   if (id === undefined || index === undefined) return "";
   if (property === "Commit without a majority" || property === "State Machine Safety")
-    return noteOnSuccess(history, id, index);
+    return noteOnSuccess(history, id, index) || noteOnStaleSuccess(history, id, index);
   if (property === "Log Matching") return noteOnSharedLog(history, id);
   if (property !== "Node never catches up") return "";
   return noteOnLivelock(history, id) || noteOnRefusal(history, id);
@@ -25,6 +27,10 @@ function delivered({ events }: Pick<History, "events">, kind: string): Message[]
   );
 }
 
+function claimsEntry({ body }: Message, index: number): boolean {
+  return body.success === true && typeof body.index === "number" && body.index >= index;
+}
+
 /** Judges each reply by the sender's log at the time, since a later leader may rightly overwrite the entry. */
 function noteOnSuccess({ events, safety }: History, id: number, index: number): string {
   const leader = safety.node(id);
@@ -33,13 +39,44 @@ function noteOnSuccess({ events, safety }: History, id: number, index: number): 
     if (event.kind === "disk" && event.kept <= index)
       hasEntry.set(event.id, sameEntry(event.added[index - event.kept], leader.log[index]));
     if (event.kind !== "send") continue;
-    const { from, to, term, body } = event.message;
-    const claimsEntry =
-      body.success === true && typeof body.index === "number" && body.index >= index;
-    if (claimsEntry && to === id && term === leader.term && !hasEntry.get(from))
+    const { from, to, term } = event.message;
+    if (
+      claimsEntry(event.message, index) &&
+      to === id &&
+      term === leader.term &&
+      !hasEntry.get(from)
+    )
       return `\nNode ${from} sent ${describeMessage(event.message)} without having node ${id}'s entry ${index}. Check that a follower acknowledges only the entries that match the leader's.`;
   }
   return "";
+}
+
+/** Finds a reply from an earlier term that would make a leader count a node that lacks the entry. */
+function noteOnStaleSuccess({ events, safety }: History, id: number, index: number): string {
+  const { term, log } = safety.node(id);
+  if (safety.leaders.get(term) !== id) return "";
+  const electedAt = events.findIndex(
+    ({ event }) =>
+      event.kind === "send" &&
+      event.message.term === term &&
+      event.message.body.kind === "AppendEntries",
+  );
+  const reply = delivered({ events: events.slice(electedAt) }, "AppendReply").findLast(
+    (each) =>
+      each.to === id &&
+      each.term < term &&
+      claimsEntry(each, index) &&
+      !sameEntry(safety.node(each.from).log[index], log[index]),
+  );
+  if (reply === undefined) return "";
+  return `\nAs the leader of term ${term}, it got ${describeMessage(reply)} from node ${reply.from}. Check that it ignores replies from earlier terms.`;
+}
+
+/** A former leader that acts in a term in which it never asked for votes has not miscounted them. */
+function noteOnFormerLeader({ safety }: History, id: number, term: number): string {
+  const led = [...safety.leaders].findLast(([each, leader]) => leader === id && each < term);
+  if (led === undefined || safety.node(id).votes.get(term) === id) return "";
+  return `\nNode ${id} led term ${led[0]}, and was no candidate in term ${term}. Check that a leader steps down at a later term, and checks its role again after it has waited or released its lock.`;
 }
 
 /** No leader has entries from a later term than its own, so such an entry got into a message after it was sent. */

@@ -3,10 +3,12 @@
 import { inspect } from "node:util";
 import {
   type DiskChange,
+  type Entry,
   type Event,
   type Message,
   nameNodes,
   type Partition,
+  sameEntry,
   type TimedEvent,
 } from "../properties/events.ts";
 import type { Focus } from "../properties/violation.ts";
@@ -98,7 +100,7 @@ class Narrator {
   readonly steps: Step[] = [];
   /** The things that are told only once, such as a node's campaign in a term. */
   readonly #told = new Set<string>();
-  readonly #lengths = new Map<number, number>();
+  readonly #logs = new Map<number, Entry[]>();
   /** The steps that further entries can still extend. */
   readonly #open = new Map<string, Step>();
   #isPartitioned = false;
@@ -170,18 +172,18 @@ class Narrator {
       once("vote", `${body.granted ? "votes" : "refuses to vote"} for node ${to} in`);
   }
 
+  /** A change lists every entry from the first difference on, including those that the node has left in place. */
   #stored({ id, kept, added }: DiskChange): void {
-    const last = (this.#lengths.get(id) ?? 1) - 1;
-    this.#lengths.set(id, kept + added.length);
-    if (kept <= last)
-      this.#tell({
-        kind: "log",
-        node: id,
-        range: [kept, last],
-        text: `node ${id} deletes ${nameEntries(kept, last)}`,
-      });
+    const before = this.#logs.get(id) ?? [{ term: 0, command: "" }];
+    const after = [...before.slice(0, kept), ...added];
+    this.#logs.set(id, after);
+    const isChanged = (index: number) => !sameEntry(before[index], after[index]);
+    if (kept < before.length) this.#open.clear();
+    for (let index = kept; index < before.length; index++)
+      if (isChanged(index)) this.#extend("log", id, index, (what) => `deletes ${what}`);
     for (const [offset, { term }] of added.entries())
-      this.#extend("log", id, kept + offset, (what) => `stores ${what} from term ${term}`);
+      if (isChanged(kept + offset))
+        this.#extend("log", id, kept + offset, (what) => `stores ${what} from term ${term}`);
   }
 
   #extend(
