@@ -15,7 +15,7 @@ import { calmPhase } from "./calm-phase.ts";
 import { idleWaits } from "./diagnosis.ts";
 import { Abandoned, type Execution, type Harness, type Runner } from "./harness.ts";
 import { latencyOf } from "./network.ts";
-import { scenarioOf } from "./scenarios.ts";
+import { pausesLocks, scenarioOf } from "./scenarios.ts";
 import { Trial } from "./trial.ts";
 
 /** Assumed for a program that sends nothing. */
@@ -28,6 +28,8 @@ export interface RunOptions extends Pick<Execution, "onOutput" | "isTracing"> {
   readonly size?: number;
   /** Abandons the run, without a violation, after this many events. */
   readonly maxEvents?: number;
+  /** Abandons it after this much time. */
+  readonly maxMs?: number;
   readonly onEvent?: ((ms: number, event: Event) => void) | undefined;
 }
 
@@ -88,9 +90,14 @@ export async function runSeed(
   };
   let evidence: Evidence | undefined;
   const script = async (harness: Harness) => {
+    if (options.maxMs !== undefined)
+      harness.after(options.maxMs, () => {
+        throw new Abandoned();
+      });
     const trial = new Trial(harness, { seed, stage, timeoutMs, history, onEvent });
     const stall = await trial.play(async () => {
       await Promise.all(trial.ids.map((id) => trial.start(id)));
+      if (pausesLocks(seed)) trial.pauseLocks();
       await scenario.play(trial);
       await calmPhase(trial);
       for (const id of trial.ids) await trial.stop(id);

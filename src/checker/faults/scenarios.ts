@@ -255,10 +255,21 @@ export function scenarioOf(seed: number): Scenario {
   return ROTATION[seed % ROTATION.length] as Scenario;
 }
 
+/** One seed in this many has no pauses, since some bugs need quick nodes. Coprime with the number of scenarios. */
+const UNPAUSED_SEEDS = 3;
+
+/** A healthy network has no faults, and a deposed leader has a deadline that a pause must not make it miss. */
+export function pausesLocks(seed: number): boolean {
+  const { name } = scenarioOf(seed);
+  return seed % UNPAUSED_SEEDS !== 0 && name !== HEALTHY.name && name !== DEPOSED.name;
+}
+
 function firstSeedOf({ name }: Pick<Scenario, "name">, size: number): number {
   return ROTATION.findIndex((each) => each.name === name && each.size === size);
 }
 
 export const HEALTHY_SEED: number = firstSeedOf(HEALTHY, 3);
+/** A short run in which a leader is elected, replaced, and steps down. */
+export const DEPOSED_SEED: number = firstSeedOf(DEPOSED, 3);
 /** The seed that reaches the most code in one run. */
 export const WIDEST_SEED: number = firstSeedOf(RANDOM, 5);

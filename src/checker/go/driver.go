@@ -25,6 +25,8 @@ type checkerCall struct {
 	Name, Command  string
 	ID             *int
 	Handle, Ticket int
+	Seed           int64
+	LongestMs      float64
 }
 
 type checkerRequest struct {
@@ -245,6 +247,9 @@ func (d *checkerDriver) perform(call checkerCall) {
 		d.locked(func() { m = d.messages[call.Handle] })
 		d.cluster.deliver(m)
 		return
+	case "pauseLocks":
+		checkerPauseLocks(call.Seed, time.Duration(call.LongestMs*1e6))
+		return
 	case "inspect":
 		for each := range d.disks {
 			d.locked(func() { d.observe(each) })
@@ -258,7 +263,8 @@ func (d *checkerDriver) perform(call checkerCall) {
 		<-d.lifecycle
 	case "stop":
 		d.lifecycle <- struct{}{}
-		d.cluster.stop(id)
+		// A paused goroutine would outlive the crash of its node, which none does in a real crash.
+		checkerWithoutPauses(func() { d.cluster.stop(id) })
 		<-d.lifecycle
 	case "propose", "update":
 		var proposer checkerProposer

@@ -64,6 +64,7 @@ export async function prepare(
         GOTRACEBACK: "single",
       },
       isVirtual: mode === "virtual",
+      canPauseLocks: mode === "virtual",
       folder,
       mayUseFiles,
       explainCrash: (stderr) => explainCrash(path, stderr),
@@ -111,4 +112,5 @@ async function writeModule(
   await copy(isVirtual ? "virtual_time.go" : "real_time.go", "clock_test.go");
   if (!isVirtual) return;
   for (const name of STAND_INS) await copy(`${name}/${name}.go`, `${name}/${name}.go`);
+  await copy("sync/pauses.go", "sync/pauses.go");
 }

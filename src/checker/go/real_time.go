@@ -13,6 +13,10 @@ func TestMain(*testing.M) { checkerServe(func() {}) }
 // A run in real time cannot be replayed, so its random numbers need not repeat.
 func checkerSeed(int64) int64 { return time.Now().UnixNano() }
 
+func checkerPauseLocks(int64, time.Duration) {}
+
+func checkerWithoutPauses(action func()) { action() }
+
 func checkerSettle() {}
 
 func checkerStagger() {}

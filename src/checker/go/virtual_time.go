@@ -27,6 +27,8 @@ func TestChecker(t *testing.T) {
 
 func checkerSeed(seed int64) int64 { return seed }
 
+var checkerPauseLocks, checkerWithoutPauses = sync.PauseLocks, sync.WithoutPauses
+
 // Waits until the program has nothing left to do at this instant.
 func checkerSettle() { checkersynctest.Wait() }
 

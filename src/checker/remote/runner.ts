@@ -38,7 +38,7 @@ export class RemoteRunner implements Runner, AsyncDisposable {
     const driver = this.#spare ?? new Driver(this.#launch, this.#signal);
     this.#spare = undefined;
     const cpuBeforeMs = driver.cpuMs;
-    const session = new Session(driver, this.#launch.isVirtual, execution);
+    const session = new Session(driver, this.#launch, execution);
     try {
       await session.run(script);
       this.#completed++;

@@ -9,7 +9,7 @@ import type { Cluster, Execution, Harness, Listener } from "../faults/harness.ts
 import { listFrames } from "../properties/deadlock.ts";
 import type { Message } from "../properties/events.ts";
 import { Violation } from "../properties/violation.ts";
-import type { Driver, Turn } from "./driver.ts";
+import type { Driver, Launch, Turn } from "./driver.ts";
 import { quote } from "./frames.ts";
 import type { Action, Begin, Call, Request, Wait } from "./protocol.ts";
 
@@ -55,6 +55,7 @@ export class Session implements Harness {
   /** The time that each turn lost to the machine, in real time. */
   readonly lagsMs: number[] = [];
   readonly #driver: Driver;
+  readonly #canPauseLocks: boolean;
   readonly #execution: Execution;
   /** Sorted by time, and then by age. */
   readonly #timers: Timer[] = [];
@@ -67,9 +68,10 @@ export class Session implements Harness {
   #nowMs = 0;
   #tickets = 0;
 
-  constructor(driver: Driver, isVirtual: boolean, execution: Execution) {
+  constructor(driver: Driver, { isVirtual, canPauseLocks = false }: Launch, execution: Execution) {
     this.#driver = driver;
     this.isVirtual = isVirtual;
+    this.#canPauseLocks = canPauseLocks;
     this.#execution = execution;
   }
 
@@ -126,6 +128,9 @@ export class Session implements Harness {
       propose: async (id, command) =>
         (await this.#call<number | null>({ name: "propose", id, command })) ?? undefined,
       update: (command) => this.#call({ name: "update", command }),
+      pauseLocks: this.#canPauseLocks
+        ? (longestMs) => void this.#calls.push({ name: "pauseLocks", seed, longestMs })
+        : undefined,
       inspect: async () =>
         (await this.#call<Wait[]>({ name: "inspect" })).map(({ frames, heldAt, ...wait }) => ({
           ...wait,

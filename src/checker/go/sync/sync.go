@@ -61,6 +61,9 @@ func (m *RWMutex) take(w *waiter) bool {
 func (m *RWMutex) acquire(isWriter, mayWait bool) bool {
 	w := &waiter{isWriter: isWriter, granted: sync.Cond{L: &state}}
 	runtime.Callers(3, w.site[:])
+	if mayWait {
+		pauseAt(w.site[0])
+	}
 	state.Lock()
 	defer state.Unlock()
 	if len(m.waiters) == 0 && m.take(w) || !mayWait {
