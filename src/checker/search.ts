@@ -9,6 +9,7 @@ const SETUP_EVENTS = 200;
 /** Failures to which a shorter run would add nothing. */
 const FINAL: readonly Property[] = [
   "Invalid program",
+  "Exception",
   "Endless loop",
   "Deadlock",
   "Too slow to judge",
@@ -43,6 +44,14 @@ export function addPass(result: SearchResult, { history: { safety } }: Run): voi
   result.commits += safety.committed.size;
 }
 
+/** A program that has sent nothing, such as a new skeleton, has no story to shorten either. */
+function isFinal({ violation, history }: Run): boolean {
+  if (violation === undefined) return false;
+  return (
+    FINAL.includes(violation.property) || !history.events.some(({ event }) => event.kind === "send")
+  );
+}
+
 export async function search(
   runner: Runner,
   { from, seeds, stride = 1, proceed, ...options }: Search,
@@ -60,7 +69,7 @@ export async function search(
     const run = await runSeed(runner, timeoutMs, seed, { ...options, maxEvents });
     const { history, violation } = run;
     if (violation !== undefined) result.shortest = run;
-    if (violation !== undefined && FINAL.includes(violation.property)) break;
+    if (isFinal(run)) break;
     if (result.shortest === undefined) addPass(result, run);
     else budget -= SETUP_EVENTS + history.events.length + (runner.restartEvents ?? 0);
   }

@@ -131,14 +131,18 @@ describe("the search for a shorter failure in Python", () => {
   };
 
   it.for(["self.disk.term += 1", "self.votes.add(sender)"])(
-    "ends soon if `%s` crashes every process",
+    "ends at once if `%s` crashes every process",
     async (line, context) => {
       const { property, count } = await seedsTried(context, { [line]: `${line}; self.typo` });
       expect(property).toBe("Exception");
-      expect(count).toBeGreaterThan(1);
-      expect(count).toBeLessThan(8);
+      expect(count).toBe(1);
     },
   );
+
+  it("ends at once if the program sends nothing", async (context) => {
+    const silent = { "self.become_candidate()": "self.reset_timer(self.timeout)" };
+    expect(await seedsTried(context, silent)).toEqual({ property: "No leader", count: 1 });
+  });
 
   it.for([
     ["reuses its process", {}],

@@ -16,6 +16,7 @@ import {
   type Finding,
   noRaceDetector,
   runOnOwnNetwork,
+  runOnRealThreads,
 } from "./extra-runs.ts";
 import type { Check, Prepare } from "./language.ts";
 import { withCleanStarts } from "./old-files/index.ts";
@@ -94,6 +95,7 @@ async function checkInVirtualTime(check: Check, launch: Launch): Promise<Verdict
     return await addExtraRuns(check, verdict, [
       () => races ?? detectRaces(check, timeoutMs),
       () => runOnOwnNetwork(check, runner, timeoutMs),
+      () => runOnRealThreads(check, runner, timeoutMs),
     ]);
   } finally {
     await races?.catch(() => {});

@@ -1,13 +1,16 @@
 /** The runs that follow a passing search, each for a kind of mistake that virtual time or the checker's network hides. */
 
 import { type Run, runSeed } from "../faults/run.ts";
-import { WIDEST_SEED } from "../faults/scenarios.ts";
+import { DEPOSED_SEED, WIDEST_SEED } from "../faults/scenarios.ts";
 import { failedBy } from "../judge.ts";
 import { Stall } from "../properties/violation.ts";
 import type { Verdict } from "../report/failure.ts";
 import type { Check } from "./language.ts";
 import { deadlockOnOwnNetwork } from "./own-network.ts";
 import { RemoteRunner } from "./runner.ts";
+
+/** Ends the run on real threads if a program has long timeouts, or stalls. The example needs under two seconds. */
+const REAL_THREADS_MS = 10_000;
 
 /** What an extra run adds to a verdict. */
 export type Finding = Partial<Pick<Verdict, "failure" | "stages" | "notes">>;
@@ -59,6 +62,25 @@ export async function detectRaces(
 
 export function noRaceDetector(reason: string): string {
   return `Data races may be missed: Go's race detector did not run, because ${reason}.`;
+}
+
+/** Only an exception counts, since virtual time has judged the rest. This ends the process of `virtual`. */
+export async function runOnRealThreads(
+  { job, language, plan, signal }: Check,
+  virtual: RemoteRunner,
+  timeoutMs: number,
+): Promise<Finding> {
+  // An old or missing file could be the cause of the exception.
+  const findsOldFiles = plan?.isolation !== undefined || plan?.note !== undefined;
+  if (!language.replacesThreading || findsOldFiles) return {};
+  await virtual[Symbol.asyncDispose](); // it may hold a lock or a port
+  const runner = new RemoteRunner(await language.inRealTime(), signal);
+  const run = await runSeed(runner, timeoutMs, DEPOSED_SEED, {
+    stage: job.stage,
+    maxMs: REAL_THREADS_MS,
+  });
+  if (run.violation?.property !== "Exception") return {};
+  return failedInRealTime(run, "Python's own threading module");
 }
 
 function failedInRealTime(run: Run, tool: string): Finding {

@@ -8,6 +8,8 @@ import type { IsolationPlan } from "./old-files/index.ts";
 export interface Language extends Pick<Launch, "mayUseFiles"> {
   /** Whether a deadlock on the program's own network is a failure, rather than a warning. */
   readonly needsNonBlockingDeliver?: boolean;
+  /** Whether virtual time replaces `threading` with classes that raise fewer exceptions than the real ones. */
+  readonly replacesThreading?: boolean;
   inVirtualTime(): Promise<Launch | string>;
   inRealTime(): Promise<Launch>;
   withRaceDetector?(): Promise<Launch | string>;

@@ -188,6 +188,14 @@ class BoundedSemaphore(Semaphore):
         super().release(n)
 
 
+class Barrier(threading.Barrier):
+    """The standard class waits only through its Condition."""
+
+    def __init__(self, parties: int, action: Callable[[], None] | None = None, timeout: float | None = None) -> None:
+        super().__init__(parties, action, timeout)
+        self._cond = Condition(Lock())
+
+
 class SimpleQueue:
     __class_getitem__ = classmethod(GenericAlias)
 

@@ -15,7 +15,7 @@ from typing import Any
 from . import primitives, program, reports, scheduler
 
 EPOCH = 946_684_800  # the year 2000, as in Go's testing/synctest
-CLASSES = ("Lock", "RLock", "Condition", "Event", "Semaphore", "BoundedSemaphore", "Thread", "Timer")
+CLASSES = ("Lock", "RLock", "Condition", "Event", "Semaphore", "BoundedSemaphore", "Barrier", "Thread", "Timer")
 
 
 def monotonic(*_clock_id: int) -> float:
