@@ -10,13 +10,13 @@ import { selectRows } from "../src/cli/compare/selection.ts";
 import { runSession, runWithBriefErrors } from "../src/cli/compare/session.ts";
 import { npmCommand } from "../src/cli/run-options.ts";
 import type { Output } from "../src/measure/display.ts";
+import type { Benchmark } from "../src/measure/report/presentation.ts";
 import type { ResultSet } from "../src/measure/results.ts";
-import type { Benchmark } from "../src/measure/workbench/benchmark.ts";
 import { ROOT } from "../src/tools/root.ts";
+import { hashOf, withCommit } from "./cli/baseline.ts";
+import { namesHelp } from "./cli/help.ts";
+import { benchmarkNamed } from "./cli/options.ts";
 import { missesTarget, NO_SERVER } from "./suites/nats/suite.ts";
-import { hashOf, withCommit } from "./workbench/baseline.ts";
-import { namesHelp } from "./workbench/help.ts";
-import { benchmarkNamed } from "./workbench/options.ts";
 
 const OPTIONS = {
   rounds: "string",

@@ -15,10 +15,10 @@ import { optionsOf } from "../src/cli/compare/settings.ts";
 import { quotingHint } from "../src/cli/quoting-hint.ts";
 import { npmCommand } from "../src/cli/run-options.ts";
 import type { Output } from "../src/measure/display.ts";
+import { HELP, helpOf, listOfSuites } from "./cli/help.ts";
+import { benchmarkNamed, OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
 import { RAFT_FILE } from "./suites/small-raft/own-file.ts";
 import { BENCHMARKS } from "./suites.ts";
-import { HELP, helpOf, listOfSuites } from "./workbench/help.ts";
-import { benchmarkNamed, OPTIONS, REPORT, savedReport, sessionOf } from "./workbench/options.ts";
 
 /** The parameters of all suites, so that a misplaced one gets an explanation. The first suite decides a shared name's kind. */
 const ALL_OPTIONS = {

@@ -16,16 +16,16 @@ import type { ResultSet } from "../src/measure/results.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { headlinesOf } from "./headlines.ts";
 import { libraryCharts, objectionsTo, withFigures } from "./report/figures.ts";
-import { LEAST_RUNS, objectionsToPooling, pooled } from "./report/pool.ts";
+import { MIN_RUNS, objectionsToPooling, pooled } from "./report/pool.ts";
 import { withHeadlines } from "./report/readme.ts";
 import { SUITES } from "./suites.ts";
 
 const HELP = `usage: npm run reference -- [--from FILE,...]
 
-Runs npm start -- --reference ${LEAST_RUNS} times and pools the rounds. Then writes ${REFERENCE_RUN}, the paper in
+Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes ${REFERENCE_RUN}, the paper in
 docs, and the figures in README.md and docs/benchmarks.md. It takes about an hour; use an idle machine.
 
-  --from  pool the results.json of ${LEAST_RUNS} or more such runs instead of measuring, or regenerate the pages
+  --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring, or regenerate the pages
           from ${REFERENCE_RUN}
   --help  show this help
 `;
@@ -33,7 +33,7 @@ docs, and the figures in README.md and docs/benchmarks.md. It takes about an hou
 /** Measures each run in a process of its own. Returns their files, or undefined if one did not end well. */
 async function measure(): Promise<readonly string[] | undefined> {
   const files: string[] = [];
-  for (let run = 1; run <= LEAST_RUNS; run++) {
+  for (let run = 1; run <= MIN_RUNS; run++) {
     const folder = join(ROOT, "report", `run-${run}`);
     const args = ["--import", "tsx", "bench/start.ts", "--reference", "--out", folder];
     const [status] = await once(

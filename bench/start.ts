@@ -12,8 +12,8 @@ import { openHistory, saveRun } from "../src/cli/run-history.ts";
 import { npmCommand, openFolder, RUN_OPTIONS, readRun } from "../src/cli/run-options.ts";
 import { type ComparisonRequest, runComparison } from "../src/measure/comparison.ts";
 import { Display, type Output } from "../src/measure/display.ts";
-import { columns } from "../src/measure/text/blocks.ts";
-import { soundSuites } from "../src/measure/workbench/findings.ts";
+import { columns } from "../src/measure/report/blocks.ts";
+import { soundSuites } from "../src/measure/report/findings.ts";
 import { missingLanguages } from "./harness/languages.ts";
 import { headlinesOf } from "./headlines.ts";
 import { BUDGET_MS, LIMIT_MS, SUITES } from "./suites.ts";
@@ -53,15 +53,15 @@ export function start(args: readonly string[], output: Output): Promise<number> 
 function requestOf(values: Values<typeof OPTIONS>): Omit<ComparisonRequest, "signal"> {
   const request = readRun(values, SUITES);
   const { effort, only, rounds } = request;
-  const styles = values.all ? "all" : "usual";
+  const variants = values.all ? "all" : "usual";
   if (values.reference) {
     if (effort !== "brief") throw new UsageError(`--reference and --${effort} cannot be combined`);
-    return { ...request, styles, only: only ?? SUITES.map(({ name }) => name) };
+    return { ...request, variants, only: only ?? SUITES.map(({ name }) => name) };
   }
-  if (effort !== "brief" || values.all) return { ...request, styles };
+  if (effort !== "brief" || values.all) return { ...request, variants };
   return {
     ...request,
-    styles: only === null ? "main" : styles,
+    variants: only === null ? "main" : variants,
     budgetMs: BUDGET_MS,
     limitMs: rounds === null ? LIMIT_MS : undefined,
   };

@@ -1,14 +1,14 @@
 /** The lists of suites. */
 
+import type { Benchmark } from "../src/measure/report/presentation.ts";
 import type { Suite } from "../src/measure/suite.ts";
-import type { Benchmark } from "../src/measure/workbench/benchmark.ts";
-import { operationsSuite } from "./against/suite.ts";
 import { channelsSuite } from "./suites/channels/suite.ts";
 import { coresSuite } from "./suites/cores/suite.ts";
 import { electionsSuite } from "./suites/elections/suite.ts";
 import { everydaySuite } from "./suites/everyday/suite.ts";
 import { microSuite } from "./suites/micro/suite.ts";
 import { natsSuite } from "./suites/nats/suite.ts";
+import { operationsSuite } from "./suites/operations/suite.ts";
 import { parallelSuite } from "./suites/parallel/suite.ts";
 import { lossSuite } from "./suites/raft/loss/suite.ts";
 import { raftPeers, raftSuite } from "./suites/raft/suite.ts";

@@ -8,7 +8,7 @@ import { readArguments, wholeNumber } from "../src/cli/command-line.ts";
 import { terminalOf } from "../src/cli/terminal.ts";
 import { runComparison } from "../src/measure/comparison.ts";
 import { Display } from "../src/measure/display.ts";
-import { measureClusters, withFlags } from "../src/measure/raft/ask.ts";
+import { measureClusters, withFlags } from "../src/measure/raft/round.ts";
 import { rowOf, throughput } from "../src/measure/raft/rows.ts";
 import { ratioOf } from "../src/measure/statistics.ts";
 import type { Suite } from "../src/measure/suite.ts";
@@ -97,7 +97,7 @@ const display = new Display(terminal, { effort, json: false });
 const results = await runComparison(
   {
     effort,
-    styles: "all",
+    variants: "all",
     rounds,
     only: null,
     peers: null,

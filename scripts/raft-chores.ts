@@ -6,8 +6,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FULL_LOADS, measureChores, tenthOf } from "../bench/against/store-chores.ts";
-import type { Load } from "../bench/against/store-node.ts";
+import { FULL_LOADS, measureChores, tenthOf } from "../bench/suites/operations/store-chores.ts";
+import type { Load } from "../bench/suites/operations/store-node.ts";
 import { readArguments } from "../src/cli/command-line.ts";
 import { readChoice } from "../src/cli/run-options.ts";
 
@@ -28,7 +28,7 @@ const chosen = await readArguments(
   ({ only }) => readChoice("--only", only ?? names.join(), names),
 );
 
-const audience = new URL("../bench/against/store-audience.ts", import.meta.url);
+const audience = new URL("../bench/suites/operations/store-audience.ts", import.meta.url);
 
 async function print(load: Load): Promise<void> {
   const row = (name: string, ...cells: string[]): void =>

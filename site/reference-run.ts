@@ -1,7 +1,7 @@
 /** The published results, which `npm run reference` writes. */
 
 import { join } from "node:path";
-import type { AnsweredRow, ResultSet, Run } from "../src/measure/results.ts";
+import type { ResultSet, RowResult, Run } from "../src/measure/results.ts";
 import { ROOT, readText } from "../src/tools/root.ts";
 
 export const REFERENCE_RUN = "site/reference-run.json";
@@ -14,7 +14,7 @@ export function readReferenceRun(root: string = ROOT): ResultSet {
 export function ownOrPublished(
   run: Pick<Run, "suites">,
   suite: string,
-): { readonly rows: readonly AnsweredRow[]; readonly label: string } {
+): { readonly rows: readonly RowResult[]; readonly label: string } {
   const rowsIn = ({ suites }: Pick<Run, "suites">) =>
     suites.find(({ name }) => name === suite)?.rows ?? [];
   const rows = rowsIn(run);

@@ -2,16 +2,16 @@
 
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { AnsweredRow } from "../src/measure/results.ts";
-import { renderFailures, renderWarnings } from "../src/measure/text/summary.ts";
-import { capitalized, isSpeed, slug } from "../src/measure/text/words.ts";
-import type { LineChart } from "../src/measure/workbench/benchmark.ts";
-import { sweepCharts } from "../src/measure/workbench/charts.ts";
-import { type Findings, type Metric, subjectsOf } from "../src/measure/workbench/findings.ts";
-import { derivedSettings, originOf } from "../src/measure/workbench/origin.ts";
-import { settingText } from "../src/measure/workbench/parameters.ts";
-import { layoutOf } from "../src/measure/workbench/table.ts";
-import { tablesOf } from "../src/measure/workbench/tables.ts";
+import { settingText } from "../src/measure/parameters.ts";
+import { sweepCharts } from "../src/measure/report/charts.ts";
+import { type Findings, type Metric, subjectsOf } from "../src/measure/report/findings.ts";
+import { derivedSettings, originOf } from "../src/measure/report/origin.ts";
+import type { LineChart } from "../src/measure/report/presentation.ts";
+import { renderFailures, renderWarnings } from "../src/measure/report/summary.ts";
+import { layoutOf } from "../src/measure/report/table.ts";
+import { tablesOf } from "../src/measure/report/tables.ts";
+import { capitalized, isSpeed, slug } from "../src/measure/report/words.ts";
+import type { RowResult } from "../src/measure/results.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { wholeStyle } from "./build/assets.ts";
 import { barsChart } from "./charts/bars.ts";
@@ -136,7 +136,7 @@ function lineChart(findings: Findings, data: LineChart): readonly Block[] {
 }
 
 function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
-  const first = metric.rows[0] as AnsweredRow;
+  const first = metric.rows[0] as RowResult;
   const what = metric.legend?.(first) ?? `${capitalized(first.operation || first.title)}.`;
   if (metric.rows.length > 1)
     return sweepCharts(findings, metric, what).flatMap((chart) => lineChart(findings, chart));

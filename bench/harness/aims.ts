@@ -1,9 +1,9 @@
 /** The targets of a suite, and a table that marks the missed ones. */
 
+import { columns } from "../../src/measure/report/blocks.ts";
+import { amount, figure } from "../../src/measure/report/words.ts";
 import { ratioOf, typical } from "../../src/measure/statistics.ts";
 import type { Row } from "../../src/measure/suite.ts";
-import { columns } from "../../src/measure/text/blocks.ts";
-import { amount, figure } from "../../src/measure/text/words.ts";
 
 /** An upper limit for our figure in a row: relative to another figure, or else in the row's unit. */
 export interface Aim {

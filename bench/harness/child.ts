@@ -13,7 +13,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { printResult } from "../../src/measure/processes/turn.ts";
 import type { Effort } from "../../src/measure/suite.ts";
-import { readAsked } from "./asked.ts";
+import { readWorkloadSize } from "./workload-size.ts";
 
 /** Measures a program of a peer at the given size. */
 export type MeasurePeer<Peer, Name> = (
@@ -38,7 +38,7 @@ export async function runChild<Peer, Name extends string>(
   const file = resolve(dirname(process.argv[1] as string), values.module);
   const { peer } = (await import(pathToFileURL(file).href)) as { peer: Peer };
   for (const argument of positionals) {
-    const { name, size } = readAsked(argument, names);
+    const { name, size } = readWorkloadSize(argument, names);
     const measured = await measure(peer, name, size, values.effort as Effort);
     await printResult({ workload: name, ...measured });
   }

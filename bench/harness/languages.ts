@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Start } from "../../src/measure/processes/cores.ts";
+import type { Command } from "../../src/measure/processes/cores.ts";
 import { PROFILE_TO } from "../../src/measure/processes/turn.ts";
 import type { SubjectPlan, Tree, Unavailable } from "../../src/measure/suite.ts";
 import {
@@ -38,7 +38,7 @@ export function builtFile({ tree }: Partial<SubjectPlan>, file: string): string 
   return join(tree?.folder ?? BENCH_DIST, "bench", "suites", file);
 }
 
-export function profileEnvironment({ profileTo }: Partial<SubjectPlan>): Start["env"] {
+export function profileEnvironment({ profileTo }: Partial<SubjectPlan>): Command["env"] {
   return profileTo === undefined ? {} : { [PROFILE_TO]: profileTo };
 }
 
@@ -48,7 +48,7 @@ export function nodeStart(
   file: string,
   args: readonly string[] = [],
   node: readonly string[] = NODE,
-): Start {
+): Command {
   return {
     command: [...node, builtFile(subject, file), ...args],
     env: profileEnvironment(subject),

@@ -35,7 +35,7 @@ PACES = {"quick": BRIEF_PACE, "brief": BRIEF_PACE, "full": Pace(60e6, 250e6, 10,
 
 
 def read_asked(argument: str) -> tuple[str, int, bool]:
-    """Parses the output of bench/harness/asked.ts, spawn=20000 or ping-pong>=80, into a workload, its size, and
+    """Parses the output of bench/harness/workload-size.ts, spawn=20000 or ping-pong>=80, into a workload, its size, and
     whether the program may increase the size. The programs have no default sizes."""
     name, size = argument.split("=")
     return name.removesuffix(">"), int(size), name.endswith(">")

@@ -41,7 +41,7 @@ export type ClockNs = () => number;
 export type Turn = () => Promise<unknown>;
 
 /** The durations of a measurement. Go and Python warm up for less time. */
-export interface Pace {
+export interface PhaseLengths {
   /** Long enough that the clock and the start of a run are negligible. */
   readonly runNs: number;
   /** The duration of the runs in one turn. */
@@ -53,7 +53,7 @@ export interface Pace {
   readonly enoughNs: number;
 }
 
-export const FULL_PACE: Pace = {
+export const FULL_PHASES: PhaseLengths = {
   runNs: 2e6,
   batchNs: 60e6,
   warmNs: 600e6,
@@ -65,7 +65,7 @@ export const FULL_PACE: Pace = {
  * For many peers in a few minutes. More rounds make up for the shorter measurements. With less warm-up, V8 still compiles
  * the larger libraries while they are measured.
  */
-export const BRIEF_PACE: Pace = {
+export const BRIEF_PHASES: PhaseLengths = {
   runNs: 2e6,
   batchNs: 10e6,
   warmNs: 450e6,
@@ -99,15 +99,15 @@ export async function measureOnce(
   return { size, answer, value, batches: [value] };
 }
 
-/** The environment of a measurement. */
-export interface Surroundings {
+/** The clocks of a measurement, and the wait for its turn. */
+export interface Clocks {
   readonly clock: ClockNs;
   readonly processorClock: ClockNs;
   readonly turn: Turn;
 }
 
-/** The surroundings of this process. */
-export const HERE: Surroundings = {
+/** The clocks of this process. */
+export const HERE: Clocks = {
   clock: () => Number(process.hrtime.bigint()),
   processorClock: () => processorMs() * 1e6,
   turn,
@@ -124,25 +124,25 @@ export async function measureSpeed(
   program: Program,
   workload: Measured,
   firstSize: number,
-  pace: Pace,
-  { clock, processorClock, turn }: Surroundings,
+  phases: PhaseLengths,
+  { clock, processorClock, turn }: Clocks,
 ): Promise<Measurement> {
   const run = (size: number) => timed(program, size, clock);
   const isFixed = workload.size.kind !== "calibrated";
-  const first = isFixed ? firstSize : await calibrate(run, firstSize, pace);
+  const first = isFixed ? firstSize : await calibrate(run, firstSize, phases);
   await warmUp(async () => {
-    const { runs, elapsedNs } = await batchOf(run, first, pace.warmNs / (STEADY_PARTS + 1));
+    const { runs, elapsedNs } = await batchOf(run, first, phases.warmNs / (STEADY_PARTS + 1));
     return elapsedNs / runs;
   });
   // A warm program may need a larger size.
-  const size = isFixed ? firstSize : await calibrate(run, first, pace);
+  const size = isFixed ? firstSize : await calibrate(run, first, phases);
   const batches: number[] = [];
   let answer: number | undefined;
   let runs = 0;
   const beganNs = processorClock();
-  for (let totalNs = 0; batches.length < pace.batches && totalNs < pace.enoughNs; ) {
+  for (let totalNs = 0; batches.length < phases.batches && totalNs < phases.enoughNs; ) {
     await turn();
-    const batch = await batchOf(run, size, pace.batchNs);
+    const batch = await batchOf(run, size, phases.batchNs);
     answer ??= batch.answer;
     refuseChangedAnswer(answer, batch.answer, size);
     totalNs += batch.elapsedNs;
@@ -179,7 +179,11 @@ async function batchOf(
 const TRIES = 3;
 
 /** Increases the size, at most tenfold per step, until the fastest of several runs is long enough. */
-async function calibrate(run: RunOnce, firstSize: number, { runNs }: Pace): Promise<number> {
+async function calibrate(
+  run: RunOnce,
+  firstSize: number,
+  { runNs }: PhaseLengths,
+): Promise<number> {
   let size = firstSize;
   for (;;) {
     let { elapsedNs } = await run(size);
@@ -206,7 +210,7 @@ export async function measureWake(
   count: number,
   rounds: "once" | "enough",
   clock: ClockNs,
-  pace: Pace = FULL_PACE,
+  phases: PhaseLengths = FULL_PHASES,
 ): Promise<Measurement> {
   const batches: number[] = [];
   let answer = Number.NaN;
@@ -219,13 +223,13 @@ export async function measureWake(
     answer = run.answer;
     batches.push(run.elapsedNs / count);
     elapsedNs = clock() - start;
-  } while (rounds === "enough" && !wokenEnough(batches.length, elapsedNs, pace));
+  } while (rounds === "enough" && !wokenEnough(batches.length, elapsedNs, phases));
   const settled = batches.slice(Math.floor(batches.length / 2));
   return { size: count, answer, value: median(settled), batches: settled };
 }
 
 /** Slow libraries take seconds to wake a hundred thousand goroutines, so they get fewer measurements. */
-function wokenEnough(batches: number, elapsedNs: number, { enoughNs }: Pace): boolean {
+function wokenEnough(batches: number, elapsedNs: number, { enoughNs }: PhaseLengths): boolean {
   return elapsedNs >= (batches < WAKE_BATCHES ? 5 * enoughNs : enoughNs);
 }
 

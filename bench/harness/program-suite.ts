@@ -7,20 +7,20 @@
  */
 
 import { pathToFileURL } from "node:url";
-import type { Start } from "../../src/measure/processes/cores.ts";
+import { count, sweep } from "../../src/measure/parameters.ts";
+import type { Command } from "../../src/measure/processes/cores.ts";
+import type { Benchmark } from "../../src/measure/report/presentation.ts";
 import { packageVersion } from "../../src/measure/results.ts";
 import type {
   Effort,
   Pair,
   RowPlan,
   Setting,
-  Styles,
   SubjectPlan,
   Unavailable,
+  VariantSet,
 } from "../../src/measure/suite.ts";
 import { plainName } from "../../src/measure/suite.ts";
-import type { Benchmark } from "../../src/measure/workbench/benchmark.ts";
-import { count, sweep } from "../../src/measure/workbench/parameters.ts";
 import { type Aim, aimsTable } from "./aims.ts";
 import {
   builtFile,
@@ -70,7 +70,7 @@ export interface ProgramSuite<Name extends string>
   /** False if the peer has no program for a workload, and so is not in its row. */
   takesPart(peer: string, name: Name): boolean;
   /** False if the peer is in a row only if all variants are asked for. By default, all are usual. */
-  isUsual?(peer: string, name: Name, effort: Effort, styles: Styles): boolean;
+  isUsual?(peer: string, name: Name, effort: Effort, variants: VariantSet): boolean;
   /** The questions of a row. Those about a subject that is not in it are dropped. */
   pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[];
 }
@@ -118,12 +118,12 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Ben
     async prepare(_rows, signal, tree) {
       languages = await prepareLanguages(suite.name, signal, tree);
     },
-    plan(effort, styles, settings) {
+    plan(effort, variants, settings) {
       const rowsAt = (setting?: Setting): readonly RowPlan[] => {
         const own = { ...spec, workloads: workloadsAt(setting) };
         return names
           .filter((name) => name in own.workloads)
-          .map((name) => rowOf(own, name, effort, styles));
+          .map((name) => rowOf(own, name, effort, variants));
       };
       return settings?.some(({ size }) => size) ? sweep(parameters, settings, rowsAt) : rowsAt();
     },
@@ -148,7 +148,7 @@ function rowOf<Name extends string>(
   spec: ProgramSuite<Name>,
   name: Name,
   effort: Effort,
-  styles: Styles,
+  variants: VariantSet,
 ): RowPlan {
   const workload = spec.workloads[name];
   const { title, unit, clock, scale } = workload;
@@ -156,7 +156,8 @@ function rowOf<Name extends string>(
     .map(({ subject }) => subject)
     .filter(({ name: peer }) => spec.takesPart(peer, name))
     .filter(
-      ({ name: peer }) => styles === "all" || (spec.isUsual?.(peer, name, effort, styles) ?? true),
+      ({ name: peer }) =>
+        variants === "all" || (spec.isUsual?.(peer, name, effort, variants) ?? true),
     );
   const has = (peer: string): boolean => subjects.some((subject) => subject.name === peer);
   return {
@@ -177,7 +178,7 @@ function startOf(
   suite: string,
   { subject, runtime }: Pick<RosterEntry, "subject" | "runtime">,
   languages: Languages,
-): Start | Unavailable {
+): Command | Unavailable {
   if (runtime.kind === "node") {
     const preload =
       runtime.preload === undefined

@@ -6,7 +6,7 @@
  * quick run has one per subject.
  */
 
-import { onOneCore, type Start } from "../../src/measure/processes/cores.ts";
+import { type Command, onOneCore } from "../../src/measure/processes/cores.ts";
 import { type Ended, runInTurn } from "../../src/measure/processes/group.ts";
 import type {
   Effort,
@@ -18,10 +18,10 @@ import type {
 } from "../../src/measure/suite.ts";
 import { clockOf } from "../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
-import { argumentOf, sizeFault } from "./asked.ts";
 import type { Measurement } from "./measure.ts";
 import { LATENCY_SHARES } from "./measure.ts";
-import { askedOf, count, type Workload, workOfSize } from "./size.ts";
+import { count, type Workload, workloadSizeOf, workOfSize } from "./size.ts";
+import { argumentOf, sizeFault } from "./workload-size.ts";
 
 /** The line that a program prints for each workload. */
 export type Line<Name extends string> = { readonly workload: Name } & (
@@ -32,7 +32,7 @@ export type Line<Name extends string> = { readonly workload: Name } & (
 export interface Programs<Name extends string> {
   readonly workloads: Readonly<Record<Name, Workload>>;
   /** The command that starts a subject's program, or the missing language. */
-  startOf(subject: SubjectPlan): Start | Unavailable;
+  startOf(subject: SubjectPlan): Command | Unavailable;
   /** False if the subject has no program for a workload, and so is not in its row. */
   takesPart(subject: SubjectPlan, name: Name): boolean;
   /** The largest size that a subject can run in reasonable time and memory, if limited. */
@@ -102,7 +102,7 @@ function measureAllAtOnce<Name extends string>(programs: Programs<Name>): Measur
 
 /** Runs programs that check their own answers, and print a value for their row and for each row that it hosts. */
 export async function measureValues(
-  starts: readonly Start[],
+  starts: readonly Command[],
   signal: AbortSignal,
 ): Promise<readonly Outcome[]> {
   const of = (value: number): Measured => ({
@@ -116,12 +116,12 @@ export async function measureValues(
       ? { kind: "failed", reason: trouble || "printed no result" }
       : {
           ...of(first.value),
-          also: Object.fromEntries(more.map(({ row, value }) => [row, of(value)])),
+          sharedResults: Object.fromEntries(more.map(({ row, value }) => [row, of(value)])),
         },
   );
 }
 
-function isStart(plan: Start | Outcome): plan is Start {
+function isStart(plan: Command | Outcome): plan is Command {
   return "command" in plan;
 }
 
@@ -150,10 +150,10 @@ function startFor<Name extends string>(
   names: readonly Name[],
   effort: Effort,
   lane: number,
-): Start {
-  const { command, env } = programs.startOf(subject) as Start;
+): Command {
+  const { command, env } = programs.startOf(subject) as Command;
   const sizes = names.map((name) =>
-    argumentOf(askedOf(name, programs.workloads[name].size, effort)),
+    argumentOf(workloadSizeOf(name, programs.workloads[name].size, effort)),
   );
   const start = { command: [...command, "--effort", effort, ...sizes], env };
   return subject.hasManyCores ? start : onOneCore(start, lane);
@@ -180,7 +180,7 @@ export function judge<Name extends string>(
 ): Outcome {
   if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
   const { workload: name, size, answer, value, processorValue = value, batches } = line;
-  const fault = sizeFault(askedOf(name, workload.size, effort), size);
+  const fault = sizeFault(workloadSizeOf(name, workload.size, effort), size);
   if (fault !== null) return { kind: "failed", reason: fault };
   const expected = workload.expected(size);
   if (answer !== expected) {

@@ -2,7 +2,7 @@
 
 import type { Effort, Figure, RowPlan } from "../../src/measure/suite.ts";
 import { ONE_OPERATION, workOf } from "../../src/measure/work.ts";
-import type { Asked } from "./asked.ts";
+import type { WorkloadSize } from "./workload-size.ts";
 
 /** Calibrated sizes are multiples of this, so they divide evenly among 16 channels or 10 goroutines. */
 export const SIZE_STEP = 80;
@@ -55,7 +55,11 @@ export function operationOf(
 }
 
 /** The argument by which a process in any language is told its workload and size. */
-export function askedOf<Name extends string>(name: Name, size: Size, effort: Effort): Asked<Name> {
+export function workloadSizeOf<Name extends string>(
+  name: Name,
+  size: Size,
+  effort: Effort,
+): WorkloadSize<Name> {
   return { name, size: sizeFor(size, effort), mayGrow: size.kind === "calibrated" };
 }
 

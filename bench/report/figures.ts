@@ -3,19 +3,19 @@
 import { isDeepStrictEqual } from "node:util";
 import { barsChart } from "../../site/charts/bars.ts";
 import type { Chart } from "../../site/charts/draw.ts";
-import { medianTables } from "../../site/charts/elections.ts";
 import { markdownOf } from "../../site/document/markdown.ts";
 import { againstEtcd } from "../../site/paper/chapters/etcd.ts";
 import { RunFacts } from "../../site/paper/facts.ts";
 import type { Question } from "../../site/paper/sections.ts";
 import { LIBRARY_SUITES } from "../../site/report-folder.ts";
-import type { AnsweredRow, AnsweredSuite, ResultSet } from "../../src/measure/results.ts";
-import { LEAST_ROUNDS } from "../../src/measure/rounds.ts";
+import { renderMissing } from "../../src/measure/report/summary.ts";
+import { layoutOf } from "../../src/measure/report/table.ts";
+import { capitalized, digits, ratioText, shownRatio } from "../../src/measure/report/words.ts";
+import type { ResultSet, RowResult, SuiteResult } from "../../src/measure/results.ts";
+import { MIN_ROUNDS } from "../../src/measure/rounds.ts";
 import { plainName } from "../../src/measure/suite.ts";
-import { renderMissing } from "../../src/measure/text/summary.ts";
-import { capitalized, digits, ratioText, shownRatio } from "../../src/measure/text/words.ts";
 import { IN_FLIGHT } from "../../src/measure/work.ts";
-import { layoutOf } from "../../src/measure/workbench/table.ts";
+import { medianTables } from "../figures/elections.ts";
 import {
   headingOf,
   measuredIn,
@@ -82,7 +82,7 @@ export function libraryCharts(results: ResultSet): readonly Chart[] {
 }
 
 /** A row of the library gets a chart if it has more than two programs. */
-function chartOf({ name }: AnsweredSuite, row: AnsweredRow): Chart | undefined {
+function chartOf({ name }: SuiteResult, row: RowResult): Chart | undefined {
   const isDrawn = LIBRARY_SUITES.includes(name) && measuredIn(row).length > 2;
   return isDrawn ? barsChart(`${name}-${row.name}`, capitalized(row.title), row) : undefined;
 }
@@ -100,7 +100,7 @@ function originOf({ machine, versions, commit, startedAt, lastedMs, runs = 1 }: 
   ].join("\n");
 }
 
-function sectionOf(suite: AnsweredSuite): readonly string[] {
+function sectionOf(suite: SuiteResult): readonly string[] {
   const { title, setting = "", rows } = suite;
   // A point that lies on two curves is in the results twice.
   const distinct = rows.filter(
@@ -128,7 +128,7 @@ function sectionOf(suite: AnsweredSuite): readonly string[] {
   ];
 }
 
-function tablesOf({ name }: AnsweredSuite, rows: readonly AnsweredRow[]): string {
+function tablesOf({ name }: SuiteResult, rows: readonly RowResult[]): string {
   if (name === "elections")
     return medianTables(rows)
       .map(
@@ -143,7 +143,7 @@ function tablesOf({ name }: AnsweredSuite, rows: readonly AnsweredRow[]): string
 }
 
 /** A note for each pair that did different work, which an answer states after its interval. */
-function unequalWorkIn(row: AnsweredRow): readonly string[] {
+function unequalWorkIn(row: RowResult): readonly string[] {
   return row.answers.flatMap(({ one, other, words }) => {
     const work = /\), (with .*)/.exec(words)?.[1];
     // The rules alone always serve all clients at once. Only the estimate from their latency can differ.
@@ -155,7 +155,7 @@ function unequalWorkIn(row: AnsweredRow): readonly string[] {
 }
 
 /** A chart shows no intervals, so its text names the pairs that have no winner. */
-function tiesIn(row: AnsweredRow): readonly string[] {
+function tiesIn(row: RowResult): readonly string[] {
   return row.answers
     .filter(({ verdict }) => verdict !== "better" && verdict !== "worse")
     .map((answer) => {
@@ -176,15 +176,15 @@ export function objectionsTo(
     suites.flatMap((suite) => suite.rows.map((row) => [`${suite.name}/${row.name}`, row])),
   );
   const present = [...rows.keys()].map((name) => plainName({ name }));
-  const isSound = (id: string, { outcome }: AnsweredRow["subjects"][number]): boolean =>
+  const isSound = (id: string, { outcome }: RowResult["subjects"][number]): boolean =>
     outcome.kind === "measured"
-      ? outcome.samples.length >= LEAST_ROUNDS || exact.some((suite) => id.startsWith(`${suite}/`))
+      ? outcome.samples.length >= MIN_ROUNDS || exact.some((suite) => id.startsWith(`${suite}/`))
       : outcome.kind !== "failed";
   return [
     ...(ended === "early" ? ["it ended early"] : []),
     ...needed.filter((name) => !present.includes(name)).map((name) => `${name} is missing`),
     ...[...rows]
       .filter(([id, { subjects }]) => !subjects.every((subject) => isSound(id, subject)))
-      .map(([name]) => `${name} has a failure or fewer than ${LEAST_ROUNDS} rounds`),
+      .map(([name]) => `${name} has a failure or fewer than ${MIN_ROUNDS} rounds`),
   ];
 }

@@ -6,15 +6,15 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { AnsweredRow, ResultSet } from "../../src/measure/results.ts";
+import { answeredRow, rowIn } from "../../src/measure/report/answers.ts";
+import type { ResultSet, RowResult } from "../../src/measure/results.ts";
 import { measuredJoined } from "../../src/measure/rounds.ts";
 import { sum } from "../../src/measure/statistics.ts";
 import type { Outcome, Pair } from "../../src/measure/suite.ts";
-import { answeredRow, rowIn } from "../../src/measure/text/answers.ts";
 import { headlinesOf } from "../headlines.ts";
 
 /** The fewest runs whose results may be published. */
-export const LEAST_RUNS = 3;
+export const MIN_RUNS = 3;
 
 /** Returns the reasons why these runs cannot be pooled. */
 export function objectionsToPooling(runs: readonly ResultSet[]): readonly string[] {
@@ -32,9 +32,9 @@ export function objectionsToPooling(runs: readonly ResultSet[]): readonly string
         subjects.map((subject) => [subject.name, subject.outcome.kind]),
       ]),
   };
-  const isInStep = (row: AnsweredRow): boolean => new Set(roundsOfSubjects(row)).size <= 1;
+  const isInStep = (row: RowResult): boolean => new Set(roundsOfSubjects(row)).size <= 1;
   return [
-    ...(separate < LEAST_RUNS ? [`${LEAST_RUNS} separate runs are needed, not ${separate}`] : []),
+    ...(separate < MIN_RUNS ? [`${MIN_RUNS} separate runs are needed, not ${separate}`] : []),
     ...(separate < runs.length ? ["a run is given twice"] : []),
     ...Object.entries(parts).flatMap(([what, partOf]) =>
       differs(partOf) ? `the runs have different ${what}` : [],
@@ -51,7 +51,7 @@ export function pooled(runs: readonly ResultSet[]): ResultSet {
   const suites = first.suites.map((suite) => ({
     ...suite,
     rows: suite.rows.map(({ name }) =>
-      pooledRow(runs.map((run) => rowIn(run.suites, `${suite.name}/${name}`) as AnsweredRow)),
+      pooledRow(runs.map((run) => rowIn(run.suites, `${suite.name}/${name}`) as RowResult)),
     ),
   }));
   const run = { ...first, suites, runs: runs.length };
@@ -64,8 +64,8 @@ export function pooled(runs: readonly ResultSet[]): ResultSet {
   };
 }
 
-function pooledRow(rows: readonly AnsweredRow[]): AnsweredRow {
-  const { answers, subjects, ...plan } = rows[0] as AnsweredRow;
+function pooledRow(rows: readonly RowResult[]): RowResult {
+  const { answers, subjects, ...plan } = rows[0] as RowResult;
   const joinedSubjects = subjects.map(({ summary: _summary, ...subject }, i) => ({
     ...subject,
     outcome: rows.map((row) => row.subjects[i]?.outcome as Outcome).reduce(joined),
@@ -81,7 +81,7 @@ function joined(before: Outcome, now: Outcome): Outcome {
   return before.kind === "measured" && now.kind === "measured" ? measuredJoined(before, now) : now;
 }
 
-function roundsOfSubjects({ subjects }: AnsweredRow): readonly number[] {
+function roundsOfSubjects({ subjects }: RowResult): readonly number[] {
   return subjects.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? outcome.samples.length : [],
   );

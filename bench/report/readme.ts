@@ -6,9 +6,9 @@
 
 import { idiomsInWords, languagesInWords } from "../../site/paper/answer.ts";
 import { PROSE } from "../../site/paper/phrasing.ts";
+import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
+import { figureOf } from "../../src/measure/report/words.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
-import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
-import { figureOf } from "../../src/measure/text/words.ts";
 import { pairCells, tableOf } from "./tables.ts";
 
 /** An ability, as the documentation of the two packages states it. The better side is bold. */

@@ -1,32 +1,32 @@
 /** The Markdown tables of docs/benchmarks.md. */
 
-import type { AnsweredRow } from "../../src/measure/results.ts";
-import { inverseOf } from "../../src/measure/statistics.ts";
-import { answerBetween } from "../../src/measure/text/answers.ts";
-import { clockInWords } from "../../src/measure/text/blocks.ts";
+import { answerBetween } from "../../src/measure/report/answers.ts";
+import { clockInWords } from "../../src/measure/report/blocks.ts";
 import {
   capitalized,
   figureOf,
   ratioText,
   shortTitle,
   times,
-} from "../../src/measure/text/words.ts";
+} from "../../src/measure/report/words.ts";
+import type { RowResult } from "../../src/measure/results.ts";
+import { inverseOf } from "../../src/measure/statistics.ts";
 
-export function measuredIn({ subjects }: AnsweredRow): AnsweredRow["subjects"] {
+export function measuredIn({ subjects }: RowResult): RowResult["subjects"] {
   return subjects.filter(({ summary }) => summary !== undefined);
 }
 
 /** CPU time is the usual clock, so only the other is named. */
-export function headingOf(row: AnsweredRow): string {
+export function headingOf(row: RowResult): string {
   const clock = clockInWords(row);
   return clock === "" || clock === "CPU time" ? row.title : `${row.title} (${clock})`;
 }
 
-export function nameOf({ subjects }: AnsweredRow, name: string): string {
+export function nameOf({ subjects }: RowResult, name: string): string {
   return shortTitle(subjects.find((subject) => subject.name === name) ?? { title: name });
 }
 
-function amountOf(row: AnsweredRow, name: string): string {
+function amountOf(row: RowResult, name: string): string {
   return figureOf(
     row,
     row.subjects.find((subject) => subject.name === name),
@@ -35,8 +35,8 @@ function amountOf(row: AnsweredRow, name: string): string {
 
 /** The speed of a pair's first program over the other's, or its size over the other's; for example "1.41x (1.38 to 1.45)". */
 function ratioCell(
-  { unit }: AnsweredRow,
-  { ratio, verdict, words }: AnsweredRow["answers"][number],
+  { unit }: RowResult,
+  { ratio, verdict, words }: RowResult["answers"][number],
 ): string {
   if (ratio === undefined) return words;
   const shown = unit === "B" ? inverseOf(ratio) : ratio;
@@ -51,7 +51,7 @@ export function tableOf(head: readonly string[], lines: readonly (readonly strin
 }
 
 /** A line for each row of two programs. */
-export function pairsTable(rows: readonly AnsweredRow[]): string {
+export function pairsTable(rows: readonly RowResult[]): string {
   const lines = rows.flatMap((row) =>
     row.answers.map((answer) => [headingOf(row), ...pairCells(row, answer)]),
   );
@@ -59,10 +59,7 @@ export function pairsTable(rows: readonly AnsweredRow[]): string {
 }
 
 /** The figures of both programs, and their ratio. */
-export function pairCells(
-  row: AnsweredRow,
-  answer: AnsweredRow["answers"][number],
-): readonly string[] {
+export function pairCells(row: RowResult, answer: RowResult["answers"][number]): readonly string[] {
   const [one, other] = [answer.one, answer.other].map(
     (name) =>
       `${nameOf(row, name).replace(/goroutine-kit|our await/, "ours")} ${amountOf(row, name)}`,
@@ -70,15 +67,15 @@ export function pairCells(
   return [`${one}, ${other}`, ratioCell(row, answer)];
 }
 
-function kindOf({ unit }: AnsweredRow): string {
+function kindOf({ unit }: RowResult): string {
   if (unit === "B") return "Memory";
   return unit === "1/s" ? "Throughput" : "Time";
 }
 
 /** Groups the rows into throughput, time and memory, and sorts each group by load. */
-function byKind(rows: readonly AnsweredRow[]): readonly (readonly [string, AnsweredRow[]])[] {
-  const variantOf = ({ title }: AnsweredRow): string => title.replace(/, [\d,]+ clients?/, "");
-  const keyOf = (row: AnsweredRow): string => `${variantOf(row)}  ${row.title}`.replaceAll(",", "");
+function byKind(rows: readonly RowResult[]): readonly (readonly [string, RowResult[]])[] {
+  const variantOf = ({ title }: RowResult): string => title.replace(/, [\d,]+ clients?/, "");
+  const keyOf = (row: RowResult): string => `${variantOf(row)}  ${row.title}`.replaceAll(",", "");
   const sorted = [...rows].sort((a, b) =>
     keyOf(a).localeCompare(keyOf(b), "en", { numeric: true }),
   );
@@ -89,7 +86,7 @@ function byKind(rows: readonly AnsweredRow[]): readonly (readonly [string, Answe
 }
 
 /** One table per pair of programs, with a column for each. This suits a few programs measured under many loads. */
-export function sideBySideTables(rows: readonly AnsweredRow[]): string {
+export function sideBySideTables(rows: readonly RowResult[]): string {
   const tables = new Map<string, { readonly head: string[]; readonly lines: string[][] }>();
   for (const row of byKind(rows).flatMap(([, group]) => group))
     for (const answer of answersOfFirst(row)) {
@@ -109,20 +106,20 @@ export function sideBySideTables(rows: readonly AnsweredRow[]): string {
 }
 
 /** The comparisons of the row's first program. Those between the others follow from them. */
-function answersOfFirst(row: AnsweredRow): AnsweredRow["answers"] {
+function answersOfFirst(row: RowResult): RowResult["answers"] {
   const [first, ...others] = measuredIn(row);
   return others.flatMap((other) => answerBetween(row, first?.name ?? "", other.name) ?? []);
 }
 
 /** Separate tables for throughput, time and memory. This suits many programs measured under a few loads. */
-export function programsTables(rows: readonly AnsweredRow[]): string {
+export function programsTables(rows: readonly RowResult[]): string {
   return byKind(rows)
     .map(([kind, group]) => programsTable(kind, group))
     .join("\n\n");
 }
 
 /** A line for each program, below one for its row. */
-function programsTable(kind: string, rows: readonly AnsweredRow[]): string {
+function programsTable(kind: string, rows: readonly RowResult[]): string {
   const lines = rows.flatMap((row) => [
     [`**${headingOf(row)}**`],
     ...measuredIn(row).map((subject) => [

@@ -1,8 +1,8 @@
 /** The figures of a row of benchmarks, as bars from zero. */
 
 import * as Plot from "@observablehq/plot";
-import type { AnsweredRow } from "../../src/measure/results.ts";
-import { figureOf, isSpeed } from "../../src/measure/text/words.ts";
+import { figureOf, isSpeed } from "../../src/measure/report/words.ts";
+import type { RowResult } from "../../src/measure/results.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { rowChart } from "./rows.ts";
@@ -12,7 +12,7 @@ import { colourOf } from "./subjects.ts";
 export function barsChart(
   name: string,
   title: string,
-  row: AnsweredRow,
+  row: RowResult,
   colourFor: typeof colourOf = colourOf,
 ): Chart | undefined {
   const { subjects, unit, better } = row;

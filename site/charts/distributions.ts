@@ -4,9 +4,9 @@
  */
 
 import * as Plot from "@observablehq/plot";
-import type { AnsweredRow as Row, SummedSubject as Subject } from "../../src/measure/results.ts";
+import { amount } from "../../src/measure/report/words.ts";
+import type { RowResult as Row, SubjectResult as Subject } from "../../src/measure/results.ts";
 import type { Measured } from "../../src/measure/suite.ts";
-import { amount } from "../../src/measure/text/words.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { rowChart } from "./rows.ts";
 import { colourOf } from "./subjects.ts";

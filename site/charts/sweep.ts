@@ -1,9 +1,9 @@
 /** A line chart: a line for each series, with an error bar for each confidence interval. */
 
 import * as Plot from "@observablehq/plot";
+import type { ChartAxis, LineChart, Series } from "../../src/measure/report/presentation.ts";
+import { amount } from "../../src/measure/report/words.ts";
 import type { Value } from "../../src/measure/suite.ts";
-import { amount } from "../../src/measure/text/words.ts";
-import type { ChartAxis, LineChart, Series } from "../../src/measure/workbench/benchmark.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";

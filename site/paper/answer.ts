@@ -4,12 +4,12 @@
  * Invariant: each claim follows from an answer of the run. Without that answer, the sentence is empty or says why.
  */
 
-import type { Answer, AnsweredRow, AnsweredSuite, Run } from "../../src/measure/results.ts";
+import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
+import type { Answer, RowResult, Run, SuiteResult } from "../../src/measure/results.ts";
 import type { Ratio } from "../../src/measure/statistics.ts";
-import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
 import { type Case, type Phrasing, relation, speedsInWords } from "./phrasing.ts";
 
-type Suites = readonly AnsweredSuite[];
+type Suites = readonly SuiteResult[];
 
 /** An answer that has a winner, or that shows there is none. */
 type Decided = Answer & { readonly ratio: Ratio };
@@ -125,7 +125,7 @@ export interface Point {
 /** Returns the points of the full Rafts, in memory and on one event loop, in the order of their axis. */
 export function curveOf(suites: Suites, axis: "clients" | "nodes"): readonly Point[] {
   const rows = suites.find(({ name }) => name === "raft")?.rows ?? [];
-  const pointOf = (row: AnsweredRow): [number, Point][] => {
+  const pointOf = (row: RowResult): [number, Point][] => {
     const ratio = answerBetween(row, "csp-event-loop", "threads-event-loop")?.ratio;
     if (ratio === undefined || row.scale?.series !== `Commits by ${axis}`) return [];
     return [[row.scale.at, { at: row.scale.at, ratio }]];

@@ -1,9 +1,9 @@
 /** Kiederle's three conclusions, each with our measurement. Invariant: each verdict follows from the figures beside it. */
 
+import { limitIn, whole } from "../../bench/figures/scale.ts";
 import type { Run } from "../../src/measure/results.ts";
 import type { Material } from "../material.ts";
 import { ownOrPublished } from "../reference-run.ts";
-import { limitIn, whole } from "./scale.ts";
 import { countOf } from "./small-raft.ts";
 
 /** Counts within this factor of each other are about equal. */

@@ -6,10 +6,10 @@
  */
 
 import { basename } from "node:path";
-import type { Answer, AnsweredSuite, AnsweredRow as Row } from "../../src/measure/results.ts";
+import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
+import { figureOf } from "../../src/measure/report/words.ts";
+import type { Answer, RowResult as Row, SuiteResult } from "../../src/measure/results.ts";
 import type { SubjectPlan } from "../../src/measure/suite.ts";
-import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
-import { figureOf } from "../../src/measure/text/words.ts";
 import type { Comparison } from "../../src/metrics/comparison.ts";
 import { totalsOf } from "../../src/metrics/measure.ts";
 import type { Pair } from "../charts/complexity.ts";
@@ -37,7 +37,7 @@ export class RunFacts {
     this.#results = results;
   }
 
-  get suites(): readonly AnsweredSuite[] {
+  get suites(): readonly SuiteResult[] {
     return this.#results.suites;
   }
 

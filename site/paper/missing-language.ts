@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { rowIn } from "../../src/measure/report/answers.ts";
 import type { Run } from "../../src/measure/results.ts";
-import { rowIn } from "../../src/measure/text/answers.ts";
 import { readReferenceRun } from "../reference-run.ts";
 import { causeInWords, languagesInWords, SMALL_RAFT } from "./answer.ts";
 import type { Phrasing } from "./phrasing.ts";

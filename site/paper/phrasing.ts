@@ -4,8 +4,8 @@
  * Invariant: neither gives a figure for an undecided ratio.
  */
 
+import { figure, times } from "../../src/measure/report/words.ts";
 import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
-import { figure, times } from "../../src/measure/text/words.ts";
 
 export interface Phrasing {
   readonly verbs: Readonly<Record<GrammaticalNumber, string>>;

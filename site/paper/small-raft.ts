@@ -1,10 +1,10 @@
 /** The small Raft by language and idiom: its speed from a run, its length and complexity from the sources. */
 
 import { basename } from "node:path";
+import { rowIn } from "../../src/measure/report/answers.ts";
+import { figureOf, times } from "../../src/measure/report/words.ts";
 import type { Run } from "../../src/measure/results.ts";
 import { verdictOf } from "../../src/measure/statistics.ts";
-import { rowIn } from "../../src/measure/text/answers.ts";
-import { figureOf, times } from "../../src/measure/text/words.ts";
 import type { Totals } from "../../src/metrics/measure.ts";
 import { barsChart } from "../charts/bars.ts";
 import type { Chart } from "../charts/draw.ts";

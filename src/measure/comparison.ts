@@ -8,22 +8,22 @@
  */
 
 import { LANES } from "./processes/cores.ts";
+import { answeredRow } from "./report/answers.ts";
+import { machineNotices } from "./report/notices.ts";
 import {
-  type AnsweredRow,
-  type AnsweredSuite,
   type Machine,
   packageVersion,
   type ResultSet,
+  type RowResult,
   type Run,
+  type SuiteResult,
   sources,
   machine as thisMachine,
 } from "./results.ts";
-import { LEAST_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
+import { MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
 import { NOISE } from "./statistics.ts";
-import type { Cost, Effort, MeasureRound, Outcome, RowPlan, Styles, Suite } from "./suite.ts";
+import type { Cost, Effort, MeasureRound, Outcome, RowPlan, Suite, VariantSet } from "./suite.ts";
 import { plainName, WITH_ANOTHER } from "./suite.ts";
-import { answeredRow } from "./text/answers.ts";
-import { machineNotices } from "./text/notices.ts";
 
 /** Explains the answers to readers of the results. */
 const RULE =
@@ -37,7 +37,7 @@ const BASELINE_RULE = `Against a baseline, the interval is at 99%, and a winner 
 
 export interface ComparisonRequest {
   readonly effort: Effort;
-  readonly styles: Styles;
+  readonly variants: VariantSet;
   /** The number of rounds; null for as many as there is time for. */
   readonly rounds: number | null;
   /** Names of suites, or `suite/row`; null for all. */
@@ -66,7 +66,7 @@ export interface Listener {
   suite?(suite: Suite): void;
   round?(progress: Progress): void;
   /** Called once a row has all its rounds. */
-  row?(row: AnsweredRow): void;
+  row?(row: RowResult): void;
 }
 
 export interface Progress {
@@ -114,17 +114,17 @@ export function roundsFor(
 
 /** Returns the rounds of a row. Large differences need few; close pairs get what the row's cost allows. */
 function roundsOf(
-  { effort, styles, rounds, budgetMs }: ComparisonRequest,
+  { effort, variants, rounds, budgetMs }: ComparisonRequest,
   cost: Cost,
   reference = 4,
 ): Rounds {
   const fixed = rounds ?? (effort === "quick" ? 1 : null);
   if (fixed !== null) return { least: fixed, all: fixed, most: fixed };
   if (effort === "brief" && budgetMs !== undefined)
-    return { least: LEAST_ROUNDS, all: 4, most: cost.rounds };
+    return { least: MIN_ROUNDS, all: 4, most: cost.rounds };
   // In a reference run all subjects get every round, so that the quotient of two figures is their ratio.
-  if (effort === "brief" && styles === "usual")
-    return { least: LEAST_ROUNDS, all: reference, most: reference };
+  if (effort === "brief" && variants === "usual")
+    return { least: MIN_ROUNDS, all: reference, most: reference };
   return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
 }
 
@@ -151,8 +151,8 @@ export async function runComparison(
     ...(limit.aborted
       ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
       : []),
-    ...(rounds !== null && rounds < LEAST_ROUNDS
-      ? [`The figures have fewer than ${LEAST_ROUNDS} rounds. Do not quote them.`]
+    ...(rounds !== null && rounds < MIN_ROUNDS
+      ? [`The figures have fewer than ${MIN_ROUNDS} rounds. Do not quote them.`]
       : []),
     ...machineNotices(
       machine,
@@ -186,7 +186,7 @@ async function measureAll(
   request: ComparisonRequest & { readonly machine: Machine },
   listener: Listener,
   clock: () => number,
-): Promise<readonly AnsweredSuite[]> {
+): Promise<readonly SuiteResult[]> {
   const { effort, signal, budgetMs } = request;
   const startedMs = clock();
   const order = plan.flatMap(({ rows }) => rows);
@@ -203,7 +203,7 @@ async function measureAll(
     const lanes = request.lanes ?? LANES;
     return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, measure);
   };
-  const suites: AnsweredSuite[] = [];
+  const suites: SuiteResult[] = [];
   for (const { suite, rows } of plan) {
     if (!signal.aborted) listener.suite?.(suite);
     const planned = await prepared(suite, rows, request);
@@ -211,7 +211,7 @@ async function measureAll(
     const measure =
       request.machine.cores > 1 || effort === "quick" ? planned : onOneCoreOnly(planned);
     const found = new Map<string, Outcomes>();
-    const answered: AnsweredRow[] = [];
+    const answered: RowResult[] = [];
     for (const row of rows) {
       const reused = row.sameAs && found.get(row.sameAs.name);
       const outcomes = reused ?? (await outcomesOf(suite, row, measure));
@@ -236,9 +236,9 @@ async function measureAll(
 async function profiled(
   { profile }: Suite,
   plan: RowPlan,
-  row: AnsweredRow,
+  row: RowResult,
   signal: AbortSignal,
-): Promise<AnsweredRow> {
+): Promise<RowResult> {
   if (profile === undefined || signal.aborted) return row;
   const measured = row.subjects.filter(({ summary }) => summary !== undefined);
   const profiles = await profile({ ...plan, subjects: measured }, signal);
@@ -277,7 +277,7 @@ function onOneCoreOnly(measure: MeasureRound): MeasureRound {
 
 function wantedRows(
   suite: Suite,
-  { effort, styles, only, peers }: ComparisonRequest,
+  { effort, variants, only, peers }: ComparisonRequest,
 ): readonly RowPlan[] {
   const isWhole = only?.includes(suite.name) ?? true;
   const isWanted = ({ name }: RowPlan): boolean =>
@@ -285,7 +285,7 @@ function wantedRows(
     (isWhole && only !== null && suite.reference?.includes(plainName({ name })) === true) ||
     only?.includes(`${suite.name}/${name}`) === true;
   return suite
-    .plan(effort, styles)
+    .plan(effort, variants)
     .filter(isWanted)
     .map((row) => ({
       ...row,
@@ -295,11 +295,11 @@ function wantedRows(
 
 function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outcome {
   if (found.kind !== "measured") return found;
-  const { also, ...own } = found;
-  return also?.[row.name] ?? also?.[plainName(row)] ?? own;
+  const { sharedResults, ...own } = found;
+  return sharedResults?.[row.name] ?? sharedResults?.[plainName(row)] ?? own;
 }
 
-function rowWith(plan: RowPlan, outcomes: Outcomes, effort: Effort): AnsweredRow {
+function rowWith(plan: RowPlan, outcomes: Outcomes, effort: Effort): RowResult {
   const { pairs, sameAs: _, ...row } = plan;
   const subjects = row.subjects.map((subject) => ({
     ...subject,

@@ -2,11 +2,11 @@
 
 import { wrapText } from "../tools/wrap.ts";
 import type { Listener, Progress } from "./comparison.ts";
-import type { AnsweredRow, ResultSet } from "./results.ts";
+import { MAX_CELLS, renderRow } from "./report/blocks.ts";
+import { renderFailures, renderSummary, renderWarnings } from "./report/summary.ts";
+import { capitalized } from "./report/words.ts";
+import type { ResultSet, RowResult } from "./results.ts";
 import type { Effort, Suite } from "./suite.ts";
-import { MAX_CELLS, renderRow } from "./text/blocks.ts";
-import { renderFailures, renderSummary, renderWarnings } from "./text/summary.ts";
-import { capitalized } from "./text/words.ts";
 
 /** The terminal, and the signal that ends the run early. */
 export interface Output {
@@ -53,7 +53,7 @@ export class Display implements Listener {
     this.status(`row ${row} of ${rows}, round ${round}: ${title}`);
   }
 
-  row(row: AnsweredRow): void {
+  row(row: RowResult): void {
     if (this.#options.effort !== "quick") this.block(renderRow(row, this.#output.width));
   }
 

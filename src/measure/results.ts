@@ -22,7 +22,7 @@ export interface Summary {
   readonly max: number;
 }
 
-export type SummedSubject = Subject & { readonly summary?: Summary };
+export type SubjectResult = Subject & { readonly summary?: Summary };
 
 /** The answer to a question: is the first of a pair better than the other, and by how much? */
 export interface Answer extends Pair {
@@ -33,18 +33,18 @@ export interface Answer extends Pair {
   readonly words: string;
 }
 
-export type AnsweredRow = Omit<Row, "subjects" | "pairs"> & {
-  readonly subjects: readonly SummedSubject[];
+export type RowResult = Omit<Row, "subjects" | "pairs"> & {
+  readonly subjects: readonly SubjectResult[];
   /** For each pair with figures for both subjects. */
   readonly answers: readonly Answer[];
 };
 
-export interface AnsweredSuite {
+export interface SuiteResult {
   readonly name: string;
   readonly title: string;
   readonly setting?: string;
   readonly sideBySide?: SideBySide;
-  readonly rows: readonly AnsweredRow[];
+  readonly rows: readonly RowResult[];
 }
 
 /** The JSON of a run. */
@@ -71,7 +71,7 @@ export interface ResultSet {
   /** The commit or file of `--against`. */
   readonly baseline?: string;
   readonly versions: Readonly<Record<string, string>>;
-  readonly suites: readonly AnsweredSuite[];
+  readonly suites: readonly SuiteResult[];
 }
 
 /** The part of the results from which findings are drawn. */

@@ -22,7 +22,7 @@ import type {
 } from "./suite.ts";
 
 /** The fewest rounds whose figures may be quoted. */
-export const LEAST_ROUNDS = 3;
+export const MIN_ROUNDS = 3;
 
 export interface Rounds {
   /** The rounds that are measured even if the time is up. */
@@ -141,9 +141,9 @@ function joined(rounds: readonly Outcomes[]): Outcomes {
 
 /** Returns the samples of `before`, followed by those of `now`. */
 export function measuredJoined(before: Measured | undefined, now: Measured): Measured {
-  const also = Object.entries(now.also ?? {}).map(([row, outcome]) => [
+  const sharedResults = Object.entries(now.sharedResults ?? {}).map(([row, outcome]) => [
     row,
-    measuredJoined(before?.also?.[row], outcome),
+    measuredJoined(before?.sharedResults?.[row], outcome),
   ]);
   return {
     ...now,
@@ -152,7 +152,7 @@ export function measuredJoined(before: Measured | undefined, now: Measured): Mea
     ...(now.coreShares && { coreShares: [...(before?.coreShares ?? []), ...now.coreShares] }),
     ...(now.beside && { beside: figuresJoined(before?.beside ?? [], now.beside) }),
     ...(now.derived && { derived: figuresJoined(before?.derived ?? [], now.derived) }),
-    ...(now.also && { also: Object.fromEntries(also) }),
+    ...(now.sharedResults && { sharedResults: Object.fromEntries(sharedResults) }),
   };
 }
 

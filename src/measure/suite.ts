@@ -42,7 +42,7 @@ export interface RowPlan {
   readonly pairs: readonly Pair[];
   /**
    * An earlier row whose processes measure this one too, since starting and warming them takes most of a round. Its
-   * outcomes are reused, or what they have for this row under `also`. If it is not in the run, this row has its own.
+   * outcomes are reused, or what they have for this row under `sharedResults`. If it is not in the run, this row has its own.
    */
   readonly sameAs?: RowPlan;
 }
@@ -168,7 +168,7 @@ export interface Measured {
   /** Settings that the harness chose, such as the election timeout. */
   readonly derived?: readonly Figure[];
   /** The outcomes of other rows from the same processes, by their names. It is not in the results. */
-  readonly also?: Readonly<Record<string, Measured>>;
+  readonly sharedResults?: Readonly<Record<string, Measured>>;
 }
 
 export interface Figure {
@@ -208,7 +208,7 @@ export type MeasureRound = (
 ) => Promise<readonly Outcome[]>;
 
 /** The programs of a row: those of the default run, each library as most people use it, or every variant. */
-export type Styles = "main" | "usual" | "all";
+export type VariantSet = "main" | "usual" | "all";
 
 /** The place of a row in the time of a brief run (rounds.ts). */
 export interface Cost {
@@ -244,7 +244,7 @@ export interface Suite {
   /** Releases what `prepare` has acquired, even if that failed or was skipped. */
   close?(): void | Promise<void>;
   /** The rows that can be measured with this effort. */
-  plan(effort: Effort, styles: Styles): readonly RowPlan[];
+  plan(effort: Effort, variants: VariantSet): readonly RowPlan[];
   /** Measures each subject in its own process. `rows` are all those of the run. */
   measure(effort: Effort, rows: readonly RowPlan[]): MeasureRound;
   /** Runs after the rounds of a row, with its measured subjects. Returns their profiles by name. */

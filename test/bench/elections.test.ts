@@ -1,15 +1,15 @@
 // The suite "elections": its trials, and the tables and charts of known downtimes.
 
 import { describe, expect, it } from "vitest";
+import { electionCharts, electionTables, medianTables } from "../../bench/figures/elections.ts";
 import type { Conditions, Downtime } from "../../bench/suites/elections/conditions.ts";
 import { outcomeOf } from "../../bench/suites/elections/outcome.ts";
 import { electionsSuite } from "../../bench/suites/elections/suite.ts";
 import { runTrial } from "../../bench/suites/elections/trial.ts";
-import { electionCharts, electionTables, medianTables } from "../../site/charts/elections.ts";
 import { sweepChart } from "../../site/charts/sweep.ts";
 import { readSettings } from "../../src/cli/compare/settings.ts";
+import { answeredRow } from "../../src/measure/report/answers.ts";
 import type { RowPlan } from "../../src/measure/suite.ts";
-import { answeredRow } from "../../src/measure/text/answers.ts";
 import { newNode } from "../../src/raft/csp/index.ts";
 import type { NewNode } from "../raft/twins.ts";
 

@@ -5,22 +5,22 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseHTML } from "linkedom";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { interleaved } from "../../bench/cli/baseline.ts";
+import { savedReport, sessionOf } from "../../bench/cli/options.ts";
+import { selfTimes } from "../../bench/cli/profile.ts";
 import { loadSuite } from "../../bench/suites/raft/sweep.ts";
-import { interleaved } from "../../bench/workbench/baseline.ts";
-import { savedReport, sessionOf } from "../../bench/workbench/options.ts";
-import { selfTimes } from "../../bench/workbench/profile.ts";
 import { chartsOf } from "../../site/document/document.ts";
 import { runDocument } from "../../site/run-page.ts";
 import { runComparison } from "../../src/measure/comparison.ts";
-import { ofCommits, ofOpenLoop } from "../../src/measure/raft/ask.ts";
 import type { CommitsLine } from "../../src/measure/raft/load.ts";
 import { latencyCharts } from "../../src/measure/raft/offered-load.ts";
+import { ofCommits, ofOpenLoop } from "../../src/measure/raft/round.ts";
+import { toCsv } from "../../src/measure/report/csv.ts";
+import { toLatex, toMarkdown } from "../../src/measure/report/exports.ts";
+import { Findings } from "../../src/measure/report/findings.ts";
 import { sources } from "../../src/measure/results.ts";
 import type { MeasureRound } from "../../src/measure/suite.ts";
 import { workOf } from "../../src/measure/work.ts";
-import { toCsv } from "../../src/measure/workbench/csv.ts";
-import { toLatex, toMarkdown } from "../../src/measure/workbench/exports.ts";
-import { Findings } from "../../src/measure/workbench/findings.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, GOROUTINES, type Invent, madeUp, parseCsv, raft } from "./made-up.ts";
 
@@ -127,7 +127,7 @@ describe("an open-loop load", () => {
     const { suites } = await runComparison(
       {
         effort: "brief",
-        styles: "usual",
+        variants: "usual",
         rounds: null,
         only: ["load"],
         peers: null,

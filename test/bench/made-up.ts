@@ -1,10 +1,10 @@
 /** Runs a session of `npm run bench` on made-up measurements. */
 
-import { sessionOf } from "../../bench/workbench/options.ts";
+import { sessionOf } from "../../bench/cli/options.ts";
 import { runSession, type Session } from "../../src/cli/compare/session.ts";
+import { Findings } from "../../src/measure/report/findings.ts";
 import type { Measured, MeasureRound, RowPlan, SubjectPlan } from "../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
-import { Findings } from "../../src/measure/workbench/findings.ts";
 import { runCaptured } from "../run-captured.ts";
 
 export const GOROUTINES = "csp-event-loop";
@@ -38,7 +38,9 @@ export async function madeUp(
     const guests = session.rows.filter(({ sameAs }) => sameAs?.name === row.name);
     return subjects.map((subject) => ({
       ...invent(row, subject, round),
-      also: Object.fromEntries(guests.map((guest) => [guest.name, invent(guest, subject, round)])),
+      sharedResults: Object.fromEntries(
+        guests.map((guest) => [guest.name, invent(guest, subject, round)]),
+      ),
     }));
   };
   const benchmark = { ...session.benchmark, prepare: async () => {}, measure: () => measure };

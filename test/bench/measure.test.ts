@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from "vitest";
 import {
-  FULL_PACE,
+  type Clocks,
+  FULL_PHASES,
   measureMemory,
   measureOnce,
   measureSpeed,
   measureWake,
-  type Surroundings,
 } from "../../bench/harness/measure.ts";
 import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
 
@@ -25,7 +25,7 @@ function programTaking(nsPerOperation: number) {
   return { program, sizes, clock: () => now };
 }
 
-const surroundings = (clock: () => number): Surroundings => ({
+const surroundings = (clock: () => number): Clocks => ({
   clock,
   processorClock: () => clock() / 2,
   turn: async () => {},
@@ -38,7 +38,7 @@ describe("a calibrated program", () => {
       program,
       pingPong,
       80,
-      FULL_PACE,
+      FULL_PHASES,
       surroundings(clock),
     );
     expect(value).toBeCloseTo(250);
@@ -48,7 +48,7 @@ describe("a calibrated program", () => {
 
   it("grows until a run takes 1 ms, in sizes divisible by 16 channels and 10 goroutines", async () => {
     const { program, sizes, clock } = programTaking(7);
-    const { size } = await measureSpeed(program, pingPong, 80, FULL_PACE, surroundings(clock));
+    const { size } = await measureSpeed(program, pingPong, 80, FULL_PHASES, surroundings(clock));
     expect(size * 7).toBeGreaterThanOrEqual(1e6);
     expect(sizes.filter((ran) => ran % 80 !== 0)).toEqual([]);
   });
@@ -65,7 +65,7 @@ describe("a calibrated program", () => {
       delayedOnce,
       pingPong,
       80,
-      FULL_PACE,
+      FULL_PHASES,
       surroundings(() => clock() + delayNs),
     );
     expect(size).toBeGreaterThan(10_000);
@@ -81,7 +81,7 @@ describe("a calibrated program", () => {
       warmingUp,
       pingPong,
       80,
-      FULL_PACE,
+      FULL_PHASES,
       surroundings(() => now),
     );
     expect(value).toBeCloseTo(100);
@@ -93,7 +93,7 @@ describe("a calibrated program", () => {
       program,
       pingPong,
       80,
-      FULL_PACE,
+      FULL_PHASES,
       surroundings(clock),
     );
     expect({ size, batches }).toEqual({ size: 80, batches: [1e9] });
@@ -104,7 +104,7 @@ describe("a calibrated program", () => {
 describe("a program of fixed size", () => {
   it("runs at that size only", async () => {
     const { program, sizes, clock } = programTaking(1_000);
-    const { size } = await measureSpeed(program, spawn, 100_000, FULL_PACE, surroundings(clock));
+    const { size } = await measureSpeed(program, spawn, 100_000, FULL_PHASES, surroundings(clock));
     expect(size).toBe(100_000);
     expect(new Set(sizes)).toEqual(new Set([100_000]));
   });
@@ -116,7 +116,7 @@ describe("measureSpeed", () => {
     let runs = 0;
     const inconsistent = async (size: number) => (await program(size)) - (++runs === 7 ? 1 : 0);
     await expect(
-      measureSpeed(inconsistent, spawn, 100_000, FULL_PACE, surroundings(clock)),
+      measureSpeed(inconsistent, spawn, 100_000, FULL_PHASES, surroundings(clock)),
     ).rejects.toThrow("the answer for size 100000 changed from");
   });
 });

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from "vitest";
 import { objectionsToPooling, pooled } from "../../bench/report/pool.ts";
+import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
-import { answerBetween, rowIn } from "../../src/measure/text/answers.ts";
 import { resultsOf } from "../measure/results.ts";
 
 const ROW = "small-raft/commit-throughput";

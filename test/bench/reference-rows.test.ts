@@ -4,13 +4,13 @@ import { describe, expect, it } from "vitest";
 import { SUITES } from "../../bench/suites.ts";
 import { runComparison } from "../../src/measure/comparison.ts";
 import { machine } from "../../src/measure/results.ts";
-import type { Measured, Styles, Suite } from "../../src/measure/suite.ts";
+import type { Measured, Suite, VariantSet } from "../../src/measure/suite.ts";
 import { MESSAGES } from "../../src/measure/work.ts";
 
-function find(id: string, styles: Styles = "usual") {
+function find(id: string, variants: VariantSet = "usual") {
   const [suiteName, name = ""] = id.split("/");
   const suite = SUITES.find((each) => each.name === suiteName) as Suite;
-  const row = suite.plan("brief", styles).find((each) => each.name === name);
+  const row = suite.plan("brief", variants).find((each) => each.name === name);
   return { suite, name, row, subjects: row?.subjects.map((subject) => subject.name) };
 }
 
@@ -19,7 +19,7 @@ async function measured(id: string, peers: readonly string[], beside: readonly s
   const { signal } = new AbortController();
   const only = [id, ...beside];
   const { suites } = await runComparison(
-    { effort: "brief", styles: "usual", rounds: 1, only, peers, signal },
+    { effort: "brief", variants: "usual", rounds: 1, only, peers, signal },
     SUITES,
   );
   const subjects = suites[0]?.rows.find(({ name }) => name === find(id).name)?.subjects ?? [];
@@ -64,7 +64,7 @@ describe("the reference run", { timeout: 300_000 }, () => {
     const results = await runComparison(
       {
         effort: "brief",
-        styles: "usual",
+        variants: "usual",
         rounds: null,
         only,
         peers: null,

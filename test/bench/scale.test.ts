@@ -2,13 +2,13 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { interleaved } from "../../bench/cli/baseline.ts";
+import type { Trial } from "../../bench/figures/scale.ts";
 import { startDriver } from "../../bench/suites/small-raft/scale/driver-process.ts";
 import { findLimit } from "../../bench/suites/small-raft/scale/search.ts";
 import { scaleSuite } from "../../bench/suites/small-raft/scale/suite.ts";
 import { type Driver, MAX_BYTES, runTrial } from "../../bench/suites/small-raft/scale/trial.ts";
 import { parsePs, usageOf } from "../../bench/suites/small-raft/scale/usage.ts";
-import { interleaved } from "../../bench/workbench/baseline.ts";
-import type { Trial } from "../../site/paper/scale.ts";
 
 const SHAPE = { clusters: 10, nodes: 3 };
 

@@ -1,15 +1,15 @@
 /** Subjects are compared only if they did the same work. */
 
 import { describe, expect, it } from "vitest";
-import { argumentOf, readAsked, sizeFault } from "../../bench/harness/asked.ts";
 import { judge, type Line } from "../../bench/harness/programs.ts";
 import type { Workload } from "../../bench/harness/size.ts";
+import { argumentOf, readWorkloadSize, sizeFault } from "../../bench/harness/workload-size.ts";
 import { WORKLOADS as CHANNELS } from "../../bench/suites/channels/workload.ts";
 import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
-import { ofCommits } from "../../src/measure/raft/ask.ts";
+import { ofCommits } from "../../src/measure/raft/round.ts";
+import { differenceInWords } from "../../src/measure/report/words.ts";
 import type { Effort } from "../../src/measure/suite.ts";
-import { differenceInWords } from "../../src/measure/text/words.ts";
 import { differencesInWork, ONE_OPERATION, workOf } from "../../src/measure/work.ts";
 
 const messages = (each: number) => ({ work: [workOf("messages a commit", each)] });
@@ -66,11 +66,11 @@ describe("the size requested from a program", () => {
     { name: "ping-pong", size: 80, mayGrow: true, argument: "ping-pong>=80" },
   ])("is written and read as $argument", ({ argument, ...asked }) => {
     expect(argumentOf(asked)).toBe(argument);
-    expect(readAsked(argument, ["spawn", "ping-pong"])).toEqual(asked);
+    expect(readWorkloadSize(argument, ["spawn", "ping-pong"])).toEqual(asked);
   });
 
   it("is refused if the workload is unknown", () => {
-    expect(() => readAsked("spwan=5", ["spawn"])).toThrow("spwan=5");
+    expect(() => readWorkloadSize("spwan=5", ["spawn"])).toThrow("spwan=5");
   });
 
   it("must be the size that it ran, unless it may grow", () => {

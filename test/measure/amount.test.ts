@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { amount, digits, estimateOf } from "../../src/measure/text/words.ts";
+import { amount, digits, estimateOf } from "../../src/measure/report/words.ts";
 
 describe("amount", () => {
   it.each([

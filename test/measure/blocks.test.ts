@@ -1,14 +1,14 @@
 // The terminal output of the comparison.
 
 import { describe, expect, it } from "vitest";
-import type { ResultSet } from "../../src/measure/results.ts";
-import { renderRow } from "../../src/measure/text/blocks.ts";
+import { renderRow } from "../../src/measure/report/blocks.ts";
 import {
   renderAnswered,
   renderFailures,
   renderMissing,
   renderRight,
-} from "../../src/measure/text/summary.ts";
+} from "../../src/measure/report/summary.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
 import { resultsOf } from "./results.ts";
 
 const wide = 120;

@@ -4,15 +4,15 @@ import { once } from "node:events";
 import { describe, expect, it } from "vitest";
 import { headlinesOf } from "../../bench/headlines.ts";
 import { type ComparisonRequest, namesOf, runComparison } from "../../src/measure/comparison.ts";
+import { renderWarnings } from "../../src/measure/report/summary.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import type { Outcome, RowPlan, Suite } from "../../src/measure/suite.ts";
-import { renderWarnings } from "../../src/measure/text/summary.ts";
 import { workOf } from "../../src/measure/work.ts";
 import { type Outcomes, suitesOf } from "./suites.ts";
 
 const request: ComparisonRequest = {
   effort: "brief",
-  styles: "usual",
+  variants: "usual",
   rounds: 3,
   only: null,
   peers: null,
@@ -133,7 +133,9 @@ describe("a comparison", () => {
       {
         ...suite,
         plan: () => [main, { ...few, sameAs: main }],
-        measure: () => async () => [{ ...sampled(++round), also: { few: sampled(10 * round) } }],
+        measure: () => async () => [
+          { ...sampled(++round), sharedResults: { few: sampled(10 * round) } },
+        ],
       },
     ]);
     expect(suites[0]?.rows.map(({ subjects }) => subjects[0]?.outcome)).toEqual([

@@ -3,16 +3,16 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { LANES, onOneCore, onTwoCores, type Start } from "../../src/measure/processes/cores.ts";
+import { type Command, LANES, onOneCore, onTwoCores } from "../../src/measure/processes/cores.ts";
 
-function node(script: string, ...flags: string[]): Start {
+function node(script: string, ...flags: string[]): Command {
   return {
     command: [process.execPath, ...flags, "--input-type=module", "--eval", script],
     env: {},
   };
 }
 
-function run({ command: [program = "", ...args], env }: Start): string {
+function run({ command: [program = "", ...args], env }: Command): string {
   return execFileSync(program, args, { env: { ...process.env, ...env }, encoding: "utf8" }).trim();
 }
 

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { Start } from "../../src/measure/processes/cores.ts";
+import type { Command } from "../../src/measure/processes/cores.ts";
 import { runInTurn, type Script } from "../../src/measure/processes/group.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-turns-"));
@@ -13,12 +13,12 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const TIMEOUT_MS = 20_000;
 
-function node(script: string): Start {
+function node(script: string): Command {
   return { command: [process.execPath, "--input-type=module", "--eval", script], env: {} };
 }
 
 /** A process that measures `batches` batches, writes the start and end of each to `log`, and prints a result. */
-function measuring(name: string, batches: number, log: string): Start {
+function measuring(name: string, batches: number, log: string): Command {
   return node(`
     import { appendFileSync } from "node:fs";
     import { createInterface } from "node:readline";
@@ -37,7 +37,7 @@ function measuring(name: string, batches: number, log: string): Start {
   `);
 }
 
-const run = (starts: readonly Start[], signal = new AbortController().signal) =>
+const run = (starts: readonly Command[], signal = new AbortController().signal) =>
   runInTurn<{ name: string }>(starts, TIMEOUT_MS, signal);
 
 describe("processes that are measured together", () => {

@@ -34,7 +34,14 @@ it.each([
     ),
   }));
   const { signal } = new AbortController();
-  const request = { effort, signal, styles: "usual", rounds: 3, only: null, peers: null } as const;
+  const request = {
+    effort,
+    signal,
+    variants: "usual",
+    rounds: 3,
+    only: null,
+    peers: null,
+  } as const;
   const { suites } = await runComparison({ ...request, machine: { ...machine(), cores } }, [
     { ...plain, plan: () => rows },
   ]);

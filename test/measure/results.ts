@@ -19,7 +19,14 @@ export interface RunOptions extends SuiteOptions {
 /** Runs a comparison whose subjects report `outcomes`, and returns its results as read from their JSON. */
 export async function resultsOf(found: Outcomes, options: RunOptions = {}): Promise<ResultSet> {
   const { effort = "brief", signal = new AbortController().signal } = options;
-  const request = { effort, signal, styles: "usual", rounds: 3, only: null, peers: null } as const;
+  const request = {
+    effort,
+    signal,
+    variants: "usual",
+    rounds: 3,
+    only: null,
+    peers: null,
+  } as const;
   const results = await runComparison(
     {
       ...request,

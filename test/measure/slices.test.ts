@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { type Part, slicesOf } from "../../src/measure/raft/slices.ts";
 
-const PACE = {
+const PHASES = {
   compileCommits: [12_000, 10_000],
   compileMs: 2_000,
   warmMs: 200,
@@ -19,7 +19,7 @@ function follow(parts: readonly Part[], usACommit: readonly number[], loads = [2
     uncounted: 0,
     reports: [] as object[],
   }));
-  const script = slicesOf(parts, loads, PACE);
+  const script = slicesOf(parts, loads, PHASES);
   for (let next = script.next([]); !next.done; ) {
     const tookMs = next.value.map((line, i) => {
       const [kind, clients = 0, each = 0] = line?.split(" ") ?? [];
@@ -52,7 +52,7 @@ describe("the slices of a group", () => {
       expect(fast).toHaveLength(loads.length);
       for (const { before, counted } of fast) {
         expect(before).toBeGreaterThan(22_000);
-        expect(counted * 5).toBeGreaterThanOrEqual(0.4 * PACE.runMs * 1_000);
+        expect(counted * 5).toBeGreaterThanOrEqual(0.4 * PHASES.runMs * 1_000);
       }
     },
   );

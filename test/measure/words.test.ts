@@ -2,8 +2,8 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { answerInWords, figure } from "../../src/measure/report/words.ts";
 import type { RowPlan } from "../../src/measure/suite.ts";
-import { answerInWords, figure } from "../../src/measure/text/words.ts";
 
 type Row = Pick<RowPlan, "unit" | "better" | "clock">;
 

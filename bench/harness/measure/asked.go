@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Asked is a workload and its size, an argument in the format of bench/harness/asked.ts: spawn=20000, or
+// Asked is a workload and its size, an argument in the format of bench/harness/workload-size.ts: spawn=20000, or
 // ping-pong>=80 if the program may increase the size until a run is long enough.
 // Programs have no default sizes.
 type Asked struct {

@@ -3,9 +3,9 @@
 import type { Effort } from "../../../src/measure/suite.ts";
 import { runChild } from "../../harness/child.ts";
 import {
-  BRIEF_PACE,
+  BRIEF_PHASES,
   collector,
-  FULL_PACE,
+  FULL_PHASES,
   HERE,
   type Measurement,
   measureMemory,
@@ -25,7 +25,7 @@ async function measure(
   effort: Effort,
 ): Promise<Measurement | Cannot> {
   const workload = WORKLOADS[name];
-  const pace = effort === "full" ? FULL_PACE : BRIEF_PACE;
+  const phases = effort === "full" ? FULL_PHASES : BRIEF_PHASES;
   if (workload.kind === "latency") {
     if ("cannot" in peer.pingPongUntil) return peer.pingPongUntil;
     await HERE.turn();
@@ -36,13 +36,13 @@ async function measure(
     await HERE.turn();
     if (name === "memory")
       return measureMemory(peer.park, size, collector(), () => process.memoryUsage.rss());
-    return measureWake(peer.park, size, effort === "quick" ? "once" : "enough", HERE.clock, pace);
+    return measureWake(peer.park, size, effort === "quick" ? "once" : "enough", HERE.clock, phases);
   }
   const program = programOf(peer, name);
   if (program === undefined) throw new Error(`the peer has no program for ${name}`);
   if ("cannot" in program) return program;
   if (effort === "quick") return measureOnce(program, workload, size, HERE.clock);
-  return measureSpeed(program, workload, size, pace, HERE);
+  return measureSpeed(program, workload, size, phases, HERE);
 }
 
 await runChild(WORKLOAD_NAMES, measure);

@@ -31,8 +31,8 @@ export const channelsSuite: Suite = programSuite({
     if (peer === "p-limit" && name === "spawn") return false;
     return WITH_USES.test(peer) || WORKLOADS[name].kind !== "use";
   },
-  isUsual: (peer, name, effort, styles) =>
-    isUsual(peer, name, effort) && (styles !== "main" || MAIN.test(peer)),
+  isUsual: (peer, name, effort, variants) =>
+    isUsual(peer, name, effort) && (variants !== "main" || MAIN.test(peer)),
   pairsOf,
 });
 

@@ -4,7 +4,7 @@
  */
 
 import { fileURLToPath } from "node:url";
-import { onTwoCores, type Start } from "../../../src/measure/processes/cores.ts";
+import { type Command, onTwoCores } from "../../../src/measure/processes/cores.ts";
 import { type Ended, runInTurn, type Script } from "../../../src/measure/processes/group.ts";
 import { geometricMean } from "../../../src/measure/statistics.ts";
 import type {
@@ -108,7 +108,7 @@ export const coresSuite: Suite = {
     );
     languages = { ...(await prepareLanguages("cores", signal, tree)), freePython };
   },
-  plan: (_effort, styles) => [styles === "main" ? MAIN_ROW : ROW],
+  plan: (_effort, variants) => [variants === "main" ? MAIN_ROW : ROW],
   measure,
   notices: () => languageNotices(languages),
   versions: () => languageVersions(languages),
@@ -162,7 +162,7 @@ function* ordersOf(jobs: readonly Jobs[], effort: Effort): Script {
   for (const i of orders[0]?.keys() ?? []) yield orders.map((own) => own[i] ?? null);
 }
 
-function startOf(name: string, subject: SubjectPlan): Start | Unavailable {
+function startOf(name: string, subject: SubjectPlan): Command | Unavailable {
   if (name === "event-loop" || name === "workers")
     return onTwoCores(nodeStart(subject, "cores/child.js", [name]));
   const program =

@@ -4,9 +4,9 @@
  * Invariant: a trial that elects nobody counts as longer than all others. A quantile among those is reported as LIMIT_MS.
  */
 
-import { FIGURES } from "../../../site/charts/elections.ts";
 import type { Outcome } from "../../../src/measure/suite.ts";
 import { ONE_OPERATION, workOf } from "../../../src/measure/work.ts";
+import { FIGURES } from "../../figures/elections.ts";
 import { type Downtime, LIMIT_MS } from "./conditions.ts";
 
 /** A distribution is thinned to this many points, except in its two tails. */

@@ -1,17 +1,11 @@
 /** Figure 16 of the Raft paper in virtual time: the downtime after a leader crashes, with and without pre-vote. */
 
-import { electionCharts, electionTables } from "../../../site/charts/elections.ts";
+import { count, duration, parameter, productOf, sweep } from "../../../src/measure/parameters.ts";
 import { runInTurn } from "../../../src/measure/processes/group.ts";
+import type { Benchmark } from "../../../src/measure/report/presentation.ts";
 import type { Effort, Outcome, RowPlan, Setting, SubjectPlan } from "../../../src/measure/suite.ts";
-import type { Benchmark } from "../../../src/measure/workbench/benchmark.ts";
-import {
-  count,
-  duration,
-  parameter,
-  productOf,
-  sweep,
-} from "../../../src/measure/workbench/parameters.ts";
 import { buildPrograms } from "../../build.ts";
+import { electionCharts, electionTables } from "../../figures/elections.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { type Conditions, type Downtime, JITTER, LIMIT_MS } from "./conditions.ts";
 import { outcomeOf } from "./outcome.ts";
@@ -86,7 +80,7 @@ export const electionsSuite: Benchmark = {
   rows: [DOWNTIME.name],
   rounds: 1,
   parameters: PARAMETERS,
-  plan: (effort, _styles, settings = productOf(PARAMETERS)) => {
+  plan: (effort, _variants, settings = productOf(PARAMETERS)) => {
     const ranges = effort === "quick" ? ["150-300"] : Object.keys(PAPER_MEDIANS);
     const all = settings.flatMap<Setting>((setting) =>
       "timeout" in setting ? setting : ranges.map((timeout) => ({ ...setting, timeout })),

@@ -1,7 +1,13 @@
 /** The measured process of the everyday suite. */
 
 import { runChild } from "../../harness/child.ts";
-import { BRIEF_PACE, FULL_PACE, HERE, measureOnce, measureSpeed } from "../../harness/measure.ts";
+import {
+  BRIEF_PHASES,
+  FULL_PHASES,
+  HERE,
+  measureOnce,
+  measureSpeed,
+} from "../../harness/measure.ts";
 import type { Program } from "../../harness/program.ts";
 import { oneEach } from "../../harness/size.ts";
 import type { Peer } from "./programs.ts";
@@ -11,5 +17,11 @@ await runChild(Object.keys(WORKLOADS) as WorkloadName[], async (peer: Peer, name
   const workload = { size: WORKLOADS[name].size, operations: oneEach };
   const program = peer[name] as Program;
   if (effort === "quick") return measureOnce(program, workload, size, HERE.clock);
-  return measureSpeed(program, workload, size, effort === "full" ? FULL_PACE : BRIEF_PACE, HERE);
+  return measureSpeed(
+    program,
+    workload,
+    size,
+    effort === "full" ? FULL_PHASES : BRIEF_PHASES,
+    HERE,
+  );
 });

@@ -1,8 +1,8 @@
 /** The micro suite: single operations of goroutine-kit, without other libraries. One process runs all cases of a round. */
 
 import { onOneCore } from "../../../src/measure/processes/cores.ts";
+import type { Benchmark } from "../../../src/measure/report/presentation.ts";
 import type { RowPlan } from "../../../src/measure/suite.ts";
-import type { Benchmark } from "../../../src/measure/workbench/benchmark.ts";
 import { buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { measureValues } from "../../harness/programs.ts";

@@ -9,9 +9,9 @@
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { WaitGroup } from "../../../src/index.ts";
+import type { Benchmark } from "../../../src/measure/report/presentation.ts";
 import type { Measured, Row, RowPlan, Tree } from "../../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../../src/measure/work.ts";
-import type { Benchmark } from "../../../src/measure/workbench/benchmark.ts";
 import { natsServer, Server } from "../../../test/nats/server.ts";
 import { buildPrograms } from "../../build.ts";
 import { type Aim, aimsTable, reached } from "../../harness/aims.ts";
@@ -151,7 +151,10 @@ function outcomeOf(times: Times, row: string): Measured {
     samples: [times[name as keyof Times]],
     work: ONE_OPERATION,
   });
-  return { ...of(row), also: Object.fromEntries(ROWS.map(({ name }) => [name, of(name)])) };
+  return {
+    ...of(row),
+    sharedResults: Object.fromEntries(ROWS.map(({ name }) => [name, of(name)])),
+  };
 }
 
 /** Starts a server that on Linux ends with this process. */

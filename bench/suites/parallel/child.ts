@@ -8,8 +8,8 @@ import {
   type Measurement,
   measureOnce,
   measureSpeed,
-  FULL_PACE as ONE_THREAD,
-  type Pace,
+  FULL_PHASES as ONE_THREAD,
+  type PhaseLengths,
 } from "../../harness/measure.ts";
 import type { Cannot } from "../../harness/program.ts";
 import type { Peer } from "./peer.ts";
@@ -23,7 +23,7 @@ const NS_IN_MS = 1e6;
  */
 const WARM_NS = 600e6;
 
-const BRIEF_PACE: Pace = {
+const BRIEF_PHASES: PhaseLengths = {
   runNs: 15e6,
   batchNs: 30e6,
   warmNs: WARM_NS,
@@ -31,7 +31,7 @@ const BRIEF_PACE: Pace = {
   enoughNs: 300e6,
 };
 /** Longer runs than for one thread, since each run has to synchronise its threads first. */
-const FULL_PACE: Pace = {
+const FULL_PHASES: PhaseLengths = {
   ...ONE_THREAD,
   runNs: 80e6,
   batchNs: 80e6,
@@ -60,8 +60,8 @@ async function measure(
   if (effort === "quick" || name === "start") {
     return measureOnce(program, measured(workload), size, HERE.clock);
   }
-  const pace = effort === "brief" ? BRIEF_PACE : FULL_PACE;
-  return measureSpeed(program, measured(workload), size, pace, HERE);
+  const phases = effort === "brief" ? BRIEF_PHASES : FULL_PHASES;
+  return measureSpeed(program, measured(workload), size, phases, HERE);
 }
 
 await runChild(WORKLOAD_NAMES, measure);

@@ -6,15 +6,15 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Start } from "../../../src/measure/processes/cores.ts";
-import { type ClusterStart, type Flags, withFlags } from "../../../src/measure/raft/ask.ts";
+import type { Command } from "../../../src/measure/processes/cores.ts";
 import {
   type Idiom,
   type Substrate,
   snapshotIntervalOf,
 } from "../../../src/measure/raft/cluster.ts";
 import { COMMAND_BYTES } from "../../../src/measure/raft/ledger.ts";
-import type { Question } from "../../../src/measure/raft/rows.ts";
+import { type ClusterCommand, type Flags, withFlags } from "../../../src/measure/raft/round.ts";
+import type { ClusterConfig } from "../../../src/measure/raft/rows.ts";
 import { twin } from "../../../src/measure/raft/twins.ts";
 import type { Outcome, SubjectPlan, Unavailable } from "../../../src/measure/suite.ts";
 import { buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
@@ -22,11 +22,11 @@ import { nodeStart } from "../../harness/languages.ts";
 
 export interface RosterEntry extends SubjectPlan {
   /** Returns why the subject does not support a measurement, or null if it does. */
-  cannot(question: Question): string | null;
+  cannot(config: ClusterConfig): string | null;
   /** The library that must be built for it, if any. */
   readonly needs?: GoLibrary;
   /** The command that starts it, or the missing program. */
-  start(subject?: SubjectPlan): Start | Unavailable;
+  start(subject?: SubjectPlan): Command | Unavailable;
 }
 
 const OTHER_PLACE = "measured in other rows";
@@ -150,14 +150,14 @@ export const ROSTER: readonly RosterEntry[] = [
 export function startOf(
   subject: SubjectPlan,
   flags: Flags,
-  question: Question,
-): ClusterStart | Outcome {
+  config: ClusterConfig,
+): ClusterCommand | Outcome {
   const entry = ROSTER.find((each) => each.name === subject.name) as RosterEntry;
-  const reason = entry.cannot(question);
+  const reason = entry.cannot(config);
   if (reason !== null) return { kind: "cannot", reason };
   const start = entry.start(subject);
   if ("kind" in start) return start;
-  const placed = question.collectors === "tuned" ? withTunedCollector(entry, start) : start;
+  const placed = config.collectors === "tuned" ? withTunedCollector(entry, start) : start;
   if (entry.side === "ours") return withFlags(placed, flags);
   // The others have one kind of storage, and draw their own timeouts.
   const { storage: _storage, seed, "delay-ms": _delay, ...common } = flags;
@@ -166,7 +166,7 @@ export function startOf(
 }
 
 /** Lets a garbage collector run less often, at the price of more memory. */
-function withTunedCollector({ side }: RosterEntry, { command, env }: Start): Start {
+function withTunedCollector({ side }: RosterEntry, { command, env }: Command): Command {
   if (side !== "ours") return { command, env: { ...env, GOGC: "400" } };
   const semiSpace = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
   return { command: command.toSpliced(1, 0, ...semiSpace), env };

@@ -11,13 +11,13 @@ import {
   failover,
   latency,
   type RaftRow,
+  type RowSpec,
   rowOf,
-  type Topic,
   throughput,
   USUAL,
 } from "../../../src/measure/raft/rows.ts";
 import { FAILOVER_NOTE, TWIN_PAIRS } from "../../../src/measure/raft/twins.ts";
-import type { Effort, Pair, Styles, SubjectPlan } from "../../../src/measure/suite.ts";
+import type { Effort, Pair, SubjectPlan, VariantSet } from "../../../src/measure/suite.ts";
 import { ROSTER } from "./roster.ts";
 
 /** Compares the idioms on each substrate, and both with the best-known Raft in Go, which must send as many messages. */
@@ -28,7 +28,7 @@ const PAIRS: readonly Pair[] = [
   { one: "etcd-server", other: "csp-processes", isSameJob: true },
 ];
 
-const memory: Topic = {
+const memory: RowSpec = {
   plan: {
     name: "memory-a-node",
     title: "memory of an idle node",
@@ -36,10 +36,10 @@ const memory: Topic = {
     unit: "B",
     better: "lower",
   },
-  question: { ...USUAL, measure: "memory", clients: 1 },
+  config: { ...USUAL, measure: "memory", clients: 1 },
 };
 
-const peakMemory: Topic = {
+const peakMemory: RowSpec = {
   plan: {
     name: "peak-memory",
     title: "peak memory, 256 clients",
@@ -47,7 +47,7 @@ const peakMemory: Topic = {
     unit: "B",
     better: "lower",
   },
-  question: USUAL,
+  config: USUAL,
 };
 
 /** The rows that this system cannot measure, and why. */
@@ -55,7 +55,7 @@ export const IMPOSSIBLE: ReadonlyMap<string, string> = new Map(
   peakBytes() === undefined ? [[peakMemory.plan.name, "needs /proc, which takes Linux"]] : [],
 );
 
-const largest: Topic = {
+const largest: RowSpec = {
   plan: {
     name: "largest-cluster",
     title: "largest cluster that keeps its leader",
@@ -63,28 +63,28 @@ const largest: Topic = {
     unit: "",
     better: "higher",
   },
-  question: { ...USUAL, measure: "stable", clients: 1 },
+  config: { ...USUAL, measure: "stable", clients: 1 },
 };
 
 /** A point of the curve over the number of clients. */
-function point(name: string, clients: number): Topic {
+function point(name: string, clients: number): RowSpec {
   const title = `commits, ${clients.toLocaleString("en-US")} client${clients === 1 ? "" : "s"}`;
   const scale = { series: "Commits by clients", axis: "clients", at: clients };
   return throughput({ name, title, scale }, { clients });
 }
 
-const main: Topic = point("commit-throughput", 256);
-const oneClient: Topic = point("throughput-1-clients", 1);
-const fewClients: Topic = point("commit-throughput-few", 16);
-const manyClients: Topic = point("throughput-4096-clients", 4_096);
-const oneLatency: Topic = latency();
+const main: RowSpec = point("commit-throughput", 256);
+const oneClient: RowSpec = point("throughput-1-clients", 1);
+const fewClients: RowSpec = point("commit-throughput-few", 16);
+const manyClients: RowSpec = point("throughput-4096-clients", 4_096);
+const oneLatency: RowSpec = latency();
 
-const longCommands: Topic = throughput(
+const longCommands: RowSpec = throughput(
   { name: "commit-throughput-128-bytes", title: "commits, 256 clients, commands of 128 bytes" },
   { commandBytes: 128 },
 );
 
-const plainCommands: Topic = throughput(
+const plainCommands: RowSpec = throughput(
   {
     name: "commit-throughput-128-bytes-plain",
     title: "commits, 256 clients, separately allocated 128-byte commands",
@@ -95,7 +95,7 @@ const plainCommands: Topic = throughput(
 
 const TUNING = "Go runs with GOGC=400, and V8 with a semi-space of 64 MB.";
 
-const tunedCollectors: Topic = throughput(
+const tunedCollectors: RowSpec = throughput(
   {
     name: "commit-throughput-tuned-gc",
     title: "commits, 256 clients, tuned garbage collectors",
@@ -104,7 +104,7 @@ const tunedCollectors: Topic = throughput(
   { collectors: "tuned" },
 );
 
-const manyClientsTuned: Topic = throughput(
+const manyClientsTuned: RowSpec = throughput(
   {
     name: "throughput-4096-clients-tuned-gc",
     title: "commits, 4,096 clients, tuned garbage collectors",
@@ -113,7 +113,7 @@ const manyClientsTuned: Topic = throughput(
   { clients: 4_096, collectors: "tuned" },
 );
 
-const delayed: readonly Topic[] = [256, 1].map((clients) =>
+const delayed: readonly RowSpec[] = [256, 1].map((clients) =>
   throughput(
     {
       name: `throughput-${clients}-clients-delayed`,
@@ -123,18 +123,18 @@ const delayed: readonly Topic[] = [256, 1].map((clients) =>
   ),
 );
 
-const unbatched: Topic = throughput(
+const unbatched: RowSpec = throughput(
   { name: "commit-throughput-unbatched", title: "commits, 256 clients, without batching" },
   { batching: "off" },
 );
 
-const durable: Topic = throughput(
+const durable: RowSpec = throughput(
   { name: "commit-throughput-disk", title: "commits, 256 clients, logs on disk" },
   { storage: "disk" },
 );
 
 /** A point of the curve of the key-value store. */
-function storePoint(clients: number): Topic {
+function storePoint(clients: number): RowSpec {
   return throughput(
     {
       name: `commit-throughput-processes-${clients}`,
@@ -145,12 +145,12 @@ function storePoint(clients: number): Topic {
   );
 }
 
-const storeOne: Topic = storePoint(1);
-const storeFew: Topic = storePoint(16);
-const storeMany: Topic = storePoint(256);
+const storeOne: RowSpec = storePoint(1);
+const storeFew: RowSpec = storePoint(16);
+const storeMany: RowSpec = storePoint(256);
 
 /** Rows that vary one number, first the clients, then the nodes. */
-function series(storage: StorageKind, batching: Batching): Topic[] {
+function series(storage: StorageKind, batching: Batching): RowSpec[] {
   const where = `${storage === "disk" ? ", on disk" : ""}${batching === "off" ? ", without batching" : ""}`;
   const mark = `${storage === "disk" ? "-disk" : ""}${batching === "off" ? "-unbatched" : ""}`;
   const isUsual = mark === "";
@@ -177,14 +177,14 @@ function series(storage: StorageKind, batching: Batching): Topic[] {
   return [...clients, ...nodes];
 }
 
-const workers: Topic = throughput({
+const workers: RowSpec = throughput({
   name: "commit-throughput-workers",
   title: "commits, 256 clients, a worker thread for each node",
 });
 
-const leaderStopped: Topic = failover(FAILOVER_NOTE);
+const leaderStopped: RowSpec = failover(FAILOVER_NOTE);
 
-const TOPICS: readonly Topic[] = [
+const TOPICS: readonly RowSpec[] = [
   main,
   oneLatency,
   oneClient,
@@ -212,7 +212,7 @@ const TOPICS: readonly Topic[] = [
 ];
 
 /** The rows that the processes of an earlier row measure too. */
-const HOSTS: ReadonlyMap<Topic, Topic> = new Map([
+const HOSTS: ReadonlyMap<RowSpec, RowSpec> = new Map([
   [oneLatency, main],
   [oneClient, main],
   [peakMemory, main],
@@ -222,19 +222,19 @@ const HOSTS: ReadonlyMap<Topic, Topic> = new Map([
 ]);
 
 /** The rows that have only these subjects, at any effort. */
-const ONLY: ReadonlyMap<Topic, readonly string[]> = new Map([
+const ONLY: ReadonlyMap<RowSpec, readonly string[]> = new Map([
   [plainCommands, ["csp-event-loop", "etcd-raft"]],
   [peakMemory, ["csp-event-loop", "threads-event-loop", "etcd-raft"]],
 ]);
 
 /** The rows for this effort. A row that measures the same as an earlier one reuses its measurements. */
-export function rowsOf(effort: Effort, styles: Styles): readonly RaftRow[] {
+export function rowsOf(effort: Effort, variants: VariantSet): readonly RaftRow[] {
   const topics = effort === "quick" ? [main, durable, leaderStopped] : TOPICS;
-  const isShort = effort === "brief" && styles !== "all";
-  const rowFor = (topic: Topic): RaftRow =>
+  const isShort = effort === "brief" && variants !== "all";
+  const rowFor = (topic: RowSpec): RaftRow =>
     rowOf(
       topic,
-      subjectsOf(topic).filter((subject) => !isShort || isUsual(subject, topic, styles)),
+      subjectsOf(topic).filter((subject) => !isShort || isUsual(subject, topic, variants)),
       topic === leaderStopped ? PAIRS.filter((pair) => !TWIN_PAIRS.includes(pair)) : PAIRS,
     );
   const rows = topics.map((topic) => {
@@ -248,11 +248,11 @@ export function rowsOf(effort: Effort, styles: Styles): readonly RaftRow[] {
 }
 
 /** All subjects that support a row. Rows without batching also list hashicorp's, since its reason is worth knowing. */
-function subjectsOf(topic: Topic): readonly SubjectPlan[] {
-  const { question } = topic;
+function subjectsOf(topic: RowSpec): readonly SubjectPlan[] {
+  const { config } = topic;
   return ROSTER.filter(
     ({ cannot, name }) =>
-      cannot(question) === null || (question.batching === "off" && name === "hashicorp-raft"),
+      cannot(config) === null || (config.batching === "off" && name === "hashicorp-raft"),
   )
     .filter(({ substrate }) => topic !== workers || substrate === "worker threads")
     .filter(({ name }) => ONLY.get(topic)?.includes(name) ?? true)
@@ -263,9 +263,9 @@ function subjectsOf(topic: Topic): readonly SubjectPlan[] {
  * A brief run has the twins on one substrate in each row, and only the one with goroutines against etcd's server. All but
  * the default run have etcd's raft on the curve of clients.
  */
-function isUsual({ name, substrate }: SubjectPlan, topic: Topic, styles: Styles): boolean {
-  const isOnCurve = topic.question.nodes === USUAL.nodes && topic !== leaderStopped;
-  if (substrate === "goroutines") return name === "etcd-raft" && isOnCurve && styles !== "main";
+function isUsual({ name, substrate }: SubjectPlan, topic: RowSpec, variants: VariantSet): boolean {
+  const isOnCurve = topic.config.nodes === USUAL.nodes && topic !== leaderStopped;
+  if (substrate === "goroutines") return name === "etcd-raft" && isOnCurve && variants !== "main";
   if (substrate === "processes") return name !== "threads-processes";
   return substrate !== "worker threads" || topic === workers;
 }
@@ -273,7 +273,7 @@ function isUsual({ name, substrate }: SubjectPlan, topic: Topic, styles: Styles)
 function isSame(one: RaftRow, other: RaftRow): boolean {
   return (
     one.plan.unit === other.plan.unit &&
-    isDeepStrictEqual(one.question, other.question) &&
+    isDeepStrictEqual(one.config, other.config) &&
     isDeepStrictEqual(one.plan.subjects, other.plan.subjects)
   );
 }

@@ -3,10 +3,11 @@
  * Load, answer check and rounds are those of `goroutine-kit compare`.
  */
 
-import { ask, type Clusters, measureClusters } from "../../../src/measure/raft/ask.ts";
 import type { MemoryLine } from "../../../src/measure/raft/process.ts";
+import { ask, type Clusters, measureClusters } from "../../../src/measure/raft/round.ts";
 import { type RaftRow, USUAL } from "../../../src/measure/raft/rows.ts";
 import { settingOf } from "../../../src/measure/raft/twins.ts";
+import type { Benchmark } from "../../../src/measure/report/presentation.ts";
 import {
   type MeasureRound,
   type Outcome,
@@ -15,7 +16,6 @@ import {
   WITH_ANOTHER,
 } from "../../../src/measure/suite.ts";
 import { ONE_OPERATION, workOf } from "../../../src/measure/work.ts";
-import type { Benchmark } from "../../../src/measure/workbench/benchmark.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import { buildLibraries, startOf, versions } from "./roster.ts";
 import { IMPOSSIBLE, rowsOf } from "./rows.ts";
@@ -61,7 +61,7 @@ export const raftSuite: Suite = {
       signal,
     );
   },
-  plan: (effort, styles) => rowsOf(effort, styles).map(({ plan }) => plan),
+  plan: (effort, variants) => rowsOf(effort, variants).map(({ plan }) => plan),
   measure: (effort, wanted) => measure(wanted, { effort, scratch: BENCH_DIST, startOf }),
   versions,
 };
@@ -84,26 +84,26 @@ function measure(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
   return async (row, subjects, signal, lane) => {
     const reason = IMPOSSIBLE.get(row.name);
     if (reason !== undefined) return subjects.map(() => ({ kind: "cannot", reason }));
-    const { question } = ROWS.find(({ plan }) => plan.name === row.name) as RaftRow;
-    const asking = { question, loads: [question.clients], subjects, lane, signal };
+    const { config } = ROWS.find(({ plan }) => plan.name === row.name) as RaftRow;
+    const asking = { config, loads: [config.clients], subjects, lane, signal };
     const sampled = (sample: number): Outcome => ({
       kind: "measured",
       samples: [sample],
-      work: [workOf("nodes", question.nodes)],
+      work: [workOf("nodes", config.nodes)],
     });
-    if (question.measure === "memory")
+    if (config.measure === "memory")
       return ask(
         { ...asking, judge: ([line]) => sampled((line as MemoryLine).bytesANode) },
         clusters,
       );
-    if (question.measure !== "stable")
+    if (config.measure !== "stable")
       return measureClusters(ROWS, wanted, clusters)(row, subjects, signal, lane);
     const judge = ([line]: readonly object[]): Outcome =>
       sampled((line as { stable: boolean }).stable ? 1 : 0);
     const outcomes: Outcome[] = [];
     for (const subject of subjects) {
       const isStable = async (nodes: number): Promise<Outcome> => {
-        const alone = { ...asking, question: { ...question, nodes }, subjects: [subject], judge };
+        const alone = { ...asking, config: { ...config, nodes }, subjects: [subject], judge };
         return (await ask(alone, clusters))[0] as Outcome;
       };
       outcomes.push(await largestStable(isStable));

@@ -1,13 +1,13 @@
 /** The default suite of `npm run bench`: the two full Rafts of `goroutine-kit compare`, on more substrates and with memory. */
 
+import { choice, productOf } from "../../../src/measure/parameters.ts";
 import { peakBytes } from "../../../src/measure/processes/turn.ts";
 import { fullRafts } from "../../../src/measure/raft/full-rafts.ts";
-import { conflictIn, questionOf, RAFT_PARAMETERS } from "../../../src/measure/raft/parameters.ts";
+import { configOf, conflictIn, RAFT_PARAMETERS } from "../../../src/measure/raft/parameters.ts";
 import { raftBenchmark } from "../../../src/measure/raft/sweep.ts";
 import { twin } from "../../../src/measure/raft/twins.ts";
+import type { Benchmark } from "../../../src/measure/report/presentation.ts";
 import type { RowPlan, Setting } from "../../../src/measure/suite.ts";
-import type { Benchmark } from "../../../src/measure/workbench/benchmark.ts";
-import { choice, productOf } from "../../../src/measure/workbench/parameters.ts";
 import { buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 
@@ -45,7 +45,7 @@ const ON = choice({
 const MAX_SEPARATE_NODES = 15;
 
 function refuse({ metric, parameters }: RowPlan): string | undefined {
-  const [place, { nodes, loss, storage }] = [placeOf(parameters), questionOf(parameters)];
+  const [place, { nodes, loss, storage }] = [placeOf(parameters), configOf(parameters)];
   const on = `--on ${parameters?.["on"]}`;
   if (metric === "idle-memory" && storage === "disk")
     return "--disk cannot be combined with idle-memory, which starts hundreds of nodes; use --only peak-memory";
@@ -102,7 +102,9 @@ export function loadSuite(rates: readonly number[]): Benchmark {
     brief: {},
     reference: rows,
     rows,
-    plan: (effort, styles, settings = productOf(raftSweep.parameters ?? [])) =>
-      raftSweep.plan(effort, styles, settings.flatMap(atRates)).filter(({ unit }) => unit === "ms"),
+    plan: (effort, variants, settings = productOf(raftSweep.parameters ?? [])) =>
+      raftSweep
+        .plan(effort, variants, settings.flatMap(atRates))
+        .filter(({ unit }) => unit === "ms"),
   };
 }

@@ -8,12 +8,12 @@ import { cpSync, existsSync } from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
 import { onTwoCores } from "../../../src/measure/processes/cores.ts";
 import {
-  type ClusterStart,
+  type ClusterCommand,
   type Clusters,
   type Flags,
   withFlags,
-} from "../../../src/measure/raft/ask.ts";
-import type { Pace } from "../../../src/measure/raft/slices.ts";
+} from "../../../src/measure/raft/round.ts";
+import type { PhaseLengths } from "../../../src/measure/raft/slices.ts";
 import { failureOf } from "../../../src/measure/rounds.ts";
 import type { Outcome, SubjectPlan, Suite, Tree } from "../../../src/measure/suite.ts";
 import { ROOT } from "../../../src/tools/root.ts";
@@ -138,7 +138,7 @@ function startOf(
   { file, driver, args = [] }: Program,
   { command }: Toolchain,
   { measure = "", nodes = "", clients = "" }: Flags,
-): ClusterStart {
+): ClusterCommand {
   const { name, side, hasManyCores } = subject;
   const flags = { ...(driver === undefined && { measure }), nodes, clients };
   if (side === "ours")
@@ -164,8 +164,8 @@ function startOf(
 }
 
 /** The small Raft is compiled sooner than the full one. Its log only grows, so its collections are long and rare. */
-export function paceOf(pace: Pace, subjects: readonly SubjectPlan[]): Pace {
-  if (subjects.every(({ side }) => side !== "ours")) return pace;
-  const [many, one] = pace.compileCommits;
-  return { ...pace, compileCommits: [many / 2, one / 2], runMs: pace.runMs * 1.2 };
+export function phasesOf(phases: PhaseLengths, subjects: readonly SubjectPlan[]): PhaseLengths {
+  if (subjects.every(({ side }) => side !== "ours")) return phases;
+  const [many, one] = phases.compileCommits;
+  return { ...phases, compileCommits: [many / 2, one / 2], runMs: phases.runMs * 1.2 };
 }

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
-import { slug } from "../../../src/measure/text/words.ts";
+import { slug } from "../../../src/measure/report/words.ts";
 
 /** `outfile` must lie within a build, whose manifest resolves "goroutine-kit". Rejects with the compiler's errors. */
 export async function bundleRaft(file: string, outfile: string): Promise<void> {

@@ -4,7 +4,7 @@
  */
 
 import { canPin } from "../../../src/measure/processes/cores.ts";
-import { measureClusters } from "../../../src/measure/raft/ask.ts";
+import { measureClusters } from "../../../src/measure/raft/round.ts";
 import {
   beside,
   failover,
@@ -13,16 +13,16 @@ import {
   rowOf,
   throughput,
 } from "../../../src/measure/raft/rows.ts";
+import type { Benchmark } from "../../../src/measure/report/presentation.ts";
 import {
   type Pair,
-  type Styles,
   type SubjectPlan,
   type Suite,
+  type VariantSet,
   WITH_ANOTHER,
 } from "../../../src/measure/suite.ts";
-import type { Benchmark } from "../../../src/measure/workbench/benchmark.ts";
 import { BENCH_DIST } from "../../build.ts";
-import { paceOf, smallRaftBuilds } from "./build.ts";
+import { phasesOf, smallRaftBuilds } from "./build.ts";
 
 const ours = { side: "ours", substrate: "event loop" } as const;
 const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;
@@ -105,9 +105,9 @@ const twoCores = rowOf(
 const NO_WINNER =
   "It is mostly a random timeout of 150 to 300 ms, which each program draws independently, so it has no winner.";
 
-function rowsOf(styles: Styles): readonly RaftRow[] {
-  const subjects = styles === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
-  const first = rowOf(commits, styles === "main" ? subjects : [...subjects, ...RULES], PAIRS);
+function rowsOf(variants: VariantSet): readonly RaftRow[] {
+  const subjects = variants === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
+  const first = rowOf(commits, variants === "main" ? subjects : [...subjects, ...RULES], PAIRS);
   return [
     first,
     beside(first, rowOf(latency(), subjects, PAIRS)),
@@ -133,9 +133,14 @@ export const smallRaftSuite: Suite = {
   referenceRounds: { "commit-throughput": 6, "two-cores": 3 },
   rows: ROWS.map(({ plan }) => plan.name),
   ...builds,
-  plan: (_effort, styles) => rowsOf(styles).map(({ plan }) => plan),
+  plan: (_effort, variants) => rowsOf(variants).map(({ plan }) => plan),
   measure(effort, wanted) {
-    const measure = measureClusters(ROWS, wanted, { effort, scratch: BENCH_DIST, startOf, paceOf });
+    const measure = measureClusters(ROWS, wanted, {
+      effort,
+      scratch: BENCH_DIST,
+      startOf,
+      phasesOf,
+    });
     return async (row, subjects, signal, lane) => {
       if (row.name !== twoCores.plan.name || canPin()) return measure(row, subjects, signal, lane);
       return subjects.map(() => ({ kind: "cannot", reason: "needs pinning, which takes Linux" }));

@@ -3,13 +3,13 @@
 import { UsageError } from "../../../src/cli/command-line.ts";
 import type { Session } from "../../../src/cli/compare/session.ts";
 import { readChoice } from "../../../src/cli/run-options.ts";
-import { questionOf } from "../../../src/measure/raft/parameters.ts";
+import { count } from "../../../src/measure/parameters.ts";
+import { configOf } from "../../../src/measure/raft/parameters.ts";
 import { type RaftPrograms, raftBenchmark } from "../../../src/measure/raft/sweep.ts";
-import type { Benchmark } from "../../../src/measure/workbench/benchmark.ts";
-import { count } from "../../../src/measure/workbench/parameters.ts";
+import type { Benchmark } from "../../../src/measure/report/presentation.ts";
 import { missingLanguages } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
-import { paceOf, smallRaftBuilds } from "./build.ts";
+import { phasesOf, smallRaftBuilds } from "./build.ts";
 import { CELLS } from "./suite.ts";
 
 /** By the language's name in `--lang`. */
@@ -38,7 +38,7 @@ export function smallRafts(languages: readonly Language[]): RaftPrograms {
       count({ option: "clients", help: "concurrent clients", least: 1, most: 256, default: 16 }),
     ],
     refuse({ parameters }) {
-      const { nodes, clients } = questionOf(parameters);
+      const { nodes, clients } = configOf(parameters);
       const most = Math.floor(MAX_REPLIES / (nodes - 1));
       return clients > most
         ? `--clients is ${clients}; with ${nodes} small Raft nodes the limit is ${most}, so that no inbox overflows`
@@ -60,7 +60,7 @@ export function smallRafts(languages: readonly Language[]): RaftPrograms {
       ...(languages.includes("py") ? ["Python uses a queue in place of channels."] : []),
     ],
     hasBaseline: () => true,
-    paceOf,
+    phasesOf,
   };
 }
 

@@ -2,9 +2,9 @@
 
 import { runChild } from "../../harness/child.ts";
 import {
-  BRIEF_PACE,
+  BRIEF_PHASES,
   collector,
-  FULL_PACE,
+  FULL_PHASES,
   HERE,
   measureMemory,
   measureOnce,
@@ -18,7 +18,13 @@ await runChild(Object.keys(WORKLOADS) as WorkloadName[], async (peer: Peer, name
   const workload = { size: WORKLOADS[name].size, operations: oneEach };
   const program = peer[name]?.program;
   if (program !== undefined && effort !== "quick")
-    return measureSpeed(program, workload, size, effort === "full" ? FULL_PACE : BRIEF_PACE, HERE);
+    return measureSpeed(
+      program,
+      workload,
+      size,
+      effort === "full" ? FULL_PHASES : BRIEF_PHASES,
+      HERE,
+    );
   await HERE.turn();
   if (name === "memory")
     return measureMemory(parkThreads, size, collector(), () => process.memoryUsage.rss());

@@ -3,7 +3,7 @@
  * ratios. The published paper has none, since docs/benchmarks.md has its figures.
  */
 
-import { capitalized } from "../../../src/measure/text/words.ts";
+import { capitalized } from "../../../src/measure/report/words.ts";
 import { barsChart } from "../../charts/bars.ts";
 import { distributionOf, distributionsChart } from "../../charts/distributions.ts";
 import {

@@ -1,6 +1,6 @@
 /** The full Raft against etcd's library and server, for docs/benchmarks.md and the appendix of a local report. */
 
-import { times } from "../../../src/measure/text/words.ts";
+import { times } from "../../../src/measure/report/words.ts";
 import { type Block, paragraph } from "../../document/document.ts";
 import type { RunFacts } from "../facts.ts";
 import { contest, type Question, section } from "../sections.ts";

@@ -1,7 +1,7 @@
 /** The last chapters: method, machine, missing results and sources. */
 
-import type { ResultSet, SummedSubject as Subject } from "../../../src/measure/results.ts";
-import { digits } from "../../../src/measure/text/words.ts";
+import { digits } from "../../../src/measure/report/words.ts";
+import type { ResultSet, SubjectResult as Subject } from "../../../src/measure/results.ts";
 import {
   type Block,
   escaped,

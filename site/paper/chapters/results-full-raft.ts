@@ -1,8 +1,8 @@
 /** The speed of the full Raft: goroutines against threads. */
 
+import { capitalized, times } from "../../../src/measure/report/words.ts";
 import type { Run } from "../../../src/measure/results.ts";
 import { verdictOf } from "../../../src/measure/statistics.ts";
-import { capitalized, times } from "../../../src/measure/text/words.ts";
 import { curveChart } from "../../charts/curve.ts";
 import { type Block, charts, escaped, paragraph } from "../../document/document.ts";
 import { caseOf, curveOf, decided } from "../answer.ts";

@@ -1,9 +1,17 @@
 /** The largest clusters of the small Raft, and what limits them. */
 
-import type { AnsweredRow, Run } from "../../../src/measure/results.ts";
+import {
+  type Limit,
+  limitIn,
+  limitsOf,
+  medianLimit,
+  percent,
+  roughly,
+  whole,
+} from "../../../bench/figures/scale.ts";
+import type { RowResult, Run } from "../../../src/measure/results.ts";
 import { type Block, paragraph } from "../../document/document.ts";
 import { ownOrPublished } from "../../reference-run.ts";
-import { type Limit, limitIn, limitsOf, medianLimit, percent, roughly, whole } from "../scale.ts";
 import { explained, section } from "../sections.ts";
 import { figuresTable } from "./opening.ts";
 
@@ -57,13 +65,13 @@ function bracketOf({ held, failed }: Limit): string {
   return `${whole(held)} (${failed > 0 ? whole(failed) : "none"})`;
 }
 
-function busyShares(rows: readonly AnsweredRow[]): string {
+function busyShares(rows: readonly RowResult[]): string {
   const subjects = rows.find(({ name }) => name === "many-clusters")?.subjects ?? [];
   const shares = subjects.flatMap((subject) => medianLimit(subject)?.coreShare ?? []);
   return `${percent(Math.min(...shares))} to ${percent(Math.max(...shares))}`;
 }
 
-function spreadInWords(rows: readonly AnsweredRow[]): string {
+function spreadInWords(rows: readonly RowResult[]): string {
   const searches = rows
     .flatMap(({ subjects }) => subjects.map(limitsOf))
     .filter(({ length }) => length > 1);

@@ -1,10 +1,10 @@
 /** The full Raft's latency under a given load, and its downtime after a leader crashes. */
 
+import { electionCharts } from "../../../bench/figures/elections.ts";
 import { latencyCharts } from "../../../src/measure/raft/offered-load.ts";
-import type { AnsweredRow, Run } from "../../../src/measure/results.ts";
-import { answerBetween } from "../../../src/measure/text/answers.ts";
-import type { LineChart } from "../../../src/measure/workbench/benchmark.ts";
-import { electionCharts } from "../../charts/elections.ts";
+import { answerBetween } from "../../../src/measure/report/answers.ts";
+import type { LineChart } from "../../../src/measure/report/presentation.ts";
+import type { RowResult, Run } from "../../../src/measure/results.ts";
 import { sweepChart } from "../../charts/sweep.ts";
 import { type Block, charts } from "../../document/document.ts";
 import { ownOrPublished } from "../../reference-run.ts";
@@ -38,7 +38,7 @@ function load(run: Run): readonly Block[] {
 }
 
 /** Counts each idiom's wins, since one line can lie below the other by chance. */
-export function winnersInWords(rows: readonly AnsweredRow[], metric: string, name: string): string {
+export function winnersInWords(rows: readonly RowResult[], metric: string, name: string): string {
   const verdicts = rows
     .filter((row) => row.metric === metric)
     .map((row) => answerBetween(row, "csp-event-loop", "threads-event-loop")?.verdict);

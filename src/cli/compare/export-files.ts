@@ -2,9 +2,9 @@
 
 import { accessSync, constants, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { toCsv } from "../../measure/workbench/csv.ts";
-import { toLatex, toMarkdown } from "../../measure/workbench/exports.ts";
-import type { Findings } from "../../measure/workbench/findings.ts";
+import { toCsv } from "../../measure/report/csv.ts";
+import { toLatex, toMarkdown } from "../../measure/report/exports.ts";
+import type { Findings } from "../../measure/report/findings.ts";
 import { type Output, UsageError, type Values } from "../command-line.ts";
 
 export const EXPORT_OPTIONS = {

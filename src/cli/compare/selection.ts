@@ -1,8 +1,8 @@
 /** The rows and programs of a benchmark that `--only` and `--peers` select. */
 
+import { metricOf } from "../../measure/report/findings.ts";
+import type { Benchmark } from "../../measure/report/presentation.ts";
 import { type Effort, plainName, type RowPlan, type Setting } from "../../measure/suite.ts";
-import type { Benchmark } from "../../measure/workbench/benchmark.ts";
-import { metricOf } from "../../measure/workbench/findings.ts";
 import { UsageError } from "../command-line.ts";
 
 export class UnknownRowError extends UsageError {}

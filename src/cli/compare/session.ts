@@ -15,21 +15,21 @@ import {
   runComparison,
 } from "../../measure/comparison.ts";
 import { Display, type Output } from "../../measure/display.ts";
+import { settingsOf } from "../../measure/parameters.ts";
 import { LANES } from "../../measure/processes/cores.ts";
 import { twinsInWords } from "../../measure/raft/twins.ts";
+import { conditionsOf, Findings, soundSuites } from "../../measure/report/findings.ts";
+import { derivedSettings, originOf } from "../../measure/report/origin.ts";
+import type { Benchmark } from "../../measure/report/presentation.ts";
+import { estimateText, ProgressBar } from "../../measure/report/progress.ts";
+import { renderRight, renderWarnings } from "../../measure/report/summary.ts";
+import { renderTable } from "../../measure/report/table.ts";
+import { tablesOf } from "../../measure/report/tables.ts";
+import { capitalized } from "../../measure/report/words.ts";
 import type { ResultSet } from "../../measure/results.ts";
 import { needsAllCores } from "../../measure/rounds.ts";
 import { sum } from "../../measure/statistics.ts";
 import type { RowPlan } from "../../measure/suite.ts";
-import { renderRight, renderWarnings } from "../../measure/text/summary.ts";
-import { capitalized } from "../../measure/text/words.ts";
-import type { Benchmark } from "../../measure/workbench/benchmark.ts";
-import { conditionsOf, Findings, soundSuites } from "../../measure/workbench/findings.ts";
-import { derivedSettings, originOf } from "../../measure/workbench/origin.ts";
-import { settingsOf } from "../../measure/workbench/parameters.ts";
-import { estimateText, ProgressBar } from "../../measure/workbench/progress.ts";
-import { renderTable } from "../../measure/workbench/table.ts";
-import { tablesOf } from "../../measure/workbench/tables.ts";
 import { type Command, type Kinds, runCommand, UsageError, type Values } from "../command-line.ts";
 import { quotingHint } from "../quoting-hint.ts";
 import { openHistory, saveRun } from "../run-history.ts";
@@ -118,7 +118,7 @@ export async function runSession(
     ...(settings === 1 && asked.effort === "brief" && asked.rounds === null && session.time),
     only: rows.map(({ name }) => `${benchmark.name}/${name}`),
     peers: null,
-    styles: "usual",
+    variants: "usual",
     baseline: session.baseline,
     command: session.command,
     signal: output.interrupted,

@@ -11,7 +11,7 @@ import { readFileSync } from "node:fs";
 import { cores as usableCores } from "../../workers/platform/cores.ts";
 
 /** The command and environment of a process. */
-export interface Start {
+export interface Command {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
 }
@@ -20,11 +20,11 @@ export interface Start {
 export const LANES: number = Math.min(usableCores(), 4);
 
 /** Runs a process on the core of a lane. */
-export function onOneCore(start: Start, lane: number): Start {
+export function onOneCore(start: Command, lane: number): Command {
   return pinned(start, pinnableCores().slice(lane, lane + 1));
 }
 
-export function onTwoCores(start: Start): Start {
+export function onTwoCores(start: Command): Command {
   return pinned(start, pinnableCores().slice(0, 2));
 }
 
@@ -32,7 +32,7 @@ export function canPin(): boolean {
   return pinnableCores().length > 0;
 }
 
-function pinned({ command, env }: Start, cores: readonly number[]): Start {
+function pinned({ command, env }: Command, cores: readonly number[]): Command {
   const prefix = cores.length === 0 ? [] : ["taskset", "--cpu-list", cores.join(",")];
   return { command: [...prefix, ...command], env };
 }

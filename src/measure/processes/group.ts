@@ -9,7 +9,7 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { setMaxListeners } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
-import type { Start } from "./cores.ts";
+import type { Command } from "./cores.ts";
 import { IN_TURN, TURN } from "./turn.ts";
 
 /** The output of a finished process. */
@@ -31,7 +31,7 @@ export type Script = Generator<readonly (string | null)[], void, readonly number
  * `timeoutMs` for a turn is killed. Aborting the signal kills all of them, and rejects if some had not started.
  */
 export async function runInTurn<Line>(
-  starts: readonly Start[],
+  starts: readonly Command[],
   timeoutMs: number,
   signal: AbortSignal,
   script?: Script,
@@ -93,7 +93,7 @@ class MeasuredProcess<Line> {
   #fault: string | undefined;
 
   constructor(
-    { command: [command = "", ...args], env }: Start,
+    { command: [command = "", ...args], env }: Command,
     timeoutMs: number,
     signal: AbortSignal,
   ) {

@@ -1,10 +1,10 @@
 /** The programs of `goroutine-kit compare` and of `npm run bench`: the two full Rafts. */
 
 import { fileURLToPath } from "node:url";
-import type { Start } from "../processes/cores.ts";
+import type { Command } from "../processes/cores.ts";
 import type { SubjectPlan } from "../suite.ts";
-import { withFlags } from "./ask.ts";
 import { conflictIn, RAFT_PARAMETERS } from "./parameters.ts";
+import { withFlags } from "./round.ts";
 import type { RaftPrograms } from "./sweep.ts";
 import { TWIN_PAIRS, twin } from "./twins.ts";
 
@@ -12,7 +12,7 @@ import { TWIN_PAIRS, twin } from "./twins.ts";
 const FAILOVER_NODES = 3;
 
 /** `childOf` starts the measured process of a subject; by default, child.ts. */
-export function fullRafts(childOf: (subject: SubjectPlan) => Start = ownChild): RaftPrograms {
+export function fullRafts(childOf: (subject: SubjectPlan) => Command = ownChild): RaftPrograms {
   return {
     name: "raft",
     title: "Raft, with goroutines and with threads",
@@ -40,7 +40,7 @@ export function fullRafts(childOf: (subject: SubjectPlan) => Start = ownChild): 
 }
 
 /** In a clone, the command may run from its sources, which need tsx. */
-function ownChild(): Start {
+function ownChild(): Command {
   const isSource = import.meta.url.endsWith(".ts");
   const child = fileURLToPath(new URL(`child.${isSource ? "ts" : "js"}`, import.meta.url));
   return {

@@ -1,11 +1,11 @@
 /** The quantities of a Raft sweep in tables and CSV files. Saved runs and users' scripts rely on these names. */
 
-import type { SummedSubject } from "../results.ts";
+import { samplesBeside } from "../report/findings.ts";
+import type { Caveat, MetricStyle } from "../report/presentation.ts";
+import type { SubjectResult } from "../results.ts";
 import { BYTES, MESSAGES } from "../work.ts";
-import type { Caveat, MetricStyle } from "../workbench/benchmark.ts";
-import { samplesBeside } from "../workbench/findings.ts";
-import { ACHIEVED, LATENESS, LEADER_CHANGES, P99_LATENCY, STALLS } from "./ask.ts";
 import { isSaturated } from "./offered-load.ts";
+import { ACHIEVED, LATENESS, LEADER_CHANGES, P99_LATENCY, STALLS } from "./round.ts";
 
 /** The parameters of the load, which failover and idle memory do not have. */
 const LOAD_KEYS: readonly string[] = ["clients", "bytes"];
@@ -64,7 +64,7 @@ const SATURATED: Caveat = {
   hasNoRatio: true,
 };
 
-export function caveatOf(subject: SummedSubject): Caveat | undefined {
+export function caveatOf(subject: SubjectResult): Caveat | undefined {
   if (isSaturated(subject)) return SATURATED;
   return samplesBeside(subject, STALLS)?.includes(1) ? STALLED : undefined;
 }

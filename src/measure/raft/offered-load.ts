@@ -1,40 +1,37 @@
 /** The results of `--rate`: which clusters were saturated, their achieved rates, and latency against throughput. */
 
-import type { AnsweredRow, SummedSubject } from "../results.ts";
+import { type Parameter, settingsOf, sweptIn } from "../parameters.ts";
+import { lineCharts } from "../report/charts.ts";
+import { samplesBeside } from "../report/findings.ts";
+import type { LineChart } from "../report/presentation.ts";
+import type { Table } from "../report/table.ts";
+import { cellOf } from "../report/tables.ts";
+import { estimateOf, shortTitle } from "../report/words.ts";
+import type { RowResult, SubjectResult } from "../results.ts";
 import { median, typical } from "../statistics.ts";
-import { estimateOf, shortTitle } from "../text/words.ts";
-import type { LineChart } from "../workbench/benchmark.ts";
-import { lineCharts } from "../workbench/charts.ts";
-import { samplesBeside } from "../workbench/findings.ts";
-import { type Parameter, settingsOf, sweptIn } from "../workbench/parameters.ts";
-import type { Table } from "../workbench/table.ts";
-import { cellOf } from "../workbench/tables.ts";
-import { ACHIEVED, LATENESS, OFFERED } from "./ask.ts";
 import { RATE } from "./parameters.ts";
+import { ACHIEVED, LATENESS, OFFERED } from "./round.ts";
 
 /** A cluster keeps up if it achieves this share of the offered rate in a typical round. */
 const KEEPS_UP = 0.98;
 
 const QUANTILES = { latency: "Median latency", "latency-p99": "p99 latency" };
 
-export function isSaturated(subject: SummedSubject): boolean {
+export function isSaturated(subject: SubjectResult): boolean {
   const [offered, achieved] = [samplesBeside(subject, OFFERED), samplesBeside(subject, ACHIEVED)];
   return (
     offered !== undefined && achieved !== undefined && median(achieved) < KEEPS_UP * median(offered)
   );
 }
 
-const rateOf = ({ parameters }: AnsweredRow): number => Number(parameters?.[RATE.key] ?? 0);
+const rateOf = ({ parameters }: RowResult): number => Number(parameters?.[RATE.key] ?? 0);
 
-function loadedRows(
-  rows: readonly AnsweredRow[],
-  metric: string | undefined,
-): readonly AnsweredRow[] {
+function loadedRows(rows: readonly RowResult[], metric: string | undefined): readonly RowResult[] {
   return rows.filter((row) => row.metric === metric && rateOf(row) > 0);
 }
 
 function otherAxes(
-  rows: readonly AnsweredRow[],
+  rows: readonly RowResult[],
   parameters: readonly Parameter[],
 ): readonly Parameter[] {
   return sweptIn(settingsOf(rows), parameters).filter((each) => each !== RATE);
@@ -42,7 +39,7 @@ function otherAxes(
 
 /** The table is empty unless the rows have a rate. */
 export function offeredLoadTable(
-  rows: readonly AnsweredRow[],
+  rows: readonly RowResult[],
   parameters: readonly Parameter[] = [],
 ): Table {
   const others = otherAxes(rows, parameters);
@@ -85,7 +82,7 @@ export function offeredLoadTable(
 
 /** Returns the charts of the median and of p99 over the achieved rate. */
 export function latencyCharts(
-  rows: readonly AnsweredRow[],
+  rows: readonly RowResult[],
   parameters: readonly Parameter[] = [],
 ): readonly LineChart[] {
   return Object.entries(QUANTILES).flatMap(([metric, title]) => {

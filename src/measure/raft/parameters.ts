@@ -1,15 +1,8 @@
 /** The parameters of a Raft cluster, and the measurement that a setting of them asks for. */
 
+import { choice, count, duration, type Parameter, parameter, withUnits } from "../parameters.ts";
 import type { Setting, Value } from "../suite.ts";
-import {
-  choice,
-  count,
-  duration,
-  type Parameter,
-  parameter,
-  withUnits,
-} from "../workbench/parameters.ts";
-import { type Question, USUAL } from "./rows.ts";
+import { type ClusterConfig, USUAL } from "./rows.ts";
 
 const percent = (share: Value): string => `${Number((100 * Number(share)).toPrecision(12))}%`;
 
@@ -101,20 +94,18 @@ export const RAFT_PARAMETERS: readonly Parameter[] = [
   RATE,
 ];
 
-/** A parameter sets the field of its key, which reaches the measured process as the flag of that name (ask.ts). */
-export function questionOf({
+/** A parameter sets the field of its key, which reaches the measured process as the flag of that name (round.ts). */
+export function configOf({
   bytes = USUAL.commandBytes,
   loss = 0,
   on = "loop",
   ...rest
-}: Setting = {}): Question {
-  const question = { ...USUAL, ...rest, commandBytes: Number(bytes) };
+}: Setting = {}): ClusterConfig {
+  const config = { ...USUAL, ...rest, commandBytes: Number(bytes) };
   // A short timeout causes elections under load, which are then a result and not a disturbance.
   const hasFaults =
-    question.delayMs > 0 ||
-    loss !== 0 ||
-    (question.electionTimeoutMs !== undefined && on === "loop");
-  return hasFaults ? { ...question, loss: Number(loss) } : question;
+    config.delayMs > 0 || loss !== 0 || (config.electionTimeoutMs !== undefined && on === "loop");
+  return hasFaults ? { ...config, loss: Number(loss) } : config;
 }
 
 /** A leader accepts 64 MiB of uncommitted commands, and retries can double those in flight. */
@@ -122,7 +113,7 @@ const MAX_IN_FLIGHT_MIB = 32;
 
 /** Returns the reason why the values of a setting cannot be combined. */
 export function conflictIn(setting: Setting | undefined): string | undefined {
-  const { clients, commandBytes, delayMs, electionTimeoutMs } = questionOf(setting);
+  const { clients, commandBytes, delayMs, electionTimeoutMs } = configOf(setting);
   if (electionTimeoutMs !== undefined && electionTimeoutMs < 4 * delayMs)
     return `--election ${electionTimeoutMs}ms is too short for --delay ${delayMs}ms; an election takes four message delays, so the minimum is ${4 * delayMs}ms`;
   const mib = (clients * commandBytes) / 2 ** 20;

@@ -5,7 +5,7 @@ import type { Batching, StorageKind } from "./cluster.ts";
 import { type Allocation, COMMAND_BYTES } from "./ledger.ts";
 
 /** The measurement of a row, for all its subjects. */
-export interface Question {
+export interface ClusterConfig {
   readonly measure: "commits" | "failover" | "memory" | "heap" | "stable";
   readonly storage: StorageKind;
   readonly nodes: number;
@@ -19,7 +19,7 @@ export interface Question {
   readonly delayMs: number;
   /** The probability that a message is lost. If set, even to 0, leader changes are measured too (faulty.ts). */
   readonly loss?: number;
-  /** The shortest election timeout. By default, it is derived from the load and the delay (ask.ts). */
+  /** The shortest election timeout. By default, it is derived from the load and the delay (round.ts). */
   readonly electionTimeoutMs?: number;
   /** The commands per second of an open-loop load. By default, the loop is closed. */
   readonly rate?: number;
@@ -32,11 +32,11 @@ export interface Question {
 /** A row and what it measures. */
 export interface RaftRow {
   readonly plan: RowPlan;
-  readonly question: Question;
+  readonly config: ClusterConfig;
 }
 
 /** The defaults, from which most rows differ in one setting. */
-export const USUAL: Question = {
+export const USUAL: ClusterConfig = {
   measure: "commits",
   storage: "memory",
   nodes: 3,
@@ -50,35 +50,35 @@ export const USUAL: Question = {
 };
 
 /** A row before its subjects are chosen. */
-export interface Topic {
+export interface RowSpec {
   readonly plan: Omit<RowPlan, "subjects" | "pairs">;
-  readonly question: Question;
+  readonly config: ClusterConfig;
 }
 
 /** True if a cluster waits for a disk, a network, an election or its load, and so is measured by wall time. */
-export function waits({ storage, delayMs, loss, rate }: Question): boolean {
+export function waits({ storage, delayMs, loss, rate }: ClusterConfig): boolean {
   return storage === "disk" || delayMs > 0 || loss !== undefined || rate !== undefined;
 }
 
 export function throughput(
   words: Pick<RowPlan, "name" | "title" | "scale" | "note">,
-  differs: Partial<Question> = {},
-): Topic {
+  differs: Partial<ClusterConfig> = {},
+): RowSpec {
   const operation = "a command from a client, committed and applied by the leader";
-  const question = { ...USUAL, ...differs };
+  const config = { ...USUAL, ...differs };
   return {
     plan: {
       ...words,
       operation,
       unit: "1/s",
       better: "higher",
-      clock: waits(question) ? "wall" : "processor",
+      clock: waits(config) ? "wall" : "processor",
     },
-    question,
+    config,
   };
 }
 
-export function latency(differs: Partial<Question> = {}): Topic {
+export function latency(differs: Partial<ClusterConfig> = {}): RowSpec {
   const operation = "median time from proposing a command to its result, with a single client";
   return {
     plan: {
@@ -88,21 +88,21 @@ export function latency(differs: Partial<Question> = {}): Topic {
       unit: "ms",
       better: "lower",
     },
-    question: { ...USUAL, ...differs, clients: 1 },
+    config: { ...USUAL, ...differs, clients: 1 },
   };
 }
 
-export function failover(note: string, differs: Partial<Question> = {}): Topic {
+export function failover(note: string, differs: Partial<ClusterConfig> = {}): RowSpec {
   const operation = "time from stopping the leader until another node commits a command";
   return {
     plan: { name: "failover", title: "failover", operation, unit: "ms", better: "lower", note },
-    question: { ...USUAL, ...differs, measure: "failover", clients: 1 },
+    config: { ...USUAL, ...differs, measure: "failover", clients: 1 },
   };
 }
 
 /** Returns the row of these subjects, with those of the pairs that are complete. */
 export function rowOf(
-  { plan, question }: Topic,
+  { plan, config }: RowSpec,
   subjects: readonly SubjectPlan[],
   pairs: readonly Pair[],
 ): RaftRow {
@@ -110,11 +110,11 @@ export function rowOf(
   const asked = pairs
     .filter(({ one, other }) => names.includes(one) && names.includes(other))
     // The timing of a disk or a network decides the size of a batch, and so the number of messages.
-    .map((pair): Pair => (waits(question) ? { ...pair, isSameJob: true } : pair));
-  const shared = question.storage === "disk" || question.measure === "stable";
+    .map((pair): Pair => (waits(config) ? { ...pair, isSameJob: true } : pair));
+  const shared = config.storage === "disk" || config.measure === "stable";
   return {
     plan: { ...plan, ...(shared && { needsWholeMachine: true }), subjects, pairs: asked },
-    question,
+    config,
   };
 }
 

@@ -10,7 +10,7 @@ import type { Script } from "../processes/group.ts";
 import { lineOf, type Order, REPORT } from "./load.ts";
 
 /** The lengths of the phases. Times are those of the slowest cluster. */
-export interface Pace {
+export interface PhaseLengths {
   /** The commits of the two warm-ups for V8: with many clients, and with one. */
   readonly compileCommits: readonly [many: number, one: number];
   /** The time after which each of these ends in any case. */
@@ -38,42 +38,46 @@ export interface Part {
 const SLICE_MS = 10;
 
 /** The fewest commands of a client in a slice. At its start and end, not all clients are in flight. */
-const LEAST_EACH = 4;
+const MIN_EACH = 4;
 
 /**
  * With more clients, commands outlive V8's young generation. It then allocates all later ones in the old, which would
  * make every smaller load dearer. For the same reason, the loads come in rising order.
  */
-const MOST_WARM_CLIENTS = 256;
+const MAX_WARM_CLIENTS = 256;
 
 /** One client leaves little for the garbage collector, whose rare long runs are most of the noise. It needs less time. */
 const ONE_CLIENT_SHARE = 0.4;
 
 /** Returns the orders for these numbers of clients, one after the other. */
-export function* slicesOf(parts: readonly Part[], loads: readonly number[], pace: Pace): Script {
+export function* slicesOf(
+  parts: readonly Part[],
+  loads: readonly number[],
+  phases: PhaseLengths,
+): Script {
   // Many clients soon reach the first snapshot, which makes V8 discard much of what it has compiled. One client then
   // makes the code for each message hot. With many it runs so rarely that V8 would compile it during the measurement.
   const compiled = parts.map((part) => (part.compiles ? part : null));
-  const [many, one] = pace.compileCommits;
+  const [many, one] = phases.compileCommits;
   if (parts.some(({ compiles }) => compiles)) {
-    yield* warmUp(compiled, Math.min(MOST_WARM_CLIENTS, Math.max(...loads)), pace.compileMs, many);
-    yield* warmUp(compiled, 1, pace.compileMs, one);
+    yield* warmUp(compiled, Math.min(MAX_WARM_CLIENTS, Math.max(...loads)), phases.compileMs, many);
+    yield* warmUp(compiled, 1, phases.compileMs, one);
   }
   for (const clients of loads) {
     // Collections and snapshots come at fixed points of a run. A window of its own for each group averages them out.
-    const each = yield* warmUp(parts, clients, pace.warmMs * (0.5 + Math.random()));
-    const whole = { isMeasured: true, clients, each: 1, forMs: pace.runMs, rate: pace.rate };
+    const each = yield* warmUp(parts, clients, phases.warmMs * (0.5 + Math.random()));
+    const whole = { isMeasured: true, clients, each: 1, forMs: phases.runMs, rate: phases.rate };
     // The generator of an open loop has to be compiled too.
-    if (pace.rate)
-      yield parts.map(() => lineOf({ ...whole, isMeasured: false, forMs: pace.runMs / 4 }));
-    if (pace.isContinuous) yield parts.map(() => lineOf(whole));
-    else yield* measure(parts, { isMeasured: true, clients, each }, runMsOf(pace, clients));
+    if (phases.rate)
+      yield parts.map(() => lineOf({ ...whole, isMeasured: false, forMs: phases.runMs / 4 }));
+    if (phases.isContinuous) yield parts.map(() => lineOf(whole));
+    else yield* measure(parts, { isMeasured: true, clients, each }, runMsOf(phases, clients));
     yield parts.map(() => REPORT);
   }
 }
 
 /** Returns the time for which a load is measured. */
-export function runMsOf({ runMs, isContinuous }: Pace, clients: number): number {
+export function runMsOf({ runMs, isContinuous }: PhaseLengths, clients: number): number {
   return clients === 1 && !isContinuous ? runMs * ONE_CLIENT_SHARE : runMs;
 }
 
@@ -86,13 +90,13 @@ function* warmUp(
   lengthMs: number,
   commits: number = Number.POSITIVE_INFINITY,
 ): Phase<number> {
-  let each = Math.max(LEAST_EACH, 64 / clients);
+  let each = Math.max(MIN_EACH, 64 / clients);
   for (let [spentMs, done] = [0, 0]; spentMs < lengthMs && done < commits; ) {
     const tookMs = Math.max(...(yield linesOf(parts, { isMeasured: false, clients, each })));
     spentMs += tookMs;
     done += clients * each;
     // A pause of the collector must not shrink the slices much.
-    each = Math.max(LEAST_EACH, each * Math.min(2, Math.max(0.9, (SLICE_MS / tookMs) ** 0.5)));
+    each = Math.max(MIN_EACH, each * Math.min(2, Math.max(0.9, (SLICE_MS / tookMs) ** 0.5)));
   }
   return Math.round(each);
 }
@@ -112,6 +116,6 @@ function* measure(parts: readonly Part[], order: Order, runMs: number): Phase<vo
 function linesOf(parts: readonly (Part | null)[], order: Order): readonly (string | null)[] {
   return parts.map(
     (part) =>
-      part && lineOf({ ...order, each: Math.max(LEAST_EACH, Math.round(order.each * part.share)) }),
+      part && lineOf({ ...order, each: Math.max(MIN_EACH, Math.round(order.each * part.share)) }),
   );
 }

@@ -6,14 +6,22 @@
  * - All throughput rows use the same clock, so they can share a chart.
  */
 
+import { productOf, settingText, sweep, sweptIn, valueIn } from "../parameters.ts";
+import type { Benchmark } from "../report/presentation.ts";
 import type { Pair, RowPlan, Setting, SubjectPlan } from "../suite.ts";
-import type { Benchmark } from "../workbench/benchmark.ts";
-import { productOf, settingText, sweep, sweptIn, valueIn } from "../workbench/parameters.ts";
-import { type Clusters, estimateRoundMs, measureClusters } from "./ask.ts";
 import { caveatOf, METRICS } from "./metrics.ts";
 import { latencyCharts, offeredLoadTable } from "./offered-load.ts";
-import { questionOf, RAFT_PARAMETERS } from "./parameters.ts";
-import { failover, latency, type Question, rowOf, type Topic, throughput, waits } from "./rows.ts";
+import { configOf, RAFT_PARAMETERS } from "./parameters.ts";
+import { type Clusters, estimateRoundMs, measureClusters } from "./round.ts";
+import {
+  type ClusterConfig,
+  failover,
+  latency,
+  type RowSpec,
+  rowOf,
+  throughput,
+  waits,
+} from "./rows.ts";
 import { FAILOVER_NOTE } from "./twins.ts";
 
 export interface RaftPrograms
@@ -51,11 +59,11 @@ export function raftBenchmark(programs: RaftPrograms): Benchmark {
       metric === "latency-one-client" ||
       (metric !== "failover" && !rows.some(({ name }) => name === sameAs?.name)),
     leadingColumns: { nodes: "", clients: "", bytes: "", delay_ms: 0, loss: 0, storage: "memory" },
-    plan: (_effort, _styles, settings = productOf(programs.parameters)) =>
+    plan: (_effort, _variants, settings = productOf(programs.parameters)) =>
       withoutRepeats(programs, rowsOf(programs, settings)),
     measure: (effort, rows) =>
       measureClusters(
-        rows.map((plan) => ({ plan, question: questionFor(plan) })),
+        rows.map((plan) => ({ plan, config: questionFor(plan) })),
         rows,
         { ...clusters, effort },
       ),
@@ -63,7 +71,7 @@ export function raftBenchmark(programs: RaftPrograms): Benchmark {
       const together = [row, ...rows.filter(({ sameAs }) => sameAs?.name === row.name)];
       const loads = [...new Set(together.map((each) => questionFor(each).clients))];
       return estimateRoundMs(
-        { question: questionFor(row), loads, subjects: row.subjects },
+        { config: questionFor(row), loads, subjects: row.subjects },
         { ...clusters, effort },
       );
     },
@@ -78,13 +86,13 @@ const TOPICS = {
     const title = `commits, ${cluster.clients} client${cluster.clients === 1 ? "" : "s"}`;
     return throughput({ name: "commit-throughput", title }, cluster);
   },
-  latency: (question) => ({
+  latency: (config) => ({
     plan: {
       ...latency().plan,
       title: "median latency",
-      operation: `median time from ${question.rate ? "when a command was due" : "proposing a command"} to its result`,
+      operation: `median time from ${config.rate ? "when a command was due" : "proposing a command"} to its result`,
     },
-    question,
+    config,
   }),
   "latency-p99": (cluster) => ({
     plan: {
@@ -93,43 +101,41 @@ const TOPICS = {
       title: "p99 latency",
       operation: "time within which 99% of the commands commit",
     },
-    question: { ...cluster, quantile: 0.99 },
+    config: { ...cluster, quantile: 0.99 },
   }),
   "latency-one-client": latency,
-  "peak-memory": (question) => ({
+  "peak-memory": (config) => ({
     plan: memory("peak", "peak resident memory of the process under load"),
-    question,
+    config,
   }),
   "idle-memory": (cluster) => ({
     plan: memory("idle", "live heap of a node in a cluster that has a leader and no load"),
-    question: { ...cluster, measure: "heap", clients: 1 },
+    config: { ...cluster, measure: "heap", clients: 1 },
   }),
   failover: (cluster) => failover(FAILOVER_NOTE, cluster),
-} satisfies Record<string, (cluster: Question) => Topic>;
+} satisfies Record<string, (cluster: ClusterConfig) => RowSpec>;
 
-function memory(kind: string, operation: string): Topic["plan"] {
+function memory(kind: string, operation: string): RowSpec["plan"] {
   return { name: `${kind}-memory`, title: `${kind} memory`, operation, unit: "B", better: "lower" };
 }
 
 type Metric = keyof typeof TOPICS;
 
-function questionFor({ metric, parameters }: RowPlan): Question {
-  return TOPICS[metric as Metric](questionOf(parameters)).question;
+function questionFor({ metric, parameters }: RowPlan): ClusterConfig {
+  return TOPICS[metric as Metric](configOf(parameters)).config;
 }
 
 function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly RowPlan[] {
   const { parameters, sideBySide, otherPairs = [] } = programs;
   const pairs = [...sideBySide.matches.map(({ pair }) => pair), ...otherPairs];
   const isSweep = settings.length > 1;
-  const clock = settings.some(
-    (setting) => waits(questionOf(setting)) || isSpread(programs, setting),
-  )
+  const clock = settings.some((setting) => waits(configOf(setting)) || isSpread(programs, setting))
     ? "wall"
     : "processor";
   return sweep(parameters, settings, (setting) => {
     const of = (metric: Metric): RowPlan => ({
       ...rowOf(
-        TOPICS[metric](questionOf(setting)),
+        TOPICS[metric](configOf(setting)),
         programs.subjectsOf(setting),
         METRICS[metric]?.hasNoWinner ? [] : pairs,
       ).plan,

@@ -1,9 +1,9 @@
 /** The two Rafts as subjects of a comparison, and the conditions under which they are compared. */
 
-import type { AnsweredRow } from "../results.ts";
+import type { RowResult } from "../results.ts";
 import type { Pair, SubjectPlan } from "../suite.ts";
 import type { Idiom, Substrate } from "./cluster.ts";
-import type { Question } from "./rows.ts";
+import type { ClusterConfig } from "./rows.ts";
 
 const SUBSTRATES = {
   "event-loop": "event loop",
@@ -35,7 +35,7 @@ export const FAILOVER_NOTE =
   "Both Rafts draw the same election timeouts, so a difference between them is noise.";
 
 /** Returns a line for each answer about the twins: "Goroutines, commits, 256 clients: 0.96x the speed of threads". */
-export function twinsInWords(rows: readonly AnsweredRow[]): readonly string[] {
+export function twinsInWords(rows: readonly RowResult[]): readonly string[] {
   return rows.flatMap(({ title, answers }) =>
     answers
       .filter(({ one }) => TWIN_PAIRS.some((pair) => pair.one === one))
@@ -44,7 +44,7 @@ export function twinsInWords(rows: readonly AnsweredRow[]): readonly string[] {
 }
 
 /** Returns the conditions that belong beside any verdict on the twins. */
-export function settingOf({ nodes, storage }: Pick<Question, "nodes" | "storage">): string {
+export function settingOf({ nodes, storage }: Pick<ClusterConfig, "nodes" | "storage">): string {
   const cluster = nodes === 1 ? "1 node runs" : `${nodes} nodes run`;
   const disk = storage === "disk" ? "a log on disk for each and no network" : "no disk or network";
   return (

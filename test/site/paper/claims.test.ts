@@ -1,8 +1,8 @@
 // The verdicts on Kiederle's conclusions, and the tables of the scale suite, from known figures.
 
 import { expect, it } from "vitest";
+import { besideOf, scaleTables } from "../../../bench/figures/scale.ts";
 import { lengthClaim, scaleClaim } from "../../../site/paper/claims.ts";
-import { besideOf, scaleTables } from "../../../site/paper/scale.ts";
 import { resultsOf } from "../../measure/results.ts";
 
 it.each([

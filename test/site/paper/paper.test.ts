@@ -1,7 +1,7 @@
 // The whole paper, from made-up results and the real sources.
 
 import { describe, expect, it } from "vitest";
-import { medianTables } from "../../../site/charts/elections.ts";
+import { medianTables } from "../../../bench/figures/elections.ts";
 import { chartsOf, type Document } from "../../../site/document/document.ts";
 import { toMarkdown } from "../../../site/document/markdown.ts";
 import { garbageInWords } from "../../../site/paper/chapters/results-full-raft.ts";

@@ -88,12 +88,12 @@ export function answer(port: MessagePort): void {
 
 const bodies = { echo, produce, produceBatches, consume, produceInTurn, answer };
 
-interface Start {
+interface Command {
   readonly name: keyof typeof bodies;
   readonly port: MessagePort;
   readonly args: readonly unknown[];
 }
 
-parentPort?.on("message", ({ name, port, args }: Start) => {
+parentPort?.on("message", ({ name, port, args }: Command) => {
   (bodies[name] as (port: MessagePort, ...args: readonly unknown[]) => void)(port, ...args);
 });

@@ -3,9 +3,11 @@
  * losses, so the result compares their protocols and does not depend on the machine.
  */
 
-import type { Start } from "../../../../src/measure/processes/cores.ts";
+import { count, parameter, sweep, withUnits } from "../../../../src/measure/parameters.ts";
+import type { Command } from "../../../../src/measure/processes/cores.ts";
 import { runInTurn } from "../../../../src/measure/processes/group.ts";
 import { twin } from "../../../../src/measure/raft/twins.ts";
+import type { Benchmark } from "../../../../src/measure/report/presentation.ts";
 import type {
   Effort,
   MeasureRound,
@@ -15,13 +17,6 @@ import type {
   Unavailable,
 } from "../../../../src/measure/suite.ts";
 import { MESSAGES, workOf } from "../../../../src/measure/work.ts";
-import type { Benchmark } from "../../../../src/measure/workbench/benchmark.ts";
-import {
-  count,
-  parameter,
-  sweep,
-  withUnits,
-} from "../../../../src/measure/workbench/parameters.ts";
 import { buildPrograms } from "../../../build.ts";
 import { nodeStart } from "../../../harness/languages.ts";
 import { buildLibraries, ROSTER, type RosterEntry, versions } from "../roster.ts";
@@ -70,7 +65,7 @@ export const lossSuite: Benchmark = {
   rows: [WRITE.name],
   rounds: 20,
   parameters: PARAMETERS,
-  plan: (_effort, _styles, settings) => sweep(PARAMETERS, settings, () => [WRITE]),
+  plan: (_effort, _variants, settings) => sweep(PARAMETERS, settings, () => [WRITE]),
   async prepare(rows, signal, tree) {
     await buildPrograms(signal, tree);
     await buildLibraries(
@@ -124,7 +119,7 @@ async function outcomeOf(
   };
 }
 
-function startOf(subject: SubjectPlan, conditions: string): Start | Unavailable {
+function startOf(subject: SubjectPlan, conditions: string): Command | Unavailable {
   if (subject.side === "ours")
     return nodeStart(subject, "raft/loss/child.js", [`${subject.idiom}`, conditions]);
   const start = (ROSTER.find(({ name }) => name === subject.name) as RosterEntry).start();

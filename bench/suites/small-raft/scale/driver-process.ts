@@ -3,14 +3,14 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Start } from "../../../../src/measure/processes/cores.ts";
+import type { Command } from "../../../../src/measure/processes/cores.ts";
 import type { Counts, Driver } from "./trial.ts";
 import { usageOf } from "./usage.ts";
 
 const POLL_MS = 100;
 
 export function startDriver(
-  { command: [program = "", ...args], env }: Start,
+  { command: [program = "", ...args], env }: Command,
   signal: AbortSignal,
 ): Driver & AsyncDisposable {
   const child = spawn(program, args, {

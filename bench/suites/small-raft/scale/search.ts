@@ -1,6 +1,6 @@
 /** The search for the largest size that holds. Invariant: both reported sizes were tried. */
 
-import type { Trial } from "../../../../site/paper/scale.ts";
+import type { Trial } from "../../../figures/scale.ts";
 
 export interface Tried {
   readonly size: number;

@@ -1,12 +1,12 @@
 /** The scale suite: the most nodes of each small Raft that one process can run on one core. trial.ts defines a trial. */
 
-import { besideOf, scaleTables } from "../../../../site/paper/scale.ts";
+import { choice, count, sweep } from "../../../../src/measure/parameters.ts";
 import { onOneCore } from "../../../../src/measure/processes/cores.ts";
 import { USUAL } from "../../../../src/measure/raft/rows.ts";
+import type { Benchmark } from "../../../../src/measure/report/presentation.ts";
 import { failureOf } from "../../../../src/measure/rounds.ts";
 import type { Effort, Outcome, RowPlan, SubjectPlan } from "../../../../src/measure/suite.ts";
-import type { Benchmark } from "../../../../src/measure/workbench/benchmark.ts";
-import { choice, count, sweep } from "../../../../src/measure/workbench/parameters.ts";
+import { besideOf, scaleTables } from "../../../figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
 import { CELLS } from "../suite.ts";
 import { startDriver } from "./driver-process.ts";
@@ -78,7 +78,7 @@ export const scaleSuite: Benchmark = {
   parameters: PARAMETERS,
   rounds: 1,
   ...builds,
-  plan: (_effort, _styles, settings) => sweep(PARAMETERS, settings, () => ROWS),
+  plan: (_effort, _variants, settings) => sweep(PARAMETERS, settings, () => ROWS),
   roundMs: ({ subjects, parameters }, _rows, effort) =>
     subjects.length * (effort === "quick" || parameters?.["size"] ? 4_000 : 25_000),
   measure: (effort) => async (row, subjects, signal) => {

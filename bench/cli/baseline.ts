@@ -1,0 +1,152 @@
+/** Before-and-after comparisons with a commit: each of our programs takes turns with its own earlier version. */
+
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { UsageError } from "../../src/cli/command-line.ts";
+import type { Session } from "../../src/cli/compare/session.ts";
+import type { Benchmark } from "../../src/measure/report/presentation.ts";
+import { shortTitle } from "../../src/measure/report/words.ts";
+import { git } from "../../src/measure/results.ts";
+import {
+  baselineName,
+  type Pair,
+  plainName,
+  type RowPlan,
+  type SubjectPlan,
+  type Tree,
+} from "../../src/measure/suite.ts";
+import { Scratch } from "../build.ts";
+import { hasPath, missingDependencies, SMALL_RAFT } from "../harness/tree.ts";
+
+/** The stricter rule needs more rounds than usual. A failover is mostly waiting, and gains little from them. */
+const ROUNDS = 10;
+
+/** Returns the hash of the commit that a git ref names, if any. */
+export function hashOf(ref: string): string | undefined {
+  const object = git("rev-parse", "--verify", "--end-of-options", ref);
+  const commit = object && git("rev-parse", "--verify", `${object}^{commit}`);
+  return commit !== undefined && /^[\da-f]+$/.test(commit) ? commit : undefined;
+}
+
+/** Returns the hash of a git ref, or undefined if `against` names a file. */
+export function commitOf(against: string): string | undefined {
+  if (/\.json$/i.test(against)) return undefined;
+  const commit = hashOf(against);
+  if (commit !== undefined) return commit;
+  if (statSync(against, { throwIfNoEntry: false })?.isFile()) return undefined;
+  const hint =
+    git("rev-parse", "HEAD") === undefined ? " (git is not installed, or this is not a clone)" : "";
+  throw new UsageError(
+    `--against is ${JSON.stringify(against)}, which is neither a commit nor a saved run${hint}`,
+  );
+}
+
+/** An edit may well change the number of messages, so the two get a ratio whatever their work. */
+export function pairWithBaseline(
+  { name }: SubjectPlan,
+  baseline: NonNullable<Pair["baseline"]>,
+): Pair {
+  return { one: name, other: baselineName(name), isSameJob: true, isClose: true, baseline };
+}
+
+export function asBaseline<Subject extends SubjectPlan>(
+  { sideBySide }: Benchmark,
+  subject: Subject,
+  version: string,
+): Subject {
+  // Titles are cut at a comma, which would drop the version.
+  const title = sideBySide
+    ? shortTitle(subject)
+    : subject.title.replace(/^goroutine-kit, /, "our ").replaceAll(",", "");
+  return { ...subject, name: baselineName(subject.name), title: `${title} (${version})` };
+}
+
+/** @throws {UsageError} if the commit lacks the programs or their dependencies. */
+export function withCommit(session: Session, ref: string, commit: string): Session {
+  const { name } = session.benchmark;
+  const isSmall = name.startsWith("small-raft") || name === "scale";
+  for (const path of isSmall
+    ? [SMALL_RAFT]
+    : name.startsWith("raft")
+      ? ["src/raft/csp", "src/raft/threads"]
+      : [])
+    if (!hasPath(commit, path)) throw new UsageError(`--against: ${ref} has no ${path}`);
+  const missing = missingDependencies(commit).join(" ");
+  if (missing !== "")
+    throw new UsageError(
+      `--against: ${ref} has other dependencies; first run npm install --no-save ${missing}`,
+    );
+  const hash = commit.slice(0, 8);
+  const isEdited = (path: string): boolean =>
+    git("diff", "--quiet", commit, "--", path) === undefined;
+  const isSame = !isEdited("src") && !(isSmall && isEdited(SMALL_RAFT));
+  const hint = isEdited(SMALL_RAFT)
+    ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
+    : "";
+  return {
+    // The name heads a table column, and titles are cut at a comma.
+    ...interleaved(session, commit, /^[^,]{1,12}$/.test(ref) ? ref : hash),
+    remarks: [
+      ...(session.remarks ?? []),
+      `Comparing your working tree with ${commit.startsWith(ref) ? hash : `${ref} (${hash})`}.`,
+      ...(isSame ? [`The measured code is identical in both.${hint}`] : []),
+    ],
+  };
+}
+
+/** Returns a session that builds both versions, and tells the suite the tree of each subject. */
+export function interleaved(
+  { benchmark, rows }: Session,
+  commit: string,
+  version: string,
+): Session {
+  const { hasBaseline = ({ side }) => side === "ours" } = benchmark;
+  if (!benchmark.plan("full", "all").some(({ subjects }) => subjects.some(hasBaseline)))
+    throw new UsageError(
+      "--against: these programs are not built from a commit; compare with a saved run instead",
+    );
+  const scratch = new Scratch();
+  const work: Tree = { folder: join(scratch.folder, "work"), commit: null };
+  const base: Tree = { folder: join(scratch.folder, "base"), commit };
+  const doubled = (row: RowPlan): RowPlan => {
+    const own = row.subjects.filter(hasBaseline);
+    if (own.length === 0) return row;
+    const subjects = own.flatMap((subject) => [subject, asBaseline(benchmark, subject, version)]);
+    return {
+      ...row,
+      subjects,
+      pairs: own.map((subject) => pairWithBaseline(subject, "interleaved")),
+    };
+  };
+  const placed = (subject: SubjectPlan): SubjectPlan => {
+    const original = rows
+      .flatMap(({ subjects }) => subjects)
+      .find(({ name }) => baselineName(name) === subject.name);
+    return original ? { ...subject, name: original.name, tree: base } : { ...subject, tree: work };
+  };
+  return {
+    rows: rows.map(doubled),
+    baseline: commit,
+    benchmark: {
+      ...benchmark,
+      referenceRounds: Object.fromEntries(
+        rows
+          .map(plainName)
+          .filter((row) => row !== "failover")
+          .map((row) => [row, ROUNDS]),
+      ),
+      async prepare(wanted, signal) {
+        scratch.create();
+        for (const tree of [work, base]) await benchmark.prepare(wanted, signal, tree);
+      },
+      measure(effort, wanted) {
+        const measure = benchmark.measure(effort, wanted);
+        return (row, subjects, ...rest) => measure(row, subjects.map(placed), ...rest);
+      },
+      async close() {
+        await benchmark.close?.();
+        scratch.remove();
+      },
+    },
+  };
+}

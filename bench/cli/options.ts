@@ -1,0 +1,138 @@
+/** Turns the options of `npm run bench` into a session: which programs, in which settings, against which baseline. */
+
+import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { UsageError, type Values } from "../../src/cli/command-line.ts";
+import { EXPORT_OPTIONS } from "../../src/cli/compare/export-files.ts";
+import { selectRows } from "../../src/cli/compare/selection.ts";
+import { SESSION_OPTIONS, type Session } from "../../src/cli/compare/session.ts";
+import { readSettings } from "../../src/cli/compare/settings.ts";
+import { readEffort } from "../../src/cli/run-options.ts";
+import { settingsOf } from "../../src/measure/parameters.ts";
+import { Findings } from "../../src/measure/report/findings.ts";
+import type { Benchmark } from "../../src/measure/report/presentation.ts";
+import { ownRaft, RAFT_FILE } from "../suites/small-raft/own-file.ts";
+import { installedSmallRafts } from "../suites/small-raft/sweep.ts";
+import { BENCHMARKS, fixedRates } from "../suites.ts";
+import { commitOf, withCommit } from "./baseline.ts";
+import { withProfiles } from "./profile.ts";
+import { readSavedRun, type SavedRun, savedRows, withSavedRun } from "./saved-run.ts";
+
+export const OPTIONS = {
+  ...SESSION_OPTIONS,
+  against: "string",
+  peers: "string",
+  all: "boolean",
+  profile: "boolean",
+  lang: "string",
+  small: "boolean",
+  list: "boolean",
+} as const;
+
+/** Includes the options of parameters. */
+export type Options = Partial<Values<typeof OPTIONS>> & Readonly<Record<string, unknown>>;
+
+/** The default of `--out`. */
+export const REPORT = "report";
+
+/** Leaves time to start and to draw the charts within 45 seconds. */
+const BUDGET_MS = 34_000;
+
+export function benchmarkNamed(name: string | undefined): Benchmark | undefined {
+  return BENCHMARKS.find((each) => each.name === name);
+}
+
+/** @throws {UsageError} if the options cannot be measured. */
+export async function sessionOf(target: string | undefined, values: Options): Promise<Session> {
+  const { against } = values;
+  const commit = against === undefined ? undefined : commitOf(against);
+  const saved =
+    against !== undefined && commit === undefined
+      ? readSavedRun(existsSync(against) ? against : (inputFile(against) ?? against))
+      : undefined;
+  const { benchmark, remarks = [] } = await choose(target ?? defaultFor(saved), values);
+  refuseForeignParameters(benchmark, values);
+  const repeated = saved ? settingsOf(savedRows(saved, benchmark)) : [];
+  const settings = readSettings(
+    benchmark.parameters ?? [],
+    values,
+    repeated.length > 0 ? repeated : undefined,
+  );
+  const { effort } = readEffort(values);
+  const rows = selectRows(benchmark, settings, { ...values, effort });
+  if (rows.every(({ subjects }) => subjects.length === 0))
+    throw new UsageError(`--peers: the selected rows have none of ${values.peers}`);
+  let session: Session = {
+    benchmark,
+    rows,
+    remarks,
+    time: benchmark.sideBySide && { budgetMs: BUDGET_MS },
+  };
+  if (commit !== undefined) session = withCommit(session, against as string, commit);
+  if (saved !== undefined) session = withSavedRun(session, saved, settings);
+  return values.profile ? withProfiles(session, effort, values.out ?? REPORT) : session;
+}
+
+/** Finds a file from the folder where the command was typed, or else from the clone's root, where npm runs it. */
+function inputFile(typed: string): string | undefined {
+  return [resolve(process.env["INIT_CWD"] ?? "", typed), resolve(typed)].find(
+    (path) => existsSync(path) && statSync(path).isFile(),
+  );
+}
+
+/** @throws {UsageError} if the file is not a saved run, or an option asks for a measurement. */
+export function savedReport(typed: string, values: Options): readonly Findings[] {
+  const other = Object.keys(values).find(
+    (name) => !(name in EXPORT_OPTIONS) && name !== "out" && isGiven(values[name]),
+  );
+  if (other !== undefined)
+    throw new UsageError(
+      `--${other} does not apply to a saved run, which is only exported; to measure it again, use --against ${typed}`,
+    );
+  const { file, ...results } = readSavedRun(inputFile(typed) ?? typed);
+  if ([values.csv, values.markdown, values.latex].some((path) => path && resolve(path) === file))
+    throw new UsageError(`the export would overwrite ${typed}`);
+  return results.suites.map((suite) => {
+    // `npm start` saves the paper's fixed rows under the names of the sweeps.
+    const fixed = suite.rows.every(({ metric }) => metric === undefined)
+      ? benchmarkNamed(`${suite.name}-peers`)
+      : undefined;
+    const named = [...BENCHMARKS, fixedRates].find(({ name }) => name === suite.name);
+    return new Findings(results, suite, fixed ?? named);
+  });
+}
+
+const isGiven = (value: unknown): boolean => value !== undefined && value !== false;
+
+function defaultFor(saved: SavedRun | undefined): string {
+  return (saved && BENCHMARKS.find((each) => savedRows(saved, each).length > 0)?.name) ?? "raft";
+}
+
+async function choose(
+  target: string,
+  { lang }: Options,
+): Promise<Pick<Session, "benchmark" | "remarks">> {
+  if (target === "small-raft") return installedSmallRafts(lang);
+  if (lang !== undefined)
+    throw new UsageError("--lang needs the suite small-raft; elsewhere, --peers selects programs");
+  if (RAFT_FILE.test(target)) {
+    const path = inputFile(target);
+    if (path === undefined) throw new UsageError(`there is no file ${JSON.stringify(target)}`);
+    return { benchmark: await ownRaft(path, target) };
+  }
+  const benchmark = benchmarkNamed(target);
+  if (benchmark !== undefined) return { benchmark };
+  throw new UsageError(
+    `there is no suite ${JSON.stringify(target)}; choose from ${BENCHMARKS.map(({ name }) => name).join(", ")}, or name a .ts, .go, .py or .json file`,
+  );
+}
+
+function refuseForeignParameters({ name, parameters = [] }: Benchmark, values: Options): void {
+  const own = parameters.map(({ option }) => option);
+  for (const other of BENCHMARKS)
+    for (const { option } of other.parameters ?? [])
+      if (!own.includes(option) && isGiven(values[option]))
+        throw new UsageError(
+          `--${option} is a parameter of ${other.name}; ${name} takes ${own.length === 0 ? "none" : `only --${own.join(", --")}`}`,
+        );
+}

@@ -1,0 +1,97 @@
+/** `--profile`: one more round of each row under V8's profiler. Invariant: its times never enter the results. */
+
+import { mkdirSync, readFileSync } from "node:fs";
+import type { Profiler } from "node:inspector";
+import { join, resolve } from "node:path";
+import { UsageError } from "../../src/cli/command-line.ts";
+import type { Session } from "../../src/cli/compare/session.ts";
+import { isSpeed, slug } from "../../src/measure/report/words.ts";
+import { sum } from "../../src/measure/statistics.ts";
+import type { Effort, Profile, RowPlan, SubjectPlan } from "../../src/measure/suite.ts";
+
+/** The number of functions of a program that a table shows. Their shares in the other programs are kept too. */
+const HOTTEST = 8;
+
+/** @throws {UsageError} if no program of the session can be profiled. */
+export function withProfiles(session: Session, effort: Effort, out: string): Session {
+  const { benchmark, rows } = session;
+  const subjectsOf = (row: RowPlan): readonly SubjectPlan[] =>
+    isSpeed(row.unit) && benchmark.canProfile?.(row, rows)
+      ? row.subjects.filter(
+          ({ side, substrate = "event loop" }) => side !== "language" && substrate === "event loop",
+        )
+      : [];
+  if (effort === "quick")
+    throw new UsageError(
+      "--profile cannot be combined with --quick, which runs too briefly to be sampled",
+    );
+  if (benchmark.canProfile === undefined)
+    throw new UsageError(`--profile is not available for the suite ${benchmark.name}`);
+  if (rows.flatMap(subjectsOf).length === 0)
+    throw new UsageError(
+      "--profile samples one thread of a busy TypeScript program, so it cannot explain Go, Python, workers, TCP, failover or memory",
+    );
+  const folder = resolve(out, "profiles", new Date().toISOString().replace(/[:.]/g, "-"));
+  const profile: NonNullable<typeof benchmark.profile> = async (row, signal) => {
+    const found = new Map<string, Profile>();
+    for (const subject of subjectsOf(row)) {
+      const file = join(folder, `${slug(`${row.name} ${subject.name}`)}.cpuprofile`);
+      try {
+        mkdirSync(folder, { recursive: true });
+        // Each runs alone, or most of its profile would be the wait for its turn.
+        const [outcome] = await benchmark.measure(effort, [row])(
+          row,
+          [{ ...subject, profileTo: file }],
+          signal,
+          0,
+        );
+        if (outcome?.kind === "failed") throw new Error(outcome.reason);
+        found.set(subject.name, {
+          file,
+          functions: selfTimes(JSON.parse(readFileSync(file, "utf8"))),
+        });
+      } catch (error) {
+        // The timed rounds still count.
+        if (!signal.aborted)
+          found.set(subject.name, { file, functions: [], failure: (error as Error).message });
+      }
+    }
+    const hot = new Set(
+      [...found.values()].flatMap(({ functions }) =>
+        functions.slice(0, HOTTEST).map(({ name }) => name),
+      ),
+    );
+    return new Map(
+      [...found].map(([subject, own]) => [
+        subject,
+        { ...own, functions: own.functions.filter(({ name }) => hot.has(name)) },
+      ]),
+    );
+  };
+  return { ...session, time: undefined, benchmark: { ...benchmark, profile } };
+}
+
+/** Returns each function's share of the samples in which the thread was not idle, the largest first. */
+export function selfTimes({ nodes }: Pick<Profiler.Profile, "nodes">): Profile["functions"] {
+  const hits = new Map<string, number>();
+  for (const {
+    callFrame: { functionName, url },
+    hitCount = 0,
+  } of nodes) {
+    if (functionName === "(idle)" || hitCount === 0) continue;
+    // The last folder tells csp/node.js from threads/node.js. Two small Rafts get none, so that their functions line up.
+    const file = url.endsWith(".bundle.mjs")
+      ? ""
+      : url
+          .split("/")
+          .slice(-2)
+          .join("/")
+          .replace(/\.[cm]?js$/, "");
+    const name = `${functionName || "(anonymous)"}${file && ` (${file})`}`;
+    hits.set(name, (hits.get(name) ?? 0) + hitCount);
+  }
+  const total = sum([...hits.values()]);
+  return [...hits]
+    .map(([name, count]) => ({ name, share: count / total }))
+    .sort((a, b) => b.share - a.share);
+}

@@ -1,0 +1,165 @@
+/** Saved runs, and their use as the baseline of a new one: `--against FILE.json`. */
+
+import { readFileSync } from "node:fs";
+import { UsageError } from "../../src/cli/command-line.ts";
+import type { Session } from "../../src/cli/compare/session.ts";
+import { settingText } from "../../src/measure/parameters.ts";
+import { USUAL } from "../../src/measure/raft/rows.ts";
+import { answeredRow } from "../../src/measure/report/answers.ts";
+import { metricOf, SAVED_RUN } from "../../src/measure/report/findings.ts";
+import type { Benchmark } from "../../src/measure/report/presentation.ts";
+import type { ResultSet, RowResult, SuiteResult } from "../../src/measure/results.ts";
+import type { RowPlan, Setting } from "../../src/measure/suite.ts";
+import { asBaseline, pairWithBaseline } from "./baseline.ts";
+
+export interface SavedRun extends ResultSet {
+  readonly file: string;
+}
+
+const DRIFT =
+  "Warning: separate runs drift with the machine's load and temperature, and the intervals do not include that. " +
+  "Confirm a difference with --against COMMIT.";
+
+/** @throws {UsageError} unless the file holds a run. */
+export function readSavedRun(file: string): SavedRun {
+  try {
+    const results = JSON.parse(readFileSync(file, "utf8").trim()) as ResultSet;
+    if (results?.format !== 2) throw new Error("it is not a saved run in results format 2");
+    const isWhole = ({ subjects, answers }: RowResult): boolean =>
+      Array.isArray(answers) && subjects.every(({ outcome }) => outcome.kind);
+    const { suites, machine, versions, notices, startedAt } = results;
+    if (
+      !(
+        machine &&
+        versions &&
+        notices &&
+        startedAt &&
+        suites?.length &&
+        suites.every(({ rows }) => rows.every(isWhole))
+      )
+    )
+      throw new Error("parts of the run are missing");
+    return { ...results, file };
+  } catch (error) {
+    throw new UsageError(`cannot use ${file}: ${(error as Error).message}`);
+  }
+}
+
+/** Returns the rows of a benchmark that can be a baseline. */
+export function savedRows(
+  { suites }: SavedRun,
+  { name, sideBySide, rounds = 2 }: Benchmark,
+): readonly RowResult[] {
+  return suites
+    .filter((suite) => name === suite.name || name === `${suite.name}-peers`)
+    .flatMap((suite) =>
+      suite.rows.flatMap((row) =>
+        sideBySide && row.metric === undefined ? withParameters(row, suite) : row,
+      ),
+    )
+    .filter(({ subjects }) =>
+      subjects.some(
+        ({ outcome }) =>
+          outcome.kind === "measured" && outcome.samples.length >= Math.min(2, rounds),
+      ),
+    );
+}
+
+/** `npm start`, and `compare` up to 0.5.0, state a Raft's parameters only in the suite's setting and the rows' titles. */
+function withParameters(
+  row: RowResult,
+  { name, setting = "", rows }: SuiteResult,
+): readonly RowResult[] {
+  const metric = {
+    "commit-throughput": "throughput",
+    "commit-latency": "latency-one-client",
+    failover: "failover",
+  }[row.name];
+  const title = rows.find((each) => each.name === "commit-throughput")?.title ?? "";
+  const parameters = {
+    nodes: Number(/(\d+) nodes? run/.exec(setting)?.[1] ?? USUAL.nodes),
+    clients: Number(/(\d+) client/.exec(title)?.[1] ?? (name === "raft" ? USUAL.clients : 1)),
+    storage: setting.includes("a log on disk") ? "disk" : "memory",
+  };
+  return metric === undefined ? [] : [{ ...row, metric, parameters }];
+}
+
+function environmentOf({ machine, versions }: ResultSet): string {
+  return `Node ${versions["Node"]} on ${machine.cores} cores of ${machine.cpu}`;
+}
+
+/** @throws {UsageError} if the saved run has nothing comparable in these settings. */
+export function withSavedRun(
+  session: Session,
+  saved: SavedRun,
+  settings: readonly Setting[],
+): Session {
+  const { benchmark, rows, remarks = [] } = session;
+  // Outside the Rafts, the size of a workload depends on the effort, and the operation states it.
+  const keyOf = (row: Omit<RowPlan, "pairs">): string =>
+    [
+      metricOf(row),
+      row.clock ?? "wall",
+      settingText(row.parameters, benchmark.parameters ?? []),
+      benchmark.sideBySide ? "" : row.operation,
+    ].join();
+  const before = new Map(savedRows(saved, benchmark).map((row) => [keyOf(row), row]));
+  const refusal = (reason: string): UsageError =>
+    new UsageError(`--against: ${saved.file} ${reason}`);
+  if (saved.effort === "quick") throw refusal("is a --quick run, which measures nothing");
+  if (before.size === 0)
+    throw refusal(`has no measurement of ${benchmark.name} with at least 2 rounds`);
+  // A Raft needs only a matching setting: `--only` may select a row that the saved run lacks.
+  const candidates = benchmark.sideBySide ? benchmark.plan("brief", "usual", settings) : rows;
+  if (!candidates.some((row) => before.has(keyOf(row))))
+    throw refusal(
+      "was measured with other parameters, rows or effort; omit your parameters, and repeat its --only and --full",
+    );
+  return {
+    ...session,
+    baseline: saved.file,
+    remarks: [...remarks, `Comparing with the run saved at ${saved.startedAt}.`],
+    amend(results) {
+      if (results.effort === "quick") return results;
+      const [here, there] = [results, saved].map(environmentOf);
+      return {
+        ...results,
+        notices: [
+          DRIFT,
+          ...(here === there ? [] : [`The saved run used ${there}; this one used ${here}.`]),
+          ...results.notices,
+        ],
+        suites: results.suites.map((suite) => ({
+          ...suite,
+          rows: suite.rows.map((row) => compared(benchmark, row, before.get(keyOf(row)))),
+        })),
+      };
+    },
+  };
+}
+
+/** Adds the saved figures to a row as baselines, and compares each program with its own. */
+function compared(benchmark: Benchmark, row: RowResult, before: RowResult | undefined): RowResult {
+  const baselines = row.subjects.flatMap((subject) => {
+    const outcome = before?.subjects.find(({ name }) => name === subject.name)?.outcome;
+    const { summary: _, ...plan } = asBaseline(benchmark, subject, SAVED_RUN);
+    const missing = {
+      kind: "cannot",
+      reason: "the saved run has no matching measurement",
+    } as const;
+    // Summed apart, since the two runs may have different numbers of rounds.
+    return answeredRow(
+      {
+        ...row,
+        subjects: [{ ...plan, outcome: outcome?.kind === "measured" ? outcome : missing }],
+      },
+      [],
+    ).subjects;
+  });
+  const subjects = [...row.subjects, ...baselines];
+  const { answers } = answeredRow(
+    { ...row, subjects },
+    row.subjects.map((subject) => pairWithBaseline(subject, "saved")),
+  );
+  return { ...row, subjects, answers };
+}

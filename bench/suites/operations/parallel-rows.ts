@@ -1,0 +1,40 @@
+/** The rows of the operations suite that have worker threads: our programs of the suites `parallel` and `everyday`. */
+
+import type { Peer } from "../parallel/peer.ts";
+import { peer as awaits } from "../parallel/peers/ours-async.ts";
+import { peer as blocks } from "../parallel/peers/ours-blocking.ts";
+import { WORKLOADS } from "../parallel/workload.ts";
+import { everydayRows } from "./everyday-rows.ts";
+import { type Row, type Rows, SIZE, timed } from "./row.ts";
+
+function rowsOf(group: string, { programs }: Peer): [string, Row][] {
+  return Object.values(WORKLOADS).flatMap((workload): [string, Row][] => {
+    const { name, unit } = workload;
+    const program = programs[name];
+    if ("cannot" in program) return [];
+    const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
+    const operations = unit === "ns" ? size : null;
+    const row = timed(program, {
+      size,
+      operations,
+      expected: workload.expected(size),
+      clockMs: () => performance.now(),
+    });
+    return [[`parallel/${group}/${name}`, { ...row, repeats: name !== "start" }]];
+  });
+}
+
+export const PARALLEL_ROWS: Rows = new Map([
+  ...rowsOf("await", awaits),
+  ...rowsOf("blocking", blocks),
+  ...everydayRows(
+    "parallel/everyday",
+    "ours-worker",
+    () => import("../everyday/peers/ours-worker.ts"),
+  ),
+  ...everydayRows(
+    "parallel/everyday",
+    "ours-sparse",
+    () => import("../everyday/peers/ours-sparse.ts"),
+  ),
+]);

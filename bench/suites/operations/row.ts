@@ -1,0 +1,91 @@
+/** A row of the operations suite, and the ways to measure one. Invariant: every run's answer is checked. */
+
+import { processorMs } from "../../../src/measure/processes/turn.ts";
+import {
+  BRIEF_PHASES,
+  collector,
+  HERE,
+  measureMemory,
+  measureWake,
+} from "../../harness/measure.ts";
+import type { ParkProgram, Program } from "../../harness/program.ts";
+import { sumBelow } from "../../harness/size.ts";
+
+export interface Row {
+  readonly unit: "ns" | "ms" | "B";
+  /** False for what a process can measure only once, such as its first call. It then gets no warm-up. */
+  readonly repeats: boolean;
+  /** Returns the cost of an operation. A row that repeats runs for at least `durationMs`. */
+  measure(durationMs: number): Promise<number>;
+}
+
+export type Rows = ReadonlyMap<string, Row>;
+
+/** The size of a run, unless its workload has a fixed one. A multiple of the numbers of channels and contenders. */
+export const SIZE = 4000;
+
+interface Job {
+  readonly size: number;
+  /** The number of operations in a run; null to measure the whole run, in milliseconds. */
+  readonly operations: number | null;
+  readonly expected: number;
+  /** The clock, in milliseconds. Default: processor time. */
+  readonly clockMs?: () => number;
+}
+
+function check(answer: number, expected: number): void {
+  if (answer !== expected) throw new Error(`the answer is ${answer} instead of ${expected}`);
+}
+
+/** The time of an operation. */
+export function timed(
+  program: Program,
+  { size, operations, expected, clockMs = processorMs }: Job,
+): Row {
+  return {
+    unit: operations === null ? "ms" : "ns",
+    repeats: true,
+    async measure(durationMs) {
+      const [beganMs, beforeMs] = [performance.now(), clockMs()];
+      let runs = 0;
+      do {
+        check(await program(size), expected);
+        runs++;
+      } while (performance.now() - beganMs < durationMs);
+      const runMs = (clockMs() - beforeMs) / runs;
+      return operations === null ? runMs : (runMs * 1e6) / operations;
+    },
+  };
+}
+
+/** The time of an operation, for a program that adds up the numbers below its size. */
+export function summing(program: Program, size: number = SIZE): Row {
+  return timed(program, { size, operations: size, expected: sumBelow(size) });
+}
+
+/** The time to wake one of `count` parked goroutines or threads. */
+export function waking(park: ParkProgram, count: number): Row {
+  return {
+    unit: "ns",
+    repeats: false,
+    async measure() {
+      const { answer, value } = await measureWake(park, count, "enough", HERE.clock, BRIEF_PHASES);
+      check(answer, sumBelow(count));
+      return value;
+    },
+  };
+}
+
+/** The heap of one of `count` parked goroutines or threads. Resident memory varies too much to show a change of 5 %. */
+export function heap(park: ParkProgram, count: number): Row {
+  return {
+    unit: "B",
+    repeats: false,
+    async measure() {
+      const heapBytes = (): number => process.memoryUsage().heapUsed;
+      const { answer, value } = await measureMemory(park, count, collector(), heapBytes);
+      check(answer, sumBelow(count));
+      return value;
+    },
+  };
+}

@@ -1,0 +1,48 @@
+/** The rows of the operations suite that have one thread: our programs of three suites, and uses.ts. */
+
+import { type Peer, programOf } from "../channels/peer.ts";
+import { peer as awaits } from "../channels/peers/ours-async.ts";
+import { peer as generators } from "../channels/peers/ours-generator.ts";
+import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from "../channels/workload.ts";
+import { OPERATIONS, parkThreads, startAndJoin } from "../threading/subjects.ts";
+import { everydayRows } from "./everyday-rows.ts";
+import { heap, type Row, type Rows, SIZE, summing, timed, waking } from "./row.ts";
+import { STORE_ROWS } from "./store-rows.ts";
+import { USES } from "./uses.ts";
+
+const THREADS = 10_000;
+
+/** Returns null for the latencies, which are the length of a turn in every commit. */
+function channelRow(peer: Peer, name: WorkloadName): Row | null {
+  const workload = WORKLOADS[name];
+  const size = workload.size.kind === "fixed" ? workload.size.brief : SIZE;
+  if (workload.kind === "speed" || workload.kind === "use") {
+    const program = programOf(peer, name);
+    if (program === undefined || "cannot" in program) return null;
+    const [operations, expected] = [workload.operations(size), workload.expected(size)];
+    return timed(program, { size, operations, expected });
+  }
+  if (workload.kind !== "parked" || "cannot" in peer.park) return null;
+  return (name === "memory" ? heap : waking)(peer.park, size);
+}
+
+function channelRows(group: string, peer: Peer): [string, Row][] {
+  return WORKLOAD_NAMES.flatMap((name): [string, Row][] => {
+    const row = channelRow(peer, name);
+    return row === null ? [] : [[`${group}/${name}`, row]];
+  });
+}
+
+export const ROWS: Rows = new Map([
+  ...channelRows("await", awaits),
+  ...channelRows("generator", generators),
+  ...Object.entries(OPERATIONS).map(([name, { program, expected }]): [string, Row] => [
+    `threading/${name}`,
+    timed(program, { size: SIZE, operations: SIZE, expected: expected(SIZE) }),
+  ]),
+  ["threading/start", summing(startAndJoin, THREADS)],
+  ["threading/memory", heap(parkThreads, THREADS)],
+  ...USES,
+  ...everydayRows("everyday", "ours", () => import("../everyday/peers/ours.ts")),
+  ...STORE_ROWS,
+]);

@@ -1,0 +1,125 @@
+/**
+ * The longest delay of a node's event loop during each chore whose time grows with the store or with its audience. The
+ * node is in this process, and its audience in another one, so that only the node's own work counts.
+ */
+
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import type { KvServer } from "goroutine-kit/raft/kv";
+import { encodeCommand } from "../../../src/raft/kv/store/commands.ts";
+import type { Order } from "./store-audience.ts";
+import { check, keyOf, type Load, startServer } from "./store-node.ts";
+
+/** Both nearly fill the default quota. */
+export const FULL_LOADS = {
+  small: { count: 2_000_000, bytes: 96 },
+  large: { count: 2_180, bytes: 480 << 10 },
+} as const;
+
+export const tenthOf = ({ count, bytes }: Load): Load => ({ count: count / 10, bytes });
+
+export interface Chore {
+  readonly name: string;
+  readonly longestDelayMs: number;
+  readonly elapsedMs: number;
+  readonly peakResidentBytes: number;
+}
+
+async function timeChore(name: string, work: () => Promise<unknown>): Promise<Chore> {
+  const beganMs = performance.now();
+  let [lastMs, longestDelayMs, peakResidentBytes] = [beganMs, 0, 0];
+  const sample = (): void => {
+    longestDelayMs = Math.max(longestDelayMs, performance.now() - lastMs);
+    peakResidentBytes = Math.max(peakResidentBytes, process.memoryUsage.rss());
+    lastMs = performance.now();
+  };
+  const timer = setInterval(sample, 2);
+  try {
+    await work();
+  } finally {
+    clearInterval(timer);
+  }
+  sample();
+  return { name, longestDelayMs, elapsedMs: lastMs - beganMs, peakResidentBytes };
+}
+
+function setting(number: number, value: Uint8Array): Uint8Array {
+  const operation = { kind: "set", key: keyOf(number), value, condition: null } as const;
+  return encodeCommand({ kind: "change", session: null, operation });
+}
+
+/** Puts nine tenths of the keys straight into the store, which saves the time of the snapshots on the way. */
+function preload({ store }: KvServer, { count, bytes }: Load): void {
+  const value = new Uint8Array(bytes).fill(120);
+  while (store.size < 0.9 * count) store.apply(setting(store.size, value), store.version);
+}
+
+/** Sets the other keys through the log. */
+async function fill({ node, store }: KvServer, { count, bytes }: Load): Promise<void> {
+  const value = new Uint8Array(bytes).fill(120);
+  let next = store.size;
+  const write = async (): Promise<void> => {
+    while (next < count) await node.propose(setting(next++, value));
+  };
+  await Promise.all(Array.from({ length: Math.min(1_024, Math.ceil((8 << 20) / bytes)) }, write));
+  check("the number of keys", store.size, count);
+}
+
+/** Deletes an absent key until a snapshot of the whole store has been saved. */
+async function snapshot({ node }: KvServer): Promise<void> {
+  const { lastIndex } = await node.status();
+  const operation = { kind: "delete", key: "absent", condition: null } as const;
+  const command = encodeCommand({ kind: "change", session: null, operation });
+  for (let round = 0; round < 100; round++)
+    await Promise.all(Array.from({ length: 1_000 }, () => node.propose(command)));
+  while ((await node.status()).snapshotIndex < lastIndex) await pause(10);
+}
+
+async function startLeader(folder: string): Promise<KvServer> {
+  const server = await startServer(folder, { http: { host: "127.0.0.1", port: 0 } });
+  while ((await server.node.status()).role !== "leader") await pause(10);
+  await server.node.read(() => null);
+  return server;
+}
+
+/**
+ * Fills a node in an empty folder, and yields its chores one after another.
+ *
+ * @param program the file of store-audience.ts, or of its bundle.
+ */
+export async function* measureChores(
+  folder: string,
+  load: Load,
+  program: string | URL,
+): AsyncGenerator<Chore> {
+  const audience = fork(program);
+  const exited = once(audience, "exit").then(([code]) => [`the audience ended with ${code}`]);
+  const answer = async (): Promise<void> => {
+    const [failure] = await Promise.race([once(audience, "message"), exited]);
+    if (failure !== "") throw new Error(String(failure));
+  };
+  await answer();
+  let server = await startLeader(join(folder, "1"));
+  try {
+    await server.service.foundCluster();
+    preload(server, load);
+    yield await timeChore("writes", () => fill(server, load));
+    yield await timeChore("snapshot", () => snapshot(server));
+    for (const chore of ["backups", "lists", "gets", "watches", "new member"] as const)
+      yield await timeChore(chore, () => {
+        const [node, http] = [server.transport.address.port, server.httpAddress?.port ?? 0];
+        audience.send({ chore, load, node, http, folder: join(folder, "2") } satisfies Order);
+        return answer();
+      });
+    await server.stop();
+    yield await timeChore("restart", async () => {
+      server = await startLeader(join(folder, "1"));
+      check("the number of keys", server.store.size, load.count + 1);
+    });
+  } finally {
+    audience.kill();
+    await Promise.all([exited, server.stop()]);
+  }
+}

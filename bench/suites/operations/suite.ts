@@ -1,0 +1,86 @@
+/**
+ * The operations suite: the time and memory of the library's operations, meant for `--against`. Both sides of a row run the
+ * working tree's program, each with its own build of the published package.
+ */
+
+import { join } from "node:path";
+import { type Command, onOneCore } from "../../../src/measure/processes/cores.ts";
+import type { Benchmark } from "../../../src/measure/report/presentation.ts";
+import type { Effort, RowPlan, SubjectPlan } from "../../../src/measure/suite.ts";
+import { Scratch } from "../../build.ts";
+import { profileEnvironment } from "../../harness/languages.ts";
+import { measureValues } from "../../harness/programs.ts";
+import { PARALLEL_ROWS } from "./parallel-rows.ts";
+import type { Row } from "./row.ts";
+import { ROWS } from "./rows.ts";
+import { buildTree, PROGRAMS } from "./trees.ts";
+
+/** The row that "require" runs both ways. */
+const REQUIRED = "generator/stream-128";
+const ALL: ReadonlyMap<string, Row> = new Map([
+  ...ROWS,
+  ["require", ROWS.get(REQUIRED) as Row],
+  ...PARALLEL_ROWS,
+]);
+
+const scratch = new Scratch();
+
+/** The subjects of the rows that stay within the working tree. */
+const WITHIN: Readonly<Record<string, readonly [string, string]>> = {
+  require: ["require", "import"],
+  "p-map": ["map", "pMapIterable"],
+};
+
+function planOf(name: string): RowPlan {
+  const { unit, repeats } = ALL.get(name) as Row;
+  const hasWorkers = PARALLEL_ROWS.has(name);
+  const within = WITHIN[name];
+  const common = { side: "ours", ...(hasWorkers && ({ hasManyCores: true } as const)) } as const;
+  return {
+    name,
+    title: name,
+    operation: "",
+    unit,
+    better: "lower",
+    clock: repeats || name.startsWith("store/") ? "processor" : "wall",
+    subjects: within?.map((title) => ({ ...common, name: title, title })) ?? [
+      { ...common, name: "ours", title: "goroutine-kit" },
+    ],
+    pairs: within ? [{ one: within[0], other: within[1] }] : [],
+  };
+}
+
+function startOf(row: string, subject: SubjectPlan, effort: Effort, lane: number): Command {
+  const { name, hasManyCores, tree } = subject;
+  const format = name === "require" ? "require" : "import";
+  const program = join((tree ?? scratch).folder, PROGRAMS[hasManyCores ? "parallel" : format]);
+  const measured = row === "require" ? REQUIRED : name === "map" ? "map" : row;
+  // Otherwise the side that loads more modules grows V8's young generation, and looks faster.
+  const node = [process.execPath, "--min-semi-space-size=16"];
+  const start = {
+    command: [...node, program, measured, ...(effort === "quick" ? ["once"] : [])],
+    env: profileEnvironment(subject),
+  };
+  return hasManyCores ? start : onOneCore(start, lane);
+}
+
+export const operationsSuite: Benchmark = {
+  name: "operations",
+  title: "the time and memory of the library's operations",
+  brief: {},
+  rows: [...ALL.keys()],
+  defaultRows: () => [...ROWS.keys(), "require"],
+  canProfile: ({ name }) => !PARALLEL_ROWS.has(name),
+  hasBaseline: ({ name }) => name === "ours",
+  prepare: (_rows, signal, tree) =>
+    buildTree(tree ?? { folder: scratch.create(), commit: null }, signal),
+  close: scratch.remove,
+  plan: () => [...ALL.keys()].map(planOf),
+  measure: (effort) => (row, subjects, signal, lane) =>
+    measureValues(
+      subjects.map((subject) => startOf(row.name, subject, effort, lane)),
+      signal,
+    ),
+  roundMs: ({ subjects }, _rows, effort) => subjects.length * (effort === "quick" ? 300 : 1_500),
+  versions: () => ({}),
+};

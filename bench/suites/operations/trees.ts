@@ -1,0 +1,59 @@
+/** Builds the package of a commit or of the work tree by its own build script, and puts the measured programs beside it. */
+
+import { basename, join } from "node:path";
+import { type BuildOptions, build, type Plugin } from "esbuild";
+import type { Tree } from "../../../src/measure/suite.ts";
+import { buildPackage } from "../../harness/tree.ts";
+
+/** The programs in a tree. Each takes the name of a row. */
+export const PROGRAMS = {
+  import: "rows.mjs",
+  require: "rows.cjs",
+  parallel: "parallel-rows.mjs",
+} as const;
+
+/** Workers import the module of their functions, so that of each of these suites stays a file of its own. */
+const SUITES_WITH_BODIES = ["parallel", "everyday"];
+const bodiesApart: Plugin = {
+  name: "bodies apart",
+  setup: (bundler) => {
+    bundler.onResolve({ filter: /\/bodies\/ours\.ts$/ }, ({ resolveDir, path }) => ({
+      path: `./${basename(join(resolveDir, path, "../.."))}-bodies.mjs`,
+      external: true,
+    }));
+  },
+};
+
+export async function buildTree(tree: Tree, signal: AbortSignal): Promise<void> {
+  await buildPackage(tree, signal);
+  const bundle = (file: string, options: BuildOptions): Promise<unknown> =>
+    build({
+      outfile: join(tree.folder, file),
+      format: "esm",
+      bundle: true,
+      platform: "node",
+      target: "es2022",
+      external: ["goroutine-kit", "p-map"],
+      ...options,
+    });
+  await Promise.all([
+    bundle(PROGRAMS.import, serving("ROWS", "rows.ts")),
+    bundle(PROGRAMS.require, { ...serving("ROWS", "rows.ts"), format: "cjs" }),
+    bundle(PROGRAMS.parallel, {
+      ...serving("PARALLEL_ROWS", "parallel-rows.ts"),
+      plugins: [bodiesApart],
+    }),
+    bundle("store-audience.mjs", { entryPoints: [join(import.meta.dirname, "store-audience.ts")] }),
+    ...SUITES_WITH_BODIES.map((suite) =>
+      bundle(`${suite}-bodies.mjs`, {
+        entryPoints: [join(import.meta.dirname, `../${suite}/bodies/ours.ts`)],
+      }),
+    ),
+  ]);
+}
+
+/** The source of a program that serves the export `rows` of `file`. */
+function serving(rows: string, file: string): BuildOptions {
+  const contents = `import { ${rows} } from "./${file}"; import { serve } from "./serve.ts"; serve(${rows});`;
+  return { stdin: { contents, resolveDir: import.meta.dirname } };
+}

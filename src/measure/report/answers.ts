@@ -1,0 +1,94 @@
+/** The answers to the questions of a measured row. */
+
+import type { Answer, RowResult, SubjectResult, SuiteResult } from "../results.ts";
+import {
+  median,
+  type Ratio,
+  ratioOf,
+  ratioOfRuns,
+  typical,
+  unpairedRatioOf,
+  verdictOf,
+  verdictOnChange,
+} from "../statistics.ts";
+import type { Pair, Row, Subject } from "../suite.ts";
+import { BYTES, differencesInWork } from "../work.ts";
+import { answerInWords, differenceInWords, shortTitle } from "./words.ts";
+
+export function answeredRow(row: Row, pairs: readonly Pair[]): RowResult {
+  const answers = pairs.flatMap((pair) => answerOf(row, pair) ?? []);
+  const rounds = Math.min(
+    ...row.subjects.flatMap(({ outcome }) =>
+      outcome.kind === "measured" ? outcome.samples.length : [],
+    ),
+  );
+  return { ...row, subjects: row.subjects.map((subject) => summed(subject, rounds)), answers };
+}
+
+/** Returns the row `suite/row` of a run. */
+export function rowIn(suites: readonly SuiteResult[], id: string): RowResult | undefined {
+  const [suite, row] = id.split("/");
+  return suites.find(({ name }) => name === suite)?.rows.find(({ name }) => name === row);
+}
+
+/** Returns the row's answer about two subjects as seen from the first, in whichever order it was asked. */
+export function answerBetween(row: RowResult, one: string, other: string): Answer | undefined {
+  const asked = row.answers.find(
+    (answer) =>
+      (answer.one === one && answer.other === other) ||
+      (answer.one === other && answer.other === one),
+  );
+  if (asked === undefined || asked.one === one) return asked;
+  const { verdict: _verdict, ratio: _ratio, words: _words, ...pair } = asked;
+  return answerOf(row, { ...pair, one, other });
+}
+
+function summed(subject: Subject, rounds: number): SubjectResult {
+  if (subject.outcome.kind !== "measured") return subject;
+  const { samples } = subject.outcome;
+  const summary = {
+    mean: typical(samples.slice(0, rounds)),
+    median: median(samples.slice(0, rounds)),
+    rounds,
+    min: Math.min(...samples),
+    max: Math.max(...samples),
+  };
+  return { ...subject, summary };
+}
+
+/** Returns the answer for a pair; undefined if one of the two has no figures, or too few for a ratio. */
+function answerOf(row: Row, pair: Pair): Answer | undefined {
+  const [one, other] = [pair.one, pair.other].map((name) =>
+    row.subjects.find((subject) => subject.name === name),
+  );
+  if (one?.outcome.kind !== "measured" || other?.outcome.kind !== "measured") return undefined;
+  const differences = differencesInWork(one.outcome, other.outcome).filter(
+    ({ what }) => !(pair.hasOtherEncoding && what === BYTES),
+  );
+  if (differences.length > 0 && !pair.isSameJob) {
+    const words = `not compared with ${shortTitle(other)}: ${differences.map(differenceInWords).join(", ")}`;
+    return { ...pair, verdict: "different work", words };
+  }
+  const ratio = ratioFor(row, pair, one.outcome.samples, other.outcome.samples);
+  if (ratio === undefined) return undefined;
+  // Two implementations differ in their encodings anyway.
+  const beside = differences
+    .filter(({ what, one, other }) => what !== BYTES && one !== undefined && other !== undefined)
+    .map((difference) => `, with ${differenceInWords(difference)}`);
+  const verdict = pair.baseline === undefined ? verdictOf(ratio) : verdictOnChange(ratio);
+  const words = answerInWords(row, other, ratio, verdict) + beside.join("");
+  return { ...pair, verdict, ratio, words };
+}
+
+function ratioFor(
+  { better, roundsOfRuns }: Row,
+  { baseline }: Pair,
+  one: readonly number[],
+  other: readonly number[],
+): Ratio | undefined {
+  if (baseline === "saved") return unpairedRatioOf(one, other, better, 99);
+  if (baseline === "interleaved") return ratioOf(one, other, better, 99);
+  return roundsOfRuns === undefined
+    ? ratioOf(one, other, better)
+    : ratioOfRuns(one, other, better, roundsOfRuns);
+}

@@ -1,0 +1,81 @@
+/** The data of a sweep's line charts. */
+
+import { type Parameter, settingsOf, settingText, valueIn, valuesIn } from "../parameters.ts";
+import type { RowResult, SubjectResult } from "../results.ts";
+import { intervalAround } from "../statistics.ts";
+import type { Value } from "../suite.ts";
+import type { Findings, Metric } from "./findings.ts";
+import type { LineChart, Series } from "./presentation.ts";
+import { slug } from "./words.ts";
+
+/** With more lines, each combination of the other parameters gets its own chart. */
+const MAX_SERIES = 8;
+
+/** The parameter with the most values is the horizontal axis. */
+export function sweepCharts(
+  findings: Findings,
+  { name, title, axes, rows }: Metric,
+  what: string,
+): readonly LineChart[] {
+  const countOf = (axis: Parameter): number => valuesIn(settingsOf(rows), axis).length;
+  const [axis, ...others] = axes.toSorted((a, b) => countOf(b) - countOf(a)) as [
+    Parameter,
+    ...Parameter[],
+  ];
+  const xOf = (row: RowResult): Value => valueIn(row.parameters, axis) ?? "";
+  const { unit, better } = rows[0] as RowResult;
+  const chart = {
+    name: slug(`${name} by ${axis.option}`),
+    title,
+    caption: `${what} Error bars are 95% confidence intervals.`,
+    x: { label: axis.label ?? axis.option, text: axis.text },
+    y: { label: `${better} is better`, unit },
+  };
+  const sorted = rows.toSorted((a, b) => Number(xOf(a)) - Number(xOf(b)) || 0);
+  return lineCharts(chart, sorted, others, (row, subject) => ({
+    label: findings.nameOf(subject),
+    x: xOf(row),
+  }));
+}
+
+/** Returns a line for each program and each combination of `others`. `placeOf` names a figure's line and its place on it. */
+export function lineCharts(
+  chart: Omit<LineChart, "series">,
+  rows: readonly RowResult[],
+  others: readonly Parameter[],
+  placeOf: (row: RowResult, subject: SubjectResult) => { label: string; x: Value; note?: string },
+): readonly LineChart[] {
+  const panels = new Map<string, Map<string, Series>>();
+  for (const row of rows) {
+    const panel = settingText(row.parameters, others);
+    const lines = panels.get(panel) ?? new Map<string, Series>();
+    panels.set(panel, lines);
+    for (const subject of row.subjects) {
+      const { outcome, summary } = subject;
+      if (outcome.kind !== "measured" || summary === undefined) continue;
+      const { label, ...place } = placeOf(row, subject);
+      const point = {
+        ...place,
+        y: summary.mean,
+        ...intervalAround(outcome.samples.slice(0, summary.rounds)),
+      };
+      lines.set(label, {
+        label,
+        colour: subject,
+        points: [...(lines.get(label)?.points ?? []), point],
+      });
+    }
+  }
+  const within = (text: string, panel: string): string => [text, panel].filter(Boolean).join(", ");
+  const merged = [...panels].flatMap(([panel, lines]) =>
+    [...lines.values()].map((series) => ({ ...series, label: within(series.label, panel) })),
+  );
+  if (merged.length <= MAX_SERIES && [...panels.values()].every(({ size }) => size <= 2))
+    return [{ ...chart, series: merged }];
+  return [...panels].map(([panel, lines]) => ({
+    ...chart,
+    name: slug(within(chart.name, panel)),
+    title: within(chart.title, panel),
+    series: [...lines.values()],
+  }));
+}

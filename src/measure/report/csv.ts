@@ -1,0 +1,159 @@
+/**
+ * The results of a run as CSV.
+ *
+ * Invariants: a suite, setting, metric, program and profiled function have one value; new columns come after the released ones.
+ */
+
+import { valueIn } from "../parameters.ts";
+import type { Answer, RowResult, SubjectResult } from "../results.ts";
+import { intervalAround, sum, typical } from "../statistics.ts";
+import { clockOf, type Figure, type Value } from "../suite.ts";
+import { type Findings, metricOf, subjectsOf, verdictText } from "./findings.ts";
+import type { CsvFigure } from "./presentation.ts";
+import { isSpeed, shownRatio, slug } from "./words.ts";
+
+const RESULT_COLUMNS = [
+  ...["metric", "program", "value", "unit", "ci_low", "ci_high", "rounds", "clock"],
+  ...["baseline", "ratio", "ratio_low", "ratio_high", "verdict", "status"],
+];
+
+const LAST_COLUMNS = ["suite", "function", "commit", "dirty", "started_at", "note", "command"];
+
+type CsvRecord = Readonly<Record<string, Value | undefined>>;
+
+const columnOf = (key: string): string => slug(key.replace(/[A-Z]/g, " $&")).replaceAll("-", "_");
+
+export function toCsv(report: readonly Findings[]): string {
+  const parametersOf = ({ benchmark }: Findings): readonly string[] =>
+    (benchmark.parameters ?? []).map(({ key }) => columnOf(key));
+  const leading = report.flatMap((each) =>
+    each.benchmark.leadingColumns ? Object.keys(each.benchmark.leadingColumns) : parametersOf(each),
+  );
+  const records = report.flatMap(suiteRecords);
+  const others = records.flatMap(Object.keys).filter((column) => !LAST_COLUMNS.includes(column));
+  const columns = [...new Set([...leading, ...RESULT_COLUMNS, ...others, ...LAST_COLUMNS])];
+  const lines = records.map((record) => columns.map((column) => csvField(record[column])));
+  return [columns, ...lines].map((fields) => `${fields.join(",")}\n`).join("");
+}
+
+function suiteRecords(findings: Findings): readonly CsvRecord[] {
+  // Rows that share their processes can report the same figure. A row's own record has the ratio, so it wins.
+  const records = new Map<string, CsvRecord>();
+  for (const row of findings.rows)
+    for (const record of row.subjects.flatMap((subject) => recordsOf(findings, row, subject))) {
+      const key = JSON.stringify([
+        row.parameters,
+        record["metric"],
+        record["program"],
+        record["baseline"],
+        record["function"],
+      ]);
+      if (!records.has(key) || record["metric"] === metricOf(row)) records.set(key, record);
+    }
+  return [...records.values()];
+}
+
+function recordsOf(
+  findings: Findings,
+  row: RowResult,
+  subject: SubjectResult,
+): readonly CsvRecord[] {
+  const { leadingColumns, parameters = [], metrics } = findings.benchmark;
+  const { outcome, summary } = subject;
+  const { commit, dirty, startedAt, command } = findings.results;
+  const { derived = [], beside = [], work = [] } = outcome.kind === "measured" ? outcome : {};
+  const metric = metricOf(row);
+  const { csvUnit = row.unit, csvFigures } = metrics?.[metric] ?? {};
+  const common: CsvRecord = {
+    ...leadingColumns,
+    ...Object.fromEntries(
+      parameters.map((each) => [columnOf(each.key), valueIn(row.parameters, each)]),
+    ),
+    // A round that lost its leader is repeated with a longer timeout. The JSON has that of each round.
+    ...Object.fromEntries(
+      derived.map(({ what, unit, samples }) => [columnOf(`${what} ${unit}`), Math.max(...samples)]),
+    ),
+    suite: findings.suite.name,
+    commit: commit ?? undefined,
+    dirty: dirty?.toString(),
+    started_at: startedAt,
+    note: "reason" in outcome ? outcome.reason.replace(/\s+/g, " ") : undefined,
+    command,
+    program: findings.nameOf(subject),
+    status: statusOf(findings, subject),
+  };
+  const answers = row.answers.filter(({ one }) => one === subject.name);
+  const main = answers.find((answer) => findings.hasLine(answer));
+  return [
+    {
+      metric,
+      unit: csvUnit,
+      ...(isSpeed(row.unit) && { clock: clockOf(row, subject).replace("processor", "cpu") }),
+      ...(outcome.kind === "measured" && estimateOf(outcome.samples.slice(0, summary?.rounds))),
+      ...(main && answerRecord(findings, row, main)),
+    },
+    ...[...beside, ...work]
+      .filter(({ what }) => what !== "operation")
+      .flatMap((figure) => {
+        const style = csvFigures
+          ? csvFigures[figure.what]
+          : { metric: `${metric}-${slug(figure.what)}` };
+        return style ? [figureRecord(figure, style, summary?.rounds)] : [];
+      }),
+    ...answers
+      .filter((answer) => answer !== main)
+      .map((answer) => ({ metric: `${metric}-ratio`, ...answerRecord(findings, row, answer) })),
+    ...(subject.profile?.functions ?? []).map(({ name, share }) => ({
+      metric: `${metric}-self-time`,
+      function: name,
+      value: share,
+      unit: "share",
+    })),
+  ].map((record) => ({ ...common, ...record }));
+}
+
+function statusOf({ benchmark, results }: Findings, subject: SubjectResult): string {
+  const { kind } = subject.outcome;
+  if (kind !== "measured") return kind === "cannot" ? "not applicable" : kind;
+  return benchmark.caveatOf?.(subject)?.status ?? (results.effort === "quick" ? "quick" : kind);
+}
+
+function answerRecord(findings: Findings, row: RowResult, answer: Answer): CsvRecord {
+  const ratio = answer.ratio && shownRatio(row, answer.ratio);
+  return {
+    baseline: findings.nameOf(subjectsOf(row, answer)[1]),
+    ratio: ratio?.mean,
+    ratio_low: ratio?.low,
+    ratio_high: ratio?.high,
+    verdict: verdictText(row, answer),
+    ...(answer.verdict === "different work" && { note: answer.words }),
+  };
+}
+
+function figureRecord(
+  figure: Figure,
+  { metric, unit }: CsvFigure,
+  rounds: number | undefined,
+): CsvRecord {
+  if (unit === "count")
+    return { metric, unit, value: sum(figure.samples), rounds: figure.samples.length };
+  const samples = figure.samples.slice(0, rounds);
+  if (unit === "ms")
+    return { metric, unit, clock: "wall", ...estimateOf(samples.map((us) => us / 1_000)) };
+  return { metric, unit: figure.unit, ...estimateOf(samples) };
+}
+
+function estimateOf(samples: readonly number[]): CsvRecord {
+  const interval = intervalAround(samples);
+  return {
+    value: typical(samples),
+    ci_low: interval?.low,
+    ci_high: interval?.high,
+    rounds: samples.length,
+  };
+}
+
+function csvField(value: Value = ""): string {
+  if (typeof value === "number") return `${value}`;
+  return /[",\r\n]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
+}

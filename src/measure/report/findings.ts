@@ -1,0 +1,227 @@
+/** The results of one suite, grouped by metric and explained, for the terminal, the exports and the HTML page. */
+
+import { type Parameter, settingsOf, settingText, sweptIn } from "../parameters.ts";
+import type { Answer, ResultSet, RowResult, SubjectResult, SuiteResult } from "../results.ts";
+import { NOISE } from "../statistics.ts";
+import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../suite.ts";
+import type { Benchmark, MetricStyle } from "./presentation.ts";
+import { capitalized, isSpeed, NO_WINNER, shortTitle } from "./words.ts";
+
+/** The rows that measure one quantity, without those that repeat a measurement. */
+export interface Metric extends MetricStyle {
+  readonly name: string;
+  /** The swept parameters on which it depends. */
+  readonly axes: readonly Parameter[];
+  readonly rows: readonly RowResult[];
+}
+
+export class Findings {
+  readonly results: ResultSet;
+  readonly suite: SuiteResult;
+  readonly benchmark: Partial<Benchmark>;
+  readonly rows: readonly RowResult[];
+  readonly swept: readonly Parameter[];
+  readonly metrics: readonly Metric[];
+  readonly sideBySide: SideBySide | undefined;
+
+  constructor(results: ResultSet, suite: SuiteResult, benchmark: Partial<Benchmark> = {}) {
+    this.results = results;
+    this.suite = suite;
+    this.benchmark = benchmark;
+    this.rows = suite.rows.map((row) => withSoundAnswers(benchmark, row));
+    this.swept = sweptIn(settingsOf(this.rows), benchmark.parameters ?? []);
+    this.metrics = [...new Set(this.rows.map(metricOf))].map((name) => this.#metric(name));
+    const own = suite.sideBySide ?? benchmark.sideBySide;
+    this.sideBySide = own && (beforeAndAfter(this.rows) ?? own);
+  }
+
+  #metric(name: string): Metric {
+    const style = this.benchmark.metrics?.[name];
+    const axes = this.swept.filter(({ key }) => !style?.ignores?.includes(key));
+    const all = this.rows.filter((row) => metricOf(row) === name);
+    const texts = all.map(({ parameters }) => settingText(parameters, axes));
+    const rows = all.filter((_, i) => texts.indexOf(texts[i] as string) === i);
+    const { title, parameters } = all[0] as RowResult;
+    const suffix = `, ${settingText(parameters, this.swept)}`;
+    return {
+      title: capitalized(title.endsWith(suffix) ? title.slice(0, -suffix.length) : title),
+      ...style,
+      name,
+      axes,
+      rows,
+    };
+  }
+
+  get hasFigures(): boolean {
+    return this.rows.some(({ subjects }) => subjects.some(({ summary }) => summary !== undefined));
+  }
+
+  /** False if the suite's own tables and charts are the whole report. */
+  get hasUsualReport(): boolean {
+    return !this.benchmark.hasOwnReport || this.results.baseline !== undefined;
+  }
+
+  get conditions(): string {
+    const { sideBySide, setting = "" } = this.suite;
+    // Older sweeps saved the conditions of their first setting only.
+    return this.sideBySide && !sideBySide
+      ? conditionsOf(this.benchmark, settingsOf(this.rows)).join(" ")
+      : setting;
+  }
+
+  /** Explains the ratio, the interval and the verdicts. */
+  get legend(): string {
+    if (this.results.effort === "quick")
+      return "A quick run only checks correctness. Do not quote its figures.";
+    const [one, other] = this.sideBySide?.sides ?? ["a program", "the other"];
+    const compared = this.hasUsualReport
+      ? this.rows.filter(({ answers }) => answers.length > 0)
+      : [];
+    const answers = compared.flatMap((row) => row.answers);
+    const rule = answers.some(({ baseline }) => baseline)
+      ? `99% confidence interval; a change counts only if all of it is more than ${Math.round(100 * (NOISE - 1))}% from 1`
+      : "95% confidence interval; there is a winner only if it excludes 1";
+    return [
+      compared.some(({ unit }) => isSpeed(unit)) &&
+        `The ratio is the speed of ${one} relative to ${other}: above 1x is faster.`,
+      compared.some(({ unit }) => !isSpeed(unit)) &&
+        `A size ratio is that of ${one} to ${other}: above 1x is larger.`,
+      answers.length > 0 && `In parentheses is its ${rule}.`,
+      answers.some(({ verdict }) => verdict === "noisy") &&
+        '"Undecided" needs more --rounds or a quieter machine.',
+      ...this.metrics.map(({ legend, rows }) => legend?.(rows[0] as RowResult)),
+    ]
+      .filter(Boolean)
+      .join(" ");
+  }
+
+  /** The comparisons that have no line, and the reasons for missing figures and ratios. */
+  get notes(): readonly string[] {
+    const notes = this.metrics.flatMap(({ title, axes, rows }, index) =>
+      rows.flatMap((row) => {
+        const where = [title, settingText(row.parameters, axes)].filter(Boolean).join(", ");
+        const reasons = row.subjects.map((subject) => {
+          const caveat = this.benchmark.caveatOf?.(subject);
+          // The table marks a figure without a ratio, so one note below explains them all.
+          if (subject.outcome.kind !== "cannot") return !caveat?.hasNoRatio && caveat?.note;
+          return `${this.sideBySide ? "" : `${subject.title}: `}${subject.outcome.reason}`;
+        });
+        const answers = row.answers.filter((answer) =>
+          this.hasLine(answer) ? answer.verdict === "different work" : index === 0,
+        );
+        return [
+          ...[...reasons, !this.sideBySide && row.note?.replace(/\.$/, "")]
+            .filter(Boolean)
+            .map((reason) => `${where}: ${reason}.`),
+          ...answers.map(
+            (answer) => `${where}, ${this.nameOf(subjectsOf(row, answer)[0])}: ${answer.words}.`,
+          ),
+        ];
+      }),
+    );
+    const caveats = this.rows.flatMap(({ subjects }) =>
+      subjects.map((subject) => this.benchmark.caveatOf?.(subject)),
+    );
+    return [
+      ...new Set([
+        ...notes,
+        ...caveats.flatMap((caveat) => (caveat?.hasNoRatio ? `${capitalized(caveat.note)}.` : [])),
+      ]),
+    ];
+  }
+
+  hasLine({ one, other }: Pair): boolean {
+    return (
+      this.sideBySide?.matches.some(({ pair }) => pair.one === one && pair.other === other) ?? true
+    );
+  }
+
+  /** The name of a program in tables, charts and the CSV file. */
+  nameOf(subject: Pick<SubjectResult, "title"> = { title: "" }): string {
+    return this.sideBySide ? shortTitle(subject) : subject.title;
+  }
+}
+
+/** Drops the comparisons that mean nothing, which a run of an older release may have too. */
+function withSoundAnswers({ metrics, caveatOf }: Partial<Benchmark>, row: RowResult): RowResult {
+  const isSound = (answer: Answer): boolean =>
+    (answer.baseline !== undefined || !metrics?.[metricOf(row)]?.hasNoWinner) &&
+    !subjectsOf(row, answer).some((subject) => subject && caveatOf?.(subject)?.hasNoRatio);
+  return { ...row, answers: row.answers.filter(isSound) };
+}
+
+/** Returns the suites of a run without such comparisons. */
+export function soundSuites(
+  suites: readonly SuiteResult[],
+  benchmarks: readonly Benchmark[],
+): readonly SuiteResult[] {
+  return suites.map((suite) => {
+    const benchmark = benchmarks.find(({ name }) => name === suite.name) ?? {};
+    return { ...suite, rows: suite.rows.map((row) => withSoundAnswers(benchmark, row)) };
+  });
+}
+
+/** Matches each program with its earlier version. Undefined if the rows have none. */
+function beforeAndAfter(rows: readonly RowResult[]): SideBySide | undefined {
+  const subjects = new Map(rows.flatMap((row) => row.subjects.map((each) => [each.name, each])));
+  const matches = [...subjects]
+    .map(([one, subject]) => ({
+      label: shortTitle(subject),
+      pair: { one, other: baselineName(one) },
+    }))
+    .filter(({ pair }) => subjects.has(pair.other));
+  const [first] = matches;
+  const version =
+    first && subjects.get(first.pair.other)?.title.slice(`${first.label} (`.length, -1);
+  if (version === undefined) return undefined;
+  return { sides: [version === SAVED_RUN ? "this run" : "your code", version], matches };
+}
+
+/** The version of a baseline that comes from a file. */
+export const SAVED_RUN = "saved run";
+
+export function metricOf({ metric, name }: Pick<RowPlan, "metric" | "name">): string {
+  return metric ?? name;
+}
+
+/** For example "faster", "larger" or "undecided". */
+export function verdictText({ unit, better }: RowResult, { verdict }: Answer): string {
+  const sizes =
+    better === "lower"
+      ? { better: "smaller", worse: "larger" }
+      : { better: "larger", worse: "smaller" };
+  return {
+    ...(isSpeed(unit) ? { better: "faster", worse: "slower" } : sizes),
+    ...NO_WINNER,
+    "different work": "not comparable",
+  }[verdict];
+}
+
+export function subjectsOf(
+  { subjects }: RowResult,
+  { one, other }: Pair,
+): readonly (SubjectResult | undefined)[] {
+  return [one, other].map((name) => subjects.find((subject) => subject.name === name));
+}
+
+/** Returns the samples of one of a subject's additional figures. */
+export function samplesBeside(
+  subject: SubjectResult | undefined,
+  name: string,
+): readonly number[] | undefined {
+  if (subject?.outcome.kind !== "measured") return undefined;
+  return subject.outcome.beside?.find(({ what }) => what === name)?.samples;
+}
+
+/** Describes what all settings have in common. */
+export function conditionsOf(
+  { conditions, setting = "", parameters = [] }: Partial<Benchmark>,
+  settings: readonly Setting[],
+): readonly string[] {
+  const swept = sweptIn(settings, parameters);
+  const fixed = settingText(
+    settings[0],
+    parameters.filter((each) => !swept.includes(each)),
+  );
+  return conditions?.(settings) ?? [setting, fixed && `${capitalized(fixed)}.`].filter(Boolean);
+}

@@ -1,0 +1,94 @@
+/** The facts that a reader needs to repeat a run: its command, sources, rounds, machine and derived settings. */
+
+import { settingText } from "../parameters.ts";
+import type { ResultSet, RowResult } from "../results.ts";
+import type { Figure } from "../suite.ts";
+import type { Findings, Metric } from "./findings.ts";
+import { capitalized } from "./words.ts";
+
+const MAX_FILES = 5;
+
+/** A run from an older release lacks some of these. */
+export function originOf({ results, metrics }: Findings): readonly string[] {
+  const { command, baseline, startedAt, machine, versions } = results;
+  const rounds = byMetric(metrics, ({ rows }) =>
+    rangeText(
+      rows.flatMap(({ subjects }) =>
+        subjects.flatMap(({ outcome }) =>
+          outcome.kind === "measured" ? outcome.samples.length : [],
+        ),
+      ),
+    ),
+  );
+  return [
+    command ? `Command: ${command}` : "",
+    commitText(results),
+    baseline ? `Baseline: ${baseline}.` : "",
+    rounds && `Rounds: ${rounds}.`,
+    `Measured at ${startedAt}, on ${machine.cores} cores of ${machine.cpu} (${machine.platform} ${machine.arch}).`,
+    `Versions: ${Object.entries(versions)
+      .map((entry) => entry.join(" "))
+      .join(", ")}.`,
+  ].filter(Boolean);
+}
+
+function commitText({ commit, dirty, changedFiles = [] }: ResultSet): string {
+  if (!commit) return "";
+  const more =
+    changedFiles.length > MAX_FILES ? ` and ${changedFiles.length - MAX_FILES} more` : "";
+  if (dirty)
+    return `Commit: ${commit}, with uncommitted changes in ${changedFiles.slice(0, MAX_FILES).join(", ")}${more}.`;
+  return `Commit: ${commit}${dirty === false ? ", clean" : ""}.`;
+}
+
+/** For example "Election timeout: 200 ms (throughput); 150 ms at 1 ms delay, 500 ms at 50 ms delay (failover)." */
+export function derivedSettings({ rows, metrics }: Findings): readonly string[] {
+  const kinds = new Map(rows.flatMap(derivedIn).map(({ what, unit }) => [what, unit]));
+  return [...kinds].map(([what, unit]) => {
+    const valueOf = (row: RowResult): string =>
+      rangeText(derivedIn(row).flatMap((each) => (each.what === what ? each.samples : [])));
+    const textOf = (metric: Metric): string => {
+      const own = metric.rows.filter(valueOf);
+      // A parameter matters if the others do not determine the value.
+      const causes = metric.axes.filter((axis) => {
+        const rest = own.map(({ parameters }) =>
+          settingText(
+            parameters,
+            metric.axes.filter((each) => each !== axis),
+          ),
+        );
+        return new Set(own.map((row, i) => `${rest[i]} ${valueOf(row)}`)).size > new Set(rest).size;
+      });
+      const texts = own.map((row) =>
+        [`${valueOf(row)} ${unit}`, settingText(row.parameters, causes).replaceAll(", ", " and ")]
+          .filter(Boolean)
+          .join(" at "),
+      );
+      return [...new Set(texts)].join(", ");
+    };
+    return `${capitalized(what)}: ${byMetric(metrics, textOf)}.`;
+  });
+}
+
+function derivedIn({ subjects }: RowResult): readonly Figure[] {
+  return subjects.flatMap(({ outcome }) =>
+    outcome.kind === "measured" ? (outcome.derived ?? []) : [],
+  );
+}
+
+function rangeText(values: readonly number[]): string {
+  return values.length === 0
+    ? ""
+    : [...new Set([Math.min(...values), Math.max(...values)])].join(" to ");
+}
+
+/** Names the metrics only if their texts differ. */
+function byMetric(metrics: readonly Metric[], textOf: (metric: Metric) => string): string {
+  const texts = metrics.map(textOf);
+  const distinct = [...new Set(texts.filter(Boolean))];
+  const namesOf = (text: string): string =>
+    metrics.flatMap(({ name }, i) => (texts[i] === text ? name : [])).join(", ");
+  return distinct
+    .map((text) => (distinct.length > 1 ? `${text} (${namesOf(text)})` : text))
+    .join("; ");
+}

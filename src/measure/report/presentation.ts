@@ -1,0 +1,105 @@
+/** A suite as `npm run bench` sees it. Every addition is optional, so any `Suite` can be run, charted and exported. */
+
+import type { PALETTE } from "../../tools/palette.ts";
+import type { Parameter } from "../parameters.ts";
+import type { RowResult, SubjectResult } from "../results.ts";
+import type { Effort, RowPlan, Setting, SubjectPlan, Suite, Unit, VariantSet } from "../suite.ts";
+import type { Table } from "./table.ts";
+
+export interface Benchmark extends Suite {
+  /** The source of its options, help, labels and CSV columns. The first one changes slowest in a sweep. */
+  readonly parameters?: readonly Parameter[];
+  /** Returns the rows of all settings; see `sweep`. `npm start` passes no settings. */
+  plan(effort: Effort, variants: VariantSet, settings?: readonly Setting[]): readonly RowPlan[];
+  /** Returns the reason why a selected row cannot be measured in its setting, which ends the command with status 2. */
+  readonly refuse?: (row: RowPlan) => string | undefined;
+  /** The rows without `--only`. Default: `brief` and `reference` in a brief run, else all. */
+  readonly defaultRows?: (effort: Effort) => readonly string[] | undefined;
+  /** Further names for `--only` and `--peers`, and the rows or subjects that they stand for. */
+  readonly aliases?: Readonly<Record<string, readonly string[]>>;
+  /** Reports whether `--against` measures a second version of a subject. Default: if it is ours. */
+  readonly hasBaseline?: (subject: SubjectPlan) => boolean;
+  /** Reports whether `--profile` covers a row, whose programs must then honour `profileTo`, as `nodeStart` does. */
+  readonly canProfile?: (row: RowPlan, rows: readonly RowPlan[]) => boolean;
+  /** Returns the line to print if a subject has failed. */
+  readonly adviceOn?: (subject: SubjectPlan) => string | undefined;
+  /** Returns the expected duration of one round of a row. `rows` are all those of the run. */
+  readonly roundMs?: (row: RowPlan, rows: readonly RowPlan[], effort: Effort) => number;
+  /** Describes what all settings have in common. Default: `setting`, and the parameters with one value. */
+  readonly conditions?: (settings: readonly Setting[]) => readonly string[];
+  readonly metrics?: Readonly<Record<string, MetricStyle>>;
+  /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
+  readonly leadingColumns?: Setting;
+  readonly caveatOf?: (subject: SubjectResult) => Caveat | undefined;
+  /** Further tables and charts. They may depend only on the rows, since a saved run is exported without measuring. */
+  readonly tables?: (rows: readonly RowResult[]) => readonly Table[];
+  readonly charts?: (rows: readonly RowResult[]) => readonly LineChart[];
+  /** Set if `tables` and `charts` replace the usual ones. A comparison with a baseline has both. */
+  readonly hasOwnReport?: true;
+  /** Returns the project's own performance targets as text, which a full run prints. */
+  readonly targets?: (rows: readonly RowResult[]) => string;
+}
+
+/** A limit to the meaning of a figure. */
+export interface Caveat {
+  /** One word, such as "stalled". */
+  readonly status: string;
+  readonly note: string;
+  /** Set if the figure cannot be compared with another. */
+  readonly hasNoRatio?: true;
+}
+
+/** The presentation of the rows that measure one quantity. */
+export interface MetricStyle {
+  readonly title: string;
+  /** The keys of the parameters that do not affect it. */
+  readonly ignores?: readonly string[];
+  /** A sentence for the table's legend. */
+  readonly legend?: (row: RowResult) => string;
+  /** Set if a difference between two programs is noise. An edit of one program still gets a verdict. */
+  readonly hasNoWinner?: true;
+  readonly csvUnit?: string;
+  /** The additional figures to export, by their `what`. Default: all, under names derived from it. */
+  readonly csvFigures?: Readonly<Record<string, CsvFigure>>;
+}
+
+export interface CsvFigure {
+  readonly metric: string;
+  /** "ms" converts from microseconds, and "count" adds up the rounds. Default: the figure's own unit. */
+  readonly unit?: "ms" | "count";
+}
+
+/** The data of a chart, which site/charts/sweep.ts draws. */
+export interface LineChart {
+  /** The file name, without its extension. */
+  readonly name: string;
+  readonly title: string;
+  readonly caption: string;
+  readonly x: ChartAxis;
+  readonly y: ChartAxis;
+  /** Draws steps without markers, for a cumulative distribution whose `y` runs from 0 to 1. */
+  readonly isCumulative?: true;
+  readonly series: readonly Series[];
+}
+
+/** A numeric axis is to scale, and logarithmic if its values span more than a factor of 20. */
+export interface ChartAxis {
+  readonly label: string;
+  readonly unit?: Unit;
+  /** Labels the values of the points. By default, the ticks are round numbers in `unit`. */
+  readonly text?: (value: number | string) => string;
+}
+
+export interface Series {
+  readonly label: string;
+  /** A subject has the same colour in all charts. Series of one colour differ in their dashes. */
+  readonly colour: keyof typeof PALETTE | SubjectPlan;
+  /** In drawing order. `low` and `high` are the ends of an error bar, and a `note` gets a ring and a legend entry. */
+  readonly points: readonly {
+    readonly x: number | string;
+    readonly y: number;
+    readonly low?: number;
+    readonly high?: number;
+    readonly note?: string;
+  }[];
+}

@@ -1,0 +1,88 @@
+/** A table of results, and its layout for the terminal. A table that is too wide moves labels into section headings. */
+
+import { wrapLine } from "../../tools/wrap.ts";
+import { capitalized } from "./words.ts";
+
+/** A label can read differently in a heading: "3" under "nodes" becomes "3 nodes". */
+export type Cell = string | { readonly text: string; readonly phrase: string };
+
+export interface Table {
+  readonly title?: string;
+  readonly head: readonly string[];
+  readonly rows: readonly (readonly Cell[])[];
+  /** The sets of columns that may become section headings, in order of preference. Default: none. */
+  readonly folds?: readonly (readonly number[])[];
+  /** Printed below the table. */
+  readonly note?: string;
+}
+
+export interface Layout {
+  readonly head: readonly string[];
+  /** The rows under each heading, which is empty for those that have none. */
+  readonly sections: ReadonlyMap<string, readonly (readonly string[])[]>;
+  readonly rows: readonly (readonly string[])[];
+  /** By column. Text is aligned left, and numbers right. */
+  readonly isText: readonly boolean[];
+}
+
+/** Moves the `folded` columns into headings, and drops the empty ones. */
+export function layoutOf(table: Table, folded: readonly number[] = []): Layout {
+  const read = (cell: Cell | undefined, as: "text" | "phrase"): string =>
+    typeof cell === "object" ? cell[as] : (cell ?? "");
+  const kept = [...table.head.keys()].filter(
+    (i) => !folded.includes(i) && table.rows.some((row) => read(row[i], "text") !== ""),
+  );
+  const sections = new Map<string, string[][]>();
+  for (const row of table.rows) {
+    const title = headingOf(
+      folded
+        .map((i) => read(row[i], "phrase"))
+        .filter(Boolean)
+        .join(", "),
+    );
+    sections.set(title, [...(sections.get(title) ?? []), kept.map((i) => read(row[i], "text"))]);
+  }
+  const rows = [...sections.values()].flat();
+  const isText = kept.map((_, i) => rows.every((row) => !/^[(<>-]? ?\d/.test(row[i] ?? "")));
+  return { head: kept.map((i) => table.head[i] as string), sections, rows, isText };
+}
+
+/** "p99" keeps its small letter. */
+function headingOf(text: string): string {
+  return /^p\d/.test(text) ? text : capitalized(text);
+}
+
+export function layoutsOf(table: Table): readonly Layout[] {
+  return (table.folds ?? [[]]).map((folded) => layoutOf(table, folded));
+}
+
+/** Returns the table in the first layout that fits `width`, or else in the last. */
+export function renderTable(table: Table, width: number): string {
+  const candidates = layoutsOf(table).map((layout) => render(layout, width));
+  const lines =
+    candidates.find((each) => each.every(({ length }) => length <= width)) ??
+    candidates.at(-1) ??
+    [];
+  const wrapped = (text: string | undefined): readonly string[] =>
+    text ? wrapLine(text, width, "") : [];
+  return [...wrapped(table.title), ...lines, ...wrapped(table.note)].join("\n");
+}
+
+function render({ head, sections, rows, isText }: Layout, width: number): readonly string[] {
+  const top = head.map((name) => (name === "metric" ? "" : name));
+  const widths = top.map((_, i) =>
+    Math.max(...[top, ...rows].map((cells) => cells[i]?.length ?? 0)),
+  );
+  const indent = sections.size === 1 && sections.has("") ? "" : " ";
+  const aligned = (cells: readonly string[]): string =>
+    (
+      indent +
+      cells.map((cell, i) => cell[isText[i] ? "padEnd" : "padStart"](widths[i] ?? 0)).join("  ")
+    ).trimEnd();
+  const body = [...sections].flatMap(([title, own], i) => [
+    ...(i > 0 && rows.length > sections.size ? [""] : []),
+    ...(title === "" ? [] : wrapLine(title, width, "")),
+    ...own.map(aligned),
+  ]);
+  return [aligned(top), ...body];
+}

@@ -1,0 +1,189 @@
+/** The tables of a suite's results. Invariant: an undecided ratio is shown only as its interval. */
+
+import { type Parameter, settingText, valueIn } from "../parameters.ts";
+import { LEADER_CHANGES } from "../raft/round.ts";
+import type { Answer, RowResult, SubjectResult } from "../results.ts";
+import { sum } from "../statistics.ts";
+import type { Pair, Setting, SideBySide } from "../suite.ts";
+import { BYTES, MESSAGES } from "../work.ts";
+import { type Findings, type Metric, samplesBeside, subjectsOf, verdictText } from "./findings.ts";
+import type { Cell, Table } from "./table.ts";
+import {
+  capitalized,
+  estimateOf,
+  figureOf,
+  isSpeed,
+  ratioText,
+  shortTitle,
+  shownRatio,
+} from "./words.ts";
+
+/** Returns the table of all figures, unless `hasMain` is false, and then the suite's own and the profiles. None is empty. */
+export function tablesOf(
+  findings: Findings,
+  hasMain: boolean = findings.hasUsualReport,
+): readonly Table[] {
+  const { sideBySide, benchmark, rows } = findings;
+  const main = sideBySide ? pairedTable(findings, sideBySide) : listTable(findings);
+  return [
+    ...(hasMain ? [main] : []),
+    ...(benchmark.tables?.(rows) ?? []),
+    ...profileTables(findings),
+  ].filter((table) => table.rows.length > 0);
+}
+
+export function cellOf(setting: Setting | undefined, parameter: Parameter): Cell {
+  const value = valueIn(setting, parameter);
+  return value === undefined
+    ? ""
+    : { text: parameter.text(value), phrase: parameter.phrase(value) };
+}
+
+function settingCells({ swept }: Findings, { axes }: Metric, row: RowResult): readonly Cell[] {
+  return swept.map((each) => (axes.includes(each) ? cellOf(row.parameters, each) : ""));
+}
+
+function figureCell(row: RowResult, subject: SubjectResult | undefined): string {
+  if (subject?.summary !== undefined) return figureOf(row, subject);
+  return subject?.outcome.kind === "failed" ? "FAILED" : "n/a";
+}
+
+function answerCells(
+  row: RowResult,
+  answer: Answer,
+  verdicts: readonly string[] = [],
+): readonly string[] {
+  const { ratio, verdict } = answer;
+  return [
+    ratio === undefined ? "" : ratioText(shownRatio(row, ratio), verdict === "noisy"),
+    verdicts[["better", "worse"].indexOf(verdict)] ?? verdictText(row, answer),
+  ];
+}
+
+function ratioHead({ rows }: Findings): readonly string[] {
+  return [rows.every(({ unit }) => isSpeed(unit)) ? "speed ratio" : "ratio", "verdict"];
+}
+
+/** One line for each program, or for each of its comparisons. */
+function listTable(findings: Findings): Table {
+  const ours = (subject: SubjectResult | undefined): string =>
+    findings.nameOf(subject).replace(/^goroutine-kit, /, "our ");
+  const rows = findings.metrics.flatMap((metric) =>
+    metric.rows.flatMap((row) =>
+      row.subjects.flatMap((subject) => {
+        const own = [
+          metric.title,
+          ...settingCells(findings, metric, row),
+          ours(subject),
+          figureCell(row, subject),
+        ];
+        const lines = row.answers
+          .filter(({ one }) => one === subject.name)
+          .map((answer) => [...own, ours(subjectsOf(row, answer)[1]), ...answerCells(row, answer)]);
+        return lines.length > 0 || subject.outcome.kind === "not reached" ? lines : [own];
+      }),
+    ),
+  );
+  const labels = ["metric", ...findings.swept.map(({ option }) => option)];
+  return {
+    head: [...labels, "program", "result", "against", ...ratioHead(findings)],
+    rows,
+    folds: [[...labels.keys()]],
+  };
+}
+
+/** One line for each metric, match and setting that has a figure. */
+function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySide): Table {
+  const { swept, metrics } = findings;
+  const linesOf = (metric: Metric, cellsOf: typeof leaderChanges): readonly (readonly Cell[])[] =>
+    [...new Set(matches.map(({ label }) => label))].flatMap((label) =>
+      metric.rows.flatMap((row) => {
+        const match = matches.find(
+          (each) =>
+            each.label === label && subjectsOf(row, each.pair).some((subject) => subject?.summary),
+        );
+        const cells = match && cellsOf(row, match.pair);
+        return cells
+          ? [[metric.title, label, ...settingCells(findings, metric, row), ...cells]]
+          : [];
+      }),
+    );
+  const figures = (row: RowResult, pair: Pair): readonly string[] => {
+    const caveat = subjectsOf(row, pair)
+      .map((subject) => subject && findings.benchmark.caveatOf?.(subject))
+      .find((each) => each?.hasNoRatio);
+    const answer = row.answers.find(({ one, other }) => one === pair.one && other === pair.other);
+    return [
+      ...subjectsOf(row, pair).map((subject) => figureCell(row, subject)),
+      ...(answer ? answerCells(row, answer, verdicts) : ["", caveat?.status ?? ""]),
+    ];
+  };
+  const settings = swept.map((_, i) => 2 + i);
+  return {
+    head: [
+      "metric",
+      "program",
+      ...swept.map(({ option }) => option),
+      ...sides,
+      ...ratioHead(findings),
+    ],
+    rows: [
+      ...metrics.flatMap((metric) => linesOf(metric, figures)),
+      ...metrics
+        .slice(0, 1)
+        .flatMap((metric) =>
+          linesOf({ ...metric, title: capitalized(LEADER_CHANGES) }, leaderChanges),
+        ),
+    ],
+    folds: [...(swept.length > 0 ? [[0, 1]] : []), [1, ...settings], [0, 1, ...settings]],
+  };
+}
+
+function leaderChanges(row: RowResult, pair: Pair): readonly string[] | undefined {
+  const counts = subjectsOf(row, pair).map((subject) => samplesBeside(subject, LEADER_CHANGES));
+  const isNotable = counts.some(
+    (samples) => samples && (row.parameters?.["loss"] || sum(samples) > 0),
+  );
+  return isNotable ? counts.map((samples) => (samples ? `${sum(samples)}` : "n/a")) : undefined;
+}
+
+/** The profiles of each row, two programs to a table. */
+function profileTables({ metrics }: Findings): readonly Table[] {
+  return metrics.flatMap(({ title, axes, rows }) =>
+    rows.flatMap((row) => {
+      const profiled = row.subjects.filter(({ profile }) => profile?.functions.length);
+      const where = [title, settingText(row.parameters, axes)].filter(Boolean).join(", ");
+      return profiled.flatMap((_, i) =>
+        i % 2 === 0 ? profileTable(where, profiled.slice(i, i + 2)) : [],
+      );
+    }),
+  );
+}
+
+function profileTable(where: string, subjects: readonly SubjectResult[]): Table {
+  const all = subjects
+    .flatMap(({ profile }) => profile?.functions ?? [])
+    .sort((a, b) => b.share - a.share);
+  const shareCell = ({ profile }: SubjectResult, name: string): string => {
+    const share = profile?.functions.find((each) => each.name === name)?.share;
+    return share === undefined ? "-" : `${Math.round(100 * share) || "<1"}%`;
+  };
+  const workCell = ({ outcome }: SubjectResult, what: string): string => {
+    const figure = outcome.kind === "measured" && outcome.work.find((each) => each.what === what);
+    return figure ? estimateOf(figure.samples, figure.unit) : "";
+  };
+  const work = Object.entries({ "Messages per commit": MESSAGES, "Bytes per commit": BYTES }).map(
+    ([label, what]) => [label, ...subjects.map((subject) => workCell(subject, what))],
+  );
+  return {
+    title: `${where}: hottest functions, by self time`,
+    head: ["", ...subjects.map((subject) => shortTitle(subject).replace(/^TypeScript /, ""))],
+    rows: [
+      ...[...new Set(all.map(({ name }) => name))].map((name) => [
+        name,
+        ...subjects.map((subject) => shareCell(subject, name)),
+      ]),
+      ...work.filter(([, first]) => first !== ""),
+    ],
+  };
+}

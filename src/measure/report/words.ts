@@ -1,0 +1,182 @@
+/**
+ * Figures and answers in words: "173 ns", "1.90x the speed of Go (1.62 to 2.2)".
+ *
+ * Invariants: a measurement has no more digits than its interval supports; each verdict has one name; every ratio has the form "1.90x", and an
+ * undecided one is shown only as its interval.
+ */
+
+import type { RowResult, SubjectResult } from "../results.ts";
+import {
+  intervalAround,
+  inverseOf,
+  type Ratio,
+  typical,
+  type Verdict,
+  verdictOf,
+} from "../statistics.ts";
+import type { RowPlan, SubjectPlan, Unit } from "../suite.ts";
+import type { WorkDifference } from "../work.ts";
+
+/** An interval whose ends are further apart than this factor says nothing, and is not shown. */
+const WIDEST_INTERVAL = 20;
+
+/** The names of the verdicts that have no winner. */
+export const NO_WINNER = { same: "no difference", noisy: "undecided" } as const;
+
+/** Compares a pair in words that follow the name and figure of the first. */
+export function answerInWords(
+  row: Pick<RowPlan, "unit" | "better">,
+  other: Pick<SubjectPlan, "title">,
+  ratio: Ratio,
+  verdict: Verdict = verdictOf(ratio),
+): string {
+  const name = shortTitle(other);
+  const shown = shownRatio(row, ratio);
+  if (verdict === "same") return `${NO_WINNER.same} from ${name} ${intervalOf(shown)}`;
+  if (verdict === "noisy")
+    return `${NO_WINNER.noisy} against ${name} ${ratioText(shown, true)}`.trimEnd();
+  return `${times(shown.mean)} the ${isSpeed(row.unit) ? "speed" : "size"} of ${name} ${intervalOf(shown)}`;
+}
+
+/** Sizes are compared as they are, and times as speeds. */
+export function shownRatio(
+  { unit, better }: Pick<RowPlan, "unit" | "better">,
+  ratio: Ratio,
+): Ratio {
+  return !isSpeed(unit) && better === "lower" ? inverseOf(ratio) : ratio;
+}
+
+/** For example "0.80x". */
+export function times(ratio: number): string {
+  return `${figure(ratio)}x`;
+}
+
+/** For example "0.80x (0.79 to 0.82)". An undecided ratio has only its interval, or nothing if that is too wide to inform. */
+export function ratioText(
+  ratio: Ratio,
+  isUndecided: boolean = verdictOf(ratio) === "noisy",
+): string {
+  if (!isUndecided) return `${times(ratio.mean)} ${intervalOf(ratio)}`;
+  return ratio.high / ratio.low < WIDEST_INTERVAL ? intervalOf(ratio) : "";
+}
+
+/** For example "(0.95 to 1.08)". */
+function intervalOf({ low, high }: Ratio): string {
+  return `(${low > 1 ? apartFromOne(low) : figure(low)} to ${high < 1 ? apartFromOne(high) : figure(high)})`;
+}
+
+/** Adds digits to an end that would round to 1.00, since a win would then read like a tie. */
+function apartFromOne(end: number): string {
+  return (
+    [figure(end), end.toFixed(3), end.toFixed(4)].find((text) => Number(text) !== 1) ?? figure(end)
+  );
+}
+
+/** For example "4 messages a commit against 8". */
+export function differenceInWords({ what, one, other }: WorkDifference): string {
+  if (one === undefined || other === undefined) return `${what} unknown`;
+  const [own, others] = [one, other].map((size) =>
+    size.toLocaleString("en-US", { maximumSignificantDigits: size < 1 ? 2 : 3 }),
+  );
+  return `${own} ${what} against ${others}`;
+}
+
+/** "Go" for "Go, one core", and "our threads" for "goroutine-kit, threads". */
+export function shortTitle({ title }: Pick<SubjectPlan, "title">): string {
+  return title.replace(/^goroutine-kit, /, "our ").replace(/,.*$/, "");
+}
+
+/** True for units of time and for rates. */
+export function isSpeed(unit: Unit): boolean {
+  return unit !== "B" && unit !== "";
+}
+
+/** Formats a ratio with two decimals near 1, else with two significant digits: 0.054, 0.95, 1.38, 2.4, 170. */
+export function figure(ratio: number): string {
+  if (ratio >= 0.1 && ratio < 2) return ratio.toFixed(2);
+  if (ratio >= 2 && ratio < 9.95) return ratio.toFixed(1);
+  return ratio.toLocaleString("en-US", { maximumSignificantDigits: 2 });
+}
+
+export function capitalized(text: string): string {
+  return text.slice(0, 1).toUpperCase() + text.slice(1);
+}
+
+/** "p99-latency" for "p99 latency". */
+export function slug(text: string): string {
+  return (text.toLowerCase().replaceAll(".", "_").match(/\w+/g) ?? []).join("-");
+}
+
+interface Step {
+  readonly from: number;
+  readonly suffix: string;
+}
+
+const TIME: readonly Step[] = [
+  { from: 1e9, suffix: " s" },
+  { from: 1e6, suffix: " ms" },
+  { from: 1e3, suffix: " µs" },
+  { from: 1, suffix: " ns" },
+];
+
+const BYTES: readonly Step[] = [
+  { from: 1e9, suffix: " GB" },
+  { from: 1e6, suffix: " MB" },
+  { from: 1e3, suffix: " kB" },
+  { from: 1, suffix: " B" },
+];
+
+/** Each unit in the smallest unit of its kind. */
+const FACTORS: Readonly<Record<Unit, number>> = {
+  ns: 1,
+  us: 1e3,
+  ms: 1e6,
+  s: 1e9,
+  B: 1,
+  "1/s": 1,
+  "": 1,
+};
+
+/** For example `173 ns`, `26.1 µs`, `15.7 kB`, `48,200/s`, `1.15 M/s`. */
+export function amount(exact: number, unit: Unit, significant = 3): string {
+  if (unit === "") return digits(exact);
+  const value = Number(exact.toPrecision(significant));
+  if (unit === "1/s") return value < 1e6 ? `${digits(value)}/s` : `${digits(value / 1e6)} M/s`;
+  const steps = unit === "B" ? BYTES : TIME;
+  const inSmallest = value * FACTORS[unit];
+  const step = steps.find(({ from }) => Math.abs(inSmallest) >= from) ?? steps.at(-1);
+  return step === undefined ? digits(value) : `${digits(inSmallest / step.from)}${step.suffix}`;
+}
+
+/**
+ * Formats the typical value of samples. The third digit is shown only if the margin of their interval is below five
+ * of its units. The second always is, since rounding to one could be off by a third.
+ */
+export function estimateOf(samples: readonly number[], unit: Unit): string {
+  const [value, interval] = [typical(samples), intervalAround(samples)];
+  const thirdDigit = 10 ** (Math.floor(Math.log10(value)) - 2);
+  return amount(
+    value,
+    unit,
+    interval !== undefined && interval.high - value < 5 * thirdDigit ? 3 : 2,
+  );
+}
+
+/** Formats the figure of a subject; empty if it has none. A published speed has two digits, since machines differ more than rounds. */
+export function figureOf(
+  { unit, roundsOfRuns }: Pick<RowResult, "unit" | "roundsOfRuns">,
+  subject: SubjectResult | undefined,
+): string {
+  if (subject?.summary === undefined || subject.outcome.kind !== "measured") return "";
+  const { mean, rounds } = subject.summary;
+  return roundsOfRuns !== undefined && isSpeed(unit)
+    ? amount(mean, unit, 2)
+    : estimateOf(subject.outcome.samples.slice(0, rounds), unit);
+}
+
+/** Three significant digits, or four from 1,000 on, with thousands separators: 0.123, 1.23, 123, 4,096. */
+export function digits(value: number): string {
+  return value.toLocaleString("en-US", {
+    maximumSignificantDigits: Math.abs(value) >= 1_000 ? 4 : 3,
+  });
+}
