@@ -10,13 +10,14 @@ import { selectRows } from "../src/cli/compare/selection.ts";
 import { runSession, runWithBriefErrors } from "../src/cli/compare/session.ts";
 import { npmCommand } from "../src/cli/run-options.ts";
 import type { Output } from "../src/measure/display.ts";
-import type { Benchmark } from "../src/measure/report/presentation.ts";
 import type { ResultSet } from "../src/measure/results.ts";
+import type { Suite } from "../src/measure/suite.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { hashOf, withCommit } from "./cli/baseline.ts";
 import { namesHelp } from "./cli/help.ts";
-import { benchmarkNamed } from "./cli/options.ts";
+import { REFERENCE } from "./presets.ts";
 import { missesTarget, NO_SERVER } from "./suites/nats/suite.ts";
+import { suiteNamed, suitesOf } from "./suites.ts";
 
 const OPTIONS = {
   rounds: "string",
@@ -32,7 +33,7 @@ const OPTIONS = {
 const RENAMED: Readonly<Record<string, string>> = { raft: "raft-peers", against: "operations" };
 
 export function alias([name = "", ...args]: readonly string[], output: Output): Promise<number> {
-  const suite = benchmarkNamed(RENAMED[name] ?? name) as Benchmark;
+  const suite = suiteNamed(RENAMED[name] ?? name) as Suite;
   const help = `usage: npm run bench:${name} -- [options]
 
 An alias of npm run bench -- ${suite.name} --full --all --rounds 5
@@ -45,7 +46,7 @@ ${namesHelp(suite)}
   --json FILE      the file for the results; by default in bench/results
 `;
   // A brief run of these scripts has all rows of the reference run.
-  const benchmark = { ...suite, name, ...(name !== "against" && { defaultRows: () => undefined }) };
+  const benchmark = { ...(suitesOf(REFERENCE).find((each) => each.name === name) ?? suite), name };
   return runWithBriefErrors(
     { name: `bench:${name}`, help, options: OPTIONS },
     args,
@@ -55,7 +56,7 @@ ${namesHelp(suite)}
 }
 
 async function run(
-  benchmark: Benchmark,
+  benchmark: Suite,
   values: Values<typeof OPTIONS>,
   command: string,
   output: Output,
@@ -75,8 +76,8 @@ async function run(
   if (ref !== undefined && !commit)
     throw new UsageError(`--commit is ${ref}, which git does not know`);
   const session = {
-    benchmark,
-    rows: selectRows(benchmark, [{}], { ...values, effort, all: true }),
+    suite: benchmark,
+    rows: selectRows(benchmark, { ...values, effort, variants: "all" }),
   };
   let isTooSlow = false;
   const save = (results: ResultSet): string => {

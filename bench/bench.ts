@@ -16,13 +16,13 @@ import { quotingHint } from "../src/cli/quoting-hint.ts";
 import { npmCommand } from "../src/cli/run-options.ts";
 import type { Output } from "../src/measure/display.ts";
 import { HELP, helpOf, listOfSuites } from "./cli/help.ts";
-import { benchmarkNamed, OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
+import { OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
 import { RAFT_FILE } from "./suites/small-raft/own-file.ts";
-import { BENCHMARKS } from "./suites.ts";
+import { SUITES, suiteNamed } from "./suites.ts";
 
 /** The parameters of all suites, so that a misplaced one gets an explanation. The first suite decides a shared name's kind. */
 const ALL_OPTIONS = {
-  ...optionsOf(BENCHMARKS.flatMap(({ parameters = [] }) => parameters).reverse()),
+  ...optionsOf(SUITES.flatMap(({ parameters = [] }) => parameters).reverse()),
   ...OPTIONS,
 };
 
@@ -40,7 +40,7 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
     output.err(quotingHint(ALL_OPTIONS, args, "", process.env));
     return 2;
   }
-  const named = benchmarkNamed(suiteIn(args));
+  const named = suiteNamed(suiteIn(args));
   const options = { ...ALL_OPTIONS, ...optionsOf(named?.parameters ?? []) };
   const command = { name: "bench", help: named ? helpOf(named) : HELP, options, positionals: true };
   return runWithBriefErrors(command, args, output, async (values, positionals) => {
@@ -72,7 +72,7 @@ function suiteIn(args: readonly string[]): string | undefined {
   const { values, positionals } = parseArgs({ args: [...args], options, strict: false });
   return values["small"] || positionals.some((each) => RAFT_FILE.test(each))
     ? "small-raft"
-    : positionals.find(benchmarkNamed);
+    : positionals.map((each) => each.split("/")[0]).find(suiteNamed);
 }
 
 /** Without a `--`, npm turns options into environment variables. Some names are also common in its own settings. */

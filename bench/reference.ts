@@ -15,6 +15,7 @@ import type { Output } from "../src/measure/display.ts";
 import type { ResultSet } from "../src/measure/results.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { headlinesOf } from "./headlines.ts";
+import { REFERENCE } from "./presets.ts";
 import { libraryCharts, objectionsTo, withFigures } from "./report/figures.ts";
 import { MIN_RUNS, objectionsToPooling, pooled } from "./report/pool.ts";
 import { withHeadlines } from "./report/readme.ts";
@@ -55,8 +56,8 @@ async function publish(from: string | undefined, output: Output): Promise<number
   const runs = await Promise.all(
     files.map(async (file) => JSON.parse(await readFile(file, "utf8")) as ResultSet),
   );
-  const needed = SUITES.flatMap(({ name, brief, reference = [] }) =>
-    [...Object.keys(brief), ...reference].map((row) => `${name}/${row}`),
+  const needed = Object.entries(REFERENCE).flatMap(([suite, rows]) =>
+    Object.keys(rows).map((row) => `${suite}/${row}`),
   );
   const exact = SUITES.filter(({ rounds }) => rounds !== undefined).map(({ name }) => name);
   const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;

@@ -6,17 +6,19 @@
 
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { OutputFolder } from "../site/build/output-folder.ts";
 import { reportFolder, reportPaths } from "../site/report-folder.ts";
 import { runCommand, runIfMain, UsageError, type Values } from "../src/cli/command-line.ts";
-import { openHistory, saveRun } from "../src/cli/run-history.ts";
-import { npmCommand, openFolder, RUN_OPTIONS, readRun } from "../src/cli/run-options.ts";
-import { type ComparisonRequest, runComparison } from "../src/measure/comparison.ts";
+import { execute } from "../src/cli/compare/run.ts";
+import { selectPlan } from "../src/cli/compare/selection.ts";
+import { npmCommand, openFolder, RUN_OPTIONS, readEffort } from "../src/cli/run-options.ts";
 import { Display, type Output } from "../src/measure/display.ts";
 import { columns } from "../src/measure/report/blocks.ts";
-import { soundSuites } from "../src/measure/report/findings.ts";
+import type { ResultSet } from "../src/measure/results.ts";
 import { missingLanguages } from "./harness/languages.ts";
 import { headlinesOf } from "./headlines.ts";
-import { BUDGET_MS, LIMIT_MS, SUITES } from "./suites.ts";
+import { BUDGET_MS, LIMIT_MS, REFERENCE, START } from "./presets.ts";
+import { SUITES, suitesOf } from "./suites.ts";
 
 const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--only NAME,...] [--rounds N]
                    [--out FOLDER] [--json]
@@ -50,46 +52,56 @@ export function start(args: readonly string[], output: Output): Promise<number> 
   );
 }
 
-function requestOf(values: Values<typeof OPTIONS>): Omit<ComparisonRequest, "signal"> {
-  const request = readRun(values, SUITES);
-  const { effort, only, rounds } = request;
-  const variants = values.all ? "all" : "usual";
-  if (values.reference) {
-    if (effort !== "brief") throw new UsageError(`--reference and --${effort} cannot be combined`);
-    return { ...request, variants, only: only ?? SUITES.map(({ name }) => name) };
-  }
-  if (effort !== "brief" || values.all) return { ...request, variants };
-  return {
-    ...request,
-    variants: only === null ? "main" : variants,
-    budgetMs: BUDGET_MS,
-    limitMs: rounds === null ? LIMIT_MS : undefined,
-  };
-}
-
 async function run(
   values: Values<typeof OPTIONS>,
   command: string,
   output: Output,
 ): Promise<number> {
-  const request = requestOf(values);
-  const [report, paths] = [reportFolder(openFolder(values.out ?? "report")), reportPaths(SUITES)];
-  report.check(paths);
-  const folder = openHistory(report.path);
-  const display = new Display(output, { effort: request.effort, json: values.json });
-  const isLong = request.effort === "full" && request.only === null;
-  display.lines([
-    ...(isLong ? ["A --full run takes hours. Ctrl-C keeps the results so far."] : []),
+  const { only, all, reference, json, out = "report" } = values;
+  const { effort, rounds } = readEffort(values);
+  if (reference && effort !== "brief")
+    throw new UsageError(`--reference and --${effort} cannot be combined`);
+  const isDefault = effort === "brief" && !reference && only === undefined;
+  const variants = all ? "all" : isDefault ? "main" : "usual";
+  const plan = selectPlan(suitesOf(isDefault ? START : REFERENCE), { effort, only, variants });
+  const time = effort === "brief" &&
+    !reference &&
+    !all && { budgetMs: BUDGET_MS, limitMs: rounds === null ? LIMIT_MS : undefined };
+  const folder = reportFolder(openFolder(out));
+  folder.check(reportPaths(SUITES));
+  const display = new Display(output, { effort, json });
+  const remarks = [
+    ...(effort === "full" && only === undefined
+      ? ["A --full run takes hours. Ctrl-C keeps the results so far."]
+      : []),
     ...(await missingLanguages()).values(),
-  ]);
-  const measured = await runComparison(
-    { ...request, command, signal: output.interrupted, headlinesOf },
-    SUITES,
-    display,
-  );
-  const results = { ...measured, suites: soundSuites(measured.suites, SUITES) };
-  // First of all, so that the figures survive an error in the report.
-  saveRun(folder, results);
+  ];
+  return execute({
+    plan,
+    request: {
+      effort,
+      rounds,
+      isThorough: all,
+      ...time,
+      command,
+      signal: output.interrupted,
+      headlinesOf,
+    },
+    out: folder.path,
+    begin() {
+      display.lines(remarks);
+      return display;
+    },
+    report: (results) => writePaper(results, folder, display, output),
+  });
+}
+
+async function writePaper(
+  results: ResultSet,
+  report: OutputFolder,
+  display: Display,
+  output: Output,
+): Promise<number> {
   // Loaded only now, since the first answer would wait for them.
   const { gatherMaterial } = await import("../site/material.ts");
   const { idiomsCaption, idiomsTable } = await import("../site/paper/small-raft.ts");
@@ -102,8 +114,12 @@ async function run(
   }
   const status = display.conclude(results);
   const warn = (message: string): void => output.err(`Warning: ${message}\n`);
-  report.write(await reportFiles(folder, await gatherMaterial(results, warn)), paths, warn);
-  display.block(`Report: ${pathToFileURL(join(folder, "paper.html")).href}`);
+  report.write(
+    await reportFiles(report.path, await gatherMaterial(results, warn)),
+    reportPaths(SUITES),
+    warn,
+  );
+  display.block(`Report: ${pathToFileURL(join(report.path, "paper.html")).href}`);
   return status;
 }
 

@@ -1,7 +1,8 @@
-/** The lists of suites. */
+/** The list of suites. */
 
-import type { Benchmark } from "../src/measure/report/presentation.ts";
 import type { Suite } from "../src/measure/suite.ts";
+import { functionSuite } from "./harness/function-suite.ts";
+import { type Preset, presetRows, withPresets } from "./presets.ts";
 import { channelsSuite } from "./suites/channels/suite.ts";
 import { coresSuite } from "./suites/cores/suite.ts";
 import { electionsSuite } from "./suites/elections/suite.ts";
@@ -11,19 +12,14 @@ import { natsSuite } from "./suites/nats/suite.ts";
 import { operationsSuite } from "./suites/operations/suite.ts";
 import { parallelSuite } from "./suites/parallel/suite.ts";
 import { lossSuite } from "./suites/raft/loss/suite.ts";
-import { raftPeers, raftSuite } from "./suites/raft/suite.ts";
-import { loadSuite, raftSweep } from "./suites/raft/sweep.ts";
+import { loadSuite, raftSuite } from "./suites/raft/suite.ts";
 import { scaleSuite } from "./suites/small-raft/scale/suite.ts";
-import { smallRaftPeers, smallRaftSuite } from "./suites/small-raft/suite.ts";
-import { smallRaftSweep } from "./suites/small-raft/sweep.ts";
+import { smallRaftSuite } from "./suites/small-raft/suite.ts";
 import { threadingSuite } from "./suites/threading/suite.ts";
 import { weightSuite } from "./suites/weight/suite.ts";
 
-/** Only the reference run measures this suite. `npm run bench` has `--rate` instead. */
-export const fixedRates: Benchmark = loadSuite([10_000, 50_000, 200_000, 500_000, 2_000_000]);
-
-/** The suites of `npm start` and of the reference run, in running order: the main question first. */
-export const SUITES: readonly Suite[] = [
+/** In running order. The first is the default of `npm run bench`. A string names a file of functions in `suites`. */
+const LIST: readonly (Suite | string)[] = [
   raftSuite,
   smallRaftSuite,
   coresSuite,
@@ -34,23 +30,29 @@ export const SUITES: readonly Suite[] = [
   weightSuite,
   electionsSuite,
   scaleSuite,
-  fixedRates,
-];
-
-/** The suites of `npm run bench`. The first is its default. */
-export const BENCHMARKS: readonly Benchmark[] = [
-  raftSweep,
-  smallRaftSweep,
-  raftPeers,
-  smallRaftPeers,
-  ...SUITES.filter((suite) => ![raftSuite, smallRaftSuite, fixedRates].includes(suite)),
+  loadSuite([10_000, 50_000, 200_000, 500_000, 2_000_000]),
   lossSuite,
   operationsSuite,
   microSuite,
   natsSuite,
 ];
 
-/** The time that the default run plans for, builds included. */
-export const BUDGET_MS = 222_000;
-/** The time at which it is stopped on a slow machine, so that the report is written within four minutes. */
-export const LIMIT_MS = 233_000;
+export const SUITES: readonly Suite[] = await Promise.all(
+  LIST.map(async (each) =>
+    withPresets(typeof each === "string" ? await functionSuite(each) : each),
+  ),
+);
+
+/** Finds a suite. "raft-peers" and "small-raft-peers" are aliases for the named rows of the two Raft suites. */
+export function suiteNamed(name = ""): Suite | undefined {
+  const named = SUITES.find((each) => `${each.name}-peers` === name)?.named;
+  return named ? { ...named, name } : SUITES.find((each) => each.name === name);
+}
+
+/** Returns the suites of a preset, with its rows as their defaults. */
+export function suitesOf(preset: Preset): readonly Suite[] {
+  return SUITES.filter(({ name }) => name in preset).map((suite) => ({
+    ...(suite.named ?? suite),
+    defaultRows: presetRows(preset, suite),
+  }));
+}

@@ -52,12 +52,10 @@ const child = { command: [...NODE, join(BUILT_SUITES, "raft", "child.js")], env:
 const suite: Suite = {
   name: "validate",
   title: "the method, on programs whose ratio is known",
-  brief: { [row.plan.name]: { ms: 0, rounds } },
-  rows: [row.plan.name],
   prepare: (_rows, signal) => buildPrograms(signal),
-  plan: () => [row.plan],
+  plan: () => [row],
   measure: (_effort, wanted) =>
-    measureClusters([row], wanted, {
+    measureClusters(wanted, {
       effort,
       scratch: BENCH_DIST,
       startOf: ({ name }, flags) => ({
@@ -65,7 +63,6 @@ const suite: Suite = {
         planted: name === "planted" ? PLANTED : 0,
       }),
     }),
-  versions: () => ({}),
 };
 
 /** Returns sentences about the intervals of runs that are made of these rounds of identical programs. */
@@ -97,10 +94,7 @@ const display = new Display(terminal, { effort, json: false });
 const results = await runComparison(
   {
     effort,
-    variants: "all",
     rounds,
-    only: null,
-    peers: null,
     signal: terminal.interrupted,
     headlinesOf({ suites: [found] }) {
       const [original = [], copy = [], planted = []] = (found?.rows[0]?.subjects ?? []).map(
@@ -118,7 +112,7 @@ const results = await runComparison(
       ];
     },
   },
-  [suite],
+  [{ suite, rows: [row] }],
   display,
 );
 process.exitCode = display.conclude(results);

@@ -8,8 +8,10 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { SUITES } from "../bench/suites.ts";
+import { REFERENCE } from "../bench/presets.ts";
+import { suitesOf } from "../bench/suites.ts";
 import { readArguments, UsageError } from "../src/cli/command-line.ts";
+import { rowNames } from "../src/measure/suite.ts";
 import type { Part } from "../test/selection.ts";
 import { type Command, isCi, runCommand } from "./command.ts";
 import { notRun, type Outcome, runFiles, runPart, vitestLimitMs } from "./vitest.ts";
@@ -36,7 +38,7 @@ const reportOf = (run: Part | "files"): string => join(scratch, `${run}.json`);
 
 /** The comparison runs all programs of its suites, so one row is enough to test the command of each. */
 const oneRow = new Map(
-  SUITES.map(({ name: suite, rows: [row = ""] }) => [`bench:${suite}`, ["--only", row]]),
+  suitesOf(REFERENCE).map((suite) => [`bench:${suite.name}`, ["--only", rowNames(suite)[0] ?? ""]]),
 ).set("bench:against", [
   "--only",
   "await/ping-pong,await/wake-1000,threading/memory,select-context,context,p-map,explore,require,parallel/await/start",

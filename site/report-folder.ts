@@ -1,5 +1,6 @@
 /** The files that a report may contain. They are known in advance, so a conflict is found before anything is measured. */
 
+import { rowNames, type Suite } from "../src/measure/suite.ts";
 import { OutputFolder } from "./build/output-folder.ts";
 
 /** The paper's own charts, including those that an earlier report may have left. Its appendix adds one for each benchmark of the library. */
@@ -38,12 +39,10 @@ export const LIBRARY_SUITES: readonly string[] = [
 ];
 
 /** Returns the paths that a report on these suites may write. */
-export function reportPaths(
-  suites: readonly { readonly name: string; readonly rows: readonly string[] }[],
-): readonly string[] {
+export function reportPaths(suites: readonly Suite[]): readonly string[] {
   const appendix = suites
     .filter(({ name }) => LIBRARY_SUITES.includes(name))
-    .flatMap(({ name, rows }) => rows.map((row) => `${name}-${row}`));
+    .flatMap((suite) => rowNames(suite).map((row) => `${suite.name}-${row}`));
   return [
     "paper.md",
     "paper.html",

@@ -73,7 +73,7 @@ export function runDocument(report: readonly Findings[]): Document {
 }
 
 function suiteBlocks(findings: Findings): readonly Block[] {
-  const { benchmark, rows, swept, sideBySide, results, suite } = findings;
+  const { presentation, rows, swept, sideBySide, results, suite } = findings;
   const isOneOfMany = results.suites.length > 1;
   const section = (title: string, blocks: readonly Block[]): readonly Block[] =>
     blocks.length === 0 ? [] : [heading(isOneOfMany ? 3 : 2, escaped(title)), ...blocks];
@@ -99,7 +99,7 @@ function suiteBlocks(findings: Findings): readonly Block[] {
   const drawings = [
     ...section(
       "Overview",
-      (benchmark.charts?.(rows) ?? []).flatMap((chart) => lineChart(findings, chart)),
+      (presentation.charts?.(rows) ?? []).flatMap((chart) => lineChart(findings, chart)),
     ),
     ...metrics.flatMap((metric) =>
       section(metric.title, [

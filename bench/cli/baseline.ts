@@ -4,7 +4,6 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../../src/cli/command-line.ts";
 import type { Session } from "../../src/cli/compare/session.ts";
-import type { Benchmark } from "../../src/measure/report/presentation.ts";
 import { shortTitle } from "../../src/measure/report/words.ts";
 import { git } from "../../src/measure/results.ts";
 import {
@@ -13,6 +12,7 @@ import {
   plainName,
   type RowPlan,
   type SubjectPlan,
+  type Suite,
   type Tree,
 } from "../../src/measure/suite.ts";
 import { Scratch } from "../build.ts";
@@ -50,7 +50,7 @@ export function pairWithBaseline(
 }
 
 export function asBaseline<Subject extends SubjectPlan>(
-  { sideBySide }: Benchmark,
+  { sideBySide }: Suite,
   subject: Subject,
   version: string,
 ): Subject {
@@ -63,13 +63,8 @@ export function asBaseline<Subject extends SubjectPlan>(
 
 /** @throws {UsageError} if the commit lacks the programs or their dependencies. */
 export function withCommit(session: Session, ref: string, commit: string): Session {
-  const { name } = session.benchmark;
-  const isSmall = name.startsWith("small-raft") || name === "scale";
-  for (const path of isSmall
-    ? [SMALL_RAFT]
-    : name.startsWith("raft")
-      ? ["src/raft/csp", "src/raft/threads"]
-      : [])
+  const { sources = [] } = session.suite;
+  for (const path of sources)
     if (!hasPath(commit, path)) throw new UsageError(`--against: ${ref} has no ${path}`);
   const missing = missingDependencies(commit).join(" ");
   if (missing !== "")
@@ -79,7 +74,7 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
   const hash = commit.slice(0, 8);
   const isEdited = (path: string): boolean =>
     git("diff", "--quiet", commit, "--", path) === undefined;
-  const isSame = !isEdited("src") && !(isSmall && isEdited(SMALL_RAFT));
+  const isSame = !["src", ...sources].some(isEdited);
   const hint = isEdited(SMALL_RAFT)
     ? ` The suite small-raft measures your edit in ${SMALL_RAFT}.`
     : "";
@@ -95,13 +90,9 @@ export function withCommit(session: Session, ref: string, commit: string): Sessi
 }
 
 /** Returns a session that builds both versions, and tells the suite the tree of each subject. */
-export function interleaved(
-  { benchmark, rows }: Session,
-  commit: string,
-  version: string,
-): Session {
-  const { hasBaseline = ({ side }) => side === "ours" } = benchmark;
-  if (!benchmark.plan("full", "all").some(({ subjects }) => subjects.some(hasBaseline)))
+export function interleaved({ suite, rows }: Session, commit: string, version: string): Session {
+  const { hasBaseline = ({ side }) => side === "ours" } = suite;
+  if (!suite.plan("full", "all").some(({ subjects }) => subjects.some(hasBaseline)))
     throw new UsageError(
       "--against: these programs are not built from a commit; compare with a saved run instead",
     );
@@ -111,7 +102,7 @@ export function interleaved(
   const doubled = (row: RowPlan): RowPlan => {
     const own = row.subjects.filter(hasBaseline);
     if (own.length === 0) return row;
-    const subjects = own.flatMap((subject) => [subject, asBaseline(benchmark, subject, version)]);
+    const subjects = own.flatMap((subject) => [subject, asBaseline(suite, subject, version)]);
     return {
       ...row,
       subjects,
@@ -125,26 +116,23 @@ export function interleaved(
     return original ? { ...subject, name: original.name, tree: base } : { ...subject, tree: work };
   };
   return {
-    rows: rows.map(doubled),
+    rows: rows.map((row) => ({
+      ...doubled(row),
+      rounds: plainName(row) === "failover" ? undefined : ROUNDS,
+    })),
     baseline: commit,
-    benchmark: {
-      ...benchmark,
-      referenceRounds: Object.fromEntries(
-        rows
-          .map(plainName)
-          .filter((row) => row !== "failover")
-          .map((row) => [row, ROUNDS]),
-      ),
+    suite: {
+      ...suite,
       async prepare(wanted, signal) {
         scratch.create();
-        for (const tree of [work, base]) await benchmark.prepare(wanted, signal, tree);
+        for (const tree of [work, base]) await suite.prepare(wanted, signal, tree);
       },
       measure(effort, wanted) {
-        const measure = benchmark.measure(effort, wanted);
+        const measure = suite.measure(effort, wanted);
         return (row, subjects, ...rest) => measure(row, subjects.map(placed), ...rest);
       },
       async close() {
-        await benchmark.close?.();
+        await suite.close?.();
         scratch.remove();
       },
     },

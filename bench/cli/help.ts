@@ -3,20 +3,21 @@
 import { programsOf } from "../../src/cli/compare/selection.ts";
 import { SESSION_HELP } from "../../src/cli/compare/session.ts";
 import { helpLine, parameterHelp } from "../../src/cli/compare/settings.ts";
-import type { Benchmark } from "../../src/measure/report/presentation.ts";
 import { capitalized } from "../../src/measure/report/words.ts";
+import { rowNames, type Suite } from "../../src/measure/suite.ts";
 import { wrapText } from "../../src/tools/wrap.ts";
 import { missingLanguages } from "../harness/languages.ts";
-import { BENCHMARKS } from "../suites.ts";
+import { SUITES } from "../suites.ts";
 
-const RAFT_PARAMETERS = parameterHelp(BENCHMARKS[0]?.parameters ?? []);
+const RAFT_PARAMETERS = parameterHelp(SUITES[0]?.parameters ?? []);
 
 export const HELP = `usage: npm run bench -- [SUITE|FILE] [parameters] [options]
 
 Without arguments, compares the goroutine Raft with the thread-style Raft within
 45 seconds. Saves each run and its charts in "report".
 
-${helpLine("SUITE", `${BENCHMARKS.map(({ name }) => name).join(", ")}; see --list and SUITE --help`)}
+${helpLine("SUITE", `${SUITES.map(({ name }) => name).join(", ")}; see --list and SUITE --help`)}
+  SUITE/ROW        one row of the published results
   FILE             your own small Raft (.ts, .go, .py) beside the example, or
                    a saved run (.json) to export without measuring
 
@@ -30,12 +31,18 @@ ${SESSION_HELP}
 `;
 
 /** Lists the names that `--only` and `--peers` accept. */
-export function namesHelp(benchmark: Benchmark): string {
-  return `${helpLine("--only NAME,...", benchmark.rows.join(", "))}\n${helpLine("--peers NAME,...", programsOf(benchmark).join(", "))}`;
+export function namesHelp(suite: Suite): string {
+  return `${helpLine("--only NAME,...", rowNames(suite).join(", "))}\n${helpLine("--peers NAME,...", programsOf(suite).join(", "))}`;
 }
 
-export function helpOf(benchmark: Benchmark): string {
-  const { name, title, parameters = [] } = benchmark;
+function namedHelp({ name, named }: Suite): string {
+  return named === undefined
+    ? ""
+    : `\nNamed rows have fixed settings and more programs. Run one as ${name}/ROW:\n${namesHelp(named)}\n`;
+}
+
+export function helpOf(suite: Suite): string {
+  const { name, title, parameters = [] } = suite;
   const variants =
     name === "small-raft"
       ? helpLine("--lang LIST", "only these languages: go, ts, py")
@@ -47,9 +54,9 @@ ${wrapText(`${capitalized(title)}.`, 80)}
 ${parameters.length > 0 ? parameterHelp(parameters) : "This suite has no parameters."}
 
 Rows and programs:
-${namesHelp(benchmark)}
+${namesHelp(suite)}
 ${variants}
-
+${namedHelp(suite)}
 For exports, baselines and rounds, see npm run bench -- --help.
 `;
 }
@@ -59,7 +66,7 @@ export async function listOfSuites(): Promise<string> {
     (text) => `\n${wrapText(text, 80)}\n`,
   );
   return `Suites. SUITE --help lists the parameters, rows and programs of each.
-${BENCHMARKS.map(({ name, title }) => helpLine(name, title)).join("\n")}
+${SUITES.map(({ name, title }) => helpLine(name, title)).join("\n")}
 
 The default is raft.
 ${RAFT_PARAMETERS}

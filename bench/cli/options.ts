@@ -4,16 +4,16 @@ import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { UsageError, type Values } from "../../src/cli/command-line.ts";
 import { EXPORT_OPTIONS } from "../../src/cli/compare/export-files.ts";
-import { selectRows } from "../../src/cli/compare/selection.ts";
+import { selectRows, withoutSuite } from "../../src/cli/compare/selection.ts";
 import { SESSION_OPTIONS, type Session } from "../../src/cli/compare/session.ts";
 import { readSettings } from "../../src/cli/compare/settings.ts";
 import { readEffort } from "../../src/cli/run-options.ts";
 import { settingsOf } from "../../src/measure/parameters.ts";
 import { Findings } from "../../src/measure/report/findings.ts";
-import type { Benchmark } from "../../src/measure/report/presentation.ts";
+import { rowNames, type Suite } from "../../src/measure/suite.ts";
 import { ownRaft, RAFT_FILE } from "../suites/small-raft/own-file.ts";
-import { installedSmallRafts } from "../suites/small-raft/sweep.ts";
-import { BENCHMARKS, fixedRates } from "../suites.ts";
+import { installedSmallRafts } from "../suites/small-raft/suite.ts";
+import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
 import { withProfiles } from "./profile.ts";
 import { readSavedRun, type SavedRun, savedRows, withSavedRun } from "./saved-run.ts";
@@ -38,10 +38,6 @@ export const REPORT = "report";
 /** Leaves time to start and to draw the charts within 45 seconds. */
 const BUDGET_MS = 34_000;
 
-export function benchmarkNamed(name: string | undefined): Benchmark | undefined {
-  return BENCHMARKS.find((each) => each.name === name);
-}
-
 /** @throws {UsageError} if the options cannot be measured. */
 export async function sessionOf(target: string | undefined, values: Options): Promise<Session> {
   const { against } = values;
@@ -50,23 +46,33 @@ export async function sessionOf(target: string | undefined, values: Options): Pr
     against !== undefined && commit === undefined
       ? readSavedRun(existsSync(against) ? against : (inputFile(against) ?? against))
       : undefined;
-  const { benchmark, remarks = [] } = await choose(target ?? defaultFor(saved), values);
-  refuseForeignParameters(benchmark, values);
-  const repeated = saved ? settingsOf(savedRows(saved, benchmark)) : [];
+  const {
+    suite,
+    only = values.only,
+    remarks = [],
+  } = await choose(target ?? defaultFor(saved, values.only), values);
+  refuseForeignParameters(suite, values);
+  const repeated = saved ? settingsOf(savedRows(saved, suite)) : [];
   const settings = readSettings(
-    benchmark.parameters ?? [],
+    suite.parameters ?? [],
     values,
     repeated.length > 0 ? repeated : undefined,
   );
   const { effort } = readEffort(values);
-  const rows = selectRows(benchmark, settings, { ...values, effort });
+  const rows = selectRows(suite, {
+    ...values,
+    only,
+    effort,
+    settings,
+    variants: values.all ? "all" : "usual",
+  });
   if (rows.every(({ subjects }) => subjects.length === 0))
     throw new UsageError(`--peers: the selected rows have none of ${values.peers}`);
   let session: Session = {
-    benchmark,
+    suite,
     rows,
     remarks,
-    time: benchmark.sideBySide && { budgetMs: BUDGET_MS },
+    time: suite.sideBySide && { budgetMs: BUDGET_MS },
   };
   if (commit !== undefined) session = withCommit(session, against as string, commit);
   if (saved !== undefined) session = withSavedRun(session, saved, settings);
@@ -93,43 +99,64 @@ export function savedReport(typed: string, values: Options): readonly Findings[]
   if ([values.csv, values.markdown, values.latex].some((path) => path && resolve(path) === file))
     throw new UsageError(`the export would overwrite ${typed}`);
   return results.suites.map((suite) => {
-    // `npm start` saves the paper's fixed rows under the names of the sweeps.
-    const fixed = suite.rows.every(({ metric }) => metric === undefined)
-      ? benchmarkNamed(`${suite.name}-peers`)
-      : undefined;
-    const named = [...BENCHMARKS, fixedRates].find(({ name }) => name === suite.name);
-    return new Findings(results, suite, fixed ?? named);
+    const own = suiteNamed(suite.name);
+    const hasNamedRows = suite.rows.every(({ metric }) => metric === undefined);
+    return new Findings(results, suite, (hasNamedRows && own?.named) || own);
   });
 }
 
 const isGiven = (value: unknown): boolean => value !== undefined && value !== false;
 
-function defaultFor(saved: SavedRun | undefined): string {
-  return (saved && BENCHMARKS.find((each) => savedRows(saved, each).length > 0)?.name) ?? "raft";
+/** Returns the suite that `--only SUITE/ROW` or the saved run implies. */
+function defaultFor(saved: SavedRun | undefined, only = ""): string {
+  if (saved === undefined) return suiteNamed(/^[^/]+(?=\/)/.exec(only)?.[0])?.name ?? "raft";
+  const candidates = saved.suites.flatMap(({ name }) =>
+    [name, `${name}-peers`].map((each) => suiteNamed(each)),
+  );
+  return candidates.find((each) => each && savedRows(saved, each).length > 0)?.name ?? "raft";
+}
+
+/** Returns a row of `only` that the suite has only among its named rows. */
+function namedRowIn(suite: Suite, only = ""): string | undefined {
+  const [swept, named] = [rowNames(suite), rowNames(suite.named ?? suite)];
+  return only
+    .split(",")
+    .map((name) => withoutSuite(suite, name))
+    .find((name) => named.includes(name) && !swept.includes(name));
 }
 
 async function choose(
   target: string,
-  { lang }: Options,
-): Promise<Pick<Session, "benchmark" | "remarks">> {
-  if (target === "small-raft") return installedSmallRafts(lang);
+  values: Options,
+): Promise<Pick<Session, "suite" | "remarks"> & { readonly only?: string }> {
+  const { lang, only } = values;
+  const [name, ...path] = target.split("/");
+  const suite = RAFT_FILE.test(target) ? undefined : suiteNamed(name);
+  const row = suite && (path.join("/") || namedRowIn(suite, only));
+  if (suite && row) {
+    const options = suite.named ? (suite.parameters ?? []).map(({ option }) => option) : [];
+    const given = [...options, "lang"].find((option) => isGiven(values[option]));
+    if (given !== undefined)
+      throw new UsageError(`--${given} does not apply to the row ${row}, whose setting is fixed`);
+    return { suite: suite.named ?? suite, only: only === undefined ? row : `${row},${only}` };
+  }
+  if (name === "small-raft" && suite) return installedSmallRafts(lang);
   if (lang !== undefined)
     throw new UsageError("--lang needs the suite small-raft; elsewhere, --peers selects programs");
   if (RAFT_FILE.test(target)) {
     const path = inputFile(target);
     if (path === undefined) throw new UsageError(`there is no file ${JSON.stringify(target)}`);
-    return { benchmark: await ownRaft(path, target) };
+    return { suite: await ownRaft(path, target) };
   }
-  const benchmark = benchmarkNamed(target);
-  if (benchmark !== undefined) return { benchmark };
+  if (suite !== undefined) return { suite };
   throw new UsageError(
-    `there is no suite ${JSON.stringify(target)}; choose from ${BENCHMARKS.map(({ name }) => name).join(", ")}, or name a .ts, .go, .py or .json file`,
+    `there is no suite ${JSON.stringify(target)}; choose from ${SUITES.map(({ name }) => name).join(", ")}, or name a .ts, .go, .py or .json file`,
   );
 }
 
-function refuseForeignParameters({ name, parameters = [] }: Benchmark, values: Options): void {
+function refuseForeignParameters({ name, parameters = [] }: Suite, values: Options): void {
   const own = parameters.map(({ option }) => option);
-  for (const other of BENCHMARKS)
+  for (const other of SUITES)
     for (const { option } of other.parameters ?? [])
       if (!own.includes(option) && isGiven(values[option]))
         throw new UsageError(

@@ -14,9 +14,9 @@ const HOTTEST = 8;
 
 /** @throws {UsageError} if no program of the session can be profiled. */
 export function withProfiles(session: Session, effort: Effort, out: string): Session {
-  const { benchmark, rows } = session;
+  const { suite, rows } = session;
   const subjectsOf = (row: RowPlan): readonly SubjectPlan[] =>
-    isSpeed(row.unit) && benchmark.canProfile?.(row, rows)
+    isSpeed(row.unit) && suite.canProfile?.(row, rows)
       ? row.subjects.filter(
           ({ side, substrate = "event loop" }) => side !== "language" && substrate === "event loop",
         )
@@ -25,21 +25,21 @@ export function withProfiles(session: Session, effort: Effort, out: string): Ses
     throw new UsageError(
       "--profile cannot be combined with --quick, which runs too briefly to be sampled",
     );
-  if (benchmark.canProfile === undefined)
-    throw new UsageError(`--profile is not available for the suite ${benchmark.name}`);
+  if (suite.canProfile === undefined)
+    throw new UsageError(`--profile is not available for the suite ${suite.name}`);
   if (rows.flatMap(subjectsOf).length === 0)
     throw new UsageError(
       "--profile samples one thread of a busy TypeScript program, so it cannot explain Go, Python, workers, TCP, failover or memory",
     );
   const folder = resolve(out, "profiles", new Date().toISOString().replace(/[:.]/g, "-"));
-  const profile: NonNullable<typeof benchmark.profile> = async (row, signal) => {
+  const profile: NonNullable<typeof suite.profile> = async (row, signal) => {
     const found = new Map<string, Profile>();
     for (const subject of subjectsOf(row)) {
       const file = join(folder, `${slug(`${row.name} ${subject.name}`)}.cpuprofile`);
       try {
         mkdirSync(folder, { recursive: true });
         // Each runs alone, or most of its profile would be the wait for its turn.
-        const [outcome] = await benchmark.measure(effort, [row])(
+        const [outcome] = await suite.measure(effort, [row])(
           row,
           [{ ...subject, profileTo: file }],
           signal,
@@ -68,7 +68,7 @@ export function withProfiles(session: Session, effort: Effort, out: string): Ses
       ]),
     );
   };
-  return { ...session, time: undefined, benchmark: { ...benchmark, profile } };
+  return { ...session, time: undefined, suite: { ...suite, profile } };
 }
 
 /** Returns each function's share of the samples in which the thread was not idle, the largest first. */

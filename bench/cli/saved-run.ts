@@ -6,10 +6,9 @@ import type { Session } from "../../src/cli/compare/session.ts";
 import { settingText } from "../../src/measure/parameters.ts";
 import { USUAL } from "../../src/measure/raft/rows.ts";
 import { answeredRow } from "../../src/measure/report/answers.ts";
-import { metricOf, SAVED_RUN } from "../../src/measure/report/findings.ts";
-import type { Benchmark } from "../../src/measure/report/presentation.ts";
+import { metricOf, SAVED_RUN, withSoundAnswers } from "../../src/measure/report/findings.ts";
 import type { ResultSet, RowResult, SuiteResult } from "../../src/measure/results.ts";
-import type { RowPlan, Setting } from "../../src/measure/suite.ts";
+import type { RowPlan, Setting, Suite } from "../../src/measure/suite.ts";
 import { asBaseline, pairWithBaseline } from "./baseline.ts";
 
 export interface SavedRun extends ResultSet {
@@ -45,10 +44,10 @@ export function readSavedRun(file: string): SavedRun {
   }
 }
 
-/** Returns the rows of a benchmark that can be a baseline. */
+/** Returns the rows of a suite that can be a baseline. */
 export function savedRows(
   { suites }: SavedRun,
-  { name, sideBySide, rounds = 2 }: Benchmark,
+  { name, sideBySide, rounds = 2 }: Suite,
 ): readonly RowResult[] {
   return suites
     .filter((suite) => name === suite.name || name === `${suite.name}-peers`)
@@ -94,23 +93,23 @@ export function withSavedRun(
   saved: SavedRun,
   settings: readonly Setting[],
 ): Session {
-  const { benchmark, rows, remarks = [] } = session;
+  const { suite, rows, remarks = [] } = session;
   // Outside the Rafts, the size of a workload depends on the effort, and the operation states it.
   const keyOf = (row: Omit<RowPlan, "pairs">): string =>
     [
       metricOf(row),
       row.clock ?? "wall",
-      settingText(row.parameters, benchmark.parameters ?? []),
-      benchmark.sideBySide ? "" : row.operation,
+      settingText(row.parameters, suite.parameters ?? []),
+      suite.sideBySide ? "" : row.operation,
     ].join();
-  const before = new Map(savedRows(saved, benchmark).map((row) => [keyOf(row), row]));
+  const before = new Map(savedRows(saved, suite).map((row) => [keyOf(row), row]));
   const refusal = (reason: string): UsageError =>
     new UsageError(`--against: ${saved.file} ${reason}`);
   if (saved.effort === "quick") throw refusal("is a --quick run, which measures nothing");
   if (before.size === 0)
-    throw refusal(`has no measurement of ${benchmark.name} with at least 2 rounds`);
+    throw refusal(`has no measurement of ${suite.name} with at least 2 rounds`);
   // A Raft needs only a matching setting: `--only` may select a row that the saved run lacks.
-  const candidates = benchmark.sideBySide ? benchmark.plan("brief", "usual", settings) : rows;
+  const candidates = suite.sideBySide ? suite.plan("brief", "usual", settings) : rows;
   if (!candidates.some((row) => before.has(keyOf(row))))
     throw refusal(
       "was measured with other parameters, rows or effort; omit your parameters, and repeat its --only and --full",
@@ -129,9 +128,9 @@ export function withSavedRun(
           ...(here === there ? [] : [`The saved run used ${there}; this one used ${here}.`]),
           ...results.notices,
         ],
-        suites: results.suites.map((suite) => ({
-          ...suite,
-          rows: suite.rows.map((row) => compared(benchmark, row, before.get(keyOf(row)))),
+        suites: results.suites.map((each) => ({
+          ...each,
+          rows: each.rows.map((row) => compared(suite, row, before.get(keyOf(row)))),
         })),
       };
     },
@@ -139,10 +138,10 @@ export function withSavedRun(
 }
 
 /** Adds the saved figures to a row as baselines, and compares each program with its own. */
-function compared(benchmark: Benchmark, row: RowResult, before: RowResult | undefined): RowResult {
+function compared(suite: Suite, row: RowResult, before: RowResult | undefined): RowResult {
   const baselines = row.subjects.flatMap((subject) => {
     const outcome = before?.subjects.find(({ name }) => name === subject.name)?.outcome;
-    const { summary: _, ...plan } = asBaseline(benchmark, subject, SAVED_RUN);
+    const { summary: _, ...plan } = asBaseline(suite, subject, SAVED_RUN);
     const missing = {
       kind: "cannot",
       reason: "the saved run has no matching measurement",
@@ -161,5 +160,5 @@ function compared(benchmark: Benchmark, row: RowResult, before: RowResult | unde
     { ...row, subjects },
     row.subjects.map((subject) => pairWithBaseline(subject, "saved")),
   );
-  return { ...row, subjects, answers };
+  return withSoundAnswers(suite, { ...row, subjects, answers });
 }

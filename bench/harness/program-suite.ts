@@ -9,7 +9,6 @@
 import { pathToFileURL } from "node:url";
 import { count, sweep } from "../../src/measure/parameters.ts";
 import type { Command } from "../../src/measure/processes/cores.ts";
-import type { Benchmark } from "../../src/measure/report/presentation.ts";
 import { packageVersion } from "../../src/measure/results.ts";
 import type {
   Effort,
@@ -17,11 +16,11 @@ import type {
   RowPlan,
   Setting,
   SubjectPlan,
+  Suite,
   Unavailable,
   VariantSet,
 } from "../../src/measure/suite.ts";
 import { plainName } from "../../src/measure/suite.ts";
-import { type Aim, aimsTable } from "./aims.ts";
 import {
   builtFile,
   type Languages,
@@ -54,10 +53,7 @@ export interface RosterEntry<Name extends string = string> {
 }
 
 export interface ProgramSuite<Name extends string>
-  extends Pick<
-    Benchmark,
-    "defaultRows" | "name" | "title" | "setting" | "brief" | "reference" | "referenceRounds"
-  > {
+  extends Pick<Suite, "defaultRows" | "name" | "title" | "setting"> {
   readonly workloads: Readonly<Record<Name, Workload>>;
   /** The workloads whose fixed size `--size` replaces, and its limit. */
   readonly sized: {
@@ -65,7 +61,6 @@ export interface ProgramSuite<Name extends string>
     readonly most: number;
     readonly step?: number;
   };
-  readonly aims: readonly Aim[];
   readonly roster: readonly RosterEntry<NoInfer<Name>>[];
   /** False if the peer has no program for a workload, and so is not in its row. */
   takesPart(peer: string, name: Name): boolean;
@@ -75,7 +70,7 @@ export interface ProgramSuite<Name extends string>
   pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[];
 }
 
-export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Benchmark {
+export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Suite {
   const { workloads, roster, takesPart, isUsual: _isUsual, pairsOf: _pairsOf, ...suite } = spec;
   const names = Object.keys(workloads) as Name[];
   let languages: Languages = NO_LANGUAGES;
@@ -114,7 +109,6 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Ben
     refuse: ({ parameters: { size = 0 } = {} }) =>
       Number(size) % step === 0 ? undefined : `--size is ${size}; it must be a multiple of ${step}`,
     canProfile: () => true,
-    rows: names,
     async prepare(_rows, signal, tree) {
       languages = await prepareLanguages(suite.name, signal, tree);
     },
@@ -138,7 +132,6 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Ben
         );
       };
     },
-    targets: (rows) => aimsTable(spec.aims, rows),
     notices: () => languageNotices(languages),
     versions: () => ({ ...languageVersions(languages), ...packageVersions(roster) }),
   };

@@ -9,7 +9,7 @@ import { RunFacts } from "../../site/paper/facts.ts";
 import type { Question } from "../../site/paper/sections.ts";
 import { LIBRARY_SUITES } from "../../site/report-folder.ts";
 import { renderMissing } from "../../src/measure/report/summary.ts";
-import { layoutOf } from "../../src/measure/report/table.ts";
+import { markdownTable } from "../../src/measure/report/table.ts";
 import { capitalized, digits, ratioText, shownRatio } from "../../src/measure/report/words.ts";
 import type { ResultSet, RowResult, SuiteResult } from "../../src/measure/results.ts";
 import { MIN_ROUNDS } from "../../src/measure/rounds.ts";
@@ -131,9 +131,7 @@ function sectionOf(suite: SuiteResult): readonly string[] {
 function tablesOf({ name }: SuiteResult, rows: readonly RowResult[]): string {
   if (name === "elections")
     return medianTables(rows)
-      .map(
-        (table) => `${table.title}. ${table.note}\n\n${tableOf(table.head, layoutOf(table).rows)}`,
-      )
+      .map((table) => `${table.title}. ${table.note}\n\n${markdownTable(table)}`)
       .join("\n\n");
   if (LIBRARY_SUITES.includes(name)) return pairsTable(rows);
   // The failover of a small Raft is a random timeout, as its note says.

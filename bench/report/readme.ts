@@ -139,11 +139,7 @@ function figuresOf(results: ResultSet): string {
     ...abilities,
     ...contests.flatMap((contest) => lineOf(results, contest)),
   ]);
-  return [
-    "| Against | Ours | Theirs |",
-    "|---|---:|---:|",
-    ...lines.map((cells) => `| ${cells.join(" | ")} |`),
-  ].join("\n");
+  return tableOf(["Against", "Ours", "Theirs"], lines);
 }
 
 function lineOf({ suites }: ResultSet, [title, id, ours, theirs]: Contest): readonly Ability[] {

@@ -2,6 +2,7 @@
 
 import { answerBetween } from "../../src/measure/report/answers.ts";
 import { clockInWords } from "../../src/measure/report/blocks.ts";
+import { markdownTable, type Table } from "../../src/measure/report/table.ts";
 import {
   capitalized,
   figureOf,
@@ -44,10 +45,8 @@ function ratioCell(
   return `${verdict === "noisy" ? "undecided " : ""}${text}${unit === "B" ? " in size" : ""}`;
 }
 
-export function tableOf(head: readonly string[], lines: readonly (readonly string[])[]): string {
-  const rule = `|${head.map(() => "---").join("|")}|`;
-  const lineOf = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
-  return lines.length === 0 ? "" : [lineOf(head), rule, ...lines.map(lineOf)].join("\n");
+export function tableOf(head: Table["head"], rows: Table["rows"]): string {
+  return markdownTable({ head, rows });
 }
 
 /** A line for each row of two programs. */

@@ -5,6 +5,7 @@
  * through `escaped`.
  */
 
+import type { Table } from "../../src/measure/report/table.ts";
 import type { Chart } from "../charts/draw.ts";
 
 export type Language = "typescript" | "go" | "python" | "text";
@@ -14,13 +15,6 @@ export interface Listing {
   readonly title: string;
   readonly language: Language;
   readonly source: string;
-}
-
-export interface Table {
-  readonly head: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-  readonly caption: string;
-  readonly holds: "figures" | "words";
 }
 
 export type Block =
@@ -59,10 +53,10 @@ export const notice = (text: string): Block => ({ kind: "notice", text });
 /** Figures are aligned right, words left. */
 export const table = (
   caption: string,
-  holds: Table["holds"],
+  holds: NonNullable<Table["holds"]>,
   head: readonly string[],
   rows: Table["rows"],
-): Block => ({ kind: "table", table: { caption, holds, head, rows } });
+): Block => ({ kind: "table", table: { note: caption, holds, head, rows } });
 export const folded = (summary: string, ...blocks: readonly Block[]): Block => ({
   kind: "folded",
   summary,

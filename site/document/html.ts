@@ -4,17 +4,11 @@
  * Invariant: all text is escaped; only the charts, which are generated here, are inserted as they are.
  */
 
+import { layoutOf, type Table } from "../../src/measure/report/table.ts";
 import type { Chart } from "../charts/draw.ts";
 import { escapeHtml, inline } from "../layout/layout.ts";
 import { clusters } from "../live/page.ts";
-import {
-  anchorOf,
-  type Block,
-  type Document,
-  type Listing,
-  splitAtChapters,
-  type Table,
-} from "./document.ts";
+import { anchorOf, type Block, type Document, type Listing, splitAtChapters } from "./document.ts";
 import { highlighted } from "./highlight.ts";
 import { isWordy, labelOf } from "./tables.ts";
 
@@ -69,7 +63,8 @@ function listingOf({ title, language, source }: Listing): string {
   return `<div class="listing"><p>${inline(title)}</p><pre tabindex="0"><code>${highlighted(source.trimEnd(), language)}</code></pre></div>`;
 }
 
-function tableOf({ head, rows, caption, holds }: Table): string {
+function tableOf(table: Table): string {
+  const [{ head, rows }, { note = "", holds }] = [layoutOf(table), table];
   const heads = head.map((cell) => (cell === "" ? "<td></td>" : `<th>${inline(cell)}</th>`));
   const top = head.some((cell) => cell !== "") ? `<thead><tr>${heads.join("")}</tr></thead>` : "";
   const cells = rows.map((row) => row.map(inline));
@@ -78,7 +73,7 @@ function tableOf({ head, rows, caption, holds }: Table): string {
       `<tr>${row.map((cell, i) => `<td${labelOf(heads[i] ?? "")}>${cell}</td>`).join("")}</tr>`,
   );
   const stacks = holds === "words" && isWordy(cells) ? " stacks" : "";
-  return `<div class="table" tabindex="0"><table class="${holds}${stacks}"><caption>${inline(caption)}</caption>${top}<tbody>${body.join("")}</tbody></table></div>`;
+  return `<div class="table" tabindex="0"><table class="${holds}${stacks}"><caption>${inline(note)}</caption>${top}<tbody>${body.join("")}</tbody></table></div>`;
 }
 
 function chartOf({ title, svg, narrowSvg }: Chart): string {

@@ -1,13 +1,7 @@
 /** Renders a document as Markdown; charts are linked files. */
 
-import {
-  anchorOf,
-  type Block,
-  type Document,
-  type Listing,
-  splitAtChapters,
-  type Table,
-} from "./document.ts";
+import { markdownTable } from "../../src/measure/report/table.ts";
+import { anchorOf, type Block, type Document, type Listing, splitAtChapters } from "./document.ts";
 
 /** `chartFile` gives the path of a chart, relative to the Markdown file. */
 export function toMarkdown(
@@ -41,7 +35,7 @@ export function markdownOf(block: Block, chartFile: (name: string) => string): s
     case "pair":
       return block.listings.map(listingOf).join("\n\n");
     case "table":
-      return tableOf(block.table);
+      return `${markdownTable(block.table)}\n\n*${block.table.note}*`;
     case "charts": {
       const images = block.charts.map(
         ({ title, name, description }) =>
@@ -69,10 +63,4 @@ function alternative(description: string): string {
 function listingOf({ title, language, source }: Listing): string {
   const fence = source.includes("```") ? "````" : "```";
   return `**${title}**\n\n${fence}${language}\n${source.trimEnd()}\n${fence}`;
-}
-
-function tableOf({ head, rows, caption, holds }: Table): string {
-  const line = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
-  const rule = line(head.map((_, i) => (i === 0 || holds === "words" ? "---" : "---:")));
-  return [line(head), rule, ...rows.map(line)].join("\n") + `\n\n*${caption}*`;
 }

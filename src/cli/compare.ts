@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 import type { Output } from "../measure/display.ts";
 import { fullRafts } from "../measure/raft/full-rafts.ts";
 import { RAFT_PARAMETERS } from "../measure/raft/parameters.ts";
-import { raftBenchmark } from "../measure/raft/sweep.ts";
+import { raftSweep } from "../measure/raft/sweep.ts";
 import { ROOT } from "../tools/root.ts";
 import type { Values } from "./command-line.ts";
 import { selectRows, UnknownRowError } from "./compare/selection.ts";
@@ -56,11 +56,11 @@ async function run(
   args: readonly string[],
   output: Output,
 ): Promise<number> {
-  const [benchmark, settings] = [raftBenchmark(fullRafts()), readSettings(RAFT_PARAMETERS, values)];
+  const [suite, settings] = [raftSweep(fullRafts()), readSettings(RAFT_PARAMETERS, values)];
   try {
-    const rows = selectRows(benchmark, settings, { ...values, ...readEffort(values) });
+    const rows = selectRows(suite, { ...values, settings, ...readEffort(values) });
     return await runSession(
-      { benchmark, rows, time: TIME, command: shellWords(["goroutine-kit", "compare", ...args]) },
+      { suite, rows, time: TIME, command: shellWords(["goroutine-kit", "compare", ...args]) },
       values,
       output,
     );

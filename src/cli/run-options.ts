@@ -2,8 +2,7 @@
 
 import { accessSync, constants, mkdirSync } from "node:fs";
 import { resolve } from "node:path";
-import { type ComparisonRequest, namesOf } from "../measure/comparison.ts";
-import type { Suite } from "../measure/suite.ts";
+import { type ComparisonRequest } from "../measure/comparison.ts";
 import { UsageError, type Values, wholeNumber } from "./command-line.ts";
 
 export const RUN_OPTIONS = {
@@ -24,27 +23,6 @@ export function readEffort(
   return values.quick
     ? { effort: "quick", rounds: null }
     : { effort: values.full ? "full" : "brief", rounds };
-}
-
-/** @throws {UsageError} if the options contradict each other, or name something that the suites lack. */
-export function readRun(
-  values: Values<typeof RUN_OPTIONS>,
-  suites: readonly Suite[],
-): Pick<ComparisonRequest, "effort" | "rounds" | "only" | "peers"> {
-  const { effort, rounds } = readEffort(values);
-  const only = values.only?.split(",") ?? null;
-  const [all, measured] = [namesOf("full", suites), namesOf(effort, suites)];
-  for (const name of only ?? []) {
-    if (!all.includes(name)) {
-      const near = all.filter(
-        (each) => !each.includes("/") || each.startsWith(`${name.split("/")[0]}/`),
-      );
-      throw new UsageError(`--only: unknown name ${name}; choose from ${near.join(", ")}`);
-    }
-    if (!measured.includes(name))
-      throw new UsageError(`--only: a ${effort} run does not measure ${name}; use --full`);
-  }
-  return { effort, rounds, only, peers: null };
 }
 
 /**

@@ -9,6 +9,7 @@
 
 import { LANES } from "./processes/cores.ts";
 import { answeredRow } from "./report/answers.ts";
+import { withSoundAnswers } from "./report/findings.ts";
 import { machineNotices } from "./report/notices.ts";
 import {
   type Machine,
@@ -22,8 +23,8 @@ import {
 } from "./results.ts";
 import { MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
 import { NOISE } from "./statistics.ts";
-import type { Cost, Effort, MeasureRound, Outcome, RowPlan, Suite, VariantSet } from "./suite.ts";
-import { plainName, WITH_ANOTHER } from "./suite.ts";
+import type { Cost, Effort, MeasureRound, Outcome, RowPlan, Suite } from "./suite.ts";
+import { plainName } from "./suite.ts";
 
 /** Explains the answers to readers of the results. */
 const RULE =
@@ -37,13 +38,10 @@ const BASELINE_RULE = `Against a baseline, the interval is at 99%, and a winner 
 
 export interface ComparisonRequest {
   readonly effort: Effort;
-  readonly variants: VariantSet;
+  /** Set to give a brief run the rounds of a full one. */
+  readonly isThorough?: boolean;
   /** The number of rounds; null for as many as there is time for. */
   readonly rounds: number | null;
-  /** Names of suites, or `suite/row`; null for all. */
-  readonly only: readonly string[] | null;
-  /** Names of subjects; null for all. */
-  readonly peers: readonly string[] | null;
   readonly signal: AbortSignal;
   /** The time that a brief run plans for. Without one, every row gets many rounds. */
   readonly budgetMs?: number;
@@ -67,6 +65,8 @@ export interface Listener {
   round?(progress: Progress): void;
   /** Called once a row has all its rounds. */
   row?(row: RowResult): void;
+  /** Called when the measuring ends, for any reason. */
+  end?(): void;
 }
 
 export interface Progress {
@@ -77,76 +77,49 @@ export interface Progress {
   readonly rows: number;
 }
 
-/** The names that `only` accepts in a run of this effort. A full run accepts all. */
-export function namesOf(effort: Effort, suites: readonly Suite[]): readonly string[] {
-  return suites.flatMap((suite) => [
-    suite.name,
-    ...suite.plan(effort, "all").map((row) => `${suite.name}/${row.name}`),
-  ]);
-}
-
 /** The cost of a row that a brief run measures only on request. */
 const UNPLANNED: Cost = { ms: 20_000, rounds: 6 };
-const MAX_SWEEP_ROUNDS = 12;
 
 /** A row that an earlier one measures costs nothing. Without that one, it takes its place. */
-export function costOf(
-  { name, sameAs }: RowPlan,
-  rows: readonly RowPlan[],
-  { brief }: Suite,
-): Cost {
-  if (rows.some((row) => row.name === sameAs?.name)) return WITH_ANOTHER;
-  const cost = brief[plainName(sameAs ?? { name })] ?? UNPLANNED;
-  return name === plainName({ name })
-    ? cost
-    : { ...cost, rounds: Math.min(cost.rounds, MAX_SWEEP_ROUNDS) };
-}
-
-export function roundsFor(
-  request: ComparisonRequest,
-  suite: Suite,
-  row: RowPlan,
-  cost: Cost,
-): Rounds {
-  const rounds = request.rounds ?? (request.effort === "quick" ? null : (suite.rounds ?? null));
-  return roundsOf({ ...request, rounds }, cost, suite.referenceRounds?.[plainName(row)]);
+function costOf({ cost = UNPLANNED, sameAs }: RowPlan, rows: readonly RowPlan[]): Cost {
+  return rows.some(({ name }) => name === sameAs?.name) ? { ms: 0, rounds: 0 } : cost;
 }
 
 /** Returns the rounds of a row. Large differences need few; close pairs get what the row's cost allows. */
-function roundsOf(
-  { effort, variants, rounds, budgetMs }: ComparisonRequest,
-  cost: Cost,
-  reference = 4,
+export function roundsFor(
+  { effort, isThorough, rounds: asked, budgetMs }: ComparisonRequest,
+  suite: Suite,
+  { cost = UNPLANNED, rounds = 4 }: RowPlan,
 ): Rounds {
-  const fixed = rounds ?? (effort === "quick" ? 1 : null);
-  if (fixed !== null) return { least: fixed, all: fixed, most: fixed };
-  if (effort === "brief" && budgetMs !== undefined)
-    return { least: MIN_ROUNDS, all: 4, most: cost.rounds };
-  // In a reference run all subjects get every round, so that the quotient of two figures is their ratio.
-  if (effort === "brief" && variants === "usual")
-    return { least: MIN_ROUNDS, all: reference, most: reference };
-  return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
+  const fixed = asked ?? (effort === "quick" ? 1 : suite.rounds);
+  if (fixed !== undefined) return { least: fixed, all: fixed, most: fixed };
+  if (effort === "full" || isThorough) return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
+  if (budgetMs !== undefined) return { least: MIN_ROUNDS, all: 4, most: cost.rounds };
+  // All subjects get every round, so that the quotient of two figures is their ratio.
+  return { least: MIN_ROUNDS, all: rounds, most: rounds };
 }
 
-/** The requested rows of each suite that has any. */
-type Plan = readonly { readonly suite: Suite; readonly rows: readonly RowPlan[] }[];
+/** The selected rows of a suite. */
+export interface SuitePlan {
+  readonly suite: Suite;
+  readonly rows: readonly RowPlan[];
+}
 
 /** Builds and measures. `clock` is in milliseconds, and monotonic. */
 export async function runComparison(
   request: ComparisonRequest,
-  all: readonly Suite[],
+  plan: readonly SuitePlan[],
   listener: Listener = {},
   clock: () => number = () => performance.now(),
 ): Promise<ResultSet> {
   const startedAt = new Date();
   const origin = { ...sources(), ...(request.command && { command: request.command }) };
   const { effort, rounds, limitMs, baseline, machine = thisMachine() } = request;
-  const plan = all
-    .map((suite) => ({ suite, rows: wantedRows(suite, request) }))
-    .filter(({ rows }) => rows.length > 0);
   const limit = limitMs === undefined ? new AbortController().signal : AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
-  const suites = await measureAll(plan, { ...request, signal, machine }, listener, clock);
+  const suites = await measureAll(plan, { ...request, signal, machine }, listener, clock).finally(
+    () => listener.end?.(),
+  );
   const notices = [
     ...(limit.aborted
       ? ["The machine was too slow to finish in time. With --rounds 3, a run has no time limit."]
@@ -175,14 +148,14 @@ export async function runComparison(
     ...origin,
     versions: Object.assign(
       { Node: node, V8: v8, "goroutine-kit": packageVersion("goroutine-kit") },
-      ...plan.map(({ suite }) => suite.versions()),
+      ...plan.map(({ suite }) => suite.versions?.()),
     ),
     suites,
   };
 }
 
 async function measureAll(
-  plan: Plan,
+  plan: readonly SuitePlan[],
   request: ComparisonRequest & { readonly machine: Machine },
   listener: Listener,
   clock: () => number,
@@ -190,10 +163,10 @@ async function measureAll(
   const { effort, signal, budgetMs } = request;
   const startedMs = clock();
   const order = plan.flatMap(({ rows }) => rows);
-  const costs = plan.flatMap(({ suite, rows }) => rows.map((row) => costOf(row, rows, suite)));
+  const costs = plan.flatMap(({ rows }) => rows.map((row) => costOf(row, rows)));
   const outcomesOf = (suite: Suite, row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
     const index = order.indexOf(row);
-    const rounds = roundsFor(request, suite, row, costs[index] as Cost);
+    const rounds = roundsFor(request, suite, row);
     const timeMs =
       effort === "brief" && budgetMs !== undefined
         ? shareMs(budgetMs, clock() - startedMs, costs, index)
@@ -216,7 +189,12 @@ async function measureAll(
       const reused = row.sameAs && found.get(row.sameAs.name);
       const outcomes = reused ?? (await outcomesOf(suite, row, measure));
       found.set(row.name, outcomes);
-      const result = await profiled(suite, row, rowWith(row, outcomes, effort), signal);
+      const result = await profiled(
+        suite,
+        row,
+        withSoundAnswers(suite, rowWith(row, outcomes, effort)),
+        signal,
+      );
       answered.push(result);
       listener.row?.(result);
     }
@@ -275,24 +253,6 @@ function onOneCoreOnly(measure: MeasureRound): MeasureRound {
   };
 }
 
-function wantedRows(
-  suite: Suite,
-  { effort, variants, only, peers }: ComparisonRequest,
-): readonly RowPlan[] {
-  const isWhole = only?.includes(suite.name) ?? true;
-  const isWanted = ({ name }: RowPlan): boolean =>
-    (isWhole && (effort !== "brief" || plainName({ name }) in suite.brief)) ||
-    (isWhole && only !== null && suite.reference?.includes(plainName({ name })) === true) ||
-    only?.includes(`${suite.name}/${name}`) === true;
-  return suite
-    .plan(effort, variants)
-    .filter(isWanted)
-    .map((row) => ({
-      ...row,
-      subjects: row.subjects.filter(({ name }) => peers?.includes(name) ?? true),
-    }));
-}
-
 function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outcome {
   if (found.kind !== "measured") return found;
   const { sharedResults, ...own } = found;
@@ -300,7 +260,7 @@ function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outc
 }
 
 function rowWith(plan: RowPlan, outcomes: Outcomes, effort: Effort): RowResult {
-  const { pairs, sameAs: _, ...row } = plan;
+  const { pairs, sameAs: _sameAs, cost: _cost, rounds: _rounds, config: _config, ...row } = plan;
   const subjects = row.subjects.map((subject) => ({
     ...subject,
     outcome: outcomeIn(plan, outcomes.get(subject.name)),

@@ -1,7 +1,7 @@
 /**
  * The types of the side-by-side comparison. A suite has rows, one for each measured quantity, and a row has
  * subjects, the measured programs. Each module `bench/suites/<name>/suite.ts` is a suite. bench/README.md explains
- * how to add a row.
+ * how to add a row or a suite.
  *
  * Invariants of the results:
  * - A measured outcome has one sample per round, in the row's unit. A wrong answer is a failure without a
@@ -10,6 +10,8 @@
  *   in all rows of a suite and in all runs.
  * - A missing figure has a reason: unsupported, not installed, failed or not reached.
  */
+
+import type { Presentation } from "./report/presentation.ts";
 
 /** The effort of a run. A quick run only checks answers and compares nothing. */
 export type Effort = "quick" | "brief" | "full";
@@ -45,6 +47,12 @@ export interface RowPlan {
    * outcomes are reused, or what they have for this row under `sharedResults`. If it is not in the run, this row has its own.
    */
   readonly sameAs?: RowPlan;
+  /** Its share of a run that has a time budget. */
+  readonly cost?: Cost | undefined;
+  /** Its rounds in a brief run without a budget. Default: 4, which two cores finish as soon as 3. */
+  readonly rounds?: number | undefined;
+  /** Any further input to its suite's `measure`. */
+  readonly config?: object;
 }
 
 /** Returns the name of a row without the setting that a sweep appends. */
@@ -190,7 +198,7 @@ export interface Profile {
 
 export type Subject = SubjectPlan & { readonly outcome: Outcome; readonly profile?: Profile };
 
-export type Row = Omit<RowPlan, "subjects" | "pairs" | "sameAs"> & {
+export type Row = Omit<RowPlan, "subjects" | "pairs" | "sameAs" | "cost" | "rounds" | "config"> & {
   readonly subjects: readonly Subject[];
   /** If the samples come from several runs, one after another: the number of rounds of each. */
   readonly roundsOfRuns?: readonly number[];
@@ -218,39 +226,55 @@ export interface Cost {
   readonly rounds: number;
 }
 
-/** The cost of a row that has `sameAs`. */
-export const WITH_ANOTHER: Cost = { ms: 0, rounds: 0 };
-
-export interface Suite {
-  /** The name of its folder. */
+/** A benchmark: its rows, and how to measure them. The members of `Presentation` are all optional. */
+export interface Suite extends Presentation {
   readonly name: string;
   readonly title: string;
-  /** The conditions that a reader must know to understand the figures. */
-  readonly setting?: string;
-  /** The rows of a brief run, unless others are asked for, by name. */
-  readonly brief: Readonly<Record<string, Cost>>;
-  /** The rows that a brief run has besides if it names the suite, as the reference run does. */
-  readonly reference?: readonly string[];
-  /** The rounds of rows in the reference run, by name. Default: 4, which two cores finish as soon as 3. */
-  readonly referenceRounds?: Readonly<Record<string, number>>;
-  /** The rounds of every row unless `--rounds` is given, for a suite whose results need no repetition. */
-  readonly rounds?: number;
-  /** Puts two programs on each line of the table. By default, each has its own. */
-  readonly sideBySide?: SideBySide;
-  /** The names of its rows at any effort. */
-  readonly rows: readonly string[];
+
+  /** Returns the rows of all settings, by default of the default one; see `sweep`. */
+  plan(effort: Effort, variants: VariantSet, settings?: readonly Setting[]): readonly RowPlan[];
+  /** The names of its rows, if the default setting does not have them all. */
+  readonly rows?: readonly string[];
+  /** Returns the rows to measure without `--only`. Default: all. */
+  readonly defaultRows?: (effort: Effort) => readonly string[] | undefined;
+  /** Further names for `--only` and `--peers`, and the rows or subjects that they stand for. */
+  readonly aliases?: Readonly<Record<string, readonly string[]>>;
+  /** Returns the reason why a selected row cannot be measured in its setting, which ends the command with status 2. */
+  readonly refuse?: (row: RowPlan) => string | undefined;
+  /** The same programs with named rows in place of parameters. These are the rows that the presets measure. */
+  readonly named?: Suite;
+
   /** Builds the programs for these rows, and checks what is installed. `--against` calls it for each tree. */
   prepare(rows: readonly RowPlan[], signal: AbortSignal, tree?: Tree): Promise<void>;
-  /** Releases what `prepare` has acquired, even if that failed or was skipped. */
-  close?(): void | Promise<void>;
-  /** The rows that can be measured with this effort. */
-  plan(effort: Effort, variants: VariantSet): readonly RowPlan[];
   /** Measures each subject in its own process. `rows` are all those of the run. */
   measure(effort: Effort, rows: readonly RowPlan[]): MeasureRound;
-  /** Runs after the rounds of a row, with its measured subjects. Returns their profiles by name. */
-  readonly profile?: (row: RowPlan, signal: AbortSignal) => Promise<ReadonlyMap<string, Profile>>;
+  /** Releases what `prepare` has acquired, even if that failed or was skipped. */
+  close?(): void | Promise<void>;
+  /** The rounds of every row unless `--rounds` is given, for a suite whose results need no repetition. */
+  readonly rounds?: number;
+  /** Returns the expected duration of one round of a row. */
+  readonly roundMs?: (row: RowPlan, rows: readonly RowPlan[], effort: Effort) => number;
   /** The versions of everything installed that takes part, by name. */
-  versions(): Readonly<Record<string, string>>;
+  versions?(): Readonly<Record<string, string>>;
   /** Warnings about what is installed. */
   notices?(): readonly string[];
+
+  /** The folders of the measured programs, which the commit of `--against` must have. */
+  readonly sources?: readonly string[];
+  /** Reports whether `--against` measures a second version of a subject. Default: if it is ours. */
+  readonly hasBaseline?: (subject: SubjectPlan) => boolean;
+  /** Reports whether `--profile` covers a row, whose programs must then honour `profileTo`, as `nodeStart` does. */
+  readonly canProfile?: (row: RowPlan, rows: readonly RowPlan[]) => boolean;
+  /** Runs after the rounds of a row, with its measured subjects. Returns their profiles by name. */
+  readonly profile?: (row: RowPlan, signal: AbortSignal) => Promise<ReadonlyMap<string, Profile>>;
+}
+
+/** Returns the names of a suite's rows, at any effort and in any setting. */
+export function rowNames({ rows, plan }: Suite): readonly string[] {
+  return rows ?? [...new Set(plan("full", "all").map(plainName))];
+}
+
+/** Returns a row, followed by those of `rows` that its processes measure too. */
+export function withGuests(row: RowPlan, rows: readonly RowPlan[]): readonly RowPlan[] {
+  return [row, ...rows.filter(({ sameAs }) => sameAs?.name === row.name)];
 }

@@ -1,22 +1,23 @@
 /** The plan of `npm start`, followed on a virtual clock, with made-up samples. */
 
 import { describe, expect, it } from "vitest";
-import { BUDGET_MS, LIMIT_MS, SUITES } from "../../bench/suites.ts";
-import { runComparison } from "../../src/measure/comparison.ts";
+import { BUDGET_MS, LIMIT_MS, START } from "../../bench/presets.ts";
+import { SUITES, suitesOf } from "../../bench/suites.ts";
 import type { Suite } from "../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
+import { runSuites } from "../measure/suites.ts";
 
 /** @param slowness the factor by which every round takes longer than planned. */
 async function runAt(slowness: number) {
   let [nowMs, turn] = [0, 0];
   const shownMs: number[] = [];
-  const suites = SUITES.map(
+  const suites = suitesOf(START).map(
     (suite, i): Suite => ({
       ...suite,
       // The first build compiles the package, and etcd's raft without a cache.
       prepare: async () => void (nowMs += i === 0 ? 15_000 : 1_000),
       measure: () => async (row, subjects) => {
-        const { ms = Number.NaN, rounds = 1 } = suite.brief[row.name] ?? {};
+        const { ms = Number.NaN, rounds = 1 } = row.cost ?? {};
         nowMs += (slowness * ms) / rounds;
         return subjects.map(() => ({
           kind: "measured",
@@ -32,17 +33,10 @@ async function runAt(slowness: number) {
     variants: "main",
     lanes: 1,
     rounds: null,
-    only: null,
-    peers: null,
     signal,
     budgetMs: BUDGET_MS,
   } as const;
-  const results = await runComparison(
-    request,
-    suites,
-    { row: () => shownMs.push(nowMs) },
-    () => nowMs,
-  );
+  const results = await runSuites(request, suites, { row: () => shownMs.push(nowMs) }, () => nowMs);
   const rows = results.suites.flatMap((suite) =>
     suite.rows.map((row) => ({ ...row, id: `${suite.name}/${row.name}` })),
   );
@@ -66,7 +60,9 @@ describe("the default run", () => {
   it("has every planned row, and many rounds in the first", async () => {
     const { rows } = await runAt(1);
     expect(rows.map(({ id }) => id)).toEqual(
-      SUITES.flatMap(({ name, brief }) => Object.keys(brief).map((row) => `${name}/${row}`)),
+      Object.entries(START).flatMap(([name, brief]) =>
+        Object.keys(brief).map((row) => `${name}/${row}`),
+      ),
     );
     expect(rows[0]?.answers[0]?.ratio?.rounds).toBeGreaterThanOrEqual(10);
   });

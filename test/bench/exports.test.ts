@@ -8,19 +8,19 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { interleaved } from "../../bench/cli/baseline.ts";
 import { savedReport, sessionOf } from "../../bench/cli/options.ts";
 import { selfTimes } from "../../bench/cli/profile.ts";
-import { loadSuite } from "../../bench/suites/raft/sweep.ts";
+import { loadSuite } from "../../bench/suites/raft/suite.ts";
 import { chartsOf } from "../../site/document/document.ts";
 import { runDocument } from "../../site/run-page.ts";
-import { runComparison } from "../../src/measure/comparison.ts";
 import type { CommitsLine } from "../../src/measure/raft/load.ts";
 import { latencyCharts } from "../../src/measure/raft/offered-load.ts";
-import { ofCommits, ofOpenLoop } from "../../src/measure/raft/round.ts";
+import { ofCommits, ofOpenLoop } from "../../src/measure/raft/outcomes.ts";
 import { toCsv } from "../../src/measure/report/csv.ts";
 import { toLatex, toMarkdown } from "../../src/measure/report/exports.ts";
 import { Findings } from "../../src/measure/report/findings.ts";
 import { sources } from "../../src/measure/results.ts";
 import type { MeasureRound } from "../../src/measure/suite.ts";
 import { workOf } from "../../src/measure/work.ts";
+import { runSuites } from "../measure/suites.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, GOROUTINES, type Invent, madeUp, parseCsv, raft } from "./made-up.ts";
 
@@ -124,13 +124,11 @@ describe("an open-loop load", () => {
   it("is charted against the achieved rate, also from a reference run", async () => {
     const measure: MeasureRound = async (row, subjects) =>
       subjects.map((subject) => loaded(row, subject, 0));
-    const { suites } = await runComparison(
+    const { suites } = await runSuites(
       {
         effort: "brief",
-        variants: "usual",
         rounds: null,
-        only: ["load"],
-        peers: null,
+        only: "load",
         signal: new AbortController().signal,
       },
       [{ ...loadSuite([50_000, 1_000]), prepare: async () => {}, measure: () => measure }],
@@ -171,7 +169,7 @@ describe("the origin of a result", () => {
       new Findings(
         { ...findings.results, commit: "abc123", dirty: true, changedFiles: ["src/a.ts"] },
         findings.suite,
-        findings.benchmark,
+        findings.presentation,
       ),
     ];
     for (const fact of [

@@ -43,16 +43,16 @@ export async function madeUp(
       ),
     }));
   };
-  const benchmark = { ...session.benchmark, prepare: async () => {}, measure: () => measure };
+  const suite = { ...session.suite, prepare: async () => {}, measure: () => measure };
   const { out, err } = await runCaptured((output) =>
     runSession(
-      { ...session, benchmark, time: undefined },
+      { ...session, suite, time: undefined },
       { json: true },
       { ...output, isTerminal: false, width: 80, interrupted: new AbortController().signal },
     ),
   );
   const results = JSON.parse(out);
-  return { findings: new Findings(results, results.suites[0], benchmark), screen: err };
+  return { findings: new Findings(results, results.suites[0], suite), screen: err };
 }
 
 export function parseCsv(text: string): Record<string, string>[] {

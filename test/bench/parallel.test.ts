@@ -1,13 +1,10 @@
-/** The worker-thread benchmark: its payloads, expected answers, peers and aims. */
+/** The worker-thread benchmark: its payloads, expected answers and peers. */
 
 import { describe, expect, it } from "vitest";
-import { type Aim, reached } from "../../bench/harness/aims.ts";
 import { KINDS, PAYLOADS, weightOf } from "../../bench/suites/parallel/payload.ts";
 import { type Abilities, peerOf } from "../../bench/suites/parallel/peer.ts";
 import { countPrimes } from "../../bench/suites/parallel/primes.ts";
 import { CPU_PARTS, WORKLOAD_NAMES, WORKLOADS } from "../../bench/suites/parallel/workload.ts";
-import type { Row } from "../../src/measure/suite.ts";
-import { ONE_OPERATION } from "../../src/measure/work.ts";
 
 describe("a payload", () => {
   it.each(PAYLOADS)("of %s has the expected checksum", (payload) => {
@@ -48,31 +45,5 @@ describe("a peer", () => {
     expect(asked).toContainEqual([128, "bytes-1024"]);
     expect(asked).toContainEqual([32]);
     expect(asked).toContainEqual([4]);
-  });
-});
-
-describe("an aim", () => {
-  const row = (name: string, samples: Readonly<Record<string, readonly number[]>>): Row => ({
-    name,
-    title: name,
-    operation: "",
-    unit: "ns",
-    better: "lower",
-    subjects: Object.entries(samples).map(([subject, values]) => ({
-      name: subject,
-      title: subject,
-      side: "library",
-      outcome: { kind: "measured", samples: values, work: ONE_OPERATION },
-    })),
-  });
-  const aim: Aim = { ours: "a", row: "call", beside: "b", besideRow: "start", most: 2 };
-
-  it("is compared with the ratio over all rounds", () => {
-    const rows = [row("call", { a: [1, 2, 4] }), row("start", { b: [2, 8, 32] })];
-    expect(reached(aim, rows)).toBeCloseTo(1 / 4);
-  });
-
-  it("has no result if one of the two was not measured", () => {
-    expect(reached(aim, [row("call", { a: [1] })])).toBeUndefined();
   });
 });

@@ -11,7 +11,7 @@ import { fullRafts } from "../../src/measure/raft/full-rafts.ts";
 import { RAFT_PARAMETERS } from "../../src/measure/raft/parameters.ts";
 import { readFlags } from "../../src/measure/raft/process.ts";
 import { withFlags } from "../../src/measure/raft/round.ts";
-import { raftBenchmark } from "../../src/measure/raft/sweep.ts";
+import { raftSweep } from "../../src/measure/raft/sweep.ts";
 import { MemoryNetwork } from "../../src/raft/transport/index.ts";
 import { folderWith } from "../temporary-folder.ts";
 
@@ -22,19 +22,20 @@ type Options = Record<string, string | boolean>;
 /** Returns the settings that a measured process reads from its flags. */
 async function settingsFor(options: Options, only = "throughput"): Promise<ClusterSettings> {
   let args: readonly string[] = [];
-  const benchmark = raftBenchmark({
+  const suite = raftSweep({
     ...fullRafts(),
     startOf(_subject, flags) {
       args = withFlags({ command: [], env: {} }, flags).command;
       return { kind: "cannot", reason: "only its flags are needed" };
     },
   });
-  const rows = selectRows(benchmark, readSettings(RAFT_PARAMETERS, options), {
+  const rows = selectRows(suite, {
+    settings: readSettings(RAFT_PARAMETERS, options),
     effort: "quick",
     only,
   });
   for (const row of rows)
-    await benchmark.measure("quick", rows)(row, row.subjects, new AbortController().signal, 0);
+    await suite.measure("quick", rows)(row, row.subjects, new AbortController().signal, 0);
   return readFlags(args).settings;
 }
 

@@ -1,11 +1,16 @@
 /** The rows that only the reference run has. */
 
 import { describe, expect, it } from "vitest";
-import { SUITES } from "../../bench/suites.ts";
-import { runComparison } from "../../src/measure/comparison.ts";
+import { sessionOf } from "../../bench/cli/options.ts";
+import { readSavedRun } from "../../bench/cli/saved-run.ts";
+import { REFERENCE } from "../../bench/presets.ts";
+import { suitesOf } from "../../bench/suites.ts";
 import { machine } from "../../src/measure/results.ts";
 import type { Measured, Suite, VariantSet } from "../../src/measure/suite.ts";
 import { MESSAGES } from "../../src/measure/work.ts";
+import { runSuites } from "../measure/suites.ts";
+
+const SUITES = suitesOf(REFERENCE);
 
 function find(id: string, variants: VariantSet = "usual") {
   const [suiteName, name = ""] = id.split("/");
@@ -17,9 +22,9 @@ function find(id: string, variants: VariantSet = "usual") {
 /** Measures one round, and returns the outcomes of a row by subject. Those that are not installed are missing. */
 async function measured(id: string, peers: readonly string[], beside: readonly string[] = []) {
   const { signal } = new AbortController();
-  const only = [id, ...beside];
-  const { suites } = await runComparison(
-    { effort: "brief", variants: "usual", rounds: 1, only, peers, signal },
+  const only = [id, ...beside].join();
+  const { suites } = await runSuites(
+    { effort: "brief", rounds: 1, only, peers: peers.join(), signal },
     SUITES,
   );
   const subjects = suites[0]?.rows.find(({ name }) => name === find(id).name)?.subjects ?? [];
@@ -40,7 +45,7 @@ describe("the reference run", { timeout: 300_000 }, () => {
     ["everyday/ping-pong", ["ours", "effection"]],
   ])("has %s with %j", (id, expected) => {
     const { suite, name, subjects } = find(id);
-    expect(suite.reference).toContain(name);
+    expect(suite.defaultRows?.("brief")).toContain(name);
     expect(subjects).toEqual(expected);
   });
 
@@ -60,14 +65,10 @@ describe("the reference run", { timeout: 300_000 }, () => {
       }),
     );
     const { signal } = new AbortController();
-    const only = SUITES.map(({ name }) => name);
-    const results = await runComparison(
+    const results = await runSuites(
       {
         effort: "brief",
-        variants: "usual",
         rounds: null,
-        only,
-        peers: null,
         signal,
         machine: { ...machine(), cores: 2 },
       },
@@ -114,4 +115,35 @@ describe("the reference run", { timeout: 300_000 }, () => {
       }
     },
   );
+});
+
+describe("a published row", () => {
+  const published = readSavedRun("site/reference-run.json").suites.flatMap((suite) =>
+    suite.rows.map((row) => ({ suite: suite.name, row })),
+  );
+
+  it("is measured again as SUITE/ROW, with the same programs", async () => {
+    for (const { suite, row } of published)
+      expect((await sessionOf(`${suite}/${row.name}`, {})).rows).toMatchObject([
+        { name: row.name, subjects: row.subjects.map(({ name }) => ({ name })) },
+      ]);
+  });
+
+  it.each([{}, { quick: true }, { full: true }])("is known to --only with %j", async (options) => {
+    for (const {
+      suite,
+      row: { name },
+    } of published) {
+      expect((await sessionOf(suite, { ...options, only: name })).rows).toMatchObject([{ name }]);
+      expect(
+        (await sessionOf(undefined, { ...options, only: `${suite}/${name}` })).rows,
+      ).toMatchObject([{ name }]);
+    }
+  });
+
+  it("refuses a parameter instead of ignoring it", async () => {
+    await expect(sessionOf("raft", { only: "commit-throughput-disk", nodes: "5" })).rejects.toThrow(
+      "--nodes does not apply to the row commit-throughput-disk, whose setting is fixed",
+    );
+  });
 });

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { interleaved } from "../../bench/cli/baseline.ts";
 import { sessionOf } from "../../bench/cli/options.ts";
-import { smallRaftSweep } from "../../bench/suites/small-raft/sweep.ts";
-import { BENCHMARKS } from "../../bench/suites.ts";
+import { smallRaftSuite } from "../../bench/suites/small-raft/suite.ts";
+import { SUITES } from "../../bench/suites.ts";
 import { chartsOf } from "../../site/document/document.ts";
 import { runDocument } from "../../site/run-page.ts";
 import { selectRows } from "../../src/cli/compare/selection.ts";
@@ -15,7 +15,6 @@ import { drawOf } from "../../src/measure/raft/faulty.ts";
 import { toCsv } from "../../src/measure/report/csv.ts";
 import { toLatex, toMarkdown } from "../../src/measure/report/exports.ts";
 import type { Findings } from "../../src/measure/report/findings.ts";
-import type { Benchmark } from "../../src/measure/report/presentation.ts";
 import { estimateText, ProgressBar } from "../../src/measure/report/progress.ts";
 import { tablesOf } from "../../src/measure/report/tables.ts";
 import {
@@ -24,19 +23,20 @@ import {
   unpairedRatioOf,
   verdictOnChange,
 } from "../../src/measure/statistics.ts";
+import type { Suite } from "../../src/measure/suite.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, GOROUTINES, madeUp, parseCsv, raft } from "./made-up.ts";
 
 /** A session that does not depend on what is installed. */
-function planned(benchmark: Benchmark, lists: Record<string, string> = {}): Session {
-  const settings = readSettings(benchmark.parameters ?? [], lists);
+function planned(suite: Suite, lists: Record<string, string> = {}): Session {
+  const settings = readSettings(suite.parameters ?? [], lists);
   return {
-    benchmark,
-    rows: selectRows({ ...benchmark, refuse: () => undefined }, settings, { effort: "brief" }),
+    suite,
+    rows: selectRows({ ...suite, refuse: () => undefined }, { settings, effort: "brief" }),
   };
 }
 
-const twins = BENCHMARKS[0] as Benchmark;
+const twins = SUITES[0] as Suite;
 const verdictsOf = (findings: Findings) => tablesOf(findings)[0]?.rows.map((cells) => cells.at(-1));
 
 describe("the table", () => {
@@ -65,8 +65,8 @@ describe("the table", () => {
       loss: "0,12.5%",
     }),
     interleaved(planned(twins, { nodes: "3,5" }), "abc", "origin/main1"),
-    interleaved(planned(smallRaftSweep), "abc", "origin/main1"),
-    planned(smallRaftSweep, { nodes: "3,5", clients: "1,16" }),
+    interleaved(planned(smallRaftSuite), "abc", "origin/main1"),
+    planned(smallRaftSuite, { nodes: "3,5", clients: "1,16" }),
   ])("fits 80 columns, case %#", async (session) => {
     const { screen } = await madeUp(session, costing({ [GOROUTINES]: [0.7] }));
     expect(screen).toContain("500,000/s");
@@ -74,20 +74,21 @@ describe("the table", () => {
   });
 });
 
-it.each(BENCHMARKS.filter(({ hasOwnReport }) => !hasOwnReport))(
-  "$name exports a figure for each row and program",
-  async (benchmark) => {
-    const session = planned(benchmark);
-    const { findings } = await madeUp(session);
-    const figures = parseCsv(toCsv([findings])).filter(({ metric }) => !metric?.endsWith("-ratio"));
-    expect(figures).toHaveLength(session.rows.flatMap(({ subjects }) => subjects).length);
-    const drawn = chartsOf(runDocument([findings]));
-    expect(new Set(drawn.map(({ name }) => name)).size).toBe(drawn.length);
-    expect(
-      [toMarkdown([findings]), toLatex([findings]), ...drawn.map(({ svg }) => svg)].join(),
-    ).not.toMatch(/NaN|undefined/);
-  },
-);
+it.each(
+  SUITES.flatMap((suite) => [suite, suite.named ?? []].flat()).filter(
+    ({ hasOwnReport }) => !hasOwnReport,
+  ),
+)("$name exports a figure for each row and program", async (suite) => {
+  const session = planned(suite);
+  const { findings } = await madeUp(session);
+  const figures = parseCsv(toCsv([findings])).filter(({ metric }) => !metric?.endsWith("-ratio"));
+  expect(figures).toHaveLength(session.rows.flatMap(({ subjects }) => subjects).length);
+  const drawn = chartsOf(runDocument([findings]));
+  expect(new Set(drawn.map(({ name }) => name)).size).toBe(drawn.length);
+  expect(
+    [toMarkdown([findings]), toLatex([findings]), ...drawn.map(({ svg }) => svg)].join(),
+  ).not.toMatch(/NaN|undefined/);
+});
 
 describe("a sweep", () => {
   it("uses one clock for all its throughputs, and shows one failover for all loads", async () => {
@@ -159,17 +160,17 @@ describe("a comparison with a baseline", () => {
 
   it("builds each version, and starts each program from its own", async () => {
     const built: unknown[] = [];
-    const spy: Benchmark = {
+    const spy: Suite = {
       ...twins,
       prepare: async (_rows, _signal, tree) => void built.push(tree?.commit),
       measure: () => async (_row, subjects) =>
         subjects.map(({ name, tree }) => ({ kind: "cannot", reason: `${name} ${tree?.commit}` })),
     };
-    const { benchmark, rows } = interleaved(planned(spy), "abc", "HEAD");
+    const { suite, rows } = interleaved(planned(spy), "abc", "HEAD");
     const [row, { signal }] = [rows[0] as (typeof rows)[number], new AbortController()];
-    await benchmark.prepare(rows, signal);
-    const outcomes = await benchmark.measure("brief", rows)(row, row.subjects, signal, 0);
-    await benchmark.close?.();
+    await suite.prepare(rows, signal);
+    const outcomes = await suite.measure("brief", rows)(row, row.subjects, signal, 0);
+    await suite.close?.();
     expect(built).toEqual([null, "abc"]);
     expect(row.subjects.map(({ title }, i) => [title, outcomes[i]])).toMatchObject([
       ["goroutines, event loop", { reason: "csp-event-loop null" }],

@@ -1,8 +1,7 @@
-/** The libraries in the channel benchmark, and the aims for ours. */
+/** The libraries in the channel benchmark. */
 
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { LATENCY_AIMS_MS, OUR_PEERS, RATIO_AIMS } from "../../bench/suites/channels/aims.ts";
 import { REFERENCE, ROSTER, VARIANTS } from "../../bench/suites/channels/roster.ts";
 import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
 
@@ -40,24 +39,5 @@ describe("the roster", () => {
       ({ subject }) => subject.side === "ours" && !VARIANTS.includes(subject.name),
     );
     expect(usual.map(({ subject }) => subject.name)).toEqual(["ours-async", "ours-generator"]);
-  });
-});
-
-describe("the aims", () => {
-  it("cover all of our peers", () => {
-    const ours = ROSTER.map(({ subject }) => subject)
-      .filter(({ side }) => side === "ours")
-      .map(({ name }) => name);
-    expect([...OUR_PEERS].sort()).toEqual([...ours].sort());
-  });
-
-  it("are positive, and each workload has a ratio or a time, not both", () => {
-    const figures = [RATIO_AIMS, LATENCY_AIMS_MS].flatMap((aims) =>
-      Object.values(aims).flatMap((of) => Object.values(of)),
-    );
-    expect(figures.length).toBeGreaterThan(0);
-    expect(figures.filter((figure) => !(figure > 0))).toEqual([]);
-    const timed = Object.keys(LATENCY_AIMS_MS);
-    expect(Object.keys(RATIO_AIMS).filter((name) => timed.includes(name))).toEqual([]);
   });
 });

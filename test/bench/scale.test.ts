@@ -155,6 +155,6 @@ describe.skipIf(process.platform === "win32")("a driver's process", () => {
 });
 
 it("compares all six programs with their versions at a commit", () => {
-  const session = { benchmark: scaleSuite, rows: scaleSuite.plan("brief", "usual") };
+  const session = { suite: scaleSuite, rows: scaleSuite.plan("brief", "usual") };
   expect(interleaved(session, "abc", "HEAD").rows.map(({ pairs }) => pairs.length)).toEqual([6, 6]);
 });

@@ -27,10 +27,6 @@ describe("npm start", () => {
       says: "--only: unknown name chanels; choose from raft, small-raft, cores, channels",
     },
     { args: ["--only", "channels/ping"], says: "--only: unknown name channels/ping" },
-    {
-      args: ["--quick", "--only", "raft/memory-a-node"],
-      says: "--only: a quick run does not measure raft/memory-a-node; use --full",
-    },
     { args: ["--rounds", "0"], says: '--rounds is "0"' },
     { args: ["--reference", "--full"], says: "--reference and --full cannot be combined" },
     { args: ["extra"], says: "extra" },

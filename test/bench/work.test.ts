@@ -7,7 +7,7 @@ import { argumentOf, readWorkloadSize, sizeFault } from "../../bench/harness/wor
 import { WORKLOADS as CHANNELS } from "../../bench/suites/channels/workload.ts";
 import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
-import { ofCommits } from "../../src/measure/raft/round.ts";
+import { ofCommits } from "../../src/measure/raft/outcomes.ts";
 import { differenceInWords } from "../../src/measure/report/words.ts";
 import type { Effort } from "../../src/measure/suite.ts";
 import { differencesInWork, ONE_OPERATION, workOf } from "../../src/measure/work.ts";
@@ -106,14 +106,17 @@ describe.each([
   });
 });
 
-describe.each(SUITES)("the comparisons of $name", ({ plan }) => {
-  it.each(efforts)("are between subjects of the same row, %s", (effort) => {
-    for (const { subjects, pairs } of plan(effort, "all")) {
-      const names = subjects.map(({ name }) => name);
-      for (const { one, other } of pairs) {
-        expect(one).not.toBe(other);
-        expect(names).toEqual(expect.arrayContaining([one, other]));
+describe.each(SUITES.map((suite) => suite.named ?? suite))(
+  "the comparisons of $name",
+  ({ plan }) => {
+    it.each(efforts)("are between subjects of the same row, %s", (effort) => {
+      for (const { subjects, pairs } of plan(effort, "all")) {
+        const names = subjects.map(({ name }) => name);
+        for (const { one, other } of pairs) {
+          expect(one).not.toBe(other);
+          expect(names).toEqual(expect.arrayContaining([one, other]));
+        }
       }
-    }
-  });
-});
+    });
+  },
+);

@@ -3,25 +3,23 @@
 import { once } from "node:events";
 import { describe, expect, it } from "vitest";
 import { headlinesOf } from "../../bench/headlines.ts";
-import { type ComparisonRequest, namesOf, runComparison } from "../../src/measure/comparison.ts";
+import { type Selection, selectPlan } from "../../src/cli/compare/selection.ts";
+import { type ComparisonRequest } from "../../src/measure/comparison.ts";
 import { renderWarnings } from "../../src/measure/report/summary.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import type { Outcome, RowPlan, Suite } from "../../src/measure/suite.ts";
 import { workOf } from "../../src/measure/work.ts";
-import { type Outcomes, suitesOf } from "./suites.ts";
+import { type Outcomes, runSuites, suitesOf } from "./suites.ts";
 
 const request: ComparisonRequest = {
   effort: "brief",
-  variants: "usual",
   rounds: 3,
-  only: null,
-  peers: null,
   lanes: 1,
   signal: new AbortController().signal,
 };
 
-async function resultsOf(found: Outcomes, changes: Partial<ComparisonRequest> = {}) {
-  return runComparison({ ...request, headlinesOf, ...changes }, suitesOf(found));
+async function resultsOf(found: Outcomes, changes: Partial<ComparisonRequest & Selection> = {}) {
+  return runSuites({ ...request, headlinesOf, ...changes }, suitesOf(found));
 }
 
 describe("a comparison", () => {
@@ -98,13 +96,13 @@ describe("a comparison", () => {
       "channels/spawn": { ours: [1] },
       "raft/failover": { ours: [1] },
     };
-    const rowsOf = async (changes: Partial<ComparisonRequest>) =>
+    const rowsOf = async (changes: Partial<ComparisonRequest & Selection>) =>
       (await resultsOf(found, changes)).suites.flatMap((suite) =>
         suite.rows.map((row) => `${suite.name}/${row.name}: ${row.subjects.length}`),
       );
-    expect(await rowsOf({ only: ["raft"] })).toEqual(["raft/failover: 1"]);
-    expect(await rowsOf({ only: ["channels/spawn"] })).toEqual(["channels/spawn: 1"]);
-    expect(await rowsOf({ only: ["channels/ping-pong"], peers: ["ours"] })).toEqual([
+    expect(await rowsOf({ only: "raft" })).toEqual(["raft/failover: 1"]);
+    expect(await rowsOf({ only: "channels/spawn" })).toEqual(["channels/spawn: 1"]);
+    expect(await rowsOf({ only: "channels/ping-pong", peers: "ours" })).toEqual([
       "channels/ping-pong: 1",
     ]);
   });
@@ -115,12 +113,12 @@ describe("a comparison", () => {
       const [main, same] = (suite as Suite).plan("brief", "usual") as [RowPlan, RowPlan];
       return [main, { ...same, sameAs: main }];
     };
-    const medianOf = async (only: ComparisonRequest["only"]) => {
-      const { suites } = await runComparison({ ...request, only }, [{ ...(suite as Suite), plan }]);
+    const medianOf = async (only?: string) => {
+      const { suites } = await runSuites({ ...request, only }, [{ ...(suite as Suite), plan }]);
       return suites[0]?.rows.at(-1)?.subjects[0]?.summary?.median;
     };
-    expect(await medianOf(null)).toBe(1);
-    expect(await medianOf(["raft/same"])).toBe(5);
+    expect(await medianOf()).toBe(1);
+    expect(await medianOf("raft/same")).toBe(5);
   });
 
   it("takes a row from the processes of another, and keeps it out of that one's results", async () => {
@@ -129,7 +127,7 @@ describe("a comparison", () => {
     let round = 0;
     const sampled = (sample: number) =>
       ({ kind: "measured", samples: [sample], work: [] }) as const;
-    const { suites } = await runComparison(request, [
+    const { suites } = await runSuites(request, [
       {
         ...suite,
         plan: () => [main, { ...few, sameAs: main }],
@@ -154,12 +152,9 @@ describe("a comparison", () => {
   });
 
   it("lists the names of all suites and rows", () => {
-    expect(namesOf("full", suitesOf({ "channels/ping-pong": {}, "raft/failover": {} }))).toEqual([
-      "channels",
-      "channels/ping-pong",
-      "raft",
-      "raft/failover",
-    ]);
+    const suites = suitesOf({ "channels/ping-pong": {}, "raft/failover": {} });
+    expect(() => selectPlan(suites, { effort: "full", only: "x" })).toThrow(/from channels, raft$/);
+    expect(() => selectPlan(suites, { effort: "full", only: "raft/x" })).toThrow(/from failover$/);
   });
 });
 
@@ -188,14 +183,14 @@ describe("the results of a run", () => {
       ...suite,
       prepare: async () => void events.push(`build ${suite.name}`),
     }));
-    await runComparison(request, suites, { row: ({ name }) => events.push(name) });
+    await runSuites(request, suites, { row: ({ name }) => events.push(name) });
     expect(events).toEqual(["build raft", "a", "build channels", "b"]);
   });
 
   it("survive a build that fails", async () => {
     const [first, second] = two();
     const broken = { ...first, prepare: () => Promise.reject(new Error("no compiler")) };
-    expect(outcomesOf(await runComparison(request, [broken, second]))).toMatchObject([
+    expect(outcomesOf(await runSuites(request, [broken, second]))).toMatchObject([
       { kind: "failed", reason: "no compiler" },
       { kind: "measured" },
     ]);
@@ -207,7 +202,7 @@ describe("the results of a run", () => {
       ...second,
       measure: () => (_row, _subjects, signal) => once(signal, "abort").then(() => []),
     };
-    const results = await runComparison({ ...request, limitMs: 1 }, [first, stuck]);
+    const results = await runSuites({ ...request, limitMs: 1 }, [first, stuck]);
     expect(outcomesOf(results)).toMatchObject([{ kind: "measured" }, { kind: "not reached" }]);
     expect(renderWarnings(results).join(" ")).toMatch(
       /Not measured: channels\/b\. The machine was too slow/,
@@ -215,15 +210,18 @@ describe("the results of a run", () => {
   });
 
   it("have a row that the default run omits only if it is named", async () => {
-    const suites = [{ ...two()[0], brief: {} }];
-    expect((await runComparison(request, suites)).suites).toEqual([]);
-    expect(outcomesOf(await runComparison({ ...request, only: ["raft/a"] }, suites))).toMatchObject(
-      [{ kind: "measured" }],
-    );
+    const suites = suitesOf({ "raft/a": { ours: [1] }, "raft/b": { ours: [1] } }).map((suite) => ({
+      ...suite,
+      defaultRows: () => ["b"],
+    }));
+    expect((await runSuites(request, suites)).suites[0]?.rows).toMatchObject([{ name: "b" }]);
+    expect(outcomesOf(await runSuites({ ...request, only: "raft/a" }, suites))).toMatchObject([
+      { kind: "measured" },
+    ]);
   });
 
   it("warn of fewer than three rounds", async () => {
-    expect((await runComparison({ ...request, rounds: 2 }, two())).notices).toEqual([
+    expect((await runSuites({ ...request, rounds: 2 }, two())).notices).toEqual([
       expect.stringContaining("fewer than 3 rounds"),
     ]);
   });
@@ -246,7 +244,7 @@ describe("the results of a run", () => {
             work: [workOf("messages a commit", name === "ours" ? 4 : theirs)],
           })),
       };
-      const { suites } = await runComparison(request, [counted]);
+      const { suites } = await runSuites(request, [counted]);
       expect(suites[0]?.rows[0]?.answers[0]?.words).toBe(
         `0.33x the speed of etcd (0.33 to 0.33)${says}`,
       );

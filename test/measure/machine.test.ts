@@ -1,11 +1,10 @@
 // The report follows from what the machine really had: its cores, and their time.
 
 import { expect, it } from "vitest";
-import { runComparison } from "../../src/measure/comparison.ts";
 import { machine } from "../../src/measure/results.ts";
 import type { Suite } from "../../src/measure/suite.ts";
 import { resultsOf } from "./results.ts";
-import { suitesOf } from "./suites.ts";
+import { runSuites, suitesOf } from "./suites.ts";
 
 const found = { "cores/computation": { go: [2], "go-2": [1] } };
 
@@ -37,12 +36,9 @@ it.each([
   const request = {
     effort,
     signal,
-    variants: "usual",
     rounds: 3,
-    only: null,
-    peers: null,
   } as const;
-  const { suites } = await runComparison({ ...request, machine: { ...machine(), cores } }, [
+  const { suites } = await runSuites({ ...request, machine: { ...machine(), cores } }, [
     { ...plain, plan: () => rows },
   ]);
   expect(suites[0]?.rows[0]?.subjects.map(({ outcome }) => outcome.kind)).toEqual([

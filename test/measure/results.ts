@@ -3,9 +3,8 @@
 import { headlinesOf } from "../../bench/headlines.ts";
 import type { Material } from "../../site/material.ts";
 import { gatherMaterial } from "../../site/material.ts";
-import { runComparison } from "../../src/measure/comparison.ts";
 import { type Machine, machine, type ResultSet } from "../../src/measure/results.ts";
-import { type Outcomes, type SuiteOptions, suitesOf } from "./suites.ts";
+import { type Outcomes, runSuites, type SuiteOptions, suitesOf } from "./suites.ts";
 
 export type { Outcomes };
 
@@ -22,12 +21,9 @@ export async function resultsOf(found: Outcomes, options: RunOptions = {}): Prom
   const request = {
     effort,
     signal,
-    variants: "usual",
     rounds: 3,
-    only: null,
-    peers: null,
   } as const;
-  const results = await runComparison(
+  const results = await runSuites(
     {
       ...request,
       headlinesOf,

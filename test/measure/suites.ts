@@ -1,5 +1,12 @@
 /** Fake benchmark suites, which report given results instead of measuring programs. */
 
+import { type Selection, selectPlan } from "../../src/cli/compare/selection.ts";
+import {
+  type ComparisonRequest,
+  type Listener,
+  runComparison,
+} from "../../src/measure/comparison.ts";
+import type { ResultSet } from "../../src/measure/results.ts";
 import type {
   Measured,
   MeasureRound,
@@ -49,8 +56,6 @@ export function suitesOf(outcomes: Outcomes, options: SuiteOptions = {}): readon
     return {
       name,
       title: name,
-      rows: rows.map((row) => row.name),
-      brief: Object.fromEntries(rows.map((row) => [row.name, { ms: 3_000, rounds: 3 }])),
       prepare: async () => {},
       plan: () => rows,
       measure() {
@@ -101,4 +106,14 @@ function rowOf(
 
 function isOutcome(given: readonly number[] | Outcome): given is Outcome {
   return !Array.isArray(given);
+}
+
+/** Selects rows as a command does, and measures them. */
+export function runSuites(
+  request: ComparisonRequest & Selection,
+  suites: readonly Suite[],
+  listener?: Listener,
+  clock?: () => number,
+): Promise<ResultSet> {
+  return runComparison(request, selectPlan(suites, request), listener, clock);
 }

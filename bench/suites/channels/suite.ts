@@ -2,7 +2,6 @@
 
 import type { Effort, Pair, SubjectPlan, Suite } from "../../../src/measure/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
-import { AIMS } from "./aims.ts";
 import { REFERENCE, ROSTER, VARIANTS } from "./roster.ts";
 import { WORKLOADS, type WorkloadName } from "./workload.ts";
 
@@ -15,16 +14,10 @@ const MAIN = /^(ours-async|ours-generator|go-1|python|ts-chan-unsafe)$/;
 export const channelsSuite: Suite = programSuite({
   name: "channels",
   title: "channels, select, goroutines and locks",
-  brief: {
-    "ping-pong": { ms: 12_000, rounds: 8 },
-    "stream-128": { ms: 8_000, rounds: 6 },
-  },
-  reference: ["select-2", "for-select-2", "for-select-15", "spawn", "spawn-100", "memory"],
   defaultRows: (effort) =>
     effort === "brief" ? ["ping-pong", "stream-128", "select-2"] : undefined,
   workloads: WORKLOADS,
   sized: { rows: ["spawn", "memory"], most: 1_000_000 },
-  aims: AIMS,
   roster: ROSTER,
   takesPart(peer, name) {
     if (peer === "thi-ng-csp-try") return name === "stream-128";

@@ -100,8 +100,6 @@ let languages: Languages = NO_LANGUAGES;
 export const coresSuite: Suite = {
   name: "cores",
   title: "one computation on two cores",
-  brief: { computation: { ms: 22_000, rounds: 6 } },
-  rows: [ROW.name],
   async prepare(_rows, signal, tree) {
     const freePython = await findFreePython(
       fileURLToPath(new URL("python/main.py", import.meta.url)),

@@ -2,8 +2,14 @@
 
 import { count, duration, parameter, productOf, sweep } from "../../../src/measure/parameters.ts";
 import { runInTurn } from "../../../src/measure/processes/group.ts";
-import type { Benchmark } from "../../../src/measure/report/presentation.ts";
-import type { Effort, Outcome, RowPlan, Setting, SubjectPlan } from "../../../src/measure/suite.ts";
+import type {
+  Effort,
+  Outcome,
+  RowPlan,
+  Setting,
+  SubjectPlan,
+  Suite,
+} from "../../../src/measure/suite.ts";
 import { buildPrograms } from "../../build.ts";
 import { electionCharts, electionTables } from "../../figures/elections.ts";
 import { nodeStart } from "../../harness/languages.ts";
@@ -67,7 +73,7 @@ const DOWNTIME: RowPlan = {
   pairs: [],
 };
 
-export const electionsSuite: Benchmark = {
+export const electionsSuite: Suite = {
   name: "elections",
   title: "Downtime after a leader crash (the Raft paper's figure 16)",
   setting:
@@ -75,9 +81,6 @@ export const electionsSuite: Benchmark = {
     `have logs too short to win. Timers are exact, while message delays and disk writes vary by ${100 * JITTER}%. ` +
     "The default timings are assumptions: a local network, and the disk implied by the paper's fastest trials. " +
     "Split votes depend strongly on them.",
-  brief: {},
-  reference: [DOWNTIME.name],
-  rows: [DOWNTIME.name],
   rounds: 1,
   parameters: PARAMETERS,
   plan: (effort, _variants, settings = productOf(PARAMETERS)) => {
@@ -98,7 +101,6 @@ export const electionsSuite: Benchmark = {
     outcome.kind === "measured" && outcome.samples.includes(LIMIT_MS)
       ? { status: "lower bound", note: `most trials elected nobody within ${LIMIT_MS / 1_000} s` }
       : undefined,
-  versions: () => ({}),
   hasOwnReport: true,
   tables: electionTables,
   charts: electionCharts,

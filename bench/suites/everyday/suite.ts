@@ -2,8 +2,7 @@
 
 import type { SubjectPlan, Suite } from "../../../src/measure/suite.ts";
 import { programSuite, type RosterEntry } from "../../harness/program-suite.ts";
-import { AIMS } from "./aims.ts";
-import { ECHOES, subjectsOf, WORKLOADS } from "./workload.ts";
+import { subjectsOf, WORKLOADS } from "./workload.ts";
 
 function entry(name: string, packageName: string, more: Partial<SubjectPlan> = {}): RosterEntry {
   const side = packageName === "goroutine-kit" ? "ours" : "library";
@@ -18,13 +17,8 @@ const threads = { substrate: "worker threads" } as const;
 export const everydaySuite: Suite = programSuite({
   name: "everyday",
   title: "common tasks, compared with popular libraries",
-  brief: {},
-  reference: Object.keys(WORKLOADS),
-  // A row with a worker needs both cores for each round.
-  referenceRounds: Object.fromEntries(Object.keys(ECHOES).map((name) => [name, 3])),
   workloads: WORKLOADS,
   sized: { rows: ["map-source", "limit", "priorities", "spawn"], most: 100_000 },
-  aims: AIMS,
   roster: [
     entry("ours", "goroutine-kit"),
     entry("ours-worker", "goroutine-kit", { ...threads, hasManyCores: true }),

@@ -1,8 +1,7 @@
 /** The micro suite: single operations of goroutine-kit, without other libraries. One process runs all cases of a round. */
 
 import { onOneCore } from "../../../src/measure/processes/cores.ts";
-import type { Benchmark } from "../../../src/measure/report/presentation.ts";
-import type { RowPlan } from "../../../src/measure/suite.ts";
+import { type RowPlan, type Suite, withGuests } from "../../../src/measure/suite.ts";
 import { buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { measureValues } from "../../harness/programs.ts";
@@ -20,25 +19,25 @@ const ROWS = [...CASES].map(
   }),
 );
 
-const withGuests = (row: RowPlan, rows: readonly RowPlan[]): readonly string[] =>
-  [row, ...rows.filter(({ sameAs }) => sameAs?.name === row.name)].map(({ name }) => name);
-
-export const microSuite: Benchmark = {
+export const microSuite: Suite = {
   name: "micro",
   title: "single operations, and the engine's own overhead",
-  brief: {},
-  rows: [...CASES.keys()],
   canProfile: () => true,
   prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
   plan: () => ROWS.map((row, i) => (i === 0 ? row : { ...row, sameAs: ROWS[0] as RowPlan })),
   measure: (effort, rows) => (row, subjects, signal, lane) =>
     measureValues(
       subjects.map((subject) =>
-        onOneCore(nodeStart(subject, "micro/child.js", [effort, ...withGuests(row, rows)]), lane),
+        onOneCore(
+          nodeStart(subject, "micro/child.js", [
+            effort,
+            ...withGuests(row, rows).map(({ name }) => name),
+          ]),
+          lane,
+        ),
       ),
       signal,
     ),
   roundMs: (row, rows, effort) =>
     row.subjects.length * withGuests(row, rows).length * (effort === "quick" ? 20 : 500),
-  versions: () => ({}),
 };

@@ -9,12 +9,13 @@
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { WaitGroup } from "../../../src/index.ts";
-import type { Benchmark } from "../../../src/measure/report/presentation.ts";
-import type { Measured, Row, RowPlan, Tree } from "../../../src/measure/suite.ts";
+import { columns } from "../../../src/measure/report/blocks.ts";
+import { figure } from "../../../src/measure/report/words.ts";
+import { ratioOf } from "../../../src/measure/statistics.ts";
+import type { Measured, Row, RowPlan, Suite, Tree } from "../../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../../src/measure/work.ts";
 import { natsServer, Server } from "../../../test/nats/server.ts";
 import { buildPrograms } from "../../build.ts";
-import { type Aim, aimsTable, reached } from "../../harness/aims.ts";
 import { builtFile } from "../../harness/languages.ts";
 
 const UNDER_WAY = 256;
@@ -141,9 +142,6 @@ const rowOf = (name: keyof Times): RowPlan => ({
 
 const first = rowOf("send");
 const ROWS = [first, ...[rowOf("receive"), rowOf("one")].map((row) => ({ ...row, sameAs: first }))];
-const AIMS = ROWS.map(
-  ({ name }): Aim => ({ row: name, ours: "ours", beside: "plain", most: LIMIT }),
-);
 
 function outcomeOf(times: Times, row: string): Measured {
   const of = (name: string): Measured => ({
@@ -168,16 +166,35 @@ const sides = new Map<string, Side>();
 
 export const NO_SERVER = natsServer === null ? "nats-server is not installed" : undefined;
 
-export function missesTarget(rows: readonly Row[]): boolean {
-  return AIMS.some((aim) => (reached(aim, rows) ?? 0) > LIMIT);
+/** Returns our time over the plain client's, for each row that has both. */
+function slowdowns(rows: readonly Row[]): readonly (readonly [title: string, factor: number])[] {
+  return rows.flatMap(({ title, subjects }) => {
+    const [own = [], other = []] = ["ours", "plain"].map((side) => {
+      const outcome = subjects.find(({ name }) => name === side)?.outcome;
+      return outcome?.kind === "measured" ? outcome.samples : [];
+    });
+    const ratio = ratioOf(own, other, "higher");
+    return ratio ? [[`${title}: ours / the plain client`, ratio.mean]] : [];
+  });
 }
 
-export const natsSuite: Benchmark = {
+export function missesTarget(rows: readonly Row[]): boolean {
+  return slowdowns(rows).some(([, factor]) => factor > LIMIT);
+}
+
+function targets(rows: readonly Row[]): string {
+  const lines = slowdowns(rows).map(([title, factor]) => [
+    title,
+    figure(factor),
+    figure(LIMIT),
+    factor > LIMIT ? "missed" : "",
+  ]);
+  return lines.length === 0 ? "" : columns([["Targets", "measured", "at most"], ...lines]);
+}
+
+export const natsSuite: Suite = {
   name: "nats",
   title: "a work queue on NATS",
-  brief: {},
-  reference: ROWS.map(({ name }) => name),
-  rows: ROWS.map(({ name }) => name),
   refuse: () => NO_SERVER,
   async prepare(_rows, signal, tree) {
     if (tree) await buildPrograms(signal, tree);
@@ -190,7 +207,7 @@ export const natsSuite: Benchmark = {
     await server?.[Symbol.asyncDispose]();
     server = undefined;
   },
-  targets: (rows) => aimsTable(AIMS, rows),
+  targets,
   plan: () => ROWS,
   measure: (effort) => async (row, subjects) => {
     const outcomes: Measured[] = [];

@@ -5,8 +5,7 @@
 
 import { join } from "node:path";
 import { type Command, onOneCore } from "../../../src/measure/processes/cores.ts";
-import type { Benchmark } from "../../../src/measure/report/presentation.ts";
-import type { Effort, RowPlan, SubjectPlan } from "../../../src/measure/suite.ts";
+import type { Effort, RowPlan, SubjectPlan, Suite } from "../../../src/measure/suite.ts";
 import { Scratch } from "../../build.ts";
 import { profileEnvironment } from "../../harness/languages.ts";
 import { measureValues } from "../../harness/programs.ts";
@@ -64,11 +63,9 @@ function startOf(row: string, subject: SubjectPlan, effort: Effort, lane: number
   return hasManyCores ? start : onOneCore(start, lane);
 }
 
-export const operationsSuite: Benchmark = {
+export const operationsSuite: Suite = {
   name: "operations",
   title: "the time and memory of the library's operations",
-  brief: {},
-  rows: [...ALL.keys()],
   defaultRows: () => [...ROWS.keys(), "require"],
   canProfile: ({ name }) => !PARALLEL_ROWS.has(name),
   hasBaseline: ({ name }) => name === "ours",
@@ -82,5 +79,4 @@ export const operationsSuite: Benchmark = {
       signal,
     ),
   roundMs: ({ subjects }, _rows, effort) => subjects.length * (effort === "quick" ? 300 : 1_500),
-  versions: () => ({}),
 };

@@ -5,19 +5,14 @@
 
 import type { Suite } from "../../../src/measure/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
-import { AIMS } from "./aims.ts";
 import { REFERENCE, ROSTER } from "./roster.ts";
 import { WORKLOADS } from "./workload.ts";
 
 export const parallelSuite: Suite = programSuite({
   name: "parallel",
   title: "channels and calls between threads",
-  brief: {},
-  reference: ["stream-128-object"],
-  referenceRounds: { "stream-128-object": 3 },
   workloads: WORKLOADS,
   sized: { rows: ["cpu-1", "cpu-2"], most: 10_000_000, step: 2_000 },
-  aims: AIMS,
   roster: ROSTER,
   // Uneven calls test the scheduling of pools, and mixed shapes the encoding of JavaScript's objects.
   takesPart(peer, name) {

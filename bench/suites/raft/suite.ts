@@ -3,57 +3,41 @@
  * Load, answer check and rounds are those of `goroutine-kit compare`.
  */
 
-import type { MemoryLine } from "../../../src/measure/raft/process.ts";
-import { ask, type Clusters, measureClusters } from "../../../src/measure/raft/round.ts";
-import { type RaftRow, USUAL } from "../../../src/measure/raft/rows.ts";
-import { settingOf } from "../../../src/measure/raft/twins.ts";
-import type { Benchmark } from "../../../src/measure/report/presentation.ts";
-import {
-  type MeasureRound,
-  type Outcome,
-  type RowPlan,
-  type Suite,
-  WITH_ANOTHER,
+import { productOf } from "../../../src/measure/parameters.ts";
+import { fullRafts } from "../../../src/measure/raft/full-rafts.ts";
+import { RAFT_PARAMETERS } from "../../../src/measure/raft/parameters.ts";
+import { measureClusters } from "../../../src/measure/raft/round.ts";
+import { configIn, USUAL } from "../../../src/measure/raft/rows.ts";
+import { raftSweep } from "../../../src/measure/raft/sweep.ts";
+import { settingOf, twin } from "../../../src/measure/raft/twins.ts";
+import type {
+  Effort,
+  MeasureRound,
+  Outcome,
+  RowPlan,
+  Setting,
+  Suite,
 } from "../../../src/measure/suite.ts";
-import { ONE_OPERATION, workOf } from "../../../src/measure/work.ts";
+import { ONE_OPERATION } from "../../../src/measure/work.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
+import { nodeStart } from "../../harness/languages.ts";
+import { ON, PLACES, placeOf, refuse } from "./places.ts";
 import { buildLibraries, startOf, versions } from "./roster.ts";
-import { IMPOSSIBLE, rowsOf } from "./rows.ts";
+import { IMPOSSIBLE, namedRows } from "./rows.ts";
 
-const ROWS = rowsOf("full", "all");
+const programs = fullRafts((subject) =>
+  nodeStart(
+    subject,
+    "raft/child.js",
+    ["--substrate", subject.name.replace(/^\w+-/, "")],
+    [process.execPath],
+  ),
+);
 
-export const raftSuite: Suite = {
-  name: "raft",
-  title: "Raft, with goroutines and with threads",
-  setting: settingOf(USUAL),
-  brief: {
-    "commit-throughput": { ms: 36_000, rounds: 16 },
-    "commit-latency": WITH_ANOTHER,
-    "throughput-1-clients": WITH_ANOTHER,
-    "commit-throughput-few": { ms: 30_000, rounds: 12 },
-    "throughput-4096-clients": WITH_ANOTHER,
-    "commit-throughput-disk": { ms: 30_000, rounds: 10 },
-    "commit-throughput-workers": { ms: 32_000, rounds: 10 },
-  },
-  reference: [
-    "peak-memory",
-    "commit-throughput-128-bytes",
-    "commit-throughput-128-bytes-plain",
-    "commit-throughput-tuned-gc",
-    "throughput-4096-clients-tuned-gc",
-    "failover",
-    ...[256, 1].map((clients) => `throughput-${clients}-clients-delayed`),
-    ...[1, 16, 256].map((clients) => `commit-throughput-processes-${clients}`),
-    ...[3, 7, 15, 51].map((nodes) => `throughput-${nodes}-nodes`),
-  ],
-  referenceRounds: {
-    "commit-throughput": 12,
-    "commit-throughput-few": 8,
-    "commit-throughput-disk": 3,
-    "commit-throughput-workers": 3,
-    "commit-throughput-processes-1": 3,
-  },
-  rows: ROWS.map(({ plan }) => plan.name),
+const common = {
+  name: programs.name,
+  title: programs.title,
+  sources: ["src/raft/csp", "src/raft/threads"],
   async prepare(rows, signal, tree) {
     await buildPrograms(signal, tree);
     await buildLibraries(
@@ -61,53 +45,71 @@ export const raftSuite: Suite = {
       signal,
     );
   },
-  plan: (effort, variants) => rowsOf(effort, variants).map(({ plan }) => plan),
-  measure: (effort, wanted) => measure(wanted, { effort, scratch: BENCH_DIST, startOf }),
-  versions,
+} satisfies Partial<Suite>;
+
+const sweep: Suite = raftSweep({
+  ...programs,
+  ...common,
+  rows: [...programs.rows, "peak-memory", "idle-memory"].filter((row) => !IMPOSSIBLE.has(row)),
+  parameters: [...RAFT_PARAMETERS, ON],
+  refuse,
+  subjectsOf: (setting) =>
+    (["csp", "threads"] as const).map((idiom) => twin(idiom, placeOf(setting).substrate)),
+  caveats(settings) {
+    const places = [...new Set(settings.map(placeOf))];
+    return places.every((place) => place === PLACES.loop)
+      ? programs.caveats(settings)
+      : places.map(({ caveat }) => caveat);
+  },
+});
+
+export const raftSuite: Suite = {
+  ...sweep,
+  named: {
+    ...common,
+    setting: settingOf(USUAL),
+    plan: namedRows,
+    defaultRows: (effort) =>
+      effort === "brief" ? ["commit-throughput", "commit-latency", "peak-memory"] : undefined,
+    aliases: { "generators-event-loop": ["csp-event-loop"] },
+    measure,
+    versions,
+    canProfile: ({ name }) => name !== "failover",
+    roundMs: ({ subjects }, _rows, effort) =>
+      subjects.length * { quick: 700, brief: 3_000, full: 6_000 }[effort],
+  },
 };
 
-/** The same rows in `npm run bench`, where "raft" is the sweep. */
-export const raftPeers: Benchmark = {
-  ...raftSuite,
-  name: "raft-peers",
-  title: "the paper's Raft rows, with etcd and hashicorp",
-  aliases: { "generators-event-loop": ["csp-event-loop"] },
-  defaultRows: (effort) =>
-    effort === "brief" ? ["commit-throughput", "commit-latency", "peak-memory"] : undefined,
-  metrics: { failover: { title: "Failover" } },
-  canProfile: ({ name }) => name !== "failover",
-  roundMs: ({ subjects }, _rows, effort) =>
-    subjects.length * { quick: 700, brief: 3_000, full: 6_000 }[effort],
-};
+/** Returns the rows of `--rate` with default rates, as a suite of their own. */
+export function loadSuite(rates: readonly number[]): Suite {
+  const rows = ["commit-latency", "commit-latency-p99"];
+  const atRates = (setting: Setting): readonly Setting[] =>
+    "rate" in setting ? [setting] : rates.map((rate) => ({ ...setting, rate }));
+  return {
+    ...sweep,
+    name: "load",
+    title: "Raft latency under an open-loop load",
+    setting:
+      "Three nodes share one event loop. Commands fall due at a fixed rate, and at most 256 are in flight.",
+    rows,
+    plan: (effort, variants, settings = productOf(sweep.parameters ?? [])) =>
+      sweep.plan(effort, variants, settings.flatMap(atRates)).filter(({ unit }) => unit === "ms"),
+  };
+}
 
-function measure(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
-  return async (row, subjects, signal, lane) => {
+function measure(effort: Effort, wanted: readonly RowPlan[]): MeasureRound {
+  const round = measureClusters(wanted, { effort, scratch: BENCH_DIST, startOf });
+  return async (row, subjects, ...rest) => {
     const reason = IMPOSSIBLE.get(row.name);
     if (reason !== undefined) return subjects.map(() => ({ kind: "cannot", reason }));
-    const { config } = ROWS.find(({ plan }) => plan.name === row.name) as RaftRow;
-    const asking = { config, loads: [config.clients], subjects, lane, signal };
-    const sampled = (sample: number): Outcome => ({
-      kind: "measured",
-      samples: [sample],
-      work: [workOf("nodes", config.nodes)],
-    });
-    if (config.measure === "memory")
-      return ask(
-        { ...asking, judge: ([line]) => sampled((line as MemoryLine).bytesANode) },
-        clusters,
-      );
-    if (config.measure !== "stable")
-      return measureClusters(ROWS, wanted, clusters)(row, subjects, signal, lane);
-    const judge = ([line]: readonly object[]): Outcome =>
-      sampled((line as { stable: boolean }).stable ? 1 : 0);
+    if (configIn(row).measure !== "stable") return round(row, subjects, ...rest);
     const outcomes: Outcome[] = [];
-    for (const subject of subjects) {
-      const isStable = async (nodes: number): Promise<Outcome> => {
-        const alone = { ...asking, config: { ...config, nodes }, subjects: [subject], judge };
-        return (await ask(alone, clusters))[0] as Outcome;
-      };
-      outcomes.push(await largestStable(isStable));
-    }
+    for (const subject of subjects)
+      outcomes.push(
+        await largestStable((nodes) =>
+          round({ ...row, config: { ...row.config, nodes } }, [subject], ...rest),
+        ),
+      );
     return outcomes;
   };
 }
@@ -115,11 +117,13 @@ function measure(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
 /** The cluster sizes to try in order, until one is not stable. */
 const SIZES: readonly number[] = [3, 7, 15, 31, 63, 127, 255, 511, 1_001, 2_001, 4_001];
 
-async function largestStable(isStable: (nodes: number) => Promise<Outcome>): Promise<Outcome> {
+async function largestStable(
+  isStable: (nodes: number) => Promise<readonly Outcome[]>,
+): Promise<Outcome> {
   let largest = 0;
   for (const nodes of SIZES) {
-    const outcome = await isStable(nodes);
-    if (outcome.kind !== "measured" || outcome.samples[0] !== 1) break;
+    const [outcome] = await isStable(nodes);
+    if (outcome?.kind !== "measured" || outcome.samples[0] !== 1) break;
     largest = nodes;
   }
   // The result is a size, so all subjects had the same task.

@@ -62,7 +62,9 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   "python-rules": { file: "raft.py", driver: "rules" },
 };
 
-type Builds = Required<Pick<Suite, "prepare" | "close" | "versions" | "notices">> &
+type Builds = Required<
+  Pick<Suite, "prepare" | "close" | "versions" | "notices" | "sources" | "hasBaseline">
+> &
   Pick<Clusters, "startOf">;
 
 export function smallRaftBuilds(programs: typeof PROGRAMS = PROGRAMS): Builds {
@@ -126,6 +128,8 @@ export function smallRaftBuilds(programs: typeof PROGRAMS = PROGRAMS): Builds {
         ? found
         : startOf(subject, programs[nameOf(subject)] as Program, found, flags);
     },
+    sources: [SMALL_RAFT],
+    hasBaseline: () => true,
     close: scratch.remove,
     versions: () => languageVersions(languages),
     notices: () => languageNotices(languages),

@@ -5,14 +5,13 @@ import { readFileSync } from "node:fs";
 import { basename, extname } from "node:path";
 import { UsageError } from "../../../src/cli/command-line.ts";
 import { shellWords } from "../../../src/cli/run-options.ts";
-import { raftBenchmark } from "../../../src/measure/raft/sweep.ts";
-import type { Benchmark } from "../../../src/measure/report/presentation.ts";
-import type { SubjectPlan } from "../../../src/measure/suite.ts";
+import { raftSweep } from "../../../src/measure/raft/sweep.ts";
+import type { SubjectPlan, Suite } from "../../../src/measure/suite.ts";
 import { missingLanguages } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
 import { PROGRAMS, smallRaftBuilds } from "./build.ts";
-import { CELLS } from "./suite.ts";
-import { smallRafts } from "./sweep.ts";
+import { CELLS } from "./rows.ts";
+import { smallRafts } from "./suite.ts";
 
 export const RAFT_FILE = /\.(m?[jt]s|go|py)$/;
 
@@ -24,7 +23,7 @@ const TIMEOUT_MS = 15_000;
  *
  * @throws {UsageError} if its language is not installed.
  */
-export async function ownRaft(path: string, typed: string): Promise<Benchmark> {
+export async function ownRaft(path: string, typed: string): Promise<Suite> {
   const [source, language, title] = [readFileSync(path), extname(path).slice(1), basename(path)];
   const missing = (await missingLanguages()).get(language);
   if (missing !== undefined) throw new UsageError(`cannot measure ${typed}: ${missing}`);
@@ -34,7 +33,7 @@ export async function ownRaft(path: string, typed: string): Promise<Benchmark> {
   const example = CELLS.find(({ name }) => name === other) as SubjectPlan;
   const builds = smallRaftBuilds({ ...PROGRAMS, yours: { file: path } });
   return {
-    ...raftBenchmark({
+    ...raftSweep({
       ...smallRafts([]),
       ...builds,
       title: `your ${title} beside ${SMALL_RAFT}/${PROGRAMS[other]?.file}`,

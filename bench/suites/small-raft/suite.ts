@@ -1,160 +1,112 @@
-/**
- * The small Raft suite: the programs of examples/27-raft, in three languages and two idioms. Two more tell the kind of
- * thread from the language, two run the rules alone, and one row gives Go and Python a second core.
- */
+/** The small Rafts with parameters: in each language, the program with channels beside the one with a lock. */
 
+import { UsageError } from "../../../src/cli/command-line.ts";
+import type { Session } from "../../../src/cli/compare/session.ts";
+import { readChoice } from "../../../src/cli/run-options.ts";
+import { count } from "../../../src/measure/parameters.ts";
 import { canPin } from "../../../src/measure/processes/cores.ts";
+import { configOf } from "../../../src/measure/raft/parameters.ts";
 import { measureClusters } from "../../../src/measure/raft/round.ts";
-import {
-  beside,
-  failover,
-  latency,
-  type RaftRow,
-  rowOf,
-  throughput,
-} from "../../../src/measure/raft/rows.ts";
-import type { Benchmark } from "../../../src/measure/report/presentation.ts";
-import {
-  type Pair,
-  type SubjectPlan,
-  type Suite,
-  type VariantSet,
-  WITH_ANOTHER,
-} from "../../../src/measure/suite.ts";
+import { type RaftPrograms, raftSweep } from "../../../src/measure/raft/sweep.ts";
+import type { Suite } from "../../../src/measure/suite.ts";
 import { BENCH_DIST } from "../../build.ts";
+import { missingLanguages } from "../../harness/languages.ts";
+import { SMALL_RAFT } from "../../harness/tree.ts";
 import { phasesOf, smallRaftBuilds } from "./build.ts";
+import { CELLS, namedRows } from "./rows.ts";
 
-const ours = { side: "ours", substrate: "event loop" } as const;
-const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;
-const python = { side: "language", idiom: "threads", substrate: "OS threads" } as const;
+/** By the language's name in `--lang`. */
+const LANGUAGES = {
+  go: { label: "Go", one: "go", other: "go-mutex" },
+  ts: { label: "TypeScript", one: "csp", other: "threads" },
+  py: { label: "Python", one: "python-queue", other: "python" },
+} as const;
 
-export const CELLS: readonly SubjectPlan[] = [
-  { ...go, name: "go", title: "Go with channels" },
-  { ...go, name: "go-mutex", title: "Go with a mutex", idiom: "threads" },
-  { ...ours, name: "csp", title: "TypeScript with channels", idiom: "go" },
-  { ...ours, name: "threads", title: "TypeScript with a lock", idiom: "threads" },
-  { ...python, name: "python-queue", title: "Python with a queue", idiom: "go" },
-  { ...python, name: "python", title: "Python with a lock" },
-];
+type Language = keyof typeof LANGUAGES;
 
-/** Go with a mutex and Python with a queue, each on the other's kind of thread. */
-const OTHER_THREADS: readonly SubjectPlan[] = [
-  { ...python, name: "go-os-threads", title: "Go on OS threads" },
-  {
-    ...python,
-    name: "python-asyncio",
-    title: "Python on asyncio",
-    idiom: "go",
-    substrate: "event loop",
-  },
-];
+const ALL = Object.keys(LANGUAGES) as Language[];
 
-/** The rules of the programs with a lock, with no threads, locks or timers. */
-const RULES: readonly SubjectPlan[] = [
-  { side: "language", name: "go-rules", title: "the rules alone in Go" },
-  { side: "language", name: "python-rules", title: "the rules alone in Python" },
-];
+/** The leader's inbox holds 1,024 messages, and each command in flight gets a reply from every follower. */
+const MAX_REPLIES = 512;
 
-const PAIRS: readonly Pair[] = [
-  { one: "go", other: "python" },
-  { one: "go", other: "go-mutex" },
-  { one: "csp", other: "threads", isClose: true },
-  { one: "python-queue", other: "python", isClose: true },
-  { one: "go", other: "csp" },
-  { one: "python", other: "threads" },
-  { one: "go-os-threads", other: "go-mutex" },
-  { one: "go-os-threads", other: "python" },
-  { one: "python-asyncio", other: "python-queue" },
-  // The collector's pauses are much of the rules' time, so their median latency says little about the clients in flight.
-  { one: "go-rules", other: "python-rules", isSameJob: true },
-  { one: "go-rules", other: "go", isSameJob: true },
-  { one: "python-rules", other: "python-asyncio", isSameJob: true },
-];
-
-/** The languages that can spread a cluster over cores. */
-const SPREAD: readonly SubjectPlan[] = [
-  { ...go, name: "go", title: "Go" },
-  { ...python, name: "python", title: "Python" },
-  { ...python, name: "free-python", title: "free-threaded Python" },
-];
-
-const commits = throughput(
-  { name: "commit-throughput", title: "commits, 16 clients" },
-  { clients: 16 },
-);
-
-const spread = throughput(
-  { name: "two-cores", title: "commits, 16 clients, by cores" },
-  { clients: 16 },
-);
-
-const twoCores = rowOf(
-  { ...spread, plan: { ...spread.plan, clock: "wall" } },
-  SPREAD.flatMap((subject): SubjectPlan[] => [
-    { ...subject, title: `${subject.title} on one core` },
-    {
-      ...subject,
-      name: `${subject.name}-2`,
-      title: `${subject.title} on two cores`,
-      hasManyCores: true,
+export function smallRafts(languages: readonly Language[]): RaftPrograms {
+  const chosen = languages.map((language) => LANGUAGES[language]);
+  return {
+    ...smallRaftBuilds(),
+    name: "small-raft",
+    title: `the small Raft in ${new Intl.ListFormat("en-GB").format(chosen.map(({ label }) => label))}`,
+    rows: ["commit-throughput", "commit-latency"],
+    parameters: [
+      count({ option: "nodes", help: "cluster size", least: 2, most: 15, default: 3 }),
+      count({ option: "clients", help: "concurrent clients", least: 1, most: 256, default: 16 }),
+    ],
+    refuse({ parameters }) {
+      const { nodes, clients } = configOf(parameters);
+      const most = Math.floor(MAX_REPLIES / (nodes - 1));
+      return clients > most
+        ? `--clients is ${clients}; with ${nodes} small Raft nodes the limit is ${most}, so that no inbox overflows`
+        : undefined;
     },
-  ]),
-  SPREAD.map(({ name }) => ({ one: `${name}-2`, other: name, isSameJob: true, isClose: true })),
-);
-
-const NO_WINNER =
-  "It is mostly a random timeout of 150 to 300 ms, which each program draws independently, so it has no winner.";
-
-function rowsOf(variants: VariantSet): readonly RaftRow[] {
-  const subjects = variants === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
-  const first = rowOf(commits, variants === "main" ? subjects : [...subjects, ...RULES], PAIRS);
-  return [
-    first,
-    beside(first, rowOf(latency(), subjects, PAIRS)),
-    twoCores,
-    rowOf(failover(NO_WINNER), CELLS, []),
-  ];
+    subjectsOf: () =>
+      CELLS.filter(({ name }) => chosen.some(({ one, other }) => name === one || name === other)),
+    sideBySide: {
+      sides: ["channels", "a lock"],
+      verdicts: ["channels win", "lock wins"],
+      matches: chosen.map(({ label, one, other }) => ({
+        label,
+        pair: { one, other, isClose: true },
+      })),
+    },
+    otherPairs: [{ one: "go", other: "python" }],
+    caveats: () => [
+      `The programs of ${SMALL_RAFT} have no disk, network or batching.`,
+      ...(languages.includes("py") ? ["Python uses a queue in place of channels."] : []),
+    ],
+    phasesOf,
+  };
 }
 
-const ROWS = rowsOf("all");
-
-const { startOf, ...builds } = smallRaftBuilds();
+const sweep = raftSweep(smallRafts(ALL));
+const builds = smallRaftBuilds();
 
 export const smallRaftSuite: Suite = {
-  name: "small-raft",
-  title: "a small Raft, by language and idiom",
-  setting:
-    "The programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
-  brief: {
-    "commit-throughput": { ms: 52_000, rounds: 16 },
-    "commit-latency": WITH_ANOTHER,
-  },
-  reference: ["two-cores", "failover"],
-  referenceRounds: { "commit-throughput": 6, "two-cores": 3 },
-  rows: ROWS.map(({ plan }) => plan.name),
-  ...builds,
-  plan: (_effort, variants) => rowsOf(variants).map(({ plan }) => plan),
-  measure(effort, wanted) {
-    const measure = measureClusters(ROWS, wanted, {
-      effort,
-      scratch: BENCH_DIST,
-      startOf,
-      phasesOf,
-    });
-    return async (row, subjects, signal, lane) => {
-      if (row.name !== twoCores.plan.name || canPin()) return measure(row, subjects, signal, lane);
-      return subjects.map(() => ({ kind: "cannot", reason: "needs pinning, which takes Linux" }));
-    };
+  ...sweep,
+  named: {
+    ...builds,
+    name: sweep.name,
+    title: "a small Raft, by language and idiom",
+    setting:
+      "The programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
+    plan: (_effort, variants) => namedRows(variants),
+    measure:
+      (effort, wanted) =>
+      async (row, subjects, ...rest) =>
+        row.name === "two-cores" && !canPin()
+          ? subjects.map(() => ({ kind: "cannot", reason: "needs pinning, which takes Linux" }))
+          : measureClusters(wanted, { ...builds, effort, scratch: BENCH_DIST, phasesOf })(
+              row,
+              subjects,
+              ...rest,
+            ),
+    canProfile: ({ name }) => name !== "failover",
+    roundMs: ({ subjects }, _rows, effort) =>
+      subjects.length * { quick: 500, brief: 1_500, full: 3_000 }[effort],
   },
 };
 
-/** The same rows in `npm run bench`, where "small-raft" is the sweep. */
-export const smallRaftPeers: Benchmark = {
-  ...smallRaftSuite,
-  name: "small-raft-peers",
-  title: "the small Raft on OS threads, on asyncio and on two cores",
-  hasBaseline: () => true,
-  canProfile: ({ name }) => name !== "failover",
-  roundMs: ({ subjects }, _rows, effort) =>
-    subjects.length * { quick: 500, brief: 1_500, full: 3_000 }[effort],
-};
+/** Returns the suite of the installed languages among those of `--lang`, and a remark on each missing one. */
+export async function installedSmallRafts(
+  list: string | undefined,
+): Promise<Pick<Session, "suite" | "remarks">> {
+  const short = list
+    ?.toLowerCase()
+    .replace(
+      /[^,]+/g,
+      (name) => ALL.find((each) => LANGUAGES[each].label.toLowerCase() === name) ?? name,
+    );
+  const [asked, missing] = [readChoice("--lang", short, ALL), await missingLanguages()];
+  const languages = asked.filter((language) => !missing.has(language));
+  const remarks = asked.flatMap((language) => missing.get(language) ?? []);
+  if (languages.length === 0) throw new UsageError(`--lang: ${remarks.join(" ")}`);
+  return { suite: raftSweep(smallRafts(languages)), remarks };
+}

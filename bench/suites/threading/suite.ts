@@ -2,7 +2,6 @@
 
 import type { Suite } from "../../../src/measure/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
-import { AIMS } from "./aims.ts";
 import { WORKLOADS } from "./workload.ts";
 
 const ours = { side: "ours", substrate: "event loop" } as const;
@@ -13,11 +12,8 @@ export const threadingSuite: Suite = programSuite({
   title: "threads, locks and queues",
   setting:
     "Our threads are cooperative and share an event loop; they are not OS threads. They use a Lock or a Queue where the goroutines use a Mutex or a channel.",
-  brief: { start: { ms: 2_000, rounds: 4 } },
-  reference: ["queue"],
   workloads: WORKLOADS,
   sized: { rows: ["start", "memory"], most: 10_000 },
-  aims: AIMS,
   roster: [
     {
       subject: { ...ours, name: "ours-thread", title: "goroutine-kit, threads", idiom: "threads" },

@@ -43,9 +43,6 @@ const projects = new Map<string | null, Project>();
 export const weightSuite: Suite = {
   name: "weight",
   title: "load time and bundle size",
-  brief: {},
-  reference: WEIGHT_ROWS.map(({ name }) => name),
-  rows: WEIGHT_ROWS.map(({ name }) => name),
   async prepare(_rows, signal, tree) {
     const commit = tree?.commit ?? null;
     if (projects.has(commit)) return;

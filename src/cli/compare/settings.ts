@@ -1,4 +1,4 @@
-/** The options and the help that a benchmark's parameters give, and the settings that a command line asks for. */
+/** The options and the help that a suite's parameters give, and the settings that a command line asks for. */
 
 import { type Parameter, productOf, valuesIn } from "../../measure/parameters.ts";
 import type { Setting, Value } from "../../measure/suite.ts";

@@ -27,7 +27,6 @@ export function fullRafts(childOf: (subject: SubjectPlan) => Command = ownChild)
     },
     caveats: () => ["Both are TypeScript on one event loop: the threads are cooperative."],
     prepare: async () => {},
-    versions: () => ({}),
     startOf(subject, flags, { measure, nodes }) {
       if (measure === "failover" && nodes < FAILOVER_NODES)
         return { kind: "cannot", reason: `a failover needs ${FAILOVER_NODES} nodes` };

@@ -5,7 +5,7 @@ import type { Caveat, MetricStyle } from "../report/presentation.ts";
 import type { SubjectResult } from "../results.ts";
 import { BYTES, MESSAGES } from "../work.ts";
 import { isSaturated } from "./offered-load.ts";
-import { ACHIEVED, LATENESS, LEADER_CHANGES, P99_LATENCY, STALLS } from "./round.ts";
+import { ACHIEVED, LATENESS, LEADER_CHANGES, P99_LATENCY, STALLS } from "./outcomes.ts";
 
 /** The parameters of the load, which failover and idle memory do not have. */
 const LOAD_KEYS: readonly string[] = ["clients", "bytes"];

@@ -9,8 +9,8 @@ import { cellOf } from "../report/tables.ts";
 import { estimateOf, shortTitle } from "../report/words.ts";
 import type { RowResult, SubjectResult } from "../results.ts";
 import { median, typical } from "../statistics.ts";
+import { ACHIEVED, LATENESS, OFFERED } from "./outcomes.ts";
 import { RATE } from "./parameters.ts";
-import { ACHIEVED, LATENESS, OFFERED } from "./round.ts";
 
 /** A cluster keeps up if it achieves this share of the offered rate in a typical round. */
 const KEEPS_UP = 0.98;

@@ -30,8 +30,7 @@ export interface ClusterConfig {
 }
 
 /** A row and what it measures. */
-export interface RaftRow {
-  readonly plan: RowPlan;
+export interface RaftRow extends RowPlan {
   readonly config: ClusterConfig;
 }
 
@@ -50,10 +49,7 @@ export const USUAL: ClusterConfig = {
 };
 
 /** A row before its subjects are chosen. */
-export interface RowSpec {
-  readonly plan: Omit<RowPlan, "subjects" | "pairs">;
-  readonly config: ClusterConfig;
-}
+export type RowSpec = Omit<RaftRow, "subjects" | "pairs">;
 
 /** True if a cluster waits for a disk, a network, an election or its load, and so is measured by wall time. */
 export function waits({ storage, delayMs, loss, rate }: ClusterConfig): boolean {
@@ -66,28 +62,18 @@ export function throughput(
 ): RowSpec {
   const operation = "a command from a client, committed and applied by the leader";
   const config = { ...USUAL, ...differs };
-  return {
-    plan: {
-      ...words,
-      operation,
-      unit: "1/s",
-      better: "higher",
-      clock: waits(config) ? "wall" : "processor",
-    },
-    config,
-  };
+  const clock = waits(config) ? "wall" : "processor";
+  return { ...words, operation, unit: "1/s", better: "higher", clock, config };
 }
 
 export function latency(differs: Partial<ClusterConfig> = {}): RowSpec {
   const operation = "median time from proposing a command to its result, with a single client";
   return {
-    plan: {
-      name: "commit-latency",
-      title: "commit latency, one client",
-      operation,
-      unit: "ms",
-      better: "lower",
-    },
+    name: "commit-latency",
+    title: "commit latency, one client",
+    operation,
+    unit: "ms",
+    better: "lower",
     config: { ...USUAL, ...differs, clients: 1 },
   };
 }
@@ -95,30 +81,33 @@ export function latency(differs: Partial<ClusterConfig> = {}): RowSpec {
 export function failover(note: string, differs: Partial<ClusterConfig> = {}): RowSpec {
   const operation = "time from stopping the leader until another node commits a command";
   return {
-    plan: { name: "failover", title: "failover", operation, unit: "ms", better: "lower", note },
+    name: "failover",
+    title: "failover",
+    operation,
+    unit: "ms",
+    better: "lower",
+    note,
     config: { ...USUAL, ...differs, measure: "failover", clients: 1 },
   };
 }
 
 /** Returns the row of these subjects, with those of the pairs that are complete. */
 export function rowOf(
-  { plan, config }: RowSpec,
+  spec: RowSpec,
   subjects: readonly SubjectPlan[],
   pairs: readonly Pair[],
 ): RaftRow {
+  const { config } = spec;
   const names = subjects.map(({ name }) => name);
   const asked = pairs
     .filter(({ one, other }) => names.includes(one) && names.includes(other))
     // The timing of a disk or a network decides the size of a batch, and so the number of messages.
     .map((pair): Pair => (waits(config) ? { ...pair, isSameJob: true } : pair));
   const shared = config.storage === "disk" || config.measure === "stable";
-  return {
-    plan: { ...plan, ...(shared && { needsWholeMachine: true }), subjects, pairs: asked },
-    config,
-  };
+  return { ...spec, ...(shared && { needsWholeMachine: true }), subjects, pairs: asked };
 }
 
-/** Returns `row` as one that the processes of `host` measure too. The two differ only in their clients, or not at all. */
-export function beside(host: RaftRow, row: RaftRow): RaftRow {
-  return { ...row, plan: { ...row.plan, sameAs: host.plan } };
+/** Returns the cluster of a row that `rowOf` has made. */
+export function configIn(row: RowPlan): ClusterConfig {
+  return (row as RaftRow).config;
 }

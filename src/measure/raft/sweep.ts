@@ -7,8 +7,7 @@
  */
 
 import { productOf, settingText, sweep, sweptIn, valueIn } from "../parameters.ts";
-import type { Benchmark } from "../report/presentation.ts";
-import type { Pair, RowPlan, Setting, SubjectPlan } from "../suite.ts";
+import type { Cost, Pair, RowPlan, Setting, SubjectPlan, Suite } from "../suite.ts";
 import { caveatOf, METRICS } from "./metrics.ts";
 import { latencyCharts, offeredLoadTable } from "./offered-load.ts";
 import { configOf, RAFT_PARAMETERS } from "./parameters.ts";
@@ -25,8 +24,8 @@ import {
 import { FAILOVER_NOTE } from "./twins.ts";
 
 export interface RaftPrograms
-  extends Omit<Benchmark, "brief" | "plan" | "measure" | "parameters" | "sideBySide">,
-    Required<Pick<Benchmark, "parameters" | "sideBySide">>,
+  extends Omit<Suite, "plan" | "measure" | "rows" | "parameters" | "sideBySide">,
+    Required<Pick<Suite, "rows" | "parameters" | "sideBySide">>,
     Omit<Clusters, "effort" | "scratch"> {
   subjectsOf(setting: Setting): readonly SubjectPlan[];
   /** Further pairs, which are compared below the table. */
@@ -36,18 +35,19 @@ export interface RaftPrograms
 }
 
 const UNDER_LOAD = { ms: 48_000, rounds: 24 };
-const COSTS = {
+const COSTS: Readonly<Record<string, Cost>> = {
   "commit-throughput": UNDER_LOAD,
   "commit-latency": UNDER_LOAD,
   "commit-latency-p99": UNDER_LOAD,
   failover: { ms: 3_000, rounds: 4 },
 };
 
+const MAX_SWEEP_ROUNDS = 12;
+
 /** Logs on disk go into a temporary folder within the working directory. */
-export function raftBenchmark(programs: RaftPrograms): Benchmark {
+export function raftSweep(programs: RaftPrograms): Suite {
   const clusters = { ...programs, scratch: process.cwd() };
   return {
-    brief: COSTS,
     defaultRows: () => Object.keys(COSTS),
     metrics: METRICS,
     aliases: { latency: ["commit-latency"], memory: ["peak-memory", "idle-memory"] },
@@ -61,69 +61,56 @@ export function raftBenchmark(programs: RaftPrograms): Benchmark {
     leadingColumns: { nodes: "", clients: "", bytes: "", delay_ms: 0, loss: 0, storage: "memory" },
     plan: (_effort, _variants, settings = productOf(programs.parameters)) =>
       withoutRepeats(programs, rowsOf(programs, settings)),
-    measure: (effort, rows) =>
-      measureClusters(
-        rows.map((plan) => ({ plan, config: questionFor(plan) })),
-        rows,
-        { ...clusters, effort },
-      ),
-    roundMs(row, rows, effort) {
-      const together = [row, ...rows.filter(({ sameAs }) => sameAs?.name === row.name)];
-      const loads = [...new Set(together.map((each) => questionFor(each).clients))];
-      return estimateRoundMs(
-        { config: questionFor(row), loads, subjects: row.subjects },
-        { ...clusters, effort },
-      );
-    },
+    measure: (effort, rows) => measureClusters(rows, { ...clusters, effort }),
+    roundMs: (row, rows, effort) => estimateRoundMs(row, rows, { ...clusters, effort }),
     conditions: (settings) => [...programs.caveats(settings), conditionsOf(programs, settings)],
     ...programs,
   };
 }
 
 /** The measurement of each metric in a cluster. */
-const TOPICS = {
+const SPECS = {
   throughput(cluster) {
     const title = `commits, ${cluster.clients} client${cluster.clients === 1 ? "" : "s"}`;
     return throughput({ name: "commit-throughput", title }, cluster);
   },
   latency: (config) => ({
-    plan: {
-      ...latency().plan,
-      title: "median latency",
-      operation: `median time from ${config.rate ? "when a command was due" : "proposing a command"} to its result`,
-    },
+    ...latency(),
+    title: "median latency",
+    operation: `median time from ${config.rate ? "when a command was due" : "proposing a command"} to its result`,
     config,
   }),
-  "latency-p99": (cluster) => ({
-    plan: {
-      ...latency().plan,
-      name: "commit-latency-p99",
-      title: "p99 latency",
-      operation: "time within which 99% of the commands commit",
-    },
-    config: { ...cluster, quantile: 0.99 },
+  "latency-p99": (config) => ({
+    ...latency(),
+    name: "commit-latency-p99",
+    title: "p99 latency",
+    operation: "time within which 99% of the commands commit",
+    config: { ...config, quantile: 0.99 },
   }),
   "latency-one-client": latency,
-  "peak-memory": (config) => ({
-    plan: memory("peak", "peak resident memory of the process under load"),
-    config,
-  }),
-  "idle-memory": (cluster) => ({
-    plan: memory("idle", "live heap of a node in a cluster that has a leader and no load"),
-    config: { ...cluster, measure: "heap", clients: 1 },
-  }),
+  "peak-memory": (config) =>
+    memory("peak", "peak resident memory of the process under load", config),
+  "idle-memory": (config) =>
+    memory("idle", "live heap of a node in a cluster that has a leader and no load", {
+      ...config,
+      measure: "heap",
+      clients: 1,
+    }),
   failover: (cluster) => failover(FAILOVER_NOTE, cluster),
 } satisfies Record<string, (cluster: ClusterConfig) => RowSpec>;
 
-function memory(kind: string, operation: string): RowSpec["plan"] {
-  return { name: `${kind}-memory`, title: `${kind} memory`, operation, unit: "B", better: "lower" };
+function memory(kind: string, operation: string, config: ClusterConfig): RowSpec {
+  return {
+    name: `${kind}-memory`,
+    title: `${kind} memory`,
+    operation,
+    unit: "B",
+    better: "lower",
+    config,
+  };
 }
 
-type Metric = keyof typeof TOPICS;
-
-function questionFor({ metric, parameters }: RowPlan): ClusterConfig {
-  return TOPICS[metric as Metric](configOf(parameters)).config;
-}
+type Metric = keyof typeof SPECS;
 
 function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly RowPlan[] {
   const { parameters, sideBySide, otherPairs = [] } = programs;
@@ -135,10 +122,10 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
   return sweep(parameters, settings, (setting) => {
     const of = (metric: Metric): RowPlan => ({
       ...rowOf(
-        TOPICS[metric](configOf(setting)),
+        SPECS[metric](configOf(setting)),
         programs.subjectsOf(setting),
         METRICS[metric]?.hasNoWinner ? [] : pairs,
-      ).plan,
+      ),
       ...(isSweep && { title: metric }),
       metric,
       parameters: { ...productOf(RAFT_PARAMETERS)[0], ...setting },
@@ -155,7 +142,16 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
       ...guests.map((row) => ({ ...row, sameAs: host })),
       ...(isOpen ? [] : [of("idle-memory"), of("failover")]),
     ];
-    return rows.filter(({ name }) => programs.rows.includes(name));
+    return rows
+      .filter(({ name }) => programs.rows.includes(name))
+      .map((row) => {
+        const cost = COSTS[(row.sameAs ?? row).name];
+        return {
+          ...row,
+          cost:
+            cost && isSweep ? { ...cost, rounds: Math.min(cost.rounds, MAX_SWEEP_ROUNDS) } : cost,
+        };
+      });
   });
 }
 

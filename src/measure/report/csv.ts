@@ -24,10 +24,12 @@ type CsvRecord = Readonly<Record<string, Value | undefined>>;
 const columnOf = (key: string): string => slug(key.replace(/[A-Z]/g, " $&")).replaceAll("-", "_");
 
 export function toCsv(report: readonly Findings[]): string {
-  const parametersOf = ({ benchmark }: Findings): readonly string[] =>
-    (benchmark.parameters ?? []).map(({ key }) => columnOf(key));
+  const parametersOf = ({ presentation }: Findings): readonly string[] =>
+    (presentation.parameters ?? []).map(({ key }) => columnOf(key));
   const leading = report.flatMap((each) =>
-    each.benchmark.leadingColumns ? Object.keys(each.benchmark.leadingColumns) : parametersOf(each),
+    each.presentation.leadingColumns
+      ? Object.keys(each.presentation.leadingColumns)
+      : parametersOf(each),
   );
   const records = report.flatMap(suiteRecords);
   const others = records.flatMap(Object.keys).filter((column) => !LAST_COLUMNS.includes(column));
@@ -58,7 +60,7 @@ function recordsOf(
   row: RowResult,
   subject: SubjectResult,
 ): readonly CsvRecord[] {
-  const { leadingColumns, parameters = [], metrics } = findings.benchmark;
+  const { leadingColumns, parameters = [], metrics } = findings.presentation;
   const { outcome, summary } = subject;
   const { commit, dirty, startedAt, command } = findings.results;
   const { derived = [], beside = [], work = [] } = outcome.kind === "measured" ? outcome : {};
@@ -112,10 +114,10 @@ function recordsOf(
   ].map((record) => ({ ...common, ...record }));
 }
 
-function statusOf({ benchmark, results }: Findings, subject: SubjectResult): string {
+function statusOf({ presentation, results }: Findings, subject: SubjectResult): string {
   const { kind } = subject.outcome;
   if (kind !== "measured") return kind === "cannot" ? "not applicable" : kind;
-  return benchmark.caveatOf?.(subject)?.status ?? (results.effort === "quick" ? "quick" : kind);
+  return presentation.caveatOf?.(subject)?.status ?? (results.effort === "quick" ? "quick" : kind);
 }
 
 function answerRecord(findings: Findings, row: RowResult, answer: Answer): CsvRecord {

@@ -3,21 +3,17 @@
 import type { Findings } from "./findings.ts";
 import { BETWEEN_TABLES, latexOf } from "./latex.ts";
 import { derivedSettings, originOf } from "./origin.ts";
-import { layoutOf, type Table } from "./table.ts";
+import { markdownTable, type Table } from "./table.ts";
 import { tablesOf } from "./tables.ts";
 import { capitalized } from "./words.ts";
 
 export function toMarkdown(report: readonly Findings[]): string {
   const escaped = (text = ""): string => text.replace(/[\\`*_[\]<>&|~$]/g, "\\$&");
-  const blocksOf = (table: Table): readonly string[] => {
-    const { head, rows, isText } = layoutOf(table);
-    const lines = [head, isText.map((is) => (is ? ":---" : "---:")), ...rows];
-    return [
-      escaped(table.title),
-      lines.map((cells) => `| ${cells.map(escaped).join(" | ")} |`).join("\n"),
-      escaped(table.note),
-    ];
-  };
+  const blocksOf = (table: Table): readonly string[] => [
+    escaped(table.title),
+    markdownTable(table, escaped),
+    escaped(table.note),
+  ];
   const blocks = report.flatMap((findings) => [
     ...tablesOf(findings).flatMap(blocksOf),
     // Outside a code span, pandoc would turn the two hyphens of an option into a dash.

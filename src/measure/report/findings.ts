@@ -4,7 +4,7 @@ import { type Parameter, settingsOf, settingText, sweptIn } from "../parameters.
 import type { Answer, ResultSet, RowResult, SubjectResult, SuiteResult } from "../results.ts";
 import { NOISE } from "../statistics.ts";
 import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../suite.ts";
-import type { Benchmark, MetricStyle } from "./presentation.ts";
+import type { MetricStyle, Presentation } from "./presentation.ts";
 import { capitalized, isSpeed, NO_WINNER, shortTitle } from "./words.ts";
 
 /** The rows that measure one quantity, without those that repeat a measurement. */
@@ -18,25 +18,25 @@ export interface Metric extends MetricStyle {
 export class Findings {
   readonly results: ResultSet;
   readonly suite: SuiteResult;
-  readonly benchmark: Partial<Benchmark>;
+  readonly presentation: Presentation;
   readonly rows: readonly RowResult[];
   readonly swept: readonly Parameter[];
   readonly metrics: readonly Metric[];
   readonly sideBySide: SideBySide | undefined;
 
-  constructor(results: ResultSet, suite: SuiteResult, benchmark: Partial<Benchmark> = {}) {
+  constructor(results: ResultSet, suite: SuiteResult, presentation: Presentation = {}) {
     this.results = results;
     this.suite = suite;
-    this.benchmark = benchmark;
-    this.rows = suite.rows.map((row) => withSoundAnswers(benchmark, row));
-    this.swept = sweptIn(settingsOf(this.rows), benchmark.parameters ?? []);
+    this.presentation = presentation;
+    this.rows = suite.rows.map((row) => withSoundAnswers(presentation, row));
+    this.swept = sweptIn(settingsOf(this.rows), presentation.parameters ?? []);
     this.metrics = [...new Set(this.rows.map(metricOf))].map((name) => this.#metric(name));
-    const own = suite.sideBySide ?? benchmark.sideBySide;
+    const own = suite.sideBySide ?? presentation.sideBySide;
     this.sideBySide = own && (beforeAndAfter(this.rows) ?? own);
   }
 
   #metric(name: string): Metric {
-    const style = this.benchmark.metrics?.[name];
+    const style = this.presentation.metrics?.[name];
     const axes = this.swept.filter(({ key }) => !style?.ignores?.includes(key));
     const all = this.rows.filter((row) => metricOf(row) === name);
     const texts = all.map(({ parameters }) => settingText(parameters, axes));
@@ -58,14 +58,14 @@ export class Findings {
 
   /** False if the suite's own tables and charts are the whole report. */
   get hasUsualReport(): boolean {
-    return !this.benchmark.hasOwnReport || this.results.baseline !== undefined;
+    return !this.presentation.hasOwnReport || this.results.baseline !== undefined;
   }
 
   get conditions(): string {
     const { sideBySide, setting = "" } = this.suite;
     // Older sweeps saved the conditions of their first setting only.
     return this.sideBySide && !sideBySide
-      ? conditionsOf(this.benchmark, settingsOf(this.rows)).join(" ")
+      ? conditionsOf(this.presentation, settingsOf(this.rows)).join(" ")
       : setting;
   }
 
@@ -101,7 +101,7 @@ export class Findings {
       rows.flatMap((row) => {
         const where = [title, settingText(row.parameters, axes)].filter(Boolean).join(", ");
         const reasons = row.subjects.map((subject) => {
-          const caveat = this.benchmark.caveatOf?.(subject);
+          const caveat = this.presentation.caveatOf?.(subject);
           // The table marks a figure without a ratio, so one note below explains them all.
           if (subject.outcome.kind !== "cannot") return !caveat?.hasNoRatio && caveat?.note;
           return `${this.sideBySide ? "" : `${subject.title}: `}${subject.outcome.reason}`;
@@ -120,7 +120,7 @@ export class Findings {
       }),
     );
     const caveats = this.rows.flatMap(({ subjects }) =>
-      subjects.map((subject) => this.benchmark.caveatOf?.(subject)),
+      subjects.map((subject) => this.presentation.caveatOf?.(subject)),
     );
     return [
       ...new Set([
@@ -143,22 +143,11 @@ export class Findings {
 }
 
 /** Drops the comparisons that mean nothing, which a run of an older release may have too. */
-function withSoundAnswers({ metrics, caveatOf }: Partial<Benchmark>, row: RowResult): RowResult {
+export function withSoundAnswers({ metrics, caveatOf }: Presentation, row: RowResult): RowResult {
   const isSound = (answer: Answer): boolean =>
     (answer.baseline !== undefined || !metrics?.[metricOf(row)]?.hasNoWinner) &&
     !subjectsOf(row, answer).some((subject) => subject && caveatOf?.(subject)?.hasNoRatio);
   return { ...row, answers: row.answers.filter(isSound) };
-}
-
-/** Returns the suites of a run without such comparisons. */
-export function soundSuites(
-  suites: readonly SuiteResult[],
-  benchmarks: readonly Benchmark[],
-): readonly SuiteResult[] {
-  return suites.map((suite) => {
-    const benchmark = benchmarks.find(({ name }) => name === suite.name) ?? {};
-    return { ...suite, rows: suite.rows.map((row) => withSoundAnswers(benchmark, row)) };
-  });
 }
 
 /** Matches each program with its earlier version. Undefined if the rows have none. */
@@ -215,7 +204,7 @@ export function samplesBeside(
 
 /** Describes what all settings have in common. */
 export function conditionsOf(
-  { conditions, setting = "", parameters = [] }: Partial<Benchmark>,
+  { conditions, setting = "", parameters = [] }: Presentation,
   settings: readonly Setting[],
 ): readonly string[] {
   const swept = sweptIn(settings, parameters);

@@ -1,30 +1,20 @@
-/** A suite as `npm run bench` sees it. Every addition is optional, so any `Suite` can be run, charted and exported. */
+/** The presentation of a suite's results. Every member is optional, so any suite can be printed, charted and exported. */
 
 import type { PALETTE } from "../../tools/palette.ts";
 import type { Parameter } from "../parameters.ts";
 import type { RowResult, SubjectResult } from "../results.ts";
-import type { Effort, RowPlan, Setting, SubjectPlan, Suite, Unit, VariantSet } from "../suite.ts";
+import type { Setting, SideBySide, SubjectPlan, Unit } from "../suite.ts";
 import type { Table } from "./table.ts";
 
-export interface Benchmark extends Suite {
+export interface Presentation {
+  /** The conditions that a reader must know to understand the figures. */
+  readonly setting?: string;
+  /** Puts two programs on each line of the table. By default, each has its own. */
+  readonly sideBySide?: SideBySide;
   /** The source of its options, help, labels and CSV columns. The first one changes slowest in a sweep. */
   readonly parameters?: readonly Parameter[];
-  /** Returns the rows of all settings; see `sweep`. `npm start` passes no settings. */
-  plan(effort: Effort, variants: VariantSet, settings?: readonly Setting[]): readonly RowPlan[];
-  /** Returns the reason why a selected row cannot be measured in its setting, which ends the command with status 2. */
-  readonly refuse?: (row: RowPlan) => string | undefined;
-  /** The rows without `--only`. Default: `brief` and `reference` in a brief run, else all. */
-  readonly defaultRows?: (effort: Effort) => readonly string[] | undefined;
-  /** Further names for `--only` and `--peers`, and the rows or subjects that they stand for. */
-  readonly aliases?: Readonly<Record<string, readonly string[]>>;
-  /** Reports whether `--against` measures a second version of a subject. Default: if it is ours. */
-  readonly hasBaseline?: (subject: SubjectPlan) => boolean;
-  /** Reports whether `--profile` covers a row, whose programs must then honour `profileTo`, as `nodeStart` does. */
-  readonly canProfile?: (row: RowPlan, rows: readonly RowPlan[]) => boolean;
   /** Returns the line to print if a subject has failed. */
   readonly adviceOn?: (subject: SubjectPlan) => string | undefined;
-  /** Returns the expected duration of one round of a row. `rows` are all those of the run. */
-  readonly roundMs?: (row: RowPlan, rows: readonly RowPlan[], effort: Effort) => number;
   /** Describes what all settings have in common. Default: `setting`, and the parameters with one value. */
   readonly conditions?: (settings: readonly Setting[]) => readonly string[];
   readonly metrics?: Readonly<Record<string, MetricStyle>>;

@@ -1,4 +1,4 @@
-/** A table of results, and its layout for the terminal. A table that is too wide moves labels into section headings. */
+/** A table of results, its layout, and its text for the terminal and for Markdown. A table that is too wide moves labels into section headings. */
 
 import { wrapLine } from "../../tools/wrap.ts";
 import { capitalized } from "./words.ts";
@@ -14,6 +14,8 @@ export interface Table {
   readonly folds?: readonly (readonly number[])[];
   /** Printed below the table. */
   readonly note?: string;
+  /** Aligns all columns after the first alike. By default, those that contain a number are aligned right. */
+  readonly holds?: "figures" | "words";
 }
 
 export interface Layout {
@@ -43,7 +45,11 @@ export function layoutOf(table: Table, folded: readonly number[] = []): Layout {
     sections.set(title, [...(sections.get(title) ?? []), kept.map((i) => read(row[i], "text"))]);
   }
   const rows = [...sections.values()].flat();
-  const isText = kept.map((_, i) => rows.every((row) => !/^[(<>-]? ?\d/.test(row[i] ?? "")));
+  const isText = kept.map((_, i) =>
+    table.holds
+      ? i === 0 || table.holds === "words"
+      : rows.every((row) => !/^[(<>-]? ?\d/.test(row[i] ?? "")),
+  );
   return { head: kept.map((i) => table.head[i] as string), sections, rows, isText };
 }
 
@@ -85,4 +91,13 @@ function render({ head, sections, rows, isText }: Layout, width: number): readon
     ...own.map(aligned),
   ]);
   return [aligned(top), ...body];
+}
+
+/** Returns the table without its title and note, or nothing if it has no rows. By default, its cells are Markdown already. */
+export function markdownTable(table: Table, escaped: (text: string) => string = String): string {
+  const { head, rows, isText } = layoutOf(table);
+  const lines = [head, isText.map((is) => (is ? ":---" : "---:")), ...rows];
+  return rows.length === 0
+    ? ""
+    : lines.map((cells) => `| ${cells.map(escaped).join(" | ")} |`).join("\n");
 }

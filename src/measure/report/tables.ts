@@ -1,7 +1,7 @@
 /** The tables of a suite's results. Invariant: an undecided ratio is shown only as its interval. */
 
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
-import { LEADER_CHANGES } from "../raft/round.ts";
+import { LEADER_CHANGES } from "../raft/outcomes.ts";
 import type { Answer, RowResult, SubjectResult } from "../results.ts";
 import { sum } from "../statistics.ts";
 import type { Pair, Setting, SideBySide } from "../suite.ts";
@@ -23,11 +23,11 @@ export function tablesOf(
   findings: Findings,
   hasMain: boolean = findings.hasUsualReport,
 ): readonly Table[] {
-  const { sideBySide, benchmark, rows } = findings;
+  const { sideBySide, presentation, rows } = findings;
   const main = sideBySide ? pairedTable(findings, sideBySide) : listTable(findings);
   return [
     ...(hasMain ? [main] : []),
-    ...(benchmark.tables?.(rows) ?? []),
+    ...(presentation.tables?.(rows) ?? []),
     ...profileTables(findings),
   ].filter((table) => table.rows.length > 0);
 }
@@ -110,7 +110,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
     );
   const figures = (row: RowResult, pair: Pair): readonly string[] => {
     const caveat = subjectsOf(row, pair)
-      .map((subject) => subject && findings.benchmark.caveatOf?.(subject))
+      .map((subject) => subject && findings.presentation.caveatOf?.(subject))
       .find((each) => each?.hasNoRatio);
     const answer = row.answers.find(({ one, other }) => one === pair.one && other === pair.other);
     return [

@@ -7,13 +7,13 @@ import { count, parameter, sweep, withUnits } from "../../../../src/measure/para
 import type { Command } from "../../../../src/measure/processes/cores.ts";
 import { runInTurn } from "../../../../src/measure/processes/group.ts";
 import { twin } from "../../../../src/measure/raft/twins.ts";
-import type { Benchmark } from "../../../../src/measure/report/presentation.ts";
 import type {
   Effort,
   MeasureRound,
   Outcome,
   RowPlan,
   SubjectPlan,
+  Suite,
   Unavailable,
 } from "../../../../src/measure/suite.ts";
 import { MESSAGES, workOf } from "../../../../src/measure/work.ts";
@@ -54,15 +54,12 @@ const WRITE: RowPlan = {
   pairs: TWINS.map(({ name }) => ({ one: name, other: ETCD.name, isSameJob: true })),
 };
 
-export const lossSuite: Benchmark = {
+export const lossSuite: Suite = {
   name: "loss",
   title: "Recovery from lost messages, against etcd's raft",
   setting:
     `All programs run in virtual time with a stable leader. A message takes 1 ms, heartbeats come every ${HEARTBEAT_MS} ms, ` +
     "and disks take no time. The simulator charges our Rafts 0.01 ms for collecting a batch, and etcd's nothing.",
-  brief: {},
-  reference: [WRITE.name],
-  rows: [WRITE.name],
   rounds: 20,
   parameters: PARAMETERS,
   plan: (_effort, _variants, settings) => sweep(PARAMETERS, settings, () => [WRITE]),

@@ -3,12 +3,17 @@
 import { choice, count, sweep } from "../../../../src/measure/parameters.ts";
 import { onOneCore } from "../../../../src/measure/processes/cores.ts";
 import { USUAL } from "../../../../src/measure/raft/rows.ts";
-import type { Benchmark } from "../../../../src/measure/report/presentation.ts";
 import { failureOf } from "../../../../src/measure/rounds.ts";
-import type { Effort, Outcome, RowPlan, SubjectPlan } from "../../../../src/measure/suite.ts";
+import type {
+  Effort,
+  Outcome,
+  RowPlan,
+  SubjectPlan,
+  Suite,
+} from "../../../../src/measure/suite.ts";
 import { besideOf, scaleTables } from "../../../figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
-import { CELLS } from "../suite.ts";
+import { CELLS } from "../rows.ts";
 import { startDriver } from "./driver-process.ts";
 import { findLimit, type Sizes, type Tried } from "./search.ts";
 import { runTrial, type Shape } from "./trial.ts";
@@ -66,15 +71,12 @@ const { startOf, ...builds } = smallRaftBuilds(
   ),
 );
 
-export const scaleSuite: Benchmark = {
+export const scaleSuite: Suite = {
   name: "scale",
   title: "the largest small Raft clusters",
   setting:
     "One process on one core. A size holds if every cluster elects a leader, commits its first entry on all nodes and " +
     "keeps that leader for two seconds, and one cluster then commits a command.",
-  brief: {},
-  reference: ROWS.map(({ name }) => name),
-  rows: ROWS.map(({ name }) => name),
   parameters: PARAMETERS,
   rounds: 1,
   ...builds,
@@ -87,7 +89,6 @@ export const scaleSuite: Benchmark = {
       outcomes.push(await measureLimit(row, subject, effort, signal).catch(failureOf));
     return outcomes;
   },
-  hasBaseline: () => true,
   hasOwnReport: true,
   tables: scaleTables,
 };

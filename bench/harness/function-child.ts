@@ -1,0 +1,23 @@
+/** The measured process of a function suite: `node function-child.js SUITE PROGRAM --effort EFFORT`. */
+
+import { printResult } from "../../src/measure/processes/turn.ts";
+import type { Functions } from "./function-suite.ts";
+import { BRIEF_PHASES, FULL_PHASES, HERE, measureOnce, measureSpeed } from "./measure.ts";
+import type { Program } from "./program.ts";
+import { oneEach, SIZE_STEP } from "./size.ts";
+
+const [suite, name = "", , effort] = process.argv.slice(2);
+const { programs }: Functions = await import(`../suites/${suite}.js`);
+const program = programs[name] as Program;
+const workload = { size: { kind: "calibrated", quick: SIZE_STEP }, operations: oneEach } as const;
+const measured = await (effort === "quick"
+  ? measureOnce(program, workload, SIZE_STEP, HERE.clock)
+  : measureSpeed(
+      program,
+      workload,
+      SIZE_STEP,
+      effort === "full" ? FULL_PHASES : BRIEF_PHASES,
+      HERE,
+    ));
+await printResult({ workload: "time", ...measured });
+process.exit(0);

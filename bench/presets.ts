@@ -1,0 +1,86 @@
+/** The two standard runs: the rows that `npm start` fits into four minutes, and the rows that are published. */
+
+import { type Cost, plainName, type Suite } from "../src/measure/suite.ts";
+import { ECHOES, WORKLOADS as EVERYDAY } from "./suites/everyday/workload.ts";
+import { WEIGHT_ROWS } from "./suites/weight/programs.ts";
+
+/** A value for each row, by suite and row. */
+export type Preset<T = unknown> = Readonly<Record<string, Readonly<Record<string, T>>>>;
+
+/** The time that `npm start` plans for, builds included. */
+export const BUDGET_MS = 222_000;
+/** The time at which it is stopped on a slow machine, so that the report is written within four minutes. */
+export const LIMIT_MS = 233_000;
+
+/** The cost of a row that the processes of an earlier one measure too. */
+const SHARED: Cost = { ms: 0, rounds: 0 };
+
+export const START: Preset<Cost> = {
+  raft: {
+    "commit-throughput": { ms: 36_000, rounds: 16 },
+    "commit-latency": SHARED,
+    "throughput-1-clients": SHARED,
+    "commit-throughput-few": { ms: 30_000, rounds: 12 },
+    "throughput-4096-clients": SHARED,
+    "commit-throughput-disk": { ms: 30_000, rounds: 10 },
+    "commit-throughput-workers": { ms: 32_000, rounds: 10 },
+  },
+  "small-raft": { "commit-throughput": { ms: 52_000, rounds: 16 }, "commit-latency": SHARED },
+  cores: { computation: { ms: 22_000, rounds: 6 } },
+  channels: { "ping-pong": { ms: 12_000, rounds: 8 }, "stream-128": { ms: 8_000, rounds: 6 } },
+  threading: { start: { ms: 2_000, rounds: 4 } },
+};
+
+function rounds(count: number, ...rows: readonly string[]): Readonly<Record<string, number>> {
+  return Object.fromEntries(rows.map((row) => [row, count]));
+}
+
+/** The rounds of each row in one reference run. Two cores finish four as soon as three, unless a round needs both. */
+export const REFERENCE: Preset<number> = {
+  raft: {
+    "commit-throughput": 12,
+    "commit-throughput-few": 8,
+    ...rounds(4, "commit-latency", "throughput-1-clients", "throughput-4096-clients"),
+    ...rounds(4, "peak-memory", "failover"),
+    ...rounds(4, "commit-throughput-128-bytes", "commit-throughput-128-bytes-plain"),
+    ...rounds(4, "commit-throughput-tuned-gc", "throughput-4096-clients-tuned-gc"),
+    ...rounds(4, "throughput-256-clients-delayed", "throughput-1-clients-delayed"),
+    ...rounds(4, ...[3, 7, 15, 51].map((nodes) => `throughput-${nodes}-nodes`)),
+    ...rounds(3, "commit-throughput-disk", "commit-throughput-workers"),
+    ...rounds(3, "commit-throughput-processes-1"),
+    ...rounds(4, "commit-throughput-processes-16", "commit-throughput-processes-256"),
+  },
+  "small-raft": { "commit-throughput": 6, "commit-latency": 4, "two-cores": 3, failover: 4 },
+  cores: { computation: 4 },
+  channels: {
+    ...rounds(4, "ping-pong", "stream-128", "select-2", "for-select-2", "for-select-15"),
+    ...rounds(4, "spawn", "spawn-100", "memory"),
+  },
+  parallel: { "stream-128-object": 3 },
+  threading: { start: 4, queue: 4 },
+  everyday: { ...rounds(4, ...Object.keys(EVERYDAY)), ...rounds(3, ...Object.keys(ECHOES)) },
+  weight: rounds(4, ...WEIGHT_ROWS.map(({ name }) => name)),
+  elections: { downtime: 1 },
+  scale: { "one-cluster": 1, "many-clusters": 1 },
+  load: { "commit-latency": 4, "commit-latency-p99": 4 },
+};
+
+/** Returns the `defaultRows` by which a brief run measures the rows of a preset. */
+export function presetRows(preset: Preset, { name }: Suite): NonNullable<Suite["defaultRows"]> {
+  return (effort) => (effort === "brief" ? preset[name] && Object.keys(preset[name]) : undefined);
+}
+
+/** Gives a suite's rows their cost and rounds, so that a published row is measured alike by every command. */
+export function withPresets(suite: Suite): Suite {
+  if (suite.named) return { ...suite, named: withPresets(suite.named) };
+  return {
+    defaultRows: presetRows(REFERENCE, suite),
+    ...suite,
+    plan: (...args) =>
+      suite.plan(...args).map((row) => ({
+        ...row,
+        cost: START[suite.name]?.[plainName(row.sameAs ?? row)],
+        rounds: REFERENCE[suite.name]?.[plainName(row)],
+      })),
+  };
+}

@@ -1,0 +1,105 @@
+/**
+ * The named rows of the small Raft: the programs of examples/27-raft, in three languages and two idioms. Two more tell the kind of
+ * thread from the language, two run the rules alone, and one row gives Go and Python a second core.
+ */
+
+import {
+  failover,
+  latency,
+  type RaftRow,
+  rowOf,
+  throughput,
+} from "../../../src/measure/raft/rows.ts";
+import { type Pair, type SubjectPlan, type VariantSet } from "../../../src/measure/suite.ts";
+
+const ours = { side: "ours", substrate: "event loop" } as const;
+const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;
+const python = { side: "language", idiom: "threads", substrate: "OS threads" } as const;
+
+export const CELLS: readonly SubjectPlan[] = [
+  { ...go, name: "go", title: "Go with channels" },
+  { ...go, name: "go-mutex", title: "Go with a mutex", idiom: "threads" },
+  { ...ours, name: "csp", title: "TypeScript with channels", idiom: "go" },
+  { ...ours, name: "threads", title: "TypeScript with a lock", idiom: "threads" },
+  { ...python, name: "python-queue", title: "Python with a queue", idiom: "go" },
+  { ...python, name: "python", title: "Python with a lock" },
+];
+
+/** Go with a mutex and Python with a queue, each on the other's kind of thread. */
+const OTHER_THREADS: readonly SubjectPlan[] = [
+  { ...python, name: "go-os-threads", title: "Go on OS threads" },
+  {
+    ...python,
+    name: "python-asyncio",
+    title: "Python on asyncio",
+    idiom: "go",
+    substrate: "event loop",
+  },
+];
+
+/** The rules of the programs with a lock, with no threads, locks or timers. */
+const RULES: readonly SubjectPlan[] = [
+  { side: "language", name: "go-rules", title: "the rules alone in Go" },
+  { side: "language", name: "python-rules", title: "the rules alone in Python" },
+];
+
+const PAIRS: readonly Pair[] = [
+  { one: "go", other: "python" },
+  { one: "go", other: "go-mutex" },
+  { one: "csp", other: "threads", isClose: true },
+  { one: "python-queue", other: "python", isClose: true },
+  { one: "go", other: "csp" },
+  { one: "python", other: "threads" },
+  { one: "go-os-threads", other: "go-mutex" },
+  { one: "go-os-threads", other: "python" },
+  { one: "python-asyncio", other: "python-queue" },
+  // The collector's pauses are much of the rules' time, so their median latency says little about the clients in flight.
+  { one: "go-rules", other: "python-rules", isSameJob: true },
+  { one: "go-rules", other: "go", isSameJob: true },
+  { one: "python-rules", other: "python-asyncio", isSameJob: true },
+];
+
+/** The languages that can spread a cluster over cores. */
+const SPREAD: readonly SubjectPlan[] = [
+  { ...go, name: "go", title: "Go" },
+  { ...python, name: "python", title: "Python" },
+  { ...python, name: "free-python", title: "free-threaded Python" },
+];
+
+const commits = throughput(
+  { name: "commit-throughput", title: "commits, 16 clients" },
+  { clients: 16 },
+);
+
+const spread = throughput(
+  { name: "two-cores", title: "commits, 16 clients, by cores" },
+  { clients: 16 },
+);
+
+const twoCores = rowOf(
+  { ...spread, clock: "wall" },
+  SPREAD.flatMap((subject): SubjectPlan[] => [
+    { ...subject, title: `${subject.title} on one core` },
+    {
+      ...subject,
+      name: `${subject.name}-2`,
+      title: `${subject.title} on two cores`,
+      hasManyCores: true,
+    },
+  ]),
+  SPREAD.map(({ name }) => ({ one: `${name}-2`, other: name, isSameJob: true, isClose: true })),
+);
+
+const NO_WINNER =
+  "It is mostly a random timeout of 150 to 300 ms, which each program draws independently, so it has no winner.";
+
+export function namedRows(variants: VariantSet): readonly RaftRow[] {
+  const subjects = variants === "main" ? CELLS : [...CELLS, ...OTHER_THREADS];
+  const first = rowOf(commits, variants === "main" ? subjects : [...subjects, ...RULES], PAIRS);
+  return [
+    first,
+    { ...rowOf(latency(), subjects, PAIRS), sameAs: first },
+    twoCores,
+    rowOf(failover(NO_WINNER), CELLS, []),
+  ];
+}

@@ -1,0 +1,105 @@
+/** Turns the lines that a cluster's process prints into the figures of its rows. */
+
+import {
+  type Clock,
+  clockOf,
+  type Figure,
+  type Measured,
+  type RowPlan,
+  type SubjectPlan,
+  type Unit,
+} from "../suite.ts";
+import { BYTES, DROPS, IN_FLIGHT, MESSAGES, ONE_OPERATION, workOf } from "../work.ts";
+import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
+import type { FailoverLine, MemoryLine } from "./process.ts";
+import { type ClusterConfig, configIn } from "./rows.ts";
+
+export const P99_LATENCY = "p99 latency";
+export const OFFERED = "offered rate";
+export const ACHIEVED = "achieved rate";
+export const LATENESS = "p99 lateness";
+export const STALLS = "stalls";
+export const LEADER_CHANGES = "leader changes";
+
+export function outcomeOf(row: RowPlan, subject: SubjectPlan, lines: readonly object[]): Measured {
+  const config = configIn(row);
+  if (config.measure === "failover") return ofFailover(lines[0] as FailoverLine, config);
+  if (config.measure !== "commits") {
+    const { bytesANode, stable } = lines[0] as Partial<MemoryLine & { stable: boolean }>;
+    const work = config.measure === "heap" ? ONE_OPERATION : [workOf("nodes", config.nodes)];
+    return { kind: "measured", samples: [bytesANode ?? Number(stable)], work };
+  }
+  const line = (lines as CommitsLine[]).find(
+    ({ clients }) => clients === config.clients,
+  ) as CommitsLine;
+  if (row.unit === "B") return ofPeakMemory(line);
+  return config.rate ? ofOpenLoop(line, config) : ofCommits(line, row.unit, clockOf(row, subject));
+}
+
+/** Returns the outcome in a row of commits a second, or in one of the median latency. */
+export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured {
+  const { commits, commitsASecond, processorMs, messages, drops, bytes, latencyUs } = line;
+  const usAt = (share: number): number => latencyUs[LATENCY_SHARES.indexOf(share)] as number;
+  const latency = (what: string, share: number): Figure => workOf(what, usAt(share), "us");
+  const rate = clock === "wall" ? commitsASecond : (1_000 * commits) / processorMs;
+  const work = [
+    // Messages between processes are not counted.
+    ...(messages === 0 ? [] : [workOf(MESSAGES, messages / commits)]),
+    ...(bytes === undefined || messages === 0 ? [] : [workOf(BYTES, bytes / commits, "B")]),
+    ...(drops === undefined ? [] : [workOf(DROPS, drops / commits)]),
+    ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * rate) / 1e6)]),
+  ];
+  const p99 = latency(P99_LATENCY, 0.99);
+  const changes =
+    line.elections === undefined
+      ? []
+      : [workOf(LEADER_CHANGES, line.elections), workOf(STALLS, line.hasStalled ? 1 : 0)];
+  if (unit === "1/s")
+    return {
+      kind: "measured",
+      samples: [rate],
+      work,
+      ...(clock === "processor" && { coreShares: [commitsASecond / rate] }),
+      beside: [latency("median latency", 0.5), p99, ...changes],
+    };
+  return {
+    kind: "measured",
+    samples: [usAt(0.5) / 1_000],
+    work,
+    distribution: LATENCY_SHARES.map((share) => ({ share, value: usAt(share) / 1_000 })),
+    beside: [p99, ...changes],
+  };
+}
+
+export function ofOpenLoop(
+  line: CommitsLine,
+  { rate = 0, quantile = 0.5 }: Pick<ClusterConfig, "rate" | "quantile">,
+): Measured {
+  const { work, beside = [], ...outcome } = ofCommits(line, "ms", "wall");
+  return {
+    ...outcome,
+    samples: [(line.latencyUs[LATENCY_SHARES.indexOf(quantile)] as number) / 1_000],
+    work: work.filter(({ what }) => what !== IN_FLIGHT),
+    beside: [
+      workOf(OFFERED, rate, "1/s"),
+      workOf(ACHIEVED, line.commitsASecond, "1/s"),
+      workOf(LATENESS, line.latenessUs ?? 0, "us"),
+      ...beside,
+    ],
+  };
+}
+
+/** The loads of a process come in rising order, so the peak at the end of one has seen none with more clients. */
+function ofPeakMemory({ peakBytes }: CommitsLine): Measured {
+  if (peakBytes === undefined) throw new Error("a process did not report its peak memory");
+  return { kind: "measured", samples: [peakBytes], work: ONE_OPERATION };
+}
+
+function ofFailover({ electMs, failoverMs }: FailoverLine, { nodes }: ClusterConfig): Measured {
+  return {
+    kind: "measured",
+    samples: [failoverMs],
+    work: [workOf("nodes", nodes)],
+    beside: [{ what: "to elect the first leader", unit: "ms", samples: [electMs] }],
+  };
+}

@@ -1,0 +1,50 @@
+/** The lengths of a cluster's warm-up and measurement. */
+
+import type { Effort, SubjectPlan } from "../suite.ts";
+import { type ClusterConfig, waits } from "./rows.ts";
+import type { PhaseLengths } from "./slices.ts";
+
+/** The commits of one client until V8 has compiled a node. From Node 24 on, it compiles in two steps, the last much later. */
+const ONE_CLIENT_WARM_UP = Number.parseInt(process.versions.node, 10) >= 24 ? 140_000 : 10_000;
+
+/** Durations by effort. */
+export const PHASES: Readonly<Record<Effort, PhaseLengths>> = {
+  quick: { compileCommits: [0, 0], compileMs: 0, warmMs: 10, runMs: 30 },
+  brief: {
+    compileCommits: [12_000, ONE_CLIENT_WARM_UP],
+    compileMs: 2_500,
+    warmMs: 200,
+    runMs: 1_000,
+  },
+  full: {
+    compileCommits: [30_000, 20_000 + ONE_CLIENT_WARM_UP],
+    compileMs: 4_000,
+    warmMs: 500,
+    runMs: 2_000,
+  },
+};
+
+/** Servers that commit a thousand commands a second take this much longer until V8 has compiled them. */
+const PROCESSES_WARM_MS = 3_000;
+
+/** Adapts the usual lengths to a cluster. */
+export function phasesOf(
+  config: ClusterConfig,
+  subjects: readonly SubjectPlan[],
+  usual: PhaseLengths,
+): PhaseLengths {
+  const { rate, ...closedLoop } = config;
+  // A p99 needs more commands than a mean.
+  const phases: PhaseLengths = rate
+    ? { ...usual, rate, isContinuous: true, runMs: 2 * usual.runMs }
+    : usual;
+  if (config.loss !== undefined) return { ...phases, isContinuous: true };
+  const hasWorkers = subjects.every(({ hasManyCores }) => hasManyCores);
+  if (!waits(closedLoop) && !hasWorkers) return phases;
+  // A single client would spend its warm-up waiting for a disk, a network or another thread.
+  const compileCommits = [phases.compileCommits[0] * 6, 0] as const;
+  if (config.where !== "processes") return { ...phases, compileCommits };
+  // One client commits only hundreds of commands a second, and starting the servers takes most of a round anyway.
+  const runMs = 2 * phases.runMs;
+  return { ...phases, compileCommits, compileMs: phases.compileMs + PROCESSES_WARM_MS, runMs };
+}

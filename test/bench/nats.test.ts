@@ -1,0 +1,29 @@
+import { describe, expect, it } from "vitest";
+import { missesTarget } from "../../bench/suites/nats/suite.ts";
+import type { Row } from "../../src/measure/suite.ts";
+import { ONE_OPERATION } from "../../src/measure/work.ts";
+
+describe("the target of the NATS suite", () => {
+  const row = (name: string, samples: Readonly<Record<string, readonly number[]>>): Row => ({
+    name,
+    title: name,
+    operation: "",
+    unit: "ns",
+    better: "lower",
+    subjects: Object.entries(samples).map(([subject, values]) => ({
+      name: subject,
+      title: subject,
+      side: "library",
+      outcome: { kind: "measured", samples: values, work: ONE_OPERATION },
+    })),
+  });
+
+  it("is compared with the ratio over all rounds", () => {
+    expect(missesTarget([row("send", { ours: [2, 4, 1], plain: [2, 2, 1] })])).toBe(false);
+    expect(missesTarget([row("send", { ours: [2, 5, 1], plain: [2, 2, 1] })])).toBe(true);
+  });
+
+  it("is not missed if one of the two was not measured", () => {
+    expect(missesTarget([row("send", { ours: [9, 9] })])).toBe(false);
+  });
+});
