@@ -30,7 +30,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "where-it-works",
     "commands",
   ],
-  "Core: the two Rafts": ["raft", "raft-exercises", "raft-paper"],
+  "Core: the two Rafts": ["raft", "raft-exercises", "raft-checker", "raft-paper"],
   "Core: inside": ["how-it-works", "benchmarks", "benchmark-method"],
   Extras: ["store", "store-http", "store-operations", "nats", "code-metrics"],
 };

@@ -23,7 +23,8 @@ const HELP = `usage: goroutine-kit simulate [--seeds N] [--from SEED] [--twin cs
 
 With FILE, checks your own small Raft in TypeScript, Go or Python, and explains the shortest failure it finds.
 It runs in virtual time, which needs Go 1.25 or later for Go. A seed replays TypeScript and Python exactly; in Go
-it repeats the faults, but not the order of select. See docs/raft-exercises.md for the course.
+it repeats the faults, but not the order of select. See docs/raft-exercises.md for the course,
+and docs/raft-checker.md for the reference.
 
 Without FILE, tests the library's full Raft in virtual time, with lost, late and duplicated messages, partitions,
 power failures, torn writes, clock drift, and membership and leader changes. Each seed is deterministic.

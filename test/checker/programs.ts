@@ -84,18 +84,26 @@ export interface Exercise {
   readonly text: string;
   readonly file: string;
   readonly edits: Edits;
+  readonly lastLine: string;
+}
+
+export const MANUAL: string = readText(join(ROOT, "docs/raft-exercises.md"));
+
+/** Returns one side of a diff, between line breaks, so that it matches only whole lines. */
+function sideOf(diff: string, sign: "-" | "+"): string {
+  const lines = diff.split("\n").filter(([first]) => first === sign || first === " ");
+  return ["", ...lines.map((line) => line.slice(1)), ""].join("\n");
 }
 
 /** Each exercise of the manual, once for each file that it changes. */
 export const EXERCISES: readonly Exercise[] = [
-  ...readText(join(ROOT, "docs/raft-exercises.md")).matchAll(/^### (\d+).*?<\/details>/gms),
+  ...MANUAL.matchAll(/^### (\d+).*?(?=^##)/gms),
 ].flatMap(([text, number]) =>
-  [...text.matchAll(/^# (.*)\n- (.*)\n((?:\+ .*\n)*)/gm)].map(
-    ([, file = "", removed = "", added = ""]) => ({
-      number: Number(number),
-      text,
-      file,
-      edits: { [removed]: added.replace(/^\+ /gm, "").trimEnd() },
-    }),
-  ),
+  [...text.matchAll(/^```diff\n# (\S+)\n(.*?)\n```/gms)].map(([, file = "", diff = ""]) => ({
+    number: Number(number),
+    text,
+    file,
+    edits: { [sideOf(diff, "-")]: sideOf(diff, "+") },
+    lastLine: diff.split("\n").at(-1)?.slice(1) ?? "",
+  })),
 );

@@ -203,9 +203,10 @@ describe.runIf(hasBrowser)("the site", () => {
 
   it("hides the answer to an exercise until it is opened", async () => {
     const { page } = await site.open("guides/raft-exercises.html", SCREENS[0]);
-    const answer = page.locator("details p").first();
+    const details = page.locator("details", { hasText: /^Answer/ }).first();
+    const answer = details.locator("p");
     expect(await answer.isVisible()).toBe(false);
-    await page.click("summary");
+    await details.locator("summary").click();
     expect(await answer.isVisible()).toBe(true);
   });
 

@@ -1,4 +1,4 @@
-/** Everything that the checker uses of a TypeScript program, as documented in docs/raft-exercises.md. */
+/** Everything that the checker uses of a TypeScript program, as documented in docs/raft-checker.md. */
 
 import { inspect } from "node:util";
 import { type DiskChange, type Entry, type Message, sameEntry } from "../properties/events.ts";

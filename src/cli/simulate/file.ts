@@ -9,7 +9,7 @@ import { drawFailure } from "../../checker/report/picture.ts";
 import { renderFailure, renderStages } from "../../checker/report/screen.ts";
 import { UsageError } from "../command-line.ts";
 import { COMMAND, type Output } from "./output.ts";
-import { fromUserFolder, GUIDE, quoted } from "./paths.ts";
+import { fromUserFolder, quoted, REFERENCE } from "./paths.ts";
 import { pictureSaver, type SavePicture } from "./picture-file.ts";
 
 export const DEFAULT_SEEDS = 600;
@@ -165,7 +165,8 @@ function renderNextSteps(
   { failure, clock }: Verdict,
   replay: string | null,
 ): string[] {
-  if (failure?.property === "Invalid program") return [`See "What the checker needs" in ${GUIDE}`];
+  if (failure?.property === "Invalid program")
+    return [`See "What the checker needs" in ${REFERENCE}`];
   if (replay === null) return [];
   const lines = [`${clock === "real" ? "Run the scenario again" : "Replay"}: ${replay}`];
   if (clock === "virtual" && extname(file) === ".go") lines.push(GO_REPLAY);

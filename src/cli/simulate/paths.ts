@@ -5,6 +5,7 @@ import process from "node:process";
 import { ROOT } from "../../tools/root.ts";
 
 export const GUIDE: string = join(ROOT, "docs", "raft-exercises.md");
+export const REFERENCE: string = join(ROOT, "docs", "raft-checker.md");
 
 /** `npm run` changes to the root of the package, but a relative path is meant from where the user typed it. */
 export function fromUserFolder(path: string): string {
