@@ -19,6 +19,7 @@ import { type NodeStatus, type RaftNode, type ReadConsistency, statusOf } from "
 import { type CheckedNodeOptions, checkNodeOptions, type NodeOptions } from "../node/options.ts";
 import { recover } from "../node/pending-work.ts";
 import { PendingReplies, type Reply } from "../node/replies.ts";
+import { ReplyPool } from "../node/reply-pool.ts";
 import type { Configuration, MembershipChange, NodeId } from "../rules/index.ts";
 import { applyCommitted } from "./applier.ts";
 import { timeElections } from "./election.ts";
@@ -26,6 +27,7 @@ import { Heartbeat } from "./heartbeat.ts";
 import { Inbox } from "./inbox.ts";
 import { Monitor } from "./monitor.ts";
 import { appendProposals, sweep } from "./proposals.ts";
+import { ReplyQueue } from "./reply.ts";
 import { readChunks, saveSnapshots } from "./snapshots.ts";
 import { writeToDisk } from "./writer.ts";
 
@@ -44,6 +46,7 @@ class Node<Answer> implements RaftNode<Answer> {
   readonly #options: CheckedNodeOptions<Answer>;
   readonly #inbox: Inbox;
   readonly #pendingReplies: PendingReplies = new PendingReplies(() => this.#noteCancelled());
+  readonly #replyPool: ReplyPool<ReplyQueue<Answer>> = new ReplyPool(ReplyQueue<Answer>);
   readonly #cancellations: Cancellations;
   readonly #ended: Event = new Event();
   #monitor: Monitor<Answer> | null = null;
@@ -143,13 +146,13 @@ class Node<Answer> implements RaftNode<Answer> {
   }
 
   propose(command: Uint8Array, cancel?: Cancel): Promise<Answer> {
-    const future = new Future<Answer>();
-    const reply = this.#pendingReplies.add(future, outcomeUnknown, cancel);
+    const result = this.#replyPool.get();
+    const reply = this.#pendingReplies.add(result, outcomeUnknown, cancel);
     const monitor = this.#monitorIfRunning;
     if (monitor === null) reply.reject(this.#notRunning());
     const proposal = proposalOf(command, reply, this.#options);
     if (proposal !== null) monitor?.proposals.putNowait(proposal);
-    return future.result();
+    return result.outcome();
   }
 
   #noteCancelled(): void {

@@ -29,7 +29,7 @@ function withCluster<T>(
 it.each([
   ["newNode of goroutines", "chan receive", withGoroutines],
   ["newGeneratorNode", "chan receive", newGeneratorNode],
-  ["newNode of threads", "Future.result", withThreads],
+  ["newNode of threads", "SimpleQueue.get", withThreads],
 ])("a caller of %s waits in %s", (_name, expected, newNode) =>
   withCluster(newNode, {}, async (leader) => {
     const reasons: string[] = [];

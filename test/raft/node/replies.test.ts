@@ -1,14 +1,20 @@
-// The replies to the callers of a node, over a channel and over a Future. Each caller gets one answer or error.
+// The replies to the callers of a node, over a channel, a queue and a Future. Each caller gets one answer or error.
 
 import { getEventListeners } from "node:events";
 import { describe, expect, it } from "vitest";
 import { ReplyChannel } from "../../../src/raft/csp/reply.ts";
 import { PendingReplies, type ReplySink } from "../../../src/raft/node/replies.ts";
+import { ReplyPool } from "../../../src/raft/node/reply-pool.ts";
+import { ReplyQueue } from "../../../src/raft/threads/reply.ts";
 import { Future } from "../../../src/threading/index.ts";
 
 const ways: Readonly<Record<string, () => [ReplySink<unknown>, Promise<unknown>]>> = {
   channel() {
     const back = new ReplyChannel();
+    return [back, back.outcome()];
+  },
+  queue() {
+    const back = new ReplyPool(ReplyQueue<unknown>).get();
     return [back, back.outcome()];
   },
   Future() {
@@ -67,4 +73,17 @@ describe.each(Object.entries(ways))("replies over a %s", (_name, newWay) => {
       expect(errors[0]).not.toBe(errors[1]);
     },
   );
+});
+
+it.each([
+  ["channel", new ReplyPool(ReplyChannel<unknown>)],
+  ["queue", new ReplyPool(ReplyQueue<unknown>)],
+])("a reply %s is reused only once its caller has the value", async (_name, pool) => {
+  const first = pool.get();
+  const answer = first.outcome();
+  first.setResult(1);
+  expect(pool.get()).toBe(first);
+  first.setResult(2);
+  expect(pool.get()).not.toBe(first);
+  expect([await answer, await first.outcome()]).toEqual([1, 2]);
 });

@@ -1,0 +1,33 @@
+/**
+ * Replies to proposals. Each caller waits at a SimpleQueue of its own, which unlike a Future can be used again.
+ *
+ * Invariant: a queue is reused only after its caller has got the value. A reply settles once (node/replies.ts), so no
+ * late outcome can reach the next caller.
+ */
+
+import { SimpleQueue } from "../../threading/index.ts";
+import type { ReplySink } from "../node/replies.ts";
+import { failure, type Outcome, type ReplyPool } from "../node/reply-pool.ts";
+
+export class ReplyQueue<T> implements ReplySink<T> {
+  readonly #queue: SimpleQueue<Outcome<T>> = new SimpleQueue();
+  readonly #pool: ReplyPool<ReplyQueue<T>>;
+
+  constructor(pool: ReplyPool<ReplyQueue<T>>) {
+    this.#pool = pool;
+  }
+
+  setResult(value: T): void {
+    this.#queue.put(value);
+    if (this.#queue.empty()) this.#pool.put(this);
+  }
+
+  setException(error: unknown): void {
+    this.#queue.put(failure(error));
+  }
+
+  /** Gets the value, or rejects with the error. */
+  outcome(): Promise<T> {
+    return this.#queue.get() as Promise<T>;
+  }
+}
