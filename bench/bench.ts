@@ -48,14 +48,16 @@ export async function bench(args: readonly string[], output: Output): Promise<nu
       output.out(await listOfSuites());
       return 0;
     }
-    const [target, other] = new Set([...positionals, ...(values.small ? ["small-raft"] : [])]);
-    if (other !== undefined)
+    const targets = [...new Set([...positionals, ...(values.small ? ["small-raft"] : [])])];
+    const [target, other] = targets;
+    const areRafts = target !== undefined && targets.every((each) => RAFT_FILE.test(each));
+    if (other !== undefined && !areRafts)
       throw new UsageError(
-        `give one suite or file, not both ${target} and ${other}; a list has commas and no spaces`,
+        `give one suite or file, or several .ts, .go and .py files, but not ${targets.join(" and ")}; a list has commas and no spaces`,
       );
     if (target && /\.json$/i.test(target))
       return replay(savedReport(target, values), values, output, draw);
-    const session = await sessionOf(target, values);
+    const session = await sessionOf(areRafts ? targets : target, values);
     return runSession(
       { ...session, draw, command: npmCommand("run bench", args) },
       { ...values, out: values.out ?? REPORT },

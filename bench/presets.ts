@@ -41,7 +41,7 @@ export const REFERENCE: Preset<number> = {
     "commit-throughput": 12,
     "commit-throughput-few": 8,
     ...rounds(4, "commit-latency", "throughput-1-clients", "throughput-4096-clients"),
-    ...rounds(4, "peak-memory", "failover"),
+    ...rounds(4, "peak-memory", "failover", "commit-throughput-unbatched"),
     ...rounds(4, "commit-throughput-128-bytes", "commit-throughput-128-bytes-plain"),
     ...rounds(4, "commit-throughput-tuned-gc", "throughput-4096-clients-tuned-gc"),
     ...rounds(4, "throughput-256-clients-delayed", "throughput-1-clients-delayed"),
@@ -50,7 +50,13 @@ export const REFERENCE: Preset<number> = {
     ...rounds(3, "commit-throughput-processes-1"),
     ...rounds(4, "commit-throughput-processes-16", "commit-throughput-processes-256"),
   },
-  "small-raft": { "commit-throughput": 6, "commit-latency": 4, "two-cores": 3, failover: 4 },
+  "small-raft": {
+    "commit-throughput": 6,
+    "commit-latency": 4,
+    "two-cores": 3,
+    failover: 4,
+    ...rounds(4, "commit-throughput-delay-1ms", "commit-throughput-delay-5ms"),
+  },
   cores: { computation: 4 },
   channels: {
     ...rounds(4, "ping-pong", "stream-128", "select-2", "for-select-2", "for-select-15"),

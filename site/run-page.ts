@@ -10,7 +10,13 @@ import type { LineChart } from "../src/measure/report/presentation.ts";
 import { renderFailures, renderWarnings } from "../src/measure/report/summary.ts";
 import { layoutOf } from "../src/measure/report/table.ts";
 import { tablesOf } from "../src/measure/report/tables.ts";
-import { capitalized, isSpeed, slug } from "../src/measure/report/words.ts";
+import {
+  capitalized,
+  clockInWords,
+  isSpeed,
+  slug,
+  withClock,
+} from "../src/measure/report/words.ts";
 import type { RowResult } from "../src/measure/results.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { wholeStyle } from "./build/assets.ts";
@@ -102,7 +108,7 @@ function suiteBlocks(findings: Findings): readonly Block[] {
       (presentation.charts?.(rows) ?? []).flatMap((chart) => lineChart(findings, chart)),
     ),
     ...metrics.flatMap((metric) =>
-      section(metric.title, [
+      section(metric.label, [
         ...figureCharts(findings, metric),
         ...(hasSummary ? [] : ratioChart(findings, [metric], `${slug(metric.name)}-ratios`)),
       ]),
@@ -155,16 +161,22 @@ function ratioChart(
   name: string,
 ): readonly Block[] {
   const { matches, sides = ["the first program", "the second"] } = findings.sideBySide ?? {};
-  const lines = metrics.flatMap(({ rows, axes, title }) =>
+  const lines = metrics.flatMap(({ rows, axes, label: title }) =>
     rows
       .filter(({ unit }) => isSpeed(unit))
       .flatMap((row) =>
         row.answers.flatMap((answer): Line[] => {
           const [{ ratio, verdict }, [one, other]] = [answer, subjectsOf(row, answer)];
           if (ratio === undefined || one === undefined || !findings.hasLine(answer)) return [];
-          const match = matches?.find(({ pair }) => pair.one === one.name);
+          const match = matches?.find(
+            ({ pair }) => pair.one === one.name && pair.other === answer.other,
+          );
           const parts = [
-            settingText(row.parameters, axes) || (match && title),
+            axes.length > 0
+              ? withClock(settingText(row.parameters, axes), row)
+              : match
+                ? title
+                : clockInWords(row),
             match?.label ?? `${one.title} against ${other?.title}`,
           ];
           return [

@@ -58,7 +58,13 @@ export function asBaseline<Subject extends SubjectPlan>(
   const title = sideBySide
     ? shortTitle(subject)
     : subject.title.replace(/^goroutine-kit, /, "our ").replaceAll(",", "");
-  return { ...subject, name: baselineName(subject.name), title: `${title} (${version})` };
+  const versioned = `${title} (${version})`;
+  return {
+    ...subject,
+    name: baselineName(subject.name),
+    title: versioned,
+    ...(subject.shortTitle && { shortTitle: versioned }),
+  };
 }
 
 /** @throws {UsageError} if the commit lacks the programs or their dependencies. */

@@ -11,15 +11,15 @@ import { SUITES } from "../suites.ts";
 
 const RAFT_PARAMETERS = parameterHelp(SUITES[0]?.parameters ?? []);
 
-export const HELP = `usage: npm run bench -- [SUITE|FILE] [parameters] [options]
+export const HELP = `usage: npm run bench -- [SUITE|FILE...] [parameters] [options]
 
 Without arguments, compares the goroutine Raft with the thread-style Raft within
 45 seconds. Saves each run and its charts in "report".
 
 ${helpLine("SUITE", `${SUITES.map(({ name }) => name).join(", ")}; see --list and SUITE --help`)}
   SUITE/ROW        one row of the published results
-  FILE             your own small Raft (.ts, .go, .py) beside the example, or
-                   a saved run (.json) to export without measuring
+  FILE...          your own small Rafts (.ts, .go, .py); --lang adds examples.
+                   A saved run (.json) is exported without measuring
 
 ${RAFT_PARAMETERS}
 
@@ -45,7 +45,7 @@ export function helpOf(suite: Suite): string {
   const { name, title, parameters = [] } = suite;
   const variants =
     name === "small-raft"
-      ? helpLine("--lang LIST", "only these languages: go, ts, py")
+      ? helpLine("--lang LIST", "the examples of these languages: go, ts, py")
       : helpLine("--all", "include every variant of each program");
   return `usage: npm run bench -- ${name} [parameters] [options]
 

@@ -9,10 +9,11 @@ import { SESSION_OPTIONS, type Session } from "../../src/cli/compare/session.ts"
 import { readSettings } from "../../src/cli/compare/settings.ts";
 import { readEffort } from "../../src/cli/run-options.ts";
 import { settingsOf } from "../../src/measure/parameters.ts";
+import { raftSweep } from "../../src/measure/raft/sweep.ts";
 import { Findings } from "../../src/measure/report/findings.ts";
 import { rowNames, type Suite } from "../../src/measure/suite.ts";
-import { ownRaft, RAFT_FILE } from "../suites/small-raft/own-file.ts";
-import { installedSmallRafts } from "../suites/small-raft/suite.ts";
+import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
+import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
 import { commitOf, withCommit } from "./baseline.ts";
 import { withProfiles } from "./profile.ts";
@@ -32,6 +33,9 @@ export const OPTIONS = {
 /** Includes the options of parameters. */
 export type Options = Partial<Values<typeof OPTIONS>> & Readonly<Record<string, unknown>>;
 
+/** A suite, a `suite/row`, or the files of a reader's own Rafts. */
+type Target = string | readonly string[];
+
 /** The default of `--out`. */
 export const REPORT = "report";
 
@@ -39,7 +43,7 @@ export const REPORT = "report";
 const BUDGET_MS = 34_000;
 
 /** @throws {UsageError} if the options cannot be measured. */
-export async function sessionOf(target: string | undefined, values: Options): Promise<Session> {
+export async function sessionOf(target: Target | undefined, values: Options): Promise<Session> {
   const { against } = values;
   const commit = against === undefined ? undefined : commitOf(against);
   const saved =
@@ -126,12 +130,13 @@ function namedRowIn(suite: Suite, only = ""): string | undefined {
 }
 
 async function choose(
-  target: string,
+  target: Target,
   values: Options,
 ): Promise<Pick<Session, "suite" | "remarks"> & { readonly only?: string }> {
   const { lang, only } = values;
+  if (typeof target !== "string") return chooseFiles(target, lang);
   const [name, ...path] = target.split("/");
-  const suite = RAFT_FILE.test(target) ? undefined : suiteNamed(name);
+  const suite = suiteNamed(name);
   const row = suite && (path.join("/") || namedRowIn(suite, only));
   if (suite && row) {
     const options = suite.named ? (suite.parameters ?? []).map(({ option }) => option) : [];
@@ -140,18 +145,32 @@ async function choose(
       throw new UsageError(`--${given} does not apply to the row ${row}, whose setting is fixed`);
     return { suite: suite.named ?? suite, only: only === undefined ? row : `${row},${only}` };
   }
-  if (name === "small-raft" && suite) return installedSmallRafts(lang);
-  if (lang !== undefined)
-    throw new UsageError("--lang needs the suite small-raft; elsewhere, --peers selects programs");
-  if (RAFT_FILE.test(target)) {
-    const path = inputFile(target);
-    if (path === undefined) throw new UsageError(`there is no file ${JSON.stringify(target)}`);
-    return { suite: await ownRaft(path, target) };
+  if (name === "small-raft") {
+    const { languages, remarks } = await installedLanguages(lang);
+    return { suite: raftSweep(smallRafts(languages)), remarks };
   }
+  if (lang !== undefined)
+    throw new UsageError(
+      "--lang needs the suite small-raft or your own files; elsewhere, --peers selects programs",
+    );
   if (suite !== undefined) return { suite };
   throw new UsageError(
     `there is no suite ${JSON.stringify(target)}; choose from ${SUITES.map(({ name }) => name).join(", ")}, or name a .ts, .go, .py or .json file`,
   );
+}
+
+async function chooseFiles(
+  names: readonly string[],
+  lang: string | undefined,
+): Promise<Pick<Session, "suite" | "remarks">> {
+  const files = new Map<string, OwnFile>();
+  for (const typed of names) {
+    const path = inputFile(typed);
+    if (path === undefined) throw new UsageError(`there is no file ${JSON.stringify(typed)}`);
+    files.set(path, { path, typed });
+  }
+  const { languages = [], remarks = [] } = lang === undefined ? {} : await installedLanguages(lang);
+  return { suite: await ownRafts([...files.values()], languages), remarks };
 }
 
 function refuseForeignParameters({ name, parameters = [] }: Suite, values: Options): void {

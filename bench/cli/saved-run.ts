@@ -7,8 +7,14 @@ import { settingText } from "../../src/measure/parameters.ts";
 import { USUAL } from "../../src/measure/raft/rows.ts";
 import { answeredRow } from "../../src/measure/report/answers.ts";
 import { metricOf, SAVED_RUN, withSoundAnswers } from "../../src/measure/report/findings.ts";
-import type { ResultSet, RowResult, SuiteResult } from "../../src/measure/results.ts";
-import type { RowPlan, Setting, Suite } from "../../src/measure/suite.ts";
+import type {
+  ResultSet,
+  RowResult,
+  SubjectResult,
+  SuiteResult,
+} from "../../src/measure/results.ts";
+import { baselineName, type RowPlan, type Setting, type Suite } from "../../src/measure/suite.ts";
+import { isOwnFile } from "../suites/small-raft/own-file.ts";
 import { asBaseline, pairWithBaseline } from "./baseline.ts";
 
 export interface SavedRun extends ResultSet {
@@ -137,11 +143,26 @@ export function withSavedRun(
   };
 }
 
+/** A file is compared with the file of the same name or, if each run has only one, with the other run's. */
+function earlierVersion(
+  subject: SubjectResult,
+  row: RowResult,
+  before: RowResult | undefined,
+): SubjectResult | undefined {
+  const saved = before?.subjects ?? [];
+  if (!isOwnFile(subject)) return saved.find(({ name }) => name === subject.name);
+  const files = saved.filter((each) => isOwnFile(each) && !each.name.endsWith(baselineName("")));
+  const isOnly = files.length === 1 && row.subjects.filter(isOwnFile).length === 1;
+  return files.find(({ title }) => isOnly || title === subject.title);
+}
+
 /** Adds the saved figures to a row as baselines, and compares each program with its own. */
 function compared(suite: Suite, row: RowResult, before: RowResult | undefined): RowResult {
   const baselines = row.subjects.flatMap((subject) => {
-    const outcome = before?.subjects.find(({ name }) => name === subject.name)?.outcome;
-    const { summary: _, ...plan } = asBaseline(suite, subject, SAVED_RUN);
+    const earlier = earlierVersion(subject, row, before);
+    const { outcome, title = subject.title } = earlier ?? {};
+    const named = isOwnFile(subject) ? { ...subject, title, shortTitle: title } : subject;
+    const { summary: _, ...plan } = asBaseline(suite, named, SAVED_RUN);
     const missing = {
       kind: "cannot",
       reason: "the saved run has no matching measurement",

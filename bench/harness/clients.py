@@ -37,8 +37,16 @@ class Window:
             "processorMs": (ended - self.began) * 1000,
             "messages": traffic[0] - self.traffic[0],
             "drops": traffic[1] - self.traffic[1],
+            "peakBytes": peak_bytes(),
             "latencyUs": [ordered[int(share * (len(ordered) - 1))] for share in LATENCY_SHARES],
         }
+
+
+def peak_bytes() -> int | None:
+    """Returns the most resident memory that this process has had so far, or None outside Linux."""
+    with suppress(OSError, IndexError), open("/proc/self/status") as status:
+        return 1024 * int(status.read().split("VmHWM:")[1].split()[0])
+    return None
 
 
 def set_batch_scheduling(is_on: bool) -> None:
@@ -86,14 +94,15 @@ class Clients:
 
     def run_all(self, clients: int, each: int) -> list[list[float]]:
         """Returns some latencies of each client."""
-        return list(self.threads.map(self.run, range(clients), [each] * clients))
+        stride = SAMPLED_EVERY if clients * each >= SAMPLED_EVERY else 1
+        return list(self.threads.map(self.run, range(clients), [each] * clients, [stride] * clients))
 
-    def run(self, client: int, each: int) -> list[float]:
+    def run(self, client: int, each: int, stride: int) -> list[float]:
         latencies_us = []
         for _ in range(each):
             self.sequences[client] += 1
             sequence = self.sequences[client]
-            began = perf_counter() if (client + sequence) % SAMPLED_EVERY == 0 else 0
+            began = perf_counter() if (client + sequence) % stride == 0 else 0
             self.propose(client, sequence)
             if began:
                 latencies_us.append((perf_counter() - began) * 1e6)

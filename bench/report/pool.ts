@@ -6,11 +6,11 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { answeredRow, rowIn } from "../../src/measure/report/answers.ts";
+import { answeredRow, pairOf, rowIn } from "../../src/measure/report/answers.ts";
 import type { ResultSet, RowResult } from "../../src/measure/results.ts";
 import { measuredJoined } from "../../src/measure/rounds.ts";
 import { sum } from "../../src/measure/statistics.ts";
-import type { Outcome, Pair } from "../../src/measure/suite.ts";
+import type { Outcome } from "../../src/measure/suite.ts";
 import { headlinesOf } from "../headlines.ts";
 
 /** The fewest runs whose results may be published. */
@@ -70,9 +70,7 @@ function pooledRow(rows: readonly RowResult[]): RowResult {
     ...subject,
     outcome: rows.map((row) => row.subjects[i]?.outcome as Outcome).reduce(joined),
   }));
-  const pairs = answers.map(
-    ({ verdict: _verdict, ratio: _ratio, words: _words, ...pair }): Pair => pair,
-  );
+  const pairs = answers.map(pairOf);
   const roundsOfRuns = rows.map((row) => roundsOfSubjects(row)[0] ?? 0);
   return answeredRow({ ...plan, subjects: joinedSubjects, roundsOfRuns }, pairs);
 }

@@ -1,10 +1,10 @@
 /** The Markdown tables of docs/benchmarks.md. */
 
 import { answerBetween } from "../../src/measure/report/answers.ts";
-import { clockInWords } from "../../src/measure/report/blocks.ts";
 import { markdownTable, type Table } from "../../src/measure/report/table.ts";
 import {
   capitalized,
+  clockInWords,
   figureOf,
   ratioText,
   shortTitle,

@@ -1,7 +1,7 @@
 /** The figures of a row of benchmarks, as bars from zero. */
 
 import * as Plot from "@observablehq/plot";
-import { figureOf, isSpeed } from "../../src/measure/report/words.ts";
+import { figureOf, isSpeed, withClock } from "../../src/measure/report/words.ts";
 import type { RowResult } from "../../src/measure/results.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
@@ -35,7 +35,7 @@ export function barsChart(
     Plot.ruleX([0], { stroke: colour("faint") }),
   ];
   const drawn = drawTwice(description, (width) =>
-    rowChart(bars, width, reading, { x: { axis: null }, marks }),
+    rowChart(bars, width, withClock(reading, row), { x: { axis: null }, marks }),
   );
   return { name, title, description, ...drawn };
 }

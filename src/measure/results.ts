@@ -27,6 +27,8 @@ export type SubjectResult = Subject & { readonly summary?: Summary };
 /** The answer to a question: is the first of a pair better than the other, and by how much? */
 export interface Answer extends Pair {
   readonly verdict: Verdict | "different work";
+  /** Set if there is no winner because the difference is below the harness's floor. */
+  readonly isWithinFloor?: true;
   /** The factor by which the first is better; missing if the two did different work. */
   readonly ratio?: Ratio;
   /** Follows the name of the first: "1.90x the speed of Go (1.62 to 2.2)". */

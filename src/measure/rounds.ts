@@ -150,6 +150,7 @@ export function measuredJoined(before: Measured | undefined, now: Measured): Mea
     samples: [...(before?.samples ?? []), ...now.samples],
     work: figuresJoined(before?.work ?? [], now.work),
     ...(now.coreShares && { coreShares: [...(before?.coreShares ?? []), ...now.coreShares] }),
+    ...(now.floor && { floor: [...(before?.floor ?? []), ...now.floor] }),
     ...(now.beside && { beside: figuresJoined(before?.beside ?? [], now.beside) }),
     ...(now.derived && { derived: figuresJoined(before?.derived ?? [], now.derived) }),
     ...(now.sharedResults && { sharedResults: Object.fromEntries(sharedResults) }),

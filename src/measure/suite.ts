@@ -125,6 +125,8 @@ export interface Scale {
 export interface SubjectPlan {
   readonly name: string;
   readonly title: string;
+  /** The title in a narrow column. Default: the title up to its first comma. */
+  readonly shortTitle?: string;
   /** "ours" is compared with the others. */
   readonly side: "ours" | "library" | "language";
   /** The concurrency idiom; missing if it is irrelevant. */
@@ -173,6 +175,8 @@ export interface Measured {
   readonly distribution?: readonly { readonly share: number; readonly value: number }[];
   /** Additional figures, such as latencies next to a throughput. */
   readonly beside?: readonly Figure[];
+  /** One per round, in the row's unit: the result of the harness alone. A smaller difference has no winner. */
+  readonly floor?: readonly number[];
   /** Settings that the harness chose, such as the election timeout. */
   readonly derived?: readonly Figure[];
   /** The outcomes of other rows from the same processes, by their names. It is not in the results. */

@@ -36,6 +36,7 @@ it.each([
   ["--small --loss 5%", "--loss is a parameter of raft; small-raft takes only --nodes, --clients"],
   ["--small --nodes 16", "from 2 to 15"],
   ["--small --nodes 9 --clients 65", "the limit is 64"],
+  ["--small --delay 51ms", "from 1ms to 50ms"],
   ["--small --lang rust", "choose from go, ts, py"],
   ["--lang go", "--lang needs the suite small-raft"],
   ["--on tcp --delay 1ms", "--on tcp cannot be combined with --delay or --loss"],
@@ -129,6 +130,7 @@ it("applies the rate and the size of a command on every substrate", async () => 
     true,
     true,
   ]);
+  expect(valuesOf(all, "latency-p99-floor").filter((ms) => ms > 0)).toHaveLength(3);
   expect(Number(all[0]?.["election_timeout_ms"])).toBeGreaterThanOrEqual(200);
 });
 
@@ -215,6 +217,31 @@ describe("a reader's own Raft", () => {
       0,
       expect.stringContaining("All 2 programs gave the right answer."),
     ]);
+  });
+
+  it("is measured beside others in any language, with a delay that none can beat", async ({
+    skip,
+  }) => {
+    if ((await missingLanguages()).size > 0) skip();
+    const files = {
+      "a.go": example("go"),
+      "broken.py": "raise KeyError",
+      "b,c.py": example("py"),
+      "d.ts": example("ts"),
+    };
+    const folder = folderWith(files);
+    const only = `throughput,latency${process.platform === "linux" ? ",memory" : ""}`;
+    const { status, out, err } = await run(
+      `--quick --delay 5ms --only ${only} --csv -`,
+      Object.keys(files).map((name) => join(folder, name)),
+    );
+    expect([status, err.match(/^\S+(?= gets no figure)/gm)]).toEqual([1, ["broken.py"]]);
+    for (const name of ["a.go", "b,c.py", "d.ts"]) {
+      const own = parseCsv(out).filter(({ program }) => program === name);
+      expect(valuesOf(own, "throughput")[0]).toBeLessThanOrEqual(1_600);
+      expect(valuesOf(own, "latency-one-client")[0]).toBeGreaterThanOrEqual(10);
+      if (only.includes("memory")) expect(valuesOf(own, "peak-memory")[0]).toBeGreaterThan(1e6);
+    }
   });
 
   const onFifthCommand = (action: string): string => `const { update } = Cluster.prototype;

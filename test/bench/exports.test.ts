@@ -106,7 +106,7 @@ describe("an open-loop load", () => {
   it("shows the offered and achieved rates, and gives a saturated cluster no ratio", async () => {
     const { findings, screen } = await madeUp(await raft({ rate: "1000,50k" }), loaded);
     expect(screen).toMatch(
-      /p99 latency\n +1,000\/s +2.5 ms +2.5 ms +1.00x.*\n +50,000\/s +2.5 ms +2.5 ms +saturated/,
+      /p99 latency \(wall time\)\n +1,000\/s +2.5 ms +2.5 ms +1.00x.*\n +50,000\/s +2.5 ms +2.5 ms +saturated/,
     );
     expect(screen).toMatch(
       /50,000\/s +goroutines +20,000\/s +30 µs +saturated\n50,000\/s +threads +50,000\/s +30 µs +keeps up/,
@@ -119,6 +119,27 @@ describe("an open-loop load", () => {
       "lateness-p99": "0.03",
     });
     expect(findings.results.suites[0]?.rows.at(-1)?.answers).toEqual([]);
+  });
+
+  it("shows the floor, and has no winner within it", async () => {
+    const { findings, screen } = await madeUp(
+      await raft({ rate: "1000" }),
+      ({ metric }, { name }) => {
+        const latencyUs = LINE.latencyUs.map((us) => (name === GOROUTINES ? 1.2 * us : us));
+        const floorUs = [1, 1, 1, 1, 2, 3, 4, 1_700, 1_800, 1_900];
+        return ofOpenLoop(
+          { ...LINE, latencyUs, floorUs },
+          { rate: 1_000, quantile: metric === "latency" ? 0.5 : 0.99 },
+        );
+      },
+    );
+    expect(screen).toMatch(/400 µs +2 µs +0.83x.*threads win/);
+    expect(screen).toMatch(/2.5 ms +1.7 ms +\(0.83 to 0.83\) +within floor/);
+    expect(parseCsv(toCsv([findings])).at(-1)).toMatchObject({
+      metric: "latency-p99-floor",
+      value: "1.7",
+    });
+    expect(latencyCharts(findings.rows)[1]?.series.at(-1)?.points).toEqual([{ x: 1_000, y: 1.7 }]);
   });
 
   it("is charted against the achieved rate, also from a reference run", async () => {

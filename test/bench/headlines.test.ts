@@ -171,7 +171,7 @@ describe("the page of figures", () => {
     const [, ours, theirs, ratio] = summary.exec(page) ?? [];
     const table = page
       .split("\n\n")
-      .find((block) => block.startsWith("| Suite | goroutines | etcd's raft | Ratio |"));
+      .find((block) => block.startsWith("| Benchmark | goroutines | etcd's raft | Ratio |"));
     expect(table).toContain(`| commits, 256 clients | ${ours} | ${theirs} | ${ratio} |`);
   });
 

@@ -23,7 +23,7 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
     [];
   writeFileSync(
     join(cwd, "bench/suites/buffers.ts"),
-    `${source}Object.assign(programs, { wrong: async () => 1 });`,
+    `${source}Object.assign(programs, { wrong: async (size) => 1 + (await sendAll(size, 1)) });`,
   );
   writeFileSync(
     join(cwd, "bench/suites.ts"),

@@ -44,7 +44,7 @@ describe("the table", () => {
     const { screen } = await madeUp(await raft(), costing({ [GOROUTINES]: [1.25] }));
     expect(screen.split("\n\n")[1]?.split("\n")).toEqual([
       "                   goroutines    threads           speed ratio  verdict",
-      "Throughput          400,000/s  500,000/s  0.80x (0.80 to 0.80)  threads win",
+      "Throughput (CPU)    400,000/s  500,000/s  0.80x (0.80 to 0.80)  threads win",
       "Latency, 1 client     37.5 µs      30 µs  0.80x (0.80 to 0.80)  threads win",
       "Failover               300 ms     240 ms",
     ]);

@@ -1,7 +1,9 @@
 // The orders for a group of clusters, followed by clusters whose speed is given.
 
 import { describe, expect, it } from "vitest";
-import { type Part, slicesOf } from "../../src/measure/raft/slices.ts";
+import { phasesOf } from "../../src/measure/raft/phases.ts";
+import { USUAL } from "../../src/measure/raft/rows.ts";
+import { type Part, type PhaseLengths, slicesOf } from "../../src/measure/raft/slices.ts";
 
 const PHASES = {
   compileCommits: [12_000, 10_000],
@@ -12,14 +14,19 @@ const PHASES = {
 const node: Part = { compiles: true, share: 1, planted: 0 };
 
 /** Returns, for each cluster and each of its reports, its commits before and within the window. */
-function follow(parts: readonly Part[], usACommit: readonly number[], loads = [256]) {
+function follow(
+  parts: readonly Part[],
+  usACommit: readonly number[],
+  loads = [256],
+  more: Partial<PhaseLengths> = {},
+) {
   const clusters = parts.map(() => ({
     before: 0,
     counted: 0,
     uncounted: 0,
     reports: [] as object[],
   }));
-  const script = slicesOf(parts, loads, PHASES);
+  const script = slicesOf(parts, loads, { ...PHASES, ...more });
   for (let next = script.next([]); !next.done; ) {
     const tookMs = next.value.map((line, i) => {
       const [kind, clients = 0, each = 0] = line?.split(" ") ?? [];
@@ -56,6 +63,31 @@ describe("the slices of a group", () => {
       }
     },
   );
+
+  it("with equal time, are not cut short by a cluster that is slow or has ended", () => {
+    const [[fast] = [], [slow] = []] = follow(
+      [{ ...node }, { ...node }, { ...node }],
+      [10, 3_000, 0],
+      [16],
+      { hasEqualTime: true },
+    );
+    expect(fast?.counted).toBeGreaterThanOrEqual(70_000);
+    expect(slow?.counted).toBe(256);
+  });
+
+  it("with a fixed load, are the same whatever a cluster's speed and share", () => {
+    const reports = follow([node, { ...node, share: 1 / 6 }], [2, 90], [16], { commandsEach: 250 });
+    expect(reports.flat()).toEqual(new Array(2).fill({ before: 0, counted: 4_000, uncounted: 0 }));
+  });
+
+  it("warm up a server with one client, although it waits for its disk", () => {
+    const lengths = phasesOf({ ...USUAL, storage: "disk", where: "processes" }, [], PHASES);
+    const [[server] = []] = follow([node], [1_000], [1], {
+      ...lengths,
+      compileCommits: [0, lengths.compileCommits[1]],
+    });
+    expect(server?.before).toBeGreaterThan(20_000);
+  });
 
   it("start at another point of the run in each group", () => {
     const starts = Array.from({ length: 20 }, () => follow([node], [3])[0]?.[0]?.before);

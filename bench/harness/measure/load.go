@@ -27,6 +27,7 @@ type Cluster struct {
 	running sync.WaitGroup
 	failed  atomic.Bool
 	err     error
+	isShort bool
 	// The mutex guards the latencies of this turn.
 	mutex       sync.Mutex
 	latenciesUs []float64
@@ -47,7 +48,7 @@ type Commits struct {
 
 var latencyShares = []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1}
 
-// One command in this many has its latency measured.
+// One command in this many has its latency measured, or all of a shorter turn.
 const sampledEvery = 17
 
 // FollowOrders carries out the order of each turn until there are no more, and returns a line for each report.
@@ -96,6 +97,7 @@ func (c *Cluster) Load(clients, each int) (wall time.Duration, latenciesUs []flo
 		go c.serve(client, c.orders[client])
 	}
 	c.latenciesUs = c.latenciesUs[:0]
+	c.isShort = clients*each < sampledEvery
 	began := time.Now()
 	c.running.Add(clients)
 	for _, orders := range c.orders[:clients] {
@@ -111,7 +113,7 @@ func (c *Cluster) serve(client int, orders <-chan int) {
 		for i := 0; i < each && !c.failed.Load(); i++ {
 			c.Sequences[client]++
 			var at time.Time
-			if (client+c.Sequences[client])%sampledEvery == 0 {
+			if (client+c.Sequences[client])%sampledEvery == 0 || c.isShort {
 				at = time.Now()
 			}
 			if err := c.Propose(client, c.Sequences[client]); err != nil {

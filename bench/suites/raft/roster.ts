@@ -162,7 +162,11 @@ export function startOf(
   // The others have one kind of storage, and draw their own timeouts.
   const { storage: _storage, seed, "delay-ms": _delay, ...common } = flags;
   const snapshots = { "snapshot-every": snapshotIntervalOf(Number(seed)) };
-  return { ...withFlags(placed, { ...common, ...snapshots }), compiles: false };
+  // Both servers get the same warm-up, since it also grows their files and heaps.
+  return {
+    ...withFlags(placed, { ...common, ...snapshots }),
+    compiles: config.where === "processes",
+  };
 }
 
 /** Lets a garbage collector run less often, at the price of more memory. */

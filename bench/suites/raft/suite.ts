@@ -75,8 +75,11 @@ export const raftSuite: Suite = {
     measure,
     versions,
     canProfile: ({ name }) => name !== "failover",
-    roundMs: ({ subjects }, _rows, effort) =>
-      subjects.length * { quick: 700, brief: 3_000, full: 6_000 }[effort],
+    roundMs: (row, _rows, effort) =>
+      row.subjects.length *
+      (configIn(row).where === "processes" && effort !== "quick"
+        ? 40_000
+        : { quick: 700, brief: 3_000, full: 6_000 }[effort]),
   },
 };
 

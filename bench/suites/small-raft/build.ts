@@ -141,10 +141,10 @@ function startOf(
   subject: SubjectPlan,
   { file, driver, args = [] }: Program,
   { command }: Toolchain,
-  { measure = "", nodes = "", clients = "" }: Flags,
+  { measure = "", nodes = "", clients = "", "delay-ms": delayMs = 0 }: Flags,
 ): ClusterCommand {
   const { name, side, hasManyCores } = subject;
-  const flags = { ...(driver === undefined && { measure }), nodes, clients };
+  const flags = { ...(driver === undefined && { measure, "delay-ms": delayMs }), nodes, clients };
   if (side === "ours")
     return withFlags(nodeStart(subject, `small-raft/${driver ?? "load"}.js`, command), flags);
   const env = {

@@ -113,6 +113,7 @@ func (d *driver) finish() (leaderChanged bool) {
 }
 
 func TestMain(*testing.M) {
+	delayMs := flag.Float64("delay-ms", 0, "the time that a message takes")
 	flag.Parse()
 
 	// The program sees no arguments, as if it ran alone, and its own output must not mix with the results.
@@ -127,6 +128,9 @@ func TestMain(*testing.M) {
 		if !d.deliver(m) {
 			d.drops.Add(1)
 		}
+	}
+	if *delayMs > 0 {
+		d.network = measure.Delayed(time.Duration(*delayMs*1e6), d.network)
 	}
 	started := time.Now()
 	for id := range d.nodes {

@@ -9,6 +9,7 @@ from argparse import ArgumentParser
 from importlib import import_module
 from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
+from queue import SimpleQueue
 from time import perf_counter, sleep
 from types import ModuleType
 from typing import NoReturn
@@ -24,6 +25,7 @@ parser.add_argument("--file", type=Path, help="a program to run in place of --pr
 parser.add_argument("--measure", choices=["commits", "failover"], default="commits")
 parser.add_argument("--nodes", type=int, default=3)
 parser.add_argument("--clients", type=int, default=16)
+parser.add_argument("--delay-ms", type=float, default=0)
 parser.add_argument("--warm-ms", type=float, default=250)
 parser.add_argument("--run-ms", type=float, default=500)
 options = parser.parse_args()
@@ -69,6 +71,21 @@ def network(message: Message) -> None:
         drops[message.sender] += 1
 
 
+in_flight: "SimpleQueue[tuple[float, Message]]" = SimpleQueue()
+
+
+def delayed_network(message: Message) -> None:
+    in_flight.put((perf_counter() + options.delay_ms / 1000, message))
+
+
+def deliver_when_due() -> NoReturn:
+    while True:
+        due, message = in_flight.get()
+        while (left := due - perf_counter()) > 0:
+            sleep(left)
+        network(message)
+
+
 def ms_since(begun: float) -> float:
     return (perf_counter() - begun) * 1000
 
@@ -104,7 +121,9 @@ def finish() -> list[str]:
     return logs[0]
 
 
-cluster.network = network
+cluster.network = delayed_network if options.delay_ms else network
+if options.delay_ms:
+    threading.Thread(target=deliver_when_due, daemon=True).start()
 started = perf_counter()
 for id in range(options.nodes):
     cluster.start(id)

@@ -10,6 +10,7 @@ import { WaitGroup } from "../../../src/index.ts";
 import { printResult } from "../../../src/measure/processes/turn.ts";
 import { Clients, followOrders, type RunAll } from "../../../src/measure/raft/load.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
+import { delayLine } from "./delay-line.ts";
 import { type ClusterClass, compileCluster, sourceOf } from "./program.ts";
 
 const { values } = parseArgs({
@@ -20,6 +21,7 @@ const { values } = parseArgs({
     measure: { type: "string", default: "commits" },
     nodes: { type: "string", default: "3" },
     clients: { type: "string", default: "16" },
+    "delay-ms": { type: "string", default: "0" },
     "warm-ms": { type: "string", default: "250" },
     "run-ms": { type: "string", default: "500" },
   },
@@ -41,9 +43,16 @@ if (Cluster === undefined) throw new Error("the program does not export a class 
 const applied = Array.from({ length: Number(values.nodes) }, (): string[] => []);
 const cluster = new Cluster(applied.length, (id, _index, command) => applied[id]?.push(command));
 let [messages, drops] = [0, 0];
+const delayMs = Number(values["delay-ms"]);
+const deliver: typeof cluster.network = (message) => {
+  if (!cluster.deliver(message)) drops++;
+};
+const delayed = delayMs > 0 ? delayLine(delayMs, deliver) : deliver;
+/** With the delay, V8 would need minutes to compile a node. */
+let isCompiling = false;
 cluster.network = (message) => {
   messages++;
-  if (!cluster.deliver(message)) drops++;
+  (isCompiling ? deliver : delayed)(message);
 };
 const clients = new Clients(Number(values.clients));
 
@@ -73,7 +82,10 @@ async function measureCommits(): Promise<object[]> {
     cluster.update(`${client} ${sequence}`);
   const lines = await followOrders(
     {
-      load: (order) => clients.run(order, propose, runAll),
+      load(order) {
+        isCompiling = order.isCompiling ?? false;
+        return clients.run(order, propose, runAll);
+      },
       traffic: async () => ({ messages, drops }),
     },
     {

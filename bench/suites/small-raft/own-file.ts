@@ -1,63 +1,127 @@
-/** `npm run bench -- FILE`: a reader's own small Raft beside the example in its language. */
+/** `npm run bench -- FILE...`: a reader's own small Rafts, beside each other and the examples. */
 
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename, extname } from "node:path";
 import { UsageError } from "../../../src/cli/command-line.ts";
 import { shellWords } from "../../../src/cli/run-options.ts";
-import { raftSweep } from "../../../src/measure/raft/sweep.ts";
-import type { SubjectPlan, Suite } from "../../../src/measure/suite.ts";
+import { OTHER_CLOCK_ROWS, raftSweep } from "../../../src/measure/raft/sweep.ts";
+import type { SideBySide, SubjectPlan, Suite } from "../../../src/measure/suite.ts";
 import { missingLanguages } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
-import { PROGRAMS, smallRaftBuilds } from "./build.ts";
+import { PROGRAMS, phasesOf, smallRaftBuilds } from "./build.ts";
 import { CELLS } from "./rows.ts";
-import { smallRafts } from "./suite.ts";
+import { adapt, type Language, smallRafts } from "./suite.ts";
 
 export const RAFT_FILE = /\.(m?[jt]s|go|py)$/;
 
 /** A turn takes about 10 ms, and an election well under a second. */
 const TIMEOUT_MS = 15_000;
 
+export interface OwnFile {
+  /** Absolute. */
+  readonly path: string;
+  /** The same file as the user named it. */
+  readonly typed: string;
+}
+
+/** The files of a run are named "yours", "yours2" and so on, so only their titles identify them across runs. */
+export function isOwnFile({ name }: SubjectPlan): boolean {
+  return name.startsWith("yours");
+}
+
 /**
- * `path` is absolute, and `typed` is the same file as the user named it.
+ * Compares the first file with the others, and with the examples in `languages`. A single file also gets the example in
+ * its own language.
  *
- * @throws {UsageError} if its language is not installed.
+ * @throws {UsageError} if the language of a file is not installed.
  */
-export async function ownRaft(path: string, typed: string): Promise<Suite> {
-  const [source, language, title] = [readFileSync(path), extname(path).slice(1), basename(path)];
-  const missing = (await missingLanguages()).get(language);
-  if (missing !== undefined) throw new UsageError(`cannot measure ${typed}: ${missing}`);
-  const other =
-    { go: "go", py: "python" }[language] ??
-    (/from\s*["']goroutine-kit\/threading/.test(source.toString()) ? "threads" : "csp");
-  const example = CELLS.find(({ name }) => name === other) as SubjectPlan;
-  const builds = smallRaftBuilds({ ...PROGRAMS, yours: { file: path } });
-  return {
-    ...raftSweep({
-      ...smallRafts([]),
-      ...builds,
-      title: `your ${title} beside ${SMALL_RAFT}/${PROGRAMS[other]?.file}`,
-      subjectsOf: () => [
-        { ...example, name: "yours", title },
-        { ...example, title: `${example.title.split(" ")[0]} example` },
-      ],
-      sideBySide: {
-        sides: ["your Raft", "the example"],
-        // Sending fewer messages is a fair way to be faster.
-        matches: [{ label: "", pair: { one: "yours", other, isSameJob: true, isClose: true } }],
-      },
-      caveats: () => [],
-      hasBaseline: () => false,
-      timeoutMs: TIMEOUT_MS,
-      // The commit does not identify a file outside the repository.
-      versions: () => ({
-        ...builds.versions(),
-        [title]: `sha256:${createHash("sha256").update(source).digest("hex")}`,
-      }),
+export async function ownRafts(
+  files: readonly OwnFile[],
+  languages: readonly Language[],
+): Promise<Suite> {
+  const missing = await missingLanguages();
+  const own = files.map(({ path, typed }, i) => {
+    const reason = missing.get(extname(path).slice(1));
+    if (reason !== undefined) throw new UsageError(`cannot measure ${typed}: ${reason}`);
+    const isUnique = files.filter((file) => basename(file.path) === basename(path)).length === 1;
+    const [title, source] = [isUnique ? basename(path) : typed, readFileSync(path)];
+    const example = exampleFor(path, source.toString());
+    const subject: SubjectPlan = {
+      ...example,
+      name: i === 0 ? "yours" : `yours${i + 1}`,
+      title,
+      shortTitle: title,
+    };
+    // The commit does not identify a file outside the repository.
+    return {
+      path,
+      typed,
+      subject,
+      example,
+      version: `sha256:${createHash("sha256").update(source).digest("hex")}`,
+    };
+  });
+  const { subject: first, example } = own[0] as (typeof own)[number];
+  const programs = smallRafts(languages);
+  const added = programs.subjectsOf({});
+  const needsExample = own.length === 1 && !added.includes(example);
+  const others = [
+    ...own.slice(1).map(({ subject }) => subject),
+    ...(needsExample ? [{ ...example, title: `${example.title.split(" ")[0]} example` }] : []),
+    ...added,
+  ];
+  const isPlain = needsExample && others.length === 1;
+  const builds = smallRaftBuilds({
+    ...PROGRAMS,
+    ...Object.fromEntries(own.map(({ subject, path }) => [subject.name, { file: path }])),
+  });
+  return raftSweep({
+    ...programs,
+    ...builds,
+    title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file}` : new Intl.ListFormat("en-GB").format(others.map(({ title }) => title))}`,
+    // CPU time alone would flatter a Raft that waits.
+    rows: [...programs.rows, ...OTHER_CLOCK_ROWS],
+    adapt: (config, metric) => ({ ...adapt(config, metric), mayWait: true }),
+    phasesOf: (usual, subjects) => ({ ...phasesOf(usual, subjects), hasEqualTime: true }),
+    subjectsOf: () => [first, ...others],
+    sideBySide: {
+      ...firstAgainst(first, others),
+      ...(isPlain && { sides: ["your Raft", "the example"] }),
+    },
+    otherPairs: [],
+    caveats: () => [],
+    hasBaseline: () => false,
+    timeoutMs: TIMEOUT_MS,
+    versions: () => ({
+      ...builds.versions(),
+      ...Object.fromEntries(own.map(({ subject, version }) => [subject.title, version])),
     }),
-    adviceOn: ({ name }) =>
-      name === "yours"
-        ? `${title} gets no figure. To find its bug, run: npm run simulate -- ${shellWords([typed])}`
-        : undefined,
+    adviceOn({ name, title }) {
+      const file = own.find(({ subject }) => subject.name === name);
+      return (
+        file &&
+        `${title} gets no figure. To find its bug, run: npm run simulate -- ${shellWords([file.typed])}`
+      );
+    },
+  });
+}
+
+function exampleFor(path: string, source: string): SubjectPlan {
+  const example =
+    { ".go": "go", ".py": "python" }[extname(path)] ??
+    (/from\s*["']goroutine-kit\/threading/.test(source) ? "threads" : "csp");
+  return CELLS.find(({ name }) => name === example) as SubjectPlan;
+}
+
+function firstAgainst(first: SubjectPlan, others: readonly SubjectPlan[]): SideBySide {
+  const only = others.length === 1 ? others[0] : undefined;
+  return {
+    sides: [first.title, only?.title ?? "the other"],
+    matches: others.map(({ name, title }) => ({
+      label: only ? "" : `against ${title}`,
+      // Sending fewer messages is a fair way to be faster.
+      pair: { one: first.name, other: name, isSameJob: true, isClose: true },
+    })),
   };
 }

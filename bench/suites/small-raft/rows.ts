@@ -48,6 +48,8 @@ const PAIRS: readonly Pair[] = [
   { one: "go", other: "go-mutex" },
   { one: "csp", other: "threads", isClose: true },
   { one: "python-queue", other: "python", isClose: true },
+  { one: "go", other: "python-queue" },
+  { one: "go-mutex", other: "python" },
   { one: "go", other: "csp" },
   { one: "python", other: "threads" },
   { one: "go-os-threads", other: "go-mutex" },
@@ -90,6 +92,14 @@ const twoCores = rowOf(
   SPREAD.map(({ name }) => ({ one: `${name}-2`, other: name, isSameJob: true, isClose: true })),
 );
 
+function delayed(delayMs: number): RaftRow {
+  const words = {
+    name: `commit-throughput-delay-${delayMs}ms`,
+    title: `commits, 16 clients, messages that take ${delayMs} ms`,
+  };
+  return rowOf(throughput(words, { clients: 16, delayMs }), CELLS, PAIRS);
+}
+
 const NO_WINNER =
   "It is mostly a random timeout of 150 to 300 ms, which each program draws independently, so it has no winner.";
 
@@ -99,6 +109,7 @@ export function namedRows(variants: VariantSet): readonly RaftRow[] {
   return [
     first,
     { ...rowOf(latency(), subjects, PAIRS), sameAs: first },
+    ...[1, 5].map(delayed),
     twoCores,
     rowOf(failover(NO_WINNER), CELLS, []),
   ];

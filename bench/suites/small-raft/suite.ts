@@ -1,12 +1,14 @@
 /** The small Rafts with parameters: in each language, the program with channels beside the one with a lock. */
 
 import { UsageError } from "../../../src/cli/command-line.ts";
-import type { Session } from "../../../src/cli/compare/session.ts";
 import { readChoice } from "../../../src/cli/run-options.ts";
-import { count } from "../../../src/measure/parameters.ts";
+import { count, duration } from "../../../src/measure/parameters.ts";
 import { canPin } from "../../../src/measure/processes/cores.ts";
+import { peakBytes } from "../../../src/measure/processes/turn.ts";
+import { METRICS } from "../../../src/measure/raft/metrics.ts";
 import { configOf } from "../../../src/measure/raft/parameters.ts";
 import { measureClusters } from "../../../src/measure/raft/round.ts";
+import type { ClusterConfig } from "../../../src/measure/raft/rows.ts";
 import { type RaftPrograms, raftSweep } from "../../../src/measure/raft/sweep.ts";
 import type { Suite } from "../../../src/measure/suite.ts";
 import { BENCH_DIST } from "../../build.ts";
@@ -22,12 +24,22 @@ const LANGUAGES = {
   py: { label: "Python", one: "python-queue", other: "python" },
 } as const;
 
-type Language = keyof typeof LANGUAGES;
+export type Language = keyof typeof LANGUAGES;
 
 const ALL = Object.keys(LANGUAGES) as Language[];
 
 /** The leader's inbox holds 1,024 messages, and each command in flight gets a reply from every follower. */
 const MAX_REPLIES = 512;
+
+/** A small Raft's log only grows, so in a fixed time the faster program would need more memory. */
+const MEMORY_COMMANDS = 250;
+
+/** The drivers lose no messages, and a new leader voids a round. */
+export function adapt({ loss: _loss, ...config }: ClusterConfig, metric: string): ClusterConfig {
+  return metric === "peak-memory"
+    ? { ...config, delayMs: 0, commandsEach: MEMORY_COMMANDS }
+    : config;
+}
 
 export function smallRafts(languages: readonly Language[]): RaftPrograms {
   const chosen = languages.map((language) => LANGUAGES[language]);
@@ -35,12 +47,33 @@ export function smallRafts(languages: readonly Language[]): RaftPrograms {
     ...smallRaftBuilds(),
     name: "small-raft",
     title: `the small Raft in ${new Intl.ListFormat("en-GB").format(chosen.map(({ label }) => label))}`,
-    rows: ["commit-throughput", "commit-latency"],
+    rows: ["commit-throughput", "commit-latency", "peak-memory"],
     parameters: [
       count({ option: "nodes", help: "cluster size", least: 2, most: 15, default: 3 }),
       count({ option: "clients", help: "concurrent clients", least: 1, most: 256, default: 16 }),
+      // A vote must return within the examples' election timeout of 150 ms.
+      duration({
+        option: "delay",
+        help: "one-way message delay",
+        least: 1,
+        most: 50,
+        default: 0,
+        expected: "0, or a duration from 1ms to 50ms",
+      }),
     ],
-    refuse({ parameters }) {
+    metrics: {
+      ...METRICS,
+      "peak-memory": {
+        title: "Peak memory",
+        ignores: ["delayMs"],
+        legend: () =>
+          `Peak memory is the resident size of the whole process, including its runtime, after ${MEMORY_COMMANDS} commands per client without a delay.`,
+      },
+    },
+    adapt,
+    refuse({ metric, parameters }) {
+      if (metric === "peak-memory" && peakBytes() === undefined)
+        return "--only memory reads the peak from /proc, which needs Linux";
       const { nodes, clients } = configOf(parameters);
       const most = Math.floor(MAX_REPLIES / (nodes - 1));
       return clients > most
@@ -59,7 +92,7 @@ export function smallRafts(languages: readonly Language[]): RaftPrograms {
     },
     otherPairs: [{ one: "go", other: "python" }],
     caveats: () => [
-      `The programs of ${SMALL_RAFT} have no disk, network or batching.`,
+      `The programs of ${SMALL_RAFT} have no disk, sockets or batching.`,
       ...(languages.includes("py") ? ["Python uses a queue in place of channels."] : []),
     ],
     phasesOf,
@@ -94,10 +127,14 @@ export const smallRaftSuite: Suite = {
   },
 };
 
-/** Returns the suite of the installed languages among those of `--lang`, and a remark on each missing one. */
-export async function installedSmallRafts(
+/**
+ * Returns the installed languages among those of `--lang`, and a remark on each missing one.
+ *
+ * @throws {UsageError} if none is installed.
+ */
+export async function installedLanguages(
   list: string | undefined,
-): Promise<Pick<Session, "suite" | "remarks">> {
+): Promise<{ readonly languages: readonly Language[]; readonly remarks: readonly string[] }> {
   const short = list
     ?.toLowerCase()
     .replace(
@@ -108,5 +145,5 @@ export async function installedSmallRafts(
   const languages = asked.filter((language) => !missing.has(language));
   const remarks = asked.flatMap((language) => missing.get(language) ?? []);
   if (languages.length === 0) throw new UsageError(`--lang: ${remarks.join(" ")}`);
-  return { suite: raftSweep(smallRafts(languages)), remarks };
+  return { languages, remarks };
 }

@@ -13,6 +13,8 @@ import { offerLoad } from "./open-loop.ts";
 /** The load of a turn. As a line it is `warm 256 10` or `run 256 10`. */
 export interface Order {
   readonly isMeasured: boolean;
+  /** Set for the warm-up of V8, which may leave out a delay. Its line starts with `compile`. */
+  readonly isCompiling?: boolean;
   readonly clients: number;
   /** The number of commands of each client. */
   readonly each: number;
@@ -25,8 +27,10 @@ export interface Order {
 /** The order that ends the measurement of a load. */
 export const REPORT = "report";
 
-export function lineOf({ isMeasured, clients, each, forMs, rate }: Order): string {
-  return [isMeasured ? "run" : "warm", clients, each, forMs, rate].join(" ").trimEnd();
+export function lineOf({ isMeasured, isCompiling, clients, each, forMs, rate }: Order): string {
+  return [isMeasured ? "run" : isCompiling ? "compile" : "warm", clients, each, forMs, rate]
+    .join(" ")
+    .trimEnd();
 }
 
 export interface Loaded {
@@ -71,6 +75,8 @@ export interface CommitsLine extends Traffic {
   readonly latenessUs?: number;
   /** At each of LATENCY_SHARES. */
   readonly latencyUs: readonly number[];
+  /** The same for an open loop whose commands do nothing. */
+  readonly floorUs?: readonly number[];
 }
 
 /** The reported quantiles of the latencies. */
@@ -78,7 +84,7 @@ export const LATENCY_SHARES: readonly number[] = [
   0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1,
 ];
 
-/** One command in this many has its latency measured. It is a prime, so that the sample favours no client. */
+/** One command in this many has its latency measured, or all of a shorter turn. It is a prime, so that the sample favours no client. */
 const SAMPLED_EVERY = 17;
 
 /** Proposes the command number `sequence` of a client, and resolves once it is applied. */
@@ -111,9 +117,10 @@ export class Clients {
     const { clients, each, rate } = order;
     if (rate) return offerLoad(order, (client) => propose(client, ++(sequences[client] as number)));
     const latenciesMs: number[] = [];
+    const isShort = clients * each < SAMPLED_EVERY;
     const runClient = async (client: number): Promise<void> => {
       for (let i = 0; i < each; i++) {
-        const beganMs = this.#proposed++ % SAMPLED_EVERY === 0 ? performance.now() : 0;
+        const beganMs = this.#proposed++ % SAMPLED_EVERY === 0 || isShort ? performance.now() : 0;
         await propose(client, ++(sequences[client] as number));
         if (beganMs > 0) latenciesMs.push(performance.now() - beganMs);
       }
@@ -135,17 +142,37 @@ export interface LoadAlone {
 export async function followOrders(cluster: Loadable, alone: LoadAlone): Promise<CommitsLine[]> {
   const lines: CommitsLine[] = [];
   let window: Window | null = null;
+  let last: Order | undefined;
   for await (const order of isAlone() ? ownOrders(alone) : parentsOrders()) {
     if (order === REPORT) {
-      if (window !== null) lines.push(window.close(processorMs(), await cluster.traffic()));
+      if (window !== null)
+        lines.push({
+          ...window.close(processorMs(), await cluster.traffic()),
+          ...(last?.rate && { floorUs: await measureFloor(last) }),
+        });
       window = null;
       continue;
     }
     if (order.isMeasured) window ??= new Window(await cluster.traffic(), processorMs());
+    last = order;
     const loaded = await cluster.load(order);
     if (order.isMeasured) window?.add(order, loaded);
   }
   return lines;
+}
+
+/** Offers a load to no cluster. This comes last, since V8 compiles the generator anew for the empty command. */
+async function measureFloor(order: Order): Promise<readonly number[]> {
+  const nothing = async (): Promise<void> => {};
+  await offerLoad({ ...order, forMs: (order.forMs ?? 0) / 8 }, nothing);
+  return quantilesUs((await offerLoad(order, nothing)).latenciesMs);
+}
+
+function quantilesUs(latenciesMs: readonly number[]): readonly number[] {
+  const sorted = Float64Array.from(latenciesMs).sort();
+  return LATENCY_SHARES.map(
+    (share) => 1_000 * (sorted[Math.floor(share * (sorted.length - 1))] ?? 0),
+  );
 }
 
 /** The measured turns of one load. */
@@ -171,7 +198,6 @@ class Window {
     // Read first, since sorting the latencies takes memory too.
     const peak = peakBytes();
     const wallMs = this.#turns.reduce((sum, turn) => sum + turn.wallMs, 0);
-    const sorted = Float64Array.from(this.#turns.flatMap((turn) => turn.latenciesMs)).sort();
     const lateness = this.#turns.flatMap((turn) => turn.latenessMs ?? []);
     return {
       clients: this.#clients,
@@ -184,9 +210,7 @@ class Window {
       ...(this.#turns.some((turn) => turn.hasStalled) && { hasStalled: true }),
       peakBytes: peak,
       ...(lateness.length > 0 && { latenessUs: 1_000 * quantile(lateness, 0.99) }),
-      latencyUs: LATENCY_SHARES.map(
-        (share) => 1_000 * (sorted[Math.floor(share * (sorted.length - 1))] ?? 0),
-      ),
+      latencyUs: quantilesUs(this.#turns.flatMap((turn) => turn.latenciesMs)),
     };
   }
 }
@@ -198,6 +222,7 @@ async function* parentsOrders(): AsyncGenerator<Order | typeof REPORT> {
       ? REPORT
       : {
           isMeasured: kind === "run",
+          isCompiling: kind === "compile",
           clients: Number(clients),
           each: Number(each),
           forMs: Number(forMs),

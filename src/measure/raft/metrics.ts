@@ -19,14 +19,17 @@ const UNDER_LOAD = {
   [BYTES]: { metric: "bytes-per-commit" },
 } as const;
 
+const THROUGHPUT: MetricStyle = { title: "Throughput", csvUnit: "commits/s", csvFigures: {} };
+
 export const METRICS: Readonly<Record<string, MetricStyle>> = {
   throughput: {
-    title: "Throughput",
-    legend: ({ clock }) =>
-      `Throughput is commits per second of ${clock === "wall" ? "wall" : "CPU"} time.`,
-    csvUnit: "commits/s",
+    ...THROUGHPUT,
+    legend: () => "Throughput is commits per second of the clock that its label names.",
     csvFigures: UNDER_LOAD,
   },
+  // The same commits by the other clock.
+  "throughput-wall": { ...THROUGHPUT, isFirst: true },
+  "throughput-cpu": THROUGHPUT,
   latency: { title: "Median latency", csvFigures: UNDER_LOAD },
   "latency-p99": { title: "p99 latency", csvFigures: UNDER_LOAD },
   "latency-one-client": {
@@ -41,7 +44,7 @@ export const METRICS: Readonly<Record<string, MetricStyle>> = {
   "peak-memory": {
     title: "Peak memory",
     legend: () =>
-      "Peak memory is the resident size of the whole process under load, including Node itself.",
+      "Peak memory is the resident size of the whole process under load, including its runtime.",
   },
   "idle-memory": { title: "Heap per idle node", ignores: LOAD_KEYS },
   failover: {

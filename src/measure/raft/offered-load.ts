@@ -1,9 +1,10 @@
 /** The results of `--rate`: which clusters were saturated, their achieved rates, and latency against throughput. */
 
 import { type Parameter, settingsOf, sweptIn } from "../parameters.ts";
+import { floorOf } from "../report/answers.ts";
 import { lineCharts } from "../report/charts.ts";
 import { samplesBeside } from "../report/findings.ts";
-import type { LineChart } from "../report/presentation.ts";
+import type { LineChart, Series } from "../report/presentation.ts";
 import type { Table } from "../report/table.ts";
 import { cellOf } from "../report/tables.ts";
 import { estimateOf, shortTitle } from "../report/words.ts";
@@ -74,8 +75,10 @@ export function offeredLoadTable(
     rows: lines,
     folds: [[...others.keys()]],
     note:
-      "Latency runs from the time a command was due. Lateness is the part of it that the load generator adds; it shares the leader's thread. " +
-      "If it is close to the p99 latency, the tail comes from pauses of that thread, such as garbage collection or other programs. " +
+      "Latency runs from the time a command was due. Lateness is the part of it that passes before the load generator sends the command; the generator shares the leader's thread. " +
+      (floorOf(rows.flatMap(({ subjects }) => subjects)) > 0
+        ? "The floor is the latency of the same load without a Raft, and a smaller difference has no winner. "
+        : "") +
       "Each client has one command in flight, so more --clients may raise the achieved rate.",
   };
 }
@@ -93,12 +96,21 @@ export function latencyCharts(
       title,
       caption: `${title} against throughput, with a point for each offered rate. Error bars are 95% confidence intervals.`,
       x: { label: "achieved throughput", unit: "1/s" },
-      y: { label: "lower is better", unit: "ms" },
+      y: { label: "wall time, lower is better", unit: "ms" },
     } as const;
-    return lineCharts(chart, own, otherAxes(rows, parameters), (_row, subject) => ({
+    const drawn = lineCharts(chart, own, otherAxes(rows, parameters), (_row, subject) => ({
       label: shortTitle(subject),
       x: typical(samplesBeside(subject, ACHIEVED) ?? [0]),
       ...(isSaturated(subject) && { note: "saturated" }),
     }));
+    const points = [...new Set(own.map(rateOf))]
+      .map((x) => {
+        const subjects = own.filter((row) => rateOf(row) === x).flatMap((row) => row.subjects);
+        return { x, y: floorOf(subjects.filter((subject) => !isSaturated(subject))) };
+      })
+      .filter(({ y }) => y > 0);
+    const floor: Series[] =
+      points.length > 0 ? [{ label: "floor, without a Raft", colour: "ink", points }] : [];
+    return drawn.map((each) => ({ ...each, series: [...each.series, ...floor] }));
   });
 }

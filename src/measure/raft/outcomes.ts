@@ -33,11 +33,13 @@ export function outcomeOf(row: RowPlan, subject: SubjectPlan, lines: readonly ob
     ({ clients }) => clients === config.clients,
   ) as CommitsLine;
   if (row.unit === "B") return ofPeakMemory(line);
-  return config.rate ? ofOpenLoop(line, config) : ofCommits(line, row.unit, clockOf(row, subject));
+  return config.rate
+    ? ofOpenLoop(line, config)
+    : ofCommits(line, row.unit, clockOf(row, subject), config.mayWait);
 }
 
 /** Returns the outcome in a row of commits a second, or in one of the median latency. */
-export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured {
+export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait = false): Measured {
   const { commits, commitsASecond, processorMs, messages, drops, bytes, latencyUs } = line;
   const usAt = (share: number): number => latencyUs[LATENCY_SHARES.indexOf(share)] as number;
   const latency = (what: string, share: number): Figure => workOf(what, usAt(share), "us");
@@ -59,7 +61,7 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock): Measured
       kind: "measured",
       samples: [rate],
       work,
-      ...(clock === "processor" && { coreShares: [commitsASecond / rate] }),
+      ...(clock === "processor" && !mayWait && { coreShares: [commitsASecond / rate] }),
       beside: [latency("median latency", 0.5), p99, ...changes],
     };
   return {
@@ -79,6 +81,9 @@ export function ofOpenLoop(
   return {
     ...outcome,
     samples: [(line.latencyUs[LATENCY_SHARES.indexOf(quantile)] as number) / 1_000],
+    ...(line.floorUs && {
+      floor: [(line.floorUs[LATENCY_SHARES.indexOf(quantile)] as number) / 1_000],
+    }),
     work: work.filter(({ what }) => what !== IN_FLIGHT),
     beside: [
       workOf(OFFERED, rate, "1/s"),

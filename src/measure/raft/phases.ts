@@ -24,8 +24,10 @@ export const PHASES: Readonly<Record<Effort, PhaseLengths>> = {
   },
 };
 
-/** Servers that commit a thousand commands a second take this much longer until V8 has compiled them. */
-const PROCESSES_WARM_MS = 3_000;
+/** Many clients share each message, so a server's code for a message gets hot only after this many commits of one client. */
+const SERVER_ONE_CLIENT_WARM_UP = 20_000;
+/** The time limit of that warm-up, in which each commit waits for a disk. */
+const SERVER_WARM_UP_MS = 30_000;
 
 /** Adapts the usual lengths to a cluster. */
 export function phasesOf(
@@ -33,6 +35,7 @@ export function phasesOf(
   subjects: readonly SubjectPlan[],
   usual: PhaseLengths,
 ): PhaseLengths {
+  if (config.commandsEach !== undefined) return { ...usual, commandsEach: config.commandsEach };
   const { rate, ...closedLoop } = config;
   // A p99 needs more commands than a mean.
   const phases: PhaseLengths = rate
@@ -46,5 +49,11 @@ export function phasesOf(
   if (config.where !== "processes") return { ...phases, compileCommits };
   // One client commits only hundreds of commands a second, and starting the servers takes most of a round anyway.
   const runMs = 2 * phases.runMs;
-  return { ...phases, compileCommits, compileMs: phases.compileMs + PROCESSES_WARM_MS, runMs };
+  const [many, one] = phases.compileCommits;
+  return {
+    ...phases,
+    compileCommits: [3 * many, one && SERVER_ONE_CLIENT_WARM_UP],
+    compileMs: SERVER_WARM_UP_MS,
+    runMs,
+  };
 }

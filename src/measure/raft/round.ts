@@ -177,7 +177,9 @@ export function estimateRoundMs(
   const batchedMs = commitMs / Math.min(4, Math.max(...loads));
   const compileMs =
     Math.min(phases.compileMs, many * batchedMs) + Math.min(phases.compileMs, one * commitMs);
-  const loadsMs = sum(loads.map((clients) => phases.warmMs + runMsOf(phases, clients)));
+  // An open loop also runs as a warm-up, and without a Raft.
+  const turns = phases.rate ? 3 : 1;
+  const loadsMs = sum(loads.map((clients) => phases.warmMs + turns * runMsOf(phases, clients)));
   // Go and Python compile nothing, and their turns are shorter.
   return sum(
     subjects.map(({ side }) => START_MS + (side === "ours" ? compileMs + loadsMs : loadsMs / 2)),

@@ -2,8 +2,8 @@
  * The orders for a group of clusters: a warm-up, and then the measured slices of each load.
  *
  * Invariant: in each turn all clusters commit the same number of commands, so they are equally warm, and take their
- * snapshots in the same turns. Only a program with a `share` below 1 gets fewer, and a continuous turn has equal time
- * instead.
+ * snapshots in the same turns. Only a program with a `share` below 1 gets fewer. Continuous turns, and those of
+ * programs whose speed is unknown, have equal time instead.
  */
 
 import type { Script } from "../processes/group.ts";
@@ -22,6 +22,10 @@ export interface PhaseLengths {
   readonly isContinuous?: true;
   /** Makes the continuous turn an open loop with this many commands per second. */
   readonly rate?: number;
+  /** Set to size each cluster's slices by its own speed, so that a slow or stuck one does not cut the others' short. */
+  readonly hasEqualTime?: true;
+  /** Replaces all phases: each client commits this many commands. */
+  readonly commandsEach?: number;
 }
 
 /** The place of a cluster in its group. */
@@ -49,29 +53,45 @@ const MAX_WARM_CLIENTS = 256;
 /** One client leaves little for the garbage collector, whose rare long runs are most of the noise. It needs less time. */
 const ONE_CLIENT_SHARE = 0.4;
 
+const OPEN_WARM_TURNS = 4;
+
 /** Returns the orders for these numbers of clients, one after the other. */
 export function* slicesOf(
   parts: readonly Part[],
   loads: readonly number[],
   phases: PhaseLengths,
 ): Script {
+  if (phases.commandsEach !== undefined)
+    return yield* fixedLoad(parts, Math.max(...loads), phases.commandsEach);
+  const teams: readonly Team[] = phases.hasEqualTime
+    ? parts.map((own) => parts.map((part) => (part === own ? part : null)))
+    : [parts];
   // Many clients soon reach the first snapshot, which makes V8 discard much of what it has compiled. One client then
   // makes the code for each message hot. With many it runs so rarely that V8 would compile it during the measurement.
-  const compiled = parts.map((part) => (part.compiles ? part : null));
-  const [many, one] = phases.compileCommits;
-  if (parts.some(({ compiles }) => compiles)) {
-    yield* warmUp(compiled, Math.min(MAX_WARM_CLIENTS, Math.max(...loads)), phases.compileMs, many);
-    yield* warmUp(compiled, 1, phases.compileMs, one);
-  }
+  const compiled = teams.map((team) => team.map((part) => (part?.compiles ? part : null)));
+  for (const [i, clients] of [Math.min(MAX_WARM_CLIENTS, Math.max(...loads)), 1].entries())
+    yield* together(compiled, (team) =>
+      warmUp(team, { clients, isCompiling: true }, phases.compileMs, phases.compileCommits[i]),
+    );
   for (const clients of loads) {
     // Collections and snapshots come at fixed points of a run. A window of its own for each group averages them out.
-    const each = yield* warmUp(parts, clients, phases.warmMs * (0.5 + Math.random()));
+    const warmMs = phases.warmMs * (0.5 + Math.random());
+    const sizes = yield* together(teams, (team) => warmUp(team, { clients }, warmMs));
     const whole = { isMeasured: true, clients, each: 1, forMs: phases.runMs, rate: phases.rate };
-    // The generator of an open loop has to be compiled too.
-    if (phases.rate)
-      yield parts.map(() => lineOf({ ...whole, isMeasured: false, forMs: phases.runMs / 4 }));
+    // An open loop takes other paths through the code, and so does the end of its turn. V8 has to compile them all.
+    for (let i = 0; phases.rate && i < OPEN_WARM_TURNS; i++)
+      yield parts.map(() =>
+        lineOf({ ...whole, isMeasured: false, forMs: phases.runMs / OPEN_WARM_TURNS }),
+      );
     if (phases.isContinuous) yield parts.map(() => lineOf(whole));
-    else yield* measure(parts, { isMeasured: true, clients, each }, runMsOf(phases, clients));
+    else
+      yield* together(teams, (team, i) =>
+        measure(
+          team,
+          { isMeasured: true, clients, each: sizes[i] ?? MIN_EACH },
+          runMsOf(phases, clients),
+        ),
+      );
     yield parts.map(() => REPORT);
   }
 }
@@ -83,16 +103,49 @@ export function runMsOf({ runMs, isContinuous }: PhaseLengths, clients: number):
 
 type Phase<Result> = Generator<readonly (string | null)[], Result, readonly number[]>;
 
+/** The clusters whose slices have one size. The others are null. */
+type Team = readonly (Part | null)[];
+
+/** Runs a phase for all teams in the same turns. A team whose processes have all ended drops out, and has no result. */
+function* together<Result>(
+  teams: readonly Team[],
+  phaseOf: (team: Team, index: number) => Phase<Result>,
+): Phase<readonly (Result | undefined)[]> {
+  const running = new Map(teams.map((team, i) => [team, phaseOf(team, i)]));
+  const results = new Map<Team, Result>();
+  for (let tookMs: readonly number[] | undefined; ; ) {
+    const lines: (string | null)[] = [];
+    for (const [team, phase] of running) {
+      const ownMs = team.map((part, i) => (part ? (tookMs?.[i] ?? 1) : 0));
+      const step = ownMs.some((ms) => ms > 0) ? phase.next(ownMs) : undefined;
+      if (step?.done) results.set(team, step.value);
+      if (step === undefined || step.done) running.delete(team);
+      else for (const [i, line] of step.value.entries()) lines[i] ??= line;
+    }
+    if (running.size === 0) return teams.map((team) => results.get(team));
+    tookMs = yield lines;
+  }
+}
+
+/** The turns are short, so that a slow cluster does not look stuck. */
+function* fixedLoad(parts: readonly Part[], clients: number, commandsEach: number): Phase<void> {
+  for (let left = commandsEach; left > 0; left -= MIN_EACH)
+    yield parts.map(() => lineOf({ isMeasured: true, clients, each: Math.min(left, MIN_EACH) }));
+  yield parts.map(() => REPORT);
+}
+
 /** Ends after this time or so many commits. Returns the number of commands of each client that fills a slice. */
 function* warmUp(
-  parts: readonly (Part | null)[],
-  clients: number,
+  parts: Team,
+  load: Pick<Order, "clients" | "isCompiling">,
   lengthMs: number,
   commits: number = Number.POSITIVE_INFINITY,
 ): Phase<number> {
-  let each = Math.max(MIN_EACH, 64 / clients);
+  const { clients } = load;
+  // A cluster that waits for a timer would spend seconds on a larger first slice.
+  let each = MIN_EACH;
   for (let [spentMs, done] = [0, 0]; spentMs < lengthMs && done < commits; ) {
-    const tookMs = Math.max(...(yield linesOf(parts, { isMeasured: false, clients, each })));
+    const tookMs = Math.max(...(yield linesOf(parts, { ...load, isMeasured: false, each })));
     spentMs += tookMs;
     done += clients * each;
     // A pause of the collector must not shrink the slices much.
@@ -101,11 +154,11 @@ function* warmUp(
   return Math.round(each);
 }
 
-function* measure(parts: readonly Part[], order: Order, runMs: number): Phase<void> {
+function* measure(parts: Team, order: Order, runMs: number): Phase<void> {
   let owed = parts.map(() => 0);
   for (let spentMs = 0; spentMs < runMs; ) {
     spentMs += Math.max(...(yield linesOf(parts, order)));
-    owed = parts.map(({ planted }, i) => (owed[i] as number) + planted * order.each);
+    owed = parts.map((part, i) => (owed[i] as number) + (part?.planted ?? 0) * order.each);
     if (Math.max(...owed) < order.each && spentMs < runMs) continue;
     const due = owed.map(Math.round);
     yield due.map((each) => (each > 0 ? lineOf({ ...order, isMeasured: false, each }) : null));
@@ -113,7 +166,7 @@ function* measure(parts: readonly Part[], order: Order, runMs: number): Phase<vo
   }
 }
 
-function linesOf(parts: readonly (Part | null)[], order: Order): readonly (string | null)[] {
+function linesOf(parts: Team, order: Order): readonly (string | null)[] {
   return parts.map(
     (part) =>
       part && lineOf({ ...order, each: Math.max(MIN_EACH, Math.round(order.each * part.share)) }),

@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - With one setting, the rows have the names that `npm start` gives them.
- * - All throughput rows use the same clock, so they can share a chart.
+ * - All rows of a metric use the same clock, so they can share a chart.
  */
 
 import { productOf, settingText, sweep, sweptIn, valueIn } from "../parameters.ts";
@@ -14,6 +14,7 @@ import { configOf, RAFT_PARAMETERS } from "./parameters.ts";
 import { type Clusters, estimateRoundMs, measureClusters } from "./round.ts";
 import {
   type ClusterConfig,
+  configIn,
   failover,
   latency,
   type RowSpec,
@@ -28,6 +29,8 @@ export interface RaftPrograms
     Required<Pick<Suite, "rows" | "parameters" | "sideBySide">>,
     Omit<Clusters, "effort" | "scratch"> {
   subjectsOf(setting: Setting): readonly SubjectPlan[];
+  /** Adapts the cluster of a metric to these programs. */
+  adapt?(config: ClusterConfig, metric: string): ClusterConfig;
   /** Further pairs, which are compared below the table. */
   readonly otherPairs?: readonly Pair[];
   /** Returns the sentences that a reader needs to interpret the two sides. */
@@ -37,10 +40,18 @@ export interface RaftPrograms
 const UNDER_LOAD = { ms: 48_000, rounds: 24 };
 const COSTS: Readonly<Record<string, Cost>> = {
   "commit-throughput": UNDER_LOAD,
+  "commit-throughput-wall": UNDER_LOAD,
+  "commit-throughput-cpu": UNDER_LOAD,
   "commit-latency": UNDER_LOAD,
   "commit-latency-p99": UNDER_LOAD,
   failover: { ms: 3_000, rounds: 4 },
 };
+
+/** The throughput by the clock that the row "commit-throughput" does not use. */
+export const OTHER_CLOCK_ROWS: readonly string[] = [
+  "commit-throughput-wall",
+  "commit-throughput-cpu",
+];
 
 const MAX_SWEEP_ROUNDS = 12;
 
@@ -50,7 +61,13 @@ export function raftSweep(programs: RaftPrograms): Suite {
   return {
     defaultRows: () => Object.keys(COSTS),
     metrics: METRICS,
-    aliases: { latency: ["commit-latency"], memory: ["peak-memory", "idle-memory"] },
+    aliases: {
+      ...Object.fromEntries(
+        ["throughput", "commit-throughput"].map((name) => [name, OTHER_CLOCK_ROWS]),
+      ),
+      latency: ["commit-latency"],
+      memory: ["peak-memory", "idle-memory"],
+    },
     caveatOf,
     tables: (rows) => [offeredLoadTable(rows, programs.parameters)],
     charts: (rows) => latencyCharts(rows, programs.parameters),
@@ -122,7 +139,7 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
   return sweep(parameters, settings, (setting) => {
     const of = (metric: Metric): RowPlan => ({
       ...rowOf(
-        SPECS[metric](configOf(setting)),
+        SPECS[metric](programs.adapt?.(configOf(setting), metric) ?? configOf(setting)),
         programs.subjectsOf(setting),
         METRICS[metric]?.hasNoWinner ? [] : pairs,
       ),
@@ -132,14 +149,21 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
     });
     const isOpen = "rate" in setting;
     const host: RowPlan = isOpen ? of("latency") : { ...of("throughput"), clock };
+    const other = clock === "wall" ? "cpu" : "wall";
     // A sweep asks how latency depends on the load, so it measures that of all its clients.
-    const guests = [
+    const guests: readonly RowPlan[] = [
+      {
+        ...host,
+        name: `${host.name}-${other}`,
+        metric: `throughput-${other}`,
+        clock: other === "cpu" ? "processor" : other,
+      },
       of(isOpen ? "latency-p99" : isSweep ? "latency" : "latency-one-client"),
       of("peak-memory"),
     ];
     const rows = [
       host,
-      ...guests.map((row) => ({ ...row, sameAs: host })),
+      ...guests.map((row) => (configIn(row).commandsEach ? row : { ...row, sameAs: host })),
       ...(isOpen ? [] : [of("idle-memory"), of("failover")]),
     ];
     return rows
@@ -161,11 +185,11 @@ function isSpread(programs: RaftPrograms, setting: Setting): boolean {
 
 /** Settings that differ only in parameters that a metric ignores share one measurement of it. */
 function withoutRepeats(
-  { parameters }: RaftPrograms,
+  { parameters, metrics = METRICS }: RaftPrograms,
   rows: readonly RowPlan[],
 ): readonly RowPlan[] {
   const keys = rows.map(({ metric = "", parameters: setting }) => {
-    const relevant = parameters.filter(({ key }) => !METRICS[metric]?.ignores?.includes(key));
+    const relevant = parameters.filter(({ key }) => !metrics[metric]?.ignores?.includes(key));
     return `${metric} ${settingText(setting, relevant)}`;
   });
   return rows.map((row, i) => {

@@ -39,8 +39,29 @@ export function answerBetween(row: RowResult, one: string, other: string): Answe
       (answer.one === other && answer.other === one),
   );
   if (asked === undefined || asked.one === one) return asked;
-  const { verdict: _verdict, ratio: _ratio, words: _words, ...pair } = asked;
-  return answerOf(row, { ...pair, one, other });
+  return answerOf(row, { ...pairOf(asked), one, other });
+}
+
+export function pairOf({
+  verdict: _verdict,
+  ratio: _ratio,
+  words: _words,
+  isWithinFloor: _floor,
+  ...pair
+}: Answer): Pair {
+  return pair;
+}
+
+/** Returns the highest floor of these subjects, or 0 if none has one. */
+export function floorOf(subjects: readonly (Subject | undefined)[]): number {
+  return Math.max(
+    0,
+    ...subjects.map((subject) =>
+      subject?.outcome.kind === "measured" && subject.outcome.floor
+        ? typical(subject.outcome.floor)
+        : 0,
+    ),
+  );
 }
 
 function summed(subject: Subject, rounds: number): SubjectResult {
@@ -75,9 +96,12 @@ function answerOf(row: Row, pair: Pair): Answer | undefined {
   const beside = differences
     .filter(({ what, one, other }) => what !== BYTES && one !== undefined && other !== undefined)
     .map((difference) => `, with ${differenceInWords(difference)}`);
-  const verdict = pair.baseline === undefined ? verdictOf(ratio) : verdictOnChange(ratio);
+  const usual = pair.baseline === undefined ? verdictOf(ratio) : verdictOnChange(ratio);
+  const gap = Math.abs(typical(one.outcome.samples) - typical(other.outcome.samples));
+  const isWithinFloor = usual !== "same" && gap < floorOf([one, other]);
+  const verdict = isWithinFloor ? "noisy" : usual;
   const words = answerInWords(row, other, ratio, verdict) + beside.join("");
-  return { ...pair, verdict, ratio, words };
+  return { ...pair, verdict, ratio, words, ...(isWithinFloor && { isWithinFloor }) };
 }
 
 function ratioFor(

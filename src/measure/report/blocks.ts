@@ -8,8 +8,8 @@
 
 import { wrapLine } from "../../tools/wrap.ts";
 import type { RowResult as Row, SubjectResult as Subject } from "../results.ts";
-import { clockOf } from "../suite.ts";
-import { capitalized, digits, estimateOf, figureOf, isSpeed } from "./words.ts";
+import { floorOf } from "./answers.ts";
+import { amount, capitalized, clockInWords, digits, estimateOf, figureOf } from "./words.ts";
 
 /** Longer lines are hard to read, even on a wide terminal. */
 export const MAX_CELLS = 100;
@@ -47,15 +47,6 @@ function headingOf(row: Row): string {
   return `${capitalized(row.title)}${size === "" ? "" : `, ${size}`} (${how.join(", ")})`;
 }
 
-/** Names the clock of a row's figures; empty if they are no times. */
-export function clockInWords(row: Row): string {
-  if (!isSpeed(row.unit)) return "";
-  const clocks = new Set(row.subjects.map((subject) => clockOf(row, subject)));
-  if (clocks.size > 1) return "CPU time on one core, else wall time";
-  if (clocks.has("virtual")) return "virtual time";
-  return clocks.has("processor") ? "CPU time" : "wall time";
-}
-
 /** The size of the work, if it is the same whole number in all rounds. */
 function sizeOf(subjects: readonly Subject[]): string {
   const [figure] = subjects.flatMap(({ outcome }) =>
@@ -73,7 +64,12 @@ function lineOf(row: Row, subject: Subject): readonly Line[] {
   if (outcome.kind === "cannot") return [{ label, figure: "", remarks: [outcome.reason] }];
   if (summary === undefined) return [];
   const answers = row.answers.flatMap((answer) => (answer.one === name ? answer.words : []));
-  const remarks = [besideInWords(subject), ...answers].filter((remark) => remark !== "");
+  const floor = floorOf([subject]);
+  const remarks = [
+    besideInWords(subject),
+    floor > 0 ? `floor ${amount(floor, row.unit, 2)}` : "",
+    ...answers,
+  ].filter((remark) => remark !== "");
   return [{ label, figure: figureOf(row, subject), remarks }];
 }
 

@@ -14,7 +14,7 @@ const MAX_SERIES = 8;
 /** The parameter with the most values is the horizontal axis. */
 export function sweepCharts(
   findings: Findings,
-  { name, title, axes, rows }: Metric,
+  { name, label: title, axes, rows }: Metric,
   what: string,
 ): readonly LineChart[] {
   const countOf = (axis: Parameter): number => valuesIn(settingsOf(rows), axis).length;

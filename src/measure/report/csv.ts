@@ -102,6 +102,9 @@ function recordsOf(
           : { metric: `${metric}-${slug(figure.what)}` };
         return style ? [figureRecord(figure, style, summary?.rounds)] : [];
       }),
+    ...(outcome.kind === "measured" && outcome.floor
+      ? [{ metric: `${metric}-floor`, unit: csvUnit, clock: "wall", ...estimateOf(outcome.floor) }]
+      : []),
     ...answers
       .filter((answer) => answer !== main)
       .map((answer) => ({ metric: `${metric}-ratio`, ...answerRecord(findings, row, answer) })),

@@ -5,11 +5,14 @@ import type { Answer, ResultSet, RowResult, SubjectResult, SuiteResult } from ".
 import { NOISE } from "../statistics.ts";
 import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../suite.ts";
 import type { MetricStyle, Presentation } from "./presentation.ts";
-import { capitalized, isSpeed, NO_WINNER, shortTitle } from "./words.ts";
+import { capitalized, isSpeed, NO_WINNER, shortTitle, withClock } from "./words.ts";
 
 /** The rows that measure one quantity, without those that repeat a measurement. */
 export interface Metric extends MetricStyle {
   readonly name: string;
+  /** The title with its clock, and a form of it for a narrow terminal. */
+  readonly label: string;
+  readonly shortLabel: string;
   /** The swept parameters on which it depends. */
   readonly axes: readonly Parameter[];
   readonly rows: readonly RowResult[];
@@ -30,7 +33,9 @@ export class Findings {
     this.presentation = presentation;
     this.rows = suite.rows.map((row) => withSoundAnswers(presentation, row));
     this.swept = sweptIn(settingsOf(this.rows), presentation.parameters ?? []);
-    this.metrics = [...new Set(this.rows.map(metricOf))].map((name) => this.#metric(name));
+    this.metrics = [...new Set(this.rows.map(metricOf))]
+      .map((name) => this.#metric(name))
+      .sort((a, b) => Number(b.isFirst ?? 0) - Number(a.isFirst ?? 0));
     const own = suite.sideBySide ?? presentation.sideBySide;
     this.sideBySide = own && (beforeAndAfter(this.rows) ?? own);
   }
@@ -41,11 +46,20 @@ export class Findings {
     const all = this.rows.filter((row) => metricOf(row) === name);
     const texts = all.map(({ parameters }) => settingText(parameters, axes));
     const rows = all.filter((_, i) => texts.indexOf(texts[i] as string) === i);
-    const { title, parameters } = all[0] as RowResult;
-    const suffix = `, ${settingText(parameters, this.swept)}`;
+    const first = all[0] as RowResult;
+    const suffix = `, ${settingText(first.parameters, this.swept)}`;
+    const title =
+      style?.title ??
+      capitalized(
+        first.title.endsWith(suffix) ? first.title.slice(0, -suffix.length) : first.title,
+      );
+    const label = withClock(title, first);
     return {
-      title: capitalized(title.endsWith(suffix) ? title.slice(0, -suffix.length) : title),
       ...style,
+      title,
+      label,
+      // A latency is always wall time, so only a rate is ambiguous without its clock.
+      shortLabel: first.unit === "1/s" ? label.replace(/ time\)$/, ")") : title,
       name,
       axes,
       rows,
@@ -87,7 +101,7 @@ export class Findings {
       compared.some(({ unit }) => !isSpeed(unit)) &&
         `A size ratio is that of ${one} to ${other}: above 1x is larger.`,
       answers.length > 0 && `In parentheses is its ${rule}.`,
-      answers.some(({ verdict }) => verdict === "noisy") &&
+      answers.some(({ verdict, isWithinFloor }) => verdict === "noisy" && !isWithinFloor) &&
         '"Undecided" needs more --rounds or a quieter machine.',
       ...this.metrics.map(({ legend, rows }) => legend?.(rows[0] as RowResult)),
     ]
@@ -97,9 +111,11 @@ export class Findings {
 
   /** The comparisons that have no line, and the reasons for missing figures and ratios. */
   get notes(): readonly string[] {
-    const notes = this.metrics.flatMap(({ title, axes, rows }, index) =>
+    const notes = this.metrics.flatMap(({ title, label, axes, rows }, index) =>
       rows.flatMap((row) => {
-        const where = [title, settingText(row.parameters, axes)].filter(Boolean).join(", ");
+        const where = [row.answers.length > 0 ? label : title, settingText(row.parameters, axes)]
+          .filter(Boolean)
+          .join(", ");
         const reasons = row.subjects.map((subject) => {
           const caveat = this.presentation.caveatOf?.(subject);
           // The table marks a figure without a ratio, so one note below explains them all.
@@ -152,16 +168,19 @@ export function withSoundAnswers({ metrics, caveatOf }: Presentation, row: RowRe
 
 /** Matches each program with its earlier version. Undefined if the rows have none. */
 function beforeAndAfter(rows: readonly RowResult[]): SideBySide | undefined {
-  const subjects = new Map(rows.flatMap((row) => row.subjects.map((each) => [each.name, each])));
-  const matches = [...subjects]
-    .map(([one, subject]) => ({
-      label: shortTitle(subject),
-      pair: { one, other: baselineName(one) },
-    }))
-    .filter(({ pair }) => subjects.has(pair.other));
-  const [first] = matches;
-  const version =
-    first && subjects.get(first.pair.other)?.title.slice(`${first.label} (`.length, -1);
+  const all = rows.flatMap((row) => row.subjects);
+  // Only a baseline that has a figure knows the name of its file.
+  const subjects = new Map(
+    [...all, ...all.filter(({ summary }) => summary)].map((each) => [each.name, each]),
+  );
+  let version: string | undefined;
+  const matches = [...subjects].flatMap(([one, subject]) => {
+    const [other, name] = [baselineName(one), shortTitle(subject)];
+    const [, earlier, own] = /^(.*) \((.*)\)$/.exec(subjects.get(other)?.title ?? "") ?? [];
+    version ??= own;
+    if (earlier === undefined) return [];
+    return { label: earlier === name ? name : `${name} against ${earlier}`, pair: { one, other } };
+  });
   if (version === undefined) return undefined;
   return { sides: [version === SAVED_RUN ? "this run" : "your code", version], matches };
 }
@@ -174,7 +193,11 @@ export function metricOf({ metric, name }: Pick<RowPlan, "metric" | "name">): st
 }
 
 /** For example "faster", "larger" or "undecided". */
-export function verdictText({ unit, better }: RowResult, { verdict }: Answer): string {
+export function verdictText(
+  { unit, better }: RowResult,
+  { verdict, isWithinFloor }: Answer,
+): string {
+  if (isWithinFloor) return NO_WINNER.floor;
   const sizes =
     better === "lower"
       ? { better: "smaller", worse: "larger" }

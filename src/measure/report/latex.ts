@@ -120,7 +120,7 @@ export function latexOf(table: Table): string {
         room = MAX_LINES;
       }
       parts.at(-1)?.push(...above, line(cells));
-      room -= above.length + heightOf(cells);
+      room -= above.length * Math.ceil(emsOf(title) / TEXT_EMS[size]) + heightOf(cells);
     }
   const start = [
     `\\noindent{\\${size}\\setlength{\\tabcolsep}{${GAP_EMS / 2}em}%`,

@@ -42,6 +42,8 @@ export interface Caveat {
 /** The presentation of the rows that measure one quantity. */
 export interface MetricStyle {
   readonly title: string;
+  /** Set to show it before the other metrics. */
+  readonly isFirst?: true;
   /** The keys of the parameters that do not affect it. */
   readonly ignores?: readonly string[];
   /** A sentence for the table's legend. */

@@ -64,8 +64,11 @@ export function renderFailures({ suites }: ResultSet): string[] {
 
 /** The result of a quick run: how many programs gave the right answer. */
 export function renderRight({ suites }: ResultSet): string {
+  // The same commits by a second clock are not another answer.
   const kinds = suites.flatMap(({ rows }) =>
-    rows.flatMap(({ subjects }) => subjects.map(({ outcome }) => outcome.kind)),
+    rows
+      .filter(({ metric }) => !metric?.startsWith("throughput-"))
+      .flatMap(({ subjects }) => subjects.map(({ outcome }) => outcome.kind)),
   );
   const count = (kind: string) => kinds.filter((each) => each === kind).length;
   const [right, failed] = [count("measured"), count("failed")];

@@ -3,8 +3,10 @@
 import { wrapLine } from "../../tools/wrap.ts";
 import { capitalized } from "./words.ts";
 
-/** A label can read differently in a heading: "3" under "nodes" becomes "3 nodes". */
-export type Cell = string | { readonly text: string; readonly phrase: string };
+/** A label can read differently in a heading: "3" under "nodes" becomes "3 nodes". `short` is for a narrow terminal. */
+export type Cell =
+  | string
+  | { readonly text: string; readonly phrase: string; readonly short?: string };
 
 export interface Table {
   readonly title?: string;
@@ -53,9 +55,9 @@ export function layoutOf(table: Table, folded: readonly number[] = []): Layout {
   return { head: kept.map((i) => table.head[i] as string), sections, rows, isText };
 }
 
-/** "p99" keeps its small letter. */
+/** "p99" and "mine.go" keep their small letter. */
 function headingOf(text: string): string {
-  return /^p\d/.test(text) ? text : capitalized(text);
+  return /^\S*[\d.]/.test(text) ? text : capitalized(text);
 }
 
 export function layoutsOf(table: Table): readonly Layout[] {
@@ -64,7 +66,12 @@ export function layoutsOf(table: Table): readonly Layout[] {
 
 /** Returns the table in the first layout that fits `width`, or else in the last. */
 export function renderTable(table: Table, width: number): string {
-  const candidates = layoutsOf(table).map((layout) => render(layout, width));
+  const shortened = (cell: Cell): Cell =>
+    typeof cell === "object" ? { ...cell, text: cell.short ?? cell.text } : cell;
+  const narrow = { ...table, rows: table.rows.map((row) => row.map(shortened)) };
+  const candidates = (table.folds ?? [[]]).flatMap((folded) =>
+    [table, narrow].map((each) => render(layoutOf(each, folded), width)),
+  );
   const lines =
     candidates.find((each) => each.every(({ length }) => length <= width)) ??
     candidates.at(-1) ??

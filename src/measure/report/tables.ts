@@ -6,9 +6,11 @@ import type { Answer, RowResult, SubjectResult } from "../results.ts";
 import { sum } from "../statistics.ts";
 import type { Pair, Setting, SideBySide } from "../suite.ts";
 import { BYTES, MESSAGES } from "../work.ts";
+import { floorOf } from "./answers.ts";
 import { type Findings, type Metric, samplesBeside, subjectsOf, verdictText } from "./findings.ts";
 import type { Cell, Table } from "./table.ts";
 import {
+  amount,
   capitalized,
   estimateOf,
   figureOf,
@@ -72,7 +74,7 @@ function listTable(findings: Findings): Table {
     metric.rows.flatMap((row) =>
       row.subjects.flatMap((subject) => {
         const own = [
-          metric.title,
+          metric.label,
           ...settingCells(findings, metric, row),
           ours(subject),
           figureCell(row, subject),
@@ -104,7 +106,14 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
         );
         const cells = match && cellsOf(row, match.pair);
         return cells
-          ? [[metric.title, label, ...settingCells(findings, metric, row), ...cells]]
+          ? [
+              [
+                { text: metric.label, phrase: metric.label, short: metric.shortLabel },
+                label,
+                ...settingCells(findings, metric, row),
+                ...cells,
+              ],
+            ]
           : [];
       }),
     );
@@ -113,11 +122,14 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
       .map((subject) => subject && findings.presentation.caveatOf?.(subject))
       .find((each) => each?.hasNoRatio);
     const answer = row.answers.find(({ one, other }) => one === pair.one && other === pair.other);
+    const floor = floorOf(subjectsOf(row, pair));
     return [
       ...subjectsOf(row, pair).map((subject) => figureCell(row, subject)),
+      floor > 0 ? amount(floor, row.unit, 2) : "",
       ...(answer ? answerCells(row, answer, verdicts) : ["", caveat?.status ?? ""]),
     ];
   };
+  const changes = capitalized(LEADER_CHANGES);
   const settings = swept.map((_, i) => 2 + i);
   return {
     head: [
@@ -125,6 +137,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
       "program",
       ...swept.map(({ option }) => option),
       ...sides,
+      "floor",
       ...ratioHead(findings),
     ],
     rows: [
@@ -132,7 +145,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
       ...metrics
         .slice(0, 1)
         .flatMap((metric) =>
-          linesOf({ ...metric, title: capitalized(LEADER_CHANGES) }, leaderChanges),
+          linesOf({ ...metric, label: changes, shortLabel: changes }, leaderChanges),
         ),
     ],
     folds: [...(swept.length > 0 ? [[0, 1]] : []), [1, ...settings], [0, 1, ...settings]],

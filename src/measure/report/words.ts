@@ -1,7 +1,7 @@
 /**
  * Figures and answers in words: "173 ns", "1.90x the speed of Go (1.62 to 2.2)".
  *
- * Invariants: a measurement has no more digits than its interval supports; each verdict has one name; every ratio has the form "1.90x", and an
+ * Invariants: a single run's figure has no more digits than its interval supports; each verdict has one name; every ratio has the form "1.90x", and an
  * undecided one is shown only as its interval.
  */
 
@@ -14,14 +14,18 @@ import {
   type Verdict,
   verdictOf,
 } from "../statistics.ts";
-import type { RowPlan, SubjectPlan, Unit } from "../suite.ts";
+import { clockOf, type RowPlan, type SubjectPlan, type Unit } from "../suite.ts";
 import type { WorkDifference } from "../work.ts";
 
 /** An interval whose ends are further apart than this factor says nothing, and is not shown. */
 const WIDEST_INTERVAL = 20;
 
 /** The names of the verdicts that have no winner. */
-export const NO_WINNER = { same: "no difference", noisy: "undecided" } as const;
+export const NO_WINNER = {
+  same: "no difference",
+  noisy: "undecided",
+  floor: "within floor",
+} as const;
 
 /** Compares a pair in words that follow the name and figure of the first. */
 export function answerInWords(
@@ -82,8 +86,11 @@ export function differenceInWords({ what, one, other }: WorkDifference): string 
 }
 
 /** "Go" for "Go, one core", and "our threads" for "goroutine-kit, threads". */
-export function shortTitle({ title }: Pick<SubjectPlan, "title">): string {
-  return title.replace(/^goroutine-kit, /, "our ").replace(/,.*$/, "");
+export function shortTitle({
+  title,
+  shortTitle: own,
+}: Pick<SubjectPlan, "title" | "shortTitle">): string {
+  return own ?? title.replace(/^goroutine-kit, /, "our ").replace(/,.*$/, "");
 }
 
 /** True for units of time and for rates. */
@@ -162,15 +169,15 @@ export function estimateOf(samples: readonly number[], unit: Unit): string {
   );
 }
 
-/** Formats the figure of a subject; empty if it has none. A published speed has two digits, since machines differ more than rounds. */
+/** Formats the figure of a subject; empty if it has none. A published figure has three digits, so that its ratios can be recomputed. */
 export function figureOf(
   { unit, roundsOfRuns }: Pick<RowResult, "unit" | "roundsOfRuns">,
   subject: SubjectResult | undefined,
 ): string {
   if (subject?.summary === undefined || subject.outcome.kind !== "measured") return "";
   const { mean, rounds } = subject.summary;
-  return roundsOfRuns !== undefined && isSpeed(unit)
-    ? amount(mean, unit, 2)
+  return roundsOfRuns !== undefined
+    ? amount(mean, unit)
     : estimateOf(subject.outcome.samples.slice(0, rounds), unit);
 }
 
@@ -179,4 +186,18 @@ export function digits(value: number): string {
   return value.toLocaleString("en-US", {
     maximumSignificantDigits: Math.abs(value) >= 1_000 ? 4 : 3,
   });
+}
+
+/** Names the clock of a row's figures; empty if they are no times. */
+export function clockInWords(row: RowResult): string {
+  if (!isSpeed(row.unit)) return "";
+  const clocks = new Set(row.subjects.map((subject) => clockOf(row, subject)));
+  if (clocks.size > 1) return "CPU time on one core, else wall time";
+  if (clocks.has("virtual")) return "virtual time";
+  return clocks.has("processor") ? "CPU time" : "wall time";
+}
+
+/** For example "Throughput (CPU time)". */
+export function withClock(label: string, row: RowResult): string {
+  return isSpeed(row.unit) ? `${label} (${clockInWords(row)})` : label;
 }

@@ -1,0 +1,70 @@
+// The tables and baselines of a reader's own Rafts, from made-up measurements.
+
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { sessionOf } from "../../bench/cli/options.ts";
+import { toCsv } from "../../src/measure/report/csv.ts";
+import { folderWith } from "../temporary-folder.ts";
+import { costing, madeUp, parseCsv } from "./made-up.ts";
+
+function session(names: readonly string[], options = {}) {
+  const folder = folderWith(Object.fromEntries(names.map((name) => [name, ""])));
+  return sessionOf(
+    names.map((name) => join(folder, name)),
+    { only: "throughput", ...options },
+  );
+}
+
+async function savedRun(names: readonly string[]): Promise<string> {
+  const { findings } = await madeUp(await session(names), costing({ yours: [2] }));
+  return join(folderWith({ "run.json": JSON.stringify(findings.results) }), "run.json");
+}
+
+it.each([
+  [{}, ["throughput cpu", "throughput-wall wall"]],
+  [{ delay: "5ms" }, ["throughput wall", "throughput-cpu cpu"]],
+])(
+  "with %j, wall time comes first, and the CSV's throughput has its usual clock",
+  async (options, exported) => {
+    const { screen, findings } = await madeUp(await session(["a.ts"], options), (row, ...rest) => ({
+      ...costing()(row, ...rest),
+      samples: [row.clock === "wall" ? 320 : 45_000],
+    }));
+    expect(screen).toMatch(/Throughput \(wall.* 320\/s.*\nThroughput \(CPU.* 45,000\/s/);
+    const own = parseCsv(toCsv([findings])).filter(({ program }) => program === "a.ts");
+    expect(own.map(({ metric, clock }) => `${metric} ${clock}`)).toEqual(exported);
+  },
+);
+
+it("--lang adds examples, and files of one name are told apart by their paths", async () => {
+  const { rows } = await session(["x/raft.ts", "y/raft.ts", "b.ts"], { lang: "ts" });
+  expect(rows[0]?.subjects.map(({ title }) => title)).toEqual([
+    expect.stringMatching(/x.raft\.ts$/),
+    expect.stringMatching(/y.raft\.ts$/),
+    "b.ts",
+    "TypeScript with channels",
+    "TypeScript with a lock",
+  ]);
+});
+
+it("an earlier file keeps its own name as a baseline", async () => {
+  const { screen, findings } = await madeUp(
+    await session(["new.ts"], { against: await savedRun(["old.ts"]) }),
+  );
+  expect(screen).toContain("new.ts against old.ts");
+  expect(parseCsv(toCsv([findings]))[0]).toMatchObject({
+    program: "new.ts",
+    baseline: "old.ts (saved run)",
+  });
+});
+
+it("several files find their baselines by name, in any order", async () => {
+  const { findings } = await madeUp(
+    await session(["c.ts", "b.ts", "a.ts"], { against: await savedRun(["a.ts", "b.ts"]) }),
+  );
+  expect(
+    parseCsv(toCsv([findings]))
+      .slice(0, 3)
+      .map(({ verdict }) => verdict),
+  ).toEqual(["", "no difference", "faster"]);
+});
