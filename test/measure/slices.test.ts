@@ -72,7 +72,7 @@ describe("the slices of a group", () => {
       { hasEqualTime: true },
     );
     expect(fast?.counted).toBeGreaterThanOrEqual(70_000);
-    expect(slow?.counted).toBe(256);
+    expect(slow?.counted).toBe(320);
   });
 
   it("with a fixed load, are the same whatever a cluster's speed and share", () => {

@@ -13,9 +13,10 @@ import {
   type Flags,
   withFlags,
 } from "../../../src/measure/raft/round.ts";
+import { configIn } from "../../../src/measure/raft/rows.ts";
 import type { PhaseLengths } from "../../../src/measure/raft/slices.ts";
 import { failureOf } from "../../../src/measure/rounds.ts";
-import type { Outcome, SubjectPlan, Suite, Tree } from "../../../src/measure/suite.ts";
+import type { Outcome, RowPlan, SubjectPlan, Suite, Tree } from "../../../src/measure/suite.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 import {
   buildPrograms,
@@ -168,8 +169,10 @@ function startOf(
 }
 
 /** The small Raft is compiled sooner than the full one. Its log only grows, so its collections are long and rare. */
-export function phasesOf(phases: PhaseLengths, subjects: readonly SubjectPlan[]): PhaseLengths {
-  if (subjects.every(({ side }) => side !== "ours")) return phases;
+export function phasesOf(usual: PhaseLengths, row: RowPlan): PhaseLengths {
+  const { mayWait, delayMs } = configIn(row);
+  const phases: PhaseLengths = mayWait || delayMs > 0 ? { ...usual, hasEqualTime: true } : usual;
+  if (row.subjects.every(({ side }) => side !== "ours")) return phases;
   const [many, one] = phases.compileCommits;
   return { ...phases, compileCommits: [many / 2, one / 2], runMs: phases.runMs * 1.2 };
 }

@@ -9,7 +9,7 @@ import { OTHER_CLOCK_ROWS, raftSweep } from "../../../src/measure/raft/sweep.ts"
 import type { SideBySide, SubjectPlan, Suite } from "../../../src/measure/suite.ts";
 import { missingLanguages } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
-import { PROGRAMS, phasesOf, smallRaftBuilds } from "./build.ts";
+import { PROGRAMS, smallRaftBuilds } from "./build.ts";
 import { CELLS } from "./rows.ts";
 import { adapt, type Language, smallRafts } from "./suite.ts";
 
@@ -83,7 +83,6 @@ export async function ownRafts(
     // CPU time alone would flatter a Raft that waits.
     rows: [...programs.rows, ...OTHER_CLOCK_ROWS],
     adapt: (config, metric) => ({ ...adapt(config, metric), mayWait: true }),
-    phasesOf: (usual, subjects) => ({ ...phasesOf(usual, subjects), hasEqualTime: true }),
     subjectsOf: () => [first, ...others],
     sideBySide: {
       ...firstAgainst(first, others),

@@ -43,6 +43,8 @@ const SLICE_MS = 10;
 
 /** The fewest commands of a client in a slice. At its start and end, not all clients are in flight. */
 const MIN_EACH = 4;
+/** The same for a cluster that may wait for a timer. Part of its first wait passes between the turns, for free. */
+const MIN_WAITING_EACH = 20;
 
 /**
  * With more clients, commands outlive V8's young generation. It then allocates all later ones in the old, which would
@@ -64,7 +66,7 @@ export function* slicesOf(
   if (phases.commandsEach !== undefined)
     return yield* fixedLoad(parts, Math.max(...loads), phases.commandsEach);
   const teams: readonly Team[] = phases.hasEqualTime
-    ? parts.map((own) => parts.map((part) => (part === own ? part : null)))
+    ? parts.map((own) => parts.map((part) => (part === own ? { ...part, share: 1 } : null)))
     : [parts];
   // Many clients soon reach the first snapshot, which makes V8 discard much of what it has compiled. One client then
   // makes the code for each message hot. With many it runs so rarely that V8 would compile it during the measurement.
@@ -88,7 +90,11 @@ export function* slicesOf(
       yield* together(teams, (team, i) =>
         measure(
           team,
-          { isMeasured: true, clients, each: sizes[i] ?? MIN_EACH },
+          {
+            isMeasured: true,
+            clients,
+            each: Math.max(sizes[i] ?? 0, phases.hasEqualTime ? MIN_WAITING_EACH : MIN_EACH),
+          },
           runMsOf(phases, clients),
         ),
       );
