@@ -5,7 +5,7 @@ import { anchorOf, type Language } from "../document/document.ts";
 import { highlighted } from "../document/highlight.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 import { TIMELINE_LEGEND } from "../playground/page.ts";
-import { EXAMPLE_SEED, playable } from "../playground/programs.ts";
+import { EXAMPLE_SEED, playable, whyUnplayable } from "../playground/programs.ts";
 import type { Still } from "../playground/still.ts";
 import { MAX_DRAWN } from "../playground/timeline.ts";
 import { introductionOf, type Step } from "./steps.ts";
@@ -78,7 +78,7 @@ ${rows.map((step) => rowOf(step, programs)).join("\n")}
 </div>
 <section class="notes"><h2 id="notes">Notes on the four programs</h2>
 ${others.map(remarkOf).join("\n")}
-<p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p></section>
+<p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p>${obstacleOf(example)}</section>
 ${runOf(run)}
 <nav class="turn" aria-label="Examples">${turn(previous, "previous")}${turn(next, "next")}</nav>`,
   };
@@ -119,6 +119,16 @@ function runOf(run: ExampleRun | undefined): string {
 <p class="remark">${shown} <a href="${playgroundLink(run.id)}">Try a hundred seeds, or edit the program</a></p>
 <div class="timeline" tabindex="0" role="region" aria-label="What each goroutine did">${run.timeline}</div>
 ${TIMELINE_LEGEND}</section>`;
+}
+
+function obstacleOf({ programs }: Example): string {
+  const reason = whyUnplayable(
+    programs.find(({ language }) => language.name === "ts")?.source ?? "",
+  );
+  if (reason === undefined) return "";
+  return remarkOf(
+    `This example has no timeline and does not open in the playground: ${reason}. The output above was recorded in a terminal.`,
+  );
 }
 
 function playgroundLink(id: string): string {

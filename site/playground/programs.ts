@@ -37,8 +37,23 @@ export function tutorialPrograms(source: (path: string) => string): ReadyProgram
   }));
 }
 
-/** Features that a page lacks: files, processes, and simulations within a simulation. */
-const NEEDS_MORE = /from "(node:|goroutine-kit\/testing)|\bprocess\b/;
+/** What the playground lacks, by the code that needs it in our examples and tutorial. The first match counts. */
+const OBSTACLES: readonly (readonly [code: RegExp, reason: string])[] = [
+  [
+    /from "goroutine-kit\/(parallel|threading\/os)"/,
+    "it needs worker threads, and the playground simulates a single event loop",
+  ],
+  [
+    /from "goroutine-kit\/testing"/,
+    "it starts a simulation, and the playground cannot run one inside its own",
+  ],
+  [/from "node:|\bprocess\.\w/, "it uses parts of Node that a web page lacks"],
+];
+
+/** Why the playground cannot run one of our TypeScript programs; undefined if it can. */
+export function whyUnplayable(source: string): string | undefined {
+  return OBSTACLES.find(([code]) => code.test(source))?.[1];
+}
 
 /** Under seed 0, goroutines rarely overlap: one worker takes every job, and nobody waits for a lock. */
 export const EXAMPLE_SEED = 1;
@@ -46,7 +61,7 @@ export const EXAMPLE_SEED = 1;
 /** The program of an example for the playground; undefined if it cannot run there. */
 export function playable(example: Example, program: Program): ReadyProgram | undefined {
   const { language, source } = program;
-  if (!program.file.endsWith(".ts") || NEEDS_MORE.test(source)) return undefined;
+  if (!program.file.endsWith(".ts") || whyUnplayable(source) !== undefined) return undefined;
   const id = language.name === "ts" ? example.folder : `${example.folder}.${language.name}`;
   return { id, title: example.title, source, seed: EXAMPLE_SEED };
 }

@@ -35,7 +35,8 @@ describe.concurrent.each(examples)("example $folder", (example) => {
     async (program, { expect, skip }) => {
       const outcome = await runner.run(example, program);
       if (outcome.kind === "not installed") return skip(`${outcome.what} is not installed`);
-      expect(outcome.text).toBeOneOf(program.recorded.split("(or)\n"));
+      const both = `printed:\n${outcome.text}recorded:\n${program.recorded}`;
+      expect(isRecorded(program, outcome.text), both).toBe(true);
     },
   );
 });

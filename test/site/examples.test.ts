@@ -5,6 +5,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { contentsReadme } from "../../site/examples/contents.ts";
+import { examplePage } from "../../site/examples/page.ts";
 import { exampleReadme } from "../../site/examples/readme.ts";
 import { introductionOf, StepError, stepsOf } from "../../site/examples/steps.ts";
 import { type Example, readExamples } from "../../src/cli/examples/catalogue.ts";
@@ -70,6 +71,33 @@ describe("the README of an example", () => {
   it.each(examples)("links its programs: $folder", ({ folder, programs }) => {
     const readme = readText(join(ROOT, "examples", folder, "README.md"));
     for (const { file } of programs) expect(readme).toContain(`[${file}](${file})`);
+  });
+});
+
+describe("the page of an example", () => {
+  function bodyOf(name: string): string {
+    const example = examples.find((each) => each.name === name) as Example;
+    const steps = stepsOf(ROOT, example);
+    return examplePage({ example, steps, run: undefined, previous: undefined, next: undefined })
+      .body;
+  }
+
+  it.each([
+    ["split-computation", "needs worker threads"],
+    ["lost-update", "needs worker threads"],
+    ["search-and-cancel", "needs worker threads"],
+    ["heartbeat", "starts a simulation"],
+    ["graceful-shutdown", "uses parts of Node"],
+  ])("says that %s %s, and has no link to the playground", (name, reason) => {
+    const body = bodyOf(name);
+    expect(body).toContain(`does not open in the playground: it ${reason}`);
+    expect(body).not.toContain("playground.html");
+  });
+
+  it("links to the playground if its programs run there", () => {
+    const body = bodyOf("lock");
+    expect(body.match(/Open in the playground/g)).toHaveLength(2);
+    expect(body).not.toContain("does not open");
   });
 });
 

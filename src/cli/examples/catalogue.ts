@@ -4,7 +4,8 @@
  * Invariants:
  * - The examples are in the folder `examples` at the root of the repository or of the installed package.
  * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and their output:
- *   `<source>.out` if a source has its own, otherwise `name.out`. A line `(or)` separates the outcomes of a race.
+ *   `<source>.out` if a source has its own, otherwise `name.out`. A line `(or)` separates the outcomes of a race,
+ *   and a whole number followed by ` (varies)` stands for any whole number.
  * - `chapters.json` lists them in reading order; those not in the list come last.
  */
 
@@ -149,7 +150,14 @@ function readExample(
 
 /** Reports whether `text` is the program's recorded output, or one of its recorded outcomes. */
 export function isRecorded({ recorded }: Program, text: string): boolean {
-  return recorded.split(/^\(or\)\n/m).includes(text);
+  return recorded.split(/^\(or\)\n/m).some((outcome) => patternOf(outcome).test(text));
+}
+
+function patternOf(outcome: string): RegExp {
+  const literals = outcome
+    .split(/\d+ \(varies\)/)
+    .map((part) => part.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
+  return new RegExp(`^${literals.join("\\d+")}$`);
 }
 
 /** The part of a README that repeats the example's code and output. */

@@ -6,6 +6,8 @@ import { describe, expect, it } from "vitest";
 import {
   ExampleIncompleteError,
   findExample,
+  isRecorded,
+  type Program,
   readExamples,
 } from "../../../src/cli/examples/catalogue.ts";
 import { folderWith } from "../../temporary-folder.ts";
@@ -91,6 +93,28 @@ describe("the catalogue", () => {
     const root = rootWith({ [path]: text });
     expect(() => readExamples(root)).toThrow(ExampleIncompleteError);
     expect(() => readExamples(root)).toThrow(`examples/01-one: ${words}`);
+  });
+});
+
+describe("a recorded output", () => {
+  const program = { recorded: "+= (a.b): 17 (varies)\nlock: 20\n(or)\nnone\n" } as Program;
+
+  it.each(["+= (a.b): 17\nlock: 20\n", "+= (a.b): 5\nlock: 20\n", "none\n"])(
+    "matches %j",
+    (text) => {
+      expect(isRecorded(program, text)).toBe(true);
+    },
+  );
+
+  it.each([
+    "+= (a.b): 17\nlock: 19\n",
+    "+= (a.b): NaN\nlock: 20\n",
+    "+= (a.b): \nlock: 20\n",
+    "+= (a-b): 17\nlock: 20\n",
+    "warning\nnone\n",
+    "none\nexit status 1\n",
+  ])("does not match %j", (text) => {
+    expect(isRecorded(program, text)).toBe(false);
   });
 });
 
