@@ -1,10 +1,36 @@
 /** The list of all examples, as a page of the site and as examples/README.md. */
 
 import type { Example } from "../../src/cli/examples/catalogue.ts";
+import { renderMarkdown } from "../guides/markdown.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 
 const LEAD =
   "Each example is written four times: in TypeScript with goroutines, in Go, in TypeScript with threads, and in Python. The four programs solve the same problem, each in its own idiom.";
+
+/** The sections of the paper that have examples, in its order. An example names its section in its README. */
+const PAPER_SECTIONS = [
+  { title: "Motivation", anchor: "motivation" },
+  { title: "Parallel processing, Goroutines", anchor: "parallel-processing" },
+  { title: "Parallel processing, Threads", anchor: "parallel-processing" },
+  { title: "Parallel processing, Several cores", anchor: "several-cores" },
+  { title: "The Raft cluster implemented", anchor: "the-raft-cluster-implemented" },
+  { title: "The Raft cluster implemented, Differences", anchor: "differences" },
+] as const;
+
+/** The way from the paper to its examples, in Markdown. A link to an example is its folder followed by `ending`. */
+function paperTable(examples: readonly Example[], paper: string, ending: string): string {
+  const rows = PAPER_SECTIONS.map(({ title, anchor }) => {
+    const links = examples
+      .filter((each) => each.paper === title)
+      .map((each) => `[${each.title}](${each.folder}${ending})`);
+    return `| [${title.replace(", ", ": ")}](${paper}#${anchor}) | ${links.join(" · ")} |`;
+  });
+  return `[The paper](${paper}) compares the two idioms, from a first goroutine to a Raft cluster. These examples go with it:
+
+| In the paper | Examples |
+|---|---|
+${rows.join("\n")}`;
+}
 
 interface Chapter {
   readonly title: string;
@@ -31,6 +57,7 @@ export function contentsPage(examples: readonly Example[]): Page {
     description: LEAD,
     kind: "contents",
     body: `<div class="intro"><h1>Learn by example</h1><p class="lead">${LEAD}</p></div>
+${renderMarkdown(paperTable(examples, "../paper.html", ".html"), (href) => href)}
 ${chapters.join("\n")}`,
   };
 }
@@ -44,11 +71,14 @@ export function contentsReadme(examples: readonly Example[]): string {
 
 ${LEAD}
 
+${paperTable(examples, "../docs/paper.md", "")}
+
 \`npm run examples -- operation-done\` runs an example and prints its four programs side by side, and
 \`npm run examples -- philosophers\` searches by keyword. In a project that has installed the package, use
 \`npx goroutine-kit examples\` instead.
 
-Read them in this order, not by number. There is also [a work queue on NATS](nats), in TypeScript and Go, which needs a server.
+The chapters below list all examples in reading order, which is not that of their numbers.
+There is also [a work queue on NATS](nats), in TypeScript and Go, which needs a server.
 
 ${chapters.join("\n\n")}
 `;

@@ -19,9 +19,9 @@ const LANGUAGES: Readonly<Record<Program["language"]["name"], Language>> = {
 
 /** The choices of programs to show at once. */
 const VIEWS = [
+  { id: "typescript", title: "Goroutines and threads" },
   { id: "goroutines", title: "Goroutines: TypeScript and Go" },
   { id: "threads", title: "Threads: TypeScript and Python" },
-  { id: "typescript", title: "Goroutines and threads" },
   { id: "originals", title: "Go and Python" },
   { id: "all", title: "All four" },
 ] as const;
@@ -69,7 +69,7 @@ export function examplePage({ example, steps, run, previous, next }: ExamplePage
 ${advice.map(remarkOf).join("")}${isLong ? contentsOf(sections) : ""}
 </div>
 <div class="programs">
-${choiceOf("view", VIEWS, isLong ? "typescript" : "goroutines")}
+${choiceOf("view", VIEWS, "typescript")}
 ${choiceOf("single", SINGLES, "ts")}
 <div class="row heads"><div></div>${programs.map(headOf).join("")}</div>
 <div class="row intros"><div></div>${programs.map((program) => introOf(example, program)).join("")}</div>

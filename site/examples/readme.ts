@@ -33,17 +33,30 @@ export function exampleReadme(readme: string, example: Example, steps: readonly 
 
 function listingOf(program: Program, steps: readonly Step[]): string {
   const { title, fence } = VIEWS[program.language.name];
-  const code = `From [${program.file}](${program.file}):\n\n${fenced(fence, keyPartOf(program, steps))}`;
+  const code = `From [${program.file}](${program.file}):\n\n${fenced(fence, excerptOf(program, steps))}`;
   return fence === "ts"
     ? `## ${title}\n\n${code}`
     : `<details>\n<summary>The same in ${title}</summary>\n\n${code}\n\n</details>`;
 }
 
-/** The source from the first key step to the last; without key steps, everything after the imports. */
-function keyPartOf({ source, language }: Program, steps: readonly Step[]): string {
-  const keySteps = steps.filter(({ isKey }) => isKey);
-  const shown = keySteps.length > 0 ? keySteps : steps.slice(steps.length > 1 ? 1 : 0);
-  const parts = shown.flatMap(({ code }) => code[language.name] ?? []);
+/** The imports, then the source from the first key step to the last; without key steps, the whole program. */
+function excerptOf({ source, language }: Program, steps: readonly Step[]): string {
+  const own = steps.filter(({ code }) => code[language.name] !== undefined);
+  const parts = own.map(({ code }) => code[language.name] ?? "");
+  const first = own.findIndex(({ isKey }) => isKey);
+  if (first === -1) return spanOf(source, parts);
+  const end = own.findLastIndex(({ isKey }) => isKey) + 1;
+  const gap = language.name === "py" ? "# ..." : "// ...";
+  return [
+    parts[0],
+    ...(first > 1 ? [gap] : []),
+    spanOf(source, parts.slice(first, end)),
+    ...(end < parts.length ? [gap] : []),
+  ].join("\n\n");
+}
+
+/** The source from the first of `parts` to the last, without their common indentation. */
+function spanOf(source: string, parts: readonly string[]): string {
   const start = source.indexOf(parts[0] ?? "");
   const end = parts.reduce((from, part) => source.indexOf(part, from) + part.length, start);
   const lines = source.slice(start, end).split("\n");

@@ -3,7 +3,7 @@
  *
  * `steps.txt` has a paragraph for each step: a sentence, and for each language the text at which its lines begin.
  * They end where the next step begins. In a long example, a line `title: …` makes the step begin a section.
- * The README shows only the steps that have a line `readme: yes`, if there are any.
+ * The README shows only the imports and the steps that have a line `readme: yes`, if there are any.
  *
  * Invariant: the imports and the lines of all steps, in order, are the whole program.
  */

@@ -60,6 +60,10 @@ describe("the README of an example", () => {
       ([, code = ""]) => code,
     );
     expect(excerpts).toHaveLength(4);
+    for (const [i, { source }] of example.programs.entries()) {
+      const imports = source.match(/^(import|from \S+ import|\} from) .*/gm);
+      expect(excerpts[i]?.split("\n")).toEqual(expect.arrayContaining(imports as string[]));
+    }
     for (const code of excerpts) {
       expect(code).not.toBe("");
       expect(code.split("{").length, `balanced braces in\n${code}`).toBe(code.split("}").length);
@@ -94,6 +98,10 @@ describe("the page of an example", () => {
     expect(body).not.toContain("playground.html");
   });
 
+  it("opens on goroutines beside threads", () => {
+    expect(bodyOf("lock")).toContain('id="view-typescript" checked');
+  });
+
   it("links to the playground if its programs run there", () => {
     const body = bodyOf("lock");
     expect(body.match(/Open in the playground/g)).toHaveLength(2);
@@ -102,6 +110,15 @@ describe("the page of an example", () => {
 });
 
 describe("examples/README.md", () => {
+  it("lists each example of the paper beside the section that its README links to", () => {
+    const rows = contentsReadme(examples).match(/^\|.*/gm) ?? [];
+    for (const { folder } of examples) {
+      const readme = readText(join(ROOT, "examples", folder, "README.md"));
+      const row = rows.find((each) => each.includes(`(${folder})`));
+      expect(row?.match(/#[\w-]+/)?.[0], folder).toBe(/^Paper: .*(#[\w-]+)/m.exec(readme)?.[1]);
+    }
+  });
+
   it("is up to date", async () => {
     await expect(contentsReadme(examples)).toMatchFileSnapshot(join(ROOT, "examples/README.md"));
   });
