@@ -1,6 +1,5 @@
 // A node is one goroutine that owns its state. One select
-// waits for the stop signal, timers and messages. A nil
-// channel is never ready.
+// waits for messages, the timer and the stop signal.
 package main
 
 import (
@@ -15,6 +14,7 @@ const (
 	majority        = 3
 	electionTimeout = 100 * time.Millisecond
 	heartbeatEvery  = 20 * time.Millisecond
+	bufferSize      = 64
 )
 
 type message struct {
@@ -33,110 +33,177 @@ func randomTimeout() time.Duration {
 }
 
 type node struct {
-	inbox chan message
-	stop  chan struct{}
-	peers []*node
+	peers    []*node
+	elected  chan<- leadership
+	inbox    chan message
+	stopping chan struct{}
+	running  sync.WaitGroup
+
+	// Only the node's goroutine touches these.
+	voters   map[*node]bool
+	role     string
+	term     int
+	votedFor *node
+	timeout  <-chan time.Time
 }
 
-func (n *node) run(elected chan<- leadership) {
-	term, votes := 0, 0
-	var votedFor *node
-	timeout := time.After(randomTimeout())
-	var beat <-chan time.Time // nil unless this node leads
-
-	tell := func(kind string, peers ...*node) {
-		for _, peer := range peers {
-			select {
-			case peer.inbox <- message{kind, term, n}:
-			default: // its inbox is full: the message is lost
-			}
-		}
+func newNode(elected chan<- leadership) *node {
+	return &node{
+		elected:  elected,
+		inbox:    make(chan message, bufferSize),
+		stopping: make(chan struct{}),
+		role:     "follower",
+		timeout:  time.After(randomTimeout()),
 	}
+}
 
+func (n *node) start() {
+	n.running.Add(1)
+	go n.run()
+}
+
+func (n *node) stop() {
+	close(n.stopping)
+	n.running.Wait()
+}
+
+func (n *node) run() {
+	defer n.running.Done()
 	for {
 		select {
-		case <-n.stop:
-			return
-		case <-beat:
-			tell("heartbeat", n.peers...)
-			beat = time.After(heartbeatEvery)
-		case <-timeout:
-			term, votedFor, votes = term+1, n, 1
-			tell("vote request", n.peers...)
-			timeout = time.After(randomTimeout())
 		case m := <-n.inbox:
-			if m.term < term {
-				continue
-			}
-			if m.term > term {
-				term, votedFor, votes = m.term, nil, 0
-				timeout, beat = time.After(randomTimeout()), nil
-			}
-			switch m.kind {
-			case "heartbeat":
-				timeout = time.After(randomTimeout())
-			case "vote request":
-				if votedFor != nil {
-					continue
-				}
-				votedFor = m.from
-				tell("vote", m.from)
-				timeout = time.After(randomTimeout())
-			case "vote":
-				votes++
-				if votes != majority {
-					continue
-				}
-				timeout, beat = nil, time.After(heartbeatEvery)
-				tell("heartbeat", n.peers...)
-				select {
-				case elected <- leadership{term, n}:
-				case <-n.stop:
-					return
-				}
-			}
+			n.onMessage(m)
+		case <-n.timeout:
+			n.onTimeout()
+		case <-n.stopping:
+			return
 		}
 	}
+}
+
+func (n *node) resetTimer(d time.Duration) {
+	n.timeout = time.After(d)
+}
+
+func (n *node) send(to *node, kind string) {
+	trySend(to.inbox, message{kind, n.term, n})
+}
+
+func (n *node) announce() {
+	trySend(n.elected, leadership{n.term, n})
+}
+
+func trySend[T any](channel chan<- T, value T) {
+	select {
+	case channel <- value:
+	default:
+	}
+}
+
+func (n *node) onTimeout() {
+	if n.role == "leader" {
+		n.sendHeartbeats()
+	} else {
+		n.becomeCandidate()
+	}
+}
+
+func (n *node) becomeCandidate() {
+	n.role = "candidate"
+	n.term++
+	n.votedFor = n
+	n.voters = map[*node]bool{}
+	n.resetTimer(randomTimeout())
+	for _, peer := range n.peers {
+		n.send(peer, "vote request")
+	}
+	n.onVote(n)
+}
+
+func (n *node) onMessage(m message) {
+	if m.term < n.term {
+		return
+	}
+	if m.term > n.term {
+		n.term = m.term
+		n.votedFor = nil
+		n.becomeFollower()
+	}
+	switch m.kind {
+	case "heartbeat":
+		n.becomeFollower()
+	case "vote request":
+		n.onVoteRequest(m.from)
+	case "vote":
+		n.onVote(m.from)
+	}
+}
+
+func (n *node) becomeFollower() {
+	n.role = "follower"
+	n.resetTimer(randomTimeout())
+}
+
+func (n *node) onVoteRequest(from *node) {
+	if n.votedFor != nil {
+		return
+	}
+	n.votedFor = from
+	n.send(from, "vote")
+}
+
+func (n *node) onVote(from *node) {
+	if n.role != "candidate" {
+		return
+	}
+	n.voters[from] = true
+	if len(n.voters) >= majority {
+		n.becomeLeader()
+	}
+}
+
+func (n *node) becomeLeader() {
+	n.role = "leader"
+	n.sendHeartbeats()
+	n.announce()
+}
+
+func (n *node) sendHeartbeats() {
+	for _, peer := range n.peers {
+		n.send(peer, "heartbeat")
+	}
+	n.resetTimer(heartbeatEvery)
 }
 
 func main() {
-	elected := make(chan leadership)
+	elected := make(chan leadership, bufferSize)
 	nodes := make([]*node, nodeCount)
 	for i := range nodes {
-		nodes[i] = &node{inbox: make(chan message, 64), stop: make(chan struct{})}
+		nodes[i] = newNode(elected)
 	}
-	var running sync.WaitGroup
 	for _, n := range nodes {
 		for _, peer := range nodes {
 			if peer != n {
 				n.peers = append(n.peers, peer)
 			}
 		}
-		running.Add(1)
-		go func(n *node) {
-			defer running.Done()
-			n.run(elected)
-		}(n)
+		n.start()
 	}
 	fmt.Println("five nodes start")
 
 	first := <-elected
 	fmt.Println("a leader is elected")
-	close(first.leader.stop)
+	first.leader.stop()
 	fmt.Println("the leader stops")
 
-	for next := range elected {
-		if next.leader != first.leader && next.term > first.term {
-			break
-		}
+	next := first
+	for next.leader == first.leader || next.term <= first.term {
+		next = <-elected
 	}
 	fmt.Println("another is elected, in a later term")
 
-	for _, n := range nodes {
-		if n != first.leader {
-			close(n.stop)
-		}
+	for _, n := range first.leader.peers {
+		n.stop()
 	}
-	running.Wait()
 	fmt.Println("all nodes have stopped")
 }

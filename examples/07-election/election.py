@@ -1,115 +1,172 @@
-"""A node is a thread whose state is guarded by a lock:
-other nodes call its methods, and a Condition wakes it."""
+"""A node is state under one lock. One thread takes the
+lock for each message, and another for each timeout."""
 
-from queue import Queue
+from __future__ import annotations
+
+from dataclasses import dataclass
+from queue import SimpleQueue
 from random import random
-from threading import Condition, Thread
+from threading import Condition, Lock, Thread
+from time import monotonic
+from typing import Literal
 
 NODES = 5
 MAJORITY = 3
 ELECTION_TIMEOUT = 0.1
 HEARTBEAT = 0.02
 
+Kind = Literal["vote request", "vote", "heartbeat"]
 
-class Node(Thread):
-    def __init__(self, elected):
-        super().__init__()
+
+@dataclass
+class Message:
+    kind: Kind
+    term: int
+    sender: Node
+
+
+@dataclass
+class Leadership:
+    term: int
+    leader: Node
+
+
+def random_timeout() -> float:
+    return ELECTION_TIMEOUT * (1 + random())
+
+
+class Node:
+    def __init__(self, elected: SimpleQueue[Leadership]) -> None:
+        self.peers: list[Node] = []
         self.elected = elected
-        self.peers = []
-        self.changed = Condition()
+        self.inbox: SimpleQueue[Message | None] = SimpleQueue()
+        self.lock = Lock()
+        self.timer_changed = Condition(self.lock)
+        self.threads = [Thread(target=self.receive), Thread(target=self.keep_time)]
+
+        # The lock guards these.
+        self.voters: set[Node] = set()
+        self.role: Literal["follower", "candidate", "leader"] = "follower"
         self.term = 0
-        self.voted_for = None
-        self.heard = self.stopping = False
+        self.voted_for: Node | None = None
+        self.deadline = monotonic() + random_timeout()
+        self.stopping = False
 
-    def vote(self, term, candidate):
-        with self.changed:
-            if self.stopping or term < self.term:
-                return False
-            self.follow(term)
-            if self.voted_for is not None:
-                return False
-            self.voted_for = candidate
-            self.hear()
-            return True
+    def start(self) -> None:
+        for thread in self.threads:
+            thread.start()
 
-    def heartbeat(self, term):
-        with self.changed:
-            if term < self.term:
-                return
-            self.follow(term)
-            self.hear()
-
-    def follow(self, term):
-        if term > self.term:
-            self.term, self.voted_for = term, None
-
-    def hear(self):
-        self.heard = True
-        self.changed.notify()
-
-    def stop(self):
-        with self.changed:
+    def stop(self) -> None:
+        with self.lock:
             self.stopping = True
-            self.changed.notify()
+            self.timer_changed.notify()
+        self.inbox.put(None)
+        for thread in self.threads:
+            thread.join()
 
-    def run(self):
-        while not self.stopping:
-            if self.hears_nobody():
-                self.campaign()
+    def receive(self) -> None:
+        while (message := self.inbox.get()) is not None:
+            with self.lock:
+                self.on_message(message)
 
-    def hears_nobody(self):
-        timeout = ELECTION_TIMEOUT * (1 + random())
-        with self.changed:
-            self.heard = False
-            return not self.changed.wait_for(lambda: self.heard or self.stopping, timeout)
+    def keep_time(self) -> None:
+        with self.lock:
+            while not self.stopping:
+                left = self.deadline - monotonic()
+                if left > 0:
+                    # Waiting releases the lock.
+                    self.timer_changed.wait(left)
+                else:
+                    self.on_timeout()
 
-    def campaign(self):
-        term = self.begin_term()
-        votes = 1 + sum(peer.vote(term, self) for peer in self.peers)
-        if votes >= MAJORITY:
-            self.lead(term)
+    def reset_timer(self, duration: float) -> None:
+        self.deadline = monotonic() + duration
+        self.timer_changed.notify()
 
-    def begin_term(self):
-        with self.changed:
-            self.term += 1
-            self.voted_for = self
-            return self.term
+    def send(self, to: Node, kind: Kind) -> None:
+        to.inbox.put(Message(kind, self.term, self))
 
-    def lead(self, term):
-        self.elected.put((term, self))
-        ended = False
-        while not ended:
-            for peer in self.peers:
-                peer.heartbeat(term)
-            with self.changed:
-                ended = self.changed.wait_for(lambda: self.term > term or self.stopping, HEARTBEAT)
+    def announce(self) -> None:
+        self.elected.put(Leadership(self.term, self))
+
+    def on_timeout(self) -> None:
+        if self.role == "leader":
+            self.send_heartbeats()
+        else:
+            self.become_candidate()
+
+    def become_candidate(self) -> None:
+        self.role = "candidate"
+        self.term += 1
+        self.voted_for = self
+        self.voters.clear()
+        self.reset_timer(random_timeout())
+        for peer in self.peers:
+            self.send(peer, "vote request")
+        self.on_vote(self)
+
+    def on_message(self, message: Message) -> None:
+        if message.term < self.term:
+            return
+        if message.term > self.term:
+            self.term = message.term
+            self.voted_for = None
+            self.become_follower()
+        if message.kind == "heartbeat":
+            self.become_follower()
+        elif message.kind == "vote request":
+            self.on_vote_request(message.sender)
+        elif message.kind == "vote":
+            self.on_vote(message.sender)
+
+    def become_follower(self) -> None:
+        self.role = "follower"
+        self.reset_timer(random_timeout())
+
+    def on_vote_request(self, sender: Node) -> None:
+        if self.voted_for is not None:
+            return
+        self.voted_for = sender
+        self.send(sender, "vote")
+
+    def on_vote(self, sender: Node) -> None:
+        if self.role != "candidate":
+            return
+        self.voters.add(sender)
+        if len(self.voters) >= MAJORITY:
+            self.become_leader()
+
+    def become_leader(self) -> None:
+        self.role = "leader"
+        self.send_heartbeats()
+        self.announce()
+
+    def send_heartbeats(self) -> None:
+        for peer in self.peers:
+            self.send(peer, "heartbeat")
+        self.reset_timer(HEARTBEAT)
 
 
-def main():
-    elected = Queue()
+def main() -> None:
+    elected: SimpleQueue[Leadership] = SimpleQueue()
     nodes = [Node(elected) for _ in range(NODES)]
     for node in nodes:
         node.peers = [peer for peer in nodes if peer is not node]
-    for node in nodes:
         node.start()
     print("five nodes start")
 
-    term, leader = elected.get()
+    first = elected.get()
     print("a leader is elected")
-    leader.stop()
-    leader.join()
+    first.leader.stop()
     print("the leader stops")
 
-    while True:
-        next_term, next_leader = elected.get()
-        if next_leader is not leader and next_term > term:
-            break
+    later = first
+    while later.leader is first.leader or later.term <= first.term:
+        later = elected.get()
     print("another is elected, in a later term")
 
-    for node in nodes:
+    for node in first.leader.peers:
         node.stop()
-    for node in nodes:
-        node.join()
     print("all nodes have stopped")
 
 

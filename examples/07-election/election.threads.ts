@@ -1,119 +1,173 @@
-// A node is a thread whose state is guarded by a lock:
-// other nodes call its methods, and a Condition wakes it.
+// A node is state under one lock. One thread takes the
+// lock for each message, and another for each timeout.
 
-import { Condition, main, Queue, Thread } from "goroutine-kit/threading";
+import { Condition, Lock, main, monotonic, SimpleQueue, Thread } from "goroutine-kit/threading";
 
 const NODES = 5;
 const MAJORITY = 3;
 const ELECTION_TIMEOUT_MS = 100;
 const HEARTBEAT_MS = 20;
 
+interface Message {
+  kind: "vote request" | "vote" | "heartbeat";
+  term: number;
+  from: Node;
+}
+
 interface Leadership {
   term: number;
   leader: Node;
 }
 
-class Node extends Thread {
-  readonly #elected: Queue<Leadership>;
-  readonly #changed = new Condition();
+function randomTimeout(): number {
+  return ELECTION_TIMEOUT_MS * (1 + Math.random());
+}
+
+class Node {
   peers: Node[] = [];
+  readonly #elected: SimpleQueue<Leadership>;
+  readonly #inbox = new SimpleQueue<Message | null>();
+  readonly #lock = new Lock();
+  readonly #timerChanged = new Condition(this.#lock);
+  readonly #threads = [
+    new Thread({ target: () => this.#receive() }),
+    new Thread({ target: () => this.#keepTime() }),
+  ];
+
+  // The lock guards these.
+  readonly #voters = new Set<Node>();
+  #role: "follower" | "candidate" | "leader" = "follower";
   #term = 0;
   #votedFor: Node | null = null;
-  #heard = false;
+  #deadlineMs = monotonic() + randomTimeout();
   #stopping = false;
 
-  constructor(elected: Queue<Leadership>) {
-    super();
+  constructor(elected: SimpleQueue<Leadership>) {
     this.#elected = elected;
   }
 
-  async vote(term: number, candidate: Node) {
-    using _release = await this.#changed.acquire();
-    if (this.#stopping || term < this.#term) return false;
-    this.#follow(term);
-    if (this.#votedFor !== null) return false;
-    this.#votedFor = candidate;
-    this.#hear();
-    return true;
-  }
-
-  async heartbeat(term: number) {
-    using _release = await this.#changed.acquire();
-    if (term < this.#term) return;
-    this.#follow(term);
-    this.#hear();
-  }
-
-  #follow(term: number) {
-    if (term > this.#term) [this.#term, this.#votedFor] = [term, null];
-  }
-
-  #hear() {
-    this.#heard = true;
-    this.#changed.notify();
+  start() {
+    for (const thread of this.#threads) thread.start();
   }
 
   async stop() {
-    using _release = await this.#changed.acquire();
-    this.#stopping = true;
-    this.#changed.notify();
+    {
+      using _release = await this.#lock.acquire();
+      this.#stopping = true;
+      this.#timerChanged.notify();
+    }
+    this.#inbox.put(null);
+    for (const thread of this.#threads) await thread.join();
   }
 
-  override async run() {
-    while (!this.#stopping) {
-      if (await this.#hearsNobody()) await this.#campaign();
+  async #receive() {
+    for (;;) {
+      const message = await this.#inbox.get();
+      if (message === null) return;
+      using _release = await this.#lock.acquire();
+      this.#onMessage(message);
     }
   }
 
-  async #hearsNobody() {
-    const timeoutMs = ELECTION_TIMEOUT_MS * (1 + Math.random());
-    using _release = await this.#changed.acquire();
-    this.#heard = false;
-    return !(await this.#changed.waitFor(() => this.#heard || this.#stopping, timeoutMs));
+  async #keepTime() {
+    using _release = await this.#lock.acquire();
+    while (!this.#stopping) {
+      const leftMs = this.#deadlineMs - monotonic();
+      // Waiting releases the lock.
+      if (leftMs > 0) await this.#timerChanged.wait(leftMs);
+      else this.#onTimeout();
+    }
   }
 
-  async #campaign() {
-    const term = await this.#beginTerm();
-    let votes = 1;
-    for (const peer of this.peers) if (await peer.vote(term, this)) votes++;
-    if (votes >= MAJORITY) await this.#lead(term);
+  #resetTimer(durationMs: number) {
+    this.#deadlineMs = monotonic() + durationMs;
+    this.#timerChanged.notify();
   }
 
-  async #beginTerm() {
-    using _release = await this.#changed.acquire();
+  #send(to: Node, kind: Message["kind"]) {
+    to.#inbox.put({ kind, term: this.#term, from: this });
+  }
+
+  #announce() {
+    this.#elected.put({ term: this.#term, leader: this });
+  }
+
+  #onTimeout() {
+    if (this.#role === "leader") this.#sendHeartbeats();
+    else this.#becomeCandidate();
+  }
+
+  #becomeCandidate() {
+    this.#role = "candidate";
     this.#term++;
     this.#votedFor = this;
-    return this.#term;
+    this.#voters.clear();
+    this.#resetTimer(randomTimeout());
+    for (const peer of this.peers) this.#send(peer, "vote request");
+    this.#onVote(this);
   }
 
-  async #lead(term: number) {
-    await this.#elected.put({ term, leader: this });
-    for (let ended = false; !ended; ) {
-      for (const peer of this.peers) await peer.heartbeat(term);
-      using _release = await this.#changed.acquire();
-      ended = await this.#changed.waitFor(() => this.#term > term || this.#stopping, HEARTBEAT_MS);
+  #onMessage({ kind, term, from }: Message) {
+    if (term < this.#term) return;
+    if (term > this.#term) {
+      this.#term = term;
+      this.#votedFor = null;
+      this.#becomeFollower();
     }
+    if (kind === "heartbeat") this.#becomeFollower();
+    if (kind === "vote request") this.#onVoteRequest(from);
+    if (kind === "vote") this.#onVote(from);
+  }
+
+  #becomeFollower() {
+    this.#role = "follower";
+    this.#resetTimer(randomTimeout());
+  }
+
+  #onVoteRequest(from: Node) {
+    if (this.#votedFor !== null) return;
+    this.#votedFor = from;
+    this.#send(from, "vote");
+  }
+
+  #onVote(from: Node) {
+    if (this.#role !== "candidate") return;
+    this.#voters.add(from);
+    if (this.#voters.size >= MAJORITY) this.#becomeLeader();
+  }
+
+  #becomeLeader() {
+    this.#role = "leader";
+    this.#sendHeartbeats();
+    this.#announce();
+  }
+
+  #sendHeartbeats() {
+    for (const peer of this.peers) this.#send(peer, "heartbeat");
+    this.#resetTimer(HEARTBEAT_MS);
   }
 }
 
 main(async () => {
-  const elected = new Queue<Leadership>();
+  const elected = new SimpleQueue<Leadership>();
   const nodes = Array.from({ length: NODES }, () => new Node(elected));
-  for (const node of nodes) node.peers = nodes.filter((peer) => peer !== node);
-  for (const node of nodes) node.start();
+  for (const node of nodes) {
+    node.peers = nodes.filter((peer) => peer !== node);
+    node.start();
+  }
   console.log("five nodes start");
 
   const first = await elected.get();
   console.log("a leader is elected");
   await first.leader.stop();
-  await first.leader.join();
   console.log("the leader stops");
 
-  let next = await elected.get();
-  while (next.leader === first.leader || next.term <= first.term) next = await elected.get();
+  let next = first;
+  while (next.leader === first.leader || next.term <= first.term) {
+    next = await elected.get();
+  }
   console.log("another is elected, in a later term");
 
-  for (const node of nodes) await node.stop();
-  for (const node of nodes) await node.join();
+  for (const node of first.leader.peers) await node.stop();
   console.log("all nodes have stopped");
 });

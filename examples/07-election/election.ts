@@ -1,23 +1,13 @@
 // A node is one goroutine that owns its state. One select
-// waits for the stop signal, timers and messages. A null
-// channel is never ready.
+// waits for messages, the timer and the stop signal.
 
-import {
-  after,
-  chan,
-  main,
-  type RecvChan,
-  recv,
-  type SendChan,
-  select,
-  send,
-  WaitGroup,
-} from "goroutine-kit";
+import { after, chan, main, recv, type SendChan, select, WaitGroup } from "goroutine-kit";
 
 const NODES = 5;
 const MAJORITY = 3;
 const ELECTION_TIMEOUT_MS = 100;
 const HEARTBEAT_MS = 20;
+const BUFFER_SIZE = 64;
 
 interface Message {
   kind: "vote request" | "vote" | "heartbeat";
@@ -35,88 +25,133 @@ function randomTimeout(): number {
 }
 
 class Node {
-  readonly inbox = chan<Message>(64);
-  readonly stop = chan<never>();
   peers: Node[] = [];
+  readonly #elected: SendChan<Leadership>;
+  readonly #inbox = chan<Message>(BUFFER_SIZE);
+  readonly #stopping = chan<never>();
+  readonly #running = new WaitGroup();
 
-  async run(elected: SendChan<Leadership>) {
-    let [term, votes] = [0, 0];
-    let votedFor: Node | null = null;
-    let timeout: RecvChan<number> | null = after(randomTimeout());
-    let beat: RecvChan<number> | null = null; // null unless this node leads
+  // Only the node's goroutine touches these.
+  readonly #voters = new Set<Node>();
+  #role: "follower" | "candidate" | "leader" = "follower";
+  #term = 0;
+  #votedFor: Node | null = null;
+  #timeout = after(randomTimeout());
 
-    const tell = (kind: Message["kind"], ...peers: Node[]) => {
-      // If an inbox is full, the message is lost.
-      for (const peer of peers) peer.inbox.trySend({ kind, term, from: this });
-    };
+  constructor(elected: SendChan<Leadership>) {
+    this.#elected = elected;
+  }
 
+  start() {
+    this.#running.go(() => this.#run());
+  }
+
+  async stop() {
+    this.#stopping.close();
+    await this.#running.wait();
+  }
+
+  async #run() {
     for (;;) {
       const event = await select({
-        stopped: recv(this.stop),
-        beat: recv(beat),
-        timeout: recv(timeout),
-        message: recv(this.inbox),
+        message: recv(this.#inbox),
+        timeout: recv(this.#timeout),
+        stop: recv(this.#stopping),
       });
-      if (event.case === "stopped") return;
-      if (event.case === "beat") {
-        tell("heartbeat", ...this.peers);
-        beat = after(HEARTBEAT_MS);
-        continue;
-      }
-      if (event.case === "timeout") {
-        [term, votedFor, votes] = [term + 1, this, 1];
-        tell("vote request", ...this.peers);
-        timeout = after(randomTimeout());
-        continue;
-      }
-      if (!event.ok || event.value.term < term) continue;
-      const message = event.value;
-      if (message.term > term) {
-        [term, votedFor, votes] = [message.term, null, 0];
-        [timeout, beat] = [after(randomTimeout()), null];
-      }
-      switch (message.kind) {
-        case "heartbeat":
-          timeout = after(randomTimeout());
-          break;
-        case "vote request":
-          if (votedFor !== null) continue;
-          votedFor = message.from;
-          tell("vote", message.from);
-          timeout = after(randomTimeout());
-          break;
-        case "vote":
-          votes++;
-          if (votes !== MAJORITY) continue;
-          [timeout, beat] = [null, after(HEARTBEAT_MS)];
-          tell("heartbeat", ...this.peers);
-          await select({ told: send(elected, { term, leader: this }), stopped: recv(this.stop) });
-      }
+      if (event.case === "message" && event.ok) this.#onMessage(event.value);
+      if (event.case === "timeout") this.#onTimeout();
+      if (event.case === "stop") return;
     }
+  }
+
+  #resetTimer(durationMs: number) {
+    this.#timeout = after(durationMs);
+  }
+
+  #send(to: Node, kind: Message["kind"]) {
+    to.#inbox.trySend({ kind, term: this.#term, from: this });
+  }
+
+  #announce() {
+    this.#elected.trySend({ term: this.#term, leader: this });
+  }
+
+  #onTimeout() {
+    if (this.#role === "leader") this.#sendHeartbeats();
+    else this.#becomeCandidate();
+  }
+
+  #becomeCandidate() {
+    this.#role = "candidate";
+    this.#term++;
+    this.#votedFor = this;
+    this.#voters.clear();
+    this.#resetTimer(randomTimeout());
+    for (const peer of this.peers) this.#send(peer, "vote request");
+    this.#onVote(this);
+  }
+
+  #onMessage({ kind, term, from }: Message) {
+    if (term < this.#term) return;
+    if (term > this.#term) {
+      this.#term = term;
+      this.#votedFor = null;
+      this.#becomeFollower();
+    }
+    if (kind === "heartbeat") this.#becomeFollower();
+    if (kind === "vote request") this.#onVoteRequest(from);
+    if (kind === "vote") this.#onVote(from);
+  }
+
+  #becomeFollower() {
+    this.#role = "follower";
+    this.#resetTimer(randomTimeout());
+  }
+
+  #onVoteRequest(from: Node) {
+    if (this.#votedFor !== null) return;
+    this.#votedFor = from;
+    this.#send(from, "vote");
+  }
+
+  #onVote(from: Node) {
+    if (this.#role !== "candidate") return;
+    this.#voters.add(from);
+    if (this.#voters.size >= MAJORITY) this.#becomeLeader();
+  }
+
+  #becomeLeader() {
+    this.#role = "leader";
+    this.#sendHeartbeats();
+    this.#announce();
+  }
+
+  #sendHeartbeats() {
+    for (const peer of this.peers) this.#send(peer, "heartbeat");
+    this.#resetTimer(HEARTBEAT_MS);
   }
 }
 
 main(async () => {
-  const elected = chan<Leadership>();
-  const nodes = Array.from({ length: NODES }, () => new Node());
-  const running = new WaitGroup();
+  const elected = chan<Leadership>(BUFFER_SIZE);
+  const nodes = Array.from({ length: NODES }, () => new Node(elected));
   for (const node of nodes) {
     node.peers = nodes.filter((peer) => peer !== node);
-    running.go(() => node.run(elected));
+    node.start();
   }
   console.log("five nodes start");
 
   const first = (await elected.recv()) as Leadership;
   console.log("a leader is elected");
-  first.leader.stop.close();
+  await first.leader.stop();
   console.log("the leader stops");
 
-  for await (const next of elected) {
-    if (next.leader !== first.leader && next.term > first.term) break;
+  let next = first;
+  while (next.leader === first.leader || next.term <= first.term) {
+    next = (await elected.recv()) as Leadership;
   }
   console.log("another is elected, in a later term");
 
-  for (const node of nodes) if (node !== first.leader) node.stop.close();
-  await running.wait();
+  for (const node of first.leader.peers) await node.stop();
   console.log("all nodes have stopped");
 });
