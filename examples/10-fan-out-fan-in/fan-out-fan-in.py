@@ -23,8 +23,8 @@ def square(numbers, out):
 
 
 def main():
-    numbers = Queue()
-    squares = Queue()
+    numbers = Queue(1)
+    squares = Queue(1)
     Thread(target=count, args=[10, numbers]).start()
     for _ in range(3):
         Thread(target=square, args=[numbers, squares]).start()

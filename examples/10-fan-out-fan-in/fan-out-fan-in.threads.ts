@@ -20,8 +20,8 @@ async function square(numbers: Numbers, out: Numbers) {
 }
 
 main(async () => {
-  const numbers: Numbers = new Queue();
-  const squares: Numbers = new Queue();
+  const numbers: Numbers = new Queue(1);
+  const squares: Numbers = new Queue(1);
   new Thread({ target: count, args: [10, numbers] }).start();
   for (let i = 0; i < 3; i++) new Thread({ target: square, args: [numbers, squares] }).start();
 

@@ -2,7 +2,7 @@
 its call before it begins. A running call continues until
 it is told to stop."""
 
-from concurrent.futures import CancelledError, ThreadPoolExecutor
+from concurrent.futures import CancelledError, ThreadPoolExecutor, TimeoutError
 from threading import Event
 
 HOUR = 3600

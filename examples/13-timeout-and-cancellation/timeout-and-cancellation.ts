@@ -1,10 +1,8 @@
-// Every blocking call accepts a context, and throws the
-// context's error when the context ends. Here the call is
-// a receive.
+// A context closes its `done` channel when it ends, and a
+// select can wait for that along with other cases.
 
 import {
   background,
-  Canceled,
   type Context,
   chan,
   DeadlineExceeded,
@@ -12,6 +10,8 @@ import {
   go,
   main,
   type RecvChan,
+  recv,
+  select,
   withCancel,
   withTimeout,
 } from "goroutine-kit";
@@ -19,13 +19,13 @@ import {
 const HOUR_MS = 3_600_000;
 
 async function ask(ctx: Context, answers: RecvChan<number>): Promise<string> {
-  try {
-    return `the answer is ${await answers.recv(ctx)}`;
-  } catch (error) {
-    if (errorIs(error, DeadlineExceeded)) return "timed out";
-    if (errorIs(error, Canceled)) return "cancelled";
-    throw error;
-  }
+  const event = await select({
+    answer: recv(answers),
+    done: recv(ctx.done()),
+  });
+  if (event.case === "answer") return `the answer is ${event.value}`;
+  if (errorIs(ctx.err(), DeadlineExceeded)) return "timed out";
+  return "cancelled";
 }
 
 main(async () => {

@@ -14,10 +14,8 @@ const (
 )
 
 func worker(beats chan<- int) {
-	ticker := time.NewTicker(interval)
-	defer ticker.Stop()
 	for n := 1; n <= 3; n++ {
-		<-ticker.C
+		time.Sleep(interval)
 		beats <- n
 	}
 	// After that it hangs, or has crashed.

@@ -2,16 +2,15 @@
 // round creates a new timer, so each heartbeat restarts
 // the timeout.
 
-import { after, chan, go, newTicker, recv, type SendChan, select } from "goroutine-kit";
+import { after, chan, go, recv, type SendChan, select, sleep } from "goroutine-kit";
 import { simulate } from "goroutine-kit/testing";
 
 const INTERVAL_MS = 10;
 const TIMEOUT_MS = 1000;
 
 async function worker(beats: SendChan<number>) {
-  using ticker = newTicker(INTERVAL_MS);
   for (let n = 1; n <= 3; n++) {
-    await ticker.c.recv();
+    await sleep(INTERVAL_MS);
     await beats.send(n);
   }
   // After that it hangs, or has crashed.

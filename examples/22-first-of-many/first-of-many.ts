@@ -1,15 +1,15 @@
-// `sleep` takes a context. When the context is cancelled,
-// `sleep` stops waiting and throws the context's error.
+// A select waits for the delay or the end of the context,
+// whichever comes first.
 
 import {
+  after,
   background,
-  Canceled,
   type Context,
   chan,
-  errorIs,
   main,
+  recv,
   type SendChan,
-  sleep,
+  select,
   WaitGroup,
   withCancel,
 } from "goroutine-kit";
@@ -17,13 +17,12 @@ import {
 const replicasMs = { london: 3_600_000, paris: 10, rome: 3_600_000 };
 
 async function ask(ctx: Context, city: string, delayMs: number, answers: SendChan<string>) {
-  try {
-    await sleep(delayMs, ctx);
-    await answers.send(city);
-  } catch (error) {
-    if (!errorIs(error, Canceled)) throw error;
-    console.log("cancelled");
-  }
+  const event = await select({
+    ready: recv(after(delayMs)),
+    done: recv(ctx.done()),
+  });
+  if (event.case === "ready") await answers.send(city);
+  else console.log("cancelled");
 }
 
 main(async () => {

@@ -1,17 +1,14 @@
 // The first error cancels the group's context, and `wait`
 // throws that error.
 
-import { background, type Context, chan, errgroup, main } from "goroutine-kit";
+import { background, type Context, errgroup, main } from "goroutine-kit";
 
 async function load(ctx: Context, page: string) {
   if (page === "c") throw new Error(`no page ${page}`);
   // The other servers never answer.
-  const answers = chan<string>();
-  try {
-    await answers.recv(ctx);
-  } finally {
-    console.log("cancelled");
-  }
+  await ctx.done().recv();
+  console.log("cancelled");
+  throw ctx.err();
 }
 
 main(async () => {

@@ -9,6 +9,7 @@ const urls = Array.from({ length: 200 }, (_, n) => `/pages/${n + 1}`);
 const store: string[] = [];
 
 const limiter = new RateLimiter(1000, 1);
+const retries = { attempts: 5, firstDelayMs: 20 };
 
 async function crawl(url: string, ctx: Context) {
   await limiter.wait(1, ctx);
@@ -16,7 +17,7 @@ async function crawl(url: string, ctx: Context) {
 }
 
 main(async () => {
-  const pages = map(urls, (url, ctx) => retry(() => crawl(url, ctx), {}, ctx), { limit: 8 });
+  const pages = map(urls, (url, ctx) => retry(() => crawl(url, ctx), retries, ctx), { limit: 8 });
   for await (const batched of batch(pages, 40)) {
     store.push(...batched);
     console.log(`${store.length} of ${urls.length}, last: ${batched.at(-1)}`);

@@ -1,6 +1,7 @@
 // Every program of every example prints its recorded output. The TypeScript programs run compiled, with the built
 // package. Tests of languages that are not installed are skipped.
 
+import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   type Example,
@@ -40,6 +41,20 @@ describe.concurrent.each(examples)("example $folder", (example) => {
     },
   );
 });
+
+const oldestPython = process.env["PYTHON_OLDEST"] ?? "";
+
+it.skipIf(oldestPython === "")(
+  "catches a future's timeout on the oldest Python, where it is not the built-in TimeoutError",
+  () => {
+    const path = `${ROOT}/examples/13-timeout-and-cancellation/timeout-and-cancellation`;
+    const { stdout } = spawnSync(oldestPython, [`${path}.py`], {
+      encoding: "utf8",
+      timeout: 20_000,
+    });
+    expect(stdout).toBe(readText(`${path}.out`));
+  },
+);
 
 it("the exploration of the first example finds the outcomes that Go can print", async () => {
   const example = examples[0] as Example;
