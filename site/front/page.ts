@@ -40,7 +40,7 @@ npx tsx site/front/first.ts</code></pre>
 </div>
 </section>
 <nav class="ways" aria-label="Where to go next">
-${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in ten short programs. You need only async and await.")}
+${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in thirteen short programs. You need only async and await.")}
 ${way("playground.html", "Playground", "Edit a program in your browser, and see its outcomes under a hundred schedules.")}
 ${way("examples/index.html", "Learn by example", "From a first goroutine to a whole Raft cluster, in TypeScript, Go and Python side by side.")}
 ${way("paper.html", "Go or Python, goroutines or threads?", "One Raft cluster in three languages and both idioms, compared by length, complexity and speed.")}

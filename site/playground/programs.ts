@@ -27,14 +27,16 @@ export function starters(source: (path: string) => string): ReadyProgram[] {
   }));
 }
 
-/** The complete programs of the tutorial. `source` reads a file of the repository. */
+/** The programs of the tutorial that can run in the playground. `source` reads a file of the repository. */
 export function tutorialPrograms(source: (path: string) => string): ReadyProgram[] {
   const blocks = source("docs/tutorial.md").matchAll(/^```ts(?: leaks)?\n(.*?)^```$/gms);
-  return [...blocks].map(([, code = ""], i) => ({
-    id: `tutorial-${i + 1}`,
-    title: "Tutorial",
-    source: code,
-  }));
+  return [...blocks]
+    .map(([, code = ""], i) => ({
+      id: `tutorial-${i + 1}`,
+      title: "Tutorial",
+      source: code,
+    }))
+    .filter((program) => whyUnplayable(program.source) === undefined);
 }
 
 /** What the playground lacks, by the code that needs it in our examples and tutorial. The first match counts. */

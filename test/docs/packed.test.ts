@@ -95,8 +95,10 @@ afterAll(async () => {
   await rm(scratch, { recursive: true });
 });
 
-it("finds the tutorial's ten steps, of which one is a deadlock", () => {
-  expect(snippetsOf(tutorial).map(({ status }) => status)).toEqual([0, 0, 2, 0, 0, 0, 0, 0, 0, 0]);
+it("finds the tutorial's thirteen steps, of which one is a deadlock", () => {
+  expect(snippetsOf(tutorial).map(({ status }) => status)).toEqual([
+    0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+  ]);
 });
 
 it.for(snippetsOf(tutorial))(

@@ -43,17 +43,21 @@ it.each([
 
 const tutorial = readText("docs/tutorial.md");
 const programs = tutorialPrograms(() => tutorial);
-const needsWorkers = ({ source }: { source: string }) => source.includes("goroutine-kit/parallel");
 
-it.each(programs.filter((program) => !needsWorkers(program)))(
-  "$id prints what the tutorial shows",
-  async ({ source }) => {
-    const rest = tutorial.slice(tutorial.indexOf(source));
-    const shown = /```text.*\n([^]*?)\n(?:\n|```)/.exec(rest)?.[1];
-    expect(await outcomesOf(source)).toMatchObject([{ text: shown }]);
-  },
-);
+it.each(programs)("$id prints what the tutorial shows", async ({ source }) => {
+  const rest = tutorial.slice(tutorial.indexOf(source));
+  const shown = /```text.*\n([^]*?)\n(?:\n|```)/.exec(rest)?.[1];
+  expect(await outcomesOf(source)).toMatchObject([{ text: shown }]);
+});
+
+it("offers every step of the tutorial except those with worker threads or a server", () => {
+  const steps = [1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12];
+  expect(programs.map(({ id }) => id)).toEqual(steps.map((step) => `tutorial-${step}`));
+});
 
 it("says that the tutorial's parallel program needs worker threads", () => {
-  expect(() => compile(programs.find(needsWorkers)?.source ?? "")).toThrow("needs worker threads");
+  const source = tutorial
+    .split(/^```.*\n/m)
+    .find((block) => block.includes('"goroutine-kit/parallel"'));
+  expect(() => compile(source ?? "")).toThrow("needs worker threads");
 });
