@@ -10,6 +10,7 @@ const LEAD =
 /** The sections of the paper that have examples, in its order. An example names its section in its README. */
 const PAPER_SECTIONS = [
   { title: "Motivation", anchor: "motivation" },
+  { title: "The Raft cluster", anchor: "the-raft-cluster" },
   { title: "Parallel processing, Goroutines", anchor: "parallel-processing" },
   { title: "Parallel processing, Threads", anchor: "parallel-processing" },
   { title: "Parallel processing, Several cores", anchor: "several-cores" },
@@ -25,7 +26,7 @@ function paperTable(examples: readonly Example[], paper: string, ending: string)
       .map((each) => `[${each.title}](${each.folder}${ending})`);
     return `| [${title.replace(", ", ": ")}](${paper}#${anchor}) | ${links.join(" · ")} |`;
   });
-  return `[The paper](${paper}) compares the two idioms, from a first goroutine to a Raft cluster. These examples go with it:
+  return `[The paper](${paper}) compares goroutines with threads, from a first goroutine to a Raft cluster. These examples go with it:
 
 | In the paper | Examples |
 |---|---|
