@@ -8,7 +8,7 @@ async function load(ctx: Context, page: string) {
   // The other servers never answer.
   await ctx.done().recv();
   console.log("cancelled");
-  throw ctx.err();
+  throw ctx.err() as Error;
 }
 
 main(async () => {

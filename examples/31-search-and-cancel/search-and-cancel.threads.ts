@@ -11,7 +11,8 @@ const RANGE_SIZE = 50_000;
 const WANTED = hash(123_456);
 
 function hash(pin: number): string {
-  return createHash("sha256").update(String(pin)).digest("hex");
+  const sha256 = createHash("sha256");
+  return sha256.update(String(pin)).digest("hex");
 }
 
 interface Result {
