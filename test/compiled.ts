@@ -21,7 +21,7 @@ export const compiledRoot: string = join(root, "node_modules/.cache/goroutine-ki
 /** The library, and the tests whose files run on worker threads or in processes. */
 const folders = [
   "src",
-  "test/runtime/private-parts",
+  "test/runtime/platform-internals",
   "test/parallel",
   "test/threading",
   "test/workers",

@@ -1,4 +1,4 @@
-// Without each private part of the platform, the package does what src/runtime/platform/README.md says.
+// Without each platform internal, the package does what src/runtime/platform/README.md says.
 
 import { describe, it } from "vitest";
 import { runProgram } from "../../run-program.ts";

@@ -1,4 +1,4 @@
-// Hides private parts of Node from the package, as if Node had renamed them. Node's own modules still find them.
+// Hides Node's internals from the package, as if Node had renamed them. Node's own modules still find them.
 
 /** Makes the member `name` of `object`, and of all that inherit from it, undefined for all but Node. */
 export function hideMember(object: object, name: string): void {

@@ -1,5 +1,5 @@
-// A probe for each row of src/runtime/platform/README.md. Each runs in a process of its own, with its part present or
-// hidden, and returns what a program sees. It imports the package only after it has hidden the part.
+// A probe for each row of src/runtime/platform/README.md. Each runs in a process of its own, with its internal present or
+// hidden, and returns what a program sees. It imports the package only after it has hidden the internal.
 
 import { once } from "node:events";
 import { stat } from "node:fs";
@@ -13,7 +13,7 @@ import { hideMember, hideSymbols } from "./hiding.ts";
 
 export interface Probe {
   run(isHidden: boolean): Promise<string>;
-  /** The output of the process with the part, and without it. */
+  /** The output of the process with the internal, and without it. */
   readonly present: RegExp;
   readonly hidden: RegExp;
 }

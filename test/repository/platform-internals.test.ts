@@ -1,9 +1,9 @@
-// src/runtime/platform/README.md lists the private parts of the platform that src uses: no fewer, and no more.
+// src/runtime/platform/README.md lists the platform internals that src uses: no fewer, and no more.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path/posix";
 import { expect, it } from "vitest";
-import { probes } from "../runtime/private-parts/probes.ts";
+import { probes } from "../runtime/platform-internals/probes.ts";
 import { root, sourceFiles } from "./sources.ts";
 
 const folder = "src/runtime/platform";
@@ -11,13 +11,13 @@ const folder = "src/runtime/platform";
 /** The rows of the tables: the names in the first column, and the file in the second. */
 const rows = Array.from(
   readFileSync(`${root}/${folder}/README.md`, "utf8").matchAll(/^\| (`.*?) \| \[.*?\]\((.*?)\)/gm),
-  ([, part = "", link = ""]) => ({
-    names: Array.from(part.matchAll(/`(.*?)`/g), ([, name = ""]) => name),
+  ([, cell = "", link = ""]) => ({
+    names: Array.from(cell.matchAll(/`(.*?)`/g), ([, name = ""]) => name),
     path: join(folder, link),
   }),
 );
 
-/** The usual ways to reach a private part. The group is its name. */
+/** The usual ways to reach a platform internal. The group is its name. */
 const signs = [
   /\w\)?\]?\??\.(_[a-z]\w*)/g,
   /"(_[a-z]\w*)"/g,
@@ -27,8 +27,8 @@ const signs = [
 ];
 const symbolByDescription = /description\b[^"\n]*"(\w+)"/g;
 
-/** Returns the names of the private parts that `code` seems to use. */
-function privateNames(code: string): string[] {
+/** Returns the names of the platform internals that `code` seems to use. */
+function internalNames(code: string): string[] {
   const seeksSymbols = code.includes("getOwnPropertySymbols");
   const usual = seeksSymbols ? [...signs, symbolByDescription] : signs;
   const names = usual.flatMap((sign) => Array.from(code.matchAll(sign), ([, name = ""]) => name));
@@ -49,10 +49,10 @@ it("each listed name is in the code of its file", () => {
   expect(gone).toEqual([]);
 });
 
-it("each private name in src is listed for its file", () => {
+it("each internal name in src is listed for its file", () => {
   const unlisted = [...codeByPath].flatMap(([path, code]) => {
     const listed = rows.filter((row) => row.path === path).flatMap(({ names }) => names);
-    return privateNames(code)
+    return internalNames(code)
       .filter((name) => !listed.includes(name))
       .map((name) => `${path}: ${name}`);
   });
@@ -70,6 +70,6 @@ it.each([
   [`Object.getOwnPropertySymbols(o).find((s) => s.description === "events")`, "events"],
   [`String(key).includes("kState")`, "kState"],
   ["Object.getOwnPropertySymbols(worker)[0]", "getOwnPropertySymbols"],
-])("%s counts as private", (code, name) => {
-  expect(privateNames(code)).toEqual([name]);
+])("%s counts as internal", (code, name) => {
+  expect(internalNames(code)).toEqual([name]);
 });
