@@ -15,6 +15,15 @@ import { targets } from "./package/targets.ts";
 
 /** Programs that use the package like its users do, on any platform. */
 const programs = resolve("test/runtimes");
+const alsoCommonJs = [
+  "smoke",
+  "run-smoke",
+  "parallel",
+  "threads",
+  "deadlock",
+  "one-runtime",
+  "fake-timers",
+];
 /** Packages of this repository to link into the project. */
 const own = ["vitest", "vite", "typescript", "typescript-6"];
 const install = ["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"];
@@ -142,7 +151,7 @@ async function makePlace(project: string, name: string): Promise<Place> {
   }
   const folder = join(project, name.replaceAll(/\W+/g, "-"));
   await cp(programs, folder, { recursive: true });
-  for (const program of ["smoke", "run-smoke", "parallel", "threads", "deadlock", "one-runtime"]) {
+  for (const program of alsoCommonJs) {
     const text = await readFile(join(programs, `${program}.mjs`), "utf8");
     const { code } = await transform(text.replace(/"(\.\/\w+)\.mjs"/, '"$1.cjs"'), {
       format: "cjs",

@@ -145,6 +145,17 @@ const nodeTest: Target = {
   name: "node-test",
   async *run({ folder }) {
     yield await attempt(smoke, folder, ["node", "--test", "smoke.test.mjs"]);
+    yield await attempt("fake timers", folder, ["node", "--test", "fake-timers.test.mjs"]);
+  },
+};
+
+const sinon: Target = {
+  name: "sinon",
+  tools: ["sinon"],
+  async *run({ folder }) {
+    const run = ["node", "fake-timers.test.mjs"];
+    yield await attempt("fake timers", folder, run);
+    yield await attempt("fake timers from the start", folder, [...run, "early"]);
   },
 };
 
@@ -161,7 +172,7 @@ const tsx: Target = {
 const vitest: Target = {
   name: "vitest",
   async *run({ folder }) {
-    yield await attempt(smoke, folder, ["vitest", "run", "--root", "."]);
+    yield await attempt(`${smoke}, and fake timers`, folder, ["vitest", "run", "--root", "."]);
   },
 };
 
@@ -262,6 +273,11 @@ const jest: Target = {
       "**/jsdom.test.cjs",
       ...faked,
     ]);
+    for (const env of ["node", "jsdom"]) {
+      const timers = [...run, "**/fake-timers.test.cjs", "--env", env];
+      yield await attempt(`fake timers in ${env}`, folder, timers);
+      yield await attempt(`fake timers in ${env}, from the start`, folder, [...timers, ...faked]);
+    }
   },
 };
 
@@ -326,6 +342,7 @@ export const targets: readonly Target[] = [
   rspack,
   next,
   jest,
+  sinon,
   workerd,
   clients,
   ...["20", "22", "24", "26"].map(nodeOf),

@@ -8,11 +8,11 @@ import type { Attempt, Target } from "./attempts.ts";
 
 /** Gzipped bytes, by row of the benchmark. */
 const BUNDLE_LIMITS: Readonly<Record<string, number>> = {
-  "bundle-select": 14_010,
-  "bundle-generators": 12_450,
-  "bundle-mutex": 5_750,
-  "bundle-limit": 11_200,
-  "bundle-map": 23_000,
+  "bundle-select": 14_280,
+  "bundle-generators": 12_670,
+  "bundle-mutex": 6_020,
+  "bundle-limit": 11_300,
+  "bundle-map": 23_300,
 };
 
 /** Bytes on a disk with blocks of 4 KiB, dependencies included. */

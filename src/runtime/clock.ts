@@ -9,7 +9,7 @@
  *   one does, and the clock has then advanced by the same amount, whether or not `performance` is faked too.
  */
 
-import { isolatesRequests, unfaked } from "./platform/host.ts";
+import { fakeTimers, isolatesRequests, unfaked } from "./platform/host.ts";
 import { everySecond } from "./platform/tasks.ts";
 
 /** A started timer. */
@@ -226,8 +226,9 @@ let stopTicking: (() => void) | null = null;
 /** Returns the time in whole seconds and keeps `second` up to date for as long as it is read. */
 export function coarseSecond(): number {
   if (uncachedReads > 0) uncachedReads--;
-  // Where requests are isolated, no timer outlives its request.
-  if (uncachedReads > 0 || isolatesRequests) return Math.floor(readClock() / 1000);
+  // Where requests are isolated, no timer outlives its request. On a fake clock, the test would see the timer.
+  if (uncachedReads > 0 || isolatesRequests || fakeTimers() !== undefined)
+    return Math.floor(readClock() / 1000);
   asked = true;
   if (stopTicking === null) stopTicking = everySecond(tick);
   if (second < 0) second = Math.floor(readClock() / 1000);

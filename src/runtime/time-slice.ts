@@ -7,10 +7,14 @@
  * - The credit is the number of operations that may complete before the clock is read again.
  * - A call is a run of a user's code by this package. It may take any time, whatever the operations before it took, so
  *   the clock is also read after every few calls.
+ * - The grace is the extra time that a slice gets under fake timers. A fake clock advances when the event loop turns, so
+ *   it would overtake goroutines that wait for the next slice.
  *
  * Invariants:
  * - A slice that exceeds SLICE_MS ends: `spend` returns false until a macrotask starts the next slice, and the
  *   refused operations complete in that slice.
+ * - Under fake timers, a slice ends only once the grace is used up. There is no new grace until the event loop has turned
+ *   without a slice ending, or the timers are faked anew. So a goroutine that never stops delays the clock only once.
  * - Where requests are isolated (platform/host.ts) there are no slices, because the clock does not advance while
  *   code runs. Instead, `spend` returns false once every OPERATIONS_PER_ISOLATED_SLICE operations, and only that operation
  *   takes a macrotask.
@@ -18,25 +22,26 @@
  *   that keeps the real order, a slice is a fixed number of operations.
  */
 
-import { isolatesRequests, unfaked } from "./platform/host.ts";
+import { attempt, fakeClock, fakeTimers, isolatesRequests, unfaked } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
 import { sched } from "./running.ts";
-
-// With 1 ms, timers are late by about a millisecond at most; a macrotask costs 0.9 us.
-const SLICE_MS = 1;
-// The number of operations between two readings of the clock, each of which costs as much as ten operations.
-// It starts small because the cost of this program's operations is not known yet.
-const FIRST_STRIDE = 16;
-const LARGEST_STRIDE = 512;
-
-const CALLS_PER_READING = 16;
-// Starting a goroutine is so cheap that more readings would slow it by over 5 %.
-const STARTS_PER_READING = 24;
-
-const OPERATIONS_PER_ISOLATED_SLICE = 4096;
+import {
+  CALLS_PER_READING,
+  FIRST_STRIDE,
+  GRACE_OPERATIONS,
+  GRACE_SLICES,
+  LARGEST_STRIDE,
+  OPERATIONS_PER_ISOLATED_SLICE,
+  SLICE_MS,
+  STARTS_PER_READING,
+} from "./slice-limits.ts";
 
 // The platform's clock, captured at import since a test may replace it: a slice is real time.
 const performance = unfaked(globalThis, "performance");
+// Sinon and spies also shadow `now` on the original object.
+const realMs = attempt(() =>
+  (Object.getPrototypeOf(performance).now ?? performance.now).bind(performance),
+) as () => number;
 
 // V8 knows the types of fields, but not those of a module's variables.
 const slice = {
@@ -50,6 +55,10 @@ const slice = {
 export const currentSlice: { readonly stride: number; readonly over: boolean } = slice;
 let startMs = 0;
 let checkedAtMs = 0;
+/** The fake timers under which the current grace began, and what is left of that grace. */
+let graceTimers: unknown;
+let graceSlices = 0;
+let graceOperations = 0;
 const listeners: (() => void)[] = [];
 /** Decides whether a simulated slice goes on although its credit is used up. */
 let goesOn: (() => boolean) | undefined;
@@ -75,31 +84,34 @@ function checkCalls(): void {
   slice.starts = STARTS_PER_READING;
   slice.calls = CALLS_PER_READING;
   if (sched.simulated || isolatesRequests || slice.over) return;
-  if (performance.now() - startMs >= SLICE_MS) endSlice();
+  if (!hasTime(realMs())) endSlice();
 }
 
 /** Real milliseconds, as slices measure them; always 0 in a simulation. */
 export function sliceClockMs(): number {
-  return sched.simulated ? 0 : performance.now();
+  return sched.simulated ? 0 : realMs();
 }
 
 function checkClock(): boolean {
   if (sched.simulated || slice.over) {
     slice.credit = 0;
-    return goesOn?.() === true;
+    if (sched.simulated) return goesOn?.() === true;
+    // The slice may have ended just before a test faked the timers. In jsdom, their clock can advance before the next.
+    return fakeClock() !== undefined && hasTime(realMs());
   }
   if (isolatesRequests) {
     slice.credit = OPERATIONS_PER_ISOLATED_SLICE;
     return false;
   }
-  const nowMs = performance.now();
+  const nowMs = realMs();
   const sinceCheckMs = nowMs - checkedAtMs;
   checkedAtMs = nowMs;
   // The cost of an operation includes what its goroutine does in between. Adapt the stride so that the clock
   // is read about four times a slice.
   if (sinceCheckMs > SLICE_MS / 2) slice.stride = slice.stride >> 1 || 1;
   else if (sinceCheckMs < SLICE_MS / 4 && slice.stride < LARGEST_STRIDE) slice.stride <<= 1;
-  if (nowMs - startMs < SLICE_MS) {
+  if (hasTime(nowMs)) {
+    if (graceTimers !== undefined) graceOperations -= slice.stride;
     slice.credit = slice.stride;
     return true;
   }
@@ -107,16 +119,37 @@ function checkClock(): boolean {
   return false;
 }
 
+/** Reports whether the slice may go on. Once its time is up, that uses some of the grace. */
+function hasTime(nowMs: number): boolean {
+  if (nowMs - startMs < SLICE_MS) return true;
+  const timers = fakeTimers();
+  if (timers === undefined) return false;
+  if (timers !== graceTimers) {
+    graceTimers = timers;
+    graceSlices = GRACE_SLICES;
+    graceOperations = GRACE_OPERATIONS;
+    macrotask(renewGrace);
+  }
+  if (graceSlices-- <= 0 || graceOperations <= 0) return false;
+  startMs = nowMs;
+  return true;
+}
+
+function renewGrace(): void {
+  if (!slice.over) graceTimers = undefined;
+}
+
 function endSlice(): void {
   slice.credit = 0;
+  if (!slice.over) macrotask(beginSlice);
   slice.over = true;
-  macrotask(beginSlice);
 }
 
 function beginSlice(): void {
   slice.over = false;
   if (sched.simulated) return;
-  startMs = performance.now();
+  if (graceTimers !== undefined) macrotask(renewGrace);
+  startMs = realMs();
   checkedAtMs = startMs;
   slice.credit = slice.stride;
   for (const listener of listeners) listener();
@@ -146,7 +179,5 @@ export function endSimulatedSlices(): void {
   goesOn = undefined;
   sched.simulated = false;
   sched.stepping = false;
-  slice.credit = 0;
-  if (!slice.over) macrotask(beginSlice);
-  slice.over = true;
+  endSlice();
 }

@@ -1,5 +1,5 @@
-// Fake timers that replace more than the timers: `performance` and, like Jest's by default, `process.nextTick`. They
-// fake the time of the program under test, and must not stop the scheduler.
+// Fake timers, including those that replace `performance` and, like Jest's by default, `process.nextTick`. They must
+// neither stop the scheduler nor overtake it. `npm run test:package` tries the real tools.
 
 import { expect, it } from "vitest";
 import { runProgram } from "../conformance/process.ts";
@@ -29,4 +29,80 @@ it("simulations and buffered streams go on while process.nextTick is faked", asy
     process.nextTick = nextTick;
     console.log(result, received);`);
   expect([stdout, stderr]).toEqual(["simulated 1000\n", ""]);
+});
+
+/** `turnsDuring` reports whether the event loop turns during so many operations, the first `slow` of which take 2 ms. */
+const prelude = `
+  import { mock } from "node:test";
+  const fake = () => (setTimeout.clock = {});
+  const turn = () => new Promise(setImmediate);
+  async function turnsDuring(operations, slow) {
+    let hasTurned = false;
+    setImmediate(() => (hasTurned = true));
+    for (let n = 0; n < operations && !hasTurned; n++) {
+      if (n < slow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
+      await kit.Gosched();
+    }
+    return hasTurned;
+  }`;
+
+it("under fake timers, goroutines yield only after much work, and then as usual until they block", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    const seen = {};
+    fake();
+    seen.short = await turnsDuring(2000, 3);
+    seen.long = await turnsDuring(1000, 1000);
+    seen.stillBusy = await turnsDuring(2000, 3);
+    await turn(), await turn();
+    seen.afterBlocking = await turnsDuring(2000, 3);
+    await turnsDuring(100_000, 0), await turnsDuring(2000, 3);
+    seen.afterManyOperations = await turnsDuring(2000, 3);
+    fake();
+    seen.fakedAnew = await turnsDuring(2000, 3);
+    delete setTimeout.clock;
+    seen.restored = await turnsDuring(2000, 3);
+    console.log(JSON.stringify(seen));`);
+  expect(JSON.parse(stdout)).toEqual({
+    short: false,
+    long: true,
+    stillBusy: true,
+    afterBlocking: false,
+    afterManyOperations: true,
+    fakedAnew: false,
+    restored: true,
+  });
+});
+
+it("goroutines run under a fake clock that was installed after their time slice had ended", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    const hasTurned = turn().then(() => true);
+    for (let n = 0; n < 1000; n++) void kit.Gosched();
+    fake();
+    console.log(await Promise.race([hasTurned, turnsDuring(2000, 3)]));`);
+  expect(stdout).toBe("false\n");
+});
+
+it.each([
+  ["a spy on the real setTimeout", `mock.method(globalThis, "setTimeout")`],
+  ["a faked performance.now", "performance.now = () => 0"],
+])("time slices end as usual with %s", async (_, setUp) => {
+  const { stdout } = await runProgram(`${prelude}
+    ${setUp};
+    console.log(await turnsDuring(2000, 3));`);
+  expect(stdout).toBe("true\n");
+});
+
+it("the interval that times waits is neither started nor stopped on a fake clock", async () => {
+  const { stdout } = await runProgram(`
+    let tick;
+    function install(kind, clock) {
+      globalThis.setInterval = Object.assign((f) => (console.log("start", kind), (tick = f)), { clock });
+      globalThis.clearInterval = () => console.log("stop", kind);
+      for (let n = 0; n < 100; n++) void kit.chan().recv();
+    }
+    install("fake", {});
+    install("real");
+    install("fake", {});
+    tick(), tick();`);
+  expect(stdout).toBe("start real\nstop real\n");
 });

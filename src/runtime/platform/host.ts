@@ -55,6 +55,27 @@ export function unfaked<T, Name extends keyof T & string>(object: T, name: Name)
   return (found?.clock?.[`_${name}`] ?? found) as T[Name];
 }
 
+type MaybeFake = { readonly name: string; readonly clock?: unknown } | undefined;
+
+/** Returns the fake clock of Jest, Vitest or Sinon. Asks several functions, since a spy hides the fake behind it. */
+export function fakeClock(): unknown {
+  return (
+    (globalThis.setTimeout as MaybeFake)?.clock ??
+    (globalThis.clearTimeout as MaybeFake)?.clock ??
+    (globalThis.setInterval as MaybeFake)?.clock
+  );
+}
+
+/**
+ * Identifies the installed fake timers, including those of node:test, which take longer to recognise. Returns undefined
+ * if the timers are real, even if a spy or a tracing library wraps them.
+ */
+export function fakeTimers(): unknown {
+  return (globalThis.setTimeout as MaybeFake)?.name === "bound #createTimer"
+    ? globalThis.setTimeout
+    : fakeClock();
+}
+
 type TimerName = `${"set" | "clear"}${"Immediate" | "Interval" | "Timeout"}`;
 
 /** Returns a timer function that runs in real time. Call this at import, before a test can replace the function. */

@@ -68,5 +68,6 @@ export function onCollection(listener: () => void): void {
 export function everySecond(tick: () => void): () => void {
   const timer = setInterval(tick, 1000) as unknown as { unref?: () => void };
   timer.unref?.();
-  return () => clearInterval(timer as unknown as number);
+  // Bound now, because a test may fake the timers later, and a fake cannot stop a real one.
+  return clearInterval.bind(undefined, timer as unknown as number);
 }

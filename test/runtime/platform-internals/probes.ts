@@ -27,6 +27,15 @@ async function passImmediates(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 1));
 }
 
+/** Reports whether the event loop turns during a program's first operations, whose time slice is already used up. */
+async function outlastSlice(): Promise<string> {
+  const { Gosched } = await import("goroutine-kit");
+  let outcome = "ran on";
+  setImmediate(() => (outcome = "gave way"));
+  for (let n = 0; n < 50; n++) await Gosched();
+  return outcome;
+}
+
 const kept: unknown[] = [];
 
 /** Adds a listener by `listen` to a context that nothing refers to, keeps the result, and cancels the parent. */
@@ -296,6 +305,26 @@ export const probes: Readonly<Record<string, Probe>> = {
     },
     present: /^RealIOError.*zlib/,
     hidden: /^passed$/,
+  },
+  clock: {
+    run(isHidden) {
+      Object.assign(setTimeout, { [isHidden ? "renamed" : "clock"]: {} });
+      return outlastSlice();
+    },
+    present: /^ran on$/,
+    hidden: /^gave way$/,
+  },
+  "bound #createTimer": {
+    async run(isHidden) {
+      await import("goroutine-kit");
+      const { mock } = await import("node:test");
+      process.emitWarning = ignore; // Node 20 and 22 warn that these timers are experimental.
+      mock.timers.enable({ apis: ["setTimeout"] });
+      if (isHidden) Object.defineProperty(globalThis.setTimeout, "name", { value: "" });
+      return outlastSlice();
+    },
+    present: /^ran on$/,
+    hidden: /^gave way$/,
   },
   _idlePrev: {
     async run(isHidden) {

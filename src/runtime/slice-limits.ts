@@ -1,0 +1,22 @@
+/**
+ * The limits of time slices; see time-slice.ts. They have their own file because esbuild inlines constants only from
+ * a file without imports.
+ */
+
+// With 1 ms, timers are late by about a millisecond at most; a macrotask costs 0.9 us.
+export const SLICE_MS = 1;
+// The number of operations between two readings of the clock, each of which costs as much as ten operations.
+// It starts small because the cost of this program's operations is not known yet.
+export const FIRST_STRIDE = 16;
+export const LARGEST_STRIDE = 512;
+
+export const CALLS_PER_READING = 16;
+// Starting a goroutine is so cheap that more readings would slow it by over 5 %.
+export const STARTS_PER_READING = 24;
+
+export const OPERATIONS_PER_ISOLATED_SLICE = 4096;
+
+// Counted in slices, so that a pause of the process costs only one, however long it is.
+export const GRACE_SLICES = 100;
+// A loop that only polls reaches this limit much sooner.
+export const GRACE_OPERATIONS = 100_000;
