@@ -49,7 +49,7 @@ interface Program {
 
 const ofGuides: Program[] = pagesIn(root).flatMap((page) =>
   snippetsOf(readText(join(root, page)))
-    .filter(({ status, leaks }) => status === 0 && !leaks)
+    .filter(({ status, leaks, isVitest }) => status === 0 && !leaks && !isVitest)
     .map((snippet) => ({ ...snippet, title: `${page}:${snippet.line}` })),
 );
 

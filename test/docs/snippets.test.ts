@@ -1,6 +1,6 @@
 /** Every program in the README and the docs compiles, runs, and prints the output shown on the page. */
 
-import { readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { natsServer, Server } from "../nats/server.ts";
@@ -10,7 +10,8 @@ import { pagesIn, portable, snippetsOf } from "./snippets.ts";
 const folder = programFolder();
 const programs = pagesIn(root).flatMap((page) =>
   snippetsOf(readFileSync(join(root, page), "utf8")).map((snippet) => {
-    const file = join(folder, `${page.replace(/\W/g, "-")}-${snippet.line}.ts`);
+    const ending = snippet.isVitest ? ".test.ts" : ".ts";
+    const file = join(folder, `${page.replace(/\W/g, "-")}-${snippet.line}${ending}`);
     return { ...snippet, title: `${page}:${snippet.line}`, file };
   }),
 );
@@ -33,8 +34,16 @@ describe("the programs in the docs", () => {
     expect(await typeErrors(folder)).toBe("");
   });
 
+  it("pass in Vitest if they are tests", { timeout: 120_000 }, async () => {
+    const config = join(folder, "vitest.config.mjs");
+    const test = { include: ["*.test.js"], pool: "threads" };
+    writeFileSync(config, `export default ${JSON.stringify({ root: folder, test })};`);
+    const ended = await runNode(["node_modules/vitest/vitest.mjs", "run", "--config", config]);
+    expect(ended.status, ended.stdout + ended.stderr).toBe(0);
+  });
+
   // packed.test.ts runs the tutorial, with its own commands.
-  it.for(programs.filter(({ title }) => !title.includes("tutorial.md")))(
+  it.for(programs.filter(({ title, isVitest }) => !isVitest && !title.includes("tutorial.md")))(
     "$title prints the output shown on the page",
     { timeout: 120_000 },
     async (program, { skip }) => {

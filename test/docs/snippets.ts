@@ -1,7 +1,7 @@
 /**
  * The programs in a Markdown page: each `ts` block, whose expected output is the `text` block after it. The options
  * `status=2` and `stream=stderr` of a text block give the expected exit status and output stream. The option `leaks`
- * of a ts block says that a leaked goroutine is its lesson.
+ * of a ts block says that a leaked goroutine is its lesson, and `runner=vitest` that the block is a test file.
  */
 
 import { readdirSync } from "node:fs";
@@ -16,6 +16,7 @@ export interface Snippet {
   /** The expected output, if the page shows it. */
   readonly output: string | undefined;
   readonly leaks: boolean;
+  readonly isVitest: boolean;
   readonly status: number;
   readonly stream: "stdout" | "stderr";
 }
@@ -72,7 +73,8 @@ export function snippetsOf(page: string): Snippet[] {
     const needs = /needs=(\S+)/.exec(block.info)?.[1];
     const { line, text: source } = block;
     const leaks = /\bleaks\b/.test(block.info);
-    return [{ line, source, needs, leaks, output: shown?.text, status, stream } as const];
+    const isVitest = block.info.includes("runner=vitest");
+    return [{ line, source, needs, leaks, isVitest, output: shown?.text, status, stream } as const];
   });
 }
 
