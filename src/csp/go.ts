@@ -51,9 +51,8 @@ export interface RemoteFunction {
  * value is discarded. An error that escapes it is an uncaught exception that names the goroutine. A function
  * made by `parallel` from `goroutine-kit/parallel` runs on a worker thread.
  *
- * Goroutines started together all begin before any timer or I/O callback, provided that at most 64 are ready. The limit
- * rises to 1,024 if they run for less than 10 ms in total. Once goroutines have spent about 10 ms starting or waking others,
- * timers and I/O may run first, so register a listener before any such chain of CPU-bound work.
+ * Goroutines started together begin before any timer or I/O callback, unless there are very many or they compute for a
+ * long time. "Time slices" in docs/how-it-works.md gives the limits.
  *
  * @throws {NotAFunctionError} if `fn` is not a function.
  * @throws {CannotCrossError} if `fn` runs on a worker thread and an argument cannot be sent to one.
