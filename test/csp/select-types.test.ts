@@ -134,3 +134,13 @@ it("does not compile a misspelt property in a send, or an array of channels", ()
   // @ts-expect-error A channel is not a case.
   expect(() => trySelect([jobs])).toThrow(TypeError);
 });
+
+it("a send case needs no value if its channel carries none", () => {
+  const quit = chan<void>(1);
+  expect(trySelect({ quit: send(quit) })?.case).toBe("quit");
+  expect(quit.tryRecvOk()).toEqual({ value: undefined, ok: true });
+  // @ts-expect-error: this channel needs a number.
+  expect(trySelect([send(chan<number>())])).toBeUndefined();
+  // @ts-expect-error: as with the method, `undefined` must be explicit.
+  expect(trySelect([send(chan<number | undefined>())])).toBeUndefined();
+});

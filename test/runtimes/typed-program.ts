@@ -39,6 +39,10 @@ await receiver.send(1);
 // @ts-expect-error: a SendChan cannot receive.
 await sender.recv();
 
+await select({ quit: send(chan<void>(1)) });
+// @ts-expect-error: only a channel of void needs no value.
+await select({ number: send(sender) });
+
 go(async (n: number) => sender.send(n), 1);
 // @ts-expect-error: the goroutine takes a number.
 go(async (n: number) => sender.send(n), "one");
