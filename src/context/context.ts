@@ -1,5 +1,5 @@
 /**
- * Go's `context.Context`, the two root contexts, and the derived contexts that cannot be cancelled themselves.
+ * Go's `context.Context`, the two root contexts, the base class of derived contexts, and contexts with a value.
  *
  * Invariants:
  * - `background()` and `todo()` are never cancelled. Their done channel is never closed; Go's is nil, which is the same
@@ -14,6 +14,8 @@ import { chan } from "../csp/chan.ts";
 import { type RecvChan } from "../csp/directions.ts";
 import { CancelSignal, ownCancelSignal, signalOf } from "../runtime/cancel.ts";
 import { nameForCopies, sharedByCopies } from "../runtime/copies.ts";
+import { printAs } from "../runtime/printing.ts";
+import { contextLine } from "./line.ts";
 
 /**
  * Carries a deadline, a cancellation and values across calls. All functions that block accept it as `cancel` and,
@@ -58,12 +60,12 @@ class NeverSignal extends CancelSignal {
 }
 
 /** The CancelSignal of contexts that are never cancelled. */
-const neverSignal: CancelSignal = new NeverSignal();
+export const neverSignal: CancelSignal = new NeverSignal();
 
 let abortSignal: AbortSignal | null = null;
 
 /** The AbortSignal of contexts that are never cancelled. It ignores its listeners. */
-function neverAborted(): AbortSignal {
+export function neverAborted(): AbortSignal {
   if (abortSignal === null) {
     abortSignal = new AbortController().signal;
     abortSignal.addEventListener = () => {};
@@ -87,6 +89,10 @@ function makeSpreadable(ctx: Context): void {
 
 class EmptyContext implements Context {
   readonly #name: string;
+
+  static {
+    printAs(this, contextLine);
+  }
 
   constructor(name: string) {
     this.#name = name;
@@ -142,6 +148,10 @@ export abstract class DerivedContext implements Context {
   readonly #parent: Context;
   readonly #source: Context;
   readonly #deadlineAbove: Context;
+
+  static {
+    printAs(this, contextLine);
+  }
 
   constructor(parent: Context) {
     this.#parent = parent;
@@ -263,46 +273,6 @@ function textOf(value: unknown): string {
   if (typeof value === "symbol") return value.toString();
   if (value === null || value === undefined) return String(value);
   return typeof value === "object" ? (value.constructor?.name ?? "object") : typeof value;
-}
-
-/** A context with the values of its parent and nothing else: no deadline, no end, no cause. */
-export class WithoutCancel extends DerivedContext {
-  override deadline(): undefined {
-    return undefined;
-  }
-
-  override done(): RecvChan<never> {
-    return NEVER;
-  }
-
-  override err(): undefined {
-    return undefined;
-  }
-
-  override get signal(): AbortSignal {
-    return neverAborted();
-  }
-
-  override get [ownCancelSignal](): CancelSignal {
-    return neverSignal;
-  }
-
-  override get endsWithParent(): boolean {
-    return false;
-  }
-
-  protected override get hasOwnDeadline(): boolean {
-    return true;
-  }
-
-  // It has no CancelContext: those above it do not end it.
-  protected override hasOwnValue(key: unknown): boolean {
-    return key === innermost;
-  }
-
-  protected override kindName(): string {
-    return "WithoutCancel";
-  }
 }
 
 /** A key for `withValue` whose values have the type `T`. Made by `contextKey`. */

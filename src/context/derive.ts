@@ -21,15 +21,10 @@ import { noteTaken } from "../runtime/unreported-errors.ts";
 import { checkDuration } from "../time/duration.ts";
 import { warnIfNowIsNoDate } from "../time/now.ts";
 import { CancelContext, causeOf } from "./cancel-context.ts";
-import {
-  type Context,
-  type ContextKey,
-  deadlineSourceOf,
-  ValueContext,
-  WithoutCancel,
-} from "./context.ts";
+import { type Context, type ContextKey, deadlineSourceOf, ValueContext } from "./context.ts";
 import { Canceled, DeadlineError, DeadlineExceeded, NilKeyError, SignalError } from "./errors.ts";
 import { asContext, propagate } from "./parents.ts";
+import { WithoutCancel } from "./without-cancel.ts";
 
 /** Cancels a context. Only the first call has an effect. `using` calls it at the end of the block. */
 export type CancelFunc = (() => void) & Disposable;

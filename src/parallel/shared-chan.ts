@@ -15,8 +15,10 @@ import { FOREIGN, type ForeignChannel } from "../csp/foreign.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
 import { warnOfExtra } from "../runtime/options.ts";
+import { printAs } from "../runtime/printing.ts";
 import {
   currentAgent,
+  isClosed,
   makeChannel,
   recvBatch,
   recvBatchSync,
@@ -33,6 +35,13 @@ import { SharedReceive, SharedSend } from "./shared-cases.ts";
 export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignChannel<T> {
   // The receive case of this channel. It has no state, so one is enough.
   #receive: SharedReceive<T> | null = null;
+
+  static {
+    printAs(this, ({ agent, address, len, cap }) => {
+      const closed = isClosed(agent.heap.words, address);
+      return `SharedChan { len: ${len}, cap: ${cap}, closed: ${closed} }`;
+    });
+  }
 
   get [FOREIGN](): true {
     return true;

@@ -9,6 +9,7 @@
 
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
+import { printAs } from "../runtime/printing.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { UnlockOfUnlockedMutexError } from "../sync/errors.ts";
 import { Guard } from "../sync/guard.ts";
@@ -23,6 +24,7 @@ import {
   registerShared,
   type SharedLocation,
   SharedObject,
+  wordOf,
 } from "../workers/index.ts";
 
 /** A SharedMutex, a SharedRWMutex (for writing), or the `rLocker()` of one. */
@@ -49,6 +51,10 @@ export class SharedMutex extends SharedObject implements SharedLocker {
   readonly #locking: BlockingOp<Guard>;
   readonly #unlocking: ImmediateOp;
   readonly #thread: number;
+
+  static {
+    printAs(this, (lock) => `SharedMutex { locked: ${wordOf(lock, mutex.OWNER) !== 0} }`);
+  }
 
   /**
    * @param at internal: the location of an existing SharedMutex.

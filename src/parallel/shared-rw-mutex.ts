@@ -9,6 +9,7 @@
 
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
+import { printAs } from "../runtime/printing.ts";
 import { type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "../sync/errors.ts";
 import { Guard } from "../sync/guard.ts";
@@ -25,6 +26,7 @@ import {
   rwMutex,
   type SharedLocation,
   SharedObject,
+  wordOf,
 } from "../workers/index.ts";
 import type { SharedLocker } from "./shared-mutex.ts";
 
@@ -36,6 +38,13 @@ export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLoc
   readonly #unlocking: ImmediateOp;
   readonly #readSide: ReadSide;
   readonly #thread: number;
+
+  static {
+    printAs(this, (rw) => {
+      const writing = wordOf(rw, rwMutex.WRITER) !== 0;
+      return `SharedRWMutex { writing: ${writing}, readers: ${wordOf(rw, rwMutex.READERS)} }`;
+    });
+  }
 
   /**
    * @param at internal: the location of an existing SharedRWMutex.

@@ -9,6 +9,7 @@
 
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
+import { printAs } from "../runtime/printing.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "../sync/errors.ts";
 import { Permit } from "../sync/guard.ts";
@@ -26,6 +27,7 @@ import {
   SharedLocation,
   SharedObject,
   semaphore,
+  wordOf,
 } from "../workers/index.ts";
 
 const plan = { kind: KIND.semaphore, words: semaphore.SEMAPHORE_WORDS };
@@ -37,6 +39,13 @@ export class SharedSemaphore extends SharedObject implements Acquirable {
   readonly #acquiring: BlockingOp<Permit>;
   readonly #releasing: ImmediateOp;
   readonly #holder: number;
+
+  static {
+    printAs(this, (sem) => {
+      const held = sem.size - wordOf(sem, semaphore.FREE);
+      return `SharedSemaphore { size: ${sem.size}, held: ${held} }`;
+    });
+  }
 
   /**
    * @throws {SemaphoreSizeError} if `size` is not a whole number from 0 to 2,147,483,647.

@@ -11,6 +11,7 @@ import type { GoroutineBody } from "../csp/go.ts";
 import type { Cancel } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
+import { printAs } from "../runtime/printing.ts";
 import { WaitQueue } from "../runtime/waiter.ts";
 import { type Completion, goWithCompletion } from "../sync/completion.ts";
 import { DeltaError, NegativeCounterError, WaitGroupReusedError } from "../sync/errors.ts";
@@ -35,6 +36,10 @@ export class SharedWaitGroup extends SharedObject implements Waitable {
   readonly #adding: ImmediateOp;
   // Made by the first `go` and shared by all.
   #member: Completion | null = null;
+
+  static {
+    printAs(this, (group) => `SharedWaitGroup { counter: ${group.#count} }`);
+  }
 
   /**
    * @param at internal: the location of an existing SharedWaitGroup.

@@ -9,16 +9,22 @@
 
 import { Canceled } from "../context/canceled.ts";
 import type { Context } from "../context/index.ts";
+import { contextLine } from "../context/line.ts";
 import { chan } from "../csp/chan.ts";
 import type { RecvChan } from "../csp/directions.ts";
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import { allowManyListeners } from "../runtime/platform/host.ts";
+import { printAs } from "../runtime/printing.ts";
 
 export class FlightContext implements Context {
   readonly #controller = new AbortController();
   readonly signal: AbortSignal = this.#controller.signal;
   readonly #done = chan<never>();
   readonly #parent: Partial<Context> | undefined;
+
+  static {
+    printAs(this, contextLine);
+  }
 
   /** Inherits the values of `parent` if that is a context, but not its deadline or cancellation. */
   constructor(parent: Cancel | undefined) {

@@ -7,6 +7,7 @@
  */
 
 import { firstWanted } from "../runtime/cancel.ts";
+import { printAs } from "../runtime/printing.ts";
 import { ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId } from "../runtime/wait-registry.ts";
 import { type Waiter } from "../runtime/waiter.ts";
@@ -36,6 +37,13 @@ import { Locker } from "./locker.ts";
 export class Mutex extends Locker {
   readonly #id = nextWaitedOnId();
   #locked = false;
+
+  static {
+    printAs(
+      this,
+      (mutex) => `Mutex { locked: ${mutex.#locked}, waiting: ${mutex.waiters.length} }`,
+    );
+  }
 
   constructor() {
     super("sync.Mutex.Lock");

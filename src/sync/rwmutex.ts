@@ -13,6 +13,7 @@
 import { afterAnnouncing } from "../runtime/announcing.ts";
 import { type Cancel, firstWanted } from "../runtime/cancel.ts";
 import type { Operation } from "../runtime/operation.ts";
+import { printAs } from "../runtime/printing.ts";
 import { ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId } from "../runtime/wait-registry.ts";
 import { type Waiter } from "../runtime/waiter.ts";
@@ -41,6 +42,13 @@ export class RWMutex extends Locker {
   readonly #readSide: ReadSide = new ReadSide(this);
   #writing = false;
   #readers = 0;
+
+  static {
+    printAs(this, (rw) => {
+      const waiting = rw.waiters.length + rw.#readSide.waiting;
+      return `RWMutex { writing: ${rw.#writing}, readers: ${rw.#readers}, waiting: ${waiting} }`;
+    });
+  }
 
   constructor() {
     super("sync.RWMutex.Lock");
@@ -141,9 +149,17 @@ export class RWMutex extends Locker {
 class ReadSide extends Locker {
   readonly #rw: RWMutex;
 
+  static {
+    printAs(this, (side) => `RLocker { waiting: ${side.waiting} }`);
+  }
+
   constructor(rw: RWMutex) {
     super("sync.RWMutex.RLock");
     this.#rw = rw;
+  }
+
+  get waiting(): number {
+    return this.waiters.length;
   }
 
   tryLock(): boolean {

@@ -20,6 +20,7 @@ import {
 import { MAKER, type Maker, thisCopy } from "../runtime/copies.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
 import { warnOfExtra } from "../runtime/options.ts";
+import { printAs } from "../runtime/printing.ts";
 import { completedWith, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId } from "../runtime/wait-registry.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
@@ -61,6 +62,10 @@ export class Semaphore implements WaitedOn {
   static {
     defineCount(this.prototype, "held", (semaphore) => semaphore.#inUse);
     defineCount(this.prototype, "waiting", (semaphore) => semaphore.#waiting);
+    printAs(
+      this,
+      (sem) => `Semaphore { size: ${sem.size}, held: ${sem.#inUse}, waiting: ${sem.#waiting} }`,
+    );
   }
 
   /** @throws {SemaphoreSizeError} if `size` is not a non-negative integer. */

@@ -15,6 +15,7 @@ import { seeEpilogues } from "../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { warnOfExtra } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
+import { printAs } from "../runtime/printing.ts";
 import { completed, park, parkAsync, ready } from "../runtime/scheduler.ts";
 import { nextWaitedOnId } from "../runtime/wait-registry.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
@@ -46,6 +47,10 @@ export class WaitGroup implements WaitedOn {
   /** Shared by all goroutines of `go`; made by the first. */
   #completion: Completion | null = null;
   #counter = 0;
+
+  static {
+    printAs(this, (group) => `WaitGroup { counter: ${group.#counter} }`);
+  }
 
   constructor() {
     if (arguments.length > 0 && new.target === WaitGroup) warnOfExtra("WaitGroup", arguments[0]);

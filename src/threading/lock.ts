@@ -8,6 +8,7 @@
  * - The lock has no owner: any thread may release it. So it does not need to know the calling thread.
  */
 
+import { printAs } from "../runtime/printing.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";
@@ -27,6 +28,10 @@ import { checkLockTimeout, parkFor } from "./timeout.ts";
 export class Lock extends Lockable implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("Lock.acquire", this);
   #locked = false;
+
+  static {
+    printAs(this, String);
+  }
 
   /** Acquires the lock, waiting while another thread holds it. */
   override acquire(): Promise<Held>;

@@ -8,6 +8,7 @@
  * - Making one starts to track threads, since it needs to know the caller (identity.ts).
  */
 
+import { printAs } from "../runtime/printing.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import {
   type AnyGoroutine,
@@ -33,6 +34,10 @@ export class RLock extends Lockable implements WaitedOn {
   #depth = 0;
   // The depths to restore for waiters that return from a Condition; all others get 1.
   readonly #depths: Map<Waiter, number> = new Map();
+
+  static {
+    printAs(this, String);
+  }
 
   constructor() {
     super();

@@ -6,6 +6,7 @@
  * - `release` hands permits to the threads that have waited longest, and adds the rest to the value.
  */
 
+import { printAs } from "../runtime/printing.ts";
 import { parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";
@@ -16,6 +17,10 @@ import { mayWait, parkFor } from "./timeout.ts";
 export class Semaphore implements WaitedOn {
   readonly #queue: WaitQueue = new WaitQueue("Semaphore.acquire", this);
   #value: number;
+
+  static {
+    printAs(this, String);
+  }
 
   /** @throws {ValueError} if `value` is not a non-negative integer. */
   constructor(value = 1) {

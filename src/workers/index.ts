@@ -6,7 +6,7 @@ export { CallThread, type CallThreadListener } from "./calls/call-thread.ts";
 export * from "./calls/message.ts";
 export { PLACES, placeOfTicket, Tickets } from "./calls/tickets.ts";
 export { recvBatch, recvBatchSync, sendBatch, sendBatchSync } from "./channel/batching.ts";
-export { CLOSED, receive, send } from "./channel/channel.ts";
+export { CLOSED, isClosed, receive, send } from "./channel/channel.ts";
 export {
   beginSelect,
   claimSelect,
@@ -44,6 +44,7 @@ export {
   registerShared,
   SharedLocation,
   SharedObject,
+  wordOf,
 } from "./shared-object.ts";
 export * as barrier from "./sync/barrier.ts";
 export { BlockingOp, type Limits } from "./sync/blocking-op.ts";

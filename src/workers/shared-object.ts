@@ -65,6 +65,12 @@ export abstract class SharedObject implements Handle, WaitedOn {
   abstract describe(): string;
 }
 
+/** Reads the word at `offset` of a shared object, without locking it. */
+export function wordOf(object: SharedObject, offset: number): number {
+  const { agent, address } = locationOf(object);
+  return Atomics.load(agent.heap.words, address + offset);
+}
+
 function make({ kind, words, init }: Plan): SharedLocation {
   const agent = currentAgent();
   const address = agent.handles.allocate(kind, words);

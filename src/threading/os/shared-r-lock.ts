@@ -7,6 +7,7 @@
  *   functions, or the Threads, of one OS thread.
  */
 
+import { printAs } from "../../runtime/printing.ts";
 import {
   DONE,
   KIND,
@@ -32,6 +33,10 @@ const steps = {
  * acquired it.
  */
 export class SharedRLock extends SharedLockable {
+  static {
+    printAs(this, String);
+  }
+
   /**
    * @param at for internal use: the address of an existing lock.
    * @throws {SharedMemoryError} if the process has no shared memory left for it.

@@ -212,3 +212,8 @@ export function receiveMany(
 function part(slots: Int32Array, from: number, to: number): Int32Array {
   return slots.subarray(from * SLOT_WORDS, to * SLOT_WORDS);
 }
+
+/** Reports whether the channel is closed, without locking it. */
+export function isClosed(words: Int32Array, ch: number): boolean {
+  return Atomics.load(words, ch + IS_CLOSED) !== 0;
+}

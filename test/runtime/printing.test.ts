@@ -1,0 +1,103 @@
+// What `console.log` prints for channels, locks, wait groups, semaphores and contexts.
+
+import { inspect } from "node:util";
+import * as kit from "goroutine-kit";
+import * as parallel from "goroutine-kit/parallel";
+import * as threading from "goroutine-kit/threading";
+import * as os from "goroutine-kit/threading/os";
+import { expect, it } from "vitest";
+import { nextWaitedOnId } from "../../src/runtime/wait-registry.ts";
+
+it.each([
+  ["Chan", kit.chan],
+  ["SharedChan", parallel.sharedChan],
+])("a %s prints its length, its capacity and whether it is closed", (name, make) => {
+  const ch = make<string>(7);
+  expect(inspect(ch)).toBe(`${name} { len: 0, cap: 7, closed: false }`);
+  ch.trySend("secret");
+  ch.close();
+  expect(inspect({ ch })).toBe(`{ ch: ${name} { len: 1, cap: 7, closed: true } }`);
+});
+
+it("printing a channel does not change the numbers in reports", () => {
+  const before = nextWaitedOnId();
+  inspect(kit.chan());
+  expect(nextWaitedOnId()).toBe(before + 1);
+});
+
+it("a proxy of a channel prints without an error, also in a failed assertion", () => {
+  const proxy = new Proxy(kit.chan(), {});
+  expect(inspect(proxy)).toMatch(/Chan/);
+  expect(() => expect(proxy).toBeNull()).toThrow("to be null");
+});
+
+it("a program can still choose what an object prints", () => {
+  expect(inspect(Object.assign(kit.chan(), { [inspect.custom]: () => "jobs" }))).toBe("jobs");
+});
+
+it("a mutex prints whether it is locked, and how many wait", () => {
+  const mutex = new kit.Mutex();
+  expect(inspect(mutex)).toBe("Mutex { locked: false, waiting: 0 }");
+  for (let n = 0; n < 3; n++) void mutex.lock();
+  expect(inspect(mutex)).toBe("Mutex { locked: true, waiting: 2 }");
+});
+
+it("an RWMutex counts waiting readers and writers", () => {
+  const rw = new kit.RWMutex();
+  void Promise.all([rw.rLock(), rw.lock(), rw.rLock()]);
+  expect(inspect(rw)).toBe("RWMutex { writing: false, readers: 1, waiting: 2 }");
+  expect(inspect(rw.rLocker())).toBe("RLocker { waiting: 1 }");
+  rw.rUnlock();
+  expect(inspect(rw)).toBe("RWMutex { writing: true, readers: 0, waiting: 1 }");
+});
+
+it("shared mutexes print whether they are held", () => {
+  const [mutex, rw] = [new parallel.SharedMutex(), new parallel.SharedRWMutex()];
+  expect(inspect(mutex)).toBe("SharedMutex { locked: false }");
+  mutex.tryLock();
+  expect(inspect(mutex)).toBe("SharedMutex { locked: true }");
+  rw.tryRLock();
+  expect(inspect(rw)).toBe("SharedRWMutex { writing: false, readers: 1 }");
+  rw.rUnlock();
+  rw.tryLock();
+  expect(inspect(rw)).toBe("SharedRWMutex { writing: true, readers: 0 }");
+});
+
+it("semaphores print how much is held", () => {
+  const [local, shared] = [new kit.Semaphore(5), new parallel.SharedSemaphore(5)];
+  void Promise.all([local.acquire(3), local.acquire(3), shared.acquire(3)]);
+  expect(inspect(local)).toBe("Semaphore { size: 5, held: 3, waiting: 1 }");
+  expect(inspect(shared)).toBe("SharedSemaphore { size: 5, held: 3 }");
+});
+
+it.each([
+  ["WaitGroup", kit.WaitGroup],
+  ["SharedWaitGroup", parallel.SharedWaitGroup],
+])("a %s prints its counter", (name, Group) => {
+  const group = new Group();
+  group.add(2);
+  expect(inspect(group)).toBe(`${name} { counter: 2 }`);
+});
+
+it.each([
+  ["<unlocked Lock>", () => new threading.Lock()],
+  ["<unlocked RLock owner=none count=0>", () => new threading.RLock()],
+  ["<BoundedSemaphore: value=2/2>", () => new threading.BoundedSemaphore(2)],
+  ["<unlocked SharedLock>", () => new os.SharedLock()],
+  ["<unlocked SharedRLock owner=none count=0>", () => new os.SharedRLock()],
+  ["<SharedSemaphore: value=2>", () => new os.SharedSemaphore(2)],
+])("%s prints in Python's style", (line, make) => {
+  expect(inspect(make())).toBe(line);
+});
+
+it("a context prints its error and deadline, but not its values", async () => {
+  const open = "Context { err: undefined, deadline: undefined }";
+  expect(inspect(kit.background())).toBe(open);
+  const [parent, cancel] = kit.withDeadline(kit.background(), 9_000_000_000_000);
+  const ctx = kit.withValue(parent, "token", "secret");
+  expect(inspect(ctx)).toBe("Context { err: undefined, deadline: 9000000000000 }");
+  const flight = await new kit.singleflight.Group().doContext("key", (own) => inspect(own), ctx);
+  expect(flight.value).toBe(open);
+  cancel();
+  expect(inspect(ctx)).toBe("Context { err: CanceledError, deadline: 9000000000000 }");
+});
