@@ -2,6 +2,8 @@
 
 import type { RecvChan, SendChan } from "goroutine-kit";
 import { parallel, type SharedChan, transfer } from "../../src/parallel/index.ts";
+import { currentAgent } from "../../src/workers/index.ts";
+import { POSTED } from "../../src/workers/memory/thread-records.ts";
 
 /** Receives buffers, adds 1 to each byte, and transfers them to `to`. */
 export const increment = parallel(
@@ -65,3 +67,20 @@ export const write = parallel(
 export const giveBack = parallel(import.meta.url, function giveBack(view: Uint8Array) {
   return transfer(view, [view.buffer]);
 });
+
+/** Blocks for each buffer without the fallback of polling. Returns how often it has waited for the main thread. */
+export const receiveUnpolled = parallel(
+  import.meta.url,
+  function receiveUnpolled(from: SharedChan<ArrayBuffer>) {
+    const wait = Atomics.wait.bind(Atomics);
+    const posted = currentAgent().thread.record + POSTED;
+    let waits = 0;
+    Reflect.set(Atomics, "wait", (words: Int32Array, at: number, value: number, ms?: number) => {
+      if (at === posted) waits++;
+      return wait(words, at, value, at === posted ? undefined : ms);
+    });
+    while (from.recvSync() !== undefined);
+    Atomics.wait = wait;
+    return waits;
+  },
+);

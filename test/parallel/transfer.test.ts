@@ -4,7 +4,15 @@
 import { chan, recv, select, send, WaitGroup } from "goroutine-kit";
 import { afterAll, describe, expect, it } from "vitest";
 import { GOMAXPROCS, sharedChan, shutdown, transfer } from "../../src/parallel/index.ts";
-import { giveBack, greet, increment, measure, produce, write } from "./transfer-functions.ts";
+import {
+  giveBack,
+  greet,
+  increment,
+  measure,
+  produce,
+  receiveUnpolled,
+  write,
+} from "./transfer-functions.ts";
 
 GOMAXPROCS(2);
 afterAll(shutdown);
@@ -23,6 +31,17 @@ describe("a transferred buffer", () => {
     }
     to.close();
     await done;
+  });
+
+  it("wakes the worker that blocks for it", async () => {
+    const to = sharedChan<ArrayBuffer>();
+    const waits = receiveUnpolled(to);
+    for (let round = 0; round < 100; round++) {
+      const buffer = new ArrayBuffer(1);
+      await to.send(transfer(buffer, [buffer]));
+    }
+    to.close();
+    expect(await waits).toBeGreaterThan(0);
   });
 
   it("moves from one worker to another, in order", { tags: "slow-platform" }, async () => {
