@@ -40,6 +40,7 @@ import {
 const performance = unfaked(globalThis, "performance");
 // Sinon and spies also shadow `now` on the original object.
 const realMs = attempt(() =>
+  // oxlint-disable-next-line typescript/unbound-method -- it is bound here.
   (Object.getPrototypeOf(performance).now ?? performance.now).bind(performance),
 ) as () => number;
 

@@ -38,13 +38,13 @@ it("a program can still choose what an object prints", () => {
 it("a mutex prints whether it is locked, and how many wait", () => {
   const mutex = new kit.Mutex();
   expect(inspect(mutex)).toBe("Mutex { locked: false, waiting: 0 }");
-  for (let n = 0; n < 3; n++) void mutex.lock();
+  for (let n = 0; n < 3; n++) mutex.lock().catch(expect.unreachable);
   expect(inspect(mutex)).toBe("Mutex { locked: true, waiting: 2 }");
 });
 
 it("an RWMutex counts waiting readers and writers", () => {
   const rw = new kit.RWMutex();
-  void Promise.all([rw.rLock(), rw.lock(), rw.rLock()]);
+  Promise.all([rw.rLock(), rw.lock(), rw.rLock()]).catch(expect.unreachable);
   expect(inspect(rw)).toBe("RWMutex { writing: false, readers: 1, waiting: 2 }");
   expect(inspect(rw.rLocker())).toBe("RLocker { waiting: 1 }");
   rw.rUnlock();
@@ -65,7 +65,7 @@ it("shared mutexes print whether they are held", () => {
 
 it("semaphores print how much is held", () => {
   const [local, shared] = [new kit.Semaphore(5), new parallel.SharedSemaphore(5)];
-  void Promise.all([local.acquire(3), local.acquire(3), shared.acquire(3)]);
+  Promise.all([local.acquire(3), local.acquire(3), shared.acquire(3)]).catch(expect.unreachable);
   expect(inspect(local)).toBe("Semaphore { size: 5, held: 3, waiting: 1 }");
   expect(inspect(shared)).toBe("SharedSemaphore { size: 5, held: 3 }");
 });

@@ -11,8 +11,7 @@ const REPEATS = Number(process.env.REPEATS ?? 10);
 const values = Array.from({ length: 600 }, (_, n) => n);
 
 function stall() {
-  const end = process.uptime() + 0.002;
-  while (process.uptime() < end);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
 }
 
 function source(capacity) {
@@ -44,7 +43,7 @@ const programs = {
   },
   async "a mutex"(count) {
     const [group, mutex] = [new errgroup.Group(), new Mutex()];
-    for (const _ of values) void group.go(() => withLock(mutex, async () => count()));
+    for (const _ of values) await group.go(() => withLock(mutex, async () => count()));
     await group.wait();
   },
   async "a pipeline"(count) {
@@ -103,7 +102,7 @@ export function testFakeTimers(test, clock) {
       stall();
       for (const _ of values) await Gosched();
       stall();
-      for (const _ of values) void Gosched();
+      for (const _ of values) Gosched().catch(() => {});
     },
   );
 
