@@ -194,7 +194,9 @@ assert len(log.handlers) == 1`),
     {
       ...pyImport(`from datetime import datetime
 from random import Random
-from threading import BoundedSemaphore as Lock, Timer
+from threading import BoundedSemaphore, Timer
+class Lock(BoundedSemaphore):
+    def locked(self): return self._value == 0  # Condition needs it from Python 3.14
 monotonic = lambda: datetime.now().timestamp()
 random = Random().random`),
       [PY_SEND]: `message = Message(self.id, to, self.disk.term, body)
