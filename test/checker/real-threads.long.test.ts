@@ -32,7 +32,7 @@ it("fails a Thread with a _stop attribute, if that breaks join", async (context)
   );
   const { failure } = await verdictOf(context, path, JOB);
   context.skip(
-    /^NotImplemented/.test(failure?.message ?? ""),
+    failure?.message.startsWith("NotImplemented") === true,
     "Python before 3.13 is not installed",
   );
   expect(failure?.message).toMatch(/^TypeError.*\n.*thread\.join/);
