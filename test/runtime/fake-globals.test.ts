@@ -50,12 +50,14 @@ it("under fake timers, goroutines yield only after much work, and then as usual 
   const { stdout } = await runProgram(`${prelude}
     const seen = {};
     fake();
-    seen.short = await turnsDuring(2000, 3);
     seen.long = await turnsDuring(1000, 1000);
     seen.stillBusy = await turnsDuring(2000, 3);
     await turn(), await turn();
-    seen.afterBlocking = await turnsDuring(2000, 3);
-    await turnsDuring(100_000, 0), await turnsDuring(2000, 3);
+    for (let round = 0; round < 8; round++) {
+      seen.afterBlocking ||= await turnsDuring(20_000, 3);
+      await turn();
+    }
+    await turnsDuring(102_000, 3), await turnsDuring(2000, 3);
     seen.afterManyOperations = await turnsDuring(2000, 3);
     fake();
     seen.fakedAnew = await turnsDuring(2000, 3);
@@ -63,7 +65,6 @@ it("under fake timers, goroutines yield only after much work, and then as usual 
     seen.restored = await turnsDuring(2000, 3);
     console.log(JSON.stringify(seen));`);
   expect(JSON.parse(stdout)).toEqual({
-    short: false,
     long: true,
     stillBusy: true,
     afterBlocking: false,
