@@ -39,6 +39,7 @@ it.for(EXERCISES)(
       },
     );
     expect(text).toContain(`**${failure?.property}**`);
+    if (failure?.property === "Exception") expect(failure.message).toContain("out of range");
     expect(clock).toBe("virtual");
     const passed = Object.values(stages).filter((result) => result === "passed");
     if (isWhole)

@@ -18,7 +18,10 @@ it.for([
   const { failure } = await verdictOf(controller, path, { seeds: 2000 }, ({ verdict }) => {
     if (verdict?.failure) controller.abort();
   });
-  expect(["Election Safety", "Log Matching"]).toContain(failure?.property);
+  // Go's scheduler decides whether the node first breaks a rule, or reads past a log that has been cut.
+  expect(`${failure?.property}: ${failure?.message}`).toMatch(
+    /^(Election Safety|Log Matching|Exception.*out of range)/,
+  );
 });
 
 /** Enough lines that every seed with pauses picks one. Nothing else can delay them. */
