@@ -16,15 +16,16 @@ import type { ResultSet } from "../src/measure/results.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { headlinesOf } from "./headlines.ts";
 import { REFERENCE } from "./presets.ts";
-import { libraryCharts, objectionsTo, withFigures } from "./report/figures.ts";
-import { MIN_RUNS, objectionsToPooling, pooled } from "./report/pool.ts";
-import { withHeadlines } from "./report/readme.ts";
+import { MIN_RUNS, objectionsTo, objectionsToPooling, pooled } from "./report/pool.ts";
+import { README_SECTIONS } from "./report/readme.ts";
+import { libraryCharts, RESULTS_SECTIONS } from "./report/results.ts";
+import { withSections } from "./report/tables.ts";
 import { SUITES } from "./suites.ts";
 
 const HELP = `usage: npm run reference -- [--from FILE,...]
 
 Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes ${REFERENCE_RUN}, the paper in
-docs, and the figures in README.md and docs/benchmarks.md. It takes about an hour; use an idle machine.
+docs, and the figures in README.md and docs/results.md. It takes over an hour; use an idle machine.
 
   --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring, or regenerate the pages
           from ${REFERENCE_RUN}
@@ -74,7 +75,7 @@ async function publish(from: string | undefined, output: Output): Promise<number
     given === undefined ? pooled(runs) : { ...given, headlines: headlinesOf(given) },
   );
   output.out(
-    `Wrote ${REFERENCE_RUN}, docs/paper.md, docs/charts, docs/benchmarks.md and README.md.\n`,
+    `Wrote ${REFERENCE_RUN}, docs/paper.md, docs/charts, docs/results.md and README.md.\n`,
   );
   return 0;
 }
@@ -84,11 +85,14 @@ async function writePages(results: ResultSet): Promise<void> {
   await writeFile(file, `${JSON.stringify(results, null, 2)}\n`);
   const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
   execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
-  for (const [path, rewrite] of [
-    ["docs/benchmarks.md", withFigures],
-    ["README.md", withHeadlines],
+  for (const [path, sections] of [
+    ["docs/results.md", RESULTS_SECTIONS],
+    ["README.md", README_SECTIONS],
   ] as const)
-    await writeFile(join(ROOT, path), rewrite(await readFile(join(ROOT, path), "utf8"), results));
+    await writeFile(
+      join(ROOT, path),
+      withSections(await readFile(join(ROOT, path), "utf8"), sections, results),
+    );
   const paper = paperOf(await gatherMaterial(results), "benchmarks.md#reference-run");
   const docs = join(ROOT, "docs");
   for (const name of await readdir(join(docs, "charts"))) {

@@ -8,9 +8,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { answeredRow, pairOf, rowIn } from "../../src/measure/report/answers.ts";
 import type { ResultSet, RowResult } from "../../src/measure/results.ts";
-import { measuredJoined } from "../../src/measure/rounds.ts";
+import { MIN_ROUNDS, measuredJoined } from "../../src/measure/rounds.ts";
 import { sum } from "../../src/measure/statistics.ts";
-import type { Outcome } from "../../src/measure/suite.ts";
+import { type Outcome, plainName } from "../../src/measure/suite.ts";
 import { headlinesOf } from "../headlines.ts";
 
 /** The fewest runs whose results may be published. */
@@ -83,4 +83,28 @@ function roundsOfSubjects({ subjects }: RowResult): readonly number[] {
   return subjects.flatMap(({ outcome }) =>
     outcome.kind === "measured" ? outcome.samples.length : [],
   );
+}
+
+/** Returns the reasons why a run must not be published, given the names (`suite/row`) of the rows it needs. */
+export function objectionsTo(
+  { suites, ended }: ResultSet,
+  needed: readonly string[],
+  /** The suites that have a single round in each run. */
+  exact: readonly string[] = [],
+): readonly string[] {
+  const rows = new Map(
+    suites.flatMap((suite) => suite.rows.map((row) => [`${suite.name}/${row.name}`, row])),
+  );
+  const present = [...rows.keys()].map((name) => plainName({ name }));
+  const isSound = (id: string, { outcome }: RowResult["subjects"][number]): boolean =>
+    outcome.kind === "measured"
+      ? outcome.samples.length >= MIN_ROUNDS || exact.some((suite) => id.startsWith(`${suite}/`))
+      : outcome.kind !== "failed";
+  return [
+    ...(ended === "early" ? ["it ended early"] : []),
+    ...needed.filter((name) => !present.includes(name)).map((name) => `${name} is missing`),
+    ...[...rows]
+      .filter(([id, { subjects }]) => !subjects.every((subject) => isSound(id, subject)))
+      .map(([name]) => `${name} has a failure or fewer than ${MIN_ROUNDS} rounds`),
+  ];
 }

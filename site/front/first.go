@@ -1,26 +1,39 @@
-// The program on the home page: it asks two servers and uses the first answer.
+// The program on the home page: it writes rows in batches of three, or after 200 ms.
 
 package main
 
 import (
 	"fmt"
+	"strings"
 	"time"
 )
 
 func main() {
-	// Room for both, so the loser can end too.
-	answers := make(chan string, 2)
-	ask := func(who string, ms time.Duration) {
-		time.Sleep(ms * time.Millisecond)
-		answers <- who
-	}
-	go ask("near", 20)
-	go ask("far", 900)
+	rows := make(chan string)
+	go func() {
+		for _, row := range "abcd" {
+			rows <- string(row)
+		}
+		time.Sleep(time.Second)
+		rows <- "e"
+		close(rows)
+	}()
 
-	select {
-	case who := <-answers:
-		fmt.Println(who, "was first")
-	case <-time.After(500 * time.Millisecond):
-		fmt.Println("too late")
+	for first := range rows {
+		batch := []string{first}
+		timeout := time.After(200 * time.Millisecond)
+	fill:
+		for len(batch) < 3 {
+			select {
+			case row, ok := <-rows:
+				if !ok {
+					break fill
+				}
+				batch = append(batch, row)
+			case <-timeout:
+				break fill
+			}
+		}
+		fmt.Println("write", strings.Join(batch, " "))
 	}
 }

@@ -1,24 +1,27 @@
-// The program on the home page: it asks two servers and uses the first answer.
+// The program on the home page: it writes rows in batches of three, or after 200 ms.
 
 import { after, chan, go, main, recv, select, sleep } from "goroutine-kit";
 
 main(async () => {
-  // Room for both, so the loser can end too.
-  const answers = chan<string>(2);
-  async function ask(who: string, ms: number) {
-    await sleep(ms);
-    await answers.send(who);
-  }
-  go(ask, "near", 20);
-  go(ask, "far", 900);
-
-  const first = await select({
-    answer: recv(answers),
-    late: recv(after(500)),
+  const rows = chan<string>();
+  go(async () => {
+    for (const row of "abcd") await rows.send(row);
+    await sleep(1000);
+    await rows.send("e");
+    rows.close();
   });
-  if (first.case === "answer") {
-    console.log(first.value, "was first");
-  } else {
-    console.log("too late");
+
+  for await (const first of rows) {
+    const batch = [first];
+    const timeout = after(200);
+    while (batch.length < 3) {
+      const event = await select({
+        row: recv(rows),
+        late: recv(timeout),
+      });
+      if (event.case === "late" || !event.ok) break;
+      batch.push(event.value);
+    }
+    console.log("write", ...batch);
   }
 });

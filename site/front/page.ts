@@ -12,7 +12,7 @@ export interface Weight {
   readonly dependencies: readonly string[];
 }
 
-export const FIRST_OUTPUT = "near was first";
+export const FIRST_OUTPUT = "write a b c\nwrite d\nwrite e";
 
 export function homePage(source: (path: string) => string, weight: Weight): Page {
   return {
@@ -31,6 +31,7 @@ ${tab("ts", "TypeScript", source("site/front/first.ts"), "typescript", true)}
 ${tab("go", "Go", source("site/front/first.go"), "go", false)}
 </div>
 <div class="run">
+<p>This program writes rows in batches of three, and flushes a partial batch after 200 ms. With <code>Promise.race</code>, the receive that lost to the timeout would swallow the next row. <code>select</code> performs only the operation that wins.</p>
 <p class="label">Output</p>
 <pre><code>${FIRST_OUTPUT}</code></pre>
 <p class="label">Run it from a clone of the repository</p>
@@ -43,7 +44,7 @@ npx tsx site/front/first.ts</code></pre>
 ${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in thirteen short programs. You need only async and await.")}
 ${way("playground.html", "Playground", "Edit a program in your browser, and see its outcomes under a hundred schedules.")}
 ${way("examples/index.html", "Learn by example", "From a first goroutine to a whole Raft cluster, in TypeScript, Go and Python side by side.")}
-${way("paper.html", "Go or Python, goroutines or threads?", "One Raft cluster in three languages and both idioms, compared by length, complexity and speed.")}
+${way("paper.html", "Channels or locks?", "One Raft cluster in three languages and both idioms, compared by length, complexity and speed.")}
 ${way("clusters.html", "Watch it work", "Two Raft clusters run in your browser, one with goroutines, one with threads. Kill a leader.")}
 ${way("raft/index.html", "Read the two Rafts", "One proposal through both nodes, and their source files side by side.")}
 ${way("guides/raft-exercises.html", "Break a Raft", "Remove a rule, predict what goes wrong, and let the checker find the failure.")}

@@ -16,7 +16,8 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   python: "python",
 };
 
-/** The only HTML that is not escaped: the start or end of a collapsed section. */
+/** The only HTML that is not escaped: a line of link targets, and the start or end of a collapsed section. */
+const ANCHORS = /^(?:<a id="[\w-]+"><\/a>)+$/;
 const COLLAPSIBLE = /^(?:<details>\s*<summary>[^<]*<\/summary>|<\/details>)\s*$/;
 
 /**
@@ -55,6 +56,7 @@ export function renderMarkdown(
         );
         return `<table tabindex="0"${isWordy(cells) ? ' class="stacks"' : ""}><thead><tr>${heads.join("")}</tr></thead><tbody>${body.join("\n")}</tbody></table>\n`;
       },
+      paragraph: ({ text }) => ANCHORS.test(text) && `${text}\n`,
       html({ text }) {
         if (text.startsWith("<!--")) return "";
         return COLLAPSIBLE.test(text) ? text : escapeHtml(text);

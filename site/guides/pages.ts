@@ -31,7 +31,8 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "commands",
   ],
   "Core: the two Rafts": ["raft", "raft-exercises", "raft-checker", "raft-paper"],
-  "Core: inside": ["how-it-works", "benchmarks", "benchmark-method"],
+  "Core: benchmarks": ["benchmarks", "results", "benchmark-reference", "benchmark-method"],
+  "Core: inside": ["how-it-works"],
   Extras: ["store", "store-http", "store-operations", "nats", "code-metrics"],
 };
 

@@ -27,6 +27,7 @@ export interface Page {
 const SECTIONS = [
   { file: "examples/index.html", title: "Examples" },
   { file: "paper.html", title: "Paper" },
+  { file: "guides/benchmarks.html", title: "Benchmarks" },
   { file: "clusters.html", title: "Live Raft" },
   { file: "raft/index.html", title: "Raft source" },
   { file: "playground.html", title: "Playground" },
@@ -119,8 +120,9 @@ export function siteHeader(file: string): string {
 </header>`;
 }
 
-/** A section is a page, or a folder with all its pages. */
+/** A section is a page, or a folder with all its pages. The guides about benchmarks form their own. */
 function sectionOf(file: string): string {
+  if (/^guides\/(benchmark|results)/.test(file)) return "benchmarks";
   return file.includes("/") ? file.replace(/\/.*/, "") : file;
 }
 

@@ -69,6 +69,7 @@ const LEGEND = `<dl class="legend">
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="7" class="l-ring" stroke-dasharray="2 3"/></svg></dt><dd>off or removed</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><rect x="-9" y="-4.500" width="8" height="9" rx="1.500" class="l-disc"/><rect x="1.500" y="-4.500" width="8" height="9" rx="1.500" class="l-ring"/></svg></dt><dd>committed, uncommitted</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-ring"/><text y="4">?</text></svg></dt><dd>vote request</dd></div>
+<div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="8" class="l-ring"/><text y="4">✓</text></svg></dt><dd>vote granted</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><rect x="-5" y="-5" width="10" height="10" class="l-disc"/></svg></dt><dd>log entries</dd></div>
 <div><dt><svg viewBox="-10 -10 20 20" aria-hidden="true"><circle r="3" class="l-disc"/></svg></dt><dd>heartbeat</dd></div>
 </dl>`;

@@ -1,0 +1,196 @@
+/** The tables and charts of docs/results.md. */
+
+import { barsChart } from "../../site/charts/bars.ts";
+import type { Chart } from "../../site/charts/draw.ts";
+import { rowIn } from "../../src/measure/report/answers.ts";
+import { subjectsOf } from "../../src/measure/report/findings.ts";
+import { renderMissing } from "../../src/measure/report/summary.ts";
+import { markdownTable, type Table } from "../../src/measure/report/table.ts";
+import { capitalized, digits, shortTitle } from "../../src/measure/report/words.ts";
+import type { ResultSet, RowResult } from "../../src/measure/results.ts";
+import { medianTables } from "../figures/elections.ts";
+import { scaleTables } from "../figures/scale.ts";
+import { type Line, pairTable, type Sections } from "./tables.ts";
+
+const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
+
+/** The rows of the library that are drawn, because they compare many programs. */
+const DRAWN = ["channels/ping-pong", "channels/stream-128", "channels/select-2", "channels/memory"];
+
+export function libraryCharts({ suites }: ResultSet): readonly Chart[] {
+  return DRAWN.flatMap((id) => {
+    const row = rowIn(suites, id);
+    return (row && barsChart(id.replace("/", "-"), capitalized(row.title), row)) ?? [];
+  });
+}
+
+function rowsOf({ suites }: ResultSet, suite: string): readonly RowResult[] {
+  return suites.find(({ name }) => name === suite)?.rows ?? [];
+}
+
+type Lines = (results: ResultSet) => readonly Line[];
+
+/** A line for each row of a suite that has figures for both programs. */
+function between(suite: string, one: string, other: string, wanted: RegExp = /./): Lines {
+  return (results) =>
+    rowsOf(results, suite)
+      .filter(
+        (row) =>
+          wanted.test(row.name) && subjectsOf(row, { one, other }).every((each) => each?.summary),
+      )
+      .map(({ name, title }): Line => [title, `${suite}/${name}`, one, other])
+      .sort(([a], [b]) =>
+        a.replaceAll(",", "").localeCompare(b.replaceAll(",", ""), "en", { numeric: true }),
+      );
+}
+
+/** A line for each comparison of a suite's first program, which is ours. */
+function againstEach(suite: string): Lines {
+  return (results) =>
+    rowsOf(results, suite).flatMap(({ name, title, subjects: [ours, ...others] }) =>
+      others
+        .filter(({ summary }) => summary)
+        .map(
+          (other): Line => [
+            `${title}, against ${shortTitle(other)}`,
+            `${suite}/${name}`,
+            ours?.name ?? "",
+            other.name,
+          ],
+        ),
+    );
+}
+
+/** A line for each of these rows and pairs, by their labels. */
+function grid(
+  rows: Readonly<Record<string, string>>,
+  pairs: Readonly<Record<string, readonly [string, string]>>,
+): Lines {
+  return () =>
+    Object.entries(rows).flatMap(([what, id]) =>
+      Object.entries(pairs).map(([who, pair]): Line => [`${what}, ${who}`, id, ...pair]),
+    );
+}
+
+function table(one: string, other: string, ...parts: readonly Lines[]): Sections[string] {
+  return (results) =>
+    pairTable(
+      results,
+      ["Benchmark", one, other, "Ratio", "Floor"],
+      parts.flatMap((lines) => lines(results)),
+    );
+}
+
+function titled(tables: readonly Table[]): string {
+  return tables
+    .map((each) => [`**${each.title}**`, markdownTable(each), each.note ?? []].flat().join("\n\n"))
+    .join("\n\n");
+}
+
+const BY_CLIENTS = /^(commit-throughput(-few)?|throughput-\d+-clients|commit-latency)$/;
+const SMALL = { commits: "small-raft/commit-throughput" };
+const SMALL_LATENCY = { "latency of one client": "small-raft/commit-latency" };
+const SECOND_CORE = {
+  Go: ["go-2", "go"],
+  Python: ["python-2", "python"],
+  "free-threaded Python": ["free-python-2", "free-python"],
+} as const;
+
+const underLoad: Lines = (results) =>
+  between(
+    "load",
+    GOROUTINES,
+    THREADS,
+  )(results).map(([label, ...rest]) => [
+    label.replace(/^latency(-p99)?/, (_, p99) => (p99 ? "p99" : "median")),
+    ...rest,
+  ]);
+
+export const RESULTS_SECTIONS: Sections = {
+  origin: (results) =>
+    [originOf(results), ...results.notices, renderMissing(results)].filter(Boolean).join("\n\n"),
+  clients: table("Goroutines", "Threads", between("raft", GOROUTINES, THREADS, BY_CLIENTS)),
+  conditions: table(
+    "Goroutines",
+    "Threads",
+    between("raft", GOROUTINES, THREADS, /(7|15|51)-nodes|bytes|disk|delayed|tuned|unbatched/),
+    between("raft", "csp-worker-threads", "threads-worker-threads"),
+    between("raft", GOROUTINES, THREADS, /memory|failover/),
+  ),
+  load: table("Goroutines", "Threads", underLoad),
+  etcd: table("Ours", "etcd", between("raft", GOROUTINES, "etcd-raft", /(?<!nodes)$/)),
+  store: table("Ours", "etcd", between("raft", "csp-processes", "etcd-server")),
+  elections: (results) => titled(medianTables(rowsOf(results, "elections"))),
+  styles: table(
+    "Channels",
+    "Lock",
+    grid(
+      { ...SMALL, ...SMALL_LATENCY },
+      {
+        Go: ["go", "go-mutex"],
+        TypeScript: ["csp", "threads"],
+        Python: ["python-queue", "python"],
+      },
+    ),
+  ),
+  languages: table(
+    "Go",
+    "Python",
+    grid(
+      {
+        "commits, no delay": SMALL.commits,
+        "commits, 1 ms delay": `${SMALL.commits}-delay-1ms`,
+        "commits, 5 ms delay": `${SMALL.commits}-delay-5ms`,
+      },
+      { channels: ["go", "python-queue"], lock: ["go-mutex", "python"] },
+    ),
+  ),
+  runtimes: table(
+    "First",
+    "Second",
+    grid(SMALL, {
+      "the rules alone, in Go and in Python": ["go-rules", "python-rules"],
+      "Go with a lock, on OS threads and on goroutines": ["go-os-threads", "go-mutex"],
+      "Python with a queue, on asyncio and on threads": ["python-asyncio", "python-queue"],
+    }),
+  ),
+  cores: table(
+    "Two cores",
+    "One core",
+    grid({ commits: "small-raft/two-cores" }, SECOND_CORE),
+    grid(
+      { primes: "cores/computation" },
+      {
+        ...SECOND_CORE,
+        "TypeScript on worker threads": ["workers-2", "workers"],
+        "TypeScript on the event loop": ["event-loop-2", "event-loop"],
+      },
+    ),
+  ),
+  scale: (results) => titled(scaleTables(rowsOf(results, "scale")).filter(({ note }) => note)),
+  "async goroutines": table("Async functions", "Go", between("channels", "ours-async", "go-1")),
+  generators: table("Generators", "Go", between("channels", "ours-generator", "go-1")),
+  "channel libraries": (results) =>
+    libraryCharts(results)
+      .map(
+        ({ title, description, name }) => `**${title}**\n\n![${description}](charts/${name}.svg)`,
+      )
+      .join("\n\n"),
+  parallel: table("Ours", "Theirs", againstEach("parallel")),
+  threading: table("Our threads", "The other", againstEach("threading")),
+  everyday: table("Ours", "Theirs", againstEach("everyday")),
+  weight: table("Ours", "Theirs", againstEach("weight")),
+};
+
+function originOf({ machine, versions, commit, startedAt, lastedMs, runs = 1 }: ResultSet): string {
+  const { cores, cpu, memoryBytes, platform, arch } = machine;
+  const at = commit === null ? "" : ` at commit ${commit.slice(0, 7)}`;
+  const length = `${runs} runs in ${Math.round(lastedMs / 60_000)} minutes`;
+  return [
+    `- Command: \`npm run reference\`${at}, on ${startedAt.slice(0, 10)}; ${length}`,
+    `- Hardware: ${cores} cores of ${cpu}, ${digits(memoryBytes / 2 ** 30)} GiB, ${platform} ${arch}`,
+    `- Versions: ${Object.entries(versions)
+      .map((entry) => entry.join(" "))
+      .join(", ")}`,
+  ].join("\n");
+}
