@@ -1,17 +1,17 @@
 /** The summary of `npm start`: the two Rafts, the paper's answer, and one line about channels. */
 
-import { coresInWords, decided, idiomsInWords, twinsInBrief } from "../site/paper/answer.ts";
-import { languagesOrPublished } from "../site/paper/missing-language.ts";
-import { FACTORS, relation } from "../site/paper/phrasing.ts";
 import type { Run } from "../src/measure/results.ts";
+import { coresInWords, decided, idiomsInWords, twinsInBrief } from "./headlines/answer.ts";
+import { languagesOrPublished } from "./headlines/missing-language.ts";
+import { relation } from "./headlines/phrasing.ts";
 
 /** Returns a sentence or two for each main question that the run has an answer to. */
 export function headlinesOf(run: Run): readonly string[] {
   return [
-    twinsInBrief(run, "On this machine", FACTORS),
-    ...languagesOrPublished(run, FACTORS),
-    idiomsInWords(run, FACTORS),
-    coresInWords(run, FACTORS),
+    twinsInBrief(run),
+    ...languagesOrPublished(run),
+    idiomsInWords(run),
+    coresInWords(run),
     channelsInWords(run),
   ].filter((sentence) => sentence !== "");
 }
@@ -24,7 +24,7 @@ function channelsInWords({ suites }: Run): string {
     ] as const
   ).flatMap(([other, title]) => {
     const answer = decided(suites, "channels/ping-pong", "ours-async", other);
-    return answer === undefined ? [] : `${relation(answer.ratio, FACTORS)} ${title}`;
+    return answer === undefined ? [] : `${relation(answer.ratio)} ${title}`;
   });
   return findings.length === 0 ? "" : `Async ping-pong runs at ${findings.join(" and ")}.`;
 }

@@ -18,7 +18,7 @@ import { headlinesOf } from "./headlines.ts";
 import { REFERENCE } from "./presets.ts";
 import { MIN_RUNS, objectionsTo, objectionsToPooling, pooled } from "./report/pool.ts";
 import { README_SECTIONS } from "./report/readme.ts";
-import { libraryCharts, RESULTS_SECTIONS } from "./report/results.ts";
+import { RESULTS_SECTIONS, resultCharts } from "./report/results.ts";
 import { withSections } from "./report/tables.ts";
 import { SUITES } from "./suites.ts";
 
@@ -93,13 +93,13 @@ async function writePages(results: ResultSet): Promise<void> {
       join(ROOT, path),
       withSections(await readFile(join(ROOT, path), "utf8"), sections, results),
     );
-  const paper = paperOf(await gatherMaterial(results), "benchmarks.md#reference-run");
+  const paper = paperOf(await gatherMaterial(results));
   const docs = join(ROOT, "docs");
   for (const name of await readdir(join(docs, "charts"))) {
     const chart = join(docs, "charts", name);
     if (reportPaths(SUITES).includes(`charts/${name}`)) await rm(chart);
   }
-  for (const [path, content] of markdownFiles(docs, paper, libraryCharts(results)))
+  for (const [path, content] of markdownFiles(docs, paper, resultCharts(results)))
     await writeFile(join(docs, path), content);
 }
 

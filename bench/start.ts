@@ -6,7 +6,7 @@
 
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { OutputFolder } from "../site/build/output-folder.ts";
+import type { OutputFolder } from "../site/build/output-folder.ts";
 import { reportFolder, reportPaths } from "../site/report-folder.ts";
 import { runCommand, runIfMain, UsageError, type Values } from "../src/cli/command-line.ts";
 import { execute } from "../src/cli/compare/run.ts";
@@ -16,6 +16,7 @@ import { Display, type Output } from "../src/measure/display.ts";
 import { columns } from "../src/measure/report/blocks.ts";
 import type { ResultSet } from "../src/measure/results.ts";
 import { missingLanguages } from "./harness/languages.ts";
+import { idiomsCaption, idiomsTable } from "./headlines/small-raft.ts";
 import { headlinesOf } from "./headlines.ts";
 import { BUDGET_MS, LIMIT_MS, REFERENCE, START } from "./presets.ts";
 import { SUITES, suitesOf } from "./suites.ts";
@@ -25,6 +26,7 @@ const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--on
 
 Compares Raft with goroutines and Raft with threads, then Go and Python, then goroutine-kit's channels.
 Prints each answer when it is measured, and writes a report: JSON, charts and the paper (paper.html, paper.md).
+The paper shows your figures beside the published ones.
 Takes at most four minutes. Ctrl-C keeps the results so far.
 For a quick comparison, a parameter sweep or the effect of an edit, use npm run bench.
 
@@ -104,7 +106,6 @@ async function writePaper(
 ): Promise<number> {
   // Loaded only now, since the first answer would wait for them.
   const { gatherMaterial } = await import("../site/material.ts");
-  const { idiomsCaption, idiomsTable } = await import("../site/paper/small-raft.ts");
   const { reportFiles } = await import("../site/report.ts");
   const table = idiomsTable(results);
   if (table.length > 0) {

@@ -10,6 +10,10 @@ const CHARTS = [
   "cores-raft",
   "elections-randomness-no-pre-vote",
   "latency-p99-by-throughput",
+  "published-cores-computation",
+  "published-cores-raft",
+  "published-raft-clients",
+  "published-small-raft",
   "raft-clients",
   "raft-conditions",
   "raft-etcd",
@@ -23,10 +27,18 @@ const CHARTS = [
 /** The examples that the paper links to. */
 const EXAMPLES = [
   "01-goroutine",
+  "02-operation-done",
+  "03-server-thread",
+  "04-lock",
+  "05-wait-group",
+  "06-restartable-timer",
   "07-election",
   "26-replicated-status",
   "27-raft",
   "28-request-votes",
+  "29-split-computation",
+  "30-lost-update",
+  "31-search-and-cancel",
 ];
 
 /** The suites that measure the library, and not a Raft. */
@@ -60,7 +72,7 @@ function isGenerated(path: string, text: string): boolean {
   if (path.endsWith(".svg")) return /^<svg[^>]* class="chart"/.test(text);
   if (path.startsWith("examples/")) return text.includes(" · goroutine-kit</title>");
   return (
-    /^## How it was measured$|<h2 id="how-it-was-measured">/m.test(text) &&
+    /^## How it was measured$|<(h2|a) id="how-it-was-measured">/m.test(text) &&
     text.includes("goroutine-kit")
   );
 }

@@ -14,11 +14,11 @@ import { stepsOf } from "./examples/steps.ts";
 import { layout } from "./layout/layout.ts";
 import type { Material } from "./material.ts";
 import { standalonePaper } from "./paper/page.ts";
-import { paperOf } from "./paper/paper.ts";
+import { paperWithOwnRun } from "./paper/paper.ts";
 
 /** Links to the sources are relative to `folder`. */
 export async function reportFiles(folder: string, material: Material): Promise<Files> {
-  const paper = paperOf(material);
+  const paper = paperWithOwnRun(material);
   const script = await clustersScript(ROOT, material.source);
   const style = await wholeStyle(ROOT);
   const html = standalonePaper(paper, style, script);
@@ -65,7 +65,7 @@ function linkedExamples(html: string, style: string, { root, warn }: Material): 
   return pages;
 }
 
-/** In Markdown, the links to pages of the site lead to their sources in the clone. */
+/** Makes the links to files of the clone relative to `folder`. Those to `src` become text, since the package lacks it. */
 function linkedToSources(markdown: string, folder: string): string {
   const linkTo = (source: string): string => {
     const path = relative(folder, join(ROOT, source));
@@ -73,9 +73,9 @@ function linkedToSources(markdown: string, folder: string): string {
     const target = isAbsolute(path)
       ? pathToFileURL(path).href
       : path.split(sep).map(encodeURIComponent).join("/");
-    return `](${target})`;
+    return `](${target}`;
   };
-  return markdown.replace(/\]\((examples\/[\w-]+)\.html\)/g, (_link, example: string) =>
-    linkTo(example),
-  );
+  return markdown
+    .replace(/\[([^\]]+)\]\(\.\.\/\.\.\/src\/[^)]+\)/g, "$1")
+    .replace(/\]\(\.\.\/\.\.\/([^#)]+)/g, (_link, source: string) => linkTo(source));
 }

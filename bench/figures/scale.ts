@@ -94,20 +94,9 @@ export function medianLimit(subject: SubjectResult | undefined): Limit | undefin
   return limits[(limits.length - 1) >> 1];
 }
 
-export function limitIn(
-  rows: readonly RowResult[],
-  row: string,
-  subject: string,
-): Limit | undefined {
-  return medianLimit(
-    rows.find(({ name }) => name === row)?.subjects.find(({ name }) => name === subject),
-  );
-}
-
 export const whole = (count: number): string => count.toLocaleString("en");
-export const percent = (share: number): string => `${Math.round(100 * Math.min(share, 1))}%`;
-export const roughly = (value: number, unit: Unit): string =>
-  amount(Number(value.toPrecision(2)), unit);
+const percent = (share: number): string => `${Math.round(100 * Math.min(share, 1))}%`;
+const roughly = (value: number, unit: Unit): string => amount(Number(value.toPrecision(2)), unit);
 
 /** Returns two tables for each row: the largest sizes that held, and the smallest that failed. */
 export function scaleTables(rows: readonly RowResult[]): readonly Table[] {

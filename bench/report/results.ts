@@ -2,13 +2,16 @@
 
 import { barsChart } from "../../site/charts/bars.ts";
 import type { Chart } from "../../site/charts/draw.ts";
+import { sweepChart } from "../../site/charts/sweep.ts";
+import { latencyCharts } from "../../src/measure/raft/offered-load.ts";
 import { rowIn } from "../../src/measure/report/answers.ts";
 import { subjectsOf } from "../../src/measure/report/findings.ts";
+import type { LineChart } from "../../src/measure/report/presentation.ts";
 import { renderMissing } from "../../src/measure/report/summary.ts";
 import { markdownTable, type Table } from "../../src/measure/report/table.ts";
 import { capitalized, digits, shortTitle } from "../../src/measure/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/measure/results.ts";
-import { medianTables } from "../figures/elections.ts";
+import { electionCharts, medianTables } from "../figures/elections.ts";
 import { scaleTables } from "../figures/scale.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 
@@ -17,11 +20,35 @@ const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
 /** The rows of the library that are drawn, because they compare many programs. */
 const DRAWN = ["channels/ping-pong", "channels/stream-128", "channels/select-2", "channels/memory"];
 
-export function libraryCharts({ suites }: ResultSet): readonly Chart[] {
+function libraryCharts({ suites }: ResultSet): readonly Chart[] {
   return DRAWN.flatMap((id) => {
     const row = rowIn(suites, id);
     return (row && barsChart(id.replace("/", "-"), capitalized(row.title), row)) ?? [];
   });
+}
+
+function lineChart(all: readonly LineChart[], name: string): readonly Chart[] {
+  return all.filter((each) => each.name === name).flatMap((each) => sweepChart(each) ?? []);
+}
+
+function loadChart(results: ResultSet): readonly Chart[] {
+  return lineChart(latencyCharts(rowsOf(results, "load")), "latency-p99-by-throughput");
+}
+
+function downtimeChart(results: ResultSet): readonly Chart[] {
+  return lineChart(
+    electionCharts(rowsOf(results, "elections")),
+    "elections-randomness-no-pre-vote",
+  );
+}
+
+/** The charts that the page links. */
+export function resultCharts(results: ResultSet): readonly Chart[] {
+  return [libraryCharts, loadChart, downtimeChart].flatMap((charts) => charts(results));
+}
+
+function imageOf({ description, name }: Chart): string {
+  return `![${description}](charts/${name}.svg)`;
 }
 
 function rowsOf({ suites }: ResultSet, suite: string): readonly RowResult[] {
@@ -172,10 +199,10 @@ export const RESULTS_SECTIONS: Sections = {
   generators: table("Generators", "Go", between("channels", "ours-generator", "go-1")),
   "channel libraries": (results) =>
     libraryCharts(results)
-      .map(
-        ({ title, description, name }) => `**${title}**\n\n![${description}](charts/${name}.svg)`,
-      )
+      .map((chart) => `**${chart.title}**\n\n${imageOf(chart)}`)
       .join("\n\n"),
+  "load chart": (results) => loadChart(results).map(imageOf).join(),
+  "downtime chart": (results) => downtimeChart(results).map(imageOf).join(),
   parallel: table("Ours", "Theirs", againstEach("parallel")),
   threading: table("Our threads", "The other", againstEach("threading")),
   everyday: table("Ours", "Theirs", againstEach("everyday")),

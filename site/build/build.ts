@@ -38,7 +38,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const pages = [
     homePage(source, weightIn(results)),
     ...(await examplePages(root)),
-    paperPage(paperOf(material, "guides/benchmarks.html#reference-run")),
+    paperPage(paperOf(material), links),
     clustersPage(),
     playgroundPage(programs),
     ...raftPages(root, links),

@@ -29,7 +29,7 @@ const SHORTEST = 1e-3;
 type Distribution = NonNullable<Measured["distribution"]>;
 
 /** The quantiles of a subject; empty if it has none. */
-export function distributionOf({ outcome }: Subject): Distribution {
+function distributionOf({ outcome }: Subject): Distribution {
   return (outcome.kind === "measured" && outcome.distribution) || [];
 }
 

@@ -59,25 +59,6 @@ export function drawTwice(
   return { svg: drawAt(WIDE), narrowSvg: drawAt(NARROW) };
 }
 
-/** The same chart with `mark` printed across its lower edge. */
-export function marked(chart: Chart, mark: string): Chart {
-  const markedSvg = (svg: string): string => {
-    const sizeOf = (name: string): number =>
-      Number(new RegExp(` ${name}="([\\d.]+)"`).exec(svg)?.[1] ?? 0);
-    const text =
-      `<text x="${sizeOf("width") - 4}" y="${sizeOf("height") - 4}" text-anchor="end" font-weight="bold" ` +
-      `fill="${colour("candidate")}">${mark}</text>`;
-    return svg.replace(/<\/svg>$/, `${text}</svg>`);
-  };
-  return {
-    ...chart,
-    title: `${chart.title} (${mark})`,
-    description: `${mark}: ${chart.description}`,
-    svg: markedSvg(chart.svg),
-    ...(chart.narrowSvg && { narrowSvg: markedSvg(chart.narrowSvg) }),
-  };
-}
-
 /** A file is this much larger than its drawing, where the screen has room. */
 const ENLARGEMENT = 1.25;
 

@@ -26,11 +26,12 @@ export type Block =
   | { readonly kind: "listing"; readonly listing: Listing }
   /** Two listings, side by side if there is room. */
   | { readonly kind: "pair"; readonly listings: readonly [Listing, Listing] }
-  | { readonly kind: "table"; readonly table: Table }
+  /** The label stands above the table, and says whose figures it has. */
+  | { readonly kind: "table"; readonly table: Table; readonly label?: string | undefined }
   /** Side by side if there is room. */
   | { readonly kind: "charts"; readonly charts: readonly Chart[]; readonly caption: string }
-  /** The question of the page, and its answer. */
-  | { readonly kind: "answer"; readonly question: string; readonly sentences: readonly string[] }
+  /** Further targets for links, such as the names of former headings. */
+  | { readonly kind: "anchors"; readonly ids: readonly string[] }
   /** The live clusters with a sentence before them, and the blocks that replace both without JavaScript or in Markdown. */
   | { readonly kind: "clusters"; readonly invitation: string; readonly instead: readonly Block[] }
   /** Details that most readers skip. */
@@ -56,7 +57,8 @@ export const table = (
   holds: NonNullable<Table["holds"]>,
   head: readonly string[],
   rows: Table["rows"],
-): Block => ({ kind: "table", table: { note: caption, holds, head, rows } });
+  label?: string,
+): Block => ({ kind: "table", table: { note: caption, holds, head, rows }, label });
 export const folded = (summary: string, ...blocks: readonly Block[]): Block => ({
   kind: "folded",
   summary,
@@ -84,7 +86,9 @@ export function splitAtChapters(
   blocks: readonly Block[],
 ): readonly [readonly Block[], readonly Block[]] {
   const first = blocks.findIndex((block) => block.kind === "heading" && block.level === 2);
-  return first === -1 ? [blocks, []] : [blocks.slice(0, first), blocks.slice(first)];
+  if (first === -1) return [blocks, []];
+  const start = blocks[first - 1]?.kind === "anchors" ? first - 1 : first;
+  return [blocks.slice(0, start), blocks.slice(start)];
 }
 
 /** The charts of a document, without duplicates. */

@@ -46,11 +46,11 @@ function htmlOf(block: Block): string {
     case "pair":
       return `<div class="listings">${block.listings.map(listingOf).join("")}</div>`;
     case "table":
-      return tableOf(block.table);
+      return tableOf(block.table, block.label);
     case "charts":
       return `<figure><div class="charts">${block.charts.map(chartOf).join("")}</div><figcaption>${inline(block.caption)}</figcaption></figure>`;
-    case "answer":
-      return `<p class="question">${inline(block.question)}</p><ul class="answer">${block.sentences.map((sentence) => `<li>${inline(sentence)}</li>`).join("")}</ul>`;
+    case "anchors":
+      return block.ids.map((id) => `<a id="${id}"></a>`).join("");
     case "clusters":
       return `<p>${inline(block.invitation)}</p>${clusters()}\n<noscript>${block.instead.map(htmlOf).join("")}</noscript>`;
     case "folded":
@@ -63,7 +63,7 @@ function listingOf({ title, language, source }: Listing): string {
   return `<div class="listing"><p>${inline(title)}</p><pre tabindex="0"><code>${highlighted(source.trimEnd(), language)}</code></pre></div>`;
 }
 
-function tableOf(table: Table): string {
+function tableOf(table: Table, label: string | undefined): string {
   const [{ head, rows }, { note = "", holds }] = [layoutOf(table), table];
   const heads = head.map((cell) => (cell === "" ? "<td></td>" : `<th>${inline(cell)}</th>`));
   const top = head.some((cell) => cell !== "") ? `<thead><tr>${heads.join("")}</tr></thead>` : "";
@@ -73,7 +73,8 @@ function tableOf(table: Table): string {
       `<tr>${row.map((cell, i) => `<td${labelOf(heads[i] ?? "")}>${cell}</td>`).join("")}</tr>`,
   );
   const stacks = holds === "words" && isWordy(cells) ? " stacks" : "";
-  return `<div class="table" tabindex="0"><table class="${holds}${stacks}"><caption>${inline(note)}</caption>${top}<tbody>${body.join("")}</tbody></table></div>`;
+  const above = label === undefined ? "" : `<p>${inline(label)}</p>`;
+  return `<div class="table" tabindex="0">${above}<table class="${holds}${stacks}"><caption>${inline(note)}</caption>${top}<tbody>${body.join("")}</tbody></table></div>`;
 }
 
 function chartOf({ title, svg, narrowSvg }: Chart): string {

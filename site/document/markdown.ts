@@ -35,7 +35,7 @@ export function markdownOf(block: Block, chartFile: (name: string) => string): s
     case "pair":
       return block.listings.map(listingOf).join("\n\n");
     case "table":
-      return `${markdownTable(block.table)}\n\n*${block.table.note}*`;
+      return `${block.label === undefined ? "" : `**${block.label}**\n\n`}${markdownTable(block.table)}\n\n*${block.table.note}*`;
     case "charts": {
       const images = block.charts.map(
         ({ title, name, description }) =>
@@ -43,8 +43,8 @@ export function markdownOf(block: Block, chartFile: (name: string) => string): s
       );
       return [...images, `*${block.caption}*`].join("\n\n");
     }
-    case "answer":
-      return `${block.question}\n\n${block.sentences.map((sentence) => `- **${sentence}**`).join("\n")}`;
+    case "anchors":
+      return block.ids.map((id) => `<a id="${id}"></a>`).join("");
     case "clusters":
       return block.instead.map((each) => markdownOf(each, chartFile)).join("\n\n");
     case "folded":

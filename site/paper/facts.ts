@@ -1,115 +1,99 @@
 /**
- * The facts that the paper can state: benchmark results and code metrics, by name.
+ * The numbers that the paper can state, by the short names that its source uses.
  *
- * Invariants: a missing fact is undefined, never zero; verdicts come from the benchmark and are never recomputed
- * here.
+ * Invariant: a missing number is NaN, so that whatever is computed from it is missing too.
  */
 
-import { basename } from "node:path";
+import { medianLimit } from "../../bench/figures/scale.ts";
 import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
-import { figureOf } from "../../src/measure/report/words.ts";
-import type { Answer, RowResult as Row, SuiteResult } from "../../src/measure/results.ts";
-import type { SubjectPlan } from "../../src/measure/suite.ts";
-import type { Comparison } from "../../src/metrics/comparison.ts";
-import { totalsOf } from "../../src/metrics/measure.ts";
-import type { Pair } from "../charts/complexity.ts";
-import { nodeCode } from "../live/node-code.ts";
+import type { RowResult, SubjectResult } from "../../src/measure/results.ts";
+import type { Ratio } from "../../src/measure/statistics.ts";
 import type { Material } from "../material.ts";
+import { countOf, METRICS } from "./code.ts";
 
-type Idiom = NonNullable<SubjectPlan["idiom"]>;
+const ROWS: Readonly<Record<string, string>> = {
+  small: "small-raft/commit-throughput",
+  "small-latency": "small-raft/commit-latency",
+  "small-1ms": "small-raft/commit-throughput-delay-1ms",
+  "small-5ms": "small-raft/commit-throughput-delay-5ms",
+  "two-cores": "small-raft/two-cores",
+  "full-1": "raft/throughput-1-clients",
+  "full-16": "raft/commit-throughput-few",
+  "full-256": "raft/commit-throughput",
+  "full-4096": "raft/throughput-4096-clients",
+  "full-1ms": "raft/throughput-256-clients-delayed",
+  unbatched: "raft/commit-throughput-unbatched",
+  disk: "raft/commit-throughput-disk",
+  workers: "raft/commit-throughput-workers",
+  "51-nodes": "raft/throughput-51-nodes",
+  "tuned-gc": "raft/commit-throughput-tuned-gc",
+  allocating: "raft/commit-throughput-128-bytes-plain",
+  memory: "raft/peak-memory",
+  "select-2": "channels/for-select-2",
+  "select-15": "channels/for-select-15",
+  primes: "cores/computation",
+  clusters: "scale/many-clusters",
+  nodes: "scale/one-cluster",
+};
 
-/** `suite/row`, as `--only` has it. */
-export type RowId = `${string}/${string}`;
-
-/** The idiom of each of the two Raft folders. */
-const IDIOM_OF: Readonly<Record<string, Idiom>> = { csp: "go", threads: "threads" };
-
-/** This file only re-exports others. */
-const BARREL = "index";
-
-const ALL_FILES = /: all files$/;
-
-/** The facts that need only the results of a run. */
-export class RunFacts {
-  readonly #results: Material["results"];
-
-  constructor(results: Material["results"]) {
-    this.#results = results;
-  }
-
-  get suites(): readonly SuiteResult[] {
-    return this.#results.suites;
-  }
-
-  row(id: RowId): Row | undefined {
-    return rowIn(this.suites, id);
-  }
-
-  /** The figure of a subject, in the unit of its row. */
-  figure(id: RowId, name: string): number | undefined {
-    return this.row(id)?.subjects.find((each) => each.name === name)?.summary?.mean;
-  }
-
-  /** The answer about two subjects, as seen from the first. */
-  answer(id: RowId, one: string, other: string): Answer | undefined {
-    const row = this.row(id);
-    return row && answerBetween(row, one, other);
-  }
-
-  /** For example `173 ns`. */
-  amount(id: RowId, name: string): string | undefined {
-    const row = this.row(id);
-    const subject = row?.subjects.find((each) => each.name === name);
-    return (row && figureOf(row, subject)) || undefined;
-  }
-
-  /** The version of a program of the run, by its title. */
-  version(title: string): string | undefined {
-    return this.#results.versions[title];
-  }
-}
-
-export class Facts extends RunFacts {
-  readonly #material: Material;
+export class Facts {
+  readonly material: Material;
 
   constructor(material: Material) {
-    super(material.results);
-    this.#material = material;
+    this.material = material;
   }
 
-  /** The share of a full node's lines that belong to its idiom. The rest are its rules and the shared parts. */
-  ownPercent(): number {
-    const { whole } = this.codePairs();
-    const own = whole === undefined ? 0 : (whole.go.lines.source + whole.threads.lines.source) / 2;
-    return Math.round((100 * own) / (this.#material.sharedLines + own));
+  /** Undefined if the run lacks the row. Throws if the name is unknown. */
+  row(name: string): RowResult | undefined {
+    const id = ROWS[name];
+    if (id === undefined) throw new Error(`site/paper/facts.ts has no row named "${name}"`);
+    return rowIn(this.material.results.suites, id);
   }
 
-  /** The number of goroutines and of threads in a full node. */
-  places(): { readonly goroutines: number; readonly threads: number } {
-    const { goroutines, threads } = nodeCode(this.#material.source);
-    // The list of goroutines lacks the owner of the state.
-    return { goroutines: goroutines.length + 1, threads: threads.length };
+  /** The full Rafts on one event loop go by "csp" and "threads", like the small ones. */
+  subject(row: string, program: string): SubjectResult | undefined {
+    return this.row(row)?.subjects.find(
+      ({ name }) => name === program || name === `${program}-event-loop`,
+    );
   }
 
-  /** The metrics of the Raft nodes for each file, with zeros if one idiom lacks it, and for all files together. */
-  codePairs(): { readonly files: readonly Pair[]; readonly whole: Pair | undefined } {
-    const all = this.#twins().find(({ title }) => ALL_FILES.test(title));
-    const of = (idiom: Idiom) => all?.rows.find(({ label }) => IDIOM_OF[label] === idiom);
-    const [goroutines, threads] = [of("go"), of("threads")];
-    if (goroutines === undefined || threads === undefined) return { files: [], whole: undefined };
-    const labelOf = ({ path }: { readonly path: string }) =>
-      basename(path, ".ts").replace(/^(owner|monitor)$/, "owner, monitor");
-    const labels = new Set([...goroutines.files, ...threads.files].map(labelOf));
-    labels.delete(BARREL);
-    const files = [...labels].map((label): Pair => {
-      const own = (side: typeof goroutines) =>
-        totalsOf(side.files.filter((f) => labelOf(f) === label));
-      return { label, go: own(goroutines), threads: own(threads) };
-    });
-    return { files, whole: { label: "all files", go: goroutines.totals, threads: threads.totals } };
+  /** A result in the unit of its row, or a code metric. */
+  value(row: string, program: string): number {
+    if (row in METRICS) return countOf(this.material, row, program);
+    const subject = this.subject(row, program);
+    const isSearch = ROWS[row]?.startsWith("scale/");
+    return (isSearch ? medianLimit(subject)?.held : subject?.summary?.mean) ?? Number.NaN;
   }
 
-  #twins(): readonly Comparison[] {
-    return this.#material.comparisons.filter(({ kind }) => kind === "twins");
+  /** The factor by which the first program is better, if the benchmark compared the two. */
+  ratio(row: string, one: string, other: string): Ratio | undefined {
+    if (row in METRICS) return undefined;
+    const [found, first, second] = [
+      this.row(row),
+      this.subject(row, one),
+      this.subject(row, other),
+    ];
+    return found && first && second && answerBetween(found, first.name, second.name)?.ratio;
+  }
+
+  /** The first value divided by the second. It agrees with `ratio`, which may rest on more rounds than the values. */
+  times(row: string, one: string, other: string): number {
+    const ratio = this.ratio(row, one, other);
+    if (ratio === undefined) return this.value(row, one) / this.value(row, other);
+    return this.row(row)?.better === "higher" ? ratio.mean : 1 / ratio.mean;
+  }
+
+  /** A program's value in one row divided by that in another. */
+  gain(row: string, otherRow: string, program: string): number {
+    return this.value(row, program) / this.value(otherRow, program);
+  }
+
+  /** The time of one commit, from a row of throughputs. */
+  costNs(row: string, program: string): number {
+    return 1e9 / this.value(row, program);
+  }
+
+  extraNs(row: string, one: string, other: string): number {
+    return this.costNs(row, one) - this.costNs(row, other);
   }
 }

@@ -2,9 +2,12 @@
 
 import type { Document } from "../document/document.ts";
 import { toHtml } from "../document/html.ts";
+import type { Links } from "../guides/links.ts";
 import { layout, type Page } from "../layout/layout.ts";
+import { PAPER_SOURCE } from "./paper.ts";
 
-export function paperPage(paper: Document): Page {
+/** A link to a file of the repository leads to its page, or becomes plain text if it has none. */
+export function paperPage(paper: Document, links: Links): Page {
   return {
     file: "paper.html",
     title: paper.title,
@@ -13,13 +16,22 @@ export function paperPage(paper: Document): Page {
     kind: "paper live",
     hasOutline: true,
     scripts: ["clusters.js"],
-    body: toHtml(paper),
+    body: toHtml(paper).replace(
+      /<a href="(\.\.\/[^"]*)">(.*?)<\/a>/g,
+      (_, href: string, text: string) => {
+        // The paper is at the root of the site, one folder above the other pages.
+        const target = links(PAPER_SOURCE, href)?.replace("../", "");
+        return target === undefined ? text : `<a href="${target}">${text}</a>`;
+      },
+    ),
   };
 }
 
 /** The paper in one file, with its style and script inlined. It links to no page of the site but the examples. */
 export function standalonePaper(paper: Document, style: string, script: string): string {
-  return layout({ ...paperPage(paper), scripts: [], inlined: { style, script } }).replace(
+  const examples: Links = (_, href) =>
+    href.startsWith("../../examples/") ? `${href.replace("../", "")}.html` : undefined;
+  return layout({ ...paperPage(paper, examples), scripts: [], inlined: { style, script } }).replace(
     /<a href="(?:clusters|raft\/)[^"]*">(.*?)<\/a>/g,
     "$1",
   );

@@ -1,87 +1,53 @@
-/** Builds the paper as a document from the material of one run. */
+/** The paper as a document: as it is published, and with a reader's own run beside the published one. */
 
 import type { ResultSet } from "../../src/measure/results.ts";
-import { marked } from "../charts/draw.ts";
-import { type Block, type Document, escaped, notice } from "../document/document.ts";
+import { type Document, escaped, notice } from "../document/document.ts";
 import type { Material } from "../material.ts";
-import { appendix } from "./chapters/appendix.ts";
-import { conclusion } from "./chapters/conclusion.ts";
-import { againstEtcd } from "./chapters/etcd.ts";
-import { implementation } from "./chapters/implementation.ts";
-import { method, SOURCES } from "./chapters/method.ts";
-import { motivation } from "./chapters/motivation.ts";
-import { opening } from "./chapters/opening.ts";
-import { parallel } from "./chapters/parallel.ts";
-import { raft } from "./chapters/raft.ts";
-import { results as resultsChapter } from "./chapters/results.ts";
+import { readReferenceRun } from "../reference-run.ts";
+import { appendix } from "./appendix.ts";
 import { Facts } from "./facts.ts";
+import { warningsAbout } from "./run-details.ts";
+import { blocksOf, type Runs } from "./source.ts";
 
-const QUICK_MARK = "a quick run, which ranks nothing";
+export const PAPER_SOURCE = "site/paper/paper.md";
 
-const QUICK_NOTICE = notice(
-  "A quick run: every program ran once on a small input, to check its answer. Do not compare or quote its figures.",
+const TWO_RUNS = notice(
+  "The text describes the published run. Your results are in the tables and charts marked “Your run”, and in " +
+    "[the appendix](#appendix-your-run). Listings and code metrics come from your clone.",
 );
 
-/** `figuresPage` is the address of a page with the tables of the run, which the paper then leaves out. */
-export function paperOf(material: Material, figuresPage?: string): Document {
-  const { results } = material;
-  const facts = new Facts(material);
+/** The published paper, whose text describes the results in `material`. */
+export function paperOf(material: Material): Document {
   return {
-    title: "Go or Python, goroutines or threads?",
-    byline: escaped(
-      `Measured on ${results.startedAt.slice(0, 10)}, on ${results.machine.cores} cores of ${results.machine.cpu}, with Node ${results.versions["Node"] ?? "?"}.`,
-    ),
-    blocks: markedIn(results, [
-      ...(results.effort === "quick" ? [QUICK_NOTICE] : []),
-      ...opening(material, facts),
-      ...motivation(),
-      ...raft(material),
-      ...parallel(material),
-      ...implementation(material),
-      ...resultsChapter(material, facts, notices(results)),
-      ...conclusion(material, facts),
-      ...method(results, figuresPage),
-      ...(figuresPage === undefined ? [...appendix(facts), ...againstEtcd(facts)] : []),
-      ...SOURCES,
-    ]),
+    ...textOf({ published: new Facts(material) }),
+    byline: `Measured on ${origin(material.results)}.`,
   };
 }
 
-/** Marks each chart of a quick run, so that a copy of the chart says so too. */
-function markedIn({ effort }: ResultSet, blocks: readonly Block[]): readonly Block[] {
-  if (effort !== "quick") return blocks;
-  return blocks.map(markedBlock);
+/** The paper that `npm start` writes. The results in `material` are the reader's. */
+export function paperWithOwnRun(material: Material): Document {
+  const { results } = material;
+  const reference = readReferenceRun();
+  // The figures of a quick run must not be compared with anything.
+  const comparable = results.effort === "quick" ? { ...results, suites: [] } : results;
+  const { title, blocks } = textOf({
+    published: new Facts({ ...material, results: reference }),
+    own: new Facts({ ...material, results: comparable }),
+  });
+  return {
+    title,
+    byline: `Published run: ${origin(reference)}. Your run: ${origin(results)}.`,
+    blocks: [...warningsAbout(results), TWO_RUNS, ...blocks, ...appendix(results)],
+  };
 }
 
-function markedBlock(block: Block): Block {
-  switch (block.kind) {
-    case "charts":
-      return { ...block, charts: block.charts.map((chart) => marked(chart, QUICK_MARK)) };
-    case "folded":
-      return { ...block, blocks: block.blocks.map(markedBlock) };
-    case "clusters":
-      return { ...block, instead: block.instead.map(markedBlock) };
-    default:
-      return block;
-  }
+function textOf(runs: Runs): Omit<Document, "byline"> {
+  const [title = "", ...lines] = runs.published.material.source(PAPER_SOURCE).split("\n");
+  return { title: title.replace("# ", ""), blocks: blocksOf(lines.join("\n"), runs) };
 }
 
-/** Warnings about the run, shown before its figures. */
-function notices({ ended, suites, notices: said }: ResultSet): readonly Block[] {
-  const failed = suites.flatMap(({ rows }) =>
-    rows.flatMap(({ subjects }) => subjects.filter(({ outcome }) => outcome.kind === "failed")),
-  ).length;
-  return [
-    ...said.map((sentence) => notice(escaped(sentence))),
-    ...(ended === "early"
-      ? [notice("The run was ended early. The results that it did not reach are missing.")]
-      : []),
-    ...(failed > 0
-      ? [
-          notice(
-            `${failed === 1 ? "One measurement" : `${failed} measurements`} failed: see "How it was measured".`,
-          ),
-        ]
-      : []),
-  ];
+function origin({ startedAt, machine: { cores, cpu } }: ResultSet): string {
+  return escaped(
+    `${startedAt.slice(0, 10)}, on ${cores} ${cores === 1 ? "core" : "cores"} of ${cpu}`,
+  );
 }

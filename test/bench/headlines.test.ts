@@ -1,13 +1,9 @@
-/** The summary of a run, for results in which Go wins, ties and loses, and the pages that publish the reference run. */
+/** The summary of a run, for results in which Go wins, ties and loses. */
 
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { idiomsCaption, idiomsTable } from "../../bench/headlines/small-raft.ts";
 import { headlinesOf } from "../../bench/headlines.ts";
-import { objectionsTo } from "../../bench/report/pool.ts";
-import { idiomsInWords, languagesInWords, twinsInBrief } from "../../site/paper/answer.ts";
-import { PROSE } from "../../site/paper/phrasing.ts";
-import { idiomsCaption, idiomsTable } from "../../site/paper/small-raft.ts";
 import { renderAnswered, renderSummary } from "../../src/measure/report/summary.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
@@ -17,7 +13,6 @@ import { folderWith } from "../temporary-folder.ts";
 
 const read = (path: string) => readText(join(ROOT, path));
 const reference = JSON.parse(read("site/reference-run.json")) as ResultSet;
-const against = (ours: readonly number[], go: number) => ({ "ours-generator": ours, "go-1": [go] });
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -103,103 +98,5 @@ describe("the headlines", () => {
     expect(
       1 + summary.flatMap((text) => wrapText(text, 80).split("\n")).length,
     ).toBeLessThanOrEqual(12);
-  });
-});
-
-describe("the README's figures", () => {
-  it("are those of the reference run", () => {
-    expect(read("README.md")).toBe(withHeadlines(read("README.md"), reference));
-  });
-
-  it("show a loss like a win, and no winner where there is none", async () => {
-    const results = await resultsOf({
-      "channels/ping-pong": { "ours-async": [10], "ts-chan-unsafe": [20] },
-      "channels/select-2": { "ours-async": [40], "ts-chan-unsafe": [10] },
-      "everyday/limit": { ours: [9, 10, 12], "p-limit": [10] },
-    });
-    expect(withHeadlines(read("README.md"), results)).toMatch(
-      /\| \*\*10\sns\*\* \| 20\sns \|\n.* \| 40\sns \| \*\*10\sns\*\* \|.* \| 10\sns \| 10\sns \|/s,
-    );
-  });
-
-  it("lack no line of their table", () => {
-    expect(read("README.md").match(/^\| .+ \| \**\d.* \| \**\d.* \|$/gm)).toHaveLength(13);
-  });
-});
-
-describe("the paper in docs", () => {
-  const paper = read("docs/paper.md");
-  const chartsIn = (page: string) =>
-    [...page.matchAll(/\]\(charts\/(.+?)\)/g)].map(([, name]) => name);
-
-  it("has the answer of the reference, which has at least three runs", () => {
-    expect(reference.runs).toBeGreaterThanOrEqual(3);
-    expect(paper).toContain(`Measured on ${reference.startedAt.slice(0, 10)}`);
-    for (const inWords of [languagesInWords, idiomsInWords])
-      expect(paper).toContain(inWords(reference, PROSE));
-    expect(paper).toContain(twinsInBrief(reference, "At full size", PROSE));
-    for (const line of idiomsTable(reference)) expect(paper).toContain(`| ${line.join(" | ")} |`);
-    expect(paper).not.toMatch(/undefined|NaN|Power off/);
-  });
-
-  it("leaves the charts of the library to the page of figures", () => {
-    const [own, others] = [chartsIn(paper), chartsIn(read("docs/benchmarks.md"))];
-    expect(own.filter((name) => /^(channels|parallel|weight)-/.test(name ?? ""))).toEqual([]);
-    expect(new Set([...own, ...others])).toEqual(new Set(readdirSync(join(ROOT, "docs/charts"))));
-  });
-
-  it("has charts whose text keeps its size on a phone", () => {
-    for (const name of readdirSync(join(ROOT, "docs/charts")))
-      expect(read(`docs/charts/${name}`), name).toMatch(/^<svg[^>]* viewBox="0 0 340 /);
-  });
-});
-
-describe("the page of figures", () => {
-  it("shows the reference run", () => {
-    expect(read("docs/benchmarks.md")).toBe(withFigures(read("docs/benchmarks.md"), reference));
-  });
-
-  it("lacks no line of its summary", () => {
-    const [, summary = ""] = read("docs/benchmarks.md").split(/^## /m);
-    expect(summary.match(/^\| .+ \| .*\d.*, .*\d.* \| .+ \|$/gm)).toHaveLength(10);
-  });
-
-  it("shows the full Rafts side by side, with ours first as in the summary", () => {
-    const page = withFigures(read("docs/benchmarks.md"), reference);
-    const summary = /Against etcd, 256 clients \| goroutines (\S+), etcd's raft (\S+) \| (.+) \|/;
-    const [, ours, theirs, ratio] = summary.exec(page) ?? [];
-    const table = page
-      .split("\n\n")
-      .find((block) => block.startsWith("| Benchmark | goroutines | etcd's raft | Ratio |"));
-    expect(table).toContain(`| commits, 256 clients | ${ours} | ${theirs} | ${ratio} |`);
-  });
-
-  it("keeps the figure of a Raft that has nothing to be compared with", async () => {
-    const results = await resultsOf({ "raft/a": { "csp-event-loop": [7] } });
-    expect(withFigures("# Text\n", results)).toMatch(/\| 7\sns \|/);
-  });
-
-  it("keeps its text and replaces its figures", async () => {
-    const won = withFigures("# Text\n", await resultsOf({ "channels/a": against([1], 2) }));
-    const lost = withFigures(
-      won.replaceAll("\n", "\r\n"),
-      await resultsOf({ "channels/a": against([6], 2) }),
-    );
-    expect(lost).toMatch(
-      /^# Text\n\n## Reference run\n\n- Command: .*\n- Hardware: .*\n- Versions: Node/,
-    );
-    expect(lost).toContain("| ours-generator 6 ns, go-1 2 ns | 0.33");
-    expect(lost).not.toContain("1 ns");
-  });
-
-  it("takes no run that is incomplete or has a failure", async () => {
-    const sound = await resultsOf({ "channels/a": against([1], 2) });
-    expect(objectionsTo(sound, ["channels/a"])).toEqual([]);
-    expect(objectionsTo({ ...sound, ended: "early" }, ["raft/b"])).toEqual([
-      "it ended early",
-      "raft/b is missing",
-    ]);
-    const failed = await resultsOf({ "channels/a": { ours: { kind: "failed", reason: "wrong" } } });
-    expect(objectionsTo(failed, [])).toEqual(["channels/a has a failure or fewer than 3 rounds"]);
   });
 });

@@ -12,7 +12,7 @@ const LAYERS = [
   /^bench\/figures\//,
   /^site\//,
   /^bench\/(harness\/|build\.ts)/,
-  /^bench\/(report\/|headlines\.ts)/,
+  /^bench\/(report\/|headlines)/,
   // The operations suite is above the others, since it reuses their programs.
   /^bench\/suites\/(?!operations\/)[\w-]+\//,
 ];

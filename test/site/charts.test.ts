@@ -9,7 +9,7 @@ import { standalone } from "../../site/charts/draw.ts";
 import { PALETTE } from "../../site/charts/palette.ts";
 import { ratioScale, ratiosChart } from "../../site/charts/ratios.ts";
 import { chartsOf } from "../../site/document/document.ts";
-import { paperOf } from "../../site/paper/paper.ts";
+import { paperWithOwnRun } from "../../site/paper/paper.ts";
 import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../measure/results.ts";
 
 async function rowsOf(found: Outcomes, options: RunOptions = {}) {
@@ -102,7 +102,7 @@ describe("the paper's charts", async () => {
     },
     { measured: { distribution } },
   );
-  const charts: readonly (readonly [string, Chart])[] = chartsOf(paperOf(material)).map(
+  const charts: readonly (readonly [string, Chart])[] = chartsOf(paperWithOwnRun(material)).map(
     (chart) => [chart.name, chart] as const,
   );
 

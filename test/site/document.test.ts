@@ -67,8 +67,8 @@ describe("a document", () => {
 
   it("aligns figures right and words left", () => {
     const rows = [["a", "b"]];
-    expect(markdown(table("c", "figures", ["x", "y"], rows))).toContain("| --- | ---: |");
-    expect(markdown(table("c", "words", ["x", "y"], rows))).toContain("| --- | --- |");
+    expect(markdown(table("c", "figures", ["x", "y"], rows))).toContain("| :--- | ---: |");
+    expect(markdown(table("c", "words", ["x", "y"], rows))).toContain("| :--- | :--- |");
   });
 
   it("loads no other files", () => {

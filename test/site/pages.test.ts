@@ -90,10 +90,12 @@ describe.runIf(hasBrowser)("the site", () => {
     expect(faults).toEqual([]);
   }, 360_000);
 
-  it("shows the first table of the paper on a phone without scrolling", async () => {
+  it("shows the tables of the paper on a phone without scrolling", async () => {
     const { page } = await site.open("paper.html", { viewport: { width: 390, height: 844 } });
-    const table = page.locator(".opening .table");
-    expect(await table.evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
+    const excess = await page.$$eval(".table", (boxes) =>
+      boxes.map((box) => box.scrollWidth - box.clientWidth),
+    );
+    expect(new Set(excess)).toEqual(new Set([0]));
     await page.close();
   }, 120_000);
 

@@ -2,11 +2,10 @@
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { readReferenceRun } from "../../site/reference-run.ts";
 import { rowIn } from "../../src/measure/report/answers.ts";
 import type { Run } from "../../src/measure/results.ts";
-import { readReferenceRun } from "../reference-run.ts";
 import { causeInWords, languagesInWords, SMALL_RAFT } from "./answer.ts";
-import type { Phrasing } from "./phrasing.ts";
 
 /** The download pages, by the subject of the small Raft. */
 const PAGES = {
@@ -29,17 +28,15 @@ const INSTALLERS: Readonly<Record<string, Readonly<Record<Language, string>>>> =
 const WINDOWS = { go: "winget install GoLang.Go", python: "winget install Python.Python.3.13" };
 
 /** Returns the sentences that compare Go with Python: the run's own, or else the published one, marked as such. */
-export function languagesOrPublished(run: Run, phrasing: Phrasing): readonly string[] {
+export function languagesOrPublished(run: Run): readonly string[] {
   const subjects = rowIn(run.suites, SMALL_RAFT)?.subjects ?? [];
   const missing = (["go", "python"] as const).flatMap((language) => {
     const outcome = subjects.find(({ name }) => name === language)?.outcome;
     return outcome?.kind === "not installed" ? { language, what: outcome.what } : [];
   });
-  if (missing.length === 0) return [languagesInWords(run, phrasing)];
+  if (missing.length === 0) return [languagesInWords(run)];
   const published = readReferenceRun();
-  const answer = [languagesInWords(published, phrasing), causeInWords(published)]
-    .filter(Boolean)
-    .join(" ");
+  const answer = [languagesInWords(published), causeInWords(published)].filter(Boolean).join(" ");
   const advice = missing.map(
     ({ language, what }) => `For your own figure, install ${what}: ${howToInstall(language, run)}`,
   );

@@ -1,0 +1,82 @@
+/** The charts that the paper's source can name. */
+
+import { ratiosByClients } from "../../bench/figures/clients.ts";
+import { withClock } from "../../src/measure/report/words.ts";
+import { barsChart } from "../charts/bars.ts";
+import { complexityChart } from "../charts/complexity.ts";
+import { curveChart } from "../charts/curve.ts";
+import type { Chart } from "../charts/draw.ts";
+import { ratiosChart } from "../charts/ratios.ts";
+import { idiomColourOf } from "../charts/subjects.ts";
+import { timelineChart } from "../charts/timeline.ts";
+import type { Material } from "../material.ts";
+import { windowOf } from "../trace/trace.ts";
+import { filePairs } from "./code.ts";
+import type { Facts } from "./facts.ts";
+
+/** Returns undefined if the run lacks the results. */
+type Draw = (name: string, facts: Facts) => Chart | undefined;
+
+/** The charts of benchmark results. */
+export const RUN_CHARTS: Readonly<Record<string, Draw>> = {
+  "small-raft": smallRaft,
+  "raft-clients": (name, { material }) =>
+    curveChart(
+      name,
+      "The full Raft by clients (CPU time)",
+      "clients",
+      ratiosByClients(material.results),
+    ),
+  "cores-raft": secondCore("two-cores", "The small Raft, given a second core"),
+  "cores-computation": secondCore("primes", "Counting primes, given a second core"),
+};
+
+const CODE_CHARTS: Readonly<Record<string, Draw>> = {
+  "complexity-cognitive": (name, { material }) =>
+    complexityChart(name, "Cognitive complexity", filePairs(material), (of) => of.cognitive),
+};
+
+export function chartNamed(name: string, facts: Facts): Chart | undefined {
+  const draw = RUN_CHARTS[name] ?? CODE_CHARTS[name];
+  if (draw === undefined) throw new Error(`site/paper/charts.ts has no chart named "${name}"`);
+  return draw(name, facts);
+}
+
+export function timelines({ election, failover }: Material): readonly Chart[] {
+  return Object.entries({ election, failover }).map(([name, trace]) => {
+    const chart = timelineChart(`timeline-${name}`, windowOf(trace, trace.fromMs, trace.toMs));
+    return { ...chart, title: `${chart.title} (virtual time)` };
+  });
+}
+
+function smallRaft(name: string, facts: Facts): Chart | undefined {
+  const row = facts.row("small");
+  if (row === undefined) return undefined;
+  const subjects = ["go", "go-mutex", "csp", "threads", "python-queue", "python"].flatMap(
+    (program) => facts.subject("small", program) ?? [],
+  );
+  return barsChart(
+    name,
+    withClock("Small Raft throughput", row),
+    { ...row, subjects },
+    idiomColourOf,
+  );
+}
+
+const RUNTIMES = [
+  { program: "go", label: "Go", colour: "language" },
+  { program: "python", label: "Python with the GIL", colour: "python" },
+  { program: "free-python", label: "Python without the GIL", colour: "python" },
+  { program: "event-loop", label: "TypeScript on one event loop", colour: "go" },
+  { program: "workers", label: "TypeScript on worker threads", colour: "go" },
+] as const;
+
+function secondCore(row: string, title: string): Draw {
+  return (name, facts) => {
+    const lines = RUNTIMES.flatMap(({ program, ...line }) => {
+      const ratio = facts.ratio(row, `${program}-2`, program);
+      return ratio === undefined ? [] : { ...line, ratio };
+    });
+    return ratiosChart(name, `${title} (wall time)`, "two cores are faster", lines);
+  };
+}

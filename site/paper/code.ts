@@ -1,0 +1,62 @@
+/** The length and complexity of the Rafts, counted in their sources. */
+
+import { basename } from "node:path";
+import { type Totals, totalsOf } from "../../src/metrics/measure.ts";
+import type { Pair } from "../charts/complexity.ts";
+import type { Material } from "../material.ts";
+
+export const METRICS: Readonly<Record<string, (totals: Totals) => number>> = {
+  lines: ({ lines }) => lines.source,
+  tokens: ({ tokens }) => tokens,
+  complexity: ({ cognitive }) => cognitive,
+};
+
+/** The small Rafts that are whole in one file, by their names in the benchmarks. */
+const SMALL_RAFTS: Readonly<Record<string, string>> = {
+  go: "raft.go",
+  "go-mutex": "raft_mutex.go",
+  csp: "raft.ts",
+  threads: "raft.threads.ts",
+  python: "raft.py",
+};
+
+const STATE_FILES = "owner, monitor";
+
+/** `program` is a small Raft, "full-csp", "full-threads", "owner" or, for lines, "shared". NaN if it was not counted. */
+export function countOf(material: Material, metric: string, program: string): number {
+  if (metric === "lines" && program === "shared") return material.sharedLines;
+  const totals = totalsFor(material, program);
+  return (totals && METRICS[metric]?.(totals)) ?? Number.NaN;
+}
+
+function totalsFor(material: Material, program: string): Totals | undefined {
+  if (program === "owner")
+    return filePairs(material).find(({ label }) => label === STATE_FILES)?.go;
+  if (program.startsWith("full-")) return fullRaft(material, program.replace("full-", ""))?.totals;
+  return material.comparisons
+    .filter(({ kind, title }) => kind !== "allExamples" && title.includes("27-raft"))
+    .flatMap(({ rows }) => rows)
+    .find(({ files }) => files.some(({ path }) => basename(path) === SMALL_RAFTS[program]))?.totals;
+}
+
+function fullRaft({ comparisons }: Material, folder: string) {
+  return comparisons
+    .find(({ kind, title }) => kind === "twins" && title.endsWith(": all files"))
+    ?.rows.find(({ label }) => label === folder);
+}
+
+/** Returns the metrics of each file of the full Rafts, with zeros where one of them lacks it. */
+export function filePairs(material: Material): readonly Pair[] {
+  const [goroutines = [], threads = []] = ["csp", "threads"].map(
+    (folder) => fullRaft(material, folder)?.files,
+  );
+  const labelOf = ({ path }: { readonly path: string }): string =>
+    basename(path, ".ts").replace(/^(owner|monitor)$/, STATE_FILES);
+  const labels = new Set([...goroutines, ...threads].map(labelOf));
+  labels.delete("index"); // it only re-exports
+  return [...labels].map((label) => {
+    const own = (files: typeof threads): Totals =>
+      totalsOf(files.filter((file) => labelOf(file) === label));
+    return { label, go: own(goroutines), threads: own(threads) };
+  });
+}

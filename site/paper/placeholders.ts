@@ -1,0 +1,132 @@
+/** The placeholders of the paper's source, and the formats of its figures. README.md describes them. */
+
+import { limitsOf, medianLimit, whole } from "../../bench/figures/scale.ts";
+import { amount, figureOf, ratioText } from "../../src/measure/report/words.ts";
+import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
+import { escaped } from "../document/document.ts";
+import type { Facts } from "./facts.ts";
+
+const PLACEHOLDER = /\{\{(.+?)\}\}/g;
+
+/** In prose, a smaller difference is a tie. */
+export const TIE = 0.03;
+
+/** Returns undefined if the run lacks the figure. */
+type Format = (facts: Facts, ...args: string[]) => string | undefined;
+
+const FORMATS: Readonly<Record<string, Format>> = {
+  figure(facts, name, program) {
+    const row = facts.row(name);
+    return (row && unbroken(figureOf(row, facts.subject(name, program)))) || undefined;
+  },
+  count: (facts, metric, program) => shown(facts.value(metric, program), whole),
+  ratio(facts, row, one, other) {
+    const ratio = facts.ratio(row, one, other);
+    if (ratio === undefined) return undefined;
+    const text = ratioText(ratio).replace(/\(.*\)/, unbroken);
+    return verdictOf(ratio) === "noisy" ? `undecided ${text}`.trimEnd() : text;
+  },
+  speed(facts, row, one, other) {
+    const ratio = facts.ratio(row, one, other);
+    return ratio && speedInWords(ratio);
+  },
+  times: (facts, row, one, other) => shown(facts.times(row, one, other), twoDigits),
+  percent: (facts, row, one, other) => shown(facts.times(row, one, other), percent),
+  change(facts, row, one, other) {
+    const ratio = facts.ratio(row, one, other);
+    if (ratio === undefined) return undefined;
+    const factor = facts.times(row, one, other);
+    return verdictOf(ratio) === "noisy"
+      ? "undecided"
+      : `${factor < 1 ? "−" : "+"}${percent(factor)}`;
+  },
+  gain: (facts, row, otherRow, program) => shown(facts.gain(row, otherRow, program), twoDigits),
+  cost: (facts, row, program) => shown(facts.costNs(row, program), duration),
+  extra: (facts, row, one, other) => shown(facts.extraNs(row, one, other), duration),
+  limit(facts, row, program) {
+    const median = shown(facts.value(row, program), twoDigits);
+    const range = rangeOf(limitsOf(facts.subject(row, program)).map(({ held }) => held));
+    return range === median ? median : `${median} (${range})`;
+  },
+  messages: (facts, row) =>
+    rangeOf(
+      facts.row(row)?.subjects.flatMap((subject) => medianLimit(subject)?.messages ?? []) ?? [],
+    ),
+  version: ({ material }, name) => material.results.versions[name],
+  run({ material }, field) {
+    const { startedAt, machine, runs = 1 } = material.results;
+    return {
+      date: startedAt.slice(0, 10),
+      cpu: machine.cpu,
+      cores: `${machine.cores}`,
+      count: `${runs}`,
+    }[field];
+  },
+};
+
+/** Replaces each placeholder with its figure. Throws if one is malformed. */
+export function filled(text: string, facts: Facts): string {
+  return text.replace(PLACEHOLDER, (_, inner: string) =>
+    escaped(figureFor(wordsOf(inner), facts) ?? "not measured"),
+  );
+}
+
+/** Reports whether the run has a result for any placeholder in `text`. Code metrics belong to no run. */
+export function hasResult(text: string, facts: Facts): boolean {
+  return placeholdersIn(text).some(
+    (words) => words[0] !== "count" && figureFor(words, facts) !== undefined,
+  );
+}
+
+/** Returns the words of each placeholder. */
+export function placeholdersIn(text: string): readonly (readonly string[])[] {
+  return [...text.matchAll(PLACEHOLDER)].map(([, inner = ""]) => wordsOf(inner));
+}
+
+/** A word in quotes is a JSON string. */
+function wordsOf(inner: string): readonly string[] {
+  const words = inner.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? [];
+  return words.map((word) => (word.startsWith('"') ? (JSON.parse(word) as string) : word));
+}
+
+function figureFor(words: readonly string[], facts: Facts): string | undefined {
+  const [name = "", ...args] = words;
+  const format = FORMATS[name];
+  if (format?.length !== 1 + args.length)
+    throw new Error(`{{${words.join(" ")}}} is not a placeholder; see site/paper/README.md`);
+  return format(facts, ...args);
+}
+
+function speedInWords(ratio: Ratio): string {
+  const verdict = verdictOf(ratio);
+  if (verdict === "noisy") return "not clearly faster or slower than";
+  if (verdict === "same" || Math.abs(ratio.mean - 1) < TIE) return "about as fast as";
+  if (ratio.mean >= 2) return `${twoDigits(ratio.mean)} times as fast as`;
+  return `${percent(ratio.mean)} ${ratio.mean > 1 ? "faster" : "slower"} than`;
+}
+
+function shown(value: number, format: (value: number) => string): string | undefined {
+  return Number.isFinite(value) ? format(value) : undefined;
+}
+
+function rangeOf(values: readonly number[]): string | undefined {
+  if (values.length === 0) return undefined;
+  const ends = new Set([Math.min(...values), Math.max(...values)].map(twoDigits));
+  return unbroken([...ends].join(" to "));
+}
+
+function twoDigits(value: number): string {
+  return value.toLocaleString("en", { minimumSignificantDigits: 2, maximumSignificantDigits: 2 });
+}
+
+function percent(factor: number): string {
+  return `${Math.round(100 * Math.abs(factor - 1))}%`;
+}
+
+function duration(ns: number): string {
+  return unbroken(amount(ns, "ns"));
+}
+
+function unbroken(text: string): string {
+  return text.replaceAll(" ", "\u00a0");
+}

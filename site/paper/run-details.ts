@@ -1,0 +1,93 @@
+/** The circumstances of a reader's run: its warnings, its machine and its missing results. */
+
+import { digits } from "../../src/measure/report/words.ts";
+import type { ResultSet, SubjectResult as Subject } from "../../src/measure/results.ts";
+import { type Block, escaped, folded, list, notice, table } from "../document/document.ts";
+
+const EFFORTS = {
+  quick: "quick: every program once on a small input",
+  brief: "brief",
+  full: "full",
+} as const;
+
+export function warningsAbout({ effort, ended, suites, notices }: ResultSet): readonly Block[] {
+  const failed = suites
+    .flatMap(({ rows }) => rows.flatMap(({ subjects }) => subjects))
+    .filter(({ outcome }) => outcome.kind === "failed").length;
+  return [
+    effort === "quick" &&
+      "A quick run: every program ran once on a small input, to check its answer. Do not compare or quote its figures.",
+    ...notices.map(escaped),
+    ended === "early" && "The run was ended early. The results that it did not reach are missing.",
+    failed > 0 &&
+      `${failed === 1 ? "One measurement" : `${failed} measurements`} failed: see “Missing results” in the appendix.`,
+  ].flatMap((text) => (text === false ? [] : notice(text)));
+}
+
+export function detailsOf(results: ResultSet): readonly Block[] {
+  const { machine, versions, commit } = results;
+  return [
+    folded(
+      "The machine and the run",
+      table(
+        "The machine and the run.",
+        "words",
+        ["", ""],
+        [
+          ["processor", escaped(machine.cpu)],
+          ["cores", `${machine.cores}`],
+          ["memory", `${digits(machine.memoryBytes / 2 ** 30)} GiB`],
+          ["system", escaped(`${machine.platform} ${machine.arch}`)],
+          ["started", results.startedAt],
+          ["duration", `${Math.round(results.lastedMs / 1_000)} s`],
+          ["effort", EFFORTS[results.effort]],
+          ["commit", commit === null ? "unknown: not a repository" : commit.slice(0, 12)],
+          ...Object.entries(versions).map(([name, version]) => [escaped(name), escaped(version)]),
+        ],
+      ),
+    ),
+    ...leftOut(results),
+  ];
+}
+
+/** Every missing result with its reason. */
+function leftOut({ suites }: ResultSet): readonly Block[] {
+  const reasons = suites.flatMap(({ rows }) =>
+    rows.flatMap(({ title, subjects }) =>
+      subjects.flatMap((subject) => {
+        const why = reasonOf(subject);
+        if (why === "") return [];
+        const [name = ""] = subject.title.split(",");
+        // Some reasons begin with the name.
+        return [{ what: why.startsWith(name) ? why : `${subject.title}: ${why}`, where: title }];
+      }),
+    ),
+  );
+  const grouped = new Map<string, Set<string>>();
+  for (const { what, where } of reasons) {
+    const key = escaped(what.split("\n")[0] ?? "");
+    grouped.set(key, (grouped.get(key) ?? new Set()).add(where));
+  }
+  if (grouped.size === 0) return [];
+  return [
+    folded(
+      "Missing results",
+      list(...[...grouped].map(([key, rows]) => `${key} (${[...rows].map(escaped).join(", ")})`)),
+    ),
+  ];
+}
+
+function reasonOf({ outcome }: Subject): string {
+  switch (outcome.kind) {
+    case "measured":
+      return "";
+    case "not reached":
+      return "the run was stopped first";
+    case "not installed":
+      return `${outcome.what} is not installed`;
+    case "failed":
+      return `failed: ${outcome.reason}`;
+    case "cannot":
+      return outcome.reason;
+  }
+}

@@ -1,0 +1,87 @@
+// Each finding of the paper, beside the condition under which the reference run and the sources bear it out.
+// If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
+
+import { expect, it } from "vitest";
+import { gatherMaterial } from "../../../site/material.ts";
+import { filePairs } from "../../../site/paper/code.ts";
+import { Facts } from "../../../site/paper/facts.ts";
+import { PAPER_SOURCE } from "../../../site/paper/paper.ts";
+import { TIE } from "../../../site/paper/placeholders.ts";
+import { readReferenceRun } from "../../../site/reference-run.ts";
+
+const material = await gatherMaterial(readReferenceRun());
+const facts = new Facts(material);
+
+type Pair = readonly [string, string];
+const GO: Pair = ["go", "go-mutex"];
+const TS: Pair = ["csp", "threads"];
+const STYLES: readonly Pair[] = [GO, TS, ["python-queue", "python"]];
+const LOCKS: Pair = ["go-mutex", "python"];
+const LANGUAGES: readonly Pair[] = [["go", "python-queue"], LOCKS];
+const ETCD: Pair = ["csp", "etcd-raft"];
+const [LESS, MORE, ANY] = [1 - TIE, 1 + TIE, Number.POSITIVE_INFINITY];
+
+const value = (row: string, program: string) => facts.value(row, program);
+const times = (row: string, pair: Pair) => facts.times(row, ...pair);
+const each = (row: string, pairs: readonly Pair[]) => pairs.map((pair) => times(row, pair));
+const extra = (row: string, pair: Pair) => facts.extraNs(row, ...pair);
+const gap = (row: string) => Math.abs(1 - times(row, TS));
+const matches = (file: string, pattern: RegExp) =>
+  material.source(file).match(pattern)?.length ?? 0;
+const largestShare = (side: "go" | "threads", all: string) =>
+  Math.max(...filePairs(material).map((file) => file[side].cognitive)) / value("complexity", all);
+
+// biome-ignore format: one finding on each line
+const FINDINGS: readonly (readonly [quote: string, values: number | number[], min: number, max: number])[] = [
+  ["the language has far more effect on its speed", each("small", STYLES), 0.6, 1.6],
+  ["Go is several times as fast as Python in either style", each("small", LANGUAGES), 3, 12],
+  ["Go's lead ranged from about 5 to 8 times", each("small", LANGUAGES), 4.5, 8.5],
+  ["TypeScript lies between them", each("small", [["go", "csp"], ["csp", "python-queue"], ["go-mutex", "threads"], ["threads", "python"]]), MORE, ANY],
+  ["Both explanations hold", times("small", ["go-rules", "python-rules"]), 2, ANY],
+  ["concurrency accounts for most of Python's extra time", 1 - extra("small", ["go-rules", "python-rules"]) / extra("small", LOCKS), 0.5, 1],
+  ["much of Go's lead is gone", times("small", ["go-os-threads", "go-mutex"]), 0, 0.5],
+  ["the reverse does much less for Python", times("small", ["python-asyncio", "python-queue"]), 0, 2],
+  ["In Go and TypeScript, the lock is faster", each("small", [GO, TS]), 0, LESS],
+  ["Channels add microseconds to each commit", [extra("small", GO), extra("small", TS)], 700, 10_000],
+  ["a few microseconds hardly show", times("small", ["python-queue", "python"]), 0.88, 1.12],
+  ["in all three languages it waits longer with channels", each("small-latency", STYLES), MORE, ANY],
+  ["the right order of magnitude, but explains only part", [value("select-2", "go-1") / extra("small", GO), value("select-2", "ours-async") / extra("small", TS)], 0.1, 1],
+  ["Without batches, the threads win clearly", [times("unbatched", TS), times("full-1", TS)], 0, 0.93],
+  ["which is comparable to the", value("select-15", "ours-async") / extra("full-1", TS), 1 / 3, 3],
+  ["Batching closes most of the gap", gap("full-256") / gap("unbatched"), 0, 0.5],
+  ["the cost should fade as the batches fill, and it does", gap("full-256") / gap("full-1"), 0, 0.6],
+  ["look at the runtime and at batching before", TS.map((name) => facts.gain("full-256", "unbatched", name)), 3, ANY],
+  ["both Rafts slow down", TS.map((name) => facts.gain("full-4096", "full-256", name)), 0, LESS],
+  ["the two also stay close under other conditions", [times("disk", TS), times("full-1ms", TS), times("51-nodes", TS), times("workers", ["csp-worker-threads", "threads-worker-threads"])], 0.85, 1.15],
+  ["in the same class as etcd's", [times("full-256", ETCD), times("tuned-gc", ETCD)], 0.6, 1.6],
+  ["etcd's is ahead when clients allocate a new buffer", times("allocating", ETCD), 0, LESS],
+  ["it needs far less memory", times("memory", ETCD), 3, ANY],
+  ["all six programs come close to that limit", STYLES.flat().map((name) => value("small-5ms", name)), 1_200, 1_600],
+  ["both the style and the language almost stop mattering", each("small-5ms", [...STYLES, ...LANGUAGES]), 0.8, 1.25],
+  ["A network hides most of Go's lead", LANGUAGES.map((pair) => times("small-1ms", pair) / times("small", pair)), 0, 0.5],
+  ["A second core does little for the small Raft", times("two-cores", ["go-2", "go"]), 0, 1.25],
+  ["Python's lock version gains nothing, even in", each("two-cores", [["python-2", "python"], ["free-python-2", "free-python"]]), 0, MORE],
+  ["The second core does help with work that divides", each("primes", [["go", "go-2"], ["workers", "workers-2"]]), 1.1, 2.1],
+  ["Go holds several times as many small clusters", each("clusters", LANGUAGES), 3, 12],
+  ["In a single cluster, Go's lead shrinks", LANGUAGES.map((pair) => times("nodes", pair) / times("clusters", pair)), 0, 0.75],
+  ["a single cluster grows only", times("nodes", LOCKS), 1, 3.5],
+  ["A figure near 2,000", Math.max(...STYLES.flat().map((name) => value("nodes", name))), 1_600, 2_300],
+  ["the length of a program by less than a tenth", each("tokens", [GO, TS, ["full-csp", "full-threads"]]), 0.9, 1.1],
+  ["about a tenth of each node's code", ["full-csp", "full-threads"].map((name) => 1 / (1 + times("lines", ["shared", name]))), 0.08, 0.13],
+  ["the thread version spreads them more evenly", largestShare("threads", "full-threads") / largestShare("go", "full-csp"), 0, 0.7],
+  ["the goroutines' lower total", times("complexity", ["full-csp", "full-threads"]), 0, LESS],
+  ["about equally long? Roughly", times("tokens", LOCKS), 1, 1.2],
+  ["more lines than Python, but only", times("lines", LOCKS) / times("tokens", LOCKS), MORE, ANY],
+  ["Its complexity score is slightly higher", times("complexity", LOCKS), MORE, 1.15],
+  ["grows to fifteen cases", matches("src/raft/csp/owner.ts", /^ +\w+: .*\b(recv|send)\(/gm), 15, 15],
+  ["starts eight threads", matches("src/raft/threads/node.ts", /^ +this\.#startThread\(.*,$/gm), 8, 8],
+  ["seven conditions", matches("src/raft/threads/monitor.ts", /new Condition/g), 7, 7],
+];
+
+it.each(FINDINGS)("“%s”", (quote, values, min, max) => {
+  expect(material.source(PAPER_SOURCE).includes(quote), "the paper says so").toBe(true);
+  for (const found of [values].flat()) {
+    expect(found).toBeGreaterThanOrEqual(min);
+    expect(found).toBeLessThanOrEqual(max);
+  }
+});

@@ -1,0 +1,62 @@
+// The placeholders and blocks of the paper's source.
+
+import { expect, it } from "vitest";
+import type { Material } from "../../../site/material.ts";
+import { Facts } from "../../../site/paper/facts.ts";
+import { filled } from "../../../site/paper/placeholders.ts";
+import { blocksOf } from "../../../site/paper/source.ts";
+import { resultsOf } from "../../measure/results.ts";
+
+async function factsWith(
+  go: readonly number[],
+  better: "higher" | "lower" = "higher",
+): Promise<Facts> {
+  const found = {
+    "small-raft/commit-throughput": { go, python: [1_000] },
+    "small-raft/commit-throughput-delay-1ms": { go: [50] },
+    "scale/one-cluster": { go },
+  };
+  return new Facts({ results: await resultsOf(found, { unit: "1/s", better }) } as Material);
+}
+
+it.each([
+  ["figure small go", [800], "800/s"],
+  ["ratio small go python", [800], "0.80x (0.80 to 0.80)"],
+  ["ratio small go python", [100, 1_000, 9_000], "undecided"],
+  ["times small go python", [6_540], "6.5"],
+  ["times small python go", [500], "2.0"],
+  ["percent small go python", [800], "20%"],
+  ["change small go python", [800], "−20%"],
+  ["change small go python", [700, 1_000, 1_500], "undecided"],
+  ["gain small small-1ms go", [800], "16"],
+  ["cost small go", [800], "1.25 ms"],
+  ["extra small go python", [800], "250 µs"],
+  ["limit nodes go", [2_263, 951, 1_903], "1,900 (950 to 2,300)"],
+  ["limit nodes go", [1_903], "1,900"],
+  ["speed small go python", [6_540], "6.5 times as fast as"],
+  ["speed small go python", [1_040], "4% faster than"],
+  ["speed small go python", [840], "16% slower than"],
+  ["speed small go python", [1_025], "about as fast as"],
+  ["speed small go python", [975], "about as fast as"],
+  ["speed small go python", [700, 1_000, 1_500], "not clearly faster or slower than"],
+  ["extra small go csp", [800], "not measured"],
+  ["limit clusters go", [800], "not measured"],
+])("fills {{%s}} for %j against 1,000", async (placeholder, go, text) => {
+  expect(filled(`{{${placeholder}}}`, await factsWith(go)).replace(/\s/g, " ")).toBe(text);
+});
+
+it("divides results, not speeds, where lower is better", async () => {
+  expect(filled("{{change small go python}}", await factsWith([1_670], "lower"))).toBe("+67%");
+});
+
+it.each([
+  ["{{figur small go}}", "{{figur small go}} is not a placeholder"],
+  ["{{times small go}}", "{{times small go}} is not a placeholder"],
+  ["{{figure smal go}}", 'no row named "smal"'],
+  ["{{chart pie}}", 'no chart named "pie"'],
+  ["| a |\n|---|\n| b |\n\nText.", "needs a caption"],
+  ["> A quotation.", "cannot show this blockquote"],
+])("refuses %j", async (source, message) => {
+  const published = await factsWith([1]);
+  expect(() => blocksOf(source, { published })).toThrow(message);
+});
