@@ -116,7 +116,7 @@ function runOf(run: ExampleRun | undefined): string {
       : "One run, step by step.";
   return `<section class="run">
 <h2>Timeline of the TypeScript program</h2>
-<p class="remark">${shown} <a href="${playgroundLink(run.id)}">Try a hundred seeds, or edit the program</a></p>
+<p class="remark">${shown} <a href="${playgroundLink(run.id)}">Try other seeds, or edit the program</a></p>
 <div class="timeline" tabindex="0" role="region" aria-label="What each goroutine did">${run.timeline}</div>
 ${TIMELINE_LEGEND}</section>`;
 }

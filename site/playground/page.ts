@@ -25,14 +25,14 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
   const first = escapeHtml(programs[0]?.source ?? "");
   return {
     file: "playground.html",
-    title: "Run a program under a hundred schedules",
+    title: "Run a program under many schedules",
     description:
-      "Edit a concurrent program, run it under a hundred seeds in your browser, and see its possible outcomes.",
+      "Edit a concurrent program, run it under many seeds in your browser, and see its possible outcomes.",
     kind: "playground",
     scripts: ["playground.js"],
     body: `<div class="intro">
-<h1>Run a program under a hundred schedules</h1>
-<p>Edit a concurrent program and see the different ways it can end. A seed decides which goroutine runs next, so each run can be repeated, and a hundred seeds reveal outcomes that a single run hides.</p>
+<h1>Run a program under many schedules</h1>
+<p>Edit a concurrent program and see the different ways it can end. A seed decides which goroutine runs next, so each run can be repeated, and other seeds reveal outcomes that a single run hides.</p>
 </div>
 <nav class="programs" aria-label="Programs">${links.join("")}<button type="button" id="share" class="quiet">Copy link</button></nav>
 <noscript><p class="notice">Programs run in your browser and need JavaScript.</p></noscript>
@@ -45,7 +45,7 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
 <p id="refused" role="alert" hidden></p>
 <p id="shared" class="notice" role="status" hidden>This program came with the link. Read it, then press Run. Programs can reach neither the network nor this site's storage.</p>
 <div id="results">
-<section aria-labelledby="sum"><h2 id="sum">A hundred seeds</h2><ol id="outcomes"></ol></section>
+<section aria-labelledby="sum"><h2 id="sum">Outcomes</h2><ol id="outcomes"></ol></section>
 <section aria-labelledby="run"><div class="head"><h2 id="run">Seed 0</h2><button type="button" id="next">Next seed</button></div>
 <pre id="output" role="log" tabindex="0" aria-label="Output"></pre>
 <div id="timeline" class="timeline" tabindex="0" role="region" aria-label="What each goroutine did"></div>

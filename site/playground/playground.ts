@@ -109,7 +109,7 @@ class Playground {
     this.#markCurrent("");
     this.#refuse("");
     for (const id of ["outcomes", "output", "timeline", "cut"]) byId(id).replaceChildren();
-    byId("sum").textContent = "A hundred seeds";
+    byId("sum").textContent = "Outcomes";
     byId("run").textContent = `Seed ${seed}`;
     for (const id of ["shared", "results"]) byId(id).hidden = true;
   }
