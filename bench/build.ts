@@ -14,7 +14,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { failureOf } from "../src/measure/rounds.ts";
-import type { Tree, Unavailable } from "../src/measure/suite.ts";
+import type { Tree, Unavailable } from "../src/measure/row.ts";
 import { findPython as pythonCommand } from "../src/tools/python.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { copySources, SMALL_RAFT } from "./harness/tree.ts";

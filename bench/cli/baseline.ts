@@ -12,9 +12,9 @@ import {
   plainName,
   type RowPlan,
   type SubjectPlan,
-  type Suite,
   type Tree,
-} from "../../src/measure/suite.ts";
+} from "../../src/measure/row.ts";
+import type { Suite } from "../../src/measure/suite.ts";
 import { Scratch } from "../build.ts";
 import { hasPath, missingDependencies, SMALL_RAFT } from "../harness/tree.ts";
 

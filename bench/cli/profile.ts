@@ -6,8 +6,8 @@ import { join, resolve } from "node:path";
 import { UsageError } from "../../src/cli/command-line.ts";
 import type { Session } from "../../src/cli/compare/session.ts";
 import { isSpeed, slug } from "../../src/measure/report/words.ts";
+import type { Effort, Profile, RowPlan, SubjectPlan } from "../../src/measure/row.ts";
 import { sum } from "../../src/measure/statistics.ts";
-import type { Effort, Profile, RowPlan, SubjectPlan } from "../../src/measure/suite.ts";
 
 /** The number of functions of a program that a table shows. Their shares in the other programs are kept too. */
 const HOTTEST = 8;

@@ -13,7 +13,8 @@ import type {
   SubjectResult,
   SuiteResult,
 } from "../../src/measure/results.ts";
-import { baselineName, type RowPlan, type Setting, type Suite } from "../../src/measure/suite.ts";
+import { baselineName, type RowPlan, type Setting } from "../../src/measure/row.ts";
+import type { Suite } from "../../src/measure/suite.ts";
 import { isOwnFile } from "../suites/small-raft/own-file.ts";
 import { asBaseline, pairWithBaseline } from "./baseline.ts";
 

@@ -7,7 +7,7 @@
 import type { Table } from "../../src/measure/report/table.ts";
 import { amount, capitalized } from "../../src/measure/report/words.ts";
 import type { RowResult, SubjectResult } from "../../src/measure/results.ts";
-import type { Figure, Unit } from "../../src/measure/suite.ts";
+import type { Figure, Unit } from "../../src/measure/row.ts";
 
 /** The phases of a trial, and the caps that can end one. Saved runs number them from 1, so only append. */
 const OBSTACLES = [

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "../../src/measure/processes/cores.ts";
 import { PROFILE_TO } from "../../src/measure/processes/turn.ts";
-import type { SubjectPlan, Tree, Unavailable } from "../../src/measure/suite.ts";
+import type { SubjectPlan, Tree, Unavailable } from "../../src/measure/row.ts";
 import {
   BENCH_DIST,
   buildGo,

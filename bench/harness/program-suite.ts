@@ -16,11 +16,11 @@ import type {
   RowPlan,
   Setting,
   SubjectPlan,
-  Suite,
   Unavailable,
   VariantSet,
-} from "../../src/measure/suite.ts";
-import { plainName } from "../../src/measure/suite.ts";
+} from "../../src/measure/row.ts";
+import { plainName } from "../../src/measure/row.ts";
+import type { Suite } from "../../src/measure/suite.ts";
 import {
   builtFile,
   type Languages,

@@ -15,8 +15,8 @@ import type {
   Outcome,
   SubjectPlan,
   Unavailable,
-} from "../../src/measure/suite.ts";
-import { clockOf } from "../../src/measure/suite.ts";
+} from "../../src/measure/row.ts";
+import { clockOf } from "../../src/measure/row.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 import type { Measurement } from "./measure.ts";
 import { LATENCY_SHARES } from "./measure.ts";

@@ -1,6 +1,6 @@
 /** Workloads and their sizes. Invariant: a calibrated size is always a multiple of SIZE_STEP. */
 
-import type { Effort, Figure, RowPlan } from "../../src/measure/suite.ts";
+import type { Effort, Figure, RowPlan } from "../../src/measure/row.ts";
 import { ONE_OPERATION, workOf } from "../../src/measure/work.ts";
 import type { WorkloadSize } from "./workload-size.ts";
 

@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { git } from "../../src/measure/results.ts";
-import type { Tree } from "../../src/measure/suite.ts";
+import type { Tree } from "../../src/measure/row.ts";
 import { ROOT } from "../../src/tools/root.ts";
 
 export const SMALL_RAFT = "examples/27-raft";

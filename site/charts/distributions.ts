@@ -6,7 +6,7 @@
 import * as Plot from "@observablehq/plot";
 import { amount } from "../../src/measure/report/words.ts";
 import type { RowResult as Row, SubjectResult as Subject } from "../../src/measure/results.ts";
-import type { Measured } from "../../src/measure/suite.ts";
+import type { Measured } from "../../src/measure/row.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { rowChart } from "./rows.ts";
 import { colourOf } from "./subjects.ts";

@@ -3,7 +3,7 @@
 import * as Plot from "@observablehq/plot";
 import type { ChartAxis, LineChart, Series } from "../../src/measure/report/presentation.ts";
 import { amount } from "../../src/measure/report/words.ts";
-import type { Value } from "../../src/measure/suite.ts";
+import type { Value } from "../../src/measure/row.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";

@@ -22,9 +22,10 @@ import {
   machine as thisMachine,
 } from "./results.ts";
 import { MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
+import type { Cost, Effort, MeasureRound, Outcome, RowPlan } from "./row.ts";
+import { plainName } from "./row.ts";
 import { NOISE } from "./statistics.ts";
-import type { Cost, Effort, MeasureRound, Outcome, RowPlan, Suite } from "./suite.ts";
-import { plainName } from "./suite.ts";
+import type { Suite } from "./suite.ts";
 
 /** Explains the answers to readers of the results. */
 const RULE =

@@ -6,7 +6,8 @@ import { MAX_CELLS, renderRow } from "./report/blocks.ts";
 import { renderFailures, renderSummary, renderWarnings } from "./report/summary.ts";
 import { capitalized } from "./report/words.ts";
 import type { ResultSet, RowResult } from "./results.ts";
-import type { Effort, Suite } from "./suite.ts";
+import type { Effort } from "./row.ts";
+import type { Suite } from "./suite.ts";
 
 /** The terminal, and the signal that ends the run early. */
 export interface Output {

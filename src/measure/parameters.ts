@@ -1,6 +1,6 @@
 /** The parameters of a sweep: their declarations, their labels, and the rows of their combinations. */
 
-import type { RowPlan, Setting, Value } from "./suite.ts";
+import type { RowPlan, Setting, Value } from "./row.ts";
 
 export interface Parameter {
   /** The name on the command line, without dashes, and in tables. */

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { ROOT } from "../tools/root.ts";
 import { cores } from "../workers/platform/cores.ts";
 import { canPin } from "./processes/cores.ts";
+import type { Effort, Pair, Row, SideBySide, Subject } from "./row.ts";
 import type { Ratio, Verdict } from "./statistics.ts";
-import type { Effort, Pair, Row, SideBySide, Subject } from "./suite.ts";
 
 /** A summary of a subject's samples, in the row's unit. */
 export interface Summary {

@@ -10,16 +10,8 @@
  * - Each round starts with a different subject.
  */
 
+import type { Cost, Figure, Measured, MeasureRound, Outcome, RowPlan, SubjectPlan } from "./row.ts";
 import { sum } from "./statistics.ts";
-import type {
-  Cost,
-  Figure,
-  Measured,
-  MeasureRound,
-  Outcome,
-  RowPlan,
-  SubjectPlan,
-} from "./suite.ts";
 
 /** The fewest rounds whose figures may be quoted. */
 export const MIN_ROUNDS = 3;

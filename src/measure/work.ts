@@ -1,7 +1,7 @@
 /** Checks that two subjects did the same work, since only then are their speeds compared. */
 
+import type { Figure, Measured } from "./row.ts";
 import { median } from "./statistics.ts";
-import type { Figure, Measured } from "./suite.ts";
 
 /** The work behind a sample that is the cost of one operation, whatever the number of operations. */
 export const ONE_OPERATION: readonly Figure[] = [workOf("operation", 1)];

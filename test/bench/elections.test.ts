@@ -9,7 +9,7 @@ import { runTrial } from "../../bench/suites/elections/trial.ts";
 import { sweepChart } from "../../site/charts/sweep.ts";
 import { readSettings } from "../../src/cli/compare/settings.ts";
 import { answeredRow } from "../../src/measure/report/answers.ts";
-import type { RowPlan } from "../../src/measure/suite.ts";
+import type { RowPlan } from "../../src/measure/row.ts";
 import { newNode } from "../../src/raft/csp/index.ts";
 import type { NewNode } from "../raft/twins.ts";
 

@@ -18,7 +18,7 @@ import { toCsv } from "../../src/measure/report/csv.ts";
 import { toLatex, toMarkdown } from "../../src/measure/report/exports.ts";
 import { Findings } from "../../src/measure/report/findings.ts";
 import { sources } from "../../src/measure/results.ts";
-import type { MeasureRound } from "../../src/measure/suite.ts";
+import type { MeasureRound } from "../../src/measure/row.ts";
 import { workOf } from "../../src/measure/work.ts";
 import { runSuites } from "../measure/suites.ts";
 import { folderWith } from "../temporary-folder.ts";

@@ -3,7 +3,7 @@
 import { sessionOf } from "../../bench/cli/options.ts";
 import { runSession, type Session } from "../../src/cli/compare/session.ts";
 import { Findings } from "../../src/measure/report/findings.ts";
-import type { Measured, MeasureRound, RowPlan, SubjectPlan } from "../../src/measure/suite.ts";
+import type { Measured, MeasureRound, RowPlan, SubjectPlan } from "../../src/measure/row.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 import { runCaptured } from "../run-captured.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { missesTarget } from "../../bench/suites/nats/suite.ts";
-import type { Row } from "../../src/measure/suite.ts";
+import type { Row } from "../../src/measure/row.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 
 describe("the target of the NATS suite", () => {

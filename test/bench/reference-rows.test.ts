@@ -6,7 +6,8 @@ import { readSavedRun } from "../../bench/cli/saved-run.ts";
 import { REFERENCE } from "../../bench/presets.ts";
 import { suitesOf } from "../../bench/suites.ts";
 import { machine } from "../../src/measure/results.ts";
-import type { Measured, Suite, VariantSet } from "../../src/measure/suite.ts";
+import type { Measured, VariantSet } from "../../src/measure/row.ts";
+import type { Suite } from "../../src/measure/suite.ts";
 import { MESSAGES } from "../../src/measure/work.ts";
 import { runSuites } from "../measure/suites.ts";
 

@@ -9,7 +9,7 @@ import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
 import { ofCommits } from "../../src/measure/raft/outcomes.ts";
 import { differenceInWords } from "../../src/measure/report/words.ts";
-import type { Effort } from "../../src/measure/suite.ts";
+import type { Effort } from "../../src/measure/row.ts";
 import { differencesInWork, ONE_OPERATION, workOf } from "../../src/measure/work.ts";
 
 const messages = (each: number) => ({ work: [workOf("messages a commit", each)] });

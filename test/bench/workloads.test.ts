@@ -9,7 +9,7 @@ import {
   WORKLOADS,
   type WorkloadName,
 } from "../../bench/suites/channels/workload.ts";
-import type { Outcome } from "../../src/measure/suite.ts";
+import type { Outcome } from "../../src/measure/row.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 
 function line(workload: WorkloadName, size: number, answer: number): Line<WorkloadName> {

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { answeredRow } from "../../src/measure/report/answers.ts";
 import { besideInWords } from "../../src/measure/report/blocks.ts";
-import type { Subject } from "../../src/measure/suite.ts";
+import type { Subject } from "../../src/measure/row.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 
 const measured = (name: string, samples: number[]): Subject => ({

@@ -7,7 +7,8 @@ import { type Selection, selectPlan } from "../../src/cli/compare/selection.ts";
 import { type ComparisonRequest } from "../../src/measure/comparison.ts";
 import { renderWarnings } from "../../src/measure/report/summary.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
-import type { Outcome, RowPlan, Suite } from "../../src/measure/suite.ts";
+import type { Outcome, RowPlan } from "../../src/measure/row.ts";
+import type { Suite } from "../../src/measure/suite.ts";
 import { workOf } from "../../src/measure/work.ts";
 import { type Outcomes, runSuites, suitesOf } from "./suites.ts";
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { measureRow, type RowRequest } from "../../src/measure/rounds.ts";
-import type { Measured, Outcome, RowPlan, SubjectPlan } from "../../src/measure/suite.ts";
+import type { Measured, Outcome, RowPlan, SubjectPlan } from "../../src/measure/row.ts";
 import { ONE_OPERATION, workOf } from "../../src/measure/work.ts";
 import { type MeasureOne, oneByOne } from "./suites.ts";
 

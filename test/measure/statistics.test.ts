@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { measureRow } from "../../src/measure/rounds.ts";
+import type { RowPlan, SubjectPlan } from "../../src/measure/row.ts";
 import {
   inverseOf,
   median,
@@ -11,7 +12,6 @@ import {
   type Verdict,
   verdictOf,
 } from "../../src/measure/statistics.ts";
-import type { RowPlan, SubjectPlan } from "../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 import { oneByOne } from "./suites.ts";
 

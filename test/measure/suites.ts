@@ -14,8 +14,8 @@ import type {
   Row,
   RowPlan,
   SubjectPlan,
-  Suite,
-} from "../../src/measure/suite.ts";
+} from "../../src/measure/row.ts";
+import type { Suite } from "../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 
 /** The samples of each subject, one per round, or its outcome; by `suite/row` and the subject's name. */

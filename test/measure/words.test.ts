@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { answerInWords, figure } from "../../src/measure/report/words.ts";
-import type { RowPlan } from "../../src/measure/suite.ts";
+import type { RowPlan } from "../../src/measure/row.ts";
 
 type Row = Pick<RowPlan, "unit" | "better" | "clock">;
 

@@ -6,16 +6,16 @@
 import { fileURLToPath } from "node:url";
 import { type Command, onTwoCores } from "../../../src/measure/processes/cores.ts";
 import { type Ended, runInTurn, type Script } from "../../../src/measure/processes/group.ts";
-import { geometricMean } from "../../../src/measure/statistics.ts";
 import type {
   Effort,
   MeasureRound,
   Outcome,
   RowPlan,
   SubjectPlan,
-  Suite,
   Unavailable,
-} from "../../../src/measure/suite.ts";
+} from "../../../src/measure/row.ts";
+import { geometricMean } from "../../../src/measure/statistics.ts";
+import type { Suite } from "../../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../../src/measure/work.ts";
 import { findFreePython } from "../../build.ts";
 import {

@@ -2,14 +2,8 @@
 
 import { count, duration, parameter, productOf, sweep } from "../../../src/measure/parameters.ts";
 import { runInTurn } from "../../../src/measure/processes/group.ts";
-import type {
-  Effort,
-  Outcome,
-  RowPlan,
-  Setting,
-  SubjectPlan,
-  Suite,
-} from "../../../src/measure/suite.ts";
+import type { Effort, Outcome, RowPlan, Setting, SubjectPlan } from "../../../src/measure/row.ts";
+import type { Suite } from "../../../src/measure/suite.ts";
 import { buildPrograms } from "../../build.ts";
 import { electionCharts, electionTables } from "../../figures/elections.ts";
 import { nodeStart } from "../../harness/languages.ts";

@@ -2,7 +2,7 @@
 
 import { choice } from "../../../src/measure/parameters.ts";
 import { configOf, conflictIn } from "../../../src/measure/raft/parameters.ts";
-import type { RowPlan, Setting } from "../../../src/measure/suite.ts";
+import type { RowPlan, Setting } from "../../../src/measure/row.ts";
 
 /** By the value of `--on`. */
 export const PLACES = {

@@ -16,7 +16,7 @@ import { COMMAND_BYTES } from "../../../src/measure/raft/ledger.ts";
 import { type ClusterCommand, type Flags, withFlags } from "../../../src/measure/raft/round.ts";
 import type { ClusterConfig } from "../../../src/measure/raft/rows.ts";
 import { twin } from "../../../src/measure/raft/twins.ts";
-import type { Outcome, SubjectPlan, Unavailable } from "../../../src/measure/suite.ts";
+import type { Outcome, SubjectPlan, Unavailable } from "../../../src/measure/row.ts";
 import { buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 

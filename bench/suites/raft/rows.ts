@@ -14,7 +14,7 @@ import {
   USUAL,
 } from "../../../src/measure/raft/rows.ts";
 import { FAILOVER_NOTE, TWIN_PAIRS } from "../../../src/measure/raft/twins.ts";
-import type { Effort, Pair, SubjectPlan, VariantSet } from "../../../src/measure/suite.ts";
+import type { Effort, Pair, SubjectPlan, VariantSet } from "../../../src/measure/row.ts";
 import { ROSTER } from "./roster.ts";
 
 /** Compares the idioms on each substrate, and both with the best-known Raft in Go, which must send as many messages. */

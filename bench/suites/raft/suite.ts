@@ -10,14 +10,8 @@ import { measureClusters } from "../../../src/measure/raft/round.ts";
 import { configIn, USUAL } from "../../../src/measure/raft/rows.ts";
 import { raftSweep } from "../../../src/measure/raft/sweep.ts";
 import { settingOf, twin } from "../../../src/measure/raft/twins.ts";
-import type {
-  Effort,
-  MeasureRound,
-  Outcome,
-  RowPlan,
-  Setting,
-  Suite,
-} from "../../../src/measure/suite.ts";
+import type { Effort, MeasureRound, Outcome, RowPlan, Setting } from "../../../src/measure/row.ts";
+import type { Suite } from "../../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../../src/measure/work.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";

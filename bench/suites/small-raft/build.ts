@@ -16,7 +16,8 @@ import {
 import { configIn } from "../../../src/measure/raft/rows.ts";
 import type { PhaseLengths } from "../../../src/measure/raft/slices.ts";
 import { failureOf } from "../../../src/measure/rounds.ts";
-import type { Outcome, RowPlan, SubjectPlan, Suite, Tree } from "../../../src/measure/suite.ts";
+import type { Outcome, RowPlan, SubjectPlan, Tree } from "../../../src/measure/row.ts";
+import type { Suite } from "../../../src/measure/suite.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 import {
   buildPrograms,

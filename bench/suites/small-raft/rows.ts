@@ -10,7 +10,7 @@ import {
   rowOf,
   throughput,
 } from "../../../src/measure/raft/rows.ts";
-import { type Pair, type SubjectPlan, type VariantSet } from "../../../src/measure/suite.ts";
+import { type Pair, type SubjectPlan, type VariantSet } from "../../../src/measure/row.ts";
 
 const ours = { side: "ours", substrate: "event loop" } as const;
 const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;

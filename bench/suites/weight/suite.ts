@@ -2,7 +2,8 @@
 
 import { packageVersion } from "../../../src/measure/results.ts";
 import { failureOf } from "../../../src/measure/rounds.ts";
-import type { Outcome, RowPlan, Suite } from "../../../src/measure/suite.ts";
+import type { Outcome, RowPlan } from "../../../src/measure/row.ts";
+import type { Suite } from "../../../src/measure/suite.ts";
 import { ONE_OPERATION } from "../../../src/measure/work.ts";
 import { buildProject, type Project, WEIGHT_ROWS, type WeightRow } from "./programs.ts";
 

@@ -6,11 +6,10 @@ import {
   type Effort,
   plainName,
   type RowPlan,
-  rowNames,
   type Setting,
-  type Suite,
   type VariantSet,
-} from "../../measure/suite.ts";
+} from "../../measure/row.ts";
+import { rowNames, type Suite } from "../../measure/suite.ts";
 import { UsageError } from "../command-line.ts";
 
 export class UnknownRowError extends UsageError {}

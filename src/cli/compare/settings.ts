@@ -1,7 +1,7 @@
 /** The options and the help that a suite's parameters give, and the settings that a command line asks for. */
 
 import { type Parameter, productOf, valuesIn } from "../../measure/parameters.ts";
-import type { Setting, Value } from "../../measure/suite.ts";
+import type { Setting, Value } from "../../measure/row.ts";
 import { wrapLine } from "../../tools/wrap.ts";
 import { type Kinds, UsageError } from "../command-line.ts";
 

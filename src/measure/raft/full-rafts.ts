@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from "node:url";
 import type { Command } from "../processes/cores.ts";
-import type { SubjectPlan } from "../suite.ts";
+import type { SubjectPlan } from "../row.ts";
 import { conflictIn, RAFT_PARAMETERS } from "./parameters.ts";
 import { withFlags } from "./round.ts";
 import type { RaftPrograms } from "./sweep.ts";

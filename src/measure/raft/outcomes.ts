@@ -8,7 +8,7 @@ import {
   type RowPlan,
   type SubjectPlan,
   type Unit,
-} from "../suite.ts";
+} from "../row.ts";
 import { BYTES, DROPS, IN_FLIGHT, MESSAGES, ONE_OPERATION, workOf } from "../work.ts";
 import { type CommitsLine, LATENCY_SHARES } from "./load.ts";
 import type { FailoverLine, MemoryLine } from "./process.ts";

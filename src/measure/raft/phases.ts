@@ -1,6 +1,6 @@
 /** The lengths of a cluster's warm-up and measurement. */
 
-import type { Effort, SubjectPlan } from "../suite.ts";
+import type { Effort, SubjectPlan } from "../row.ts";
 import { type ClusterConfig, waits } from "./rows.ts";
 import type { PhaseLengths } from "./slices.ts";
 

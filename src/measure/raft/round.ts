@@ -9,7 +9,6 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Command, onOneCore } from "../processes/cores.ts";
 import { type Ended, runInTurn } from "../processes/group.ts";
-import { sum } from "../statistics.ts";
 import {
   type Effort,
   type Measured,
@@ -18,7 +17,8 @@ import {
   type RowPlan,
   type SubjectPlan,
   withGuests,
-} from "../suite.ts";
+} from "../row.ts";
+import { sum } from "../statistics.ts";
 import { workOf } from "../work.ts";
 import { outcomeOf } from "./outcomes.ts";
 import { PHASES, phasesOf } from "./phases.ts";

@@ -1,6 +1,6 @@
 /** The kinds of rows that measure a Raft cluster. */
 
-import type { Pair, RowPlan, SubjectPlan } from "../suite.ts";
+import type { Pair, RowPlan, SubjectPlan } from "../row.ts";
 import type { Batching, StorageKind } from "./cluster.ts";
 import { type Allocation, COMMAND_BYTES } from "./ledger.ts";
 

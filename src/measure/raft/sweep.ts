@@ -7,7 +7,8 @@
  */
 
 import { productOf, settingText, sweep, sweptIn, valueIn } from "../parameters.ts";
-import type { Cost, Pair, RowPlan, Setting, SubjectPlan, Suite } from "../suite.ts";
+import type { Cost, Pair, RowPlan, Setting, SubjectPlan } from "../row.ts";
+import type { Suite } from "../suite.ts";
 import { caveatOf, METRICS } from "./metrics.ts";
 import { latencyCharts, offeredLoadTable } from "./offered-load.ts";
 import { configOf, RAFT_PARAMETERS } from "./parameters.ts";

@@ -1,7 +1,7 @@
 /** The two Rafts as subjects of a comparison, and the conditions under which they are compared. */
 
 import type { RowResult } from "../results.ts";
-import type { Pair, SubjectPlan } from "../suite.ts";
+import type { Pair, SubjectPlan } from "../row.ts";
 import type { Idiom, Substrate } from "./cluster.ts";
 import type { ClusterConfig } from "./rows.ts";
 

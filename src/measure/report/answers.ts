@@ -1,6 +1,7 @@
 /** The answers to the questions of a measured row. */
 
 import type { Answer, RowResult, SubjectResult, SuiteResult } from "../results.ts";
+import type { Pair, Row, Subject } from "../row.ts";
 import {
   median,
   type Ratio,
@@ -11,7 +12,6 @@ import {
   verdictOf,
   verdictOnChange,
 } from "../statistics.ts";
-import type { Pair, Row, Subject } from "../suite.ts";
 import { BYTES, differencesInWork } from "../work.ts";
 import { answerInWords, differenceInWords, shortTitle } from "./words.ts";
 

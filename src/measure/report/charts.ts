@@ -2,8 +2,8 @@
 
 import { type Parameter, settingsOf, settingText, valueIn, valuesIn } from "../parameters.ts";
 import type { RowResult, SubjectResult } from "../results.ts";
+import type { Value } from "../row.ts";
 import { intervalAround } from "../statistics.ts";
-import type { Value } from "../suite.ts";
 import type { Findings, Metric } from "./findings.ts";
 import type { LineChart, Series } from "./presentation.ts";
 import { slug } from "./words.ts";

@@ -6,8 +6,8 @@
 
 import { valueIn } from "../parameters.ts";
 import type { Answer, RowResult, SubjectResult } from "../results.ts";
+import { clockOf, type Figure, type Value } from "../row.ts";
 import { intervalAround, sum, typical } from "../statistics.ts";
-import { clockOf, type Figure, type Value } from "../suite.ts";
 import { type Findings, metricOf, subjectsOf, verdictText } from "./findings.ts";
 import type { CsvFigure } from "./presentation.ts";
 import { isSpeed, shownRatio, slug } from "./words.ts";

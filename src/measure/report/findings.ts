@@ -2,8 +2,8 @@
 
 import { type Parameter, settingsOf, settingText, sweptIn } from "../parameters.ts";
 import type { Answer, ResultSet, RowResult, SubjectResult, SuiteResult } from "../results.ts";
+import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../row.ts";
 import { NOISE } from "../statistics.ts";
-import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../suite.ts";
 import type { MetricStyle, Presentation } from "./presentation.ts";
 import { capitalized, isSpeed, NO_WINNER, shortTitle, withClock } from "./words.ts";
 

@@ -1,8 +1,8 @@
 /** Warnings about the machine of a run, for the top of its report. */
 
 import type { Machine } from "../results.ts";
+import type { Measured, Row } from "../row.ts";
 import { median } from "../statistics.ts";
-import type { Measured, Row } from "../suite.ts";
 
 /** On an idle machine, the samples of a program differ by less than this factor between rounds. */
 const MAX_IDLE_DRIFT = 1.25;

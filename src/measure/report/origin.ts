@@ -2,7 +2,7 @@
 
 import { settingText } from "../parameters.ts";
 import type { ResultSet, RowResult } from "../results.ts";
-import type { Figure } from "../suite.ts";
+import type { Figure } from "../row.ts";
 import type { Findings, Metric } from "./findings.ts";
 import { capitalized } from "./words.ts";
 

@@ -3,7 +3,7 @@
 import type { PALETTE } from "../../tools/palette.ts";
 import type { Parameter } from "../parameters.ts";
 import type { RowResult, SubjectResult } from "../results.ts";
-import type { Setting, SideBySide, SubjectPlan, Unit } from "../suite.ts";
+import type { Setting, SideBySide, SubjectPlan, Unit } from "../row.ts";
 import type { Table } from "./table.ts";
 
 export interface Presentation {

@@ -3,8 +3,8 @@
 import { type Parameter, settingText, valueIn } from "../parameters.ts";
 import { LEADER_CHANGES } from "../raft/outcomes.ts";
 import type { Answer, RowResult, SubjectResult } from "../results.ts";
+import type { Pair, Setting, SideBySide } from "../row.ts";
 import { sum } from "../statistics.ts";
-import type { Pair, Setting, SideBySide } from "../suite.ts";
 import { BYTES, MESSAGES } from "../work.ts";
 import { floorOf } from "./answers.ts";
 import { type Findings, type Metric, samplesBeside, subjectsOf, verdictText } from "./findings.ts";

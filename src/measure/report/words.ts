@@ -6,6 +6,7 @@
  */
 
 import type { RowResult, SubjectResult } from "../results.ts";
+import { clockOf, type RowPlan, type SubjectPlan, type Unit } from "../row.ts";
 import {
   intervalAround,
   inverseOf,
@@ -14,7 +15,6 @@ import {
   type Verdict,
   verdictOf,
 } from "../statistics.ts";
-import { clockOf, type RowPlan, type SubjectPlan, type Unit } from "../suite.ts";
 import type { WorkDifference } from "../work.ts";
 
 /** An interval whose ends are further apart than this factor says nothing, and is not shown. */

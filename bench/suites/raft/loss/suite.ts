@@ -13,9 +13,9 @@ import type {
   Outcome,
   RowPlan,
   SubjectPlan,
-  Suite,
   Unavailable,
-} from "../../../../src/measure/suite.ts";
+} from "../../../../src/measure/row.ts";
+import type { Suite } from "../../../../src/measure/suite.ts";
 import { MESSAGES, workOf } from "../../../../src/measure/work.ts";
 import { buildPrograms } from "../../../build.ts";
 import { nodeStart } from "../../../harness/languages.ts";

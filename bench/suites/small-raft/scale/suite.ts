@@ -4,13 +4,8 @@ import { choice, count, sweep } from "../../../../src/measure/parameters.ts";
 import { onOneCore } from "../../../../src/measure/processes/cores.ts";
 import { USUAL } from "../../../../src/measure/raft/rows.ts";
 import { failureOf } from "../../../../src/measure/rounds.ts";
-import type {
-  Effort,
-  Outcome,
-  RowPlan,
-  SubjectPlan,
-  Suite,
-} from "../../../../src/measure/suite.ts";
+import type { Effort, Outcome, RowPlan, SubjectPlan } from "../../../../src/measure/row.ts";
+import type { Suite } from "../../../../src/measure/suite.ts";
 import { besideOf, scaleTables } from "../../../figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
 import { CELLS } from "../rows.ts";

@@ -1,0 +1,233 @@
+/**
+ * Rows, planned and measured. A suite has rows, one for each measured quantity, and a row has
+ * subjects, the measured programs.
+ *
+ * Invariants of the results:
+ * - A measured outcome has one sample per round, in the row's unit. A wrong answer is a failure without a
+ *   sample.
+ * - Names are stable: a row's `name` is unique in its suite, and a subject's name refers to the same program
+ *   in all rows of a suite and in all runs.
+ * - A missing figure has a reason: unsupported, not installed, failed or not reached.
+ */
+
+/** The effort of a run. A quick run only checks answers and compares nothing. */
+export type Effort = "quick" | "brief" | "full";
+
+/** `1/s` is operations per second; the empty unit is a plain number. */
+export type Unit = "ns" | "us" | "ms" | "s" | "B" | "1/s" | "";
+
+/** A row before it is measured. */
+export interface RowPlan {
+  /** The name for `--only`, in lower case with hyphens. */
+  readonly name: string;
+  readonly title: string;
+  /** One operation, in a sentence. */
+  readonly operation: string;
+  readonly unit: Unit;
+  readonly better: "lower" | "higher";
+  /** The clock of a time or a rate; see `clockOf`. Default: "wall". */
+  readonly clock?: Clock;
+  /** Set if rounds on different cores would disturb each other, as those that share a disk do. */
+  readonly needsWholeMachine?: true;
+  /** A sentence that a reader needs beside the figures. */
+  readonly note?: string;
+  /** Groups rows that differ in one number, which becomes the axis of a chart. */
+  readonly scale?: Scale;
+  /** The measured quantity and its setting, in a suite with parameters. */
+  readonly metric?: string;
+  readonly parameters?: Setting;
+  readonly subjects: readonly SubjectPlan[];
+  /** The questions of this row. */
+  readonly pairs: readonly Pair[];
+  /**
+   * An earlier row whose processes measure this one too, since starting and warming them takes most of a round. Its
+   * outcomes are reused, or what they have for this row under `sharedResults`. If it is not in the run, this row has its own.
+   */
+  readonly sameAs?: RowPlan;
+  /** Its share of a run that has a time budget. */
+  readonly cost?: Cost | undefined;
+  /** Its rounds in a brief run without a budget. Default: 4, which two cores finish as soon as 3. */
+  readonly rounds?: number | undefined;
+  /** Any further input to its suite's `measure`. */
+  readonly config?: object;
+}
+
+/** Returns the name of a row without the setting that a sweep appends. */
+export function plainName({ name }: Pick<RowPlan, "name">): string {
+  return name.replace(/@.*/, "");
+}
+
+export type Value = number | string;
+
+/** One setting of a sweep: the values of a suite's parameters, by key. */
+export type Setting = Readonly<Record<string, Value>>;
+
+/** A table with two programs on each line. */
+export interface SideBySide {
+  /** The column headings for the first and second program of each match. */
+  readonly sides: readonly [string, string];
+  /** The verdicts if the first is better, and if it is worse. Default: "faster" and "slower". */
+  readonly verdicts?: readonly [string, string];
+  /** A label tells apart the matches of one row, and is empty if there is only one. */
+  readonly matches: readonly { readonly label: string; readonly pair: Pair }[];
+}
+
+/** A version of the sources in a before-and-after comparison. */
+export interface Tree {
+  /** The folder to build it in. */
+  readonly folder: string;
+  /** Null for the working tree. */
+  readonly commit: string | null;
+}
+
+/** Returns the name under which the earlier version of a program is reported. */
+export function baselineName(name: string): string {
+  return `${name}-baseline`;
+}
+
+/** Processor time counts all threads of a process, and no waiting. Virtual time is that of a simulation. */
+export type Clock = "processor" | "wall" | "virtual";
+
+/** Returns the clock of a subject's figure. Processor time would hide what a program gains from a second core. */
+export function clockOf(
+  { clock = "wall" }: Pick<RowPlan, "clock">,
+  { hasManyCores }: Pick<SubjectPlan, "hasManyCores">,
+): Clock {
+  return hasManyCores ? "wall" : clock;
+}
+
+/** Two subjects of a row, by name: how many times better is the first? */
+export interface Pair {
+  readonly one: string;
+  readonly other: string;
+  /** Set for two implementations of one job. They get a ratio even if they send different messages. */
+  readonly isSameJob?: true;
+  /** Set if the two encode their messages differently, so that their bytes are not compared. */
+  readonly hasOtherEncoding?: true;
+  /** Set if the two are expected to be close. They get more rounds than the other subjects of their row. */
+  readonly isClose?: true;
+  /** Set if the other is an earlier version of the first, from the same rounds or from a saved run. See `verdictOnChange`. */
+  readonly baseline?: "interleaved" | "saved";
+}
+
+export interface Scale {
+  /** The name of the series, which is the title of its chart. */
+  readonly series: string;
+  /** The unit of the number: "nodes", "clients", "workers". */
+  readonly axis: string;
+  readonly at: number;
+}
+
+/** A measured program. */
+export interface SubjectPlan {
+  readonly name: string;
+  readonly title: string;
+  /** The title in a narrow column. Default: the title up to its first comma. */
+  readonly shortTitle?: string;
+  /** "ours" is compared with the others. */
+  readonly side: "ours" | "library" | "language";
+  /** The concurrency idiom; missing if it is irrelevant. */
+  readonly idiom?: "go" | "threads";
+  /**
+   * The substrate it runs on. Figures are comparable only if they differ in either idiom or substrate, not
+   * both.
+   */
+  readonly substrate?: "event loop" | "worker threads" | "goroutines" | "OS threads" | "processes";
+  /** Set if it runs on more than one core. */
+  readonly hasManyCores?: true;
+  /** The version to start, if a round measures two. It is not in the results. */
+  readonly tree?: Tree;
+  /** The file for a CPU profile of this round. It is not in the results. */
+  readonly profileTo?: string;
+}
+
+/** The outcome of a subject in a row. */
+export type Outcome =
+  | Measured
+  /** The subject has no such feature; the reason is one line. */
+  | { readonly kind: "cannot"; readonly reason: string }
+  | Unavailable
+  /** The run ended before the subject had its first rounds. */
+  | { readonly kind: "not reached" };
+
+/** The outcome of a program that should have had a figure. */
+export type Unavailable =
+  /** The missing language or program, and its package on Debian and Ubuntu, which is empty if there is none. */
+  | { readonly kind: "not installed"; readonly what: string; readonly debian: string }
+  /** A failed build, a wrong answer, a crash or a timeout. */
+  | { readonly kind: "failed"; readonly reason: string };
+
+export interface Measured {
+  readonly kind: "measured";
+  /** One per round, in the row's unit. */
+  readonly samples: readonly number[];
+  /**
+   * The amount of work behind a sample, such as goroutines parked, numbers tried or messages per commit. Two
+   * subjects are compared only if these agree (work.ts), and not at all if there are none.
+   */
+  readonly work: readonly Figure[];
+  /** One per round: processor time over wall time, where a program only computes. Far below 1, others had its core. */
+  readonly coreShares?: readonly number[];
+  /** Quantiles of the latest round, in the row's unit; `share` is the fraction below the value. */
+  readonly distribution?: readonly { readonly share: number; readonly value: number }[];
+  /** Additional figures, such as latencies next to a throughput. */
+  readonly beside?: readonly Figure[];
+  /** One per round, in the row's unit: the result of the harness alone. A smaller difference has no winner. */
+  readonly floor?: readonly number[];
+  /** Settings that the harness chose, such as the election timeout. */
+  readonly derived?: readonly Figure[];
+  /** The outcomes of other rows from the same processes, by their names. It is not in the results. */
+  readonly sharedResults?: Readonly<Record<string, Measured>>;
+}
+
+export interface Figure {
+  readonly what: string;
+  readonly unit: Unit;
+  /** One per round. */
+  readonly samples: readonly number[];
+}
+
+/** The hottest functions of a program in an untimed round. */
+export interface Profile {
+  /** The path of the whole profile. */
+  readonly file: string;
+  /** `share` is the function's own part of the busy time, from 0 to 1. */
+  readonly functions: readonly { readonly name: string; readonly share: number }[];
+  /** The reason why there is no file. */
+  readonly failure?: string;
+}
+
+export type Subject = SubjectPlan & { readonly outcome: Outcome; readonly profile?: Profile };
+
+export type Row = Omit<RowPlan, "subjects" | "pairs" | "sameAs" | "cost" | "rounds" | "config"> & {
+  readonly subjects: readonly Subject[];
+  /** If the samples come from several runs, one after another: the number of rounds of each. */
+  readonly roundsOfRuns?: readonly number[];
+};
+
+/**
+ * Measures subjects of a row once, taking turns if possible. Returns an outcome for each, with one sample.
+ * May reject after the signal is aborted. Rounds that run at the same time have different lanes (processes/cores.ts).
+ */
+export type MeasureRound = (
+  row: RowPlan,
+  subjects: readonly SubjectPlan[],
+  signal: AbortSignal,
+  lane: number,
+) => Promise<readonly Outcome[]>;
+
+/** The programs of a row: those of the default run, each library as most people use it, or every variant. */
+export type VariantSet = "main" | "usual" | "all";
+
+/** The place of a row in the time of a brief run (rounds.ts). */
+export interface Cost {
+  /** The planned duration of all its rounds, on two idle cores. */
+  readonly ms: number;
+  /** The number of rounds after which it ends, even if it has time left. */
+  readonly rounds: number;
+}
+
+/** Returns a row, followed by those of `rows` that its processes measure too. */
+export function withGuests(row: RowPlan, rows: readonly RowPlan[]): readonly RowPlan[] {
+  return [row, ...rows.filter(({ sameAs }) => sameAs?.name === row.name)];
+}
