@@ -40,7 +40,7 @@ export type Line = readonly [label: string, row: string, one: string, other: str
 /** A smaller difference is a tie, since identical programs can differ by almost as much. */
 const TIE = 1.03;
 
-export function winnerOf(answer: Answer | undefined): string | undefined {
+function winnerOf(answer: Answer | undefined): string | undefined {
   if (answer?.ratio === undefined) return undefined;
   if (answer.verdict === "better" && answer.ratio.mean >= TIE) return answer.one;
   return answer.verdict === "worse" && answer.ratio.mean <= 1 / TIE ? answer.other : undefined;

@@ -20,7 +20,7 @@ export function toMarkdown(
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
-export function markdownOf(block: Block, chartFile: (name: string) => string): string {
+function markdownOf(block: Block, chartFile: (name: string) => string): string {
   switch (block.kind) {
     case "heading":
       return `${"#".repeat(block.level)} ${block.text}`;

@@ -57,6 +57,6 @@ export interface Suite extends Presentation {
 }
 
 /** Returns the names of a suite's rows, at any effort and in any setting. */
-export function rowNames({ rows, plan }: Suite): readonly string[] {
-  return rows ?? [...new Set(plan("full", "all").map(plainName))];
+export function rowNames(suite: Suite): readonly string[] {
+  return suite.rows ?? [...new Set(suite.plan("full", "all").map(plainName))];
 }

@@ -9,9 +9,9 @@ import { renderTable } from "../../measure/report/table.ts";
 import { tablesOf } from "../../measure/report/tables.ts";
 import { capitalized } from "../../measure/report/words.ts";
 import type { Values } from "../command-line.ts";
-import { RUN_OPTIONS, readEffort } from "../run-options.ts";
+import { type RUN_OPTIONS, readEffort } from "../run-options.ts";
 import {
-  EXPORT_OPTIONS,
+  type EXPORT_OPTIONS,
   type ExportFile,
   openExports,
   STDOUT,

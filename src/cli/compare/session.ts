@@ -6,7 +6,7 @@ import {
   roundsFor,
   type SuitePlan,
 } from "../../measure/comparison.ts";
-import { Display, type Output } from "../../measure/display.ts";
+import type { Display, Output } from "../../measure/display.ts";
 import { settingsOf } from "../../measure/parameters.ts";
 import { LANES } from "../../measure/processes/cores.ts";
 import { twinsInWords } from "../../measure/raft/twins.ts";

@@ -62,7 +62,7 @@ export interface Clusters {
   /** The time for one turn, after which a program counts as hanging. */
   readonly timeoutMs?: number;
   /** The durations of the phases, if its programs need others than the twins. */
-  phasesOf?(usual: PhaseLengths, row: RowPlan): PhaseLengths;
+  readonly phasesOf?: (usual: PhaseLengths, row: RowPlan) => PhaseLengths;
   /** Returns the command of a subject, with those of the flags that it takes, or the reason why it has none. */
   startOf(subject: SubjectPlan, flags: Flags, config: ClusterConfig): ClusterCommand | Outcome;
 }
