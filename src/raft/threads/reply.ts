@@ -28,6 +28,7 @@ export class ReplyQueue<T> implements ReplySink<T> {
 
   /** Gets the value, or rejects with the error. */
   outcome(): Promise<T> {
-    return this.#queue.get() as Promise<T>;
+    // A failure in the queue is marked as handled, so a caller that ignores it needs a new promise to be told.
+    return (this.#queue.empty() ? this.#queue.get() : this.#queue.get().then()) as Promise<T>;
   }
 }

@@ -1,7 +1,7 @@
 // The replies to the callers of a node, over a channel, a queue and a Future. Each caller gets one answer or error.
 
 import { getEventListeners } from "node:events";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { ReplyChannel } from "../../../src/raft/csp/reply.ts";
 import { PendingReplies, type ReplySink } from "../../../src/raft/node/replies.ts";
 import { ReplyPool } from "../../../src/raft/node/reply-pool.ts";
@@ -86,4 +86,15 @@ it.each([
   first.setResult(2);
   expect(pool.get()).not.toBe(first);
   expect([await answer, await first.outcome()]).toEqual([1, 2]);
+});
+
+it("a queue gives an early failure a promise without handlers, so that ignoring it is reported", async () => {
+  const handled = vi.spyOn(Promise.prototype, "catch");
+  const reply = new ReplyPool(ReplyQueue<unknown>).get();
+  reply.setException("stopped");
+  const silenced = [...handled.mock.contexts];
+  handled.mockRestore();
+  const outcome = reply.outcome();
+  expect(silenced.map((promise) => promise === outcome)).toEqual([false]);
+  await expect(outcome).rejects.toBe("stopped");
 });
