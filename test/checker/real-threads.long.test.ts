@@ -47,6 +47,15 @@ it("counts nothing but an exception on real threads", async (context) => {
   expect(await verdictOf(context, path, JOB)).toMatchObject({ failure: null, notes: [] });
 });
 
+it("lets a thread end with SystemExit, as Python does", async (context) => {
+  await useToolchain(context, "raft.py");
+  const path = copyOf("raft.py", {
+    ...pyImport("import sys"),
+    "self.threads = [": "self.threads = [Thread(target=sys.exit),",
+  });
+  expect((await verdictOf(context, path, JOB)).failure).toBeNull();
+});
+
 it("does not use real threads for a program that finds old files", async (context) => {
   await useToolchain(context, "raft.py");
   enterEmptyFolder();

@@ -129,7 +129,7 @@ def serve() -> None:
 
 
 sys.excepthook = lambda _type, error, _traceback: reports.crash(error)
-threading.excepthook = lambda arguments: reports.crash(arguments.exc_value)
+threading.excepthook = lambda raised: None if raised.exc_type is SystemExit else reports.crash(raised.exc_value)
 clock.install()
 if IS_VIRTUAL:
     replacements.install()
