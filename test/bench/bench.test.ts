@@ -255,6 +255,7 @@ describe("a reader's own Raft", () => {
   ])("gets no figure if it fails, case %#", async (addition, reason) => {
     const { status, out, err } = await measure({ "mine.ts": example("ts") + addition });
     expect([status, err]).toEqual([1, expect.stringContaining(reason)]);
+    expect(err.match(/^FAILED/gm)).toHaveLength(1);
     expect(err).toMatch(/npm run simulate -- .*mine\.ts/);
     expect(parseCsv(out)[0]).toMatchObject({ program: "mine.ts", value: "", status: "failed" });
   });

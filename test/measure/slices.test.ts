@@ -75,6 +75,10 @@ describe("the slices of a group", () => {
     expect(slow?.counted).toBe(320);
   });
 
+  it("stay short for a cluster that needs a second for each commit", () => {
+    expect(follow([node], [1e6], [1], { hasEqualTime: true })[0]?.[0]?.counted).toBe(4);
+  });
+
   it("with a fixed load, are the same whatever a cluster's speed and share", () => {
     const reports = follow([node, { ...node, share: 1 / 6 }], [2, 90], [16], { commandsEach: 250 });
     expect(reports.flat()).toEqual(new Array(2).fill({ before: 0, counted: 4_000, uncounted: 0 }));

@@ -2,7 +2,7 @@
 
 import { dirname, isAbsolute, relative, resolve } from "node:path";
 import { Display, type Output } from "../../measure/display.ts";
-import { Findings } from "../../measure/report/findings.ts";
+import type { Findings } from "../../measure/report/findings.ts";
 import { derivedSettings, originOf } from "../../measure/report/origin.ts";
 import { renderRight, renderWarnings } from "../../measure/report/summary.ts";
 import { renderTable } from "../../measure/report/table.ts";

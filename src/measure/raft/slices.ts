@@ -45,6 +45,8 @@ const SLICE_MS = 10;
 const MIN_EACH = 4;
 /** The same for a cluster that may wait for a timer. Part of its first wait passes between the turns, for free. */
 const MIN_WAITING_EACH = 20;
+/** It gets fewer if they would take longer than this, so that it does not look stuck. */
+const MAX_WAITING_SLICE_MS = 2_000;
 
 /**
  * With more clients, commands outlive V8's young generation. It then allocates all later ones in the old, which would
@@ -78,7 +80,7 @@ export function* slicesOf(
   for (const clients of loads) {
     // Collections and snapshots come at fixed points of a run. A window of its own for each group averages them out.
     const warmMs = phases.warmMs * (0.5 + Math.random());
-    const sizes = yield* together(teams, (team) => warmUp(team, { clients }, warmMs));
+    const speeds = yield* together(teams, (team) => warmUp(team, { clients }, warmMs));
     const whole = { isMeasured: true, clients, each: 1, forMs: phases.runMs, rate: phases.rate };
     // An open loop takes other paths through the code, and so does the end of its turn. V8 has to compile them all.
     for (let i = 0; phases.rate && i < OPEN_WARM_TURNS; i++)
@@ -93,7 +95,7 @@ export function* slicesOf(
           {
             isMeasured: true,
             clients,
-            each: Math.max(sizes[i] ?? 0, phases.hasEqualTime ? MIN_WAITING_EACH : MIN_EACH),
+            each: measuredEach(speeds[i], phases),
           },
           runMsOf(phases, clients),
         ),
@@ -140,24 +142,38 @@ function* fixedLoad(parts: readonly Part[], clients: number, commandsEach: numbe
   yield parts.map(() => REPORT);
 }
 
-/** Ends after this time or so many commits. Returns the number of commands of each client that fills a slice. */
+/** The number of commands of each client that fills a slice, and the time of one. */
+interface Speed {
+  readonly each: number;
+  readonly commandMs: number;
+}
+
+function measuredEach(speed: Speed | undefined, { hasEqualTime }: PhaseLengths): number {
+  const { each = MIN_EACH, commandMs = 0 } = speed ?? {};
+  return hasEqualTime
+    ? Math.max(each, Math.min(MIN_WAITING_EACH, Math.floor(MAX_WAITING_SLICE_MS / commandMs)))
+    : each;
+}
+
+/** Ends after this time or so many commits. */
 function* warmUp(
   parts: Team,
   load: Pick<Order, "clients" | "isCompiling">,
   lengthMs: number,
   commits: number = Number.POSITIVE_INFINITY,
-): Phase<number> {
+): Phase<Speed> {
   const { clients } = load;
   // A cluster that waits for a timer would spend seconds on a larger first slice.
-  let each = MIN_EACH;
+  let [each, commandMs] = [MIN_EACH, 0];
   for (let [spentMs, done] = [0, 0]; spentMs < lengthMs && done < commits; ) {
     const tookMs = Math.max(...(yield linesOf(parts, { ...load, isMeasured: false, each })));
+    commandMs = tookMs / each;
     spentMs += tookMs;
     done += clients * each;
     // A pause of the collector must not shrink the slices much.
     each = Math.max(MIN_EACH, each * Math.min(2, Math.max(0.9, (SLICE_MS / tookMs) ** 0.5)));
   }
-  return Math.round(each);
+  return { each: Math.round(each), commandMs };
 }
 
 function* measure(parts: Team, order: Order, runMs: number): Phase<void> {

@@ -56,7 +56,9 @@ export function renderFailures({ suites }: ResultSet): string[] {
   return failures.flatMap((failure) => {
     const same = failure.reason.includes("\n")
       ? failures.filter(({ reason }) => reason === failure.reason)
-      : [failure];
+      : failures
+          .filter(({ what, reason }) => what === failure.what && reason === failure.reason)
+          .slice(0, 1);
     const more = same.length > 1 ? ` and ${same.length - 1} more` : "";
     return same[0] === failure ? `FAILED ${failure.what}${more}: ${failure.reason}` : [];
   });
