@@ -7,24 +7,42 @@ import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 const LEAD =
   "Each example is written four times: in TypeScript with goroutines, in Go, in TypeScript with threads, and in Python. The four programs solve the same problem, each in its own idiom.";
 
-/** The sections of the paper that have examples, in its order. An example names its section in its README. */
+/** The sections of the paper that have examples, in its order. An example's README names one of their topics. */
 const PAPER_SECTIONS = [
-  { title: "Motivation", anchor: "motivation" },
-  { title: "The Raft cluster", anchor: "the-raft-cluster" },
-  { title: "Parallel processing, Goroutines", anchor: "parallel-processing" },
-  { title: "Parallel processing, Threads", anchor: "parallel-processing" },
-  { title: "Parallel processing, Several cores", anchor: "several-cores" },
-  { title: "The Raft cluster implemented", anchor: "the-raft-cluster-implemented" },
-  { title: "The Raft cluster implemented, Differences", anchor: "differences" },
-] as const;
+  {
+    title: "A Raft node waits for many things at once",
+    anchor: "the-raft-cluster",
+    topics: ["Motivation", "The Raft cluster"],
+  },
+  {
+    title: "Both styles carry over to TypeScript",
+    anchor: "parallel-processing",
+    topics: ["Parallel processing, Goroutines", "Parallel processing, Threads"],
+  },
+  {
+    title: "The runtime decides what runs in parallel",
+    anchor: "several-cores",
+    topics: ["Parallel processing, Several cores"],
+  },
+  {
+    title: "Channels gather the waiting in one place",
+    anchor: "the-raft-cluster-implemented",
+    topics: ["The Raft cluster implemented"],
+  },
+  {
+    title: "Timers and votes in both styles",
+    anchor: "differences",
+    topics: ["The Raft cluster implemented, Differences"],
+  },
+];
 
 /** The way from the paper to its examples, in Markdown. A link to an example is its folder followed by `ending`. */
 function paperTable(examples: readonly Example[], paper: string, ending: string): string {
-  const rows = PAPER_SECTIONS.map(({ title, anchor }) => {
+  const rows = PAPER_SECTIONS.map(({ title, anchor, topics }) => {
     const links = examples
-      .filter((each) => each.paper === title)
+      .filter((each) => topics.includes(each.paper ?? ""))
       .map((each) => `[${each.title}](${each.folder}${ending})`);
-    return `| [${title.replace(", ", ": ")}](${paper}#${anchor}) | ${links.join(" · ")} |`;
+    return `| [${title}](${paper}#${anchor}) | ${links.join(" · ")} |`;
   });
   return `[The paper](${paper}) compares goroutines with threads, from a first goroutine to a Raft cluster. These examples go with it:
 
