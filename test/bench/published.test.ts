@@ -122,7 +122,7 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["has a similar throughput", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients"), 0.7, 1.4],
   ["several times as much memory", over(CSP, "etcd-raft", "raft/peak-memory"), 3, 12],
   ["Ours is faster with many clients", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.03, ANY],
-  ["our downtime is close to the paper's", [downtime("150-175", 141), downtime("150-200", 147), downtime("150-300", 171)], 0.95, 1.05],
+  ["our downtime is close to the published one", [downtime("150-175", 141), downtime("150-200", 147), downtime("150-300", 171)], 0.95, 1.05],
   ["vary by only 5 ms or less", [downtime("150-151", 1_199), downtime("150-155", 287)], 2, ANY],
   ["at least as fast as channels in every language", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0, 1.03],
   ["most of that lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
