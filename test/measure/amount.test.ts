@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { amount, digits, estimateOf } from "../../src/measure/report/words.ts";
+import { amount, digits, estimateOf, ratioText } from "../../src/measure/report/words.ts";
 
 describe("amount", () => {
   it.each([
@@ -37,4 +37,10 @@ it.each([
   [[343_210], "340,000/s"],
 ])("the rounds %j support the digits of %s", (samples, shown) => {
   expect(estimateOf(samples, "1/s")).toBe(shown);
+});
+
+it("an interval just below 1 keeps its ends in order", () => {
+  expect(ratioText({ mean: 0.997, low: 0.996, high: 0.998, rounds: 4 })).toBe(
+    "1.00x (0.996 to 0.998)",
+  );
 });

@@ -66,7 +66,8 @@ export function ratioText(
 
 /** For example "(0.95 to 1.08)". */
 function intervalOf({ low, high }: Ratio): string {
-  return `(${low > 1 ? apartFromOne(low) : figure(low)} to ${high < 1 ? apartFromOne(high) : figure(high)})`;
+  const text = low > 1 || high < 1 ? apartFromOne : figure;
+  return `(${text(low)} to ${text(high)})`;
 }
 
 /** Adds digits to an end that would round to 1.00, since a win would then read like a tie. */
