@@ -57,6 +57,7 @@ export function pooled(runs: readonly ResultSet[]): ResultSet {
   const run = { ...first, suites, runs: runs.length };
   return {
     ...run,
+    command: "npm run reference",
     ended: runs.every(({ ended }) => ended === "complete") ? "complete" : "early",
     lastedMs: sum(runs.map(({ lastedMs }) => lastedMs)),
     notices: [...new Set(runs.flatMap(({ notices }) => notices))],

@@ -145,7 +145,7 @@ export const RESULTS_SECTIONS: Sections = {
     between("raft", GOROUTINES, THREADS, /memory|failover/),
   ),
   load: table("Goroutines", "Threads", underLoad),
-  etcd: table("Ours", "etcd", between("raft", GOROUTINES, "etcd-raft", /(?<!nodes)$/)),
+  etcd: table("Ours", "etcd", between("raft", GOROUTINES, "etcd-raft", /(?<!nodes|unbatched)$/)),
   store: table("Ours", "etcd", between("raft", "csp-processes", "etcd-server")),
   elections: (results) => titled(medianTables(rowsOf(results, "elections"))),
   styles: table(

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseHTML } from "linkedom";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { interleaved } from "../../bench/cli/baseline.ts";
+import { hashOf, interleaved } from "../../bench/cli/baseline.ts";
 import { savedReport, sessionOf } from "../../bench/cli/options.ts";
 import { selfTimes } from "../../bench/cli/profile.ts";
 import { loadSuite } from "../../bench/suites/raft/suite.ts";
@@ -17,7 +17,7 @@ import { ofCommits, ofOpenLoop } from "../../src/measure/raft/outcomes.ts";
 import { toCsv } from "../../src/measure/report/csv.ts";
 import { toLatex, toMarkdown } from "../../src/measure/report/exports.ts";
 import { Findings } from "../../src/measure/report/findings.ts";
-import { sources } from "../../src/measure/results.ts";
+import { git, sources } from "../../src/measure/results.ts";
 import type { MeasureRound } from "../../src/measure/row.ts";
 import { workOf } from "../../src/measure/work.ts";
 import { runSuites } from "../measure/suites.ts";
@@ -82,6 +82,23 @@ describe("the CSV file", () => {
     expect(now.map(rounded)).toEqual(expect.arrayContaining(old.map(rounded)));
     expect(now.filter(({ metric, verdict }) => metric === "failover" && verdict)).toEqual([]);
   });
+
+  it.skipIf(hashOf("c2d89dd2") === undefined)(
+    "of a run saved by 0.7.0 has all its records, with their command and commit",
+    () => {
+      const folder = folderWith({
+        "run.json": git("show", "c2d89dd2:site/reference-run.json") ?? "",
+      });
+      const records = parseCsv(toCsv(savedReport(join(folder, "run.json"), {})));
+      expect(records).toHaveLength(941);
+      expect(records[0]).toMatchObject({
+        metric: "commit-throughput",
+        clock: "cpu",
+        command: expect.stringContaining("--reference"),
+        commit: expect.stringMatching(/^f3f37ee/),
+      });
+    },
+  );
 
   it("of the reference run has every comparison, including Go with Python", () => {
     const report = savedReport("site/reference-run.json", {});

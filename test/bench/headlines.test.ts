@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { idiomsCaption, idiomsTable } from "../../bench/headlines/small-raft.ts";
 import { headlinesOf } from "../../bench/headlines.ts";
+import { START } from "../../bench/presets.ts";
 import { renderAnswered, renderSummary } from "../../src/measure/report/summary.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
@@ -91,6 +92,9 @@ describe("the headlines", () => {
     const single = JSON.parse(
       JSON.stringify(reference, (key, value) => (/runs$/i.test(key) ? undefined : value)),
     );
+    // It has only the rows of `npm start`.
+    for (const suite of single.suites)
+      suite.rows = suite.rows.filter((row: { name: string }) => START[suite.name]?.[row.name]);
     const summary = renderSummary({ ...single, headlines: headlinesOf(single) });
     expect(summary[0]).toMatch(/^On this machine, the goroutine Raft/);
     expect(summary[1]).toMatch(/Go .* Python/);

@@ -7,6 +7,7 @@ import { objectionsTo } from "../../bench/report/pool.ts";
 import { README_SECTIONS } from "../../bench/report/readme.ts";
 import { RESULTS_SECTIONS } from "../../bench/report/results.ts";
 import { pairTable, withSections } from "../../bench/report/tables.ts";
+import { ECHOES } from "../../bench/suites/everyday/workload.ts";
 import { readReferenceRun } from "../../site/reference-run.ts";
 import { rowIn } from "../../src/measure/report/answers.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
@@ -119,14 +120,19 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["the gap narrows as more commands share a batch", over(CSP, THREADS, FULL), 0.92, 1.08],
   ["costs both Rafts most of their throughput", [CSP, THREADS].flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((id) => value(id, name) / value(FULL, name))), 0, 0.5],
   ["well under a millisecond", [CSP, THREADS].flatMap((name) => [10_000, 50_000, 200_000].map((rate) => value(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
-  ["has a similar throughput", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients"), 0.7, 1.4],
+  ["larger heaps remove most of that lead", over(CSP, "etcd-raft", `${FULL}-tuned-gc`).map((tuned) => (tuned - 1) / (value(FULL, CSP) / value(FULL, "etcd-raft") - 1)), -1, 0.5],
+  ["etcd wins when each command is allocated", over(CSP, "etcd-raft", `${FULL}-128-bytes-plain`), 0, 0.97],
+  ["etcd is faster with one client", over("csp-processes", "etcd-server", `${FULL}-processes-1`), 0, 0.97],
+  ["has the higher throughput in most settings", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients"), 1.03, 2],
   ["several times as much memory", over(CSP, "etcd-raft", "raft/peak-memory"), 3, 12],
   ["Ours is faster with many clients", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.03, ANY],
   ["our downtime is close to the published one", [downtime("150-175", 141), downtime("150-200", 147), downtime("150-300", 171)], 0.95, 1.05],
   ["vary by only 5 ms or less", [downtime("150-151", 1_199), downtime("150-155", 287)], 2, ANY],
-  ["at least as fast as channels in every language", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0, 1.03],
+  ["faster than channels in every language", [...over("go", "go-mutex", SMALL), ...over("csp", "threads", SMALL), ...over("python-queue", "python", SMALL)], 0, 0.97],
   ["most of that lead disappears", over("go-mutex", "python", `${SMALL}-delay-1ms`, `${SMALL}-delay-5ms`), 0.9, 2],
-  ["within a small factor of Go's", over("ours-async", "go-1", "channels/ping-pong", "channels/stream-128", "channels/select-2"), 0, 4],
+  ["keep up with Go's in most", over("ours-async", "go-1", "channels/ping-pong", "channels/select-2", "channels/for-select-2", "channels/for-select-15", "channels/spawn-100"), 0, 1.1],
+  ["fall behind on a buffered stream", over("ours-async", "go-1", "channels/stream-128"), 1.03, ANY],
+  ["the threads answer sooner", over(CSP, THREADS, ...[10_000, 50_000, 200_000, 500_000].map((rate) => `load/commit-latency@rate=${rate}`)), 1.03, ANY],
   ["avoid that cost, and need far less memory", over("ours-generator", "ours-async", "channels/stream-128", "channels/memory"), 0, 0.7],
   ["fastest among the JavaScript libraries", ["ts-chan-unsafe", "thi-ng-csp", "medium"].flatMap((name) => over("ours-async", name, "channels/select-2")), 0, 0.97],
   ["faster than a `MessagePort`", over("ours-async", "message-port", "parallel/stream-128-object"), 0, 0.97],
@@ -134,7 +140,8 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["about as fast as our goroutines", over("ours-thread", "ours-async", "threading/queue"), 0.85, 1.15],
   ["start much faster than Python's", over("ours-thread", "python", "threading/start"), 0, 0.33],
   ["p-map and p-retry beat us", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry")], 1.03, ANY],
-  ["piscina with large buffers", over("ours-worker", "piscina-worker", "everyday/echo-transfer"), 1.03, ANY],
+  ["piscina in every test", [...over("ours-worker", "piscina-worker", ...Object.keys(ECHOES).map((name) => `everyday/${name}`)), ...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls-warm")], 1.03, ANY],
+  ["faster than p-limit and Effection", [...over("ours", "p-limit", "everyday/limit"), ...over("ours", "effection", "everyday/ping-pong")], 0, 0.97],
   ["Our bundles are the largest", [...over("goroutine-kit", "ts-chan", "weight/bundle-select"), ...over("goroutine-kit", "effection", "weight/bundle-generators"), ...over("goroutine-kit", "p-limit", "weight/bundle-limit")], 1, ANY],
 ];
 
