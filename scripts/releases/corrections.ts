@@ -22,16 +22,6 @@ export interface Correction {
 export const corrections: readonly Correction[] = [
   {
     wrongResult:
-      "The benchmark favoured the goroutine Raft, because only the thread Raft made a new Future for each reply. Reports name the wait that replaces it.",
-    tests: Object.fromEntries(
-      ["f80b6e87", "701523bb", "9fcb571a", "0e192470", "c2d89dd2"].map((release) => [
-        release,
-        ["test/raft/node/idioms.test.ts: a caller of newNode of threads waits in Future.result"],
-      ]),
-    ),
-  },
-  {
-    wrongResult:
       "Correct programs were warned that an argument has no effect. These three warnings cannot be certain.",
     tests: {
       "9fcb571a": [
