@@ -174,13 +174,27 @@ describe.runIf(hasBrowser)("the site", () => {
   });
 
   it("keeps the header in place between sections, and to two rows on a phone", async () => {
+    // The site's fonts are optional, so on a busy machine a page may keep the wider fallback.
+    const openWithFonts: typeof site.open = async (file, screen) => {
+      const opened = await site.open(file, screen);
+      await opened.page.route("**/style.css", async (route) => {
+        const response = await route.fetch();
+        await route.fulfill({
+          response,
+          body: (await response.text()).replace(/font-display: ?optional/g, "font-display:block"),
+        });
+      });
+      await opened.page.reload();
+      await opened.page.evaluate("document.fonts.ready.then(() => {})");
+      return opened;
+    };
     const lefts = new Set<number | undefined>();
     for (const file of ["index.html", "guides/tutorial.html", "examples/04-lock.html"]) {
-      const { page } = await site.open(file, SCREENS[0]);
+      const { page } = await openWithFonts(file, SCREENS[0]);
       lefts.add((await page.locator("header.site nav a").last().boundingBox())?.x);
     }
     expect([...lefts]).toEqual([expect.any(Number)]);
-    const { page } = await site.open("index.html", SCREENS[1]);
+    const { page } = await openWithFonts("index.html", SCREENS[1]);
     const tops = await page.$$eval("header.site nav a, header.site .home", (links) =>
       links.map((link) => link.getBoundingClientRect().top),
     );
