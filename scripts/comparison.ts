@@ -42,7 +42,7 @@ async function tryComparison(): Promise<void> {
   const seconds = ((performance.now() - begun) / 1000).toFixed(0);
   report(`a quick comparison, in ${seconds} s`, ending.passed ? [] : [ending.output]);
   if (!ending.passed) return;
-  report("every file is marked as the result of a quick run", await unmarked());
+  report("every file with its figures is marked as a quick run", await unmarked());
   await tryPages();
 }
 
@@ -50,7 +50,9 @@ async function tryComparison(): Promise<void> {
 async function unmarked(): Promise<string[]> {
   const charts = (await readdir(join(folder, "charts"))).map((name) => join("charts", name));
   const faults = charts.length > 0 ? [] : ["there are no charts"];
-  for (const name of ["paper.html", "paper.md", ...charts]) {
+  // The other charts show the published run, the sources or a simulation.
+  const own = charts.filter((path) => !/^charts.(published|complexity|timeline)-/.test(path));
+  for (const name of ["paper.html", "paper.md", ...own]) {
     const text = await readFile(join(folder, name), "utf8");
     if (!/a quick run/i.test(text)) faults.push(`${name} is not marked`);
   }
