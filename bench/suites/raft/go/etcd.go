@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"math"
 	"runtime"
 	"sync/atomic"
 	"time"
@@ -106,7 +105,7 @@ func (c *etcdCluster) createNodes() error {
 }
 
 func (c *etcdCluster) newNode(id uint64, peers []raft.Peer) (*etcdNode, error) {
-	storage := newEtcdLog(c.settings.snapshotEvery)
+	storage := newEtcdLog()
 	maxSize := uint64(1 << 20)
 	if !c.settings.batching {
 		maxSize = 0 // one entry a message
@@ -117,7 +116,7 @@ func (c *etcdCluster) newNode(id uint64, peers []raft.Peer) (*etcdNode, error) {
 		HeartbeatTick:            int(c.settings.heartbeat.Round(tick) / tick),
 		Storage:                  storage,
 		MaxSizePerMsg:            maxSize,
-		MaxCommittedSizePerReady: math.MaxUint64,
+		MaxCommittedSizePerReady: allCommitted,
 		MaxInflightMsgs:          256,
 		CheckQuorum:              true,
 		PreVote:                  true,
@@ -174,6 +173,10 @@ func (n *etcdNode) gather() {
 	for {
 		// This goroutine is the only receiver, so it needs no select.
 		for len(n.inbox) > 0 {
+			// A follower stores each append at once, or the library would regrow its array of unstored entries.
+			if !n.leads.Load() {
+				n.carryOutAll()
+			}
 			n.step(<-n.inbox)
 		}
 		n.carryOutAll()

@@ -3,22 +3,26 @@
 package main
 
 import (
+	"math"
+
 	"go.etcd.io/etcd/raft"
 	"go.etcd.io/etcd/raft/raftpb"
 )
 
-// An etcdLog is a raft.Storage for one goroutine. It allocates one array for each snapshot. The library's
-// MemoryStorage regrows its array in many steps after each, which takes a fifth of a commit.
+// The size limit with which the library reads entries to apply them. It reads entries for a message with a lower one.
+const allCommitted = math.MaxUint64
+
+// An etcdLog is a raft.Storage for one goroutine. It compacts its array in place. The library's MemoryStorage
+// grows a new one after each snapshot, and the benchmark would then measure Go's garbage collector.
 type etcdLog struct {
 	hardState raftpb.HardState
 	snapshot  raftpb.Snapshot
 	// The first is the last one that was compacted.
-	entries  []raftpb.Entry
-	capacity int
+	entries []raftpb.Entry
 }
 
-func newEtcdLog(snapshotEvery int) *etcdLog {
-	return &etcdLog{entries: make([]raftpb.Entry, 1), capacity: snapshotEvery + 2*largestBatch}
+func newEtcdLog() *etcdLog {
+	return &etcdLog{entries: make([]raftpb.Entry, 1)}
 }
 
 func (l *etcdLog) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
@@ -45,23 +49,25 @@ func (l *etcdLog) Entries(from, to, maxBytes uint64) ([]raftpb.Entry, error) {
 		return nil, raft.ErrCompacted
 	}
 	found := l.entries[from-l.base() : to-l.base() : to-l.base()]
+	if maxBytes == allCommitted {
+		return found, nil
+	}
 	bytes := uint64(0)
 	for i := range found {
 		if bytes += uint64(len(found[i].Data)); i > 0 && bytes > maxBytes {
-			return found[:i:i], nil
+			found = found[:i]
+			break
 		}
 	}
-	return found, nil
+	// A message gets a copy, since it may still be in an inbox when the array is overwritten.
+	return append([]raftpb.Entry(nil), found...), nil
 }
 
 func (l *etcdLog) append(entries []raftpb.Entry) {
 	if len(entries) == 0 {
 		return
 	}
-	if at := entries[0].Index - l.base(); at < uint64(len(l.entries)) {
-		l.entries = l.entries[:at:at] // messages may still refer to the rest
-	}
-	l.entries = append(l.entries, entries...)
+	l.entries = append(l.entries[:entries[0].Index-l.base()], entries...)
 }
 
 func (l *etcdLog) restore(snapshot raftpb.Snapshot) {
@@ -74,5 +80,5 @@ func (l *etcdLog) compact(index uint64, members raftpb.ConfState, state []byte) 
 	metadata := raftpb.SnapshotMetadata{ConfState: members, Index: index, Term: l.entries[index-l.base()].Term}
 	l.snapshot = raftpb.Snapshot{Data: state, Metadata: metadata}
 	kept := l.entries[index-keptEntries-l.base():]
-	l.entries = append(make([]raftpb.Entry, 0, len(kept)+l.capacity), kept...)
+	l.entries = append(l.entries[:0], kept...)
 }
