@@ -89,6 +89,7 @@ const longStages: readonly Stage[] = [
       ["attw", tarball, "--no-emoji"],
       ["npm", "run", "test:package", "--", "--quick", "--package", tarball],
       ["npm", "run", "test:package", "--", "--package", tarball, "clients", "typescript 5.2"],
+      ["npm", "run", "test:package", "--", "--package", tarball, "jest", "sinon"],
     ),
   },
   {
