@@ -1,7 +1,7 @@
 // Processes the "jobs" queue until you press Ctrl-C.
 
 import { connect } from "@nats-io/transport-node";
-import { chan, main, recv, select } from "goroutine-kit";
+import { type Chan, chan, main, recv, select } from "goroutine-kit";
 import { type Delivery, NatsQueue } from "goroutine-kit/nats";
 
 interface Job {
@@ -18,7 +18,7 @@ main(async () => {
   const connection = await connect({ servers, maxReconnectAttempts: -1 });
   const queue = await NatsQueue.open<Job>(connection, "jobs");
 
-  const stop = chan<void>(1);
+  const stop: Chan<void> = chan(1);
   process.on("SIGINT", () => stop.trySend());
   {
     await using worker = await queue.receiver({ window: 16 });
