@@ -2,7 +2,8 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { amount, digits, estimateOf, ratioText } from "../../src/measure/report/words.ts";
+import { amount, digits, estimateOf, figureOf, ratioText } from "../../src/measure/report/words.ts";
+import type { Answer, SubjectResult } from "../../src/measure/results.ts";
 
 describe("amount", () => {
   it.each([
@@ -43,4 +44,18 @@ it("an interval just below 1 keeps its ends in order", () => {
   expect(ratioText({ mean: 0.997, low: 0.996, high: 0.998, rounds: 4 })).toBe(
     "1.00x (0.996 to 0.998)",
   );
+});
+
+it("a noisy figure keeps its third digit beside a ratio", () => {
+  const subject: SubjectResult = {
+    name: "threads",
+    title: "threads",
+    side: "ours",
+    substrate: "event loop",
+    outcome: { kind: "measured", samples: [1.26e6, 1.36e6, 1.47e6], work: [] },
+    summary: { mean: 1.36e6, median: 1.36e6, rounds: 3, min: 1.26e6, max: 1.47e6 },
+  };
+  const answer = { ratio: { mean: 0.97, low: 0.95, high: 0.99, rounds: 3 } } as Answer;
+  expect(figureOf({ unit: "1/s", answers: [answer] }, subject)).toBe("1.36 M/s");
+  expect(figureOf({ unit: "1/s", answers: [] }, subject)).toBe("1.4 M/s");
 });

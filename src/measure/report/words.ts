@@ -1,7 +1,7 @@
 /**
  * Figures and answers in words: "173 ns", "1.90x the speed of Go (1.62 to 2.2)".
  *
- * Invariants: a single run's figure has no more digits than its interval supports; each verdict has one name; every ratio has the form "1.90x", and an
+ * Invariants: a figure without a ratio has no more digits than its interval supports; each verdict has one name; every ratio has the form "1.90x", and an
  * undecided one is shown only as its interval.
  */
 
@@ -170,14 +170,14 @@ export function estimateOf(samples: readonly number[], unit: Unit): string {
   );
 }
 
-/** Formats the figure of a subject; empty if it has none. A published figure has three digits, so that its ratios can be recomputed. */
+/** Formats the figure of a subject; empty if it has none. A published or compared figure has three digits, so that its ratios can be recomputed. */
 export function figureOf(
-  { unit, roundsOfRuns }: Pick<RowResult, "unit" | "roundsOfRuns">,
+  { unit, roundsOfRuns, answers }: Pick<RowResult, "unit" | "roundsOfRuns" | "answers">,
   subject: SubjectResult | undefined,
 ): string {
   if (subject?.summary === undefined || subject.outcome.kind !== "measured") return "";
   const { mean, rounds } = subject.summary;
-  return roundsOfRuns !== undefined
+  return roundsOfRuns !== undefined || answers.some(({ ratio }) => ratio !== undefined)
     ? amount(mean, unit)
     : estimateOf(subject.outcome.samples.slice(0, rounds), unit);
 }
