@@ -15,7 +15,7 @@ const LIBRARIES: readonly Line[] = [
   ["Call under a concurrency limit, against p-limit", "everyday/limit", "ours", "p-limit"],
   ["Map of 4 items, against p-map", "everyday/map-small", "ours", "p-map"],
   [
-    "1 MB to a worker and back, against piscina",
+    "1 MB transferred to a worker and back, against piscina",
     "everyday/echo-transfer",
     "ours-worker",
     "piscina-worker",
