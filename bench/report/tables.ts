@@ -38,12 +38,12 @@ export function withSections(page: string, sections: Sections, results: ResultSe
 export type Line = readonly [label: string, row: string, one: string, other: string];
 
 /** A smaller difference is a tie, since identical programs can differ by almost as much. */
-const TIE = 1.03;
+export const TIE = 0.03;
 
 function winnerOf(answer: Answer | undefined): string | undefined {
   if (answer?.ratio === undefined) return undefined;
-  if (answer.verdict === "better" && answer.ratio.mean >= TIE) return answer.one;
-  return answer.verdict === "worse" && answer.ratio.mean <= 1 / TIE ? answer.other : undefined;
+  if (answer.verdict === "better" && answer.ratio.mean >= 1 + TIE) return answer.one;
+  return answer.verdict === "worse" && answer.ratio.mean <= 1 - TIE ? answer.other : undefined;
 }
 
 /** Returns a table of both figures, with the winner in bold. A fourth heading adds their ratio. */

@@ -1,15 +1,13 @@
 /** The placeholders of the paper's source, and the formats of its figures. README.md describes them. */
 
 import { limitsOf, medianLimit, whole } from "../../bench/figures/scale.ts";
+import { TIE } from "../../bench/report/tables.ts";
 import { amount, figureOf, ratioText } from "../../src/measure/report/words.ts";
 import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
 import { escaped } from "../document/document.ts";
 import type { Facts } from "./facts.ts";
 
 const PLACEHOLDER = /\{\{(.+?)\}\}/g;
-
-/** In prose, a smaller difference is a tie. */
-export const TIE = 0.03;
 
 /** Returns undefined if the run lacks the figure. */
 type Format = (facts: Facts, ...args: string[]) => string | undefined;

@@ -2,11 +2,11 @@
 // If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
 
 import { expect, it } from "vitest";
+import { TIE } from "../../../bench/report/tables.ts";
 import { gatherMaterial } from "../../../site/material.ts";
 import { filePairs } from "../../../site/paper/code.ts";
 import { Facts } from "../../../site/paper/facts.ts";
 import { PAPER_SOURCE } from "../../../site/paper/paper.ts";
-import { TIE } from "../../../site/paper/placeholders.ts";
 import { readReferenceRun } from "../../../site/reference-run.ts";
 
 const material = await gatherMaterial(readReferenceRun());
