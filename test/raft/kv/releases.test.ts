@@ -69,6 +69,8 @@ const withBackups = [
   "9fcb571a/restored-data",
   "0e192470/data",
   "0e192470/restored-data",
+  "c2d89dd2/data",
+  "c2d89dd2/restored-data",
 ];
 
 it.each(["6f71040/data", "6f71040/marked-data", ...withBackups])(
