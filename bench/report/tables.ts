@@ -15,6 +15,7 @@ import {
   withClock,
 } from "../../src/measure/report/words.ts";
 import type { Answer, ResultSet, RowResult } from "../../src/measure/results.ts";
+import { TIE } from "../figures/tie.ts";
 
 /** The generated parts of a page, by the names in their markers. */
 export type Sections = Readonly<Record<string, (results: ResultSet) => string>>;
@@ -36,9 +37,6 @@ export function withSections(page: string, sections: Sections, results: ResultSe
 
 /** A line of a table: its label, its `suite/row`, and its two programs. */
 export type Line = readonly [label: string, row: string, one: string, other: string];
-
-/** A smaller difference is a tie, since identical programs can differ by almost as much. */
-export const TIE = 0.03;
 
 function winnerOf(answer: Answer | undefined): string | undefined {
   if (answer?.ratio === undefined) return undefined;

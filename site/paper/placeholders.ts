@@ -1,7 +1,7 @@
 /** The placeholders of the paper's source, and the formats of its figures. README.md describes them. */
 
 import { limitsOf, medianLimit, whole } from "../../bench/figures/scale.ts";
-import { TIE } from "../../bench/report/tables.ts";
+import { TIE } from "../../bench/figures/tie.ts";
 import { amount, figureOf, ratioText } from "../../src/measure/report/words.ts";
 import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
 import { escaped } from "../document/document.ts";

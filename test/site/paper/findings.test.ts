@@ -2,7 +2,7 @@
 // If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
 
 import { expect, it } from "vitest";
-import { TIE } from "../../../bench/report/tables.ts";
+import { TIE } from "../../../bench/figures/tie.ts";
 import { gatherMaterial } from "../../../site/material.ts";
 import { filePairs } from "../../../site/paper/code.ts";
 import { Facts } from "../../../site/paper/facts.ts";
