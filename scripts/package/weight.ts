@@ -11,7 +11,7 @@ const BUNDLE_LIMITS: Readonly<Record<string, number>> = {
   "bundle-select": 14_280,
   "bundle-generators": 12_670,
   "bundle-mutex": 6_020,
-  "bundle-limit": 11_300,
+  "bundle-limit": 11_320,
   "bundle-map": 23_300,
 };
 

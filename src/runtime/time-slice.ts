@@ -28,9 +28,10 @@ import { sched } from "./running.ts";
 import {
   CALLS_PER_READING,
   FIRST_STRIDE,
+  GRACE_MS,
   GRACE_OPERATIONS,
-  GRACE_SLICES,
   LARGEST_STRIDE,
+  MOST_GRACE_PER_SLICE_MS,
   OPERATIONS_PER_ISOLATED_SLICE,
   SLICE_MS,
   STARTS_PER_READING,
@@ -58,7 +59,7 @@ let startMs = 0;
 let checkedAtMs = 0;
 /** The fake timers under which the current grace began, and what is left of that grace. */
 let graceTimers: unknown;
-let graceSlices = 0;
+let graceMs = 0;
 let graceOperations = 0;
 const listeners: (() => void)[] = [];
 /** Decides whether a simulated slice goes on although its credit is used up. */
@@ -113,7 +114,8 @@ function checkClock(): boolean {
   else if (sinceCheckMs < SLICE_MS / 4 && slice.stride < LARGEST_STRIDE) slice.stride <<= 1;
   if (hasTime(nowMs)) {
     if (graceTimers !== undefined) graceOperations -= slice.stride;
-    slice.credit = slice.stride;
+    // Only the grace outlasts so long an interval. The next operation shows whether it was a pause or a slow goroutine.
+    slice.credit = sinceCheckMs > MOST_GRACE_PER_SLICE_MS ? 0 : slice.stride;
     return true;
   }
   endSlice();
@@ -127,11 +129,12 @@ function hasTime(nowMs: number): boolean {
   if (timers === undefined) return false;
   if (timers !== graceTimers) {
     graceTimers = timers;
-    graceSlices = GRACE_SLICES;
+    graceMs = GRACE_MS;
     graceOperations = GRACE_OPERATIONS;
     macrotask(renewGrace);
   }
-  if (graceSlices-- <= 0 || graceOperations <= 0) return false;
+  graceMs -= Math.min(nowMs - startMs, MOST_GRACE_PER_SLICE_MS);
+  if (graceMs <= 0 || graceOperations <= 0) return false;
   startMs = nowMs;
   return true;
 }

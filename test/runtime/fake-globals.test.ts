@@ -36,11 +36,12 @@ const prelude = `
   import { mock } from "node:test";
   const fake = () => (setTimeout.clock = {});
   const turn = () => new Promise(setImmediate);
+  const pause = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
   async function turnsDuring(operations, slow) {
     let hasTurned = false;
     setImmediate(() => (hasTurned = true));
     for (let n = 0; n < operations && !hasTurned; n++) {
-      if (n < slow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
+      if (n < slow) pause(2);
       await kit.Gosched();
     }
     return hasTurned;
@@ -72,6 +73,39 @@ it("under fake timers, goroutines yield only after much work, and then as usual 
     fakedAnew: false,
     restored: true,
   });
+});
+
+it("a goroutine that computes in long steps uses up the grace in few of them", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    fake();
+    let [steps, hasTurned] = [0, false];
+    setImmediate(() => (hasTurned = true));
+    for (; !hasTurned; steps++) {
+      pause(12);
+      await kit.Gosched();
+    }
+    console.log(steps);`);
+  // A busy machine makes the steps longer, which cannot add to their number.
+  expect(Number(stdout)).toBeLessThan(30);
+});
+
+it("one long pause of the process leaves most of the grace", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    fake();
+    await turnsDuring(100, 1);
+    pause(300);
+    console.log(await turnsDuring(2000, 3));`);
+  expect(stdout).toBe("false\n");
+});
+
+it("each test has its own grace under the shared mock timers of node:test", async () => {
+  const { stdout } = await runProgram(`${prelude}
+    for (const [operations, slow] of [[1000, 1000], [2000, 3]]) {
+      mock.timers.enable({ apis: ["setTimeout"] });
+      console.log(await turnsDuring(operations, slow));
+      mock.timers.reset();
+    }`);
+  expect(stdout).toBe("true\nfalse\n");
 });
 
 it("goroutines run under a fake clock that was installed after their time slice had ended", async () => {

@@ -71,8 +71,9 @@ export function fakeClock(): unknown {
  * if the timers are real, even if a spy or a tracing library wraps them.
  */
 export function fakeTimers(): unknown {
+  // Each `enable` of one mock installs the same global function again, but makes a new promise form.
   return (globalThis.setTimeout as MaybeFake)?.name === "bound #createTimer"
-    ? globalThis.setTimeout
+    ? node?.getBuiltinModule("node:timers/promises").setTimeout
     : fakeClock();
 }
 
