@@ -31,3 +31,4 @@ export { SharedOnce } from "./shared-once.ts";
 export { SharedRWMutex } from "./shared-rw-mutex.ts";
 export { SharedSemaphore } from "./shared-semaphore.ts";
 export { SharedWaitGroup } from "./shared-wait-group.ts";
+export type { ParallelGeneratorFunction } from "./streaming.ts";

@@ -20,6 +20,13 @@ import type { Checked } from "./crossable.ts";
 import { SimulatedWorldError } from "./errors.ts";
 import { thePool } from "./pool.ts";
 import { isForeignWorker, thisServer } from "./server.ts";
+import { isAsyncGeneratorFunction, streaming } from "./streaming.ts";
+import type {
+  CheckedGenerator,
+  GeneratorFunctionOf,
+  IfGenerator,
+  InfersIterator,
+} from "./streaming-types.ts";
 
 /**
  * The result of a parallel function: its return value or, if that is a promise or a generator, the result of
@@ -81,9 +88,14 @@ export interface ParallelFunction<A extends unknown[], R> {
  * and promises outside goroutines do not. When a worker dies, calls that had not begun run on another one. If three
  * workers die while they import the module of a call, that call fails too.
  *
+ * An async generator function streams its values to `for await`; see {@link ParallelGeneratorFunction}.
+ *
+ * @typeParam A the arguments.
+ * @typeParam R the return type of `fn`.
+ * @typeParam G the generator, if `fn` is an async generator function. Let the compiler infer it.
  * @param module `import.meta.url`, or `__filename` in a CommonJS module. In a bundle, an id of the form
  *   `#name` that is unique to this function; see `goroutine-kit/worker`.
- * @param fn an async function, a generator function, or a plain function. Its arguments and its result must
+ * @param fn a plain, async, generator or async generator function. Its arguments and its results must
  *   be able to cross between threads: anything that structured clone copies, shared channels and other shared
  *   objects, contexts and signals.
  * @throws {ModuleUrlError} if `module` is none of these.
@@ -105,9 +117,20 @@ export interface ParallelFunction<A extends unknown[], R> {
  * });
  * ```
  */
-export function parallel<A extends unknown[], R>(
+export function parallel<A extends unknown[], R, G = unknown>(
   module: string,
-  fn: ((...args: A) => R) & Checked<A, ParallelResult<R>>,
+  fn: ((...args: A) => R) &
+    InfersIterator<G> &
+    IfGenerator<G, CheckedGenerator<A, G>, Checked<A, ParallelResult<R>>>,
+): IfGenerator<G, GeneratorFunctionOf<A, G>, ParallelFunction<A, ParallelResult<R>>>;
+export function parallel(module: string, fn: (...args: unknown[]) => unknown): unknown {
+  if (!isAsyncGeneratorFunction(fn)) return onWorkers(module, fn);
+  return streaming(fn, (serve) => onWorkers(module, serve));
+}
+
+function onWorkers<A extends unknown[], R>(
+  module: string,
+  fn: (...args: A) => R,
 ): ParallelFunction<A, ParallelResult<R>> {
   declare(module, fn);
   const { name } = fn; // slow to read for each call
