@@ -14,6 +14,7 @@ import { runCommand, runIfMain } from "../src/cli/command-line.ts";
 import type { Output } from "../src/measure/display.ts";
 import type { ResultSet } from "../src/measure/results.ts";
 import { ROOT } from "../src/tools/root.ts";
+import { readSavedRun } from "./cli/saved-run.ts";
 import { headlinesOf } from "./headlines.ts";
 import { REFERENCE } from "./presets.ts";
 import { MIN_RUNS, objectionsTo, objectionsToPooling, pooled } from "./report/pool.ts";
@@ -54,9 +55,7 @@ async function publish(from: string | undefined, output: Output): Promise<number
     output.err("Nothing was published.\n");
     return 1;
   }
-  const runs = await Promise.all(
-    files.map(async (file) => JSON.parse(await readFile(file, "utf8")) as ResultSet),
-  );
+  const runs = files.map(readSavedRun).map(({ file: _file, ...run }): ResultSet => run);
   const needed = Object.entries(REFERENCE).flatMap(([suite, rows]) =>
     Object.keys(rows).map((row) => `${suite}/${row}`),
   );

@@ -17,6 +17,7 @@ import { baselineName, type RowPlan, type Setting } from "../../src/measure/row.
 import type { Suite } from "../../src/measure/suite.ts";
 import { isOwnFile } from "../suites/small-raft/own-file.ts";
 import { asBaseline, pairWithBaseline } from "./baseline.ts";
+import { parseResults } from "./results-file.ts";
 
 export interface SavedRun extends ResultSet {
   readonly file: string;
@@ -29,23 +30,7 @@ const DRIFT =
 /** @throws {UsageError} unless the file holds a run. */
 export function readSavedRun(file: string): SavedRun {
   try {
-    const results = JSON.parse(readFileSync(file, "utf8").trim()) as ResultSet;
-    if (results?.format !== 2) throw new Error("it is not a saved run in results format 2");
-    const isWhole = ({ subjects, answers }: RowResult): boolean =>
-      Array.isArray(answers) && subjects.every(({ outcome }) => outcome.kind);
-    const { suites, machine, versions, notices, startedAt } = results;
-    if (
-      !(
-        machine &&
-        versions &&
-        notices &&
-        startedAt &&
-        suites?.length &&
-        suites.every(({ rows }) => rows.every(isWhole))
-      )
-    )
-      throw new Error("parts of the run are missing");
-    return { ...results, file };
+    return { ...parseResults(readFileSync(file)), file };
   } catch (error) {
     throw new UsageError(`cannot use ${file}: ${(error as Error).message}`);
   }
