@@ -4,11 +4,13 @@
  * Invariants:
  * - Colours are names of the palette, defined by CSS, so that one drawing works in light and dark mode.
  * - Every chart has a drawing whose text is readable on a phone.
+ * - Every drawing is well-formed XML, whatever its labels are.
  * - Every drawing has a description for screen readers.
  */
 
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
+import { escapeHtml, printable } from "../../src/measure/report/escape.ts";
 import { type ColourName, colour, PALETTE } from "./palette.ts";
 
 /** The widths of a chart that is drawn twice: for a column of text, and for a phone. */
@@ -46,7 +48,18 @@ function draw(description: string, options: Plot.PlotOptions): string {
   // Screen readers read the description instead of the parts.
   for (const part of svg.querySelectorAll("[aria-label]")) part.removeAttribute("aria-label");
   svg.setAttribute("class", "chart");
-  return svg.outerHTML;
+  return xmlOf(svg);
+}
+
+/** linkedom writes HTML, which may have `<` and a bare `&` in an attribute. An SVG file may not. */
+function xmlOf(node: Node): string {
+  const escaped = (text: string | null): string => escapeHtml(printable(text ?? ""));
+  if (node.nodeType !== node.ELEMENT_NODE) return escaped(node.textContent);
+  const { localName, attributes, childNodes } = node as Element;
+  const pairs = Array.from(attributes, ({ name, value }) => ` ${name}="${escaped(value)}"`);
+  const start = `<${localName}${pairs.join("")}`;
+  const content = Array.from(childNodes, xmlOf).join("");
+  return childNodes.length === 0 ? `${start} />` : `${start}>${content}</${localName}>`;
 }
 
 /** Draws a plot twice, since scaling one drawing would scale its text too. */

@@ -4,6 +4,8 @@
  */
 
 import * as Plot from "@observablehq/plot";
+import { printable } from "../../src/measure/report/escape.ts";
+import { cellsOf } from "../../src/tools/cells.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
 import { FONT_SIZE } from "./draw.ts";
 import { colour } from "./palette.ts";
@@ -28,9 +30,9 @@ export function rowChart(
   { x = {}, marks = [] }: Pick<Plot.PlotOptions, "x" | "marks">,
 ): Plot.PlotOptions {
   const cells = Math.floor((width * MAX_NAMES - GAP_PX) / CHARACTER_PX);
-  const names = rows.map(({ label }) => wrapLine(label, cells, ""));
+  const names = rows.map(({ label }) => wrapLine(printable(label), cells, ""));
   const columnPx = (texts: readonly string[]): number =>
-    GAP_PX + CHARACTER_PX * Math.max(...texts.map(({ length }) => length));
+    GAP_PX + CHARACTER_PX * Math.max(...texts.map(cellsOf));
   const [marginLeft, marginRight] = [
     columnPx(names.flat()),
     columnPx(rows.map(({ value }) => value)),
@@ -64,7 +66,7 @@ export function rowChart(
         dx: GAP_PX - 4,
         fill: colour("ink"),
       }),
-      Plot.text([reading], {
+      Plot.text([printable(reading)], {
         frameAnchor: "bottom",
         dy: marginBottom - 5,
         fill: colour("faint"),

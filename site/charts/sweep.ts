@@ -1,9 +1,11 @@
 /** A line chart: a line for each series, with an error bar for each confidence interval. */
 
 import * as Plot from "@observablehq/plot";
+import { printable } from "../../src/measure/report/escape.ts";
 import type { ChartAxis, LineChart, Series } from "../../src/measure/report/presentation.ts";
 import { amount } from "../../src/measure/report/words.ts";
 import type { Value } from "../../src/measure/row.ts";
+import { cellsOf } from "../../src/tools/cells.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
@@ -14,6 +16,8 @@ const LINE_PX = 17;
 const MARGIN_LEFT = 76;
 const MARGIN_RIGHT = 24;
 const INSET = 20;
+/** The room before the label of a legend entry. */
+const KEY_PX = 48;
 /** Figures that span more than this factor get a logarithmic scale. */
 const LINEAR_SPAN = 20;
 /** The scale reaches at most this factor beyond the figures, so that one very wide interval does not flatten all lines. */
@@ -150,19 +154,26 @@ function headingOf(
     ...lines,
     ...[...notes].map((label) => ({ label, style: undefined, marker: RING })),
   ];
-  const entryPx = 48 + CHARACTER_PX * Math.max(...keys.map(({ label }) => label.length));
+  const labels = keys.map(({ label }) =>
+    wrapLine(printable(label), Math.floor((width - KEY_PX) / CHARACTER_PX), ""),
+  );
+  const entryPx = KEY_PX + CHARACTER_PX * Math.max(...labels.flat().map(cellsOf));
   const columns = 2 * entryPx <= width ? 2 : 1;
-  const marginTop = 22 + LINE_PX * (heading.length + Math.ceil(keys.length / columns));
+  const entryRows = Math.max(...labels.map(({ length }) => length));
+  const marginTop = 22 + LINE_PX * (heading.length + entryRows * Math.ceil(keys.length / columns));
   const place = (row: number, x: number) =>
     ({ frameAnchor: "top-left", dx: x - MARGIN_LEFT, dy: 12 + LINE_PX * row - marginTop }) as const;
   const text = (label: string, row: number, x: number) =>
     Plot.text([label], { ...place(row, x), lineAnchor: "middle", fill: colour("ink") });
-  const entries = keys.flatMap(({ label, style, marker }, i) => {
-    const [row, x] = [heading.length + Math.floor(i / columns), 20 + entryPx * (i % columns)];
+  const entries = keys.flatMap(({ style, marker }, i) => {
+    const [row, x] = [
+      heading.length + entryRows * Math.floor(i / columns),
+      20 + entryPx * (i % columns),
+    ];
     return [
       style && Plot.dot([0], { ...place(row, x), ...style, symbol: dashOf(15) }),
       hasMarkers ? Plot.dot([0], { ...place(row, x), ...marker }) : null,
-      text(label, row, x + 21),
+      ...(labels[i] ?? []).map((line, below) => text(line, row + below, x + 21)),
     ];
   });
   return { marginTop, marks: [...heading.map((line, i) => text(line, i, 4)), ...entries] };

@@ -8,6 +8,8 @@
 import type { Table } from "../../src/measure/report/table.ts";
 import type { Chart } from "../charts/draw.ts";
 
+export { markdownText as escaped } from "../../src/measure/report/escape.ts";
+
 export type Language = "typescript" | "go" | "python" | "text";
 
 export interface Listing {
@@ -74,11 +76,6 @@ export const pair = (left: Listing, right: Listing): Block => ({
 export function charts(caption: string, drawn: readonly (Chart | undefined)[]): readonly Block[] {
   const there = drawn.filter((chart) => chart !== undefined);
   return there.length === 0 ? [] : [{ kind: "charts", charts: there, caption }];
-}
-
-/** Escapes all Markdown in `text`. */
-export function escaped(text: string): string {
-  return text.replace(/[\\`*_[\]<>&|]/g, (sign) => `\\${sign}`);
 }
 
 /** Splits the blocks of a document before its first chapter, where the list of chapters stands. */

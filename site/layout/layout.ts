@@ -5,6 +5,9 @@
  */
 
 import { Marked } from "marked";
+import { escapeHtml } from "../../src/measure/report/escape.ts";
+
+export { escapeHtml };
 
 export interface Page {
   /** The path within the site, for example `examples/01-goroutine.html`. */
@@ -124,14 +127,6 @@ export function siteHeader(file: string): string {
 function sectionOf(file: string): string {
   if (/^guides\/(benchmark|results)/.test(file)) return "benchmarks";
   return file.includes("/") ? file.replace(/\/.*/, "") : file;
-}
-
-export function escapeHtml(text: string): string {
-  return text
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;")
-    .replaceAll('"', "&quot;");
 }
 
 const marked = new Marked({ gfm: true, renderer: { html: ({ text }) => escapeHtml(text) } });

@@ -3,6 +3,7 @@
 import { wrapText } from "../tools/wrap.ts";
 import type { Listener, Progress } from "./comparison.ts";
 import { MAX_CELLS, renderRow } from "./report/blocks.ts";
+import { printable } from "./report/escape.ts";
 import { renderFailures, renderSummary, renderWarnings } from "./report/summary.ts";
 import { capitalized } from "./report/words.ts";
 import type { ResultSet, RowResult } from "./results.ts";
@@ -74,7 +75,7 @@ export class Display implements Listener {
   }
 
   #wrapped(text: string): string {
-    return wrapText(text, Math.min(this.#output.width, MAX_CELLS));
+    return wrapText(printable(text), Math.min(this.#output.width, MAX_CELLS));
   }
 
   /** Prints the warnings, the summary, the failures and the JSON. Returns the exit status. */

@@ -1,11 +1,19 @@
 /** Runs a session of `npm run bench` on made-up measurements. */
 
+import { join } from "node:path";
 import { sessionOf } from "../../bench/cli/options.ts";
 import { runSession, type Session } from "../../src/cli/compare/session.ts";
 import { Findings } from "../../src/measure/report/findings.ts";
-import type { Measured, MeasureRound, RowPlan, SubjectPlan } from "../../src/measure/row.ts";
+import type {
+  Measured,
+  MeasureRound,
+  RowPlan,
+  SideBySide,
+  SubjectPlan,
+} from "../../src/measure/row.ts";
 import { ONE_OPERATION } from "../../src/measure/work.ts";
 import { runCaptured } from "../run-captured.ts";
+import { folderWith } from "../temporary-folder.ts";
 
 export const GOROUTINES = "csp-event-loop";
 
@@ -53,6 +61,31 @@ export async function madeUp(
   );
   const results = JSON.parse(out);
   return { findings: new Findings(results, results.suites[0], suite), screen: err };
+}
+
+/** Returns a session that compares files of these names, which need not exist, nor be valid on this system. */
+export async function ownFiles(
+  names: readonly string[],
+  options: Record<string, string> = {},
+): Promise<Session> {
+  const folder = folderWith(Object.fromEntries(names.map((_, i) => [`FILE${i}.ts`, ""])));
+  const { suite, rows } = await sessionOf(
+    names.map((_, i) => join(folder, `FILE${i}.ts`)),
+    options,
+  );
+  const renamed = <T>(value: T): T =>
+    JSON.parse(JSON.stringify(value), (_key, each) =>
+      typeof each === "string" ? each.replace(/FILE(\d+)\.ts/g, (_, i) => names[i] ?? "") : each,
+    );
+  return {
+    rows: renamed(rows),
+    command: `npm run bench -- ${names.join(" ")}`,
+    suite: {
+      ...suite,
+      ...renamed({ title: suite.title, sideBySide: suite.sideBySide as SideBySide }),
+      versions: () => Object.fromEntries(names.map((name) => [name, "sha256:0"])),
+    },
+  };
 }
 
 export function parseCsv(text: string): Record<string, string>[] {

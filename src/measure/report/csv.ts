@@ -8,6 +8,7 @@ import { valueIn } from "../parameters.ts";
 import type { Answer, RowResult, SubjectResult } from "../results.ts";
 import { clockOf, type Figure, type Value } from "../row.ts";
 import { intervalAround, sum, typical } from "../statistics.ts";
+import { csvField } from "./escape.ts";
 import { type Findings, metricOf, subjectsOf, verdictText } from "./findings.ts";
 import type { CsvFigure } from "./presentation.ts";
 import { isSpeed, shownRatio, slug } from "./words.ts";
@@ -156,9 +157,4 @@ function estimateOf(samples: readonly number[]): CsvRecord {
     ci_high: interval?.high,
     rounds: samples.length,
   };
-}
-
-function csvField(value: Value = ""): string {
-  if (typeof value === "number") return `${value}`;
-  return /[",\r\n]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
 }

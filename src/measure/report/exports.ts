@@ -1,18 +1,19 @@
 /** The tables of a run as Markdown and LaTeX, for a paper. */
 
+import { markdownCode, markdownLine, markdownText } from "./escape.ts";
 import type { Findings } from "./findings.ts";
 import { BETWEEN_TABLES, latexOf } from "./latex.ts";
+import { latexComment } from "./latex-text.ts";
 import { derivedSettings, originOf } from "./origin.ts";
 import { markdownTable, type Table } from "./table.ts";
 import { tablesOf } from "./tables.ts";
 import { capitalized } from "./words.ts";
 
 export function toMarkdown(report: readonly Findings[]): string {
-  const escaped = (text = ""): string => text.replace(/[\\`*_[\]<>&|~$]/g, "\\$&");
   const blocksOf = (table: Table): readonly string[] => [
-    escaped(table.title),
-    markdownTable(table, escaped),
-    escaped(table.note),
+    markdownLine(table.title ?? ""),
+    markdownTable(table, markdownText),
+    markdownLine(table.note ?? ""),
   ];
   const blocks = report.flatMap((findings) => [
     ...tablesOf(findings).flatMap(blocksOf),
@@ -20,8 +21,8 @@ export function toMarkdown(report: readonly Findings[]): string {
     captionOf(findings)
       .map((line) =>
         line.startsWith("Command: ")
-          ? `Command: \`\` ${findings.results.command} \`\``
-          : escaped(line),
+          ? `Command: ${markdownCode(findings.results.command ?? "")}`
+          : markdownLine(line),
       )
       .join("\n"),
   ]);
@@ -33,7 +34,7 @@ export function toLatex(report: readonly Findings[]): string {
   const suites = report.map((findings) => {
     const tables = tablesOf(findings);
     const comments = [...captionOf(findings), ...tables.flatMap(({ note }) => note ?? [])].map(
-      (text) => `% ${text.replace(/\s+/g, " ")}`,
+      latexComment,
     );
     return [...comments, tables.map(latexOf).join(BETWEEN_TABLES)].join("\n");
   });

@@ -176,7 +176,7 @@ function beforeAndAfter(rows: readonly RowResult[]): SideBySide | undefined {
   let version: string | undefined;
   const matches = [...subjects].flatMap(([one, subject]) => {
     const [other, name] = [baselineName(one), shortTitle(subject)];
-    const [, earlier, own] = /^(.*) \((.*)\)$/.exec(subjects.get(other)?.title ?? "") ?? [];
+    const [, earlier, own] = /^(.*) \((.*)\)$/s.exec(subjects.get(other)?.title ?? "") ?? [];
     version ??= own;
     if (earlier === undefined) return [];
     return { label: earlier === name ? name : `${name} against ${earlier}`, pair: { one, other } };

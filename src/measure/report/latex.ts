@@ -4,6 +4,7 @@
  */
 
 import { sum } from "../statistics.ts";
+import { definitionsFor, latexText, shownByLatex } from "./latex-text.ts";
 import { type Layout, layoutsOf, type Table } from "./table.ts";
 
 /** The text width in ems of each font size. */
@@ -12,26 +13,9 @@ const GAP_EMS = 0.8;
 /** A tabular cannot cross a page, so a longer one is continued in another. */
 const MAX_LINES = 32;
 
-/** The characters that a backslash alone does not escape, or that LaTeX's default font lacks. */
-const COMMANDS: Readonly<Record<string, string>> = {
-  "\\": "\\textbackslash{}",
-  "~": "\\textasciitilde{}",
-  "^": "\\textasciicircum{}",
-  "<": "\\textless{}",
-  ">": "\\textgreater{}",
-  "|": "\\textbar{}",
-  µ: "$\\mu$",
-  "≥": "$\\geq$",
-};
-
-function escaped(text: string): string {
-  return (
-    text
-      .replace(/[\\~^<>|µ≥&%$#_{}]/g, (sign) => COMMANDS[sign] ?? `\\${sign}`)
-      .replace(/(?<=\d)x(?= \()/, () => "$\\times$")
-      // After a line break, these would be its options.
-      .replace(/^[[*]/, "{$&}")
-  );
+/** A ratio such as "0.80x (0.79 to 0.82)" gets a multiplication sign. */
+function cellText(cell: string): string {
+  return latexText(cell.replace(/^([\d.,]+)x(?= \([\d.,]+ to )/, "$1×"));
 }
 
 /** Upper bounds for the widths of Computer Modern. Other characters take at most 0.84 em. */
@@ -47,7 +31,10 @@ const CHARACTER_EMS: readonly (readonly [RegExp, number])[] = [
 
 function emsOf(text: string): number {
   return sum(
-    Array.from(text, (sign) => CHARACTER_EMS.find(([signs]) => signs.test(sign))?.[1] ?? 0.84),
+    Array.from(
+      shownByLatex(text),
+      (sign) => CHARACTER_EMS.find(([signs]) => signs.test(sign))?.[1] ?? 0.84,
+    ),
   );
 }
 
@@ -57,7 +44,7 @@ function widthsOf(
   capEms: number = Number.POSITIVE_INFINITY,
 ): readonly number[] {
   const widthOf = (cell = ""): number =>
-    Math.max(Math.min(capEms, emsOf(cell)), ...cell.split(" ").map(emsOf));
+    Math.max(Math.min(capEms, emsOf(cell)), ...shownByLatex(cell).split(" ").map(emsOf));
   return head.map((_, i) => Math.max(...[head, ...rows].map((cells) => widthOf(cells[i]))));
 }
 
@@ -99,13 +86,13 @@ export function latexOf(table: Table): string {
   const ragged = (i: number): string =>
     wraps[i] ? `\\ragged${layout.isText[i] ? "right" : "left"} ` : "";
   const line = (cells: readonly string[]): string =>
-    `${cells.map((cell, i) => ragged(i) + escaped(cell)).join(" & ")} ${end}`;
+    `${cells.map((cell, i) => ragged(i) + cellText(cell)).join(" & ")} ${end}`;
   const heading = (text = ""): readonly string[] => {
     const column = emsOf(text) < 0.9 * TEXT_EMS[size] ? "l" : paragraph(TEXT_EMS[size]);
     return text === ""
       ? []
       : [
-          `\\multicolumn{${columns.length}}{@{}${column}@{}}{\\rule{0pt}{2.6ex}\\textit{${escaped(text)}}} \\\\`,
+          `\\multicolumn{${columns.length}}{@{}${column}@{}}{\\rule{0pt}{2.6ex}\\textit{${latexText(text)}}} \\\\`,
         ];
   };
   const heightOf = (cells: readonly string[]): number =>
@@ -127,7 +114,7 @@ export function latexOf(table: Table): string {
     `\\begin{tabular}{@{}${columns.join("")}@{}}`,
     ...heading(table.title),
   ];
-  return parts
+  const tabulars = parts
     .map((body) =>
       [
         ...start,
@@ -140,6 +127,7 @@ export function latexOf(table: Table): string {
       ].join("\n"),
     )
     .join(BETWEEN_TABLES);
+  return [...definitionsFor(tabulars), tabulars].join("\n");
 }
 
 /** Unlike `\medskip`, `\vspace` is allowed within a `\resizebox`. */

@@ -1,6 +1,7 @@
 /** The end of a run in the terminal: what was answered, what failed and what is missing. */
 
 import type { Answer, ResultSet } from "../results.ts";
+import { printable } from "./escape.ts";
 
 /** Returns the warnings that precede the summary. */
 export function renderWarnings(results: ResultSet): readonly string[] {
@@ -49,7 +50,9 @@ export function renderFailures({ suites }: ResultSet): string[] {
   const failures = suites.flatMap(({ rows }) =>
     rows.flatMap(({ title, subjects }) =>
       subjects.flatMap(({ title: subject, outcome }) =>
-        outcome.kind === "failed" ? { what: `${title}, ${subject}`, reason: outcome.reason } : [],
+        outcome.kind === "failed"
+          ? { what: printable(`${title}, ${subject}`), reason: outcome.reason }
+          : [],
       ),
     ),
   );

@@ -1,6 +1,8 @@
 /** A table of results, its layout, and its text for the terminal and for Markdown. A table that is too wide moves labels into section headings. */
 
+import { cellsOf } from "../../tools/cells.ts";
 import { wrapLine } from "../../tools/wrap.ts";
+import { printable } from "./escape.ts";
 import { capitalized } from "./words.ts";
 
 /** A label can read differently in a heading: "3" under "nodes" becomes "3 nodes". `short` is for a narrow terminal. */
@@ -32,7 +34,7 @@ export interface Layout {
 /** Moves the `folded` columns into headings, and drops the empty ones. */
 export function layoutOf(table: Table, folded: readonly number[] = []): Layout {
   const read = (cell: Cell | undefined, as: "text" | "phrase"): string =>
-    typeof cell === "object" ? cell[as] : (cell ?? "");
+    printable(typeof cell === "object" ? cell[as] : (cell ?? ""));
   const kept = [...table.head.keys()].filter(
     (i) => !folded.includes(i) && table.rows.some((row) => read(row[i], "text") !== ""),
   );
@@ -52,7 +54,7 @@ export function layoutOf(table: Table, folded: readonly number[] = []): Layout {
       ? i === 0 || table.holds === "words"
       : rows.every((row) => !/^[(<>-]? ?\d/.test(row[i] ?? "")),
   );
-  return { head: kept.map((i) => table.head[i] as string), sections, rows, isText };
+  return { head: kept.map((i) => read(table.head[i], "text")), sections, rows, isText };
 }
 
 /** "p99" and "mine.go" keep their small letter. */
@@ -73,25 +75,26 @@ export function renderTable(table: Table, width: number): string {
     [table, narrow].map((each) => render(layoutOf(each, folded), width)),
   );
   const lines =
-    candidates.find((each) => each.every(({ length }) => length <= width)) ??
+    candidates.find((each) => each.every((line) => cellsOf(line) <= width)) ??
     candidates.at(-1) ??
     [];
   const wrapped = (text: string | undefined): readonly string[] =>
-    text ? wrapLine(text, width, "") : [];
+    text ? wrapLine(printable(text), width, "") : [];
   return [...wrapped(table.title), ...lines, ...wrapped(table.note)].join("\n");
 }
 
 function render({ head, sections, rows, isText }: Layout, width: number): readonly string[] {
   const top = head.map((name) => (name === "metric" ? "" : name));
   const widths = top.map((_, i) =>
-    Math.max(...[top, ...rows].map((cells) => cells[i]?.length ?? 0)),
+    Math.max(...[top, ...rows].map((cells) => cellsOf(cells[i] ?? ""))),
   );
   const indent = sections.size === 1 && sections.has("") ? "" : " ";
+  const padded = (cell: string, i: number): string => {
+    const gap = " ".repeat((widths[i] ?? 0) - cellsOf(cell));
+    return isText[i] ? cell + gap : gap + cell;
+  };
   const aligned = (cells: readonly string[]): string =>
-    (
-      indent +
-      cells.map((cell, i) => cell[isText[i] ? "padEnd" : "padStart"](widths[i] ?? 0)).join("  ")
-    ).trimEnd();
+    (indent + cells.map(padded).join("  ")).trimEnd();
   const body = [...sections].flatMap(([title, own], i) => [
     ...(i > 0 && rows.length > sections.size ? [""] : []),
     ...(title === "" ? [] : wrapLine(title, width, "")),
