@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { alias } from "../../bench/alias.ts";
+import { bench as run } from "../../bench/bench.ts";
 import { runCaptured } from "../run-captured.ts";
 
 async function bench(...args: string[]): Promise<{ status: number; text: string }> {
@@ -43,4 +44,23 @@ describe("bench:channels", () => {
     expect(text.startsWith(`bench:channels: ${message}`), text).toBe(true);
     expect(status).toBe(2);
   });
+});
+
+it.each([
+  ["--delay 5 ms", "--delay 5ms"],
+  ["mine.go --delay=0,5 ms --quick", "--delay 0,5ms"],
+  ["--delay 1 ms,2 ms", "--delay 1ms,2ms"],
+  ["--loss 5 %", "--loss 5%"],
+  ["--bytes 4 KiB", "--bytes 4KiB"],
+])("bench %s is told to write %s", async (line, advice) => {
+  const { status, err } = await runCaptured((output) =>
+    run(line.split(" "), {
+      ...output,
+      isTerminal: false,
+      width: 80,
+      interrupted: AbortSignal.abort(),
+    }),
+  );
+  expect([status, err.split("\n")[0]?.split("; write ")[1]]).toEqual([2, advice]);
+  expect(err).not.toContain("PowerShell");
 });

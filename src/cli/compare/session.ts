@@ -22,6 +22,7 @@ import { RUN_OPTIONS, readEffort } from "../run-options.ts";
 import { EXPORT_OPTIONS } from "./export-files.ts";
 import { type Outlets, openOutlets, present } from "./present.ts";
 import { execute, type Run } from "./run.ts";
+import { adviceOnUnits } from "./settings.ts";
 
 export const SESSION_OPTIONS: typeof RUN_OPTIONS & typeof EXPORT_OPTIONS = {
   ...RUN_OPTIONS,
@@ -53,12 +54,19 @@ export interface Session
 }
 
 /** Like `runCommand`, but follows a bad value with only the usage line. The whole help would scroll the message away. */
-export function runWithBriefErrors<const K extends Kinds>(
+export async function runWithBriefErrors<const K extends Kinds>(
   command: Command<K>,
   args: readonly string[],
   output: Output,
   body: (values: Values<K>, positionals: readonly string[]) => Promise<number>,
 ): Promise<number> {
+  const usage = `${command.help.split("\n")[0]}\nAdd --help to list the options.\n`;
+  const parameters = Object.entries(command.options).filter(([name]) => !(name in SESSION_OPTIONS));
+  const advice = adviceOnUnits(Object.fromEntries(parameters), args);
+  if (advice !== undefined) {
+    output.err(`${command.name}: ${advice}\n\n${usage}`);
+    return 2;
+  }
   const repeated = (option: string): void =>
     output.err(
       `${command.name}: --${option} is given more than once, and only the last counts; a list has commas, as in --nodes 3,5\n`,
@@ -71,7 +79,7 @@ export function runWithBriefErrors<const K extends Kinds>(
       body(values, positionals).catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error;
         output.err(
-          `${command.name}: ${error.message}\n${quotingHint(command.options, args, error.message, process.env)}\n${command.help.split("\n")[0]}\nAdd --help to list the options.\n`,
+          `${command.name}: ${error.message}\n${quotingHint(command.options, args, error.message, process.env)}\n${usage}`,
         );
         return 2;
       }),
