@@ -14,6 +14,7 @@ import { selectPlan } from "../src/cli/compare/selection.ts";
 import { npmCommand, openFolder, RUN_OPTIONS, readEffort } from "../src/cli/run-options.ts";
 import { Display, type Output } from "../src/measure/display.ts";
 import { columns } from "../src/measure/report/blocks.ts";
+import { coresInWords } from "../src/measure/report/cores.ts";
 import type { ResultSet } from "../src/measure/results.ts";
 import { missingLanguages } from "./harness/languages.ts";
 import { idiomsCaption, idiomsTable } from "./headlines/small-raft.ts";
@@ -94,7 +95,14 @@ async function run(
       display.lines(remarks);
       return display;
     },
-    report: (results) => writePaper(results, folder, display, output),
+    report(results) {
+      const suites = results.suites.map(({ rows }, i) => ({
+        rows,
+        presentation: plan[i]?.suite ?? {},
+      }));
+      if (effort !== "quick") display.paragraph(coresInWords(results.machine, suites));
+      return writePaper(results, folder, display, output);
+    },
   });
 }
 

@@ -148,7 +148,7 @@ function compared(suite: Suite, row: RowResult, before: RowResult | undefined): 
     const earlier = earlierVersion(subject, row, before);
     const { outcome, title = subject.title } = earlier ?? {};
     const named = isOwnFile(subject) ? { ...subject, title, shortTitle: title } : subject;
-    const { summary: _, ...plan } = asBaseline(suite, named, SAVED_RUN);
+    const { summary: _summary, isUneven: _isUneven, ...plan } = asBaseline(suite, named, SAVED_RUN);
     const missing = {
       kind: "cannot",
       reason: "the saved run has no matching measurement",

@@ -22,7 +22,7 @@ export function barsChart(
     return {
       label: subject.title,
       mean,
-      value: figureOf(row, subject),
+      value: `${figureOf(row, subject)}${subject.isUneven ? ", uneven" : ""}`,
       colour: colourFor(subject),
     };
   });

@@ -22,7 +22,11 @@ export interface Summary {
   readonly max: number;
 }
 
-export type SubjectResult = Subject & { readonly summary?: Summary };
+export type SubjectResult = Subject & {
+  readonly summary?: Summary;
+  /** Set if its figure is a median latency that misleads, and so is not compared (report/uneven.ts). */
+  readonly isUneven?: true;
+};
 
 /** The answer to a question: is the first of a pair better than the other, and by how much? */
 export interface Answer extends Pair {

@@ -73,14 +73,16 @@ describe("the CSV file", () => {
       parseCsv(toCsv(savedReport(`${fixture}.json`, {}))),
     ];
     expect(Object.keys(now[0] ?? {}).slice(0, 20)).toEqual(Object.keys(old[0] ?? {}));
-    // A failover has lost its last columns, the ratio and the verdict.
+    // A failover has lost its ratio and its verdict, as has the median under loss, which is a hundredth of the mean.
+    const hasNoRatio = ({ metric, loss }: Record<string, string>): boolean =>
+      metric === "failover" || (metric === "latency" && loss !== "0");
     const rounded = (record: Record<string, string>): string =>
       Object.values(record)
-        .slice(0, record["metric"] === "failover" ? 14 : 20)
+        .slice(0, hasNoRatio(record) ? 14 : 20)
         .map((field) => Number(Number(field).toPrecision(6)) || field)
         .join();
     expect(now.map(rounded)).toEqual(expect.arrayContaining(old.map(rounded)));
-    expect(now.filter(({ metric, verdict }) => metric === "failover" && verdict)).toEqual([]);
+    expect(now.filter((record) => hasNoRatio(record) && record["verdict"])).toEqual([]);
   });
 
   it.skipIf(hashOf("c2d89dd2") === undefined)(

@@ -10,7 +10,7 @@ const found = { "cores/computation": { go: [2], "go-2": [1] } };
 
 it.each([
   [0.97, []],
-  [0.5, [expect.stringMatching(/busy.*only 50 % of the time/)]],
+  [0.5, [expect.stringMatching(/busy.*only 50% of the time/)]],
 ])(
   "warns of a busy machine if programs had %d of their core, however steady they were",
   async (share, notices) => {

@@ -108,6 +108,7 @@ export const coresSuite: Suite = {
   },
   plan: (_effort, variants) => [variants === "main" ? MAIN_ROW : ROW],
   measure,
+  coresOf: () => 2,
   notices: () => languageNotices(languages),
   versions: () => languageVersions(languages),
 };

@@ -195,6 +195,7 @@ function targets(rows: readonly Row[]): string {
 
 export const natsSuite: Suite = {
   name: "nats",
+  coresOf: () => "all",
   title: "a work queue on NATS",
   refuse: () => NO_SERVER,
   async prepare(_rows, signal, tree) {

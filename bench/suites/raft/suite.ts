@@ -69,6 +69,8 @@ export const raftSuite: Suite = {
     measure,
     versions,
     canProfile: ({ name }) => name !== "failover",
+    // The throughputs that need the whole machine are those with a disk.
+    coresOf: (row) => (row.needsWholeMachine && row.unit === "1/s" ? "all" : undefined),
     roundMs: (row, _rows, effort) =>
       row.subjects.length *
       (configIn(row).where === "processes" && effort !== "quick"

@@ -122,6 +122,7 @@ export const smallRaftSuite: Suite = {
               ...rest,
             ),
     canProfile: ({ name }) => name !== "failover",
+    coresOf: (_row, { hasManyCores }) => (hasManyCores ? 2 : 1),
     roundMs: ({ subjects }, _rows, effort) =>
       subjects.length * { quick: 500, brief: 1_500, full: 3_000 }[effort],
   },

@@ -43,6 +43,7 @@ const projects = new Map<string | null, Project>();
 
 export const weightSuite: Suite = {
   name: "weight",
+  coresOf: () => "all",
   title: "load time and bundle size",
   async prepare(_rows, signal, tree) {
     const commit = tree?.commit ?? null;

@@ -108,6 +108,7 @@ function print(
   display.lines(
     [
       findings.hasFigures ? findings.legend : "",
+      findings.cores,
       ...derivedSettings(findings),
       ...(hasBlocks ? [] : findings.notes),
     ].filter(Boolean),

@@ -2,6 +2,7 @@
 
 import { samplesBeside } from "../report/findings.ts";
 import type { Caveat, MetricStyle } from "../report/presentation.ts";
+import { MEAN_LATENCY } from "../report/uneven.ts";
 import type { SubjectResult } from "../results.ts";
 import { BYTES, MESSAGES } from "../work.ts";
 import { isSaturated } from "./offered-load.ts";
@@ -24,13 +25,17 @@ const THROUGHPUT: MetricStyle = { title: "Throughput", csvUnit: "commits/s", csv
 export const METRICS: Readonly<Record<string, MetricStyle>> = {
   throughput: {
     ...THROUGHPUT,
-    legend: () => "Throughput is commits per second of the clock that its label names.",
+    legend: () =>
+      "Throughput is commits per second. Wall time includes a program's waits, and CPU time does not.",
     csvFigures: UNDER_LOAD,
   },
   // The same commits by the other clock.
   "throughput-wall": { ...THROUGHPUT, isFirst: true },
   "throughput-cpu": THROUGHPUT,
-  latency: { title: "Median latency", csvFigures: UNDER_LOAD },
+  latency: {
+    title: "Median latency",
+    csvFigures: { ...UNDER_LOAD, [MEAN_LATENCY]: { metric: "latency-mean", unit: "ms" } },
+  },
   "latency-p99": { title: "p99 latency", csvFigures: UNDER_LOAD },
   "latency-one-client": {
     title: "Latency, 1 client",
@@ -39,6 +44,7 @@ export const METRICS: Readonly<Record<string, MetricStyle>> = {
       [MESSAGES]: { metric: "messages-per-commit-one-client" },
       [BYTES]: { metric: "bytes-per-commit-one-client" },
       [LEADER_CHANGES]: { metric: "leader-changes-one-client", unit: "count" },
+      [MEAN_LATENCY]: { metric: "latency-one-client-mean", unit: "ms" },
     },
   },
   "peak-memory": {
@@ -50,7 +56,7 @@ export const METRICS: Readonly<Record<string, MetricStyle>> = {
   failover: {
     title: "Failover",
     ignores: LOAD_KEYS,
-    legend: () => "Failover is mostly the election timeout, so neither idiom can win it.",
+    legend: () => "Failover is mostly the election timeout, so neither program can win it.",
     hasNoWinner: true,
     csvFigures: {},
   },

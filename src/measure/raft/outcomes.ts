@@ -1,5 +1,6 @@
 /** Turns the lines that a cluster's process prints into the figures of its rows. */
 
+import { MEAN_LATENCY, MEDIAN_LATENCY } from "../report/uneven.ts";
 import {
   type Clock,
   clockOf,
@@ -52,6 +53,8 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait =
     ...(line.clients === 1 ? [] : [workOf(IN_FLIGHT, (usAt(0.5) * rate) / 1e6)]),
   ];
   const p99 = latency(P99_LATENCY, 0.99);
+  // Little's law, which holds only for a closed loop.
+  const mean = workOf(MEAN_LATENCY, (1e6 * line.clients) / commitsASecond, "us");
   const changes =
     line.elections === undefined
       ? []
@@ -62,14 +65,14 @@ export function ofCommits(line: CommitsLine, unit: Unit, clock: Clock, mayWait =
       samples: [rate],
       work,
       ...(clock === "processor" && !mayWait && { coreShares: [commitsASecond / rate] }),
-      beside: [latency("median latency", 0.5), p99, ...changes],
+      beside: [latency(MEDIAN_LATENCY, 0.5), mean, p99, ...changes],
     };
   return {
     kind: "measured",
     samples: [usAt(0.5) / 1_000],
     work,
     distribution: LATENCY_SHARES.map((share) => ({ share, value: usAt(share) / 1_000 })),
-    beside: [p99, ...changes],
+    beside: [mean, p99, ...changes],
   };
 }
 
@@ -89,7 +92,7 @@ export function ofOpenLoop(
       workOf(OFFERED, rate, "1/s"),
       workOf(ACHIEVED, line.commitsASecond, "1/s"),
       workOf(LATENESS, line.latenessUs ?? 0, "us"),
-      ...beside,
+      ...beside.filter(({ what }) => what !== MEAN_LATENCY),
     ],
   };
 }

@@ -144,7 +144,8 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
         programs.subjectsOf(setting),
         METRICS[metric]?.hasNoWinner ? [] : pairs,
       ),
-      ...(isSweep && { title: metric }),
+      // The title of a throughput names its clients, as does the setting that a sweep appends.
+      ...(isSweep && metric === "throughput" && { title: metric }),
       metric,
       parameters: { ...productOf(RAFT_PARAMETERS)[0], ...setting },
     });

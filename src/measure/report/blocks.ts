@@ -9,10 +9,13 @@
 import { wrapLine } from "../../tools/wrap.ts";
 import type { RowResult as Row, SubjectResult as Subject } from "../results.ts";
 import { floorOf } from "./answers.ts";
+import { hasUnevenMedian } from "./uneven.ts";
 import { amount, capitalized, clockInWords, digits, estimateOf, figureOf } from "./words.ts";
 
 /** Longer lines are hard to read, even on a wide terminal. */
 export const MAX_CELLS = 100;
+
+const UNEVEN_REMARK = "uneven: the median latency is far below the mean, and gets no verdict";
 
 interface Line {
   readonly label: string;
@@ -67,6 +70,7 @@ function lineOf(row: Row, subject: Subject): readonly Line[] {
   const floor = floorOf([subject]);
   const remarks = [
     besideInWords(subject),
+    hasUnevenMedian(subject) ? UNEVEN_REMARK : "",
     floor > 0 ? `floor ${amount(floor, row.unit, 2)}` : "",
     ...answers,
   ].filter((remark) => remark !== "");

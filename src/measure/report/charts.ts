@@ -11,6 +11,8 @@ import { slug } from "./words.ts";
 /** With more lines, each combination of the other parameters gets its own chart. */
 const MAX_SERIES = 8;
 
+const UNEVEN_NOTE = "uneven: see the mean latency";
+
 /** The parameter with the most values is the horizontal axis. */
 export function sweepCharts(
   findings: Findings,
@@ -35,6 +37,7 @@ export function sweepCharts(
   return lineCharts(chart, sorted, others, (row, subject) => ({
     label: findings.nameOf(subject),
     x: xOf(row),
+    ...(subject.isUneven && { note: UNEVEN_NOTE }),
   }));
 }
 

@@ -8,9 +8,11 @@ import { valueIn } from "../parameters.ts";
 import type { Answer, RowResult, SubjectResult } from "../results.ts";
 import { clockOf, type Figure, type Value } from "../row.ts";
 import { intervalAround, sum, typical } from "../statistics.ts";
+import { coresOf } from "./cores.ts";
 import { csvField } from "./escape.ts";
-import { type Findings, metricOf, subjectsOf, verdictText } from "./findings.ts";
+import { caveatsOf, type Findings, metricOf, subjectsOf, verdictText } from "./findings.ts";
 import type { CsvFigure } from "./presentation.ts";
+import { unevenInWords } from "./uneven.ts";
 import { isSpeed, shownRatio, slug } from "./words.ts";
 
 const RESULT_COLUMNS = [
@@ -18,7 +20,16 @@ const RESULT_COLUMNS = [
   ...["baseline", "ratio", "ratio_low", "ratio_high", "verdict", "status"],
 ];
 
-const LAST_COLUMNS = ["suite", "function", "commit", "dirty", "started_at", "note", "command"];
+const LAST_COLUMNS = [
+  "suite",
+  "function",
+  "commit",
+  "dirty",
+  "started_at",
+  "note",
+  "command",
+  "cores",
+];
 
 type CsvRecord = Readonly<Record<string, Value | undefined>>;
 
@@ -82,6 +93,7 @@ function recordsOf(
     started_at: startedAt,
     note: "reason" in outcome ? outcome.reason.replace(/\s+/g, " ") : undefined,
     command,
+    cores: summary && coresOf(findings.results.machine, findings.presentation, row, subject),
     program: findings.nameOf(subject),
     status: statusOf(findings, subject),
   };
@@ -94,6 +106,7 @@ function recordsOf(
       ...(isSpeed(row.unit) && { clock: clockOf(row, subject).replace("processor", "cpu") }),
       ...(outcome.kind === "measured" && estimateOf(outcome.samples.slice(0, summary?.rounds))),
       ...(main && answerRecord(findings, row, main)),
+      ...(subject.isUneven && { note: unevenInWords(subject) }),
     },
     ...[...beside, ...work]
       .filter(({ what }) => what !== "operation")
@@ -121,7 +134,9 @@ function recordsOf(
 function statusOf({ presentation, results }: Findings, subject: SubjectResult): string {
   const { kind } = subject.outcome;
   if (kind !== "measured") return kind === "cannot" ? "not applicable" : kind;
-  return presentation.caveatOf?.(subject)?.status ?? (results.effort === "quick" ? "quick" : kind);
+  return (
+    caveatsOf(presentation, subject)[0]?.status ?? (results.effort === "quick" ? "quick" : kind)
+  );
 }
 
 function answerRecord(findings: Findings, row: RowResult, answer: Answer): CsvRecord {

@@ -42,11 +42,12 @@ export function toLatex(report: readonly Findings[]): string {
 }
 
 function captionOf(findings: Findings): readonly string[] {
-  const { suite, conditions, legend, notes, results } = findings;
+  const { suite, conditions, cores, legend, notes, results } = findings;
   const early = results.ended === "early" ? "The run ended early." : "";
   return [
     `${capitalized(suite.title)}.`,
     conditions,
+    cores,
     legend,
     ...derivedSettings(findings),
     ...notes,

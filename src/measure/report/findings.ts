@@ -4,7 +4,9 @@ import { type Parameter, settingsOf, settingText, sweptIn } from "../parameters.
 import type { Answer, ResultSet, RowResult, SubjectResult, SuiteResult } from "../results.ts";
 import { baselineName, type Pair, type RowPlan, type Setting, type SideBySide } from "../row.ts";
 import { NOISE } from "../statistics.ts";
-import type { MetricStyle, Presentation } from "./presentation.ts";
+import { coresInWords } from "./cores.ts";
+import type { Caveat, MetricStyle, Presentation } from "./presentation.ts";
+import { rowOfMeans, UNEVEN, unevenInWords, withUnevenMarked } from "./uneven.ts";
 import { capitalized, isSpeed, NO_WINNER, shortTitle, withClock } from "./words.ts";
 
 /** The rows that measure one quantity, without those that repeat a measurement. */
@@ -24,6 +26,7 @@ export class Findings {
   readonly presentation: Presentation;
   readonly rows: readonly RowResult[];
   readonly swept: readonly Parameter[];
+  /** A median latency that misleads is followed by the mean, whose rows are not among `rows`. */
   readonly metrics: readonly Metric[];
   readonly sideBySide: SideBySide | undefined;
 
@@ -34,7 +37,7 @@ export class Findings {
     this.rows = suite.rows.map((row) => withSoundAnswers(presentation, row));
     this.swept = sweptIn(settingsOf(this.rows), presentation.parameters ?? []);
     this.metrics = [...new Set(this.rows.map(metricOf))]
-      .map((name) => this.#metric(name))
+      .flatMap((name) => withMeanIfUneven(this.#metric(name)))
       .sort((a, b) => Number(b.isFirst ?? 0) - Number(a.isFirst ?? 0));
     const own = suite.sideBySide ?? presentation.sideBySide;
     this.sideBySide = own && (beforeAndAfter(this.rows) ?? own);
@@ -83,6 +86,11 @@ export class Findings {
       : setting;
   }
 
+  /** States the cores that the programs could use. */
+  get cores(): string {
+    return coresInWords(this.results.machine, [this]);
+  }
+
   /** Explains the ratio, the interval and the verdicts. */
   get legend(): string {
     if (this.results.effort === "quick")
@@ -116,10 +124,14 @@ export class Findings {
         const where = [row.answers.length > 0 ? label : title, settingText(row.parameters, axes)]
           .filter(Boolean)
           .join(", ");
-        const reasons = row.subjects.map((subject) => {
-          const caveat = this.presentation.caveatOf?.(subject);
+        const reasons = row.subjects.flatMap((subject) => {
           // The table marks a figure without a ratio, so one note below explains them all.
-          if (subject.outcome.kind !== "cannot") return !caveat?.hasNoRatio && caveat?.note;
+          if (subject.outcome.kind !== "cannot")
+            return caveatsOf(this.presentation, subject).map((caveat) =>
+              caveat === UNEVEN
+                ? `${this.nameOf(subject)} is ${unevenInWords(subject)}`
+                : !caveat.hasNoRatio && caveat.note,
+            );
           return `${this.sideBySide ? "" : `${subject.title}: `}${subject.outcome.reason}`;
         });
         const answers = row.answers.filter((answer) =>
@@ -136,12 +148,12 @@ export class Findings {
       }),
     );
     const caveats = this.rows.flatMap(({ subjects }) =>
-      subjects.map((subject) => this.presentation.caveatOf?.(subject)),
+      subjects.flatMap((subject) => caveatsOf(this.presentation, subject)),
     );
     return [
       ...new Set([
         ...notes,
-        ...caveats.flatMap((caveat) => (caveat?.hasNoRatio ? `${capitalized(caveat.note)}.` : [])),
+        ...caveats.flatMap((caveat) => (caveat.hasNoRatio ? `${capitalized(caveat.note)}.` : [])),
       ]),
     ];
   }
@@ -154,16 +166,51 @@ export class Findings {
 
   /** The name of a program in tables, charts and the CSV file. */
   nameOf(subject: Pick<SubjectResult, "title"> = { title: "" }): string {
-    return this.sideBySide ? shortTitle(subject) : subject.title;
+    // A heading of the table may be the name of a file, whose commas must not cut it short.
+    const isWhole = this.sideBySide?.sides.includes(subject.title) ?? true;
+    return isWhole ? subject.title : shortTitle(subject);
   }
 }
 
+function withMeanIfUneven(median: Metric): readonly Metric[] {
+  const { name, title, axes, rows } = median;
+  if (!rows.some(({ subjects }) => subjects.some(({ isUneven }) => isUneven))) return [median];
+  const own = title.replace(/^((median|commit) )?latency/i, "Mean latency");
+  const mean: Metric = {
+    name: `${name}-mean`,
+    title: own,
+    label: withClock(own, rows[0] as RowResult),
+    shortLabel: own,
+    legend: () =>
+      "The mean latency is the number of clients divided by the throughput (Little's law).",
+    axes,
+    rows: rows.map(rowOfMeans),
+  };
+  return [median, mean];
+}
+
+export function caveatsOf({ caveatOf }: Presentation, subject: SubjectResult): readonly Caveat[] {
+  return [caveatOf?.(subject) ?? [], subject.isUneven ? UNEVEN : []].flat();
+}
+
 /** Drops the comparisons that mean nothing, which a run of an older release may have too. */
-export function withSoundAnswers({ metrics, caveatOf }: Presentation, row: RowResult): RowResult {
+export function withSoundAnswers(presentation: Presentation, measured: RowResult): RowResult {
+  const row = withUnevenMarked(measured);
   const isSound = (answer: Answer): boolean =>
-    (answer.baseline !== undefined || !metrics?.[metricOf(row)]?.hasNoWinner) &&
-    !subjectsOf(row, answer).some((subject) => subject && caveatOf?.(subject)?.hasNoRatio);
+    (answer.baseline !== undefined || !presentation.metrics?.[metricOf(row)]?.hasNoWinner) &&
+    reasonForNoRatio(presentation, row, answer) === undefined;
   return { ...row, answers: row.answers.filter(isSound) };
+}
+
+/** Returns the caveat, if any, that keeps the figures of a pair from being compared. */
+export function reasonForNoRatio(
+  presentation: Presentation,
+  row: RowResult,
+  pair: Pair,
+): Caveat | undefined {
+  return subjectsOf(row, pair)
+    .flatMap((subject) => (subject ? caveatsOf(presentation, subject) : []))
+    .find(({ hasNoRatio }) => hasNoRatio);
 }
 
 /** Matches each program with its earlier version. Undefined if the rows have none. */

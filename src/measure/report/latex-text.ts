@@ -115,8 +115,6 @@ export function latexText(text: string): string {
 
 /** Returns the characters that `latexText` puts on the page, with a space wherever a line may break. */
 export function shownByLatex(text: string): string {
-  // Fitting a table measures each cell many times, and most are ASCII.
-  if (/^[ -~]*$/.test(text)) return text;
   // Fitting a table measures each cell many times, and most are plain figures.
   if (/^[ -~µ]*$/.test(text)) return text;
   return piecesOf(text)

@@ -37,7 +37,7 @@ function measuredIn(rows: readonly Row[]): readonly Measured[] {
 function sharingInWords(measured: readonly Measured[]): string | null {
   const shares = measured.flatMap(({ coreShares = [] }) => coreShares);
   if (shares.length === 0 || median(shares) >= MIN_IDLE_SHARE) return null;
-  return `a typical program had its core for only ${Math.round(100 * median(shares))} % of the time`;
+  return `a typical program had its core for only ${Math.round(100 * median(shares))}% of the time`;
 }
 
 function driftInWords(measured: readonly Measured[]): string | null {

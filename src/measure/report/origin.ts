@@ -25,7 +25,8 @@ export function originOf({ results, metrics }: Findings): readonly string[] {
     commitText(results),
     baseline ? `Baseline: ${baseline}.` : "",
     rounds && `Rounds: ${rounds}.`,
-    `Measured at ${startedAt}, on ${machine.cores} cores of ${machine.cpu} (${machine.platform} ${machine.arch}).`,
+    `Measured at ${startedAt}.`,
+    `Machine: ${machine.cpu}, ${machine.cores} core${machine.cores === 1 ? "" : "s"} (${machine.platform} ${machine.arch}).`,
     `Versions: ${Object.entries(versions)
       .map((entry) => entry.join(" "))
       .join(", ")}.`,
@@ -41,7 +42,7 @@ function commitText({ commit, dirty, changedFiles = [] }: ResultSet): string {
   return `Commit: ${commit}${dirty === false ? ", clean" : ""}.`;
 }
 
-/** For example "Election timeout: 200 ms (throughput); 150 ms at 1 ms delay, 500 ms at 50 ms delay (failover)." */
+/** For example "Election timeout: 200 ms (Throughput); 150 ms at 1 ms delay, 500 ms at 50 ms delay (Failover)." */
 export function derivedSettings({ rows, metrics }: Findings): readonly string[] {
   const kinds = new Map(rows.flatMap(derivedIn).map(({ what, unit }) => [what, unit]));
   return [...kinds].map(([what, unit]) => {
@@ -87,7 +88,7 @@ function byMetric(metrics: readonly Metric[], textOf: (metric: Metric) => string
   const texts = metrics.map(textOf);
   const distinct = [...new Set(texts.filter(Boolean))];
   const namesOf = (text: string): string =>
-    metrics.flatMap(({ name }, i) => (texts[i] === text ? name : [])).join(", ");
+    [...new Set(metrics.flatMap(({ title }, i) => (texts[i] === text ? title : [])))].join("; ");
   return distinct
     .map((text) => (distinct.length > 1 ? `${text} (${namesOf(text)})` : text))
     .join("; ");

@@ -3,7 +3,7 @@
 import type { PALETTE } from "../../tools/palette.ts";
 import type { Parameter } from "../parameters.ts";
 import type { RowResult, SubjectResult } from "../results.ts";
-import type { Setting, SideBySide, SubjectPlan, Unit } from "../row.ts";
+import type { Row, Setting, SideBySide, SubjectPlan, Unit } from "../row.ts";
 import type { Table } from "./table.ts";
 
 export interface Presentation {
@@ -21,6 +21,8 @@ export interface Presentation {
   /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
   readonly leadingColumns?: Setting;
   readonly caveatOf?: (subject: SubjectResult) => Caveat | undefined;
+  /** Returns the cores that `measure` gives a program. Default: all if it `hasManyCores` or a disk, and otherwise one. */
+  readonly coresOf?: (row: Row, subject: SubjectPlan) => number | "all" | undefined;
   /** Further tables and charts. They may depend only on the rows, since a saved run is exported without measuring. */
   readonly tables?: (rows: readonly RowResult[]) => readonly Table[];
   readonly charts?: (rows: readonly RowResult[]) => readonly LineChart[];

@@ -1,11 +1,18 @@
 /** The end of a run in the terminal: what was answered, what failed and what is missing. */
 
-import type { Answer, ResultSet } from "../results.ts";
+import type { Answer, ResultSet, RowResult, SuiteResult } from "../results.ts";
 import { printable } from "./escape.ts";
 
-/** Returns the warnings that precede the summary. */
-export function renderWarnings(results: ResultSet): readonly string[] {
-  return [renderMissing(results), renderUnreached(results), ...results.notices].filter(Boolean);
+type RowName = (suite: SuiteResult, row: RowResult) => string;
+
+/** Returns the warnings that precede the summary. By default, a row is named as for `--only`. */
+export function renderWarnings(
+  results: ResultSet,
+  nameOf: RowName = (suite, row) => `${suite.name}/${row.name}`,
+): readonly string[] {
+  return [renderMissing(results), renderUnreached(results, nameOf), ...results.notices].filter(
+    Boolean,
+  );
 }
 
 /** Returns the sentences of the summary: the answer first. */
@@ -15,14 +22,15 @@ export function renderSummary(results: ResultSet): readonly string[] {
 }
 
 /** The rows that a run ended without; empty if it is complete. */
-function renderUnreached({ ended, suites }: ResultSet): string {
+function renderUnreached({ ended, suites }: ResultSet, nameOf: RowName): string {
   if (ended === "complete") return "";
-  const names = suites.flatMap((suite) =>
+  const rows = suites.flatMap((suite) =>
     suite.rows
       .filter(({ subjects }) => subjects.some(({ outcome }) => outcome.kind === "not reached"))
-      .map(({ name }) => `${suite.name}/${name}`),
+      .map((row) => ({ isSwept: row.name.includes("@"), name: nameOf(suite, row) })),
   );
-  const swept = names.filter((name) => name.includes("@")).length;
+  const swept = rows.filter(({ isSwept }) => isSwept).length;
+  const names = [...new Set(rows.map(({ name }) => name))];
   if (swept > 0) return `Ended early. ${swept} of the sweep's measurements are missing.`;
   return names.length === 0 ? "Ended early." : `Ended early. Not measured: ${names.join(", ")}.`;
 }

@@ -7,8 +7,16 @@ import type { Pair, Setting, SideBySide } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { BYTES, MESSAGES } from "../work.ts";
 import { floorOf } from "./answers.ts";
-import { type Findings, type Metric, samplesBeside, subjectsOf, verdictText } from "./findings.ts";
+import {
+  type Findings,
+  type Metric,
+  reasonForNoRatio,
+  samplesBeside,
+  subjectsOf,
+  verdictText,
+} from "./findings.ts";
 import type { Cell, Table } from "./table.ts";
+import { UNEVEN } from "./uneven.ts";
 import {
   amount,
   capitalized,
@@ -82,6 +90,7 @@ function listTable(findings: Findings): Table {
         const lines = row.answers
           .filter(({ one }) => one === subject.name)
           .map((answer) => [...own, ours(subjectsOf(row, answer)[1]), ...answerCells(row, answer)]);
+        if (subject.isUneven) return [[...own, "", "", UNEVEN.status]];
         return lines.length > 0 || subject.outcome.kind === "not reached" ? lines : [own];
       }),
     ),
@@ -118,9 +127,7 @@ function pairedTable(findings: Findings, { sides, verdicts, matches }: SideBySid
       }),
     );
   const figures = (row: RowResult, pair: Pair): readonly string[] => {
-    const caveat = subjectsOf(row, pair)
-      .map((subject) => subject && findings.presentation.caveatOf?.(subject))
-      .find((each) => each?.hasNoRatio);
+    const caveat = reasonForNoRatio(findings.presentation, row, pair);
     const answer = row.answers.find(({ one, other }) => one === pair.one && other === pair.other);
     const floor = floorOf(subjectsOf(row, pair));
     return [

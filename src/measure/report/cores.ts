@@ -1,0 +1,59 @@
+/** The cores that the programs of a run could use. Most get only one, however many the machine has. */
+
+import type { Machine } from "../results.ts";
+import type { Row, SubjectPlan } from "../row.ts";
+import type { Presentation } from "./presentation.ts";
+
+/** The measured rows of a suite. */
+interface Measurements {
+  readonly presentation: Pick<Presentation, "coresOf">;
+  readonly rows: readonly Row[];
+}
+
+/** Every suite sets GOMAXPROCS for Go, so that limit holds even where a process cannot be pinned. */
+const isGo = ({ substrate }: SubjectPlan): boolean => substrate === "goroutines";
+
+/** Returns undefined for virtual time, which no core affects, and for a run from before 0.4.0, which does not tell. */
+export function coresOf(
+  { cores, canPin }: Machine,
+  presentation: Measurements["presentation"],
+  row: Row,
+  subject: SubjectPlan,
+): number | undefined {
+  if (row.clock === "virtual" || canPin === undefined) return undefined;
+  const isSpread = subject.hasManyCores || row.parameters?.["storage"] === "disk";
+  const planned = presentation.coresOf?.(row, subject) ?? (isSpread ? "all" : 1);
+  return planned !== "all" && (canPin || isGo(subject)) ? Math.min(planned, cores) : cores;
+}
+
+/** For example "Each program ran on one core (GOMAXPROCS=1 in Go)." Empty if that is unknown. */
+export function coresInWords(machine: Machine, suites: readonly Measurements[]): string {
+  const all = suites.flatMap(({ presentation, rows }) =>
+    rows.flatMap((row) =>
+      row.subjects.flatMap((subject) => {
+        const cores = coresOf(machine, presentation, row, subject);
+        return cores && subject.outcome.kind === "measured" ? { row, subject, cores } : [];
+      }),
+    ),
+  );
+  const counts = [...new Set(all.map(({ cores }) => cores))].sort((a, b) => a - b);
+  const [least, ...more] = counts;
+  if (least === undefined) return "";
+  const hasLimitedGo = all.some(({ subject, cores }) => isGo(subject) && cores === 1);
+  const inWords = (cores: number): string =>
+    cores === 1 ? "one core" : `${cores === machine.cores ? "all " : ""}${cores} cores`;
+  if (!machine.canPin && more.length > 0)
+    return `The programs were not pinned and could use ${inWords(machine.cores)}, except where GOMAXPROCS limited Go to ${inWords(least)}.`;
+  const exceptions = more.map((cores) => {
+    const names = all
+      .filter((each) => each.cores === cores)
+      .map(({ row, subject }) => (subject.hasManyCores ? subject.title : row.title));
+    return ` These could use ${inWords(cores)}: ${[...new Set(names)].join("; ")}.`;
+  });
+  return [
+    least === 1 ? "Each program ran on one core" : `Each program could use ${inWords(least)}`,
+    hasLimitedGo ? " (GOMAXPROCS=1 in Go)" : "",
+    more.length > 0 ? ", with some exceptions." : ".",
+    ...exceptions,
+  ].join("");
+}

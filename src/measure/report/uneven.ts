@@ -1,0 +1,106 @@
+/**
+ * Holds the median latency of a closed loop against its mean.
+ *
+ * A program can serve one client many times while the others wait. Most commands are then fast, so the median describes
+ * a lone client. The mean cannot hide the wait: by Little's law, it is the number of clients divided by the throughput.
+ *
+ * Invariant: the result depends only on the saved figures, so it is the same for a run of an earlier release.
+ */
+
+import type { Answer, RowResult, SubjectResult } from "../results.ts";
+import type { Figure, Measured } from "../row.ts";
+import { typical } from "../statistics.ts";
+import { IN_FLIGHT } from "../work.ts";
+import { answeredRow, pairOf } from "./answers.ts";
+import type { Caveat } from "./presentation.ts";
+import { estimateOf } from "./words.ts";
+
+/** The names of two additional figures of a closed loop, in microseconds. */
+export const MEAN_LATENCY = "mean latency";
+export const MEDIAN_LATENCY = "median latency";
+
+/** A program's skew is its mean over its median. Pauses of the collector and the machine alone raise it to about 3. */
+const MAX_SKEW = 5;
+
+/** If the skews of two programs differ by more than this factor, the verdict on their medians must hold for their means. */
+const MAX_RELATIVE_SKEW = 1.5;
+
+/** Marks the subjects whose median misleads, if the row's figure is the median latency of a closed loop. */
+export function withUnevenMarked(saved: RowResult): RowResult {
+  if (saved.unit !== "ms") return saved;
+  const row = { ...saved, subjects: saved.subjects.map((each) => withMean(saved, each)) };
+  const flattered = row.answers.map((answer) => flatteredIn(row, answer));
+  const subjects = row.subjects.map((subject) =>
+    skewOf(subject) > MAX_SKEW || flattered.includes(subject)
+      ? { ...subject, isUneven: true as const }
+      : subject,
+  );
+  return { ...row, subjects };
+}
+
+/** Returns the subject of a pair whose median makes it look better than its mean does, if that changes the verdict. */
+function flatteredIn(row: RowResult, answer: Answer): SubjectResult | undefined {
+  const [even, skewed] = row.subjects
+    .filter(({ name }) => name === answer.one || name === answer.other)
+    .sort((a, b) => skewOf(a) - skewOf(b));
+  if (!(even && skewed && skewOf(skewed) > MAX_RELATIVE_SKEW * skewOf(even))) return undefined;
+  if (answer.ratio === undefined || answer.verdict === "noisy") return undefined;
+  const [byMeans] = answeredRow(rowOfMeans(row), [pairOf(answer)]).answers;
+  return byMeans?.verdict === answer.verdict ? undefined : skewed;
+}
+
+/** Up to 0.8.0, a run saved no mean. With several clients, it follows from the median times the throughput. */
+function withMean({ parameters }: RowResult, subject: SubjectResult): SubjectResult {
+  const { outcome } = subject;
+  if (outcome.kind !== "measured" || besideOf(outcome, MEAN_LATENCY)) return subject;
+  const clients = Number(parameters?.["clients"]);
+  const inFlight = outcome.work?.find(({ what }) => what === IN_FLIGHT)?.samples ?? [];
+  const samples = outcome.samples.map((ms, i) => (1_000 * ms * clients) / Number(inFlight[i]));
+  if (!samples.every(Number.isFinite)) return subject;
+  const mean: Figure = { what: MEAN_LATENCY, unit: "us", samples };
+  return { ...subject, outcome: { ...outcome, beside: [...(outcome.beside ?? []), mean] } };
+}
+
+function besideOf({ beside }: Measured, name: string): readonly number[] | undefined {
+  return beside?.find(({ what }) => what === name)?.samples;
+}
+
+/** Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's own in milliseconds. */
+function skewOf({ outcome }: SubjectResult): number {
+  const means = outcome.kind === "measured" && besideOf(outcome, MEAN_LATENCY);
+  if (!means) return Number.NaN;
+  const medians = besideOf(outcome, MEDIAN_LATENCY) ?? outcome.samples.map((ms) => 1_000 * ms);
+  return typical(means) / typical(medians);
+}
+
+/** Reports whether a subject's median misleads, also if that is only an additional figure of its throughput. */
+export function hasUnevenMedian(subject: SubjectResult): boolean {
+  return subject.isUneven ?? skewOf(subject) > MAX_SKEW;
+}
+
+/** Returns a row of median latencies with the means in their place, and without answers. */
+export function rowOfMeans(row: RowResult): RowResult {
+  const subjects = row.subjects.map(({ summary: _summary, isUneven: _isUneven, ...subject }) => {
+    const { outcome } = subject;
+    if (outcome.kind !== "measured") return subject;
+    const samples = besideOf(outcome, MEAN_LATENCY)?.map((us) => us / 1_000);
+    return {
+      ...subject,
+      outcome: samples ? { ...outcome, samples, beside: [] } : ({ kind: "not reached" } as const),
+    };
+  });
+  return answeredRow({ ...row, subjects }, []);
+}
+
+export const UNEVEN: Caveat = {
+  status: "uneven",
+  note: "an uneven program commits most commands quickly while others wait much longer, so its median latency misleads and gets no verdict",
+  hasNoRatio: true,
+};
+
+/** For example "uneven, with a median of 3.6 µs but a mean of 145 µs". */
+export function unevenInWords({ outcome }: SubjectResult): string {
+  const measured = outcome as Measured;
+  const mean = estimateOf(besideOf(measured, MEAN_LATENCY) ?? [0], "us");
+  return `uneven, with a median of ${estimateOf(measured.samples, "ms")} but a mean of ${mean}`;
+}
