@@ -1,4 +1,4 @@
-/** The page of one `npm run bench`: its table and its charts, each of which is also saved as an SVG file. */
+/** The page of one `npm run bench`: its result, its tables and its charts, each of which is also saved as an SVG file. */
 
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,8 +7,9 @@ import { sweepCharts } from "../src/measure/report/charts.ts";
 import { type Findings, type Metric, subjectsOf } from "../src/measure/report/findings.ts";
 import { derivedSettings, originOf } from "../src/measure/report/origin.ts";
 import type { LineChart } from "../src/measure/report/presentation.ts";
+import { resultInWords } from "../src/measure/report/result.ts";
 import { renderFailures, renderWarnings } from "../src/measure/report/summary.ts";
-import { layoutOf } from "../src/measure/report/table.ts";
+import { layoutOf, type Table } from "../src/measure/report/table.ts";
 import { tablesOf } from "../src/measure/report/tables.ts";
 import {
   capitalized,
@@ -22,8 +23,9 @@ import { ROOT } from "../src/tools/root.ts";
 import { wholeStyle } from "./build/assets.ts";
 import { barsChart } from "./charts/bars.ts";
 import { type Chart, standalone } from "./charts/draw.ts";
+import { colour } from "./charts/palette.ts";
 import { type Line, ratiosChart } from "./charts/ratios.ts";
-import { colourNameOf } from "./charts/subjects.ts";
+import { distinctColours } from "./charts/subjects.ts";
 import { sweepChart } from "./charts/sweep.ts";
 import {
   type Block,
@@ -32,6 +34,7 @@ import {
   type Document,
   escaped,
   heading,
+  list,
   notice,
   paragraph,
   table,
@@ -45,15 +48,15 @@ export async function writeRunPage(report: readonly Findings[], runFile: string)
   const stem = runFile.replace(/\.json$/, "");
   const folder = existsSync(stem) ? mkdtempSync(`${stem}-`) : stem;
   mkdirSync(folder, { recursive: true });
-  for (const { name, svg } of chartsOf(document))
-    writeFileSync(join(folder, `${name}.svg`), standalone({ svg }));
+  for (const { name, svg, footnote } of chartsOf(document))
+    writeFileSync(join(folder, `${name}.svg`), standalone({ svg }, footnote));
   const { title } = document;
   const inlined = { style: await wholeStyle(ROOT), script: "" };
   const page = {
     file: "index.html",
     title,
     description: title,
-    kind: "paper",
+    kind: "paper run",
     body: toHtml(document),
     inlined,
   };
@@ -63,46 +66,45 @@ export async function writeRunPage(report: readonly Findings[], runFile: string)
 
 export function runDocument(report: readonly Findings[]): Document {
   const { suite, results } = report[0] as Findings;
-  const { machine, startedAt, versions } = results;
+  const warnings = [
+    ...renderWarnings(results, (_suite, { title }) => `“${title}”`),
+    ...renderFailures(results),
+  ].map((text) => notice(escaped(text)));
+  if (report.length === 1) {
+    const [result, ...rest] = suiteBlocks(report[0] as Findings, 2);
+    return { title: capitalized(suite.title), byline: "", blocks: [result, ...warnings, ...rest] };
+  }
   return {
-    title: report.length > 1 ? "Benchmark results" : capitalized(suite.title),
-    byline: escaped(
-      `Measured on ${startedAt.slice(0, 10)}, on ${machine.cores} cores of ${machine.cpu}, with Node ${versions["Node"]}.`,
-    ),
+    title: "Benchmark results",
+    byline: escaped(`Measured on ${results.startedAt.slice(0, 10)}.`),
     blocks: [
-      ...[...renderWarnings(results), ...renderFailures(results)].map((text) =>
-        notice(escaped(text)),
-      ),
-      ...report.flatMap(suiteBlocks),
+      paragraph(escaped(results.headlines[0] ?? resultInWords(report[0] as Findings))),
+      ...warnings,
+      ...report.flatMap((findings) => [
+        heading(2, escaped(capitalized(findings.suite.title))),
+        ...suiteBlocks(findings, 3),
+      ]),
     ],
   };
 }
 
-function suiteBlocks(findings: Findings): readonly Block[] {
-  const { presentation, rows, swept, sideBySide, results, suite } = findings;
-  const isOneOfMany = results.suites.length > 1;
+/** Returns the sentence that states the result, followed by the tables, the charts and the details of the run. */
+function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Block[]] {
+  const { presentation, rows, swept, sideBySide, conditions, cores, legend, notes } = findings;
   const section = (title: string, blocks: readonly Block[]): readonly Block[] =>
-    blocks.length === 0 ? [] : [heading(isOneOfMany ? 3 : 2, escaped(title)), ...blocks];
-  const figures = [
-    ...tablesOf(findings).map((each, i) => {
-      const { head, rows: body } = layoutOf(each);
-      const caption = [each.title && `${each.title}.`, each.note, i === 0 && findings.legend]
-        .filter(Boolean)
-        .join(" ");
-      return table(
-        escaped(caption),
-        "figures",
-        head.map(escaped),
-        body.map((cells) => cells.map(escaped)),
-      );
-    }),
-    ...[...derivedSettings(findings), ...findings.notes, ...originOf(findings)].map((note) =>
-      paragraph(escaped(note)),
-    ),
-  ];
+    blocks.length === 0 ? [] : [heading(level, escaped(title)), ...blocks];
+  const paragraphs = (texts: readonly string[]): readonly Block[] =>
+    texts.filter(Boolean).map((text) => paragraph(escaped(text)));
   const metrics = findings.hasUsualReport ? findings.metrics : [];
-  const hasSummary = sideBySide !== undefined && swept.length === 0;
-  const drawings = [
+  const hasOneRatioChart = sideBySide !== undefined && swept.length === 0;
+  const details = [conditions, ...derivedSettings(findings), ...originOf(findings)];
+  return [
+    paragraph(escaped(resultInWords(findings))),
+    ...section("Results", [
+      ...tablesOf(findings).flatMap((each) => [tableBlock(each), ...paragraphs([each.note ?? ""])]),
+      ...paragraphs([...notes, `${cores} ${legend}`.trim()]),
+      ...(hasOneRatioChart ? ratioChart(findings, metrics, "ratios") : []),
+    ]),
     ...section(
       "Overview",
       (presentation.charts?.(rows) ?? []).flatMap((chart) => lineChart(findings, chart)),
@@ -110,33 +112,42 @@ function suiteBlocks(findings: Findings): readonly Block[] {
     ...metrics.flatMap((metric) =>
       section(metric.label, [
         ...figureCharts(findings, metric),
-        ...(hasSummary ? [] : ratioChart(findings, [metric], `${slug(metric.name)}-ratios`)),
+        ...(hasOneRatioChart ? [] : ratioChart(findings, [metric], `${slug(metric.name)}-ratios`)),
       ]),
     ),
+    ...section("Details of the run", [list(...details.filter(Boolean).map(escaped))]),
   ];
-  return [
-    ...(isOneOfMany ? [heading(2, escaped(capitalized(suite.title)))] : []),
-    paragraph(escaped(findings.conditions)),
-    ...(hasSummary
-      ? [
-          ...section("Summary", [...figures, ...ratioChart(findings, metrics, "ratios")]),
-          ...drawings,
-        ]
-      : [...drawings, ...section("All results", figures)]),
-  ];
+}
+
+/** The table has no caption, which would scroll out of sight with it. */
+function tableBlock(source: Table): Block {
+  const { head, rows } = layoutOf(source);
+  const cells = rows.map((row) => row.map(escaped));
+  return table("", "figures", head.map(escaped), cells, source.title && escaped(source.title));
+}
+
+function coloursOf(findings: Findings): ReturnType<typeof distinctColours> {
+  const subjects = findings.rows.flatMap((row) => row.subjects);
+  return distinctColours(subjects, (subject) => findings.nameOf(subject));
 }
 
 function withLink(
-  { results, suite }: Findings,
+  { results, suite, cores }: Findings,
   caption: string,
   chart: Chart | undefined,
 ): readonly Block[] {
-  const name = `${results.suites.length > 1 ? `${suite.name}-` : ""}${chart?.name}`;
-  return charts(`${escaped(caption)} [SVG file](${name}.svg)`, [chart && { ...chart, name }]);
+  const name = `${results.suites.length > 1 ? `${slug(suite.name)}-` : ""}${chart?.name}`;
+  return charts(`${escaped(caption)} [SVG file](${name}.svg)`, [
+    chart && { ...chart, name, footnote: cores },
+  ]);
 }
 
 function lineChart(findings: Findings, data: LineChart): readonly Block[] {
-  const chart = sweepChart(data);
+  const colourOf = coloursOf(findings);
+  const series = data.series.map((each) =>
+    typeof each.colour === "string" ? each : { ...each, colour: colourOf(each.colour) },
+  );
+  const chart = sweepChart({ ...data, series });
   // The drawing has its own title.
   return withLink(findings, data.caption, chart && { ...chart, title: "" });
 }
@@ -150,7 +161,10 @@ function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
     ...subject,
     title: findings.nameOf(subject),
   }));
-  const bars = barsChart(slug(metric.name), metric.title, { ...first, subjects });
+  const colourOf = coloursOf(findings);
+  const bars = barsChart(slug(metric.name), metric.title, { ...first, subjects }, (subject) =>
+    colour(colourOf(subject)),
+  );
   // The heading of the section is its title.
   return withLink(findings, what, bars && { ...bars, title: "" });
 }
@@ -161,6 +175,7 @@ function ratioChart(
   name: string,
 ): readonly Block[] {
   const { matches, sides = ["the first program", "the second"] } = findings.sideBySide ?? {};
+  const colourOf = coloursOf(findings);
   const lines = metrics.flatMap(({ rows, axes, label: title }) =>
     rows
       .filter(({ unit }) => isSpeed(unit))
@@ -182,7 +197,7 @@ function ratioChart(
           return [
             {
               label: parts.filter(Boolean).join(", "),
-              colour: colourNameOf(one),
+              colour: colourOf(one),
               ratio,
               isUndecided: verdict === "noisy",
             },

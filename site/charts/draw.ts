@@ -11,6 +11,7 @@
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
 import { escapeHtml, printable } from "../../src/measure/report/escape.ts";
+import { wrapLine } from "../../src/tools/wrap.ts";
 import { type ColourName, colour, PALETTE } from "./palette.ts";
 
 /** The widths of a chart that is drawn twice: for a column of text, and for a phone. */
@@ -19,6 +20,8 @@ const NARROW = 340;
 
 /** In pixels, before scaling. */
 export const FONT_SIZE = 12;
+/** The average width of a character in a wide font. */
+export const CHARACTER_PX = FONT_SIZE * 0.64;
 
 export interface Chart {
   /** The file name, without its extension. */
@@ -30,6 +33,8 @@ export interface Chart {
   readonly svg: string;
   /** The same for a phone, if `svg` would be too small there. */
   readonly narrowSvg?: string;
+  /** A condition that its file must state, since that is shown without the page. */
+  readonly footnote?: string;
 }
 
 /** Draws a plot with the settings that all charts share. */
@@ -72,6 +77,22 @@ export function drawTwice(
   return { svg: drawAt(WIDE), narrowSvg: drawAt(NARROW) };
 }
 
+/** Extends a drawing by the lines of a footnote. */
+function withFootnote(svg: string, footnote: string): string {
+  const [, width, height] = / viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(svg) ?? [];
+  const lines = wrapLine(printable(footnote), Math.floor(Number(width) / CHARACTER_PX), "");
+  const yOf = (line: number): number => Number(height) + 1.25 * FONT_SIZE * (line + 1);
+  const texts = lines.map(
+    (line, i) =>
+      `<text x="${Number(width) / 2}" y="${yOf(i)}" fill="${colour("faint")}">${escapeHtml(line)}</text>`,
+  );
+  const taller = yOf(lines.length - 0.5);
+  return svg
+    .replace(/ height="[^"]*"/, ` height="${taller}"`)
+    .replace(/ viewBox="[^"]*"/, ` viewBox="0 0 ${width} ${taller}"`)
+    .replace(/<\/svg>$/, () => `${texts.join("")}</svg>`);
+}
+
 /** A file is this much larger than its drawing, where the screen has room. */
 const ENLARGEMENT = 1.25;
 
@@ -81,8 +102,12 @@ const ENLARGEMENT = 1.25;
  * Inkscape and librsvg do not resolve CSS variables, so the light colours are plain attributes. Browsers override them in
  * dark mode.
  */
-export function standalone({ svg, narrowSvg = svg }: Pick<Chart, "svg" | "narrowSvg">): string {
-  const [tag = ""] = /^<svg(?:"[^"]*"|[^">])*>/.exec(narrowSvg) ?? [];
+export function standalone(
+  { svg, narrowSvg = svg }: Pick<Chart, "svg" | "narrowSvg">,
+  footnote = "",
+): string {
+  const drawing = footnote === "" ? narrowSvg : withFootnote(narrowSvg, footnote);
+  const [tag = ""] = /^<svg(?:"[^"]*"|[^">])*>/.exec(drawing) ?? [];
   const root = tag
     .replace(
       / (width|height)="([\d.]+)"/g,
@@ -91,7 +116,7 @@ export function standalone({ svg, narrowSvg = svg }: Pick<Chart, "svg" | "narrow
     .replace(/>$/, ` color="${colour("ink")}">`);
   const background = `<rect width="100%" height="100%" fill="${colour("paper")}" />`;
   const darkRules = new Set<string>();
-  const painted = (root + background + narrowSvg.slice(tag.length)).replace(
+  const painted = (root + background + drawing.slice(tag.length)).replace(
     / (fill|stroke|color)="var\(--(\w+)\)"/g,
     (_, property: string, name: ColourName) => {
       const { light, dark } = PALETTE[name];

@@ -7,7 +7,7 @@ import * as Plot from "@observablehq/plot";
 import { printable } from "../../src/measure/report/escape.ts";
 import { cellsOf } from "../../src/tools/cells.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
-import { FONT_SIZE } from "./draw.ts";
+import { CHARACTER_PX, FONT_SIZE } from "./draw.ts";
 import { colour } from "./palette.ts";
 
 export interface LabelledRow {
@@ -15,8 +15,6 @@ export interface LabelledRow {
   readonly value: string;
 }
 
-/** The average width of a character in a wide font. */
-export const CHARACTER_PX = FONT_SIZE * 0.64;
 const LINE_PX = FONT_SIZE * 1.15;
 const GAP_PX = 14;
 /** The largest share of the width that the names may take. */

@@ -7,9 +7,8 @@ import { amount } from "../../src/measure/report/words.ts";
 import type { Value } from "../../src/measure/row.ts";
 import { cellsOf } from "../../src/tools/cells.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
-import { type Chart, drawTwice } from "./draw.ts";
+import { CHARACTER_PX, type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
-import { CHARACTER_PX } from "./rows.ts";
 import { colourOf } from "./subjects.ts";
 
 const LINE_PX = 17;

@@ -22,6 +22,8 @@ export const PALETTE = {
   python: { light: "#8a6400", dark: "#e6c34d" },
   library: { light: "#626c76", dark: "#8d99a6" },
   leader: { light: "#1a7f45", dark: "#56d98a" },
+  teal: { light: "#00808f", dark: "#45d3e0" },
+  rose: { light: "#d1245a", dark: "#ff7d96" },
   candidate: { light: "#8f5c00", dark: "#f0c04a" },
   keyword: { light: "#9b2393", dark: "#ff9df0" },
   string: { light: "#0a6e3d", dark: "#8fdda9" },

@@ -1,0 +1,101 @@
+/**
+ * The result of a suite in one sentence, which opens the page of a run.
+ *
+ * Invariant: the sentence claims only what the table shows, and names a winner only where the table has one.
+ */
+
+import { settingText } from "../parameters.ts";
+import type { Answer, RowResult } from "../results.ts";
+import { type Findings, type Metric, subjectsOf } from "./findings.ts";
+import { figureOf, isSpeed, shownRatio, times } from "./words.ts";
+
+/** The table has the comparisons beyond these. */
+const MAX_PAIRS = 3;
+
+/** Describes the first metric that has a comparison, or else the first that has a figure. */
+export function resultInWords(findings: Findings): string {
+  if (findings.results.effort === "quick")
+    return "A quick run only checks answers, and has no winner.";
+  const sentences = [
+    ...findings.metrics.map((metric) => comparisonsInWords(findings, metric)),
+    ...findings.metrics.map((metric) => figuresInWords(findings, metric)),
+  ];
+  return sentences.find(Boolean) ?? "Nothing was measured.";
+}
+
+function comparisonsInWords(findings: Findings, { label, rows }: Metric): string {
+  const pairs = new Map<string, { one: string; other: string; answers: Answer[] }>();
+  for (const row of rows)
+    for (const answer of row.answers.filter((each) => each.ratio && findings.hasLine(each))) {
+      const [one = "", other = ""] = subjectsOf(row, answer).map((each) => findings.nameOf(each));
+      const key = JSON.stringify([one, other]);
+      pairs.set(key, { one, other, answers: [...(pairs.get(key)?.answers ?? []), answer] });
+    }
+  if (pairs.size === 0) return "";
+  const clauses = [...pairs.values()]
+    .slice(0, MAX_PAIRS)
+    .map(({ one, other, answers }) =>
+      rows.length === 1
+        ? verdictInWords(rows[0] as RowResult, one, other, answers[0] as Answer)
+        : tallyInWords(rows, one, other, answers),
+    );
+  const rest = pairs.size - clauses.length;
+  if (rest > 0) clauses.push(`the table has ${rest} more comparison${rest === 1 ? "" : "s"}`);
+  const metric = label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
+  return `By ${metric}, ${clauses.join("; ")}.`;
+}
+
+/** The verbs are in the past tense, which suits both "mine.go" and "goroutines". */
+function wordsFor({ unit, better }: RowResult) {
+  if (isSpeed(unit)) return { verb: "ran", better: "faster", worse: "slower", quantity: "speed" };
+  const [first, second] = better === "lower" ? ["smaller", "larger"] : ["larger", "smaller"];
+  return { verb: "came out", better: first, worse: second, quantity: "size" };
+}
+
+function verdictInWords(row: RowResult, one: string, other: string, answer: Answer): string {
+  const { verdict, ratio } = answer;
+  if (verdict === "same") return `there was no difference between ${one} and ${other}`;
+  if (ratio === undefined || (verdict !== "better" && verdict !== "worse"))
+    return `the run does not decide between ${one} and ${other}`;
+  const words = wordsFor(row);
+  return `${one} ${words.verb} ${words[verdict]} than ${other}, at ${times(shownRatio(row, ratio).mean)} the ${words.quantity}`;
+}
+
+/** For example "A ran faster than B in 2 of 6 settings, and slower in 1". */
+function tallyInWords(
+  rows: readonly RowResult[],
+  one: string,
+  other: string,
+  answers: readonly Answer[],
+): string {
+  const words = wordsFor(rows[0] as RowResult);
+  const [first, second] = (["better", "worse"] as const)
+    .map((kind) => ({
+      word: words[kind],
+      count: answers.filter(({ verdict }) => verdict === kind).length,
+    }))
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count);
+  if (first === undefined)
+    return `there is no winner between ${one} and ${other} in any of the ${rows.length} settings`;
+  const share = first.count === rows.length ? "all" : `${first.count} of`;
+  const rest = second ? `, and ${second.word} in ${second.count}` : "";
+  return `${one} ${words.verb} ${first.word} than ${other} in ${share} ${rows.length} settings${rest}`;
+}
+
+/** States the lowest and the highest figure. It leaves a median that misleads to its mean, which is the next metric. */
+function figuresInWords(findings: Findings, { label, axes, rows }: Metric): string {
+  const all = rows.flatMap((row) => row.subjects.map((subject) => ({ row, subject })));
+  if (all.some(({ subject }) => subject.isUneven)) return "";
+  const texts = all
+    .filter(({ subject }) => subject.summary)
+    .sort((a, b) => Number(a.subject.summary?.mean) - Number(b.subject.summary?.mean))
+    .map(({ row, subject }) => {
+      const where = [findings.nameOf(subject), settingText(row.parameters, axes)].filter(Boolean);
+      return `${figureOf(row, subject)} (${where.join(", ")})`;
+    });
+  if (texts.length === 0) return "";
+  return texts.length === 1
+    ? `${label} was ${texts[0]}.`
+    : `${label} ranged from ${texts[0]} to ${texts.at(-1)}; the run names no winner.`;
+}

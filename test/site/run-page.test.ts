@@ -1,0 +1,118 @@
+// The page of one `npm run bench`: its first sentence, its order, its colours, and its layout in a browser.
+
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseHTML } from "linkedom";
+import { chromium } from "playwright-core";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { interleaved } from "../../bench/cli/baseline.ts";
+import { findBrowser } from "../../scripts/browser.ts";
+import { chartsOf } from "../../site/document/document.ts";
+import { toHtml } from "../../site/document/html.ts";
+import { runDocument, writeRunPage } from "../../site/run-page.ts";
+import { Findings } from "../../src/measure/report/findings.ts";
+import { resultInWords } from "../../src/measure/report/result.ts";
+import { workOf } from "../../src/measure/work.ts";
+import { costing, GOROUTINES, type Invent, madeUp, ownFiles, raft } from "../bench/made-up.ts";
+import { folderWith } from "../temporary-folder.ts";
+
+const browser = await findBrowser();
+const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
+
+function pageOf(findings: Findings): Document {
+  return parseHTML(`<main>${toHtml(runDocument([findings]))}</main>`).document;
+}
+
+describe("the first sentence", () => {
+  const winsWithThree: Invent = (row, ...rest) =>
+    costing({ [GOROUTINES]: [row.parameters?.["nodes"] === 3 ? 0.5 : 2] })(row, ...rest);
+
+  it.each([
+    [[0.5], "a.ts ran faster than b.ts, at 2.0x the speed."],
+    [[1.25], "a.ts ran slower than b.ts, at 0.80x the speed."],
+    [[1], "there was no difference between a.ts and b.ts."],
+    [[0.5, 1.5], "the run does not decide between a.ts and b.ts."],
+  ])("states the verdict on times of %j", async (yours, words) => {
+    const { findings } = await madeUp(await ownFiles(["a.ts", "b.ts"]), costing({ yours }));
+    expect(resultInWords(findings)).toBe(`By throughput (wall time), ${words}`);
+  });
+
+  it.each([
+    [
+      { nodes: "3,5,7" },
+      "By throughput (CPU time), goroutines ran slower than threads in 2 of 3 settings, and faster in 1.",
+    ],
+    [
+      { only: "idle-memory" },
+      "By heap per idle node, goroutines came out smaller than threads, at 0.50x the size.",
+    ],
+    [
+      { only: "failover" },
+      "Failover (wall time) ranged from 120 ms (goroutines) to 240 ms (threads); the run names no winner.",
+    ],
+  ])("sums up %j", async (options, sentence) => {
+    const { findings } = await madeUp(await raft(options), winsWithThree);
+    expect(resultInWords(findings)).toBe(sentence);
+  });
+});
+
+it("has the result, the table and the charts before the details, and no internal name", async () => {
+  const { findings } = await madeUp(await raft(), (row, ...rest) => ({
+    ...costing()(row, ...rest),
+    derived: [workOf("election timeout", row.metric === "failover" ? 150 : 200, "ms")],
+  }));
+  const results = { ...findings.results, notices: ["The machine was busy."] };
+  const page = pageOf(new Findings(results, findings.suite, findings.presentation));
+  const parts = [...page.querySelectorAll("h1, h1 + p, .notice, table, figure, ul")];
+  expect(parts.map(({ localName }) => localName).join(" ")).toMatch(/^h1 p p table (figure )+ul$/);
+  expect(parts[1]?.textContent).toBe(resultInWords(findings));
+  expect(parts.at(-1)?.textContent).toContain("200 ms (Throughput; Latency, 1 client)");
+  expect(page.documentElement.textContent).not.toMatch(/latency-one-client|commit-|event-loop/);
+});
+
+it.each([
+  ["own files", 5, () => ownFiles(["a.go", "a.py", "a.ts", "b.ts", "c.ts"])],
+  ["a baseline", 4, async () => interleaved(await raft(), "abc", "HEAD")],
+])("gives each program its own colour in all charts, with %s", async (_, programs, session) => {
+  const { findings } = await madeUp(await session());
+  const [first, ...others] = chartsOf(runDocument([findings]))
+    .filter(({ name }) => name !== "ratios")
+    .map(({ svg }) => [...svg.matchAll(/<line [^>]*stroke="(var[^"]+)"/g)].map(([, own]) => own));
+  expect(new Set(first).size).toBe(programs);
+  for (const colours of others) expect(colours).toEqual(first);
+});
+
+it.skipIf(browser === undefined)(
+  "shows every verdict without scrolling, and passes axe",
+  async () => {
+    const names = [`${"a_long_name".repeat(4)}.go`, "mine.py", "mine.ts"];
+    const session = await ownFiles(names, { only: "latency", nodes: "3,5", delay: "0,1ms" });
+    const { findings } = await madeUp(session);
+    const file = await writeRunPage([findings], join(folderWith({}), "run.json"));
+    const running = await chromium.launch({
+      executablePath: browser?.program ?? "",
+      args: ["--no-sandbox", "--disable-gpu"],
+    });
+    onTestFinished(() => running.close());
+    for (const [width, colorScheme] of [
+      [390, "dark"],
+      [1280, "light"],
+    ] as const) {
+      const page = await running.newPage({ viewport: { width, height: 800 }, colorScheme });
+      await page.goto(pathToFileURL(file).href);
+      await page.addScriptTag({ path: AXE });
+      const seen = await page.evaluate(async () => {
+        const { axe } = globalThis as unknown as { axe: typeof import("axe-core") };
+        const edge = document.querySelector(".table")?.getBoundingClientRect().right ?? 0;
+        const verdicts = [...document.querySelectorAll('[data-label="verdict"]')];
+        return {
+          width: document.documentElement.scrollWidth,
+          visible: verdicts.filter((cell) => cell.getBoundingClientRect().right <= edge + 1).length,
+          violations: (await axe.run()).violations.map(({ id }) => id),
+        };
+      });
+      expect(seen).toEqual({ width, visible: 8, violations: [] });
+    }
+  },
+);
