@@ -23,6 +23,14 @@ const fail = parallel(import.meta.url, async () => {
   throw new RangeError("no");
 });
 
+const naturals = parallel(import.meta.url, async function* (ended) {
+  try {
+    for (let n = 1; ; n++) yield n;
+  } finally {
+    ended.trySend(true);
+  }
+});
+
 const spin = parallel(import.meta.url, (begun) => {
   begun.trySend(true);
   for (;;);
@@ -67,6 +75,11 @@ const checks = {
   "an error reaches the caller": async () => {
     const error = await fail().catch((thrown) => thrown);
     equal(error instanceof RangeError && error.message, "no");
+  },
+  "an async generator streams its values until the loop is left": async () => {
+    const [seen, ended] = [[], sharedChan(1)];
+    for await (const n of naturals(ended)) if (seen.push(n) === 3) break;
+    equal(`${seen} ${ended.tryRecv()}`, "1,2,3 true");
   },
   "a Blob can be an argument": async () => equal(await read(new Blob(["text"])), "text"),
   "a SharedArrayBuffer is shared, as an argument and as a result": async () => {
