@@ -77,6 +77,7 @@ type Message = Parameters<Transport["send"]>[0];
 /** A transport that counts its messages. */
 class CountedTransport implements Transport {
   readonly maxCommandBytes: number | undefined;
+  readonly acceptsViews: boolean;
   readonly #transport: Transport;
   #messages = 0;
   #bytes = 0;
@@ -86,6 +87,8 @@ class CountedTransport implements Transport {
   constructor(transport: Transport) {
     this.#transport = transport;
     this.maxCommandBytes = transport.maxCommandBytes;
+    // Like the built-in transports that it wraps, of which those that serialize accept views.
+    this.acceptsViews = transport.maxCommandBytes !== undefined;
   }
 
   get traffic(): WeighedTraffic {

@@ -6,20 +6,25 @@
  * - Neither the caller of `propose` nor the state machine shares memory with the log.
  * - `apply` gets a plain Uint8Array that fills its buffer, whether it came from a caller, the network or the disk.
  *   The exception is a Buffer proposed to a cluster of one whose log is in memory, where nothing is serialized.
+ * - A copy is a view of a slab (slab.ts) only if all code that sees the log accepts views (rules/views.ts).
  *
  * With `sharesCommands`, which the key-value store sets, only the first holds.
  */
 
 import { describe } from "../../runtime/describe.ts";
 import { checkOptions, isBytes, type RaftOptions } from "../rules/index.ts";
+import { type ViewCheck, viewCheckOf } from "../rules/views.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { Reply } from "./replies.ts";
+import { fitsSlab, Slabs } from "./slab.ts";
 
 /** A command to replicate. */
 export interface Proposal<Answer> {
   readonly command: Uint8Array;
   readonly reply: Reply<Answer>;
+  /** True if the command shares a slab with other proposals. */
+  readonly isInSlab: boolean;
 }
 
 /** The parts of a node that carry its commands. */
@@ -88,34 +93,50 @@ export function withCarrierLimits(options: RaftOptions, carriers: Carriers): Raf
   };
 }
 
-/** Returns the proposal to queue, or null if the caller has cancelled or `reply` was rejected for an invalid command. */
-export function proposalOf<Answer>(
-  command: Uint8Array,
-  reply: Reply<Answer>,
-  carriers: Carriers,
-): Proposal<Answer> | null {
-  if (reply.settled) return null;
-  try {
-    return { command: commandForLog(command, carriers), reply };
-  } catch (error) {
-    reply.reject(error);
-    return null;
+/** Turns the commands of a node's callers into proposals. */
+export class Intake {
+  readonly #carriers: Carriers;
+  readonly #acceptsViews: ViewCheck | null;
+  readonly #slabs: Slabs = new Slabs();
+
+  constructor(options: Carriers & { readonly observer?: unknown }) {
+    this.#carriers = options;
+    const [transport, storage] = [viewCheckOf(options.transport), viewCheckOf(options.storage)];
+    // An observer sees the entries too.
+    this.#acceptsViews =
+      transport && storage && !options.observer ? () => transport() && storage() : null;
+  }
+
+  /** Returns the proposal to queue, or null if the caller has cancelled or `reply` was rejected for an invalid command. */
+  proposalOf<Answer>(command: Uint8Array, reply: Reply<Answer>): Proposal<Answer> | null {
+    if (reply.settled) return null;
+    try {
+      return this.#protect(command, reply);
+    } catch (error) {
+      reply.reject(error);
+      return null;
+    }
+  }
+
+  #protect<Answer>(command: Uint8Array, reply: Reply<Answer>): Proposal<Answer> {
+    const carriers = this.#carriers;
+    if (!serializes(carriers)) return { command, reply, isInSlab: false };
+    requireBytes(command);
+    if (carriers.sharesCommands) return { command, reply, isInSlab: false };
+    // Buffer's own `slice` does not copy.
+    if (!declaresLimit(carriers.storage) && isBuffer(command))
+      return { command: Uint8Array.prototype.slice.call(command), reply, isInSlab: false };
+    if (fitsSlab(command) && this.#acceptsViews?.())
+      return { command: this.#slabs.copy(command), reply, isInSlab: true };
+    return { command: new Uint8Array(command), reply, isInSlab: false };
   }
 }
 
-function commandForLog(command: Uint8Array, carriers: Carriers): Uint8Array {
-  if (!serializes(carriers)) return command;
-  if (isBytes(command))
-    return carriers.sharesCommands ? command : copyForLog(command, carriers.storage);
+function requireBytes(command: unknown): void {
+  if (isBytes(command)) return;
   // The text of a command may be long or confidential.
   const found = typeof command === "string" ? "a string" : describe(command);
   throw new TypeError(
     `propose: the command is ${found}, not a Uint8Array; encode it first, for example with TextEncoder`,
   );
-}
-
-function copyForLog(command: Uint8Array, storage: Storage): Uint8Array {
-  return !declaresLimit(storage) && isBuffer(command)
-    ? Uint8Array.prototype.slice.call(command) // Buffer's own `slice` does not copy
-    : new Uint8Array(command);
 }

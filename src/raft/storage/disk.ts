@@ -23,6 +23,7 @@ import {
   type SnapshotDescription,
   type Write,
 } from "../rules/index.ts";
+import { registerBuiltIn } from "../rules/views.ts";
 import { copiedPieces } from "./captured-state.ts";
 import { CommitQueue, doNothing, type Step } from "./commit-queue.ts";
 import type { Directory, DiskFile } from "./directory.ts";
@@ -78,6 +79,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     this.maxCommandBytes = largestCommand(this.#options.maxWriteBytes);
     const commit = (steps: readonly Step[]) => this.#orFail(() => this.#commit(steps));
     this.#queue = new CommitQueue(this.#options.maxWriteBytes, commit);
+    registerBuiltIn(this, () => this.write === ownWrite && !("writeNow" in this));
   }
 
   /**
@@ -433,3 +435,6 @@ export class DiskStorage implements Storage, ClusterMemory {
     if (former !== null) await this.#directory.remove(snapshotName(former.number));
   }
 }
+
+// oxlint-disable-next-line typescript/unbound-method -- it is only compared.
+const ownWrite: Storage["write"] = DiskStorage.prototype.write;

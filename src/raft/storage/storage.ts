@@ -44,6 +44,12 @@ export interface Storage {
    * accepts only Uint8Arrays up to that size. A wrapper should forward this property.
    */
   readonly maxCommandBytes?: number | undefined;
+  /**
+   * Set this to true if the `data` of an entry may be a view of a larger buffer, which makes `propose` cheaper if the transport
+   * accepts views too. Leave it out if the code uses `data.buffer` or a structured clone. It is read when the node is made.
+   * `DiskStorage` accepts views without it, unless `write` is overridden or wrapped.
+   */
+  readonly acceptsViews?: boolean | undefined;
 
   /** Returns the durable state; `nothingRecovered` if the storage is new. */
   load(): Promise<Recovered>;

@@ -12,7 +12,7 @@ import { type Cancel, signalOf } from "../../runtime/cancel.ts";
 import { Event, Future, Thread } from "../../threading/index.ts";
 import type { Application } from "../node/application.ts";
 import { Cancellations } from "../node/batching.ts";
-import { proposalOf } from "../node/commands.ts";
+import { Intake } from "../node/commands.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import { NotRunningError, OutcomeUnknownError, StartedTwiceError } from "../node/errors.ts";
 import { type NodeStatus, type RaftNode, type ReadConsistency, statusOf } from "../node/node.ts";
@@ -48,6 +48,7 @@ class Node<Answer> implements RaftNode<Answer> {
   readonly #pendingReplies: PendingReplies = new PendingReplies(() => this.#noteCancelled());
   readonly #replyPool: ReplyPool<ReplyQueue<Answer>> = new ReplyPool(ReplyQueue<Answer>);
   readonly #cancellations: Cancellations;
+  readonly #intake: Intake;
   readonly #ended: Event = new Event();
   #monitor: Monitor<Answer> | null = null;
   #state: "new" | "started" | "stopped" = "new";
@@ -57,6 +58,7 @@ class Node<Answer> implements RaftNode<Answer> {
     this.#options = options;
     this.#inbox = new Inbox(options.maxQueuedMessages);
     this.#cancellations = new Cancellations(options.maxQueuedRequests);
+    this.#intake = new Intake(options);
   }
 
   get id(): NodeId {
@@ -150,7 +152,7 @@ class Node<Answer> implements RaftNode<Answer> {
     const reply = this.#pendingReplies.add(result, outcomeUnknown, cancel);
     const monitor = this.#monitorIfRunning;
     if (monitor === null) reply.reject(this.#notRunning());
-    const proposal = proposalOf(command, reply, this.#options);
+    const proposal = this.#intake.proposalOf(command, reply);
     if (proposal !== null) monitor?.proposals.putNowait(proposal);
     return result.outcome();
   }

@@ -18,6 +18,7 @@
  */
 
 import { type Message, MessageError, type NodeId } from "../rules/index.ts";
+import { registerBuiltIn } from "../rules/views.ts";
 import { type Address, describeAddress, parseAddress } from "./address.ts";
 import { isBidToLead, refusalOfUnproven } from "./foreign-nodes.ts";
 import { areDifferentClusters, type NodeHello } from "./handshake.ts";
@@ -68,6 +69,7 @@ export class TcpTransport implements Transport {
   constructor(options: TcpOptions) {
     this.#options = checkTcpOptions(options);
     this.maxCommandBytes = this.#options.maxMessageBytes;
+    registerBuiltIn(this, () => this.send === ownSend);
   }
 
   /** The address at which this node listens. Has the actual port once the transport is open. */
@@ -282,3 +284,6 @@ export class TcpTransport implements Transport {
     },
   };
 }
+
+// oxlint-disable-next-line typescript/unbound-method -- it is only compared.
+const ownSend: Transport["send"] = TcpTransport.prototype.send;

@@ -27,6 +27,13 @@ export interface Transport {
    * wrapper should forward this property.
    */
   readonly maxCommandBytes?: number | undefined;
+  /**
+   * Set this to true if the `data` of an entry may be a view of a larger buffer, which makes `propose` cheaper if the storage
+   * accepts views too. Leave it out if the code uses `data.buffer` or a structured clone, or hands the same object to another
+   * node. It is read when the node is made.
+   * `TcpTransport` and `WorkerTransport` accept views without it, unless `send` is overridden or wrapped.
+   */
+  readonly acceptsViews?: boolean | undefined;
   /** Connects to the network. From then on, `receiver` gets the messages. */
   open(receiver: Receiver): Promise<void>;
   /**

@@ -22,6 +22,7 @@ import {
   type MessageLimits,
   type NodeId,
 } from "../rules/index.ts";
+import { registerBuiltIn } from "../rules/views.ts";
 import { FrameError } from "./errors.ts";
 import { packed } from "./frames.ts";
 import { messageOf, valueOfMessage } from "./message-frames.ts";
@@ -63,6 +64,7 @@ export class WorkerTransport implements Transport {
     this.#inboxes = inboxes;
     this.#limits = limits;
     this.maxCommandBytes = limits.maxBytes;
+    registerBuiltIn(this, () => this.send === ownSend);
   }
 
   /** Starts receiving messages. */
@@ -103,6 +105,9 @@ export class WorkerTransport implements Transport {
     }
   }
 }
+
+// oxlint-disable-next-line typescript/unbound-method -- it is only compared.
+const ownSend: Transport["send"] = WorkerTransport.prototype.send;
 
 const losses = [SendOnClosedError, SharedMemoryError, WorkerDiedError];
 

@@ -1,0 +1,39 @@
+/**
+ * Which transports and storages may be given commands that are views of a larger buffer. Code that reads `data.buffer`, or
+ * makes a structured clone, would take the neighbouring commands too.
+ *
+ * Invariant: a user's code gets views only if it sets `acceptsViews`. The built-in classes do not have that property, because
+ * a subclass, a spread copy or a Proxy would inherit it. They register each instance here instead.
+ */
+
+/** Reports whether a transport or storage accepts views at the moment. */
+export type ViewCheck = () => boolean;
+
+const builtIns = new WeakMap<object, ViewCheck>();
+
+/** Registers a built-in transport or storage. `isUnchanged` reports whether the methods that get entries are still its own. */
+export function registerBuiltIn(carrier: object, isUnchanged: ViewCheck): void {
+  builtIns.set(carrier, isUnchanged);
+}
+
+/** Returns the check for a transport or storage, or null if it never accepts views. */
+export function viewCheckOf(carrier: Declaring): ViewCheck | null {
+  const declared = declarationOf(carrier);
+  if (typeof declared === "boolean") return declared ? always : null;
+  return builtIns.get(carrier) ?? null;
+}
+
+interface Declaring {
+  readonly acceptsViews?: boolean | undefined;
+}
+
+const always: ViewCheck = () => true;
+
+// A Proxy that takes every property for a method returns a function here, or throws when it tries to bind one.
+function declarationOf(carrier: Declaring): unknown {
+  try {
+    return carrier.acceptsViews;
+  } catch {
+    return undefined;
+  }
+}
