@@ -10,6 +10,7 @@
  */
 
 import type { Entry } from "../rules/index.ts";
+import { noEntries } from "../rules/replication/log.ts";
 import {
   SnapshotReplacedError,
   type StateBytes,
@@ -28,7 +29,7 @@ import type { ConfirmedRead, Read } from "./requests.ts";
 /** A batch of work for the applier. The restore comes before the entries. */
 export interface Work<Answer> {
   restore: boolean;
-  entries: Entry[];
+  entries: readonly Entry[];
   /** The callers waiting for the answers to these entries. */
   readonly replies: ReplyQueue<Answer>;
   reads: ConfirmedRead[];
@@ -46,7 +47,7 @@ export interface Capture {
 }
 
 export function emptyWork<Answer>(): Work<Answer> {
-  return { restore: false, entries: [], replies: new ReplyQueue(), reads: [] };
+  return { restore: false, entries: noEntries, replies: new ReplyQueue(), reads: [] };
 }
 
 export function isEmptyWork<Answer>(work: Work<Answer>): boolean {
@@ -100,9 +101,20 @@ export class Application<Answer> {
    * it stops after a time slice, and leaves the rest in `work`.
    */
   carryOutNow(work: Work<Answer>): Applied {
-    work.entries = forOneSlice(work.entries, (entry) => this.#apply(entry, work.replies));
-    work.reads = forOneSlice(this.#dueReads(work.reads), ({ read }) => answerRead(read));
+    work.entries = this.#applyForOneSlice(work.entries, work.replies);
+    if (this.#reads.length + work.reads.length > 0)
+      work.reads = answerForOneSlice(this.#dueReads(work.reads));
     return { index: this.#index, capture: this.#captureIfDue() };
+  }
+
+  /** Applies entries until the time slice is over. Returns those that are left. */
+  #applyForOneSlice(entries: readonly Entry[], replies: ReplyQueue<Answer>): readonly Entry[] {
+    const slice = sliceFor(entries);
+    for (let at = 0; at < entries.length; at++) {
+      this.#apply(entries[at] as Entry, replies);
+      if (isOverAfter(at, slice)) return entries.slice(at + 1);
+    }
+    return noEntries;
   }
 
   /** Restores the state machine from the snapshot in storage, unless it is already ahead of that. */
@@ -152,7 +164,6 @@ export class Application<Answer> {
 
   /** Returns the reads, earlier ones included, whose index has been applied. Keeps the others. */
   #dueReads(reads: ConfirmedRead[]): ConfirmedRead[] {
-    if (this.#reads.length + reads.length === 0) return reads;
     const all = this.#reads.concat(reads);
     this.#reads = all.filter(({ readIndex }) => readIndex > this.#index);
     return all.filter(({ readIndex }) => readIndex <= this.#index);
@@ -168,15 +179,23 @@ export class Application<Answer> {
   }
 }
 
-/** Calls `step` with one item after another until the time slice is over. Returns the items that are left. */
-function forOneSlice<T>(items: readonly T[], step: (item: T) => void): T[] {
-  // The clock costs as much as a quick step, so it is read only after every eighth.
-  const slice = items.length > 1 ? new WorkSlice() : null;
-  for (let at = 0; at < items.length; at++) {
-    step(items[at] as T);
-    if (at % 8 === 0 && slice?.isOver) return items.slice(at + 1);
+/** Answers reads until the time slice is over. Returns those that are left. */
+function answerForOneSlice(reads: readonly ConfirmedRead[]): ConfirmedRead[] {
+  const slice = sliceFor(reads);
+  for (const [at, { read }] of reads.entries()) {
+    answerRead(read);
+    if (isOverAfter(at, slice)) return reads.slice(at + 1);
   }
   return [];
+}
+
+// The clock costs as much as a quick step, so it is not read for a single step, and otherwise only after every eighth.
+function sliceFor(steps: readonly unknown[]): WorkSlice | null {
+  return steps.length > 1 ? new WorkSlice() : null;
+}
+
+function isOverAfter(step: number, slice: WorkSlice | null): boolean {
+  return step % 8 === 0 && slice !== null && slice.isOver;
 }
 
 // The query belongs to the caller, so an error it throws goes to the caller.

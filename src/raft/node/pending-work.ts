@@ -22,6 +22,7 @@ import {
   chunkUnreadable,
   describeSnapshot,
   type Effects,
+  type Entry,
   hasEffects,
   type Message,
   maySaveSnapshot,
@@ -220,7 +221,7 @@ export class PendingWork<Answer> {
     observer?.turned(raft, effects);
     for (const message of effects.messages) transport.send(message);
     if (effects.write !== null) this.#addWrite(effects.write);
-    for (const request of effects.chunkRequests) this.#requested.push(request);
+    if (effects.chunkRequests.length > 0) this.#requested.push(...effects.chunkRequests);
     this.#gatherWork(effects);
     if (effects.roleChange !== null && effects.roleChange.role !== "leader")
       this.proposals.loseLeadership(raft);
@@ -239,12 +240,16 @@ export class PendingWork<Answer> {
       this.#work.restore = true;
       this.proposals.skip();
     }
-    const { committed } = effects;
-    if (this.#work.entries.length > 0)
-      for (const entry of committed) this.#work.entries.push(entry);
-    else if (committed.length > 0) this.#work.entries = committed.slice();
-    this.proposals.handOver(committed, this.#work.replies);
-    this.reads.settle(this.raft, effects, this.#work.reads);
+    const { committed, reads, abandonedReads } = effects;
+    if (committed.length > 0) this.#addCommitted(committed);
+    if (reads.length + abandonedReads.length > 0)
+      this.reads.settle(this.raft, effects, this.#work.reads);
+  }
+
+  #addCommitted(committed: readonly Entry[]): void {
+    const work = this.#work;
+    work.entries = work.entries.length === 0 ? committed : work.entries.concat(committed);
+    this.proposals.handOver(committed, work.replies);
   }
 
   // The restored snapshot may be a later one than the rules know of, so `index` may exceed deliveredIndex.

@@ -24,7 +24,7 @@ it("skips entries that a restored snapshot includes, with an OutcomeUnknownError
   const work = emptyWork<number>();
   work.restore = true;
   for (const index of [11, 12, 13]) {
-    work.entries.push(entry(index));
+    work.entries = [...work.entries, entry(index)];
     const reply = {
       settled: false,
       resolve: (n: number) => outcomes.push(n),
