@@ -67,7 +67,7 @@ const loners = [
   "test/bench/{bench,headlines,toolchains}.test.ts",
   "test/csp/{bad-input,errors-at-exit,event-loop,thrown-values}.test.ts",
   "test/raft/kv/{overload,real-clients.long,time-slices}.test.ts",
-  "test/raft/node/setup-mistakes.test.ts",
+  "test/raft/node/{equal-work,setup-mistakes}.test.ts",
   "test/raft/storage/{new-directory,platforms,slow-locker}.test.ts",
   "test/runtime/{growth,misplaced,request-timers}.test.ts",
   "test/testing/dropped-timers.test.ts",

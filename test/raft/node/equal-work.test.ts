@@ -1,13 +1,20 @@
-// The work that the two implementations do under load, counted on the real event loop.
+// The work that the two implementations do under load, counted on the real event loop with the clock stopped.
 // @module-tag slow-platform
 
 import { setImmediate as nextRound } from "node:timers/promises";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { observe } from "../../../src/observe/index.ts";
 import { configurationOf, type NodeOptions, type RaftNode } from "../../../src/raft/node/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/memory.ts";
 import { MemoryNetwork, reliableNetwork } from "../../../src/raft/transport/memory.ts";
+import { sliceClockMs } from "../../../src/runtime/time-slice.ts";
 import { type NewNode, twins } from "../twins.ts";
+
+// A time slice ends after a real millisecond, so a busy machine would split batches at random. The runtime captures this
+// method when it is imported.
+vi.hoisted(() => {
+  Object.getPrototypeOf(performance).now = () => 0;
+});
 
 interface Counts {
   messages: number;
@@ -68,7 +75,7 @@ function hurriedOnce(): NodeOptions<number>["clock"] {
     lastsMs(durationMs) {
       if (nowMs > 0 || durationMs < 1_000_000) return durationMs;
       nowMs = 2_000_000;
-      return 1;
+      return 0;
     },
   };
 }
@@ -96,6 +103,10 @@ function propose(
   };
   return Promise.all(Array.from({ length: clients }, client));
 }
+
+it("runs with the clock of time slices stopped", () => {
+  expect(sliceClockMs()).toBe(0);
+});
 
 describe.each(twins)("a node in %s", (_name, newNode) => {
   it.each([512, 1_024, 4_096])(
