@@ -8,7 +8,7 @@ import { suitesOf } from "../../bench/suites.ts";
 import { machine } from "../../src/measure/results.ts";
 import type { Measured, VariantSet } from "../../src/measure/row.ts";
 import type { Suite } from "../../src/measure/suite.ts";
-import { MESSAGES } from "../../src/measure/work.ts";
+import { BYTES, MESSAGES } from "../../src/measure/work.ts";
 import { runSuites } from "../measure/suites.ts";
 
 const SUITES = suitesOf(REFERENCE);
@@ -38,6 +38,7 @@ describe("the reference run", { timeout: 300_000 }, () => {
   it.each([
     ["raft/peak-memory", ["csp-event-loop", "threads-event-loop", "etcd-raft"]],
     ["raft/commit-throughput-128-bytes-plain", ["csp-event-loop", "etcd-raft"]],
+    ["raft/commit-throughput-deployed", ["csp-tcp", "threads-tcp"]],
     ["raft/commit-throughput-processes-1", ["csp-processes", "etcd-server"]],
     ["raft/commit-throughput-processes-16", ["csp-processes", "etcd-server"]],
     ["raft/commit-throughput-processes-256", ["csp-processes", "etcd-server"]],
@@ -92,6 +93,13 @@ describe("the reference run", { timeout: 300_000 }, () => {
       "small-raft/commit-throughput": 6,
       "channels/ping-pong": 4,
     });
+  });
+
+  it("has both Rafts over TCP and disk, with JSON commands that all nodes apply", async () => {
+    const outcomes = await measured("raft/commit-throughput-deployed", ["csp-tcp", "threads-tcp"]);
+    const bytes = outcomes.map(({ work }) => work.find(({ what }) => what === BYTES)?.samples[0]);
+    // Each of two followers gets the command.
+    expect(bytes.map((each = 0) => each > 2 * 130 && each < 2 * 170)).toEqual([true, true]);
   });
 
   it("has the rules alone, unlike the default run", async () => {

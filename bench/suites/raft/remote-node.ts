@@ -9,6 +9,7 @@ import { LeaderLostError, leaderLost } from "../../../src/measure/raft/cluster.t
 import { commandOf } from "../../../src/measure/raft/ledger.ts";
 import { Clients, type Order } from "../../../src/measure/raft/load.ts";
 import { newMember } from "../../../src/measure/raft/member.ts";
+import { JsonLedger, jsonCommandOf } from "./json-commands.ts";
 
 export type Request =
   | { readonly ask: "start" | "status" | "tally" | "traffic" | "weigh" | "stop" }
@@ -28,7 +29,16 @@ export async function newRemoteNode(
   id: number,
   transport: Transport,
 ): Promise<Exchange> {
-  const member = await newMember(settings, id, transport);
+  const isJson = settings.allocation === "json";
+  const encode = isJson
+    ? jsonCommandOf
+    : (client: number, sequence: number) => commandOf(client, sequence, settings.commandBytes);
+  const member = await newMember(
+    settings,
+    id,
+    transport,
+    isJson ? new JsonLedger(settings.clients) : undefined,
+  );
   const { node, ledger } = member;
   const clients = new Clients(settings.clients);
   const carryOut = async (request: Request): Promise<unknown> => {
@@ -43,7 +53,7 @@ export async function newRemoteNode(
         return node.propose(request.command);
       case "load":
         return clients.run(request.order, (client, sequence) =>
-          node.propose(commandOf(client, sequence, settings.commandBytes)),
+          node.propose(encode(client, sequence)),
         );
       case "tally":
         return ledger.tally;

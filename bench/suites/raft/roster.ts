@@ -36,7 +36,9 @@ function ours(idiom: Idiom, substrate: Substrate): RosterEntry {
   const args = ["--idiom", idiom, "--substrate", substrate];
   return {
     ...twin(idiom, substrate),
-    cannot({ measure, where, nodes, delayMs, commandBytes }) {
+    cannot({ measure, where, nodes, delayMs, commandBytes, allocation }) {
+      if (allocation === "json" || substrate === "tcp")
+        return allocation === "json" && substrate === "tcp" ? null : OTHER_PLACE;
       if (commandBytes !== COMMAND_BYTES && substrate !== "event-loop") return OTHER_PLACE;
       if ((where === "processes") !== (substrate === "processes")) return OTHER_PLACE;
       if (delayMs > 0 && substrate !== "event-loop") return NO_DELAY;
@@ -137,6 +139,8 @@ export const ROSTER: readonly RosterEntry[] = [
   ours("threads", "event-loop"),
   ours("csp", "worker-threads"),
   ours("threads", "worker-threads"),
+  ours("csp", "tcp"),
+  ours("threads", "tcp"),
   ours("csp", "processes"),
   ours("threads", "processes"),
   library(ETCD, 1),

@@ -15,6 +15,7 @@ import {
 } from "../../../src/measure/raft/rows.ts";
 import { FAILOVER_NOTE, TWIN_PAIRS } from "../../../src/measure/raft/twins.ts";
 import type { Effort, Pair, SubjectPlan, VariantSet } from "../../../src/measure/row.ts";
+import { JSON_COMMAND_BYTES } from "./json-commands.ts";
 import { ROSTER } from "./roster.ts";
 
 /** Compares the idioms on each substrate, and both with the best-known Raft in Go, which must send as many messages. */
@@ -119,6 +120,14 @@ const ROWS: readonly NamedRow[] = [
     TUNED,
   ),
   commits("commit-throughput-disk", { storage: "disk" }, "logs on disk"),
+  commits(
+    "commit-throughput-deployed",
+    { storage: "disk", allocation: "json", commandBytes: JSON_COMMAND_BYTES },
+    "JSON commands, three processes over TCP, logs on disk",
+    {
+      note: "Clients on the leader encode each command with TextEncoder, and all nodes parse it. The nodes copy it for the log and for apply.",
+    },
+  ),
   commits("commit-throughput-workers", {}, "a worker thread for each node", {
     only: ["csp-worker-threads", "threads-worker-threads"],
   }),

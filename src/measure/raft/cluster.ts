@@ -23,7 +23,7 @@ export interface ClusterSettings {
   readonly batching: Batching;
   /** The length of a command. Default: COMMAND_BYTES. */
   readonly commandBytes?: number;
-  /** The memory of a command, on an event loop. Default: "slab". */
+  /** The memory of a command. Default: "slab". */
   readonly allocation?: Allocation;
   /** The time that a message takes, on an event loop. */
   readonly delayMs: number;

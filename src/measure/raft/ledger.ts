@@ -37,8 +37,10 @@ export class Ledger implements StateMachine<number> {
 
   /** Applies a command and returns the number of commands applied so far. */
   apply(command: Uint8Array): number {
-    const client = wordOf(command, 0);
-    const sequence = sequenceOf(command);
+    return this.enter(wordOf(command, 0), sequenceOf(command));
+  }
+
+  protected enter(client: number, sequence: number): number {
     if (sequence !== (this.#last[client] as number) + 1) {
       if (this.#skipsRetries && sequence === this.#last[client]) return this.#count;
       this.#disorder++;
@@ -69,9 +71,10 @@ export class Ledger implements StateMachine<number> {
 
 /**
  * The memory of a command: a part of a slab, or an array of its own. `new Uint8Array` gives each command an ArrayBuffer,
- * and beyond 64 bytes a block outside the heap, which costs almost as much as the rest of its commit.
+ * and beyond 64 bytes a block outside the heap, which costs almost as much as the rest of its commit. "json" is a text from
+ * TextEncoder, which only the clusters of bench/suites/raft/remote-node.ts use.
  */
-export type Allocation = "slab" | "plain";
+export type Allocation = "slab" | "plain" | "json";
 
 /** As large as the pool of Node's Buffers. A command keeps its whole slab alive. */
 const SLAB_BYTES = 8_192;

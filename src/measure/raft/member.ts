@@ -32,10 +32,10 @@ export async function newMember(
   settings: ClusterSettings,
   id: number,
   transport: Transport,
+  ledger: Ledger = new Ledger(settings.clients, settings.loss !== undefined),
 ): Promise<Member> {
-  const { idiom, nodes, clients, batching, electionTimeoutMs } = settings;
+  const { idiom, nodes, batching, electionTimeoutMs } = settings;
   const newNode = await newNodeOf(idiom);
-  const ledger = new Ledger(clients, settings.loss !== undefined);
   const counted = new CountedTransport(transport);
   const node = newNode({
     id,

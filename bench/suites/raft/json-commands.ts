@@ -1,0 +1,20 @@
+/** Commands as an application writes them: JSON, which its client encodes with TextEncoder and its state machine parses. */
+
+import { Ledger } from "../../../src/measure/raft/ledger.ts";
+
+const VALUE = "x".repeat(90);
+/** The approximate size of a command, which grows with the digits of its numbers. */
+export const JSON_COMMAND_BYTES = 140;
+
+const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
+
+export function jsonCommandOf(client: number, sequence: number): Uint8Array {
+  return encoder.encode(JSON.stringify({ op: "set", client, sequence, value: VALUE }));
+}
+
+export class JsonLedger extends Ledger {
+  override apply(command: Uint8Array): number {
+    const { client, sequence } = JSON.parse(decoder.decode(command));
+    return this.enter(client, sequence);
+  }
+}
