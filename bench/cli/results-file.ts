@@ -5,7 +5,8 @@
  * Invariant: a field that some release did not write is optional.
  */
 
-import type { ResultSet } from "../../src/measure/results.ts";
+import { answeredRow } from "../../src/measure/report/answers.ts";
+import type { ResultSet, RowResult } from "../../src/measure/results.ts";
 
 /** Throws unless a value has the expected form. `path` is its place in the file, such as `suites[0].name`. */
 type Check = (value: unknown, path: string) => void;
@@ -80,7 +81,7 @@ const subject = titled("program", {
 
 const answer = object({ ratio: optional(object({ mean: number, low: number, high: number })) });
 
-const row = titled("row", {
+const savedRow = titled("row", {
   subjects: list(subject),
   answers: list(answer),
   roundsOfRuns: optional(list(number)),
@@ -91,7 +92,7 @@ const run = object({
   machine: object({ cores: number }),
   versions: anyObject,
   notices: list(text),
-  suites: list(object({ name: text, title: text, rows: list(row) }), 1),
+  suites: list(object({ name: text, title: text, rows: list(savedRow) }), 1),
 });
 
 /** @throws {Error} that names the first wrong value and its place. */
@@ -101,5 +102,12 @@ export function parseResults(bytes: Buffer): ResultSet {
   const results = JSON.parse(new TextDecoder(encoding).decode(bytes)) as ResultSet;
   if (results?.format !== 2) throw new Error("it is not a saved run in results format 2");
   run(results, "");
-  return results;
+  const suites = results.suites.map((suite) => ({ ...suite, rows: suite.rows.map(withMeans) }));
+  return { ...results, suites };
+}
+
+/** Up to 0.4.0, a summary had no mean, which is the figure that reports show. */
+function withMeans(row: RowResult): RowResult {
+  const isOld = row.subjects.some(({ summary }) => summary && summary.mean === undefined);
+  return isOld ? { ...row, subjects: answeredRow(row, []).subjects } : row;
 }

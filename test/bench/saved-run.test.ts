@@ -50,3 +50,14 @@ it.each(["utf8", "utf16le"] as const)("reads %s with a byte order mark", (encodi
     JSON.parse(TEXT),
   );
 });
+
+it("computes the means that a run of 0.4.0 lacks", () => {
+  const old = JSON.stringify(JSON.parse(TEXT), (key, value) =>
+    key === "summary" ? { ...value, mean: undefined, rounds: undefined } : value,
+  );
+  const meansIn = (text: string) =>
+    readSavedRun(fileOf(text)).suites[0]?.rows[0]?.subjects.map(({ summary }) =>
+      summary?.mean.toFixed(),
+    );
+  expect(meansIn(old)).toEqual(["131204", "157219"]);
+});

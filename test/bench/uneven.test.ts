@@ -95,7 +95,10 @@ describe("an uneven median", () => {
       text: "Mean latency, 1 client (wall time)",
     });
     const named = await raft({ only: "commit-throughput-few,commit-latency" });
-    const { screen } = await madeUp(named, serving(STARVING));
+    const { screen, findings: published } = await madeUp(named, serving(STARVING));
+    expect(parseCsv(toCsv([published]))).toContainEqual(
+      expect.objectContaining({ metric: "commit-throughput-few-median-latency", status: "uneven" }),
+    );
     expect(screen.match(/mean 145 µs.*\n +uneven/g)).toHaveLength(2);
     expect(screen.split("Commits, 16 clients")[0]).not.toContain("the speed of threads");
   });

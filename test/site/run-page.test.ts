@@ -44,6 +44,10 @@ describe("the first sentence", () => {
       "By throughput (CPU time), goroutines ran slower than threads in 2 of 3 settings, and faster in 1.",
     ],
     [
+      { only: "commit-throughput-disk" },
+      "By commits, 256 clients, logs on disk (wall time), goroutines ran slower than threads, at 0.50x the speed.",
+    ],
+    [
       { only: "idle-memory" },
       "By heap per idle node, goroutines came out smaller than threads, at 0.50x the size.",
     ],

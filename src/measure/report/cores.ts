@@ -41,13 +41,19 @@ export function coresInWords(machine: Machine, suites: readonly Measurements[]):
   if (least === undefined) return "";
   const hasLimitedGo = all.some(({ subject, cores }) => isGo(subject) && cores === 1);
   const inWords = (cores: number): string =>
-    cores === 1 ? "one core" : `${cores === machine.cores ? "all " : ""}${cores} cores`;
+    cores === 1
+      ? "one core"
+      : `${cores > 2 && cores === machine.cores ? "all " : ""}${cores} cores`;
   if (!machine.canPin && more.length > 0)
     return `The programs were not pinned and could use ${inWords(machine.cores)}, except where GOMAXPROCS limited Go to ${inWords(least)}.`;
   const exceptions = more.map((cores) => {
+    // A program that has other cores elsewhere is identified by the row.
+    const elsewhere = all
+      .filter((each) => each.cores !== cores)
+      .map(({ subject }) => subject.title);
     const names = all
       .filter((each) => each.cores === cores)
-      .map(({ row, subject }) => (subject.hasManyCores ? subject.title : row.title));
+      .map(({ row, subject }) => (elsewhere.includes(subject.title) ? row.title : subject.title));
     return ` These could use ${inWords(cores)}: ${[...new Set(names)].join("; ")}.`;
   });
   return [

@@ -12,7 +12,7 @@ import { coresOf } from "./cores.ts";
 import { csvField } from "./escape.ts";
 import { caveatsOf, type Findings, metricOf, subjectsOf, verdictText } from "./findings.ts";
 import type { CsvFigure } from "./presentation.ts";
-import { unevenInWords } from "./uneven.ts";
+import { hasUnevenMedian, MEDIAN_LATENCY, UNEVEN, unevenInWords } from "./uneven.ts";
 import { isSpeed, shownRatio, slug } from "./words.ts";
 
 const RESULT_COLUMNS = [
@@ -114,7 +114,10 @@ function recordsOf(
         const style = csvFigures
           ? csvFigures[figure.what]
           : { metric: `${metric}-${slug(figure.what)}` };
-        return style ? [figureRecord(figure, style, summary?.rounds)] : [];
+        if (style === undefined) return [];
+        const isUneven = figure.what === MEDIAN_LATENCY && hasUnevenMedian(subject);
+        const record = figureRecord(figure, style, summary?.rounds);
+        return [isUneven ? { ...record, status: UNEVEN.status } : record];
       }),
     ...(outcome.kind === "measured" && outcome.floor
       ? [{ metric: `${metric}-floor`, unit: csvUnit, clock: "wall", ...estimateOf(outcome.floor) }]

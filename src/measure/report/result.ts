@@ -5,9 +5,9 @@
  */
 
 import { settingText } from "../parameters.ts";
-import type { Answer, RowResult } from "../results.ts";
+import type { Answer, RowResult, SubjectResult } from "../results.ts";
 import { type Findings, type Metric, subjectsOf } from "./findings.ts";
-import { figureOf, isSpeed, shownRatio, times } from "./words.ts";
+import { figureOf, isSpeed, shortTitle, shownRatio, times } from "./words.ts";
 
 /** The table has the comparisons beyond these. */
 const MAX_PAIRS = 3;
@@ -27,7 +27,9 @@ function comparisonsInWords(findings: Findings, { label, rows }: Metric): string
   const pairs = new Map<string, { one: string; other: string; answers: Answer[] }>();
   for (const row of rows)
     for (const answer of row.answers.filter((each) => each.ratio && findings.hasLine(each))) {
-      const [one = "", other = ""] = subjectsOf(row, answer).map((each) => findings.nameOf(each));
+      const [one = "", other = ""] = subjectsOf(row, answer).map((each) =>
+        nameIn(findings, row, each),
+      );
       const key = JSON.stringify([one, other]);
       pairs.set(key, { one, other, answers: [...(pairs.get(key)?.answers ?? []), answer] });
     }
@@ -43,6 +45,14 @@ function comparisonsInWords(findings: Findings, { label, rows }: Metric): string
   if (rest > 0) clauses.push(`the table has ${rest} more comparison${rest === 1 ? "" : "s"}`);
   const metric = label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
   return `By ${metric}, ${clauses.join("; ")}.`;
+}
+
+/** The comma of a title such as "etcd's raft, one core" would split the sentence, so the title is cut short or quoted. */
+function nameIn(findings: Findings, row: RowResult, subject: SubjectResult | undefined): string {
+  const name = findings.nameOf(subject);
+  if (subject === undefined || !name.includes(",")) return name;
+  const namesakes = row.subjects.filter((each) => shortTitle(each) === shortTitle(subject));
+  return findings.sideBySide || namesakes.length > 1 ? `“${name}”` : shortTitle(subject);
 }
 
 /** The verbs are in the past tense, which suits both "mine.go" and "goroutines". */

@@ -19,7 +19,7 @@ import { estimateOf } from "./words.ts";
 export const MEAN_LATENCY = "mean latency";
 export const MEDIAN_LATENCY = "median latency";
 
-/** A program's skew is its mean over its median. Pauses of the collector and the machine alone raise it to about 3. */
+/** A program's skew is its mean over its median. On an idle machine, pauses of the collector alone raise it to about 3. */
 const MAX_SKEW = 5;
 
 /** If the skews of two programs differ by more than this factor, the verdict on their medians must hold for their means. */
@@ -94,7 +94,7 @@ export function rowOfMeans(row: RowResult): RowResult {
 
 export const UNEVEN: Caveat = {
   status: "uneven",
-  note: "an uneven program commits most commands quickly while others wait much longer, so its median latency misleads and gets no verdict",
+  note: "an uneven median misleads and gets no verdict, because some commands waited far longer than most: for other clients, for a timer, or for a busy machine",
   hasNoRatio: true,
 };
 
