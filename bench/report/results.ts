@@ -13,6 +13,7 @@ import { capitalized, digits, shortTitle } from "../../src/measure/report/words.
 import type { ResultSet, RowResult } from "../../src/measure/results.ts";
 import { electionCharts, medianTables } from "../figures/elections.ts";
 import { scaleTables } from "../figures/scale.ts";
+import { DEPLOYED_SECTIONS } from "./deployed.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];
@@ -144,6 +145,7 @@ export const RESULTS_SECTIONS: Sections = {
     between("raft", "csp-worker-threads", "threads-worker-threads"),
     between("raft", GOROUTINES, THREADS, /memory|failover/),
   ),
+  ...DEPLOYED_SECTIONS,
   load: table("Goroutines", "Threads", underLoad),
   etcd: table("Ours", "etcd", between("raft", GOROUTINES, "etcd-raft", /(?<!nodes|unbatched)$/)),
   store: table("Ours", "etcd", between("raft", "csp-processes", "etcd-server")),

@@ -30,7 +30,6 @@ const ROWS: Readonly<Record<string, string>> = {
   allocating: "raft/commit-throughput-128-bytes-plain",
   memory: "raft/peak-memory",
   "select-2": "channels/for-select-2",
-  "select-15": "channels/for-select-15",
   primes: "cores/computation",
   clusters: "scale/many-clusters",
   nodes: "scale/one-cluster",

@@ -3,6 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { DEPLOYED_ROW, DEPLOYED_SECTIONS, deployedRun } from "../../bench/report/deployed.ts";
 import { objectionsTo } from "../../bench/report/pool.ts";
 import { README_SECTIONS } from "../../bench/report/readme.ts";
 import { RESULTS_SECTIONS } from "../../bench/report/results.ts";
@@ -36,6 +37,28 @@ it("a published ratio can be recomputed from the figures beside it", () => {
     expect(Math.abs(Number(one) / Number(other) - Number(ratio)), line).toBeLessThan(
       0.005 + 0.01 * Number(ratio),
     );
+});
+
+describe("the row of a deployed Raft", () => {
+  const run = deployedRun(reference);
+  const textOf = (results: typeof reference) => DEPLOYED_SECTIONS["deployed"]?.(results);
+
+  it("comes from a complete run without a failure", () => {
+    expect(objectionsTo(run, [DEPLOYED_ROW])).toEqual([]);
+  });
+
+  it("is shown in the guide too", () => {
+    const guide = read("docs/raft.md");
+    expect(guide).toBe(withSections(guide, DEPLOYED_SECTIONS, reference));
+  });
+
+  it("names its own command and processor, and says if it is not part of the reference run", () => {
+    const text = textOf(reference);
+    expect(text).toContain(run.command);
+    expect(text).toContain(run.machine.cpu);
+    expect(text?.includes("not part of the reference run")).toBe(run !== reference);
+    expect(textOf(run)).not.toContain("not part of the reference run");
+  });
 });
 
 describe("the paper in docs", () => {
@@ -116,14 +139,14 @@ const ANY = Number.POSITIVE_INFINITY;
 
 // biome-ignore format: one conclusion on each line
 const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: number, max: number])[] = [
-  ["The threads are faster with few clients", over(CSP, THREADS, "raft/throughput-1-clients", `${FULL}-few`), 0, 0.97],
+  ["On this machine, the threads are faster with few clients", over(CSP, THREADS, "raft/throughput-1-clients", `${FULL}-few`), 0, 0.97],
   ["the gap narrows as more commands share a batch", over(CSP, THREADS, FULL), 0.92, 1.08],
   ["costs both Rafts most of their throughput", [CSP, THREADS].flatMap((name) => [`${FULL}-unbatched`, `${FULL}-disk`, "raft/throughput-256-clients-delayed"].map((id) => value(id, name) / value(FULL, name))), 0, 0.5],
   ["well under a millisecond", [CSP, THREADS].flatMap((name) => [10_000, 50_000, 200_000].map((rate) => value(`load/commit-latency@rate=${rate}`, name))), 0, 0.5],
-  ["etcd wins when both have larger heaps", over(CSP, "etcd-raft", `${FULL}-tuned-gc`), 0, 0.97],
+  ["The two are close in throughput", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients", `${FULL}-tuned-gc`), 0.8, 1.2],
   ["by a wide margin when each command is allocated", over(CSP, "etcd-raft", `${FULL}-128-bytes-plain`), 0, 0.8],
   ["etcd is faster with one client", over("csp-processes", "etcd-server", `${FULL}-processes-1`), 0, 0.97],
-  ["has slightly higher throughput", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients"), 1.03, 1.15],
+  ["slightly ahead on the Xeon of this run", over(CSP, "etcd-raft", FULL, `${FULL}-few`, "raft/throughput-1-clients", "raft/throughput-4096-clients"), 1.03, 1.15],
   ["about ten times as much memory", over(CSP, "etcd-raft", "raft/peak-memory"), 8, 12],
   ["Ours is faster with many clients", over("csp-processes", "etcd-server", `${FULL}-processes-16`, `${FULL}-processes-256`), 1.03, ANY],
   ["our downtime is close to the published one", [downtime("150-175", 141), downtime("150-200", 147), downtime("150-300", 171)], 0.95, 1.05],
@@ -143,7 +166,8 @@ const CONCLUSIONS: readonly (readonly [quote: string, values: number[], min: num
   ["start much faster than Python's", over("ours-thread", "python", "threading/start"), 0, 0.33],
   ["p-map and p-retry beat us", [...over("ours", "p-map", "everyday/map-small", "everyday/map-source"), ...over("ours", "p-retry", "everyday/retry")], 1.03, ANY],
   ["piscina in most tests", [...over("ours-worker", "piscina-worker", ...Object.keys(ECHOES).map((name) => `everyday/${name}`)), ...over("ours-sparse", "piscina-sparse", "everyday/sparse-calls-warm")], 1.03, ANY],
-  ["less per call than p-limit, and our generators beat Effection", [...over("ours", "p-limit", "everyday/limit"), ...over("ours", "effection", "everyday/ping-pong")], 0, 0.97],
+  ["close to p-limit and p-queue", [...over("ours", "p-limit", "everyday/limit"), ...over("ours", "p-queue", "everyday/priorities")], 0.75, 1.25],
+  ["our generators beat Effection", over("ours", "effection", "everyday/ping-pong"), 0, 0.8],
   ["Our bundles are the largest", [...over("goroutine-kit", "ts-chan", "weight/bundle-select"), ...over("goroutine-kit", "effection", "weight/bundle-generators"), ...over("goroutine-kit", "p-limit", "weight/bundle-limit")], 1, ANY],
 ];
 
