@@ -11,7 +11,7 @@ export {
   TransferLostError,
   WorkerDiedError,
 } from "../workers/errors.ts";
-export { transfer } from "../workers/wire/attachments.ts";
+export { transfer } from "../workers/wire/transfer-list.ts";
 export { AtomicInt32, AtomicInt64 } from "./atomics.ts";
 export {
   NotAnIntegerError,

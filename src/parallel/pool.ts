@@ -32,7 +32,7 @@ import {
   newSlot,
   PANICKED,
   type PackedError,
-  packError,
+  packThrown,
   READY,
   RUN_DEDICATED,
   RUN_NO_RESULT,
@@ -240,7 +240,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       worker.load === 0 ? [] : this.#calls.all().filter((call) => call.worker === worker);
     this.#workers.delete(worker);
     this.#schedulerOf(worker).remove(worker, retried);
-    for (const call of lost) this.#withdraw(call, died(worker, call, end));
+    for (const call of lost) this.#withdraw(call, died(worker, call, end, loading));
     // Nobody else can cancel the calls that it has made by `until`.
     for (const cancel of [...worker.cancels.values()]) cancel(undefined);
     this.hasRoom();
@@ -298,14 +298,18 @@ class RelayedCaller implements Caller {
   }
 
   failed(error: unknown): void {
+    const { slots } = this.#agent;
     const body = newSlot();
-    this.#agent.slots.putOrKeep(packError(error), body, 0);
+    packThrown(error, (packed) => slots.putOrKeep(packed, body, 0));
+    slots.sent(body, 0);
     this.answered(message(THREW, this.#call, body));
   }
 }
 
-function died(worker: PoolWorker, { caller }: Call, end: HostEnd): WorkerDiedError {
-  const what = `worker ${worker.number} died while it ran ${caller.name}`;
+/** @param loading the address of the function whose module the worker was importing, or 0. */
+function died(worker: PoolWorker, call: Call, end: HostEnd, loading: number): WorkerDiedError {
+  const doing = call.fn === loading ? "imported the module of" : "ran";
+  const what = `worker ${worker.number} died while it ${doing} ${call.caller.name}`;
   return new WorkerDiedError(what, reasonOf(end), end.error);
 }
 

@@ -12,7 +12,7 @@ import { signalOf } from "../runtime/cancel.ts";
 import type { Goroutine } from "../runtime/goroutine.ts";
 import { park } from "../runtime/scheduler.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";
-import { DIED, type SharedChannel } from "../workers/index.ts";
+import { DIED, immediateReceive, type SharedChannel } from "../workers/index.ts";
 import { type ChannelCase, SelectAttempt, SharedSelect } from "./shared-select.ts";
 
 /** A select case on a shared channel. */
@@ -51,7 +51,7 @@ abstract class SharedCase<T, V> extends Case<V> implements ChannelCase {
     cases: readonly (Case<unknown> & ChannelCase)[],
     into: CaseResult,
   ): number {
-    const attempt = new SelectAttempt(this.on.agent, cases);
+    const attempt = new SelectAttempt(this.on.agent, cases, immediateReceive(this.on.agent));
     const selected = attempt.begin(false);
     if (selected.winner < 0 && selected.outcome !== DIED) attempt.leave(false);
     else attempt.conclude(selected, into);

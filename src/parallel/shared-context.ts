@@ -29,11 +29,10 @@ import {
   attempt,
   begin,
   counter,
-  describeThrown,
   type Handle,
   KIND,
   type PackedError,
-  packError,
+  packThrown,
   registerConversion,
   registerKind,
   unpackError,
@@ -131,16 +130,17 @@ function makeAbandon({ heap, thread }: Agent, address: number): () => void {
 // Writes the cause, or a description of it if it cannot cross. If shared memory has no room for either, the
 // context ends without a cause: cancelling must not fail.
 function putCause({ heap, slots }: Agent, cause: unknown, at: number): void {
-  for (const pack of [() => packError(cause), () => describeThrown(cause)]) {
-    try {
-      slots.put(pack(), heap.words, at);
+  try {
+    packThrown(cause, (packed) => {
+      slots.put(packed, heap.words, at);
       if (slots.isPlain(heap.words, at)) return;
+      // Every thread reads the cause, but an attachment can be taken only once.
       slots.discard(heap.words, at);
-    } catch {
-      // Try the description, which takes less room.
-    }
+      throw new Error("the cause has attachments");
+    });
+  } catch {
+    slots.put(undefined, heap.words, at);
   }
-  slots.put(undefined, heap.words, at);
 }
 
 const double = new Float64Array(1);

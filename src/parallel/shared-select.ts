@@ -31,6 +31,7 @@ import {
   receive,
   type Selected,
   type SharedCase,
+  type Step,
   send,
   VALUE,
 } from "../workers/index.ts";
@@ -52,15 +53,16 @@ export class SelectAttempt {
   readonly #waiter: number;
 
   /**
+   * @param receiving the step of the cases that receive.
    * @throws {TooManyCasesError} if there are more than MAX_ENTRIES cases.
    * @throws {CannotCrossError, SharedMemoryError} if a value cannot be sent to another thread.
    */
-  constructor(agent: Agent, cases: readonly ChannelCase[]) {
+  constructor(agent: Agent, cases: readonly ChannelCase[], receiving: Step = receive) {
     if (cases.length > MAX_ENTRIES) throw new TooManyCasesError(cases.length, MAX_ENTRIES);
     const { slots, thread } = agent;
     this.#agent = agent;
     this.#cases = cases.map(({ channel, sends }) => {
-      return { monitor: channel, step: sends ? send : receive };
+      return { monitor: channel, step: sends ? send : receiving };
     });
     this.#waiter = thread.waiter(cases.length);
     cases.forEach(({ sends, value }, index) => {
@@ -68,6 +70,7 @@ export class SelectAttempt {
         if (sends) slots.put(value, thread.words, this.#valueAt(index));
       } catch (error) {
         this.#discard((other) => other < index);
+        this.#putBack();
         throw error;
       }
     });
@@ -77,13 +80,16 @@ export class SelectAttempt {
     return entryOf(this.#waiter, index) + VALUE;
   }
 
-  // Frees the waiter, and the values of those sends for which `isOurs` is true.
+  // Frees the values of those sends for which `isOurs` is true.
   #discard(isOurs: (index: number) => boolean): void {
     const { slots, thread } = this.#agent;
     this.#cases.forEach(({ step }, index) => {
       if (step === send && isOurs(index)) slots.discard(thread.words, this.#valueAt(index));
     });
-    thread.putBack(this.#waiter, this.#cases.length);
+  }
+
+  #putBack(): void {
+    this.#agent.thread.putBack(this.#waiter, this.#cases.length);
   }
 
   /**
@@ -112,6 +118,7 @@ export class SelectAttempt {
       this.#agent.loop.forget(this.#waiter);
     }
     this.#discard(() => true);
+    this.#putBack();
   }
 
   /**
@@ -133,18 +140,22 @@ export class SelectAttempt {
   conclude({ winner, outcome }: Selected, into: CaseResult): void {
     const { slots, thread } = this.#agent;
     const isSend = this.#cases[winner]?.step === send;
+    // First, because the winner would not move a buffer that another case still lists.
+    this.#discard((index) => index !== winner || outcome === CLOSED);
     try {
       if (outcome === DIED) throw diedError();
       if (isSend && outcome === CLOSED) throw new SendOnClosedError();
       into.ok = outcome !== CLOSED;
       into.value = undefined;
-      if (isSend) slots.sent(thread.words, this.#valueAt(winner));
-      else if (into.ok) {
+      if (isSend) {
+        const refusal = slots.sent(thread.words, this.#valueAt(winner));
+        if (refusal !== null) throw refusal;
+      } else if (into.ok) {
         freeBuffer(this.#agent, outcome);
         into.value = slots.take(thread.words, this.#valueAt(winner));
       }
     } finally {
-      this.#discard((index) => index !== winner || outcome === CLOSED);
+      this.#putBack();
     }
   }
 }

@@ -78,7 +78,7 @@ export function hangUp({ channel }: Link): void {
 }
 
 /** Reports whether an operation failed because the channel is closed, or was broken by the death of a thread. */
-export function isHungUp(error: unknown): boolean {
+function isHungUp(error: unknown): boolean {
   return [SendOnClosedError, CloseOfClosedError, WorkerDiedError].some(
     (kind) => error instanceof kind,
   );

@@ -13,13 +13,12 @@
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import { sched } from "../runtime/running.ts";
 import { isMainThread } from "../runtime/threads.ts";
-import { describeThrown, packError } from "../workers/index.ts";
+import { packThrown } from "../workers/index.ts";
 import { SimulatedWorldError } from "./errors.ts";
 import { sharedChan } from "./shared-chan.ts";
 import { SharedMutex } from "./shared-mutex.ts";
 import {
   hangUp,
-  isHungUp,
   type Link,
   RETHROWN,
   type Request,
@@ -126,7 +125,7 @@ class RemoteGenerator implements AsyncIterator<unknown, unknown, unknown> {
   }
 
   next(value?: unknown): Promise<Step> {
-    if (!this.#isFirstStep) return this.#step(["next", value]);
+    if (!this.#isFirstStep) return this.#step(() => this.#send(["next", value]));
     this.#isFirstStep = false;
     return this.#step();
   }
@@ -134,23 +133,22 @@ class RemoteGenerator implements AsyncIterator<unknown, unknown, unknown> {
   async return(value?: unknown): Promise<Step> {
     // Cancellation has already stopped the generator, which is all that the caller asks for.
     if (this.#signal?.aborted) return { value, done: true };
-    return this.#step(["return", value]);
+    return this.#step(() => this.#send(["return", value]));
   }
 
   async throw(error?: unknown): Promise<Step> {
     try {
-      return await this.#step(["throw", packError(error)]);
+      return await this.#step(() => this.#sendThrown(error));
     } catch (thrown) {
       throw thrown === RETHROWN ? error : thrown;
     }
   }
 
   /** Sends the request, and waits until the generator yields or ends. The first step needs no request. */
-  async #step(request?: Request): Promise<Step> {
-    const { channel } = this.#link;
+  async #step(request?: () => Promise<void>): Promise<Step> {
     try {
-      if (request !== undefined) await this.#send(request);
-      const { value, ok } = await channel.recvOk();
+      if (request !== undefined) await request();
+      const { value, ok } = await this.#link.channel.recvOk();
       if (ok) return { value, done: false };
     } catch (error) {
       hangUp(this.#link);
@@ -161,13 +159,17 @@ class RemoteGenerator implements AsyncIterator<unknown, unknown, unknown> {
     return { value: await this.#ended, done: true };
   }
 
-  async #send(request: Request): Promise<void> {
+  #send(request: Request): Promise<void> {
+    return this.#link.channel.send(request);
+  }
+
+  // Packs apart from sending, because `send` reports a refusal too late for `packThrown` to try again.
+  #sendThrown(error: unknown): Promise<void> {
     const { channel } = this.#link;
-    try {
-      await channel.send(request);
-    } catch (error) {
-      if (request[0] !== "throw" || isHungUp(error)) throw error;
-      await channel.send(["throw", describeThrown(request[1].thrown)]);
-    }
+    let waiter = 0;
+    packThrown(error, (packed) => {
+      waiter = channel.bring(["throw", packed] satisfies Request);
+    });
+    return channel.sending.enter(waiter, undefined);
   }
 }

@@ -29,11 +29,16 @@ export class SharedMemoryError extends RangeError {
   override readonly name = "SharedMemoryError";
   /** @param use the memory in use, and the objects that occupy it. */
   constructor(bytes: number, limitBytes: number, use?: string) {
+    const advice = bytes > limitBytes / 2 ? TOO_LARGE : UNRECEIVED;
     super(
-      `shared memory is full: no room for ${bytes} more bytes; the limit is ${limitBytes} bytes${use === undefined ? "" : ` (${use})`}`,
+      `shared memory is full: no room for ${bytes} more bytes; the limit is ${limitBytes} bytes${use === undefined ? "" : ` (${use})`}. ${advice}`,
     );
   }
 }
+
+const TOO_LARGE = "Send the value in parts, or move its buffers with transfer";
+const UNRECEIVED =
+  "It is usually held by values that wait in shared channels, even closed ones, and by the arguments of queued calls. To release it, receive those values or drop the channel on every thread. To need less, lower the capacities, make fewer calls at a time, or move large buffers with transfer";
 
 /** The platform has no shared memory, or this page may not use it. */
 export class NoSharedMemoryError extends Error {
@@ -60,8 +65,13 @@ export class CannotCrossError extends TypeError {
   override readonly name = "CannotCrossError";
   /** The path of the value in what was sent. */
   readonly path: string;
-  constructor(path: string, value: unknown, advice = "send only what structured clone can copy") {
-    super(`${path} is ${describe(value)}, which cannot cross to another thread: ${advice}`);
+  constructor(
+    path: string,
+    value: unknown,
+    advice = "send only what structured clone can copy",
+    problem = "cannot cross to another thread",
+  ) {
+    super(`${path} is ${describe(value)}, which ${problem}: ${advice}`);
     this.path = path;
   }
 }
@@ -79,8 +89,18 @@ export class NoTransportError extends Error {
 /** A blocking operation was called on a thread that must not block. */
 export class MustNotBlockError extends Error {
   override readonly name = "MustNotBlockError";
-  constructor(operation: string) {
-    super(`${operation}: this thread must not block; await the method without Sync`);
+  constructor(operation: string, why = "this thread must not block") {
+    super(`${operation}: ${why}; await the method without Sync`);
+  }
+}
+
+/** A browser delivers transfers only through the event loop, so a blocked thread would wait for one forever. */
+export class TransferPendingError extends MustNotBlockError {
+  constructor() {
+    super(
+      "receiving transferred objects that have not arrived yet",
+      "this platform delivers them only while the thread is not blocked, so the value was dropped",
+    );
   }
 }
 
@@ -162,13 +182,11 @@ export class BatchSizeError extends RangeError {
   }
 }
 
-/** A transferred part of a value was lost: its sender has died, or had transferred it elsewhere. */
+/** A transferred part of a value was lost: its sender has died, or the platform has refused to move it. */
 export class TransferLostError extends Error {
   override readonly name = "TransferLostError";
-  constructor() {
-    super(
-      "part of a received value was lost: the thread that sent it has died, or had already transferred that part elsewhere",
-    );
+  constructor(why = "the thread that sent it has died") {
+    super(`part of a received value was lost: ${why}`);
   }
 }
 

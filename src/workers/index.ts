@@ -17,6 +17,7 @@ export {
 } from "./channel/select.ts";
 export {
   freeBuffer,
+  immediateReceive,
   makeChannel,
   reviveChannelsAs,
   SharedChannel,
@@ -61,11 +62,9 @@ export * as semaphore from "./sync/semaphore.ts";
 export { currentAgent } from "./threads/current-agent.ts";
 export { isRoleTaken, role, type Start, type StartedThread } from "./threads/role.ts";
 export { DIED, entryOf, MAX_ENTRIES, SECOND_VALUE, VALUE } from "./waiting/shared-waiter.ts";
-export { transfer } from "./wire/attachments.ts";
 export {
-  describeThrown,
   type PackedError,
-  packError,
+  packThrown,
   registerSentinel,
   unpackError,
 } from "./wire/error-parts.ts";
@@ -78,3 +77,4 @@ export {
 } from "./wire/handles.ts";
 export { registerThreadLocal } from "./wire/refusal.ts";
 export { copySlot, newSlot } from "./wire/slot-layout.ts";
+export { transfer } from "./wire/transfer-list.ts";

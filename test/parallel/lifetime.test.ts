@@ -126,11 +126,11 @@ describe("a transferred buffer", () => {
     const lost = () => {
       throw new TransferLostError();
     };
-    const nothing = () => {};
     agent.slots.transport = {
       pack: () => 1,
-      send: nothing,
-      discard: nothing,
+      send: () => null,
+      discard: () => {},
+      hasArrived: () => true,
       arrival: () => null,
       receive: lost,
     };

@@ -2,8 +2,9 @@
 
 import { afterAll, describe, expect, it } from "vitest";
 import { sharedChan, shutdown } from "../../src/parallel/index.ts";
-import { currentAgent } from "../../src/workers/index.ts";
+import { Agent, currentAgent, makeHeap } from "../../src/workers/index.ts";
 import { runProgram } from "../run-program.ts";
+import { newChannel } from "../workers/new-channel.ts";
 import { echo } from "./functions.ts";
 
 afterAll(shutdown);
@@ -43,6 +44,28 @@ describe("shared memory suffices for", () => {
     expect(received?.length).toBe(100_000_000);
     expect(received?.at(-1)).toBe(7);
   });
+});
+
+describe("values in abandoned channels are freed in time", { tags: "slow-platform" }, () => {
+  it.each([
+    ["copy", 16],
+    ["copy", 200],
+    ["transfer", 16],
+  ])("if they are sent by %s, %i MB to a channel", async (way, megabytes) => {
+    const program = new URL("./programs/abandoned.ts", import.meta.url);
+    const { status, stdout, stderr } = await runProgram(program, way, String(megabytes));
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+    expect(Number(stdout)).toBeLessThan(1_500_000_000);
+  });
+});
+
+it("the error of a full memory says what usually holds it, and how to release it", () => {
+  const channel = newChannel<string>(new Agent(makeHeap(1 << 20)), 1000);
+  const fill = () => {
+    while (channel.trySend("x".repeat(10_000)));
+  };
+  expect(fill).toThrow(/values that wait in shared channels.*To release it, receive/);
+  expect(() => channel.trySend("x".repeat(1 << 20))).toThrow(/in parts, or move its buffers/);
 });
 
 describe("when shared memory stays full", () => {

@@ -64,7 +64,8 @@ export class SharedQueue<T> extends SharedObject {
       discard: (entry) => freeCell(agent, amountOf(agent.heap.words, entry)),
       conclude: (outcome, entry) => {
         if (outcome !== DONE) throw new ShutDown();
-        agent.slots.sent(agent.heap.words, entry + SECOND_VALUE);
+        const refusal = agent.slots.sent(agent.heap.words, entry + SECOND_VALUE);
+        if (refusal !== null) throw refusal;
       },
     });
     this.#getting = new BlockingOp<T>(agent, address, new WaitQueue("Queue.get", this), {

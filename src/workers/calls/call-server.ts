@@ -17,7 +17,7 @@ import { isIdle, READY as SETTLED } from "../../runtime/scheduler.ts";
 import type { Agent } from "../agent.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { type Place, type PortableFunction, placeAt } from "../portable.ts";
-import { describeThrown, type PackedError, packError } from "../wire/error-parts.ts";
+import { type PackedError, packThrown } from "../wire/error-parts.ts";
 import { newSlot } from "../wire/slot-layout.ts";
 import { listen, Outbox } from "./mailbox.ts";
 import {
@@ -114,11 +114,7 @@ export class CallServer {
     thrown: unknown,
     toBody: (packed: PackedError) => unknown,
   ): void {
-    try {
-      this.#postValue(kind, call, toBody(packError(thrown)));
-    } catch {
-      this.#postValue(kind, call, toBody(describeThrown(thrown)));
-    }
+    packThrown(thrown, (packed) => this.#postValue(kind, call, toBody(packed)));
   }
 
   #take(taken: Message): void {

@@ -45,7 +45,12 @@ function sendSlots<T>(
   };
   if (attempt(agent.thread, address, step, 0) === DIED) throw diedError();
   if (sent === CLOSED) throw new SendOnClosedError();
-  for (let next = from; next < from + sent; next++) agent.slots.sent(slots, next * SLOT_WORDS);
+  let refusal: Error | null = null;
+  for (let next = from; next < from + sent; next++) {
+    refusal = agent.slots.sent(slots, next * SLOT_WORDS) ?? refusal;
+    slots[next * SLOT_WORDS] = 0; // the type of no value, which `discard` ignores
+  }
+  if (refusal !== null) throw refusal;
   return sent;
 }
 

@@ -8,9 +8,9 @@
  * - A closed channel has no waiters. Once it is drained too, it has no buffer.
  */
 
-import { DONE, MONITOR_WORDS, wake, wakeAll } from "../sync/monitor.ts";
+import { DONE, MONITOR_WORDS, type Step, wake, wakeAll } from "../sync/monitor.ts";
 import { VALUE } from "../waiting/shared-waiter.ts";
-import { dequeue, QUEUE_WORDS } from "../waiting/wait-queue.ts";
+import { dequeue, entriesOf, QUEUE_WORDS } from "../waiting/wait-queue.ts";
 import { copySlot, SLOT_WORDS } from "../wire/slot-layout.ts";
 
 const IS_CLOSED: number = MONITOR_WORDS;
@@ -83,6 +83,22 @@ export function receive(words: Int32Array, ch: number, entry: number): number {
   copyValue(words, ch, sender + VALUE, entry + VALUE);
   wake(words, ch, sender, DONE);
   return DONE;
+}
+
+/**
+ * Returns a step like `receive` that takes a value only if `accepts` is true for its slot. Otherwise it leaves the value
+ * in the channel, as if there were none. It is for attempts only: a receiver must not wait while there is a value.
+ */
+export function receiveIf(accepts: (words: Int32Array, slot: number) => boolean): Step {
+  return (words, ch, entry) => {
+    const oldest = (words[ch + BUFFER] as number) + (words[ch + OLDEST] as number) * SLOT_WORDS;
+    // The value of any waiting sender may be next, since those before it can give up at any time.
+    const next =
+      (words[ch + COUNT] as number) > 0
+        ? [oldest]
+        : entriesOf(words, ch + SENDERS).map((sender) => sender + VALUE);
+    return next.every((slot) => accepts(words, slot)) ? receive(words, ch, entry) : ch + RECEIVERS;
+  };
 }
 
 /** Step: closes the channel. Returns CLOSED if it is closed already. */

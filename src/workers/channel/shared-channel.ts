@@ -20,8 +20,9 @@ import type { Agent } from "../agent.ts";
 import { diedError } from "../errors.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { KIND } from "../memory/object-head.ts";
+import { canTakeMessages } from "../platform/node.ts";
 import { BlockingOp, type OpRules } from "../sync/blocking-op.ts";
-import { attempt, begin, DONE, enter, leave } from "../sync/monitor.ts";
+import { attempt, begin, DONE, enter, leave, type Step } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE } from "../waiting/shared-waiter.ts";
 import { ADDRESS, type Handle, registerKind } from "../wire/handles.ts";
 import { copySlot } from "../wire/slot-layout.ts";
@@ -34,6 +35,7 @@ import {
   countOf,
   initChannel,
   receive,
+  receiveIf,
   send,
 } from "./channel.ts";
 import { channelIterator } from "./iterator.ts";
@@ -103,7 +105,8 @@ const sending: OpRules<void> = {
   lingers,
   conclude: (outcome, entry, { slots, thread }) => {
     if (outcome === CLOSED) throw new SendOnClosedError();
-    slots.sent(thread.words, entry + VALUE);
+    const refusal = slots.sent(thread.words, entry + VALUE);
+    if (refusal !== null) throw refusal;
   },
   discard: (entry, { slots, thread }) => slots.discard(thread.words, entry + VALUE),
 };
@@ -130,6 +133,14 @@ const iterating = receiving((value, ok) => ({ value, done: !ok }));
 
 const nothing = () => undefined;
 
+/**
+ * Returns the step of a receive that does not wait. If the value has a transfer, Node blocks the thread for the moment
+ * that this takes to arrive. A browser cannot, so there the value stays in the channel for a receive that may wait.
+ */
+export function immediateReceive({ slots }: Agent): Step {
+  return canTakeMessages ? receive : receiveIf((words, slot) => slots.hasArrived(words, slot));
+}
+
 // Fast paths for when nobody needs to wait and the channel is open. They call the step directly; through the
 // rules of a BlockingOp it takes 1.5 times as long. They return false, with nothing changed, if the slow path
 // is needed. On an unbuffered channel that is so for every second operation, so blocking calls join the queue at
@@ -147,8 +158,9 @@ function sendNow(agent: Agent, ch: number, waiter: number): boolean {
 }
 
 function hasSent({ slots, thread }: Agent, waiter: number): void {
-  slots.sent(thread.words, entryOf(waiter) + VALUE);
+  const refusal = slots.sent(thread.words, entryOf(waiter) + VALUE);
   thread.putBack(waiter);
+  if (refusal !== null) throw refusal;
 }
 
 function receiveNow(agent: Agent, ch: number, waiter: number): boolean {
@@ -210,6 +222,11 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return countOf(this.agent.heap.words, this.address);
   }
 
+  /** @internal */
+  get spansThreads(): boolean {
+    return true;
+  }
+
   describe(): string {
     return `shared chan ${this.address} (cap ${this.cap}${this.cap > 0 ? `, len ${this.len}` : ""})`;
   }
@@ -257,6 +274,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
 
   /** Receives a value if one is available without waiting, else returns undefined. */
   tryRecv(): T | undefined {
+    if (!canTakeMessages) return this.tryRecvOk()?.value;
     const waiter = this.agent.thread.waiter();
     if (receiveNow(this.agent, this.address, waiter)) return takeValue(this.agent, waiter) as T;
     return this.receiving.tryNow(waiter, nothing);
@@ -264,7 +282,8 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
 
   /** Like `recvOk`, but returns undefined instead of waiting. */
   tryRecvOk(): SharedReceived<T> | undefined {
-    return this.receivingOk.tryNow(this.agent.thread.waiter(), nothing);
+    const { agent } = this;
+    return this.receivingOk.tryNow(agent.thread.waiter(), nothing, immediateReceive(agent));
   }
 
   /**

@@ -18,6 +18,7 @@
 import { SharedMemoryError, TooManyThreadsError } from "../errors.ts";
 import { LOCK_SPINS, lockOrTakeOver, unlock } from "./futex.ts";
 import { handledObjects, KIND } from "./object-head.ts";
+import { Pacer } from "./pacer.ts";
 import { classOf, RESERVES, Segments, SMALLEST } from "./segments.ts";
 import {
   countThread,
@@ -78,6 +79,8 @@ export class SharedHeap {
   readonly bytes: Uint8Array;
   /** The number of this thread, from 1. */
   readonly threadNumber: number;
+  /** Follows the use of the memory, as this thread's allocations see it. */
+  readonly pacer: Pacer;
   readonly #segments: Segments;
   readonly #largestKept: number;
   // The address of this thread's stocks, which are ordered by the class of their blocks.
@@ -95,6 +98,7 @@ export class SharedHeap {
     this.bytes = new Uint8Array(buffer);
     this.threadNumber = threadNumber ?? enrol(this.words);
     this.#segments = new Segments(this.words, firstRecord(this.words));
+    this.pacer = new Pacer(this.#segments.capacity * 4);
     this.#largestKept = Math.min(LARGEST_KEPT, this.#segments.largest);
     this.#stocks = this.#takeOrThrow(STOCKS_WORDS, this.#segments.end - 1);
     this.words.fill(0, this.#stocks, this.#stocks + STOCKS_WORDS);
@@ -176,7 +180,11 @@ export class SharedHeap {
   /** Like `allocate`, but returns 0 if shared memory is full. */
   tryAllocate(words: number): number {
     const size = classOf(words);
-    if (size > this.#largestKept) return this.#take(words, this.#segments.end - RESERVES);
+    if (size > this.#largestKept) {
+      const at = this.#take(words, this.#segments.end - RESERVES);
+      this.#pace(at !== 0);
+      return at;
+    }
     const stock = this.#stockOf(size);
     if (this.words[stock] === 0) this.#restock(size, stock);
     const count = this.words[stock] as number;
@@ -218,6 +226,12 @@ export class SharedHeap {
       words[stock] = count;
     }
     unlock(words, LOCK);
+    this.#pace(words[stock] !== 0);
+  }
+
+  #pace(hadRoom: boolean): void {
+    if (hadRoom) this.pacer.note(this.#segments.usedBytes);
+    else this.pacer.noteFull();
   }
 
   #giveBack(stock: number, amount: number): void {

@@ -3,7 +3,7 @@
  * segment is free, contains blocks of one size, or is part of a run of segments that forms one large block.
  *
  * Invariants:
- * - All methods are called under the lock of the heap.
+ * - All methods are called under the lock of the heap. The getters need no lock.
  * - When the last block of a segment is freed, the segment can be used for any size again. The lowest free
  *   place is always taken first, so that high segments become free and pages that were written once are
  *   reused.
@@ -17,6 +17,8 @@
 const FIRST_FREE = 4;
 /** No segment from this one on has ever been used. */
 const TOP = 5;
+/** The number of segments in use. */
+const IN_USE = 6;
 /** Per size class: no segment below this one has a free block of that size. */
 const FIRST_WITH_ROOM = 16;
 /** The start of the table, which has one entry per segment. */
@@ -81,6 +83,11 @@ export class Segments {
     return (this.end - RESERVES - this.#first) << this.#shift;
   }
 
+  /** The size in bytes of the segments in use. */
+  get usedBytes(): number {
+    return (this.#words[IN_USE] as number) * (4 << this.#shift);
+  }
+
   /**
    * Allocates a block of class `size` in a segment below `end`. Returns its address, or 0 if there is no
    * room.
@@ -115,8 +122,7 @@ export class Segments {
     const count = (words[entry + COUNT] as number) - 1;
     words[entry + COUNT] = count;
     if (count === 0) {
-      words[entry + CLASS] = FREE;
-      this.#lower(FIRST_FREE, segment);
+      this.#free(segment, 1);
       return;
     }
     this.#lower(entry + FIRST_WORD, word);
@@ -156,6 +162,7 @@ export class Segments {
       this.#words[TABLE + segment * ENTRY_WORDS + CLASS] = FREE;
     }
     this.#lower(FIRST_FREE, first);
+    this.#words[IN_USE] = (this.#words[IN_USE] as number) - length;
   }
 
   #lower(bound: number, to: number): void {
@@ -204,6 +211,7 @@ export class Segments {
       const first = segment - length + 1;
       words[FIRST_FREE] = first === lowestFree ? segment + 1 : lowestFree;
       words[TOP] = Math.max(words[TOP] as number, segment + 1);
+      words[IN_USE] = (words[IN_USE] as number) + length;
       return first;
     }
     return 0;
@@ -216,13 +224,16 @@ export class Segments {
     words[TOP] = this.end;
     words.fill(0, FIRST_WITH_ROOM, FIRST_WITH_ROOM + this.#shift);
     let endOfRun = 0;
+    let inUse = 0;
     for (let segment = this.#first; segment < this.end; segment++) {
       const entry = TABLE + segment * ENTRY_WORDS;
       const kind = words[entry + CLASS] as number;
       if (kind === RUN) endOfRun = segment + (words[entry + COUNT] as number);
       else if (kind === IN_RUN && segment >= endOfRun) words[entry + CLASS] = FREE;
       else if (kind > FREE) this.#recount(segment, entry);
+      if (words[entry + CLASS] !== FREE) inUse++;
     }
+    words[IN_USE] = inUse;
   }
 
   #recount(segment: number, entry: number): void {

@@ -39,7 +39,7 @@ export function startHost(initial: StartData, name: string, onEnd: (end: HostEnd
 }
 
 function portsOf({ lifeline, port }: StartData): Port[] {
-  return port === undefined ? [lifeline] : [lifeline, port];
+  return [lifeline, port];
 }
 
 /** The part of a Worker of browsers, Bun and Deno that is needed here. */

@@ -25,10 +25,18 @@ export const builtIn = {
   os: (): typeof import("node:os") | undefined => attempt(() => node?.getBuiltinModule("node:os")),
   url: (): typeof import("node:url") | undefined =>
     attempt(() => node?.getBuiltinModule("node:url")),
+  util: (): typeof import("node:util") | undefined =>
+    attempt(() => node?.getBuiltinModule("node:util")),
 };
 
 /** True if `takeMessage` works on this platform. */
 export const canTakeMessages: boolean = workerThreads !== undefined;
+
+/**
+ * True if a port must have no listener for `takeMessage` to be reliable. Deno fetches messages for the listener ahead of
+ * time, where a blocked thread would never find them.
+ */
+export const listenersHideMessages: boolean = canTakeMessages && "Deno" in globalThis;
 
 /**
  * Takes the next message from `port` without waiting. Returns undefined if there is none, and always in a

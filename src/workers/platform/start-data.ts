@@ -22,8 +22,8 @@ export interface StartData {
    * A module whose `register` function enables the import of TypeScript. Undefined if `entry` is JavaScript.
    */
   readonly loader: string | undefined;
-  /** The port to the main thread; undefined if another thread has started this one. */
-  readonly port: Port | undefined;
+  /** The port to the main thread. */
+  readonly port: Port;
   /** A port that closes when this thread ends. */
   readonly lifeline: Port;
   readonly argument: unknown;

@@ -123,9 +123,9 @@ export class BlockingOp<T> {
   }
 
   /** Performs the operation if that is possible without waiting, else returns the result of `otherwise`. */
-  tryNow<L>(waiter: number, otherwise: () => L): T | L {
+  tryNow<L>(waiter: number, otherwise: () => L, step: Step = this.#rules.step): T | L {
     const { thread } = this.#agent;
-    const outcome = attempt(thread, this.#monitor, this.#rules.step, entryOf(waiter));
+    const outcome = attempt(thread, this.#monitor, step, entryOf(waiter));
     if (outcome === WAITS) {
       this.#discard(waiter);
       return otherwise();
@@ -152,7 +152,8 @@ export class BlockingOp<T> {
     }
     try {
       const result = this.#end(waiter, outcome, limits);
-      if (!proceed()) return postponedPromise(result) as Promise<T>;
+      // A promise waits anyway. If it were postponed, its rejection would have no handler meanwhile.
+      if (!proceed() && !(result instanceof Promise)) return postponedPromise(result);
       if (this.#rules.arrival !== undefined) return Promise.resolve(result);
       if (result !== this.#result) {
         this.#result = result as T;

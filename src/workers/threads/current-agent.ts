@@ -10,6 +10,7 @@ import { NoSharedMemoryError } from "../errors.ts";
 import { makeHeap } from "../memory/heap.ts";
 import { canShareMemory, isShared } from "../platform/shared-memory.ts";
 import { startData } from "../platform/start-data.ts";
+import { collectEverywhere } from "./collection.ts";
 import { detectDeadlocks } from "./deadlock.ts";
 import { Transfers } from "./transfers.ts";
 
@@ -28,17 +29,16 @@ export function currentAgent(): Agent {
     if (!canShareMemory() || (initial && !isShared(initial.memory)))
       throw new NoSharedMemoryError();
     agent = new Agent(initial?.memory ?? makeHeap(), initial?.number);
-    if (initial === undefined || initial.port !== undefined) {
-      transfers = new Transfers(agent, initial?.port ?? null);
-      agent.slots.transport = transfers;
-    }
+    transfers = new Transfers(agent, initial?.port ?? null);
+    agent.slots.transport = transfers;
+    agent.heap.pacer.onDue = () => collectEverywhere(currentAgent());
     detectDeadlocks(agent);
   }
   return agent;
 }
 
-/** Returns this thread's transfers to and from other threads; undefined if it has no port to them. */
-export function currentTransfers(): Transfers | undefined {
+/** Returns this thread's transfers to and from other threads. */
+export function currentTransfers(): Transfers {
   currentAgent();
-  return transfers;
+  return transfers as Transfers;
 }

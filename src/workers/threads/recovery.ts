@@ -111,7 +111,7 @@ function recoverAt({ slots, thread }: Agent, monitor: number, rule: Rule, dead: 
 
 /**
  * Delivers a notice to the thread whose record is at `record`, which makes it check for questions and transfers, and
- * for waits that were lost by the death of `dead`.
+ * for waits that were lost by the death of `dead`. With COLLECT in place of a thread, it starts a garbage collection.
  */
 export function notify({ heap }: Agent, record: number, dead = 0): void {
   const notice = heap.allocateNotice(waiterWords(1));

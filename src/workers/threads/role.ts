@@ -75,17 +75,15 @@ export function role<A>(name: string, entry: string, run: (argument: A) => unkno
     const memory = heap.words.buffer as SharedArrayBuffer;
     const url = urlOf(entry) ?? "goroutine-kit";
     const loader = loaderOf(url);
-    // Only threads started by the main thread get a port. Others could be reached only through their parent.
-    const transfers = initial === undefined ? currentTransfers() : undefined;
-    const channel = transfers && new MessageChannel();
-    if (channel !== undefined) transfers?.connect(number, channel.port1);
+    const transfers = currentTransfers();
+    const { port1: toThread, port2: port } = new MessageChannel();
+    transfers.connect(number, toThread);
     const { port1: line, port2: lifeline } = new MessageChannel();
     const hasEnded = watchOtherEnd(line);
-    const port = channel?.port2;
     addChild(number, {
       hasEnded,
       recover: () => {
-        transfers?.remove(number);
+        transfers.remove(number);
         recoverFromDeath(currentAgent(), number);
         onDeath?.();
       },

@@ -16,11 +16,13 @@
  */
 
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
+import { collectGarbage } from "../platform/collector.ts";
 import { KeepAlive } from "../platform/keep-alive.ts";
 import { waitWhileZero } from "../platform/shared-memory.ts";
 import { LONG_SPIN_MS } from "./adaptive-spin.ts";
 import { endIfLost } from "./death.ts";
 import { fallAsleep, futexOf, sleep, stayAwake } from "./parker.ts";
+import { COLLECT } from "./shared-waiter.ts";
 import type { Thread } from "./thread.ts";
 
 /** The time for which an idle thread blocks before its event loop sleeps. */
@@ -119,10 +121,8 @@ export class EventLoop {
     }
     const dead = this.#thread.takeNotice(waiter); // other deliveries are in `#waiting`
     this.#free(waiter);
-    if (dead === 0) {
-      this.onNotice();
-      return;
-    }
+    if (dead === 0) return this.onNotice();
+    if (dead === COLLECT) return collectGarbage();
     for (const other of [...this.#waiting.keys()]) {
       const isLost = this.#waiting.has(other) && endIfLost(this.#thread.words, other, dead);
       if (isLost) this.#handOn(other);

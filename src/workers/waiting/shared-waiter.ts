@@ -126,6 +126,9 @@ export function markUnused(words: Int32Array, waiter: number): void {
   Atomics.store(words, waiter + STATE, CANCELLED);
 }
 
+/** In a notice, in place of the number of a dead thread: asks for a garbage collection. */
+export const COLLECT = -1;
+
 /** Turns a waiter into a notice of the death of `dead` for the thread whose record is at `thread`. */
 export function makeNotice(words: Int32Array, waiter: number, thread: number, dead: number): void {
   words[waiter + THREAD] = thread;

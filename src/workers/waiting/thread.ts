@@ -108,10 +108,10 @@ export class Thread {
     return true;
   }
 
-  /** Receives a notice. Returns the number of the thread that has died, or 0 if it is about something else. */
+  /** Receives a notice. Returns the number of the thread that has died, or else 0 or COLLECT. */
   takeNotice(notice: number): number {
     const dead = this.words[notice + OUTCOME] as number;
-    if (dead !== 0) this.#dead.push(dead);
+    if (dead > 0) this.#dead.push(dead);
     return dead;
   }
 

@@ -76,6 +76,14 @@ export function firstOf(words: Int32Array, queue: number): number {
   }
 }
 
+/** Returns the entries of a queue, including those whose waits have ended. */
+export function entriesOf(words: Int32Array, queue: number): number[] {
+  const entries: number[] = [];
+  for (let at = words[queue + FIRST] as number; at !== 0; at = words[at + LATER] as number)
+    entries.push(at);
+  return entries;
+}
+
 /** Ends and removes all waits of a dead thread, whose record is at `record`. Returns the removed entries. */
 export function removeAllOf(words: Int32Array, queue: number, record: number): number[] {
   const removed: number[] = [];

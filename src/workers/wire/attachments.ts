@@ -1,10 +1,9 @@
 /**
  * Attachments: the parts of a value that cross beside its packed bytes. These are shared objects, which cross
  * as their addresses, and objects that only the platform can carry. This file also declares what carries
- * them, and `transfer`, which marks objects to be moved to the receiver instead of copied.
+ * them.
  *
  * Invariants:
- * - `transfer` itself moves nothing.
  * - An address from `depart` comes with one reference to the object, which is given up once, by `arrive` or
  *   `drop`, on any thread.
  * - A transfer is packed when its value is put into a slot. Nothing moves until the value has been sent: then
@@ -31,8 +30,8 @@ export interface Transport {
    * transferred rather than copied.
    */
   pack(objects: readonly object[], given: readonly object[]): number;
-  /** Sends a transfer, after its value was sent. */
-  send(transfer: number): void;
+  /** Sends a transfer, after its value was sent. Returns an error for the sender if the platform refuses it. */
+  send(transfer: number): Error | null;
   /**
    * Discards a transfer whose value nobody will take, whether it was sent or not. The transfer is identified by its
    * sender's number and its own.
@@ -43,6 +42,8 @@ export interface Transport {
    * its own. Otherwise returns a promise that resolves once that is so. It may block for `blockMs` before it decides.
    */
   arrival(from: number, transfer: number, blockMs: number): Promise<void> | null;
+  /** Reports whether `receive` need not wait for the transfer. Unlike `arrival`, it leaves the transfer where it is. */
+  hasArrived(from: number, transfer: number): boolean;
   /** Returns the objects of a transfer. Blocks the thread until they have arrived. */
   receive(from: number, transfer: number): readonly object[];
 }
@@ -106,56 +107,5 @@ export class Attachments {
   discard(): void {
     for (const address of this.addresses) this.#objects.drop(address);
     this.clear();
-  }
-}
-
-const lists = new WeakMap<object, readonly object[]>();
-// Avoids a lookup for each value in the many programs that never call `transfer`.
-let isTransferUsed = false;
-
-/**
- * Marks the objects in `list` to be transferred with `value` when it is sent through a shared channel or
- * passed to a parallel function: ArrayBuffers, MessagePorts and other transferable objects. The sender can no
- * longer use them once `value` has been sent. If the send is cancelled, it keeps them. Returns `value`.
- */
-export function transfer<T extends object>(value: T, list: readonly object[]): T {
-  lists.set(value, [...list]);
-  isTransferUsed = true;
-  return value;
-}
-
-/**
- * Returns the objects to transfer with `value` or, if it is an array such as a list of arguments, with its
- * elements; null if there are none.
- */
-export function transferOf(value: unknown): readonly object[] | null {
-  if (!isTransferUsed || typeof value !== "object" || value === null) return null;
-  const own = lists.get(value);
-  if (own !== undefined || !Array.isArray(value)) return own ?? null;
-  const all = new Set(value.flatMap((inner) => lists.get(inner as object) ?? []));
-  return all.size === 0 ? null : [...all];
-}
-
-/** The size up to which buffers cross faster as copies in shared memory than through a port. */
-const SMALL_BYTES = 65_536;
-
-/** Reports whether `list` has only ArrayBuffers, none of them empty or detached, and these are small in all. */
-export function areSmallBuffers(list: readonly object[]): boolean {
-  let bytes = 0;
-  for (const each of list) {
-    if (!(each instanceof ArrayBuffer) || each.byteLength === 0) return false;
-    bytes += each.byteLength;
-  }
-  return bytes <= SMALL_BYTES;
-}
-
-/** Takes buffers away from their sender, as a transfer does. */
-export function detach(buffers: readonly object[]): void {
-  for (const buffer of buffers) {
-    try {
-      structuredClone(undefined, { transfer: [buffer as ArrayBuffer] });
-    } catch {
-      // The platform needs it, as Node does its pool of small Buffers. The receiver has a copy all the same.
-    }
   }
 }

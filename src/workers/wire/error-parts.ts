@@ -3,21 +3,29 @@
  *
  * Invariants:
  * - Errors that programs compare by identity (`err === Canceled`) are the same on every thread that has them.
- * - Any other error arrives as an instance of its standard class, with its name, its code and its own properties.
+ * - Any other error, of any realm, arrives as an instance of its standard class, with its name, its code and its own properties.
  * - A property that cannot cross is left out. It never hides the error.
  */
 
 import { nameForCopies } from "../../runtime/copies.ts";
 import { describe } from "../../runtime/describe.ts";
-import { categoryOf, refuse } from "./refusal.ts";
+import { isError } from "./built-ins.ts";
 import { ERRORS } from "./tags.ts";
+import { transfer, transferOf } from "./transfer-list.ts";
 
-/** A thrown value. No sender could handle its refusal, so a cause in it that cannot cross is described instead. */
+/** A thrown value. No sender could handle its refusal, so the parts of it that cannot cross are left out. */
 export class Thrown {
   readonly thrown: unknown;
+  readonly #usesPlatform: boolean;
 
-  constructor(thrown: unknown) {
+  constructor(thrown: unknown, usesPlatform = false) {
     this.thrown = thrown;
+    this.#usesPlatform = usesPlatform;
+  }
+
+  /** True if it keeps the parts that only the platform can carry, such as a Blob. */
+  get usesPlatform(): boolean {
+    return this.#usesPlatform;
   }
 }
 
@@ -46,11 +54,21 @@ export function sentinelOf(kind: string): unknown {
 
 /** The index of an error's kind in ERRORS. */
 export function kindOf(error: Error): number {
+  if (!((error as unknown) instanceof Error)) return kindInOtherRealm(error);
   return ERRORS.findLastIndex((kind) =>
     SENTINELS.includes(kind)
       ? error === sentinelOf(kind)
       : error instanceof Reflect.get(globalThis, kind),
   );
+}
+
+/** Another realm has classes of its own, which have the same names. */
+function kindInOtherRealm(error: object): number {
+  for (let o = Object.getPrototypeOf(error); o !== null; o = Object.getPrototypeOf(o)) {
+    const name: string = o.constructor?.name;
+    if (ERRORS.includes(name) && !SENTINELS.includes(name)) return ERRORS.indexOf(name);
+  }
+  return 0;
 }
 
 /** Makes an error without a stack or other parts. */
@@ -76,9 +94,13 @@ export function setPart(error: Error, [key, value, enumerable]: Part): void {
 /**
  * Returns the parts of an error besides its name and message.
  *
- * @param describesCause whether a cause that is not data is replaced by its description. If not, it is left as it is.
+ * @param describesCause whether a cause that cannot cross is replaced by its description. If not, it is left as it is.
  */
-export function partsOf(error: Error, describesCause: boolean): Part[] {
+export function partsOf(
+  error: Error,
+  describesCause: boolean,
+  canCross: (part: unknown) => boolean,
+): Part[] {
   const keys = new Set(Object.getOwnPropertyNames(error));
   for (const key of ["stack", "code"]) if (key in error) keys.add(key); // they may be getters of the class
   for (const key of ["name", "message"]) keys.delete(key);
@@ -87,7 +109,7 @@ export function partsOf(error: Error, describesCause: boolean): Part[] {
     const enumerable = Object.prototype.propertyIsEnumerable.call(error, key);
     try {
       const value: unknown = Reflect.get(error, key);
-      if ((key === "cause" && !describesCause) || isData(value))
+      if ((key === "cause" && !describesCause) || canCross(value))
         parts.push([key, value, enumerable]);
       else if (key === "cause") parts.push([key, describe(value), enumerable]);
     } catch {
@@ -97,22 +119,24 @@ export function partsOf(error: Error, describesCause: boolean): Part[] {
   return parts;
 }
 
-const BUILT_IN = [Map, Set, Date, RegExp, ArrayBuffer];
-
-/** Reports whether `value` can cross without the platform's help. Errors in it can, since they leave out what cannot. */
-function isData(value: unknown): boolean {
-  let needsPlatform = false;
-  try {
-    refuse(value, (inner) => {
-      if (inner instanceof Error) return true;
-      const isBuiltIn = ArrayBuffer.isView(inner) || BUILT_IN.some((each) => inner instanceof each);
-      needsPlatform ||= !isBuiltIn && categoryOf(inner) === "platform";
-      return false;
-    });
-    return !needsPlatform;
-  } catch {
-    return false;
-  }
+/**
+ * Returns what can cross of a thrown object that is not an error: its name, its message and its own properties. If that
+ * is nothing, it returns a description.
+ */
+export function copyableParts(thrown: object, canCross: (part: unknown) => boolean): unknown {
+  const own = Object.keys(thrown);
+  // Structured clone would lose these if they belong to the class.
+  const inherited = ["name", "message"].filter((key) => key in thrown && !own.includes(key));
+  if (inherited.length === 0 && canCross(thrown)) return thrown;
+  const parts = [...inherited, ...own].flatMap((key) => {
+    try {
+      const part: unknown = Reflect.get(thrown, key);
+      return canCross(part) ? [[key, part]] : [];
+    } catch {
+      return []; // its getter has thrown
+    }
+  });
+  return parts.length > 0 ? Object.fromEntries(parts) : describe(thrown);
 }
 
 /** Appends `where` to the stack of an error that has arrived. A sentinel is restored instead. */
@@ -124,14 +148,28 @@ function appendToStack(error: Error, where: string): void {
 /** A thrown value, ready to be put into a slot. */
 export type PackedError = Thrown;
 
-/** Packs a thrown value. If it then cannot be put into a slot, use `describeThrown`. */
-export function packError(thrown: unknown): PackedError {
-  return new Thrown(thrown);
+/**
+ * Passes a thrown value to `put`, which puts it into a slot. If `put` throws, it is called again with less: first without
+ * the objects that only the platform can carry, then with only the name and the message.
+ *
+ * @throws the last error of `put`.
+ */
+export function packThrown(thrown: unknown, put: (packed: PackedError) => void): void {
+  const list = transferOf(thrown);
+  const whole = new Thrown(thrown, true);
+  for (const packed of [list === null ? whole : transfer(whole, list), new Thrown(thrown)]) {
+    try {
+      return put(packed);
+    } catch {
+      // Try the next.
+    }
+  }
+  put(describeThrown(thrown));
 }
 
 /** Packs only the name and message of an error, or the description of another value. */
-export function describeThrown(thrown: unknown): PackedError {
-  if (!(thrown instanceof Error)) return new Thrown(describe(thrown));
+function describeThrown(thrown: unknown): PackedError {
+  if (!isError(thrown)) return new Thrown(describe(thrown));
   try {
     return new Thrown(
       makeError("Error", String(thrown.name), String(thrown.message).slice(0, LONGEST_MESSAGE)),
@@ -146,6 +184,6 @@ const LONGEST_MESSAGE = 1000;
 
 /** Unpacks a thrown value. `where` is appended to its stack. */
 export function unpackError({ thrown }: PackedError, where: string): unknown {
-  if (thrown instanceof Error) appendToStack(thrown, where);
+  if (isError(thrown)) appendToStack(thrown, where);
   return thrown;
 }

@@ -12,7 +12,8 @@
 import { CannotCrossError } from "../errors.ts";
 import { isNodeBuffer } from "../platform/bytes.ts";
 import type { Attachments } from "./attachments.ts";
-import { kindOf, partsOf, Thrown } from "./error-parts.ts";
+import { builtInKind, isDetached, isError, isSharedBuffer } from "./built-ins.ts";
+import { copyableParts, kindOf, partsOf, Thrown } from "./error-parts.ts";
 import { categoryOf, isThreadLocal, refuse } from "./refusal.ts";
 import { TAG, VIEWS } from "./tags.ts";
 import { Writer } from "./writer.ts";
@@ -25,6 +26,8 @@ export class GraphPacker extends Writer {
   #whole: readonly object[] | null = null;
   /** True within a thrown value or the properties of an error, which a cause must not keep from crossing. */
   #describesCauses = false;
+  /** True within a thrown value whose properties may be objects that only the platform can carry. */
+  #usesPlatform = false;
   /** The prototype of the last instance that was packed as its properties. To find that out takes longer than packing. */
   #ordinary: unknown = undefined;
 
@@ -43,6 +46,7 @@ export class GraphPacker extends Writer {
     this.#whole = whole;
     this.clear();
     this.#describesCauses = false;
+    this.#usesPlatform = false;
     this.#attachments.given = given;
     try {
       this.byte(TAG.graph);
@@ -51,7 +55,7 @@ export class GraphPacker extends Writer {
     } catch (error) {
       this.#attachments.discard();
       if (error !== refused) throw error;
-      refuse(value, (inner) => given.includes(inner) || this.#attachments.isShared(inner));
+      refuse(value, given, (inner) => this.#attachments.isShared(inner));
       throw new CannotCrossError("value", value); // it has changed since
     } finally {
       this.#visited.clear();
@@ -74,7 +78,8 @@ export class GraphPacker extends Writer {
     if (Array.isArray(value)) return this.#array(value);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === Object.prototype) return this.#properties(value);
-    if (prototype === Date.prototype) return this.#date(value as Date);
+    if (prototype === Date.prototype && builtInKind(value) === "date")
+      return this.#date(value as Date);
     const shared = this.#attachments.share(value);
     if (shared >= 0) this.tagged(TAG.shared, shared);
     else if (prototype === this.#ordinary) this.#properties(value);
@@ -82,26 +87,62 @@ export class GraphPacker extends Writer {
   }
 
   #builtIn(value: object): boolean {
-    if (value instanceof Date) this.#date(value);
-    else if (value instanceof RegExp) this.#regexp(value);
-    else if (value instanceof Map) this.#map(value);
-    else if (value instanceof Set) this.#set(value);
-    else if (value instanceof Error) this.#error(value);
-    else if (value instanceof ArrayBuffer) this.#buffer(value);
+    const kind = builtInKind(value);
+    if (kind === undefined) return false;
+    if (kind === "date") this.#date(value as Date);
+    else if (kind === "regexp") this.#regexp(value as RegExp);
+    else if (kind === "map") this.#map(value as Map<unknown, unknown>);
+    else if (kind === "set") this.#set(value as Set<unknown>);
+    else if (kind === "error") this.#error(value as Error);
+    else if (kind === "buffer") this.#buffer(value as ArrayBuffer);
+    else if (kind === "boxed") this.#boxed(value);
+    else if (isDetached((value as ArrayBufferView).buffer)) throw refused;
     else if (isNodeBuffer(value)) this.#nodeBuffer(value as Uint8Array);
-    else if (ArrayBuffer.isView(value)) this.#view(value);
-    else return this.#boxed(value);
+    else this.#view(value as ArrayBufferView);
     return true;
   }
 
   #instance(value: object): void {
-    if (value instanceof Thrown) this.#describesCauses = true;
+    if (value instanceof Thrown) return this.#thrown(value);
     if (isThreadLocal(value)) throw refused;
-    const category = categoryOf(value);
+    const category = categoryOf(value, this.#attachments.given);
     if (category === "refused") throw refused;
     if (category === "platform") return this.#platform(value);
-    if (!(value instanceof Thrown)) this.#ordinary = Object.getPrototypeOf(value);
+    this.#ordinary = Object.getPrototypeOf(value);
     this.#properties(value);
+  }
+
+  #thrown({ thrown, usesPlatform }: Thrown): void {
+    this.#describesCauses = true;
+    this.#usesPlatform = usesPlatform;
+    const isShared = (inner: object) => this.#attachments.isShared(inner);
+    const canCross = (part: unknown) => this.#canCross(part, isShared);
+    this.#properties({ thrown: this.#isRecord(thrown) ? copyableParts(thrown, canCross) : thrown });
+  }
+
+  /** Reports whether `value` is an object that can only cross as its properties. */
+  #isRecord(value: unknown): value is object {
+    if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+    if (builtInKind(value) !== undefined || isThreadLocal(value)) return false;
+    const { given } = this.#attachments;
+    if (given.includes(value) || this.#attachments.isShared(value)) return false;
+    return categoryOf(value, given) !== "platform";
+  }
+
+  /** Reports whether a part of an error or of a thrown value can cross. Errors can, since they leave out what cannot. */
+  #canCross(part: unknown, isShared: (inner: object) => boolean = () => false): boolean {
+    const given = this.#usesPlatform ? this.#attachments.given : [];
+    try {
+      refuse(part, given, (inner) => {
+        if (isError(inner) || isShared(inner)) return true;
+        if (this.#usesPlatform || builtInKind(inner) !== undefined) return false;
+        if (categoryOf(inner, given) === "platform") throw refused;
+        return false;
+      });
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   #platform(value: object): void {
@@ -117,8 +158,8 @@ export class GraphPacker extends Writer {
       this.#entries(value, keys);
       return;
     }
-    this.tagged(TAG.array, value.length);
-    for (const inner of value) this.#value(inner);
+    this.tagged(TAG.array, keys.length);
+    for (let i = 0; i < keys.length; i++) this.#value(value[i]);
   }
 
   #properties(value: object): void {
@@ -163,7 +204,7 @@ export class GraphPacker extends Writer {
 
   #error(value: Error): void {
     const describesCauses = this.#describesCauses;
-    const parts = partsOf(value, describesCauses);
+    const parts = partsOf(value, describesCauses, (part) => this.#canCross(part));
     this.tagged(TAG.error, kindOf(value));
     this.string(String(value.name));
     this.string(String(value.message));
@@ -177,15 +218,13 @@ export class GraphPacker extends Writer {
     this.#describesCauses = describesCauses;
   }
 
-  #boxed(value: object): boolean {
-    const boxes = [Number, String, Boolean, BigInt];
-    if (!boxes.some((box) => value instanceof box)) return false;
+  #boxed(value: object): void {
     this.byte(TAG.boxed);
     this.#value(value.valueOf());
-    return true;
   }
 
   #buffer(value: ArrayBuffer): void {
+    if (isDetached(value)) throw refused;
     const { resizable, maxByteLength } = value as { resizable?: boolean; maxByteLength?: number };
     if (resizable === true) this.tagged(TAG.resizable, maxByteLength as number);
     else this.byte(TAG.buffer);
@@ -198,7 +237,7 @@ export class GraphPacker extends Writer {
     if (
       this.#attachments.given.includes(value.buffer) ||
       this.#whole?.includes(value.buffer) ||
-      value.buffer instanceof SharedArrayBuffer
+      isSharedBuffer(value.buffer)
     ) {
       this.#view(value, "Buffer");
       return;

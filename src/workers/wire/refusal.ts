@@ -9,18 +9,15 @@
  */
 
 import { CannotCrossError } from "../errors.ts";
+import { dryRun, isTransferable, tryCloning } from "../platform/cloning.ts";
+import { isShared } from "../platform/shared-memory.ts";
+import { builtInKind, isBuffer, isDetached } from "./built-ins.ts";
 
 type Class = abstract new (...args: never[]) => unknown;
 
 /** Classes whose instances cannot leave their thread. */
 const threadLocalClasses: Class[] = [Promise, WeakMap, WeakSet];
 if (typeof WeakRef === "function") threadLocalClasses.push(WeakRef);
-
-/** Classes of which only the value is copied, without added properties. */
-const copiedByValue: readonly Class[] = [
-  ...[Date, RegExp, ArrayBuffer],
-  ...[Number, String, Boolean, BigInt as unknown as Class],
-];
 
 const adviceByClass = new Map<Class, string>();
 
@@ -43,17 +40,48 @@ export function isThreadLocal(value: object): boolean {
  * Searches `value` for a part that cannot cross and throws its error. Skips objects for which `crosses` is
  * true.
  *
+ * @param given the objects that are transferred with the value.
  * @throws {CannotCrossError} with the path of the first such part.
  */
-export function refuse(value: unknown, crosses: (value: object) => boolean): void {
-  new Search(crosses).walk("value", value);
+export function refuse(
+  value: unknown,
+  given: readonly object[],
+  crosses: (value: object) => boolean,
+): void {
+  new Search(given, crosses).walk("value", value);
+}
+
+/** Returns the error for a buffer that no longer has its bytes. */
+export function detachedError(path: string, buffer: object): CannotCrossError {
+  const advice = "to send the same bytes again, leave out transfer, or transfer a copy each time";
+  return new CannotCrossError(path, buffer, advice, "was transferred earlier");
+}
+
+/** Returns the error for an object that the platform will not copy. */
+function uncopyableError(path: string, value: object): CannotCrossError {
+  if (isTransferable(value)) {
+    const advice =
+      "wrap the whole value in transfer(value, [object]), with this object in the list";
+    return new CannotCrossError(
+      path,
+      value,
+      advice,
+      "can be moved to another thread, but not copied",
+    );
+  }
+  const outcome = tryCloning(value);
+  const advice = "send only what structured clone can copy or transfer can move";
+  const reason = typeof outcome === "string" ? `${outcome}; ` : "";
+  return new CannotCrossError(path, value, reason + advice);
 }
 
 class Search {
+  readonly #given: readonly object[];
   readonly #crosses: (value: object) => boolean;
   readonly #visited: Set<object> = new Set();
 
-  constructor(crosses: (value: object) => boolean) {
+  constructor(given: readonly object[], crosses: (value: object) => boolean) {
+    this.#given = given;
     this.#crosses = crosses;
   }
 
@@ -63,13 +91,16 @@ class Search {
     }
     if (typeof value !== "object" || value === null || this.#visited.has(value)) return;
     this.#visited.add(value);
-    if (this.#crosses(value)) return;
+    if (this.#given.includes(value) || this.#crosses(value)) return;
     if (isThreadLocal(value)) throw new CannotCrossError(path, value, adviceFor(value));
-    if (value instanceof Map) this.#map(path, value);
-    else if (value instanceof Set) this.#set(path, value);
-    else if (value instanceof Error) this.walk(`${path}.cause`, value.cause);
-    else if (ArrayBuffer.isView(value)) this.walk(`${path}.buffer`, value.buffer);
-    else if (!copiedByValue.some((plain) => value instanceof plain)) this.#properties(path, value);
+    const kind = builtInKind(value);
+    if (kind === undefined) this.#properties(path, value);
+    else if (kind === "map") this.#map(path, value as Map<unknown, unknown>);
+    else if (kind === "set") this.#set(path, value as Set<unknown>);
+    else if (kind === "error") this.walk(`${path}.cause`, (value as Error).cause);
+    else if (kind === "view") this.walk(`${path}.buffer`, (value as ArrayBufferView).buffer);
+    else if (kind === "buffer" && isDetached(value as ArrayBuffer))
+      throw detachedError(path, value);
   }
 
   #map(path: string, value: ReadonlyMap<unknown, unknown>): void {
@@ -86,9 +117,12 @@ class Search {
   }
 
   #properties(path: string, value: object): void {
-    if (categoryOf(value) === "platform") return;
+    const category = categoryOf(value, this.#given);
+    if (category === "platform") return;
+    // The properties of a port or a file are the platform's business, and would only hide the real cause.
+    if (category === "refused" && isTransferable(value)) throw uncopyableError(path, value);
     for (const [key, inner] of Object.entries(value)) this.walk(step(path, value, key), inner);
-    if (categoryOf(value) === "refused") throw new CannotCrossError(path, value);
+    if (category === "refused") throw uncopyableError(path, value);
   }
 }
 
@@ -99,21 +133,21 @@ function step(path: string, value: object, key: string): string {
 
 export type Category = "data" | "platform" | "refused";
 
-const categories = new WeakMap<object, Category>();
+/** The prototypes of the objects that count as data. */
+const dataPrototypes = new WeakSet<object>();
 
-/** Classifies an object that has no tag of its own in tags.ts. */
-export function categoryOf(value: object): Category {
-  if (value instanceof SharedArrayBuffer) return "platform";
+/** Classifies an object that has no tag of its own in tags.ts. `given` are the objects that are transferred with it. */
+export function categoryOf(value: object, given: readonly object[]): Category {
   if (Array.isArray(value)) return "data";
   const prototype: unknown = Object.getPrototypeOf(value);
   if (typeof prototype !== "object" || prototype === null || prototype === Object.prototype) {
     return "data";
   }
-  let category = categories.get(prototype);
-  if (category === undefined) {
-    category = isOrdinary(value) ? "data" : classifyByCloning(value);
-    categories.set(prototype, category);
-  }
+  if (dataPrototypes.has(prototype)) return "data";
+  if (value instanceof SharedArrayBuffer || isShared(value)) return "platform";
+  // Other verdicts do not hold for the whole class. Node copies one Blob, and refuses the next if that is backed by a file.
+  const category = isOrdinary(value) ? "data" : classifyByCloning(value, given);
+  if (category === "data") dataPrototypes.add(prototype);
   return category;
 }
 
@@ -131,11 +165,10 @@ function isOrdinary(value: object): boolean {
 
 // Classifies an object by cloning it. Structured clone refuses objects that must be transferred or cannot
 // cross.
-function classifyByCloning(value: object): Category {
-  const clone = structuredClone; // its absence is no fault of the value
-  try {
-    return Object.getPrototypeOf(clone(value)) === Object.prototype ? "data" : "platform";
-  } catch {
-    return "refused";
-  }
+function classifyByCloning(value: object, given: readonly object[]): Category {
+  const outcome = tryCloning(value);
+  if (typeof outcome !== "string") return outcome.isPlain ? "data" : "platform";
+  // It may contain an object that is transferred.
+  const moved = given.filter((each) => !isBuffer(each));
+  return dryRun(value) !== null && dryRun(value, moved) === null ? "platform" : "refused";
 }

@@ -14,17 +14,11 @@
 import { NoTransportError } from "../errors.ts";
 import type { SharedHeap } from "../memory/heap.ts";
 import { asNodeBuffer, copyBytes, copyOf, isNodeBuffer } from "../platform/bytes.ts";
-import {
-  Attachments,
-  areSmallBuffers,
-  detach,
-  type SharedObjects,
-  type Transport,
-  transferOf,
-} from "./attachments.ts";
+import { Attachments, type SharedObjects, type Transport } from "./attachments.ts";
 import { GraphPacker } from "./graph-packer.ts";
 import { isBytes, NOT_PLAIN, Packer } from "./packer.ts";
 import { INTEGER, putNumber, putScalar, takeScalar } from "./scalars.ts";
+import { areSmallBuffers, detachCopied, movable, transferOf } from "./transfer-list.ts";
 import { unpack } from "./unpacker.ts";
 import type { Memory, Writer } from "./writer.ts";
 
@@ -202,12 +196,23 @@ export class Slots {
     return this.#transport.arrival(from, slots[at + 3] as number, blockMs);
   }
 
-  /** Called after the value in the slot was sent. Sends its transfer. */
-  sent(slots: Int32Array, at: number): void {
+  /** Reports whether `take` need not wait. The value may still be in its channel. */
+  hasArrived(slots: Int32Array, at: number): boolean {
+    if (slots[at] !== WITH_ATTACHMENTS || slots[at + 3] === 0) return true;
+    const from = this.#heap.words[(slots[at + 1] as number) + FROM] as number;
+    return this.#transport.hasArrived(from, slots[at + 3] as number);
+  }
+
+  /**
+   * Called after the value in the slot was sent. Sends its transfer. If the platform refuses that, the receiver's `take`
+   * throws, and this returns an error for the sender. A call can ignore it, since the receiver's error ends the call.
+   */
+  sent(slots: Int32Array, at: number): Error | null {
     const type = slots[at] as number;
     if (type === WITH_ATTACHMENTS && slots[at + 3] !== 0)
-      this.#transport.send(slots[at + 3] as number);
-    else if (type === KEPT) (this.#kept.get(slots[at + 1] as number) as Kept).isSent = true;
+      return this.#transport.send(slots[at + 3] as number);
+    if (type === KEPT) (this.#kept.get(slots[at + 1] as number) as Kept).isSent = true;
+    return null;
   }
 
   /** Frees the value in the slot, which nobody will take. */
@@ -241,7 +246,8 @@ export class Slots {
     const attachments = this.#attachments;
     let writer: Writer = this.#packer;
     try {
-      const listed = transferOf(value);
+      const marked = transferOf(value);
+      const listed = marked && movable(marked);
       // A sender that can wait for room copies small buffers, so that their receiver needs no other thread's help.
       const copied = keeps && listed !== null && areSmallBuffers(listed) ? listed : null;
       const given = copied === null ? listed : null;
@@ -262,7 +268,7 @@ export class Slots {
       if (block !== 0) this.#fill(block, writer, attachments, slots, at);
       else if (!keeps || words > this.#heap.largest) throw this.#heap.fullError(words);
       else this.#keep(new KeptBytes(writer), attachments.moved(), slots, at);
-      if (copied !== null) detach(copied);
+      if (copied !== null) detachCopied(copied);
     } catch (error) {
       attachments.discard();
       throw error;
@@ -337,6 +343,7 @@ export class Slots {
         platform = this.#transport.receive(words[block + FROM] as number, transfer);
       }
     } catch (error) {
+      words[block + TRANSFER] = 0; // the transport has disposed of it
       this.#discardWithAttachments(block, length);
       throw error;
     }

@@ -1,0 +1,45 @@
+/**
+ * Decides when to ask for a garbage collection. A channel is freed, with the values in it, once its handles have been
+ * collected on every thread. But a collector sees only a small handle, not the megabytes behind it, so it may not run until
+ * shared memory is full.
+ *
+ * As in Go's runtime, a collection is due when the memory in use has grown by a step since its lowest point. The step is
+ * a quarter of the room that was left then. With 1 GiB, collections are due at 256, 448, 592 MiB and so on, and a program
+ * that stays below the first of these never pays for one.
+ */
+
+const MIN_STEP = 2 ** 24;
+const MAX_STEP = 2 ** 28;
+/** The least time between two collections that are due because an allocation has failed. */
+const FULL_INTERVAL_MS = 1000;
+
+export class Pacer {
+  /** Called when a collection is due. */
+  onDue: () => void = () => {};
+  readonly #capacity: number;
+  /** The least use since the last collection was due. */
+  #low = 0;
+  #fullSinceMs = Number.NEGATIVE_INFINITY;
+
+  /** @param capacity the size of the memory in bytes, which may be infinite. */
+  constructor(capacity: number) {
+    this.#capacity = capacity;
+  }
+
+  /** Records the number of bytes in use. */
+  note(used: number): void {
+    if (used < this.#low) this.#low = used;
+    const step = Math.min(Math.max((this.#capacity - this.#low) / 4, MIN_STEP), MAX_STEP);
+    if (used - this.#low < step) return;
+    this.#low = used;
+    this.onDue();
+  }
+
+  /** Records that an allocation has failed. The use cannot grow then, but the garbage still can. */
+  noteFull(): void {
+    const nowMs = performance.now();
+    if (nowMs - this.#fullSinceMs < FULL_INTERVAL_MS) return;
+    this.#fullSinceMs = nowMs;
+    this.onDue();
+  }
+}
