@@ -12,6 +12,7 @@
  * - A thread imports a module once. Others that look for its functions meanwhile wait for that import.
  */
 
+import { textOf } from "../runtime/panic.ts";
 import {
   DuplicateIdError,
   ModuleUrlError,
@@ -23,6 +24,9 @@ import type { SharedHeap } from "./memory/heap.ts";
 import { publish, published } from "./memory/heap.ts";
 import { asImport, importModule, urlOf } from "./platform/modules.ts";
 import { startData, workerScriptValue } from "./platform/start-data.ts";
+import { isError } from "./wire/built-ins.ts";
+import { kindOf, makeError, partsOf, setPart } from "./wire/error-parts.ts";
+import { ERRORS } from "./wire/tags.ts";
 
 /** The location of a portable function, which can be sent to another thread. */
 export interface Place {
@@ -97,7 +101,7 @@ export function foundAlready({ module, index }: Place): PortableFunction | undef
  * Finds the function at `place`, importing its module if necessary.
  *
  * @throws {NotDeclaredError} (as a rejection) if the module does not declare such a function.
- * @throws what the import throws.
+ * @throws what the import throws, with a message that says so.
  */
 export async function find(place: Place): Promise<PortableFunction> {
   const { module, name } = place;
@@ -106,13 +110,34 @@ export async function find(place: Place): Promise<PortableFunction> {
   if (known?.name === name) return known;
   let imported = imports.get(module);
   if (imported === undefined) {
-    imported = importModule(module);
+    imported = importModule(module).catch((error: unknown) => {
+      throw duringImport(error, module);
+    });
     imports.set(module, imported);
   }
   await imported;
   const fn = foundAlready(place);
   if (fn?.name === name) return fn;
   throw new NotDeclaredError(place, modules.get(module)?.length ?? 0, fn?.name);
+}
+
+/**
+ * The caller of a function does not expect the errors of its module's top level, such as EADDRINUSE from a server that
+ * starts again on the worker. So this returns a copy of the error whose message explains where it comes from.
+ */
+function duringImport(thrown: unknown, module: string): Error {
+  const note = ` (thrown while a worker thread imported ${module}; every worker runs the top level of that module, so keep startup code in main(...) or in another module)`;
+  if (!isError(thrown)) return new Error(textOf(thrown) + note, { cause: thrown });
+  const message = String(thrown.message);
+  const copy = makeError(ERRORS[kindOf(thrown)] as string, String(thrown.name), message + note);
+  for (const part of partsOf(thrown, false, () => true)) setPart(copy, part);
+  const { stack = "" } = copy;
+  const header = `${copy.name}: ${message}`;
+  const noted = stack.includes(header)
+    ? stack.replace(header, () => header + note)
+    : `${header}${note}\n${stack}`;
+  setPart(copy, ["stack", noted, false]);
+  return copy;
 }
 
 async function findById(place: Place): Promise<PortableFunction> {

@@ -4,7 +4,9 @@ import { afterAll, describe, expect, it } from "vitest";
 import { Canceled, DeadlineExceeded } from "../../src/index.ts";
 import { sharedChan, shutdown } from "../../src/parallel/index.ts";
 import { AbortError, retry } from "../../src/pipeline/index.ts";
+import { unimportable } from "./failing-module.ts";
 import { echo, failWithFunctionAsCause, throwValue } from "./functions.ts";
+import { throwNamed } from "./thrown-functions.ts";
 
 afterAll(shutdown);
 
@@ -67,4 +69,49 @@ it("a thrown error describes a cause that cannot be copied", async () => {
     message: "odd",
     cause: "function parseInt",
   });
+});
+
+describe("a thrown value keeps its name, its message and the properties that can be copied", () => {
+  const thrown = (name: Parameters<typeof throwNamed>[0]) =>
+    throwNamed(name).catch((error) => error);
+
+  it("if it is an error of another realm", async () => {
+    const error = await thrown("an error of another realm");
+    expect(error).toBeInstanceOf(TypeError);
+    expect(error).toMatchObject({ name: "RuleError", message: "too short", field: "title" });
+    expect(error.cause).toMatchObject({ message: "inner", code: "E_INNER" });
+  });
+
+  it("if it is not an error", async () => {
+    const [plain, legacy] = [
+      await thrown("an object with a function"),
+      await thrown("an object whose class has the message"),
+    ];
+    expect(plain).toEqual({ name: "Busy", message: "full", code: 429 });
+    expect(legacy).toEqual({ name: "Legacy", message: "try later", status: 503 });
+  });
+
+  it("if only the platform can copy them", async () => {
+    expect(await (await thrown("an error with a Blob")).body.text()).toBe("text");
+  });
+
+  it("if its transfer list is wrong", async () => {
+    expect(await thrown("an error with a bad transfer list")).toMatchObject({ code: 7 });
+  });
+
+  it("and is described if it has none", async () => {
+    expect(await thrown("a promise")).toBe("an object of class Promise");
+  });
+});
+
+it("an error from the import of a module says so, and keeps its class and code", async () => {
+  for (const call of [unimportable(), unimportable()]) {
+    const error = await call.catch((thrown) => thrown);
+    expect(error).toBeInstanceOf(RangeError);
+    expect(error.code).toBe("EADDRINUSE");
+    expect(error.message).toMatch(
+      /^port in use \(thrown while a worker thread imported \S+failing/,
+    );
+    expect(error.stack.split("thrown while")).toHaveLength(2);
+  }
 });
