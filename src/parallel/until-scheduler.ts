@@ -3,7 +3,8 @@
  * plain call ever runs.
  *
  * Invariants:
- * - A worker has one call at a time, and at most GOMAXPROCS have one. A worker that is ending counts until it has.
+ * - A worker has one call at a time, and at most GOMAXPROCS have one. A worker that is ending counts until it has, or
+ *   until it is overdue because it is stuck in native code.
  * - An inhabited worker, on which an earlier call has left goroutines, gets a call only if there are already
  *   2 * GOMAXPROCS workers.
  * - If that call is cancelled, it is abandoned: it runs on until it or those goroutines have ended. Only if it keeps
@@ -53,7 +54,9 @@ export class UntilScheduler extends Scheduler {
 
   protected choose(): PoolWorker | undefined {
     const { processors } = this.host;
-    const serving = this.workers.filter((worker) => !this.#abandoned.has(worker));
+    const serving = this.workers.filter(
+      (worker) => !this.#abandoned.has(worker) && !worker.isOverdue,
+    );
     const busy = serving.filter((worker) => worker.load > 0 || worker.isLeaving);
     if (busy.length >= processors) return undefined;
     const free = serving.filter(

@@ -11,6 +11,7 @@ import {
   type Agent,
   CallThread,
   type HostEnd,
+  laterIfAlive,
   type Message,
   message,
   PING,
@@ -48,6 +49,12 @@ export interface WorkerListener {
   ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void;
 }
 
+/**
+ * The time for which a terminated worker still counts as running. It normally ends within milliseconds, but the platform
+ * cannot interrupt a native call such as `execFileSync`, which may take any time.
+ */
+const ENDING_MS = 1000;
+
 export class PoolWorker {
   /** Workers are numbered from 1 in the order in which they were started. */
   readonly number: number;
@@ -68,6 +75,8 @@ export class PoolWorker {
    * `until` have one.
    */
   readonly cancels: Map<number, (reason: unknown) => void> = new Map();
+  /** True if it was terminated at least ENDING_MS ago. */
+  isOverdue = false;
   #isLeaving = false;
   readonly #thread: CallThread;
   /** The calls that may not have begun, at the places of their tickets. */
@@ -195,5 +204,9 @@ export class PoolWorker {
   terminate(): void {
     this.#isLeaving = true;
     this.#thread.terminate().catch(throwUncaught);
+    // The pool checks its workers for as long as any call waits, so this need not tell it.
+    laterIfAlive(ENDING_MS, () => {
+      this.isOverdue = true;
+    });
   }
 }

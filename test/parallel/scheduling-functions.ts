@@ -1,5 +1,6 @@
 // Parallel functions for the tests of scheduling. They are held and observed through atomic integers.
 
+import { execFileSync } from "node:child_process";
 import { threadId } from "node:worker_threads";
 import { go, sleep } from "../../src/index.ts";
 import { type AtomicInt32, parallel, type SharedChan } from "../../src/parallel/index.ts";
@@ -28,4 +29,9 @@ export const startEcho = parallel(import.meta.url, (ch: SharedChan<number>) => {
 export const stay = parallel(import.meta.url, async (ch: SharedChan<number>) => {
   await ch.send(threadId);
   await ch.recv();
+});
+
+/** Stays in a native call until the server at `port` of this machine has closed the connection that it accepts. */
+export const stickInNativeCode = parallel(import.meta.url, (port: number) => {
+  execFileSync(process.execPath, ["-e", `require("net").connect(${port}, "127.0.0.1").resume()`]);
 });

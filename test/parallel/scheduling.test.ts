@@ -2,10 +2,12 @@
 // @module-tag slow-platform
 
 import { subscribe } from "node:diagnostics_channel";
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { AtomicInt32, GOMAXPROCS, sharedChan, shutdown } from "../../src/parallel/index.ts";
 import { unreachable } from "./fatal-module.ts";
-import { act, startEcho, stay } from "./scheduling-functions.ts";
+import { act, startEcho, stay, stickInNativeCode } from "./scheduling-functions.ts";
 
 let [started, ended] = [0, 0];
 subscribe("goroutine-kit:worker:start", () => started++);
@@ -47,7 +49,7 @@ describe("a call that has not begun", () => {
 
   it("fails if its module keeps ending workers", async () => {
     GOMAXPROCS(1);
-    await expect(unreachable()).rejects.toThrow("status 7");
+    await expect(unreachable()).rejects.toThrow(/imported the module of .*status 7/);
     expect(started).toBe(3);
   });
 
@@ -99,4 +101,23 @@ describe("goroutines that calls have left behind", () => {
     }
     await until(() => ended === 1);
   });
+});
+
+it("until serves calls while cancelled ones are stuck in native code", async () => {
+  GOMAXPROCS(1);
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const stuck: Socket[] = [];
+  for (let n = 0; n < 3; n++) {
+    const job = new AbortController();
+    const call = stickInNativeCode.until(job.signal, (server.address() as AddressInfo).port);
+    stuck.push((await once(server, "connection"))[0]);
+    job.abort(new Error("too slow"));
+    await expect(call).rejects.toThrow("too slow");
+  }
+  await act.until(never, "return", new AtomicInt32());
+  expect([started, ended]).toEqual([4, 0]);
+  for (const socket of stuck) socket.end();
+  server.close();
+  await until(() => ended === 3);
 });
