@@ -37,8 +37,14 @@ export abstract class SimulationError extends Error {
 /** All goroutines wait, and no timer is left that could wake one. */
 export class DeadlockError extends SimulationError {
   override readonly name = "DeadlockError";
-  constructor(origin: Origin, goroutines: Snapshot, requests: readonly string[] = []) {
-    const pending = requests.length === 0 ? ` ${SAVED_TIMERS}` : `\n${realIOText(requests)}`;
+  constructor(
+    origin: Origin,
+    goroutines: Snapshot,
+    requests: readonly string[] = [],
+    shared?: string,
+  ) {
+    const pending =
+      requests.length === 0 ? ` ${SAVED_TIMERS}` : `\n${pendingText(requests, shared)}`;
     const hint = notParkedText(goroutines);
     const hints = hint === "" && requests.length === 0 ? "" : `${hint}${pending}`;
     super(origin, `${deadlockMessage(goroutines)}${hints}`, dumpOf(asDeadlocked(goroutines)));
@@ -67,9 +73,20 @@ function notParkedText(all: Snapshot): string {
  */
 export class RealIOError extends SimulationError {
   override readonly name = "RealIOError";
-  constructor(origin: Origin, kinds: readonly string[], dump: string) {
-    super(origin, realIOText(kinds), dump);
+  constructor(origin: Origin, kinds: readonly string[], dump: string, shared?: string) {
+    super(origin, pendingText(kinds, shared), dump);
   }
+}
+
+/** The requests by which a wait on a shared object listens for other threads and keeps the process alive. */
+const OF_SHARED_WAITS = ["Atomics.waitAsync", "Timeout", "Immediate"];
+
+/** @param shared the description of a shared object on which a goroutine waits, if there is one. */
+function pendingText(kinds: readonly string[], shared: string | undefined): string {
+  if (shared === undefined) return realIOText(kinds);
+  const text = `simulate: a goroutine waits on ${shared}. Worker threads can use that object, and they run in real time, so the wait cannot be simulated. In the test, use its counterpart for one thread, such as chan() in place of sharedChan().`;
+  const others = kinds.filter((kind) => !OF_SHARED_WAITS.includes(kind));
+  return others.length === 0 ? text : `${text}\n${realIOText(others)}`;
 }
 
 function realIOText(kinds: readonly string[]): string {

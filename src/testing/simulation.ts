@@ -31,7 +31,7 @@ import { followGoroutinesForNow, sched } from "../runtime/running.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { isIdle, parkAsync, postponedCount, ready, resumePostponed } from "../runtime/scheduler.ts";
 import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
-import { type AnyGoroutine, VALUE, WaitQueue } from "../runtime/waiter.ts";
+import { type AnyGoroutine, occupiedQueues, VALUE, WaitQueue } from "../runtime/waiter.ts";
 import { hasDelayedJobs } from "../runtime/wake-delay.ts";
 import { type Direction, seedOf } from "./direction.ts";
 import {
@@ -339,10 +339,11 @@ export class Simulation<T> {
       !isAwaited &&
       (nextMs === Number.POSITIVE_INFINITY || this.#unreferencedJumps > UNREFERENCED_JUMPS)
     ) {
-      const goroutines = snapshot();
-      this.#fail((origin) => new DeadlockError(origin, goroutines, requests));
+      const [goroutines, shared] = [snapshot(), sharedWait()];
+      this.#fail((origin) => new DeadlockError(origin, goroutines, requests, shared));
     } else if (requests.length > 0) {
-      this.#failWithDump((origin, text) => new RealIOError(origin, requests, text));
+      const shared = sharedWait();
+      this.#failWithDump((origin, text) => new RealIOError(origin, requests, text, shared));
     } else if (isAwaited) this.#awaitingRest.drain(ready);
     else if (nextMs > maxTimeMs) {
       this.#failWithDump((origin, text) => new TimeLimitError(origin, maxTimeMs, nextMs, text));
@@ -438,4 +439,9 @@ function afterOutside(next: () => void): void {
     flushRejections();
     next();
   });
+}
+
+/** Describes an object that other threads share and on which a goroutine waits; undefined if there is none. */
+function sharedWait(): string | undefined {
+  return [...occupiedQueues()].find(({ on }) => on.spansThreads === true)?.on.describe();
 }

@@ -61,6 +61,11 @@ export abstract class SharedObject implements Handle, WaitedOn {
     return this.#location.address;
   }
 
+  /** @internal */
+  get spansThreads(): boolean {
+    return true;
+  }
+
   /** Its name in reports. */
   abstract describe(): string;
 }
