@@ -24,7 +24,40 @@ type Whole =
   | SharedArrayBuffer
   | ArrayBufferView
   | Port
-  | Blob;
+  | Blob
+  | PlatformTransferable;
+
+// The transferable classes are taken from the platform's own declarations, those of the DOM and those of Node. A project
+// may have either or both, so neither is referred to by name.
+type Global = typeof globalThis;
+
+type WebTransferable = Global extends {
+  Worker: { prototype: { postMessage(message: never, options?: infer Options): unknown } };
+}
+  ? ElementOf<Options extends { transfer?: infer List } ? List : never>
+  : never;
+
+type NodeModules = Global extends {
+  process: { getBuiltinModule: { (id: never): infer Modules; (id: string): unknown } };
+}
+  ? Modules
+  : never;
+
+type NodeTransferable<Module = NodeModules> = Module extends {
+  isMainThread: boolean;
+  Worker: { prototype: { postMessage(value: never, list?: infer List): unknown } };
+}
+  ? ElementOf<List>
+  : never;
+
+type ElementOf<List> = List extends readonly (infer Element)[] ? Element : never;
+
+/** Leaves out the classes that are declared without members, since every object would match them. */
+type PlatformTransferable<T = WebTransferable | NodeTransferable> = T extends unknown
+  ? object extends T
+    ? never
+    : T
+  : never;
 
 /** Types that never cross. */
 type Never =

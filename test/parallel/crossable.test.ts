@@ -1,6 +1,7 @@
 // The types of `parallel`, which reject functions whose arguments or result cannot be sent to another thread. The
 // type checker fails if a line marked as an error has none.
 
+import type { FileHandle } from "node:fs/promises";
 import { afterAll, describe, expect, expectTypeOf, it } from "vitest";
 import type { Context } from "../../src/context/index.ts";
 import type { SendChan } from "../../src/csp/directions.ts";
@@ -29,6 +30,16 @@ describe("the type of a parallel function", () => {
     expectTypeOf(takes).parameter(0).toEqualTypeOf<Tree>();
     const optional = parallel(import.meta.url, (_n?: number, _options?: { deep?: boolean }) => {});
     expectTypeOf(optional).toBeCallableWith(1);
+    expect(typeof takes).toBe("function");
+  });
+
+  it("accepts whatever the platform can transfer", () => {
+    const takes = parallel(
+      import.meta.url,
+      (_file: FileHandle, _in: ReadableStream<string>, _both: { pipe: TransformStream }) =>
+        new WritableStream<string>(),
+    );
+    expectTypeOf(takes).parameter(0).toEqualTypeOf<FileHandle>();
     expect(typeof takes).toBe("function");
   });
 

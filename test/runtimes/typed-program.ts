@@ -78,6 +78,7 @@ has<ReadableStream<number>>()(toReadableStream(receiver));
 
 const count = parallel("#count", (text: string) => text.length);
 has<number>()(await count("a"));
+parallel("#read", (upload: ReadableStream<Uint8Array>) => upload.locked);
 // @ts-expect-error: a function cannot cross to another thread.
 parallel("#call", (f: () => void) => f());
 
