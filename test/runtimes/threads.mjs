@@ -1,8 +1,8 @@
 // Checks of goroutines and OS threads on worker threads, for Node, Bun, Deno and browsers. The workers import this
 // module, too.
 
-import { go, sleep } from "goroutine-kit";
-import { GOMAXPROCS, parallel, sharedChan, shutdown } from "goroutine-kit/parallel";
+import { go, recv, select, sleep } from "goroutine-kit";
+import { GOMAXPROCS, parallel, sharedChan, shutdown, transfer } from "goroutine-kit/parallel";
 import { OsThread, portable, SharedLock, SharedQueue } from "goroutine-kit/threading/os";
 
 const square = parallel(import.meta.url, (n) => n * n);
@@ -45,6 +45,22 @@ const mark = parallel(import.meta.url, (words) => {
 
 const pass = parallel(import.meta.url, async (words) => void (await mark(words)));
 
+const paint = parallel(import.meta.url, (canvas) => {
+  const context = canvas.getContext("2d");
+  context.fillStyle = "rgb(1, 2, 3)";
+  context.fillRect(0, 0, 2, 2);
+  const bitmap = canvas.transferToImageBitmap();
+  return transfer(bitmap, [bitmap]);
+});
+
+const moved = (bytes) => transfer(bytes, [bytes.buffer]);
+
+const relayBySelect = parallel(import.meta.url, async (from, to, count) => {
+  for (let n = 0; n < count; n++) await to.send(moved((await select([recv(from)])).value));
+});
+
+const receiveBlocking = parallel(import.meta.url, (from) => from.recvSync().length);
+
 const put = portable(import.meta.url, async (lock, queue, n) => {
   await lock.acquire();
   await queue.put(n * 2);
@@ -79,7 +95,7 @@ const checks = {
   "an async generator streams its values until the loop is left": async () => {
     const [seen, ended] = [[], sharedChan(1)];
     for await (const n of naturals(ended)) if (seen.push(n) === 3) break;
-    equal(`${seen} ${ended.tryRecv()}`, "1,2,3 true");
+    equal(`${seen.join()} ${ended.tryRecv()}`, "1,2,3 true");
   },
   "a Blob can be an argument": async () => equal(await read(new Blob(["text"])), "text"),
   "a SharedArrayBuffer is shared, as an argument and as a result": async () => {
@@ -90,6 +106,25 @@ const checks = {
     equal(words[0], 8);
     await pass(words);
     equal(words[0], 7);
+  },
+  "transferred buffers pass through selects": async () => {
+    const [from, to] = [sharedChan(50), sharedChan(50)];
+    for (let n = 0; n < 50; n++) await from.send(moved(new Uint8Array(100_000).fill(n)));
+    const relayed = relayBySelect(from, to, 50);
+    for (let n = 0; n < 50; n++) equal((await select([recv(to)])).value[99_999], n);
+    await relayed;
+  },
+  "a blocking receive gets a transferred buffer, or in a browser says why not": async () => {
+    const from = sharedChan(1);
+    await from.send(moved(new Uint8Array(8)));
+    const got = await receiveBlocking(from).catch((error) => error.name);
+    equal(got, "document" in globalThis ? "MustNotBlockError" : 8);
+  },
+  "a typed array in a transfer list is refused before anything moves": async () => {
+    const [bytes, beside] = [new Uint8Array(8), new ArrayBuffer(8)];
+    const error = await square(transfer(bytes, [beside, bytes])).catch((thrown) => thrown);
+    equal(error.name, "CannotCrossError");
+    equal(beside.byteLength, 8);
   },
   "a worker still responds after a long wait": async () => {
     const [from, to] = [sharedChan(), sharedChan()];
@@ -121,6 +156,21 @@ const checks = {
     await thread.join();
   },
 };
+
+if ("document" in globalThis) {
+  checks["an OffscreenCanvas moves to a worker, and its bitmap moves back"] = async () => {
+    const canvas = new OffscreenCanvas(2, 2);
+    const bitmap = await paint(transfer(canvas, [canvas]));
+    equal(canvas.width, 0);
+    const context = new OffscreenCanvas(2, 2).getContext("2d");
+    context.drawImage(bitmap, 0, 0);
+    equal(context.getImageData(1, 1, 1, 1).data.join(), "1,2,3,255");
+  };
+  checks["the canvas of a page moves to a worker"] = async () => {
+    const canvas = globalThis.document.createElement("canvas").transferControlToOffscreen();
+    equal((await paint(transfer(canvas, [canvas]))).width, 300);
+  };
+}
 
 /** In a page that is not cross-origin isolated, the error names the missing headers. */
 async function withoutSharedMemory() {
