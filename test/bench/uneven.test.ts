@@ -66,7 +66,7 @@ describe("an uneven median", () => {
     const page = runDocument([findings]);
     for (const text of [screen, toMarkdown([findings]), toLatex([findings]), toHtml(page)]) {
       expect(text.replace(/\s+/g, " ")).toContain(
-        "a.ts is uneven, with a median of 3.6 µs but a mean of 145 µs",
+        "a.ts served commands unevenly, with a median of 3.6 µs but a mean of 145 µs",
       );
       expect(text).toContain("Mean latency (wall time)");
       expect(text).not.toMatch(/faster|\dx/);
@@ -119,13 +119,13 @@ describe("an uneven median", () => {
   });
 
   it.each([
-    [STARVING, EVEN, "goroutines is uneven"],
-    [EVEN, STARVING, "goroutines (saved run) is uneven"],
+    [STARVING, EVEN, "goroutines served"],
+    [EVEN, STARVING, "goroutines (saved run) served"],
   ])("of %j is not compared with a saved one of %j", async (now, before, note) => {
     const against = saved((await madeUp(await raft(SWEEP), serving(before))).findings.results);
     const { findings } = await madeUp(await raft({ ...SWEEP, against }), serving(now));
     expect(verdictsOf(findings)).toBe("uneven,no difference");
-    expect(findings.notes.filter((each) => each.includes("is uneven"))).toEqual([
+    expect(findings.notes.filter((each) => each.includes("unevenly"))).toEqual([
       expect.stringContaining(note),
       expect.stringContaining(note),
     ]);

@@ -129,7 +129,7 @@ export class Findings {
           if (subject.outcome.kind !== "cannot")
             return caveatsOf(this.presentation, subject).map((caveat) =>
               caveat === UNEVEN
-                ? `${this.nameOf(subject)} is ${unevenInWords(subject)}`
+                ? `${this.nameOf(subject)} ${unevenInWords(subject)}`
                 : !caveat.hasNoRatio && caveat.note,
             );
           return `${this.sideBySide ? "" : `${subject.title}: `}${subject.outcome.reason}`;

@@ -98,9 +98,9 @@ export const UNEVEN: Caveat = {
   hasNoRatio: true,
 };
 
-/** For example "uneven, with a median of 3.6 µs but a mean of 145 µs". */
+/** For example "served commands unevenly, with a median of 3.6 µs but a mean of 145 µs". */
 export function unevenInWords({ outcome }: SubjectResult): string {
   const measured = outcome as Measured;
   const mean = estimateOf(besideOf(measured, MEAN_LATENCY) ?? [0], "us");
-  return `uneven, with a median of ${estimateOf(measured.samples, "ms")} but a mean of ${mean}`;
+  return `served commands unevenly, with a median of ${estimateOf(measured.samples, "ms")} but a mean of ${mean}`;
 }
