@@ -65,8 +65,6 @@ export function failureOf(mode: WakeMode): WakeMode {
 
 /** An object that goroutines wait on, as described in reports. */
 export interface WaitedOn {
-  /** True for an object that other threads share. @internal */
-  readonly spansThreads?: boolean;
   /** For instance `chan 7 (cap 0)`; empty if there is nothing to name. */
   describe(): string;
 }

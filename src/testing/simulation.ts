@@ -30,6 +30,7 @@ import { dump, snapshot } from "../runtime/report.ts";
 import { followGoroutinesForNow, sched } from "../runtime/running.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { isIdle, parkAsync, postponedCount, ready, resumePostponed } from "../runtime/scheduler.ts";
+import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
 import { type AnyGoroutine, occupiedQueues, VALUE, WaitQueue } from "../runtime/waiter.ts";
 import { hasDelayedJobs } from "../runtime/wake-delay.ts";
@@ -443,5 +444,5 @@ function afterOutside(next: () => void): void {
 
 /** Describes an object that other threads share and on which a goroutine waits; undefined if there is none. */
 function sharedWait(): string | undefined {
-  return [...occupiedQueues()].find(({ on }) => on.spansThreads === true)?.on.describe();
+  return [...occupiedQueues()].find(({ on }) => SPANS_THREADS in on)?.on.describe();
 }

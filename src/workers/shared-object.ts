@@ -4,6 +4,7 @@
  * operations that never wait: unlock, release, add, notify and the like.
  */
 
+import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import type { WaitedOn } from "../runtime/waiter.ts";
 import type { Agent } from "./agent.ts";
 import { diedError } from "./errors.ts";
@@ -62,7 +63,7 @@ export abstract class SharedObject implements Handle, WaitedOn {
   }
 
   /** @internal */
-  get spansThreads(): boolean {
+  get [SPANS_THREADS](): boolean {
     return true;
   }
 

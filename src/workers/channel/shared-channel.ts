@@ -15,6 +15,7 @@ import {
   SendOnClosedError,
 } from "../../runtime/channel-errors.ts";
 import { type ChannelIterator, iterateUntil } from "../../runtime/iterators.ts";
+import { SPANS_THREADS } from "../../runtime/spans-threads.ts";
 import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import type { Agent } from "../agent.ts";
 import { diedError } from "../errors.ts";
@@ -223,7 +224,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   }
 
   /** @internal */
-  get spansThreads(): boolean {
+  get [SPANS_THREADS](): boolean {
     return true;
   }
 
