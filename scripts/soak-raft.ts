@@ -6,18 +6,20 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readArguments, UsageError, type Values, wholeNumber } from "../src/cli/command-line.ts";
+import { readStyle, STYLE_OPTIONS } from "../src/cli/style.ts";
 import { LinearizabilityError } from "../src/raft/simulation/linearizability.ts";
 import compile from "../test/compiled.ts";
 import { ProcessCluster } from "../test/raft/processes/node-process.ts";
 import { allFaults, type Fault, soak } from "../test/raft/processes/soak.ts";
 
-const usage = `usage: npm run soak:raft -- [--faults N] [--minutes N] [--only FAULT,..] [--clients N] [--twin csp|threads]
+const usage = `usage: npm run soak:raft -- [--faults N] [--minutes N] [--only FAULT,..] [--clients N] [--style NAME]
 
   --faults N           the number of faults (default 100)
   --minutes N          inject no new faults after this time (default 60)
   --only FAULT,..      inject only these kinds of faults: ${allFaults.join(", ")}
   --clients N          the number of clients that use the nodes (default 4)
-  --twin csp|threads   the implementation of the nodes (default csp)
+  --style NAME         the Raft of the nodes: channels (default) or locks
+  --twin csp|threads   an alias of --style
   --kills N            deprecated: --faults N --only "kill,kill all"
   --help               show this help
 `;
@@ -28,11 +30,11 @@ const options = {
   minutes: "string",
   only: "string",
   clients: "string",
-  twin: "string",
+  ...STYLE_OPTIONS,
 } as const;
 
 function checked(values: Values<typeof options>) {
-  const { twin = "csp" } = values;
+  const twin = readStyle(values) ?? "csp";
   const numbers = {
     faults: wholeNumber("--faults", values.faults ?? values.kills ?? "100"),
     minutes: wholeNumber("--minutes", values.minutes ?? "60"),
@@ -60,7 +62,7 @@ const { faults, kinds, clients, minutes, twin } = await readArguments(
 compile();
 const base = await mkdtemp(join(tmpdir(), "goroutine-kit-soak-"));
 const times = ["--election-timeout-ms", "500", "--heartbeat-ms", "50", "--snapshot-every", "500"];
-const cluster = await ProcessCluster.make(base, 3, ["--twin", twin, ...times]);
+const cluster = await ProcessCluster.make(base, 3, ["--style", twin, ...times]);
 process.once("exit", () => {
   for (const node of cluster.nodes) node.kill().catch(() => {});
 });

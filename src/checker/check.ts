@@ -1,11 +1,9 @@
 /** The entry to the checker: selects the language of a program by the extension of its file. */
 
-import { extname } from "node:path";
+import { extensionOf } from "./extension.ts";
 import type { Job, Progress } from "./judge.ts";
 import type { Verdict } from "./report/failure.ts";
 import { checkTypeScript } from "./typescript/check.ts";
-
-export const EXTENSIONS: readonly string[] = [".ts", ".mts", ".js", ".mjs", ".go", ".py"];
 
 /** Returns the verdict so far if `signal` aborts. No process of the program outlives the call. */
 export async function check(
@@ -13,7 +11,7 @@ export async function check(
   signal: AbortSignal,
   report: (progress: Progress) => void,
 ): Promise<Verdict> {
-  const extension = extname(job.path);
+  const extension = extensionOf(job.path);
   if (extension !== ".go" && extension !== ".py") return checkTypeScript(job, signal, report);
   // Loaded on demand, since a TypeScript program is checked in a process of its own.
   const { checkRemote } = await import("./remote/check.ts");

@@ -1,6 +1,6 @@
 /**
  * `simulate`: runs clusters of Raft nodes in virtual time, with every fault the simulator knows, seed after
- * seed, in either idiom or both. Given a file, it checks that copy of the small Raft instead (simulate/file.ts).
+ * seed, in either style or both. Given a file, it checks that copy of the small Raft instead (simulate/file.ts).
  * Exit status: 0, every seed kept every property; 1, a seed did not, and the report says how to replay it;
  * 2, invalid command line; 130, interrupted, and every seed that ran until then kept every property.
  */
@@ -11,13 +11,14 @@ import { checkFile, DEFAULT_SEEDS, type FileRequest } from "./simulate/file.ts";
 import type { Request, TwinName } from "./simulate/full-raft.ts";
 import { initFile } from "./simulate/init.ts";
 import type { Output } from "./simulate/output.ts";
+import { readStyle, STYLE_OPTIONS } from "./style.ts";
 
 const LARGEST_SEED = 0xffff_ffff;
 
-const HELP = `usage: goroutine-kit simulate [--seeds N] [--from SEED] [--twin csp|threads] [--json]
-       goroutine-kit simulate --seed SEED [--twin csp|threads] [--transcript] [--json]
-       goroutine-kit simulate --bugs [--twin csp|threads] [--json]
-       goroutine-kit simulate --init FILE [--twin csp|threads]
+const HELP = `usage: goroutine-kit simulate [--seeds N] [--from SEED] [--style channels|locks] [--json]
+       goroutine-kit simulate --seed SEED [--style channels|locks] [--transcript] [--json]
+       goroutine-kit simulate --bugs [--style channels|locks] [--json]
+       goroutine-kit simulate --init FILE [--style channels|locks]
        goroutine-kit simulate FILE [--stage NAME] [--seeds N] [--from SEED] [--out PATH] [--json]
        goroutine-kit simulate FILE [--stage NAME] --seed SEED [--transcript] [--out PATH] [--json]
 
@@ -38,7 +39,8 @@ must be linearizable. A run of 100 seeds or more also fails if it misses one of 
   --seed SEED       run only this seed
   --transcript      print every event of the run
   --bugs            plant known bugs, one at a time, and report which seed finds each
-  --twin NAME       use only one idiom: csp (goroutines, channels) or threads (Thread, Lock, Condition)
+  --style NAME      channels or locks: the style of the skeleton, or the only one of the library's Rafts to test
+  --twin NAME       an alias of --style, in which csp means channels and threads means locks
   --out PATH        draw the failure of FILE as a timeline, in this .svg file or in a new file in this folder
   --json            print the result as JSON
   --help            print this text
@@ -51,7 +53,7 @@ const OPTIONS = {
   seeds: "string",
   from: "string",
   seed: "string",
-  twin: "string",
+  ...STYLE_OPTIONS,
   out: "string",
   init: "string",
   stage: "string",
@@ -63,7 +65,7 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
   return runCommand(command, args, output, async (values, files) => {
     if (values.init !== undefined) {
       refuseBesideInit(values, files);
-      return initFile(values.init, twinsOf(values.twin), output);
+      return initFile(values.init, styleOf(values), output);
     }
     if (files.length > 0) return checkFile(fileRequestOf(values, files), output);
     if (values.out !== undefined) throw new UsageError("--out needs a FILE");
@@ -75,16 +77,10 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
 }
 
 /** @throws {UsageError} if a value is out of range. */
-function requestOf({
-  json,
-  transcript,
-  bugs,
-  seeds,
-  from,
-  seed,
-  twin,
-}: Values<typeof OPTIONS>): Request {
-  const common = { json, twins: twinsOf(twin) };
+function requestOf(values: Values<typeof OPTIONS>): Request {
+  const { json, transcript, bugs, seeds, from, seed } = values;
+  const style = styleOf(values);
+  const common = { json, twins: style === undefined ? (["csp", "threads"] as const) : [style] };
   const others = [seeds, from].some((value) => value !== undefined);
   if (bugs) {
     if (others || seed !== undefined || transcript)
@@ -117,8 +113,8 @@ function fileRequestOf(values: Values<typeof OPTIONS>, files: readonly string[])
     ...values,
     seeds: values.seeds ?? (values.from && String(DEFAULT_SEEDS)),
   });
-  if (request.kind === "bugs" || values.twin !== undefined)
-    throw new UsageError("--bugs and --twin apply to the library's Raft, not to a FILE");
+  if (request.kind === "bugs" || styleOf(values) !== undefined)
+    throw new UsageError("--bugs and --style apply to the library's Raft, not to a FILE");
   const common = {
     file,
     stage: stageNamed(values.stage),
@@ -135,7 +131,7 @@ function refuseBesideInit(values: Values<typeof OPTIONS>, files: readonly string
   const flags = Object.entries(values)
     .filter(
       ([name, value]) =>
-        name !== "init" && name !== "twin" && value !== undefined && value !== false,
+        name !== "init" && !(name in STYLE_OPTIONS) && value !== undefined && value !== false,
     )
     .map(([name]) => `--${name}`);
   const others = [...flags, ...files];
@@ -150,12 +146,10 @@ function stageNamed(name = "restarts"): Stage {
   return stage;
 }
 
-function twinsOf(name: string | undefined): readonly TwinName[] {
-  const known = ["csp", "threads"] as const;
-  if (name === undefined) return known;
-  const twin = known.find((one) => one === name);
-  if (twin === undefined) throw new UsageError(`unknown twin "${name}"; use ${known.join(" or ")}`);
-  return [twin];
+function styleOf(values: Values<typeof OPTIONS>): TwinName | undefined {
+  const name = readStyle(values);
+  if (name === undefined || name === "csp" || name === "threads") return name;
+  throw new UsageError(`unknown twin "${name}"; use csp or threads, or --style channels or locks`);
 }
 
 await runIfMain(import.meta.url, simulate);

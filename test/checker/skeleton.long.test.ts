@@ -3,45 +3,71 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { skeletonOf } from "../../src/checker/skeleton/generate.ts";
+import { skeletonOf, standaloneSource } from "../../src/checker/skeleton/generate.ts";
 import { simulate } from "../../src/cli/simulate.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { useToolchain, verdictOf } from "./programs.ts";
 
-describe.for(["raft.ts", "raft.threads.ts", "raft.go", "raft.py"] as const)(
-  "the skeleton of %s",
-  (file) => {
-    it("runs, and is told to start with elections", async (context) => {
-      await useToolchain(context, file, 1);
-      const path = join(folderWith({ [file]: skeletonOf(file) }), file);
-      expect(await verdictOf(context, path, { seeds: 1 })).toMatchObject({
-        stages: { elections: "failed" },
-        failure: {
-          property: "No leader",
-          message: expect.stringMatching(/No node sent a RequestVote[^\n]*$/),
-        },
-      });
-    });
+const SKELETONS = [
+  ["raft.ts", "mine.ts", "channels"],
+  ["raft.threads.ts", "mine.ts", "locks"],
+  ["raft.go", "mine.go", "channels"],
+  ["variants/raft_mutex.go", "MINE.GO", "locks"],
+  ["variants/raft_queue.py", "MINE.PY", "channels"],
+  ["raft.py", "mine.py", "locks"],
+] as const;
 
-    it("cites the paper in each gap, and gives no rule away", () => {
-      const skeleton = skeletonOf(file);
-      const gaps = skeleton.match(/TODO\(.*(\n\s*(\/\/|#) (?!TODO).*)*/g) ?? [];
-      expect(gaps).toHaveLength(15);
-      for (const gap of gaps) expect(gap).toMatch(/§\d/);
-      expect(skeleton).not.toMatch(/up_?to_?date|term [<>] |\.match_?index|\.majority[^ ]/i);
+describe.for(SKELETONS)("the skeleton of %s", ([file, name, style]) => {
+  it("runs, and is told to start with elections", async (context) => {
+    await useToolchain(context, file, 1);
+    const path = join(folderWith({}), name);
+    expect((await run(["--init", path, "--style", style])).status).toBe(0);
+    expect(readText(path)).toBe(skeletonOf(file));
+    expect(await verdictOf(context, path, { seeds: 1 })).toMatchObject({
+      stages: { elections: "failed" },
+      failure: {
+        property: "No leader",
+        message: expect.stringMatching(/No node sent a RequestVote[^\n]*$/),
+      },
     });
+  });
 
-    it("cannot drift from the example", () => {
-      const source = readText(join(ROOT, "examples/27-raft", file));
-      expect(skeletonOf(file, source.replace("1024", "4096"))).toContain("4096");
-      expect(() => skeletonOf(file, source.replaceAll("votes", "ballots"))).toThrow(
-        /lacks the name votes/,
-      );
-    });
-  },
-);
+  it("cites the paper in each gap, and gives no rule away", () => {
+    const skeleton = skeletonOf(file);
+    const gaps = skeleton.match(/TODO\(.*(\n\s*(\/\/|#) (?!TODO).*)*/g) ?? [];
+    expect(gaps).toHaveLength(15);
+    for (const gap of gaps) expect(gap).toMatch(/§\d/);
+    expect(skeleton).not.toMatch(/up_?to_?date|term [<>] |\.match_?index|\.majority[^ ]/i);
+  });
+
+  it("cannot drift from the example", () => {
+    const source = standaloneSource(file);
+    expect(skeletonOf(file, source.replace("1024", "4096"))).toContain("4096");
+    expect(() => skeletonOf(file, source.replaceAll("votes", "ballots"))).toThrow(
+      /lacks the name votes/,
+    );
+  });
+});
+
+it.for([
+  ["a.ts", "raft.ts"],
+  ["a.go", "raft.go"],
+  ["a.py", "raft.py"],
+] as const)("writes %s from %s without a style", async ([name, file]) => {
+  const path = join(folderWith({}), name);
+  await run(["--init", path]);
+  expect(readText(path)).toBe(skeletonOf(file));
+});
+
+it("merges Python's Raft with a queue into one correct file that has no lock", async (context) => {
+  await useToolchain(context, "raft.py");
+  const source = standaloneSource("variants/raft_queue.py");
+  expect(source).not.toMatch(/Lock|self\.lock|Condition|import raft/);
+  const verdict = await verdictOf(context, join(folderWith({ "mine.py": source }), "mine.py"));
+  expect(verdict).toMatchObject({ failure: null, passed: 14 });
+});
 
 it("warns of nil maps and shared slices only in Go", () => {
   expect(skeletonOf("raft.go")).toMatch(/starts as nil.*is not a copy/s);

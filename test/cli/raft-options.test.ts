@@ -132,6 +132,23 @@ it("a node starts from an environment with spaces, line ends, units and capitals
   expect(await ended).toBe(0);
 });
 
+it.each([
+  [["--style", "locks"], {}],
+  [[], { RAFT_STYLE: "Locks" }],
+  [["--style", "locks"], { RAFT_TWIN: "csp" }],
+  [["--twin", "threads"], { RAFT_STYLE: "channels" }],
+])("%j with %j runs the Raft with threads", async (flags, environment) => {
+  const stop = new AbortController();
+  let printed = "";
+  const out = (text: string) => {
+    printed += text;
+    if (text.includes("ready (")) stop.abort();
+  };
+  const args = ["--id", "1", "--data", join(base, "styled"), "--peers", "1=:0", ...flags];
+  expect(await serve(args, { out, err: out }, stop.signal, environment)).toBe(0);
+  expect(printed).toContain("ready (threads)");
+});
+
 it("a backup with a correct checksum is refused if it cannot be restored", async () => {
   const pieces = encodeBackup({ nonce: "n", version: 1 }, Readable.from([Buffer.from("no image")]));
   const server = createServer((_, response) => Readable.from(pieces).pipe(response));

@@ -107,7 +107,8 @@ describe("the command", () => {
     ],
     [["--stage", "elections"], /--stage needs a FILE/],
     [["--init", "raft.rs"], /"raft.rs"; it must end in/],
-    [["--init", "a.go", "--twin", "threads"], /has only the idiom csp/],
+    [["--init", "a.go", "--style", "mutex"], /--style is "mutex"; it must be channels or locks/],
+    [[EXAMPLE, "--style", "locks"], /not to a FILE/],
     [["--init", "a.ts", "--seed", "1", "b.ts"], /leave out --seed, b.ts/],
   ])("rejects invalid command line %#", async (args, message) => {
     expect(await run(args)).toEqual({ status: 2, out: "", err: expect.stringMatching(message) });

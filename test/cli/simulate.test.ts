@@ -33,6 +33,11 @@ describe("simulate", () => {
     expect(sweep.total.answered).toBeGreaterThan(0);
   });
 
+  it("takes a style in place of a twin", async () => {
+    const { out } = await run(["--seeds", "1", "--style", "locks", "--json"]);
+    expect(JSON.parse(out)).toMatchObject([{ twin: "threads", passed: 1 }]);
+  });
+
   it("prints a readable transcript, the same one for the same seed", async () => {
     const args = ["--seed", "4", "--twin", "threads", "--transcript"];
     const [one, other] = [await run(args), await run(args)];

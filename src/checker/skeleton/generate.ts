@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { ROOT, readText } from "../../tools/root.ts";
 import { wrapLine } from "../../tools/wrap.ts";
 import { GAPS, type Gap, INTRODUCTION } from "./gaps.ts";
+import { mergeQueueRaft } from "./queue.ts";
 
 const WIDTH = 76;
 
@@ -79,19 +80,31 @@ const PYTHON: Syntax = {
   spell: (name) => (/^[A-Z]/.test(name) ? name : name.replace(/[A-Z]/g, "_$&").toLowerCase()),
 };
 
-export type Example = "raft.ts" | "raft.threads.ts" | "raft.go" | "raft.py";
+export type Example =
+  | "raft.ts"
+  | "raft.threads.ts"
+  | "raft.go"
+  | "variants/raft_mutex.go"
+  | "raft.py"
+  | "variants/raft_queue.py";
 
 const SYNTAXES: Readonly<Record<Example, Syntax>> = {
   "raft.ts": TYPESCRIPT,
   "raft.threads.ts": TYPESCRIPT,
   "raft.go": GO,
+  "variants/raft_mutex.go": GO,
   "raft.py": PYTHON,
+  "variants/raft_queue.py": PYTHON,
 };
 
-export function skeletonOf(
-  example: Example,
-  source: string = readText(join(ROOT, "examples", "27-raft", example)),
-): string {
+/** Returns an example as a program that stands alone, and refers to no other file. */
+export function standaloneSource(example: Example): string {
+  const read = (file: Example) => readText(join(ROOT, "examples", "27-raft", file));
+  if (example === "variants/raft_queue.py") return mergeQueueRaft(read("raft.py"), read(example));
+  return read(example).replace(/^\/\/\n\/\/ From onTimeout on, .*\n/m, "");
+}
+
+export function skeletonOf(example: Example, source: string = standaloneSource(example)): string {
   const syntax = SYNTAXES[example];
   const translate = (name: string) => {
     const translated = syntax.names[name] ?? syntax.spell(name);

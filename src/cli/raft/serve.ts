@@ -13,6 +13,7 @@ import { newNode as newThreadsNode } from "../../raft/threads/node.ts";
 import { describeAddress } from "../../raft/transport/address.ts";
 import { checkCertificates } from "../../raft/transport/sockets.ts";
 import { type Output, UsageError, type Values, wholeNumber } from "../command-line.ts";
+import { readStyle, STYLE_OPTIONS } from "../style.ts";
 import { loggerFor, observerWith } from "./log.ts";
 import {
   addressOf,
@@ -53,7 +54,8 @@ a token are required:
   --election-timeout-ms N the election timeout, in milliseconds or with a unit, such as 1.5s (default 1000)
   --heartbeat-ms N        the interval between a leader's heartbeats, in the same units (default 100)
   --snapshot-every N      take a snapshot every N log entries (default 100000) or 128 MiB, whichever comes first
-  --twin csp|threads      the implementation to run (default csp)
+  --style channels|locks  run the Raft with goroutines and channels (default), or with threads and a lock
+  --twin csp|threads      an alias of --style
   --help                  print this text
 
 Each option can also be set in the environment, for example --data as RAFT_DATA.
@@ -83,10 +85,15 @@ const optionKinds = {
   "election-timeout-ms": "string",
   "heartbeat-ms": "string",
   "snapshot-every": "string",
-  twin: "string",
+  ...STYLE_OPTIONS,
 } as const;
 
-const command = { name: "raft serve", help: HELP, options: optionKinds };
+const command = {
+  name: "raft serve",
+  help: HELP,
+  options: optionKinds,
+  alternatives: ["style", "twin"] as const,
+};
 
 /**
  * Runs the command until the signal aborts, and returns its exit status. Rejects only because of a bug in
@@ -147,7 +154,7 @@ async function run(
 
 function served(values: Values<typeof optionKinds>, environment: Environment) {
   const { http, cluster } = values;
-  const twin = values.twin?.trim().toLowerCase() ?? "csp";
+  const twin = readStyle(values) ?? "csp";
   const makeNode = Object.hasOwn(twins, twin) ? twins[twin] : undefined;
   const id = wholeNumber("--id", required("id", values.id));
   const data = required("data", values.data);

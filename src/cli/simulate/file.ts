@@ -1,8 +1,9 @@
 /** `simulate FILE`: checks a reader's copy of the small Raft, and prints the verdict. */
 
 import { accessSync, constants, statSync } from "node:fs";
-import { extname, parse } from "node:path";
-import { check, EXTENSIONS } from "../../checker/check.ts";
+import { parse } from "node:path";
+import { check } from "../../checker/check.ts";
+import { EXTENSIONS, extensionOf } from "../../checker/extension.ts";
 import type { Stage } from "../../checker/properties/stages.ts";
 import type { Failure, Verdict } from "../../checker/report/failure.ts";
 import { drawFailure } from "../../checker/report/picture.ts";
@@ -82,7 +83,7 @@ function findProgram(file: string): string {
       code === "ENOENT" ? `${path} does not exist` : `cannot read ${path} (${code})`,
     );
   }
-  if (statSync(path).isFile() && EXTENSIONS.includes(extname(path))) return path;
+  if (statSync(path).isFile() && EXTENSIONS.includes(extensionOf(path))) return path;
   throw new UsageError(
     `FILE is "${file}"; it must be a file that ends in one of ${EXTENSIONS.join(", ")}`,
   );
@@ -150,7 +151,7 @@ export function renderPass(
     );
   if (stage === "replication")
     lines.push("Restarts may need no new code. To check them, run:", command);
-  if (range?.seeds === 1 && !isRealTime && extname(file) === ".go") lines.push(GO_REPLAY);
+  if (range?.seeds === 1 && !isRealTime && extensionOf(file) === ".go") lines.push(GO_REPLAY);
   if (range !== undefined || isRealTime) return lines;
   const limit =
     passed < DEFAULT_SEEDS ? `The search used its ${DEFAULT_BUDGET_MS / 1000} s of CPU time. ` : "";
@@ -169,7 +170,7 @@ function renderNextSteps(
     return [`See "What the checker needs" in ${REFERENCE}`];
   if (replay === null) return [];
   const lines = [`${clock === "real" ? "Run the scenario again" : "Replay"}: ${replay}`];
-  if (clock === "virtual" && extname(file) === ".go") lines.push(GO_REPLAY);
+  if (clock === "virtual" && extensionOf(file) === ".go") lines.push(GO_REPLAY);
   if (!transcript && out === undefined)
     lines.push(
       "Add --transcript for every event and your own output, or --out failure.svg for a timeline.",

@@ -11,6 +11,7 @@ import {
   type SeedResult,
 } from "../../raft/simulation/sweep.ts";
 import { newNode as newThreadNode } from "../../raft/threads/node.ts";
+import { STYLES } from "../style.ts";
 import { COMMAND, type Output } from "./output.ts";
 import { addSeed, missed, newSweep, renderProgress, renderSweep, type Sweep } from "./summary.ts";
 
@@ -153,7 +154,7 @@ async function plantBugs({ twins, json: asJson }: Bugs, output: Output): Promise
 }
 
 function replayOf(twin: TwinName, seed: number): string {
-  return `${COMMAND} --twin ${twin} --seed ${seed} --transcript`;
+  return `${COMMAND} --style ${STYLES[twin]} --seed ${seed} --transcript`;
 }
 
 /** The error with its chain of causes. */

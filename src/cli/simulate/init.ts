@@ -5,7 +5,8 @@
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, extname } from "node:path";
+import { dirname } from "node:path";
+import { extensionOf } from "../../checker/extension.ts";
 import { type Example, skeletonOf } from "../../checker/skeleton/generate.ts";
 import { UsageError } from "../command-line.ts";
 import type { TwinName } from "./full-raft.ts";
@@ -14,25 +15,22 @@ import { fromUserFolder, GUIDE, quoted } from "./paths.ts";
 
 const TYPESCRIPT = { csp: "raft.ts", threads: "raft.threads.ts" } as const;
 
-const EXAMPLES: Readonly<Record<string, Partial<Record<TwinName, Example>>>> = {
+const EXAMPLES: Readonly<Record<string, Readonly<Record<TwinName, Example>>>> = {
   ".ts": TYPESCRIPT,
   ".mts": TYPESCRIPT,
-  ".go": { csp: "raft.go" },
-  ".py": { threads: "raft.py" },
+  ".go": { csp: "raft.go", threads: "variants/raft_mutex.go" },
+  ".py": { csp: "variants/raft_queue.py", threads: "raft.py" },
 };
 
-/** Uses the first of `twins` that the file's language has. Returns the exit status. */
-export function initFile(file: string, twins: readonly TwinName[], { out }: Output): number {
-  const examples = EXAMPLES[extname(file)];
+/** Without a style, Python gets the lock style, and the other languages the channel style. Returns the exit status. */
+export function initFile(file: string, style: TwinName | undefined, { out }: Output): number {
+  const extension = extensionOf(file);
+  const examples = EXAMPLES[extension];
   if (examples === undefined)
     throw new UsageError(
       `--init is "${file}"; it must end in one of ${Object.keys(EXAMPLES).join(", ")}`,
     );
-  const [example] = twins.flatMap((twin) => examples[twin] ?? []);
-  if (example === undefined)
-    throw new UsageError(
-      `--twin is ${twins.join()}, but a ${extname(file)} skeleton has only the idiom ${Object.keys(examples).join()}`,
-    );
+  const example = examples[style ?? (extension === ".py" ? "threads" : "csp")];
   const path = fromUserFolder(file);
   const skeleton = skeletonOf(example);
   try {
