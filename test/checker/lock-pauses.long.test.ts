@@ -1,9 +1,10 @@
-// Pauses before a lock expose a Go node that checks, unlocks and then acts, and do no harm to a correct one.
+// Pauses expose a Go node that checks, unlocks and then acts, and a node that applies entries in several threads at once.
+// They do no harm to a correct one.
 
 import { expect, it } from "vitest";
-import { pausesLocks, SCENARIO_COUNT } from "../../src/checker/faults/scenarios.ts";
-import { copyOf, useGo, verdictOf } from "./programs.ts";
-import { MUTEX } from "./variants.ts";
+import { pausesGoroutines, SCENARIO_COUNT } from "../../src/checker/faults/scenarios.ts";
+import { copyOf, useGo, useToolchain, verdictOf } from "./programs.ts";
+import { MUTEX, PY_APPLY } from "./variants.ts";
 
 const GAP = "n.mutex.Unlock()\nn.mutex.Lock()\n";
 
@@ -22,6 +23,48 @@ it.for([
   expect(`${failure?.property}: ${failure?.message}`).toMatch(
     /^(Election Safety|Log Matching|Exception.*out of range)/,
   );
+});
+
+it.for([
+  ["current", "virtual"],
+  ["old", "real"],
+] as const)(
+  "catches a goroutine for each applied batch in the %s Go",
+  async ([version, clock], context) => {
+    useGo(context, version);
+    const path = copyOf(MUTEX, {
+      "n.cluster.apply(n.id, n.commitIndex, n.log[n.commitIndex].command)": "",
+      "func (n *node) commit(upTo int) {": `func (n *node) commit(upTo int) {
+      if upTo > n.commitIndex {
+        first, batch := n.commitIndex+1, append([]entry(nil), n.log[n.commitIndex+1:upTo+1]...)
+        n.running.Add(1)
+        go func() {
+          defer n.running.Done()
+          for i, e := range batch { n.cluster.apply(n.id, first+i, e.command) }
+        }()
+      }`,
+      // With a goroutine for each message too, Go happens to run the batches in order unless one pauses.
+      "func (n *node) deliver(m message) bool {": `func (n *node) deliver(m message) bool {
+      if m.body != nil {
+        go func() { n.mutex.Lock(); defer n.mutex.Unlock(); if !n.stopping { n.onMessage(m) } }()
+        return true
+      }`,
+    });
+    expect(await verdictOf(context, path)).toMatchObject({
+      clock,
+      failure: { property: "Apply order" },
+    });
+  },
+);
+
+it("catches a thread for each applied entry in Python", async (context) => {
+  await useToolchain(context, "raft.py");
+  const path = copyOf("raft.py", {
+    [PY_APPLY]: `thread = Thread(target=self.cluster.apply, args=(self.id, self.commit_index, entry.command))
+            thread.start()
+            self.threads.append(thread)`,
+  });
+  expect((await verdictOf(context, path)).failure?.property).toBe("Apply order");
 });
 
 /** Enough lines that every seed with pauses picks one. Nothing else can delay them. */
@@ -46,7 +89,7 @@ it("ends the pauses before the fault-free phase, and has none in some seeds", as
   expect(runs).toHaveLength(SCENARIO_COUNT);
   for (const [at, run] of runs.entries()) {
     const phases = run.split("from here on").map((phase) => phase.includes("paused"));
-    expect(phases, `seed ${at + 1}`).toEqual([pausesLocks(at + 1), false]);
+    expect(phases, `seed ${at + 1}`).toEqual([pausesGoroutines(at + 1), false]);
   }
 });
 

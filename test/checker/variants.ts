@@ -67,7 +67,50 @@ export const CORRECT: readonly (readonly [file: string, design: string, edits: E
     },
   ],
 
+  [
+    "raft.ts",
+    "globals named like those of a module or of Node, and output without a line break",
+    {
+      "const NO_OP": `import util = require("node:util");
+      import { stdout } from "node:process";
+      function require(isTrue: boolean) { if (!isTrue) throw new Error(util.format("%o", exports)); }
+      const exports = { require }, process = 1, result = 2;
+      exports.require(process + result === 3);
+      const NO_OP`,
+      "this.#votes.clear();": 'this.#votes.clear(); stdout.write("campaign ");',
+    },
+  ],
+  [
+    "raft.ts",
+    "a deliver that handles the message and returns nothing",
+    {
+      "return this.#inbox.trySend(message);": "this.#onMessage(message);",
+      "(message) => this.deliver(message)": "(message) => setTimeout(() => this.deliver(message))",
+    },
+  ],
+
   ["raft.go", "an applier goroutine", GO_APPLIER],
+  [
+    "raft.go",
+    "a package, flags and globals of its own, a named no-op, and a deliver that returns nothing",
+    {
+      "package main": "// package main, until lab 2\npackage lab_test",
+      '"fmt"': '"flag"; "fmt"',
+      'noOp, nobody  = "", -1': 'blank, nobody = "nothing", -1',
+      "n.append(noOp)": "n.append(blank)",
+      "(c *cluster) deliver(m message) bool {\n\treturn":
+        "(c *cluster) deliver(m message) {\n\t_ =",
+      "func main() {": `type result struct{}
+      var main, driver, log, json, measure, os, reflect, strings, sync, testing, any, cap int
+      var TestMain, TestChecker, checkerDriver, goroutineKitDriver, goroutineKitCopyDisk int
+      var clients = flag.Int("clients", 1, "")
+      func init() { flag.Parse() }
+      func demo() {`,
+      "body           any": "body interface{}",
+      "from int, body any": "from int, body interface{}",
+      "to int, body any": "to int, body interface{}",
+    },
+  ],
   [
     MUTEX,
     "a slow disk under the mutex",
@@ -161,6 +204,15 @@ assert len(log.handlers) == 1`),
     },
   ],
   ["variants/raft_queue.py", "one owner and a queue", {}],
+  [
+    "raft.py",
+    "None as its no-op, and a file in the temporary folder that must be new",
+    {
+      'NO_OP = ""': "NO_OP = None",
+      "self.majority = size":
+        'import tempfile; open(f"{tempfile.gettempdir()}/raft-{size}.state", "x").close()\n        self.majority = size',
+    },
+  ],
   ["raft.py", "a slow disk under the lock", { [PY_MESSAGE]: `sleep(0.002); ${PY_MESSAGE}` }],
   [
     "raft.py",

@@ -259,7 +259,7 @@ export function scenarioOf(seed: number): Scenario {
 const UNPAUSED_SEEDS = 3;
 
 /** A healthy network has no faults, and a deposed leader has a deadline that a pause must not make it miss. */
-export function pausesLocks(seed: number): boolean {
+export function pausesGoroutines(seed: number): boolean {
   const { name } = scenarioOf(seed);
   return seed % UNPAUSED_SEEDS !== 0 && name !== HEALTHY.name && name !== DEPOSED.name;
 }

@@ -20,8 +20,8 @@ import { Random } from "./random.ts";
 export const GRACE_MS = 5_000;
 /** A slow node may work through its whole inbox before it stops. Virtual time can afford to wait longer. */
 const CALL_MS = { virtual: 30_000, real: 15_000 };
-/** The longest pause before a lock, in election timeouts. It leaves time for several round trips. */
-const LOCK_PAUSE_TIMEOUTS = 0.1;
+/** The longest pause of a goroutine, in election timeouts. It leaves time for several round trips. */
+const PAUSE_TIMEOUTS = 0.1;
 
 /** Returns the milliseconds that a node may take to start or to stop. */
 export function callLimitOf({ isVirtual }: Harness, timeoutMs: number): number {
@@ -71,7 +71,7 @@ export class Trial {
   #deadline: { stop(): unknown } | undefined;
   #commands = 0;
   #onStall: (stall: Stall) => void = () => {};
-  #isPausingLocks = false;
+  #isPausing = false;
   #isOver = false;
 
   constructor(harness: Harness, { seed, stage, timeoutMs, history, onEvent }: Setup) {
@@ -115,7 +115,7 @@ export class Trial {
     });
     this.#isOver = true;
     // A paused goroutine would look as if it were blocked on its lock.
-    if (this.#isPausingLocks) await this.#endLockPauses();
+    if (this.#isPausing) await this.#endPauses();
     return stall;
   }
 
@@ -170,17 +170,17 @@ export class Trial {
     this.#record({ kind: "partition", cutOff, only });
   }
 
-  /** Lets messages arrive between one lock and the next, until `calm`. Does nothing if the runner has no such fault. */
-  pauseLocks(): void {
-    if (this.#cluster.pauseLocks === undefined) return;
-    this.#cluster.pauseLocks(LOCK_PAUSE_TIMEOUTS * this.timeoutMs);
-    this.#isPausingLocks = true;
+  /** Lets goroutines overtake each other at a lock or at `apply`, until `calm`. Does nothing if the runner has no such fault. */
+  pauseGoroutines(): void {
+    if (this.#cluster.pauseGoroutines === undefined) return;
+    this.#cluster.pauseGoroutines(PAUSE_TIMEOUTS * this.timeoutMs);
+    this.#isPausing = true;
   }
 
   /** Ends all faults, except that the nodes in `absent` stay down, or cut off in the stages without restarts. */
   async calm(absent: readonly number[]): Promise<void> {
     this.triggers = {};
-    if (this.#isPausingLocks) await this.#endLockPauses();
+    if (this.#isPausing) await this.#endPauses();
     await this.until(() => this.#restarting.size === 0);
     if (this.stage === "restarts") for (const id of absent) await this.stop(id);
     const cutOff = this.stage === "restarts" ? [] : absent;
@@ -222,10 +222,10 @@ export class Trial {
     await this.#cluster.inspect();
   }
 
-  async #endLockPauses(): Promise<void> {
-    this.#isPausingLocks = false;
-    this.#cluster.pauseLocks?.(0);
-    await this.pause(LOCK_PAUSE_TIMEOUTS);
+  async #endPauses(): Promise<void> {
+    this.#isPausing = false;
+    this.#cluster.pauseGoroutines?.(0);
+    await this.pause(PAUSE_TIMEOUTS);
   }
 
   async #call(method: "start" | "stop", id: number): Promise<void> {

@@ -1,9 +1,7 @@
 //go:build ignore
 
 // Runs a Go cluster for the checker, once. ../remote/protocol.ts describes the requests and the reports.
-// The driver shares a package with the program, so its top-level names have a prefix, and so do the imports whose names
-// a program is likely to declare.
-package main
+package driver
 
 import (
 	"encoding/json"
@@ -11,6 +9,7 @@ import (
 	checkerlog "log"
 	"math/rand"
 	"os"
+	checkerpauses "raft/sync"
 	"reflect"
 	"strings"
 	"sync"
@@ -41,15 +40,9 @@ type checkerRequest struct {
 	UntilMs float64
 }
 
-type checkerDisk struct {
-	term    int
-	entries []entry
-}
-
-type checkerProposer interface{ propose(string) bool }
-
 type checkerDriver struct {
-	cluster     *cluster
+	cluster     Cluster
+	size        int
 	began       time.Time
 	showsOutput bool
 	news        chan struct{}
@@ -58,10 +51,8 @@ type checkerDriver struct {
 	mutex     sync.Mutex // guards the rest
 	pending   []byte
 	reports   int
-	messages  []message
-	disks     []checkerDisk
-	scratch   checkerDisk
-	proposers map[int]checkerProposer
+	messages  []Message
+	proposers map[int]func(command string) bool
 }
 
 var (
@@ -117,49 +108,14 @@ func checkerJSON(value any) []byte {
 	return text
 }
 
-// Copies a node's disk to d.scratch, or returns false if that is too small.
-//
-// The caller may be a goroutine that does not own the node's state, such as an applier. The copy is consistent all the
-// same, because the process has one processor and a nosplit function is never preempted. The read is not the program's,
-// so it is hidden from the race detector.
-//
-//go:norace
-//go:nosplit
-//go:noinline
-func (d *checkerDriver) copyDisk(id int) bool {
-	entries := d.cluster.disks[id].log[1:]
-	if len(entries) > cap(d.scratch.entries) {
-		return false
-	}
-	d.scratch.term, d.scratch.entries = int(d.cluster.disks[id].term), d.scratch.entries[:len(entries)]
-	for i := range entries {
-		d.scratch.entries[i].term, d.scratch.entries[i].command = entries[i].term, entries[i].command
-	}
-	return true
-}
-
 // Reports changes to a node's disk. Requires the mutex.
 func (d *checkerDriver) observe(id int) {
-	if id < 0 || id >= len(d.disks) {
+	if id < 0 || id >= d.size {
 		return // the checker explains an unknown node
 	}
-	for !d.copyDisk(id) {
-		d.scratch.entries = make([]entry, 2*cap(d.scratch.entries))
+	if change := d.cluster.ReadDisk(id); change != nil {
+		d.report("disk", `"id":%d,"term":%d,"kept":%d,"added":%s`, id, change.Term, change.Kept, checkerJSON(change.Added))
 	}
-	now, before, kept := d.scratch, d.disks[id], 0
-	for kept < len(now.entries) && kept < len(before.entries) &&
-		now.entries[kept].term == before.entries[kept].term && now.entries[kept].command == before.entries[kept].command {
-		kept++
-	}
-	if now.term == before.term && kept == len(now.entries) && kept == len(before.entries) {
-		return
-	}
-	added := []checkerObject{}
-	for _, each := range now.entries[kept:] {
-		added = append(added, checkerObject{"term": each.term, "command": each.command})
-	}
-	d.disks[id] = checkerDisk{now.term, append(before.entries[:kept], now.entries[kept:]...)}
-	d.report("disk", `"id":%d,"term":%d,"kept":%d,"added":%s`, id, now.term, kept+1, checkerJSON(added))
 }
 
 func checkerDescribe(body any) []byte {
@@ -186,25 +142,26 @@ func checkerDescribe(body any) []byte {
 	return fmt.Appendf(text, `"kind":%q}`, strings.ToUpper(kind[:1])+kind[1:])
 }
 
-func (d *checkerDriver) send(m message) {
-	body := checkerDescribe(m.body)
+func (d *checkerDriver) send(m Message) {
+	body := checkerDescribe(m.Body)
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	d.observe(int(m.from))
-	d.report("send", `"handle":%d,"message":{"from":%d,"to":%d,"term":%d,"body":%s}`, len(d.messages), m.from, m.to, m.term, body)
+	d.observe(m.From)
+	d.report("send", `"handle":%d,"message":{"from":%d,"to":%d,"term":%d,"body":%s}`, len(d.messages), m.From, m.To, m.Term, body)
 	d.messages = append(d.messages, m)
 }
 
 func (d *checkerDriver) apply(id, index int, command string) {
+	checkerpauses.PauseApply()
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
 	d.observe(id)
 	d.report("apply", `"id":%d,"index":%d,"command":%s`, id, index, checkerJSON(command))
 }
 
-// Returns cluster.nodes[id], from a slice or a map, and with or without atomic pointers. Returns nil if there is none.
-func (d *checkerDriver) findProposer(id int) checkerProposer {
-	field := reflect.ValueOf(d.cluster).Elem().FieldByName("nodes")
+// Returns cluster.nodes[id].propose, from a slice or a map, and with or without atomic pointers, or else nil.
+func (d *checkerDriver) findProposer(id int) func(command string) bool {
+	field := reflect.ValueOf(d.cluster.Value).Elem().FieldByName("nodes")
 	if !field.IsValid() {
 		return nil
 	}
@@ -224,8 +181,7 @@ func (d *checkerDriver) findProposer(id int) checkerProposer {
 	if load := found.MethodByName("Load"); load.IsValid() && found.Type().Elem().PkgPath() == "sync/atomic" {
 		found = load.Call(nil)[0]
 	}
-	proposer, _ := found.Interface().(checkerProposer)
-	return proposer
+	return d.cluster.ProposeOf(found.Interface())
 }
 
 func (d *checkerDriver) locked(action func()) {
@@ -243,36 +199,36 @@ func (d *checkerDriver) perform(call checkerCall) {
 	var value any
 	switch call.Name {
 	case "deliver":
-		var m message
+		var m Message
 		d.locked(func() { m = d.messages[call.Handle] })
-		d.cluster.deliver(m)
+		m.Deliver()
 		return
-	case "pauseLocks":
-		checkerPauseLocks(call.Seed, time.Duration(call.LongestMs*1e6))
+	case "pause":
+		checkerpauses.Pause(call.Seed, time.Duration(call.LongestMs*1e6))
 		return
 	case "inspect":
-		for each := range d.disks {
+		for each := 0; each < d.size; each++ {
 			d.locked(func() { d.observe(each) })
 		}
 		value = checkerWaits()
 	case "start":
 		d.lifecycle <- struct{}{}
 		checkerStagger()
-		d.cluster.start(id)
+		d.cluster.Start(id)
 		d.locked(func() { d.proposers[id] = d.findProposer(id) })
 		<-d.lifecycle
 	case "stop":
 		d.lifecycle <- struct{}{}
 		// A paused goroutine would outlive the crash of its node, which none does in a real crash.
-		checkerWithoutPauses(func() { d.cluster.stop(id) })
+		checkerpauses.WithoutPauses(func() { d.cluster.Stop(id) })
 		<-d.lifecycle
 	case "propose", "update":
-		var proposer checkerProposer
+		var proposer func(command string) bool
 		d.locked(func() { proposer = d.proposers[id] })
 		if proposer == nil {
-			id = d.cluster.update(call.Command)
+			id = d.cluster.Update(call.Command)
 			value = id
-		} else if proposer.propose(call.Command) {
+		} else if proposer(call.Command) {
 			value = id
 		}
 	}
@@ -328,12 +284,11 @@ func checkerServe(onTurn func()) {
 	d := &checkerDriver{
 		began: time.Now(), showsOutput: begin.ShowsOutput,
 		news: make(chan struct{}, 1), lifecycle: make(chan struct{}, 1),
-		disks: make([]checkerDisk, begin.Size), proposers: map[int]checkerProposer{},
-		scratch: checkerDisk{entries: make([]entry, 64)},
+		size: begin.Size, proposers: map[int]func(string) bool{},
 	}
-	d.cluster = newCluster(begin.Size, d.apply)
+	d.cluster = NewCluster(begin.Size, d.apply)
 	if !begin.KeepsNetwork {
-		d.cluster.network = d.send
+		d.cluster.SetNetwork(d.send)
 	}
 	for ; ; request = next() {
 		d.takeTurn(request, begin.LatencyMs)

@@ -2,13 +2,14 @@
 
 import { execFile } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
 import { Violation } from "../properties/violation.ts";
 import type { Launch } from "../remote/driver.ts";
 import type { Language } from "../remote/language.ts";
 import { explainBuildError, explainCrash } from "./errors.ts";
+import { packageFiles, withoutConstraints } from "./package.ts";
 
 /** The minor version that added `testing/synctest`. */
 const FIRST_WITH_VIRTUAL_TIME = 25;
@@ -57,14 +58,13 @@ export async function prepare(
       command: [join(home, "driver.exe")],
       env: {
         RAFT_PROGRAM: path,
-        GOMAXPROCS: "1", // see copyDisk in driver.go
+        GOMAXPROCS: "1", // see the copy of a disk in adapter.go
         GOGC: "400",
         GODEBUG: "randseednop=0",
         GORACE: "halt_on_error=1",
         GOTRACEBACK: "single",
       },
       isVirtual: mode === "virtual",
-      canPauseLocks: mode === "virtual",
       folder,
       mayUseFiles,
       explainCrash: (stderr) => explainCrash(path, stderr),
@@ -80,7 +80,8 @@ export async function prepare(
           ),
     inRealTime: () =>
       build("real").catch((error: unknown) => {
-        throw explainBuildError((error as { stderr?: string }).stderr ?? String(error));
+        const output = (error as { stderr?: string }).stderr ?? String(error);
+        throw new Violation("Invalid program", `It ${explainBuildError(path, output)}`);
       }),
     withRaceDetector: () =>
       build("race").catch(() => "it needs cgo and a C compiler (see `go env CGO_ENABLED CC`)"),
@@ -95,22 +96,28 @@ async function writeModule(
 ): Promise<void> {
   const write = async (name: string, text: string) => {
     await mkdir(dirname(join(home, name)), { recursive: true });
-    await writeFile(join(home, name), text.replace(/^\/\/(go:build| \+build) .*/gm, ""));
+    await writeFile(join(home, name), withoutConstraints(text));
   };
-  const copy = async (source: string, name: string) =>
-    write(name, await readFile(new URL(source, import.meta.url), "utf8"));
+  const read = (name: string) => readFile(new URL(name, import.meta.url), "utf8");
+  const copy = async (source: string, name: string) => write(name, await read(source));
   const source = new TextDecoder().decode(await readFile(path));
   const program = isVirtual
     ? source.replace(HEADER, (header) => header.replace(STAND_IN_IMPORT, '"raft/$1"'))
     : source;
   await write("go.mod", `module raft\n\ngo 1.${minor}\n`);
-  // The directive keeps the program's own name in compiler errors and stack traces.
-  await write("raft.go", `//line ${basename(path)}:1:1\n${program}`);
-  await copy("driver.go", "driver_test.go");
-  await copy("waits.go", "waits_test.go");
-  await copy(process.platform === "win32" ? "cpu_windows.go" : "cpu_unix.go", "cpu_test.go");
-  await copy(isVirtual ? "virtual_time.go" : "real_time.go", "clock_test.go");
+  const files = packageFiles({
+    path,
+    source: program,
+    adapter: await read("adapter.go"),
+    driver: "raft/driver",
+    entry: "func TestChecker(t *testing.T) { driver.Run(t) }",
+  });
+  for (const [name, text] of files) await write(name, text);
+  const cpu = process.platform === "win32" ? "cpu_windows" : "cpu_unix";
+  // With the prefix, a frame of the driver cannot be taken for one of a program that has the same file name.
+  for (const name of ["driver", "cluster", "waits", cpu, isVirtual ? "virtual_time" : "real_time"])
+    await copy(`${name}.go`, `driver/goroutine-kit-${name}.go`);
+  await copy("sync/pauses.go", "sync/goroutine-kit-pauses.go");
   if (!isVirtual) return;
   for (const name of STAND_INS) await copy(`${name}/${name}.go`, `${name}/${name}.go`);
-  await copy("sync/pauses.go", "sync/pauses.go");
 }

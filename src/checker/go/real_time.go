@@ -1,21 +1,17 @@
 //go:build ignore
 
 // Runs the driver on the real clock. It defines the same functions as virtual_time.go.
-package main
+package driver
 
 import (
 	"testing"
 	"time"
 )
 
-func TestMain(*testing.M) { checkerServe(func() {}) }
+func Run(*testing.T) { checkerServe(func() {}) }
 
 // A run in real time cannot be replayed, so its random numbers need not repeat.
 func checkerSeed(int64) int64 { return time.Now().UnixNano() }
-
-func checkerPauseLocks(int64, time.Duration) {}
-
-func checkerWithoutPauses(action func()) { action() }
 
 func checkerSettle() {}
 

@@ -1,7 +1,7 @@
 //go:build ignore
 
 // Runs the driver in the virtual time of testing/synctest, which needs Go 1.25.
-package main
+package driver
 
 import (
 	"math/rand"
@@ -19,15 +19,13 @@ const (
 	checkerIdleCPU         = 50 * time.Millisecond
 )
 
-func TestChecker(t *testing.T) {
+func Run(t *testing.T) {
 	var phase atomic.Int64 // odd during a turn
 	go checkerWatch(&phase)
 	checkersynctest.Test(t, func(*testing.T) { checkerServe(func() { phase.Add(1) }) })
 }
 
 func checkerSeed(seed int64) int64 { return seed }
-
-var checkerPauseLocks, checkerWithoutPauses = sync.PauseLocks, sync.WithoutPauses
 
 // Waits until the program has nothing left to do at this instant.
 func checkerSettle() { checkersynctest.Wait() }

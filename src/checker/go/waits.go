@@ -2,7 +2,7 @@
 
 // Lists the program's goroutines with their nodes, operations and lines. A goroutine inherits the profiler label of
 // the one that starts it, so a label on each call of the checker assigns all of them to nodes.
-package main
+package driver
 
 import (
 	checkercontext "context"

@@ -15,7 +15,7 @@ from inspect import signature
 from time import process_time
 from typing import Any
 
-from raft_driver import program, real_time, replacements, reports, scheduler
+from raft_driver import pauses, program, real_time, replacements, reports, scheduler
 
 IS_VIRTUAL = sys.argv[1] == "virtual"
 clock = scheduler if IS_VIRTUAL else real_time
@@ -41,6 +41,7 @@ class Run:
         self.messages: list[object] = []
         self.disks: list[tuple[int, list[tuple[int, str]]]] = [(0, [])] * begin["size"]
         self.observing = threading.Lock()
+        self.pauses = pauses.Pauses(clock.sleep)
         # A lock around start and stop, from the program's `threading`, so that virtual time can pass under it.
         self.lifecycle = import_module("threading").Semaphore()
         self.cluster = program.load().Cluster(begin["size"], self.apply)
@@ -71,6 +72,7 @@ class Run:
             self.report("disk", id=id, term=term, kept=kept + 1, added=added)
 
     def apply(self, id: int, index: int, command: str) -> None:
+        self.pauses.before_apply()
         self.observe(id)
         self.report("apply", id=id, index=index, command=command)
 
@@ -103,7 +105,8 @@ class Run:
                 clock.sleep(0.000_001 * (id + 1))  # nodes may seed their random numbers with the time
                 self.cluster.start(id)
         elif name == "stop":
-            with self.lifecycle:
+            # A paused thread would outlive the crash of its node, which none does in a real crash.
+            with self.lifecycle, self.pauses.suspended():
                 self.cluster.stop(id)
         elif name == "propose" and self.can_propose(id):
             value = id if self.cluster.nodes[id].propose(command) is True else None
@@ -122,7 +125,10 @@ def serve() -> None:
             run = Run(request["begin"])
         idle = {"kind": "idle", "fromMs": clock.elapsed() * 1000}
         for call in request["calls"]:
-            clock.spawn(partial(run.perform, **call), call.get("id"), call["name"])
+            if call["name"] == "pause":
+                run.pauses.begin(call["seed"], call["longestMs"] / 1000)
+            else:
+                clock.spawn(partial(run.perform, **call), call.get("id"), call["name"])
         clock.take_turn(request["untilMs"] / 1000)
         idle.update(ms=clock.elapsed() * 1000, cpuMs=process_time() * 1000, isReusable=clock.is_reusable())
         reports.add(idle, flush=True)

@@ -39,8 +39,6 @@ export interface Launch {
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly isVirtual: boolean;
-  /** Whether the driver takes the call "pauseLocks". */
-  readonly canPauseLocks?: boolean;
   /** The parent of each driver's own temporary folder. The caller removes it. */
   readonly folder: string;
   /** Whether runs could disturb each other through files. */

@@ -55,7 +55,6 @@ export class Session implements Harness {
   /** The time that each turn lost to the machine, in real time. */
   readonly lagsMs: number[] = [];
   readonly #driver: Driver;
-  readonly #canPauseLocks: boolean;
   readonly #execution: Execution;
   /** Sorted by time, and then by age. */
   readonly #timers: Timer[] = [];
@@ -68,10 +67,9 @@ export class Session implements Harness {
   #nowMs = 0;
   #tickets = 0;
 
-  constructor(driver: Driver, { isVirtual, canPauseLocks = false }: Launch, execution: Execution) {
+  constructor(driver: Driver, { isVirtual }: Launch, execution: Execution) {
     this.#driver = driver;
     this.isVirtual = isVirtual;
-    this.#canPauseLocks = canPauseLocks;
     this.#execution = execution;
   }
 
@@ -128,9 +126,7 @@ export class Session implements Harness {
       propose: async (id, command) =>
         (await this.#call<number | null>({ name: "propose", id, command })) ?? undefined,
       update: (command) => this.#call({ name: "update", command }),
-      pauseLocks: this.#canPauseLocks
-        ? (longestMs) => void this.#calls.push({ name: "pauseLocks", seed, longestMs })
-        : undefined,
+      pauseGoroutines: (longestMs) => void this.#calls.push({ name: "pause", seed, longestMs }),
       inspect: async () =>
         (await this.#call<Wait[]>({ name: "inspect" })).map(({ frames, heldAt, ...wait }) => ({
           ...wait,

@@ -2,7 +2,9 @@
  * Compiles a TypeScript module to the body of a CommonJS function. Sucrase removes the types and converts the imports.
  * This file adds what Sucrase lacks: `using` (for Node 20 and 22), `import.meta`, and a guard in every loop condition.
  *
- * Invariant: every line keeps its number, so stack traces need no source map.
+ * Invariants:
+ * - Every line keeps its number, so stack traces need no source map.
+ * - The program may declare a `require` or an `exports` of its own.
  */
 
 import { type Token, toCommonJs, tokenize } from "./sucrase.ts";
@@ -14,6 +16,8 @@ export interface Helpers {
   readonly loop: () => true;
   readonly Scope: typeof Scope;
   readonly meta: object;
+  readonly exports: object;
+  readonly require: (name: string) => unknown;
 }
 
 type Resource = Partial<Disposable & AsyncDisposable> | null | undefined;
@@ -66,7 +70,25 @@ interface Bracket {
 /** @throws {SyntaxError} with the position in `loc`. */
 export function compile(source: string): string {
   toCommonJs(source); // reports syntax errors at their original columns
-  return toCommonJs(new Rewriter(source).rewrite()).replace(/^#!/, "//");
+  const rewritten = new Rewriter(source).rewrite().replace(/^#!/, "//");
+  // Sucrase emits these two names. Those of the program are spelt with an escape meanwhile, which tells them apart.
+  const escaped = replaceNames(rewritten, (name, isImport) =>
+    isImport ? name : name.replace("e", "\\u0065"),
+  );
+  return replaceNames(toCommonJs(escaped), (name) => `${HELPERS}.${name}`);
+}
+
+/** `isImport` is true for the `require` in `import name = require(path)`. */
+function replaceNames(
+  source: string,
+  replace: (name: string, isImport: boolean) => string,
+): string {
+  const tokens = tokenize(source);
+  return tokens.reduceRight((code, { text, start, end }, at) => {
+    if (text !== "require" && text !== "exports") return code;
+    const isImport = tokens[at - 3]?.text === "import" && tokens[at - 1]?.text === "=";
+    return code.slice(0, start) + replace(text, isImport) + code.slice(end);
+  }, source);
 }
 
 class Rewriter {

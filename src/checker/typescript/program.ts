@@ -68,6 +68,8 @@ export class Program {
         loop,
         Scope,
         meta,
+        exports,
+        require,
       });
     };
     await evaluate(this.#path);
@@ -90,8 +92,9 @@ export class Program {
     this.#sources.set(path, source);
     try {
       // Only the main module may use top-level await.
-      const head = `${path === this.#path ? "async " : ""}function (exports, require, ${HELPERS})`;
-      const evaluate = runInThisContext(`(${head} {${compile(source)}\n})`, {
+      const body = `${path === this.#path ? "async " : ""}function () {${compile(source)}\n}`;
+      // The body is a function of its own, so that its declarations may hide the parameters.
+      const evaluate = runInThisContext(`((exports, require, ${HELPERS}) => (${body})())`, {
         filename: path,
       }) as Evaluate;
       this.#compiled.set(path, evaluate);
@@ -129,7 +132,7 @@ function findSource(name: string, importer: string): string | undefined {
   const path = resolve(dirname(importer), name);
   const completed = [".ts", ".js", "/index.ts", "/index.js"].map((end) => resolve(path + end));
   return [path.replace(/\.(m?)js$/, ".$1ts"), path, ...completed].find(
-    (file) => /\.m?[jt]s$/.test(file) && existsSync(file) && statSync(file).isFile(),
+    (file) => /\.m?[jt]s$/i.test(file) && existsSync(file) && statSync(file).isFile(),
   );
 }
 

@@ -73,7 +73,7 @@ def load() -> Any:
         if name != "__main__" and is_own(getattr(module, "__file__", None) or ""):
             del sys.modules[name]
     close_log_handlers()
-    module = sys.modules["program"] = ModuleType("program")
+    module = sys.modules["__raft__"] = ModuleType("__raft__")
     module.__file__ = APPARENT_PATH
     exec(compiled(), vars(module))
     return module
