@@ -251,12 +251,21 @@ describe("a reader's own Raft", () => {
     [onFifthCommand("return 0"), "commands were applied, not"],
     [onFifthCommand('throw new RangeError("off by one")'), "off by one"],
     ["await new Promise(() => {});", "hangs"],
-    ['import "./missing.ts";', 'Could not resolve "./missing.ts"'],
   ])("gets no figure if it fails, case %#", async (addition, reason) => {
     const { status, out, err } = await measure({ "mine.ts": example("ts") + addition });
     expect([status, err]).toEqual([1, expect.stringContaining(reason)]);
     expect(err.match(/^FAILED/gm)).toHaveLength(1);
     expect(err).toMatch(/npm run simulate -- .*mine\.ts/);
+    expect(parseCsv(out)[0]).toMatchObject({ program: "mine.ts", value: "", status: "failed" });
+  });
+
+  it("gets no figure if an import is missing", async () => {
+    const { status, out, err } = await measure({
+      "mine.ts": `${example("ts")}import "./missing.ts";`,
+    });
+    expect([status, err]).toEqual([1, expect.stringContaining('Could not resolve "./missing.ts"')]);
+    expect(err.match(/^FAILED/gm)).toHaveLength(1);
+    expect(err).toContain("mine.ts gets no figure until it compiles.");
     expect(parseCsv(out)[0]).toMatchObject({ program: "mine.ts", value: "", status: "failed" });
   });
 });

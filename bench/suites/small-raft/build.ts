@@ -4,8 +4,9 @@
  * Invariant: each example is compiled or copied before the first round, so an edit during the run has no effect.
  */
 
-import { cpSync, existsSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync } from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
+import { extensionOf } from "../../../src/checker/extension.ts";
 import { onTwoCores } from "../../../src/measure/processes/cores.ts";
 import {
   type ClusterCommand,
@@ -36,6 +37,7 @@ import {
 import { SMALL_RAFT } from "../../harness/tree.ts";
 import { bundleRaft } from "./bundle.ts";
 import { buildGoDriver, buildInWorkspace } from "./go.ts";
+import { compilePython } from "./python.ts";
 
 const HOME = "bench/suites/small-raft";
 
@@ -67,7 +69,10 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
 type Builds = Required<
   Pick<Suite, "prepare" | "close" | "versions" | "notices" | "sources" | "hasBaseline">
 > &
-  Pick<Clusters, "startOf">;
+  Pick<Clusters, "startOf"> & {
+    /** Reports whether the program of a subject compiled. */
+    isBuilt(subject: SubjectPlan): boolean;
+  };
 
 export function smallRaftBuilds(programs: typeof PROGRAMS = PROGRAMS): Builds {
   const scratch = new Scratch();
@@ -89,20 +94,25 @@ export function smallRaftBuilds(programs: typeof PROGRAMS = PROGRAMS): Builds {
         kind: "cannot",
         reason: `${commit?.slice(0, 8) ?? "the working tree"} has no ${file}`,
       };
-    if (file.endsWith(".go")) {
-      const options = { driver: new URL(`${driver}.go`, import.meta.url), program, signal };
-      languages.go = await builtWithGo(() =>
+    if (extensionOf(file) === ".go") {
+      const own = driver === "load" ? undefined : new URL(`${driver}.go`, import.meta.url);
+      const options = { driver: own, program, signal };
+      const go = await builtWithGo(() =>
         (isAbsolute(file) ? buildInWorkspace : buildGoDriver)(join(folder, "go", name), options),
       );
-      return languages.go;
+      // A program that does not compile must not hide the version that built the others.
+      if ("kind" in languages.go) languages.go = go;
+      return go;
     }
-    if (file.endsWith(".py")) {
+    if (extensionOf(file) === ".py") {
       const [language, find] =
         name === "free-python"
           ? (["freePython", findFreePython] as const)
           : (["python", findPython] as const);
-      languages[language] = await find(join(folder, HOME, `${driver}.py`));
-      return languages[language];
+      const python = await find(join(folder, HOME, `${driver}.py`));
+      languages[language] = python;
+      if ("kind" in python || !isAbsolute(file)) return python;
+      return compilePython(python, file, signal).then(() => python, failureOf);
     }
     const bundle = join(folder, `${name}.bundle.mjs`);
     const command = ["--idiom", subject.idiom === "go" ? "csp" : "threads", "--bundle", bundle];
@@ -126,10 +136,15 @@ export function smallRaftBuilds(programs: typeof PROGRAMS = PROGRAMS): Builds {
     },
     startOf(subject, flags) {
       const found = built.get(keyOf(subject, subject.tree)) as Toolchain | Outcome;
-      return "kind" in found
-        ? found
-        : startOf(subject, programs[nameOf(subject)] as Program, found, flags);
+      if ("kind" in found) return found;
+      const program = programs[nameOf(subject)] as Program;
+      const start = startOf(subject, program, found, flags);
+      if (!isAbsolute(program.file)) return start;
+      // As in the checker, a Raft that saves files must not find those of an earlier run.
+      const empty = mkdtempSync(join(scratch.create(), "tmp-"));
+      return { ...start, env: { ...start.env, TMPDIR: empty, TEMP: empty, TMP: empty } };
     },
+    isBuilt: (subject) => !("kind" in (built.get(keyOf(subject, subject.tree)) ?? {})),
     sources: [SMALL_RAFT],
     hasBaseline: () => true,
     close: scratch.remove,
@@ -158,14 +173,14 @@ function startOf(
       command: [
         ...command,
         ...args,
-        ...(isAbsolute(file) && file.endsWith(".py") ? ["--file", file] : []),
+        ...(isAbsolute(file) && extensionOf(file) === ".py" ? ["--file", file] : []),
       ],
       env,
     },
     flags,
   );
   // The rules of a language get as many commands as its programs, so that their logs are equally long.
-  const share = file.endsWith(".go") && name !== "go-os-threads" ? 1 : SLOW_SHARE;
+  const share = extensionOf(file) === ".go" && name !== "go-os-threads" ? 1 : SLOW_SHARE;
   return { ...(hasManyCores ? onTwoCores(start) : start), compiles: false, share };
 }
 

@@ -1,10 +1,13 @@
 /** Bundles a small Raft in TypeScript with its imports, so that the measured process needs no loader. */
 
 import { writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { basename, dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
-import { build, type Plugin } from "esbuild";
+import { type BuildFailure, build, type Message, type Plugin } from "esbuild";
+import { extensionOf } from "../../../src/checker/extension.ts";
 import { slug } from "../../../src/measure/report/words.ts";
+
+const SHOWN_ERRORS = 5;
 
 /** `outfile` must lie within a build, whose manifest resolves "goroutine-kit". Rejects with the compiler's errors. */
 export async function bundleRaft(file: string, outfile: string): Promise<void> {
@@ -23,6 +26,7 @@ export async function bundleRaft(file: string, outfile: string): Promise<void> {
     entryPoints: [file],
     outfile,
     bundle: true,
+    loader: { [extname(file)]: extensionOf(file).endsWith("ts") ? "ts" : "js" },
     platform: "node",
     format: "esm",
     target: "es2022",
@@ -33,9 +37,19 @@ export async function bundleRaft(file: string, outfile: string): Promise<void> {
     ),
     // Bundled CommonJS packages require Node's own modules.
     banner: {
-      js: `const require = process.getBuiltinModule("node:module").createRequire(${JSON.stringify(file)});`,
+      js: `const require = globalThis.process.getBuiltinModule("node:module").createRequire(${JSON.stringify(file)});`,
     },
     plugins: [withoutMain],
     logLevel: "silent",
+  }).catch((error: Partial<BuildFailure>) => {
+    if (error.errors === undefined) throw error;
+    const lines = error.errors.slice(0, SHOWN_ERRORS).flatMap(describe);
+    throw new Error(["does not compile:", ...lines].join("\n  "), { cause: error });
   });
+}
+
+function describe({ text, location }: Message): string[] {
+  if (location === null) return [text];
+  const place = `${basename(location.file)}:${location.line}`;
+  return [`${place}:${location.column + 1}: ${text}`, `  ${place}  ${location.lineText.trim()}`];
 }

@@ -1,57 +1,67 @@
 /**
  * Builds a Go driver together with a small Raft. Go cannot import a package `main`, but a test file can join one, and
- * its `TestMain` then runs in place of `main`.
+ * its `TestMain` then runs in place of `main`. The load driver is joined to a program as the checker's is.
  */
 
 import { execFile } from "node:child_process";
-import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { explainBuildError } from "../../../src/checker/go/errors.ts";
+import { packageFiles } from "../../../src/checker/go/package.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 
 export interface GoBuild {
-  /** The file with `TestMain`. */
-  readonly driver: URL;
-  readonly program: URL | string;
+  /** A file with `TestMain` that uses the internals of an example. By default, the load driver is built. */
+  readonly driver?: URL | undefined;
+  readonly program: string;
   readonly flags?: readonly string[];
   readonly signal?: AbortSignal;
 }
 
-/** Builds in `folder` and returns the path of the executable. Rejects with the compiler's output. */
+/** Builds in `folder` and returns the path of the executable. Rejects with the compiler's errors. */
 export async function buildGoDriver(
   folder: string,
   {
-    driver = new URL("load.go", import.meta.url),
-    program = new URL("../../../examples/27-raft/raft.go", import.meta.url),
+    driver,
+    program = join(ROOT, "examples", "27-raft", "raft.go"),
     flags = [],
     signal,
   }: Partial<GoBuild> = {},
 ): Promise<string> {
   await mkdir(folder, { recursive: true });
-  // The directive keeps the program's own name in compiler errors and stack traces.
-  const source = new TextDecoder().decode(await readFile(program));
-  await writeFile(join(folder, "raft.go"), `//line ${basename(String(program))}:1:1\n${source}`);
-  await copyFile(driver, join(folder, "driver_test.go"));
+  const files = await filesOf(program, driver);
+  for (const [name, text] of files) await writeFile(join(folder, name), text);
   // Windows needs the extension, and other systems ignore it.
-  const args = [
-    "test",
-    "-c",
-    "-vet=off",
-    ...flags,
-    "-o",
-    "driver.exe",
-    "raft.go",
-    "driver_test.go",
-  ];
-  await promisify(execFile)("go", args, { cwd: folder, signal });
+  const args = ["test", "-c", "-vet=off", ...flags, "-o", "driver.exe", ...files.keys()];
+  await promisify(execFile)("go", args, { cwd: folder, signal }).catch(
+    (error: Error & { readonly stderr?: string }) => {
+      if (signal?.aborted || !error.stderr) throw error;
+      throw new Error(explainBuildError(program, error.stderr), { cause: error });
+    },
+  );
   return join(folder, "driver.exe");
 }
 
+async function filesOf(path: string, driver: URL | undefined): Promise<Map<string, string>> {
+  const source = new TextDecoder().decode(await readFile(path));
+  if (driver === undefined)
+    return packageFiles({
+      path,
+      source,
+      adapter: await readFile(new URL("adapter.go", import.meta.url), "utf8"),
+      driver: "goroutine-kit/bench/suites/small-raft",
+      entry: "func TestMain(*testing.M) { driver.Run() }",
+    });
+  return new Map([
+    // The directive keeps the program's own name in compiler errors and stack traces.
+    ["raft.go", `//line ${basename(path)}:1:1\n${source}`],
+    ["driver_test.go", await readFile(driver, "utf8")],
+  ]);
+}
+
 /** Like `buildGoDriver`, for a program that may import the packages and dependencies of its own module. */
-export async function buildInWorkspace(
-  folder: string,
-  build: GoBuild & { readonly program: string },
-): Promise<string> {
+export async function buildInWorkspace(folder: string, build: GoBuild): Promise<string> {
   const go = (cwd: string, ...args: string[]) =>
     promisify(execFile)("go", args, { cwd, signal: build.signal });
   const manifest = (await go(dirname(build.program), "env", "GOMOD")).stdout.trim();

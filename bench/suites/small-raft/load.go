@@ -1,8 +1,6 @@
-//go:build ignore
-
-// The load driver for the Go programs of examples/27-raft. go.ts builds it with one of them as a package; README.md has
-// the options and the method.
-package main
+// Package smallraft is the load driver for a small Raft in Go. go.ts joins it to a program through adapter.go; README.md
+// has the options and the method.
+package smallraft
 
 import (
 	"encoding/json"
@@ -13,32 +11,70 @@ import (
 	"reflect"
 	"runtime"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
-	"testing"
 	"time"
 
 	"goroutine-kit/bench/harness/measure"
 )
 
+// The program may define flags of the same names.
+var flags = flag.NewFlagSet("load", flag.ExitOnError)
+
 var (
-	what      = flag.String("measure", "commits", "commits or failover")
-	nodeCount = flag.Int("nodes", 3, "the number of nodes")
-	clients   = flag.Int("clients", 16, "the number of clients")
-	warmMs    = flag.Float64("warm-ms", 250, "the duration of the warm-up")
-	runMs     = flag.Float64("run-ms", 500, "the duration of the measurement")
-	osThreads = flag.Bool("os-threads", false, "lock each node and each client to a thread of the operating system")
+	what      = flags.String("measure", "commits", "commits or failover")
+	nodeCount = flags.Int("nodes", 3, "the number of nodes")
+	clients   = flags.Int("clients", 16, "the number of clients")
+	delayMs   = flags.Float64("delay-ms", 0, "the time that a message takes")
+	warmMs    = flags.Float64("warm-ms", 250, "the duration of the warm-up")
+	runMs     = flags.Float64("run-ms", 500, "the duration of the measurement")
+	osThreads = flags.Bool("os-threads", false, "lock each node and each client to a thread of the operating system")
 )
+
+// This runs before any code of the program, which sees no arguments, as if it ran alone. Its own output must not mix with
+// the results.
+func init() {
+	flags.Parse(os.Args[1:])
+	os.Args, os.Stdout = os.Args[:1], os.Stderr
+}
+
+// The program may silence or redirect the standard logger.
+var failure = log.New(os.Stderr, "", 0)
+
+// A Cluster is the part of a program that the driver calls.
+type Cluster struct {
+	Start, Stop func(id int)
+	Update      func(command string) int
+}
+
+// NewCluster is set while the program's package is initialized.
+var NewCluster func(size int, apply func(id, index int, command string)) Cluster
+
+var messages, drops atomic.Uint64
+
+// Network returns the network of a cluster, which counts its messages and delays them if asked to.
+func Network[Message any](deliver func(Message) bool) func(Message) {
+	network := func(m Message) {
+		messages.Add(1)
+		if !deliver(m) {
+			drops.Add(1)
+		}
+	}
+	if *delayMs > 0 {
+		return measure.Delayed(time.Duration(*delayMs*1e6), network)
+	}
+	return network
+}
 
 type result map[string]any
 
 type driver struct {
-	*cluster
-	applied         [][]string // by node, the commands between "first" and "last"
-	ended           []bool
-	caughtUp        sync.WaitGroup
-	sent            []int // by client
-	messages, drops atomic.Uint64
+	Cluster
+	applied  [][]string // by node, the commands between "first" and "last"
+	ended    []bool
+	caughtUp sync.WaitGroup
+	sent     []int // by client
 }
 
 func (d *driver) record(id, _ int, command string) {
@@ -67,13 +103,13 @@ func (d *driver) measureCommits() (lines []any) {
 				runtime.LockOSThread()
 				defer runtime.UnlockOSThread()
 			}
-			d.update(strconv.Itoa(client) + " " + strconv.Itoa(sequence))
+			d.Update(strconv.Itoa(client) + " " + strconv.Itoa(sequence))
 			return nil
 		},
-		Traffic: func() (uint64, uint64) { return d.messages.Load(), d.drops.Load() },
+		Traffic: func() (uint64, uint64) { return messages.Load(), drops.Load() },
 	}
 	loads, _ := loaded.FollowOrders(time.Duration(*warmMs*1e6), time.Duration(*runMs*1e6))
-	d.update("last")
+	d.Update("last")
 	for _, load := range loads {
 		lines = append(lines, load)
 	}
@@ -81,69 +117,73 @@ func (d *driver) measureCommits() (lines []any) {
 }
 
 func (d *driver) measureFailover(first int, electMs float64) result {
-	d.stop(first)
-	defer d.start(first)
+	d.Stop(first)
+	defer d.Start(first)
 	begun := time.Now()
-	d.update("last")
+	d.Update("last")
 	return result{"electMs": electMs, "failoverMs": msSince(begun)}
+}
+
+// ordered returns the clients' commands among those that a node has applied, each only once, since a node may or may not
+// apply a retried command again. Any other command is the no-op of a new leader.
+func (d *driver) ordered(applied []string) (commands []string, hasNoOp bool) {
+	counts := make([]int, len(d.sent))
+	for _, command := range applied {
+		left, right, _ := strings.Cut(command, " ")
+		client, err := strconv.Atoi(left)
+		sequence, _ := strconv.Atoi(right)
+		if err != nil || client < 0 || client >= len(counts) || sequence < 1 {
+			hasNoOp = true
+		} else if sequence == counts[client]+1 {
+			counts[client]++
+			commands = append(commands, command)
+		}
+	}
+	return commands, hasNoOp
 }
 
 // finish stops the cluster and checks that all nodes have applied every command in the same order.
 func (d *driver) finish() (leaderChanged bool) {
 	d.caughtUp.Wait()
-	for id, commands := range d.applied {
-		d.stop(id)
-		if !reflect.DeepEqual(commands, d.applied[0]) {
-			log.Fatal("the nodes applied different commands")
+	for id := range d.applied {
+		d.Stop(id)
+	}
+	first, _ := d.ordered(d.applied[0])
+	for _, applied := range d.applied {
+		commands, hasNoOp := d.ordered(applied)
+		if !reflect.DeepEqual(commands, first) {
+			failure.Fatal("the nodes applied different commands")
 		}
+		leaderChanged = leaderChanged || hasNoOp
 	}
-	distinct, expected := map[string]bool{}, 0
-	for _, command := range d.applied[0] {
-		distinct[command] = true
-	}
+	expected := 0
 	for _, count := range d.sent {
 		expected += count
 	}
-	leaderChanged = distinct[noOp]
-	delete(distinct, noOp)
-	if len(distinct) != expected {
-		log.Fatalf("%d commands were applied, not %d", len(distinct), expected)
+	if len(first) != expected {
+		failure.Fatalf("%d commands were applied, not %d", len(first), expected)
 	}
 	return leaderChanged
 }
 
-func TestMain(*testing.M) {
-	delayMs := flag.Float64("delay-ms", 0, "the time that a message takes")
-	flag.Parse()
-
-	// The program sees no arguments, as if it ran alone, and its own output must not mix with the results.
-	os.Args, os.Stdout = os.Args[:1], os.Stderr
-
+// Run measures the program and prints the results.
+func Run() {
 	rand.Seed(time.Now().UnixNano()) // before Go 1.20, every run would draw the same timeouts
 	d := &driver{applied: make([][]string, *nodeCount), ended: make([]bool, *nodeCount), sent: make([]int, *clients)}
 	d.caughtUp.Add(*nodeCount)
-	d.cluster = newCluster(*nodeCount, d.record)
-	d.network = func(m message) {
-		d.messages.Add(1)
-		if !d.deliver(m) {
-			d.drops.Add(1)
-		}
-	}
-	if *delayMs > 0 {
-		d.network = measure.Delayed(time.Duration(*delayMs*1e6), d.network)
-	}
+	d.Cluster = NewCluster(*nodeCount, d.record)
 	started := time.Now()
-	for id := range d.nodes {
-		d.start(id)
+	for id := range d.applied {
+		d.Start(id)
 	}
 	var lines []any
-	switch first := d.update("first"); *what {
+	switch first := d.Update("first"); *what {
 	case "commits":
 		lines = d.measureCommits()
 	case "failover":
 		lines = []any{d.measureFailover(first, msSince(started))}
 	default:
-		log.Fatalf("no measure %s: commits or failover", *what)
+		failure.Fatalf("no measure %s: commits or failover", *what)
 	}
 	if d.finish() && *what == "commits" {
 		lines = append(lines, result{"interrupted": "the leader changed"})

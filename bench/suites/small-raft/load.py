@@ -7,7 +7,8 @@ import threading
 import traceback
 from argparse import ArgumentParser
 from importlib import import_module
-from importlib.util import module_from_spec, spec_from_file_location
+from importlib.machinery import SourceFileLoader
+from importlib.util import module_from_spec, spec_from_loader
 from pathlib import Path
 from queue import SimpleQueue
 from time import perf_counter, sleep
@@ -17,7 +18,7 @@ from typing import NoReturn
 ROOT = Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(ROOT / path) for path in ("examples/27-raft", "examples/27-raft/variants", "bench/harness")]
 from clients import Clients
-from raft import NO_OP, Message
+from raft import Message
 
 parser = ArgumentParser(description=__doc__)
 parser.add_argument("--program", choices=["raft", "raft_queue", "raft_asyncio"], default="raft")
@@ -40,11 +41,17 @@ def crash(error: "BaseException | None") -> NoReturn:
     os._exit(1)
 
 
+def end(failure: str = "") -> NoReturn:
+    """Exits without waiting for threads that the program has left running."""
+    print(failure, end="", file=sys.__stderr__, flush=True)
+    os._exit(1 if failure else 0)
+
+
 def import_file(path: Path) -> ModuleType:
     sys.path.insert(0, str(path.parent))
     # Modules beside the file take precedence over the driver's of the same name.
-    del sys.modules["raft"], sys.modules["clients"]
-    spec = spec_from_file_location("own_raft", path)
+    del sys.modules["raft"], sys.modules["clients"], sys.modules["measure"]
+    spec = spec_from_loader("__raft__", SourceFileLoader("__raft__", str(path)))
     assert spec and spec.loader
     module = sys.modules[spec.name] = module_from_spec(spec)
     spec.loader.exec_module(module)
@@ -67,7 +74,7 @@ else:
 
 def network(message: Message) -> None:
     messages[message.sender] += 1
-    if not cluster.deliver(message):
+    if cluster.deliver(message) is False:
         drops[message.sender] += 1
 
 
@@ -106,19 +113,37 @@ def measure_failover(leader: int, elect_ms: float) -> dict[str, object]:
     return {"electMs": elect_ms, "failoverMs": failover_ms}
 
 
-def finish() -> list[str]:
-    """Stops the cluster, and returns the commands from "first" to before "last" if all nodes agree on them."""
+def ordered(log: list[str]) -> tuple[list[str], bool]:
+    """Returns the clients' commands between "first" and "last", and whether there is any other, which is the no-op of a
+    new leader. Each is returned once, since a node may or may not apply a retried command again."""
+    counts = [0] * options.clients
+    commands, has_no_op = [], False
+    for command in log[log.index("first") : log.index("last")]:
+        if command == "first":
+            has_no_op = False
+            continue
+        left, _, right = str(command).partition(" ")
+        if not (left.isdecimal() and right.isdecimal() and int(left) < len(counts)):
+            has_no_op = True
+        elif int(right) == counts[int(left)] + 1:
+            counts[int(left)] += 1
+            commands.append(command)
+    return commands, has_no_op
+
+
+def finish() -> bool:
+    """Stops the cluster, and checks that all nodes have applied every command in the same order. Returns whether the
+    leader changed."""
     while not all("last" in log for log in applied):
         sleep(0.010)
     for id in range(options.nodes):
         cluster.stop(id)
-    logs = [log[log.index("first") : log.index("last")] for log in applied]
+    logs, no_ops = zip(*map(ordered, applied))
     if any(log != logs[0] for log in logs):
-        sys.exit("the nodes applied different commands")
-    distinct = len(set(logs[0]) - {NO_OP, "first"})
-    if distinct != sum(clients.sequences):
-        sys.exit(f"{distinct} commands were applied, not {sum(clients.sequences)}")
-    return logs[0]
+        end("the nodes applied different commands\n")
+    if len(logs[0]) != sum(clients.sequences):
+        end(f"{len(logs[0])} commands were applied, not {sum(clients.sequences)}\n")
+    return any(no_ops)
 
 
 cluster.network = delayed_network if options.delay_ms else network
@@ -129,8 +154,8 @@ for id in range(options.nodes):
     cluster.start(id)
 first = cluster.update("first")
 lines = measure_commits() if options.measure == "commits" else [measure_failover(first, ms_since(started))]
-# Each new leader appends an empty command.
-if NO_OP in finish() and options.measure == "commits":
+if finish() and options.measure == "commits":
     lines.append({"interrupted": "the leader changed"})
 for line in lines:
-    print(json.dumps(line), file=sys.__stdout__)
+    print(json.dumps(line), file=sys.__stdout__, flush=True)
+end()

@@ -7,7 +7,7 @@ import { Console } from "node:console";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { WaitGroup } from "../../../src/index.ts";
-import { printResult } from "../../../src/measure/processes/turn.ts";
+import { divertOutput, printResult } from "../../../src/measure/processes/turn.ts";
 import { Clients, followOrders, type RunAll } from "../../../src/measure/raft/load.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
 import { delayLine } from "./delay-line.ts";
@@ -35,17 +35,31 @@ if (measure !== "commits" && measure !== "failover") {
 // The program sees no arguments, as if it ran alone, and its own output must not mix with the results.
 process.argv.length = 2;
 globalThis.console = new Console(process.stderr);
-const Cluster: ClusterClass | undefined =
+divertOutput();
+const program =
   values.bundle === undefined
-    ? compileCluster(sourceOf(idiom, values.root))
-    : (await import(pathToFileURL(values.bundle).href)).Cluster;
+    ? { Cluster: compileCluster(sourceOf(idiom, values.root)) }
+    : await import(pathToFileURL(values.bundle).href);
+// The exports of a CommonJS program become the default export of its bundle.
+const Cluster: ClusterClass | undefined = program.Cluster ?? program.default?.Cluster;
 if (Cluster === undefined) throw new Error("the program does not export a class Cluster");
 const applied = Array.from({ length: Number(values.nodes) }, (): string[] => []);
 const cluster = new Cluster(applied.length, (id, _index, command) => applied[id]?.push(command));
 let [messages, drops] = [0, 0];
 const delayMs = Number(values["delay-ms"]);
+let isDelivering = false;
+let repliesInDeliver = false;
+const deliverNow: typeof cluster.network = (message) => {
+  isDelivering = true;
+  if (cluster.deliver(message) === false) drops++;
+  isDelivering = false;
+};
+// A node that handles a message within `deliver` would call its sender back in the middle of a send. Its first reply, to a
+// request for a vote, shows this, and from then on each message waits until its sender has returned.
 const deliver: typeof cluster.network = (message) => {
-  if (!cluster.deliver(message)) drops++;
+  repliesInDeliver ||= isDelivering;
+  if (repliesInDeliver) queueMicrotask(() => deliverNow(message));
+  else deliverNow(message);
 };
 const delayed = delayMs > 0 ? delayLine(delayMs, deliver) : deliver;
 /** With the delay, V8 would need minutes to compile a node. */
@@ -106,19 +120,39 @@ async function measureFailover(leader: number, electMs: number): Promise<object>
   return { electMs, failoverMs };
 }
 
-/** Stops the cluster, and returns the commands between "first" and "last" if all nodes agree on them. */
-async function finish(): Promise<string[]> {
+/**
+ * Returns the clients' commands between "first" and "last", each only once, since a node may or may not apply a retried
+ * command again. Any other command is the no-op of a new leader.
+ */
+function ordered(log: readonly unknown[]): { commands: unknown[]; hasNoOp: boolean } {
+  const counts = clients.sequences.map(() => 0);
+  const commands: unknown[] = [];
+  let hasNoOp = false;
+  for (const command of log.slice(log.lastIndexOf("first") + 1, log.indexOf("last"))) {
+    const [, client, sequence] = /^(\d+) (\d+)$/.exec(String(command)) ?? [];
+    const count = counts[Number(client)];
+    if (count === undefined) hasNoOp = true;
+    else if (Number(sequence) === count + 1) {
+      counts[Number(client)] = count + 1;
+      commands.push(command);
+    }
+  }
+  return { commands, hasNoOp };
+}
+
+/** Stops the cluster, and checks that all nodes have applied every command in the same order. */
+async function finish(): Promise<{ leaderChanged: boolean }> {
   while (!applied.every((log) => log.includes("last"))) await sleep(10);
   for (const id of applied.keys()) await cluster.stop(id);
-  const logs = applied.map((log) => log.slice(log.lastIndexOf("first") + 1, log.indexOf("last")));
-  const [first = []] = logs;
-  const differs = (log: string[]): boolean =>
-    log.length !== first.length || log.some((command, i) => command !== first[i]);
+  const logs = applied.map(ordered);
+  const first = logs[0]?.commands ?? [];
+  const differs = ({ commands }: (typeof logs)[number]): boolean =>
+    commands.length !== first.length || commands.some((command, i) => command !== first[i]);
   if (logs.some(differs)) throw new Error("the nodes applied different commands");
-  const distinct = new Set(first.filter((command) => command !== "")).size;
   const expected = clients.sequences.reduce((sum, count) => sum + count);
-  if (distinct !== expected) throw new Error(`${distinct} commands were applied, not ${expected}`);
-  return first;
+  if (first.length !== expected)
+    throw new Error(`${first.length} commands were applied, not ${expected}`);
+  return { leaderChanged: logs.some(({ hasNoOp }) => hasNoOp) };
 }
 
 const started = performance.now();
@@ -127,8 +161,7 @@ const first = await cluster.update("first");
 const result = await (measure === "commits"
   ? measureCommits()
   : measureFailover(first, performance.now() - started));
-// Each new leader appends an empty command.
-const interrupted = (await finish()).includes("") && measure === "commits";
+const interrupted = (await finish()).leaderChanged && measure === "commits";
 for (const line of [result].flat()) await printResult(line);
 if (interrupted) await printResult({ interrupted: "the leader changed" });
 process.exit(0);

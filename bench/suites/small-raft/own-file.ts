@@ -2,7 +2,8 @@
 
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { basename, extname } from "node:path";
+import { basename } from "node:path";
+import { extensionOf } from "../../../src/checker/extension.ts";
 import { UsageError } from "../../../src/cli/command-line.ts";
 import { shellWords } from "../../../src/cli/run-options.ts";
 import { OTHER_CLOCK_ROWS, raftSweep } from "../../../src/measure/raft/sweep.ts";
@@ -14,7 +15,7 @@ import { PROGRAMS, smallRaftBuilds } from "./build.ts";
 import { CELLS } from "./rows.ts";
 import { adapt, type Language, smallRafts } from "./suite.ts";
 
-export const RAFT_FILE = /\.(m?[jt]s|go|py)$/;
+export const RAFT_FILE = /\.(m?[jt]s|go|py)$/i;
 
 /** A turn takes about 10 ms, and an election well under a second. */
 const TIMEOUT_MS = 15_000;
@@ -43,7 +44,7 @@ export async function ownRafts(
 ): Promise<Suite> {
   const missing = await missingLanguages();
   const own = files.map(({ path, typed }, i) => {
-    const reason = missing.get(extname(path).slice(1));
+    const reason = missing.get(extensionOf(path).slice(1));
     if (reason !== undefined) throw new UsageError(`cannot measure ${typed}: ${reason}`);
     const isUnique = files.filter((file) => basename(file.path) === basename(path)).length === 1;
     const [title, source] = [isUnique ? basename(path) : typed, readFileSync(path)];
@@ -73,7 +74,7 @@ export async function ownRafts(
     ...added,
   ];
   const isPlain = needsExample && others.length === 1;
-  const builds = smallRaftBuilds({
+  const { isBuilt, ...builds } = smallRaftBuilds({
     ...PROGRAMS,
     ...Object.fromEntries(own.map(({ subject, path }) => [subject.name, { file: path }])),
   });
@@ -99,17 +100,17 @@ export async function ownRafts(
     }),
     adviceOn({ name, title }) {
       const file = own.find(({ subject }) => subject.name === name);
-      return (
-        file &&
-        `${title} gets no figure. To find its bug, run: npm run simulate -- ${shellWords([file.typed])}`
-      );
+      if (file === undefined) return undefined;
+      if (!isBuilt(file.subject)) return `${title} gets no figure until it compiles.`;
+      return `${title} gets no figure. To find its bug, run: npm run simulate -- ${shellWords([file.typed])}
+If that passes, see "In the benchmark" in docs/raft-checker.md.`;
     },
   });
 }
 
 function exampleFor(path: string, source: string): SubjectPlan {
   const example =
-    { ".go": "go", ".py": "python" }[extname(path)] ??
+    { ".go": "go", ".py": "python" }[extensionOf(path)] ??
     (/from\s*["']goroutine-kit\/threading/.test(source) ? "threads" : "csp");
   return CELLS.find(({ name }) => name === example) as SubjectPlan;
 }

@@ -6,6 +6,7 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { createInterface } from "node:readline";
 
 /** The environment of a process that takes turns with others. */
@@ -20,12 +21,20 @@ export function isAlone(): boolean {
 }
 
 let input: AsyncIterator<string> | undefined;
+let diverted: NodeJS.WriteStream | undefined;
+
+/** Keeps standard output for turns and results. Whatever else the process writes there goes to standard error. */
+export function divertOutput(): void {
+  diverted ??= process.stdout;
+  Object.defineProperty(process, "stdout", { value: process.stderr });
+  syncBuiltinESMExports();
+}
 
 /** Waits for the turn of this process. Resolves with its order, or with null if there are no more turns. */
 export async function turn(): Promise<string | null> {
   if (isAlone()) return "";
   input ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
-  process.stdout.write(`${TURN}\n`);
+  (diverted ?? process.stdout).write(`${TURN}\n`);
   const { done, value } = await input.next();
   const order = done === true ? null : value;
   if (profileFile !== undefined)
@@ -52,7 +61,7 @@ async function setProfiling(isOn: boolean): Promise<void> {
 export async function printResult(line: object): Promise<void> {
   await setProfiling(false);
   return new Promise((resolve) => {
-    process.stdout.write(`${JSON.stringify(line)}\n`, () => resolve());
+    (diverted ?? process.stdout).write(`${JSON.stringify(line)}\n`, () => resolve());
   });
 }
 
