@@ -26,8 +26,8 @@ export interface Cluster {
   /** Resolves to the node that reports the command as committed, if any does. */
   propose(id: number, command: string): Promise<number | undefined>;
   update(command: string): Promise<number>;
-  /** Makes goroutines pause for up to this long at some locks and calls of `apply`. With 0, no more pauses begin. */
-  readonly pauseGoroutines?: ((longestMs: number) => void) | undefined;
+  /** Makes goroutines pause for up to these times before some locks and calls of `apply`. With 0, no more pauses begin. */
+  readonly pauseGoroutines?: ((lockMs: number, applyMs: number) => void) | undefined;
   /** Reports the changes to the disks that no action has revealed yet, and lists the program's waits. */
   inspect(): Promise<Blocked[]>;
 }

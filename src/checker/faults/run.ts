@@ -15,7 +15,7 @@ import { calmPhase } from "./calm-phase.ts";
 import { idleWaits } from "./diagnosis.ts";
 import { Abandoned, type Execution, type Harness, type Runner } from "./harness.ts";
 import { latencyOf } from "./network.ts";
-import { pausesGoroutines, scenarioOf } from "./scenarios.ts";
+import { pausesApply, pausesGoroutines, scenarioOf } from "./scenarios.ts";
 import { Trial } from "./trial.ts";
 
 /** Assumed for a program that sends nothing. */
@@ -97,7 +97,8 @@ export async function runSeed(
     const trial = new Trial(harness, { seed, stage, timeoutMs, history, onEvent });
     const stall = await trial.play(async () => {
       await Promise.all(trial.ids.map((id) => trial.start(id)));
-      if (pausesGoroutines(seed)) trial.pauseGoroutines();
+      // Real time allows too few seeds to leave any without pauses at `apply`.
+      if (pausesGoroutines(seed)) trial.pauseGoroutines(pausesApply(seed) || !harness.isVirtual);
       await scenario.play(trial);
       await calmPhase(trial);
       for (const id of trial.ids) await trial.stop(id);

@@ -258,6 +258,11 @@ export function scenarioOf(seed: number): Scenario {
 /** One seed in this many has no pauses, since some bugs need quick nodes. Coprime with the number of scenarios. */
 const UNPAUSED_SEEDS = 3;
 
+/** Pauses at `apply` find their bug quickly and slow a node down, so only two seeds in five have them. */
+export function pausesApply(seed: number): boolean {
+  return [2, 3].includes(seed % 5);
+}
+
 /** A healthy network has no faults, and a deposed leader has a deadline that a pause must not make it miss. */
 export function pausesGoroutines(seed: number): boolean {
   const { name } = scenarioOf(seed);

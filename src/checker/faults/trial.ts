@@ -20,8 +20,10 @@ import { Random } from "./random.ts";
 export const GRACE_MS = 5_000;
 /** A slow node may work through its whole inbox before it stops. Virtual time can afford to wait longer. */
 const CALL_MS = { virtual: 30_000, real: 15_000 };
-/** The longest pause of a goroutine, in election timeouts. It leaves time for several round trips. */
-const PAUSE_TIMEOUTS = 0.1;
+/** The longest pause before a lock, in election timeouts. It leaves time for several round trips. */
+const LOCK_PAUSE_TIMEOUTS = 0.1;
+/** The same before `apply`. It leaves time for several heartbeats, which tell a follower of later commits. */
+const APPLY_PAUSE_TIMEOUTS = 1;
 
 /** Returns the milliseconds that a node may take to start or to stop. */
 export function callLimitOf({ isVirtual }: Harness, timeoutMs: number): number {
@@ -71,7 +73,8 @@ export class Trial {
   #deadline: { stop(): unknown } | undefined;
   #commands = 0;
   #onStall: (stall: Stall) => void = () => {};
-  #isPausing = false;
+  /** The longest pause that a goroutine may be in. */
+  #pauseTimeouts = 0;
   #isOver = false;
 
   constructor(harness: Harness, { seed, stage, timeoutMs, history, onEvent }: Setup) {
@@ -115,7 +118,7 @@ export class Trial {
     });
     this.#isOver = true;
     // A paused goroutine would look as if it were blocked on its lock.
-    if (this.#isPausing) await this.#endPauses();
+    if (this.#pauseTimeouts > 0) await this.#endPauses();
     return stall;
   }
 
@@ -171,16 +174,17 @@ export class Trial {
   }
 
   /** Lets goroutines overtake each other at a lock or at `apply`, until `calm`. Does nothing if the runner has no such fault. */
-  pauseGoroutines(): void {
+  pauseGoroutines(atApply: boolean): void {
     if (this.#cluster.pauseGoroutines === undefined) return;
-    this.#cluster.pauseGoroutines(PAUSE_TIMEOUTS * this.timeoutMs);
-    this.#isPausing = true;
+    const apply = atApply ? APPLY_PAUSE_TIMEOUTS : 0;
+    this.#cluster.pauseGoroutines(LOCK_PAUSE_TIMEOUTS * this.timeoutMs, apply * this.timeoutMs);
+    this.#pauseTimeouts = Math.max(LOCK_PAUSE_TIMEOUTS, apply);
   }
 
   /** Ends all faults, except that the nodes in `absent` stay down, or cut off in the stages without restarts. */
   async calm(absent: readonly number[]): Promise<void> {
     this.triggers = {};
-    if (this.#isPausing) await this.#endPauses();
+    if (this.#pauseTimeouts > 0) await this.#endPauses();
     await this.until(() => this.#restarting.size === 0);
     if (this.stage === "restarts") for (const id of absent) await this.stop(id);
     const cutOff = this.stage === "restarts" ? [] : absent;
@@ -223,9 +227,10 @@ export class Trial {
   }
 
   async #endPauses(): Promise<void> {
-    this.#isPausing = false;
-    this.#cluster.pauseGoroutines?.(0);
-    await this.pause(PAUSE_TIMEOUTS);
+    const longest = this.#pauseTimeouts;
+    this.#pauseTimeouts = 0;
+    this.#cluster.pauseGoroutines?.(0, 0);
+    await this.pause(longest);
   }
 
   async #call(method: "start" | "stop", id: number): Promise<void> {

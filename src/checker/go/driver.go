@@ -25,7 +25,8 @@ type checkerCall struct {
 	ID             *int
 	Handle, Ticket int
 	Seed           int64
-	LongestMs      float64
+	LockMs         float64
+	ApplyMs        float64
 }
 
 type checkerRequest struct {
@@ -204,7 +205,7 @@ func (d *checkerDriver) perform(call checkerCall) {
 		m.Deliver()
 		return
 	case "pause":
-		checkerpauses.Pause(call.Seed, time.Duration(call.LongestMs*1e6))
+		checkerpauses.Pause(call.Seed, time.Duration(call.LockMs*1e6), time.Duration(call.ApplyMs*1e6))
 		return
 	case "inspect":
 		for each := 0; each < d.size; each++ {

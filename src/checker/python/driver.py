@@ -126,7 +126,7 @@ def serve() -> None:
         idle = {"kind": "idle", "fromMs": clock.elapsed() * 1000}
         for call in request["calls"]:
             if call["name"] == "pause":
-                run.pauses.begin(call["seed"], call["longestMs"] / 1000)
+                run.pauses.begin(call["seed"], call["applyMs"] / 1000)
             else:
                 clock.spawn(partial(run.perform, **call), call.get("id"), call["name"])
         clock.take_turn(request["untilMs"] / 1000)

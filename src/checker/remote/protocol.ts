@@ -16,7 +16,12 @@ export type Call =
   | { readonly name: "deliver"; readonly id: number; readonly handle: number }
   | { readonly name: "propose"; readonly id: number; readonly command: string }
   | { readonly name: "update"; readonly command: string }
-  | { readonly name: "pause"; readonly seed: number; readonly longestMs: number }
+  | {
+      readonly name: "pause";
+      readonly seed: number;
+      readonly lockMs: number;
+      readonly applyMs: number;
+    }
   | { readonly name: "inspect" };
 
 export interface Begin {

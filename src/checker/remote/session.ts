@@ -126,7 +126,8 @@ export class Session implements Harness {
       propose: async (id, command) =>
         (await this.#call<number | null>({ name: "propose", id, command })) ?? undefined,
       update: (command) => this.#call({ name: "update", command }),
-      pauseGoroutines: (longestMs) => void this.#calls.push({ name: "pause", seed, longestMs }),
+      pauseGoroutines: (lockMs, applyMs) =>
+        void this.#calls.push({ name: "pause", seed, lockMs, applyMs }),
       inspect: async () =>
         (await this.#call<Wait[]>({ name: "inspect" })).map(({ frames, heldAt, ...wait }) => ({
           ...wait,

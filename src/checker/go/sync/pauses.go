@@ -22,34 +22,38 @@ const (
 	budgetInPauses = 160
 	// One call of apply in this many pauses. The calls have a budget of their own, so they take no pauses from the locks.
 	slowApplyOdds       = 4
-	applyBudgetInPauses = 40
+	applyBudgetInPauses = 8
 )
+
+// The pauses before locks, or those before apply.
+type series struct {
+	random          *rand.Rand
+	longest, budget time.Duration
+}
 
 var pauses struct {
 	sync.Mutex
-	random          *rand.Rand
-	isSlow          map[uintptr]bool
-	longest, budget time.Duration
-	applyRandom     *rand.Rand
-	applyBudget     time.Duration
-	sleepers        int
-	isSuspended     bool
+	locks, applies series
+	isSlow         map[uintptr]bool
+	sleepers       int
+	isSuspended    bool
 }
 
-// Pause starts pauses of up to the given length, or with 0 starts no more of them.
-func Pause(seed int64, longest time.Duration) {
+// Pause starts pauses of up to the given lengths, or with 0 starts no more of them.
+func Pause(seed int64, atLock, atApply time.Duration) {
 	pauses.Lock()
 	defer pauses.Unlock()
-	pauses.budget, pauses.applyBudget = budgetInPauses*longest, applyBudgetInPauses*longest
-	if longest > 0 {
-		pauses.longest, pauses.random, pauses.isSlow = longest, rand.New(rand.NewSource(seed)), map[uintptr]bool{}
-		pauses.applyRandom = rand.New(rand.NewSource(^seed))
+	if atLock == 0 {
+		pauses.locks.budget, pauses.applies.budget = 0, 0
+		return
 	}
+	pauses.isSlow = map[uintptr]bool{}
+	pauses.locks = series{rand.New(rand.NewSource(seed)), atLock, budgetInPauses * atLock}
+	pauses.applies = series{rand.New(rand.NewSource(^seed)), atApply, applyBudgetInPauses * atApply}
 }
 
 // WithoutPauses calls the action while no goroutine is paused. Its calls must not overlap.
 func WithoutPauses(action func()) {
-	// In real time, a pause may end late.
 	for left := suspendPauses(true); left > 0; left = suspendPauses(true) {
 		time.Sleep(left)
 	}
@@ -58,7 +62,7 @@ func WithoutPauses(action func()) {
 	suspendPauses(false)
 }
 
-// Returns the time within which the pauses in progress end.
+// Returns 0 if no pause is in progress, or else the time after which to ask again.
 func suspendPauses(isSuspended bool) time.Duration {
 	pauses.Lock()
 	defer pauses.Unlock()
@@ -66,20 +70,20 @@ func suspendPauses(isSuspended bool) time.Duration {
 	if pauses.sleepers == 0 {
 		return 0
 	}
-	return pauses.longest
+	return pauses.locks.longest
 }
 
 func pauseAt(line uintptr) {
 	pauses.Lock()
 	defer pauses.Unlock()
-	if pauses.budget <= 0 || pauses.isSuspended {
+	if pauses.locks.budget <= 0 || pauses.isSuspended {
 		return
 	}
 	if _, isKnown := pauses.isSlow[line]; !isKnown {
-		pauses.isSlow[line] = pauses.random.Intn(slowLineOdds) == 0
+		pauses.isSlow[line] = pauses.locks.random.Intn(slowLineOdds) == 0
 	}
 	if pauses.isSlow[line] {
-		sleep(pauses.random, &pauses.budget)
+		pauses.locks.sleep()
 	}
 }
 
@@ -87,18 +91,18 @@ func pauseAt(line uintptr) {
 func PauseApply() {
 	pauses.Lock()
 	defer pauses.Unlock()
-	if pauses.applyBudget > 0 && !pauses.isSuspended && pauses.applyRandom.Intn(slowApplyOdds) == 0 {
-		sleep(pauses.applyRandom, &pauses.applyBudget)
+	if pauses.applies.budget > 0 && !pauses.isSuspended && pauses.applies.random.Intn(slowApplyOdds) == 0 {
+		pauses.applies.sleep()
 	}
 }
 
 // Requires the lock of the pauses, and releases it meanwhile.
-func sleep(random *rand.Rand, budget *time.Duration) {
+func (s *series) sleep() {
 	if isInCallback() {
 		return
 	}
-	pause := time.Duration(random.Int63n(int64(pauses.longest)))
-	*budget -= pause
+	pause := time.Duration(s.random.Int63n(int64(s.longest)))
+	s.budget -= pause
 	pauses.sleepers++
 	pauses.Unlock()
 	time.Sleep(pause)

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from random import Random
 
 SLOW_APPLY_ODDS = 4  # one call in this many pauses
-BUDGET_IN_PAUSES = 40  # the pauses of a run add up to about this many of the longest
+BUDGET_IN_PAUSES = 8  # the pauses of a run add up to about this many of the longest
 
 
 class Pauses:
@@ -41,6 +41,6 @@ class Pauses:
         """Runs a block while no thread is paused. Such blocks must not overlap."""
         self.is_suspended = True
         while self.sleepers:
-            self.sleep(self.longest)
+            self.sleep(self.longest / 10)
         yield
         self.is_suspended = False
