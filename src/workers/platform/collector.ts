@@ -9,32 +9,40 @@ import { laterIfAlive } from "./keep-alive.ts";
 
 /** The growth at which V8 starts a collection. */
 const BALLAST_BYTES = 2 ** 26;
-const MAX_BALLAST = 32;
+const MAX_BUFFERS = 32;
 const INTERVAL_MS = 1;
 /** The time after which the ballast is dropped even if no collection has happened. */
 const GIVE_UP_MS = 5000;
 
 /** The ballast of the collection in progress; null if there is none. */
-let ballast: ArrayBuffer[] | null = null;
-let markers: FinalizationRegistry<() => void> | undefined;
+let current: ArrayBuffer[] | null = null;
+let isAnotherDue = false;
+let markers: FinalizationRegistry<ArrayBuffer[]> | undefined;
 
-/** Starts a collection, unless one is in progress. It ends later, while the event loop runs. */
+/**
+ * Starts a collection, which ends later, while the event loop runs. One that is already in progress would miss the newest
+ * garbage, so another follows it.
+ */
 export function collectGarbage(): void {
-  if (ballast !== null) return;
-  const own: ArrayBuffer[] = [];
-  ballast = own;
-  const end = (): void => {
-    own.length = 0;
-    if (ballast === own) ballast = null;
-  };
-  const grow = (): void => {
-    if (ballast !== own) return;
-    // An engine that has no room for it collects before it refuses.
-    const isAdded = attempt(() => own.push(new ArrayBuffer(BALLAST_BYTES))) !== undefined;
-    if (isAdded && own.length < MAX_BALLAST) laterIfAlive(INTERVAL_MS, grow);
-    else laterIfAlive(GIVE_UP_MS, end);
-  };
-  markers ??= new FinalizationRegistry((onCollected) => onCollected());
-  markers.register({}, end);
-  grow();
+  isAnotherDue = current !== null;
+  if (isAnotherDue) return;
+  current = [];
+  markers ??= new FinalizationRegistry(end);
+  markers.register({}, current);
+  grow(current);
+}
+
+function grow(ballast: ArrayBuffer[]): void {
+  if (ballast !== current) return;
+  // An engine that has no room for it collects before it refuses.
+  const count = attempt(() => ballast.push(new ArrayBuffer(BALLAST_BYTES))) ?? MAX_BUFFERS;
+  if (count < MAX_BUFFERS) laterIfAlive(INTERVAL_MS, () => grow(ballast));
+  else laterIfAlive(GIVE_UP_MS, () => end(ballast));
+}
+
+function end(ballast: ArrayBuffer[]): void {
+  if (ballast !== current) return;
+  current = null;
+  ballast.length = 0;
+  if (isAnotherDue) collectGarbage();
 }
