@@ -31,8 +31,8 @@ jobs:
       run:
         shell: bash # PowerShell drops the -- of npm's arguments
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
           cache: npm
@@ -51,11 +51,11 @@ jobs:
       image: node:20-bookworm
       options: --init --privileged # a test of the directory lock creates namespaces
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # some tests run earlier releases
       - run: git config --global --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           generate-run-shell: false
@@ -72,9 +72,9 @@ jobs:
       image: node:20-bookworm
       options: --init
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           generate-run-shell: false
@@ -88,13 +88,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
           cache: npm
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends wine wine64 webkit2gtk-driver xvfb xauth
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           generate-run-shell: false
       - run: CONDA_OVERRIDE_WIN=10 micromamba create -y -p "$RUNNER_TEMP/windows" -c conda-forge --platform win-64 nodejs=22
