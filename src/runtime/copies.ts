@@ -11,9 +11,9 @@
  * Invariants:
  * - Anything that one copy must recognise in another is identified by a registered symbol whose name contains
  *   PROTOCOL.
- * - PROTOCOL is incremented when the shape of a shared class changes: Waiter, WaitQueue, Goroutine, Channel,
- *   Case, Locker (test/runtime/copies.test.ts lists them). Copies with different protocols reject each
- *   other's objects with an error that names both versions.
+ * - PROTOCOL is incremented when a shared class loses or changes a member: Waiter, WaitQueue, Goroutine, Channel,
+ *   Case, Locker (test/runtime/copies.test.ts lists them). Adding one needs no new protocol. Copies with different
+ *   protocols reject each other's objects with an error that names both versions.
  */
 
 /** The version of the package. */

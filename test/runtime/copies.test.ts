@@ -29,26 +29,26 @@ it("VERSION equals the version in package.json", () => {
   expect(VERSION).toBe(manifest.version);
 });
 
-// Increment PROTOCOL when this snapshot changes: copies from before and after are incompatible.
-it("the members that copies use of each other change only with PROTOCOL", () => {
-  const classes = [Waiter, CaseWaiter, SelectWait, WaitQueue, Goroutine, Channel, Case, Locker];
-  const shape = classes.map((each) => {
-    const members = Object.getOwnPropertyNames(each.prototype).filter((n) => n !== "constructor");
-    return `${each.name}: ${members.join(" ")}`;
-  });
-  const fields = Object.keys(new Waiter(8, null)).join(" ");
-  expect([PROTOCOL, `a waiter: ${fields}`, ...shape]).toMatchInlineSnapshot(`
-    [
-      1,
-      "a waiter: later earlier queue value ok mode resume since",
-      "Waiter: owner isCase claim",
-      "CaseWaiter: owner isCase claim",
-      "SelectWait: cases add withdraw permute parked beginRemote claim end waitedOn",
-      "WaitQueue: empty length push shift drain remove unlist",
-      "Goroutine: name owner next run adopt",
-      "Channel: send recv close recvOk until receive len closed handsOver describe offer poll trySend tryRecv tryRecvOk receiveFor sendFor",
-      "Case: remote attempt attemptTogether cancellableBy",
-      "Locker: lock abandoned",
-    ]
-  `);
+// Earlier copies use these members, so they must stay. A class may gain others. See "Two promises" in CONTRIBUTING.md.
+it.each<[string, object, string]>([
+  ["a waiter", new Waiter(8, null), "later earlier queue value ok mode resume since"],
+  ["Waiter", Waiter.prototype, "owner isCase claim"],
+  ["CaseWaiter", CaseWaiter.prototype, "owner isCase claim"],
+  [
+    "SelectWait",
+    SelectWait.prototype,
+    "cases add withdraw permute parked beginRemote claim end waitedOn",
+  ],
+  ["WaitQueue", WaitQueue.prototype, "empty length push shift drain remove unlist"],
+  ["Goroutine", Goroutine.prototype, "name owner next run adopt"],
+  [
+    "Channel",
+    Channel.prototype,
+    "send recv close recvOk until receive len closed handsOver describe offer poll trySend tryRecv tryRecvOk receiveFor sendFor",
+  ],
+  ["Case", Case.prototype, "remote attempt attemptTogether cancellableBy"],
+  ["Locker", Locker.prototype, "lock abandoned"],
+])("%s has the members that protocol 1 requires", (_name, owner, required) => {
+  expect(PROTOCOL).toBe(1);
+  expect(required.split(" ").filter((member) => !Object.hasOwn(owner, member))).toEqual([]);
 });
