@@ -98,6 +98,8 @@ export class PendingWork<Answer> {
   #isApplying = false;
   #batch: DiskBatch = emptyBatch();
   #work: Work<Answer> = emptyWork();
+  /** The entries of `#work`, if they were committed in several turns. */
+  #backlog: Entry[] | null = null;
   #snapshot: SnapshotToSave | null = null;
   readonly #requested: ChunkRequest[] = [];
 
@@ -248,8 +250,16 @@ export class PendingWork<Answer> {
 
   #addCommitted(committed: readonly Entry[]): void {
     const work = this.#work;
-    work.entries = work.entries.length === 0 ? committed : work.entries.concat(committed);
     this.proposals.handOver(committed, work.replies);
+    if (work.entries.length === 0) {
+      work.entries = committed;
+      this.#backlog = null;
+      return;
+    }
+    // The array of the rules is copied once. A copy in every turn would take quadratic time while the applier is busy.
+    const backlog = work.entries === this.#backlog ? this.#backlog : [...work.entries];
+    for (const entry of committed) backlog.push(entry);
+    work.entries = this.#backlog = backlog;
   }
 
   // The restored snapshot may be a later one than the rules know of, so `index` may exceed deliveredIndex.
