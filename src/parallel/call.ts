@@ -17,6 +17,8 @@ export interface Caller {
   readonly name: string;
   /** True if the caller wants the return value. */
   readonly wantsResult: boolean;
+  /** True if the call does not keep the process alive. */
+  readonly isBackground?: boolean;
   /** The function has ended. `where` is appended to the stack of an error. */
   answered(answer: Message, where: string): void;
   /** The function did not run to its end. */
@@ -86,14 +88,16 @@ const underWay: WaitQueue = new WaitQueue("parallel goroutine", onWorker);
 export class WaitingCaller<R> implements Caller, CallEnd {
   readonly name: string;
   readonly wantsResult: boolean;
+  readonly isBackground: boolean;
   readonly promise: Promise<R>;
   readonly #agent: Agent;
   readonly #waiter: Waiter;
 
-  constructor(agent: Agent, name: string, wantsResult: boolean) {
+  constructor(agent: Agent, name: string, wantsResult: boolean, isBackground: boolean) {
     const { waiter, promise } = asyncWaiter<R>(VALUE);
     this.name = name;
     this.wantsResult = wantsResult;
+    this.isBackground = isBackground;
     this.promise = promise;
     this.#agent = agent;
     this.#waiter = waiter;

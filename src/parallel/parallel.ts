@@ -73,7 +73,7 @@ export interface ParallelFunction<A extends unknown[], R> {
  *
  * An error arrives with its name, message, stack, code, cause and own properties, and keeps a standard class.
  * `Canceled` and `DeadlineExceeded` are the same on every thread. Properties that cannot be copied are left out. If the
- * `cause` cannot be copied, a thrown error has a description in its place, and sending the error as a value throws a
+ * `cause` cannot be copied, a thrown error has its copyable properties or a description in its place, and sending the error as a value throws a
  * CannotCrossError.
  *
  * A loop that never awaits sees the end of a context that it has received, or derived from one, through `ctx.err()`,
@@ -125,12 +125,14 @@ export function parallel<A extends unknown[], R, G = unknown>(
 ): IfGenerator<G, GeneratorFunctionOf<A, G>, ParallelFunction<A, ParallelResult<R>>>;
 export function parallel(module: string, fn: (...args: unknown[]) => unknown): unknown {
   if (!isAsyncGeneratorFunction(fn)) return onWorkers(module, fn);
-  return streaming(fn, (serve) => onWorkers(module, serve));
+  return streaming(fn, (serve) => onWorkers(module, serve, true));
 }
 
+/** @param isBackground whether its calls leave the process free to end. */
 function onWorkers<A extends unknown[], R>(
   module: string,
   fn: (...args: A) => R,
+  isBackground = false,
 ): ParallelFunction<A, ParallelResult<R>> {
   declare(module, fn);
   const { name } = fn; // slow to read for each call
@@ -146,7 +148,7 @@ function onWorkers<A extends unknown[], R>(
     address ||= addressOf(heap, placeOf(fn));
     const slot = newSlot();
     slots.putOrKeep(bodyOf(args), slot, 0);
-    const caller = new WaitingCaller<ParallelResult<R>>(agent, name, wantsResult);
+    const caller = new WaitingCaller<ParallelResult<R>>(agent, name, wantsResult, isBackground);
     try {
       dispatch(address, slot, caller);
     } catch (error) {

@@ -8,7 +8,7 @@
  *   shut down. Nothing refers to its result afterwards.
  * - A call begins at most once. When a worker dies, the calls that it had begun fail, and the others run elsewhere.
  * - Cancelling a call that has not begun frees its arguments, and neither starts nor ends a thread.
- * - The process stays alive exactly as long as calls or a shutdown are in progress.
+ * - The process stays alive exactly as long as a shutdown, or a call that is not in the background, is in progress.
  */
 
 import "./crossable.ts";
@@ -63,6 +63,8 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   readonly #until: UntilScheduler = new UntilScheduler(this);
   /** All workers that have not ended. */
   readonly #workers: Set<PoolWorker> = new Set();
+  /** The number of calls that keep the process alive. */
+  #awaited = 0;
   #isCheckDue = false;
   #started = 0;
   #added = 0;
@@ -113,7 +115,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       falseStarts: 0,
     };
     call.number = this.#calls.add(call);
-    if (this.#calls.size === 1) this.#keepAlive.set(true);
+    if (!caller.isBackground && ++this.#awaited === 1) this.#keepAlive.set(true);
     try {
       scheduler.add(call);
     } catch (error) {
@@ -271,7 +273,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   #remove(call: Call): void {
     call.worker?.release(call);
     this.#calls.remove(call.number);
-    if (this.#calls.size === 0) this.#keepAlive.set(false);
+    if (!call.caller.isBackground && --this.#awaited === 0) this.#keepAlive.set(false);
   }
 }
 

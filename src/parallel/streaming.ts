@@ -7,13 +7,14 @@
  * Invariants:
  * - As on one thread, the generator runs only while its caller waits. No value is ever stored in the channel.
  * - The channel is closed as soon as the call has ended in any way, which wakes a waiting caller.
+ * - Only a pending step keeps the process alive, so a generator that is left unfinished does not.
  * - The caller sees the end of the generator only after the call has ended, so its worker is free by then.
  */
 
 import { type Cancel, signalOf } from "../runtime/cancel.ts";
 import { sched } from "../runtime/running.ts";
 import { isMainThread } from "../runtime/threads.ts";
-import { packThrown } from "../workers/index.ts";
+import { KeepAlive, packThrown } from "../workers/index.ts";
 import { SimulatedWorldError } from "./errors.ts";
 import { sharedChan } from "./shared-chan.ts";
 import { SharedMutex } from "./shared-mutex.ts";
@@ -111,6 +112,7 @@ class RemoteGenerator implements AsyncIterator<unknown, unknown, unknown> {
   readonly #link: Link;
   readonly #ended: Promise<unknown>;
   readonly #signal: { readonly aborted: boolean } | undefined;
+  readonly #keepAlive: KeepAlive = new KeepAlive();
   #isFirstStep = true;
 
   constructor(start: (link: Link) => Promise<unknown>, signal?: { readonly aborted: boolean }) {
@@ -144,8 +146,17 @@ class RemoteGenerator implements AsyncIterator<unknown, unknown, unknown> {
     }
   }
 
-  /** Sends the request, and waits until the generator yields or ends. The first step needs no request. */
   async #step(request?: () => Promise<void>): Promise<Step> {
+    this.#keepAlive.set(true);
+    try {
+      return await this.#exchange(request);
+    } finally {
+      this.#keepAlive.set(false);
+    }
+  }
+
+  /** Sends the request, and waits until the generator yields or ends. The first step needs no request. */
+  async #exchange(request?: () => Promise<void>): Promise<Step> {
     try {
       if (request !== undefined) await request();
       const { value, ok } = await this.#link.channel.recvOk();

@@ -72,3 +72,7 @@ describe("a program", () => {
     expect(stderr).toContain("put startup code in main(...) or behind if (isMainThread)");
   });
 });
+
+it("a generator that is left unfinished does not keep the process alive", async () => {
+  expect(await run("unfinished")).toEqual({ status: 0, stdout: "1\n", stderr: "" });
+});
