@@ -12,7 +12,6 @@
  * - A thread imports a module once. Others that look for its functions meanwhile wait for that import.
  */
 
-import { textOf } from "../runtime/panic.ts";
 import {
   DuplicateIdError,
   ModuleUrlError,
@@ -125,9 +124,9 @@ export async function find(place: Place): Promise<PortableFunction> {
  * The caller of a function does not expect the errors of its module's top level, such as EADDRINUSE from a server that
  * starts again on the worker. So this returns a copy of the error whose message explains where it comes from.
  */
-function duringImport(thrown: unknown, module: string): Error {
-  const note = ` (thrown while a worker thread imported ${module}; every worker runs the top level of that module, so keep startup code in main(...) or in another module)`;
-  if (!isError(thrown)) return new Error(textOf(thrown) + note, { cause: thrown });
+function duringImport(thrown: unknown, module: string): unknown {
+  if (!isError(thrown)) return thrown;
+  const note = ` (thrown while a worker thread imported ${module}, whose top level runs again on every worker)`;
   const message = String(thrown.message);
   const copy = makeError(ERRORS[kindOf(thrown)] as string, String(thrown.name), message + note);
   for (const part of partsOf(thrown, false, () => true)) setPart(copy, part);

@@ -91,6 +91,11 @@ describe("a thrown value keeps its name, its message and the properties that can
     expect(legacy).toEqual({ name: "Legacy", message: "try later", status: 503 });
   });
 
+  it("if it is a cause, or one of several errors", async () => {
+    const { errors, cause } = await thrown("an error with such objects inside");
+    expect([errors, cause]).toEqual([[{ a: 1 }, "text"], { status: 1 }]);
+  });
+
   it("if only the platform can copy them", async () => {
     expect(await (await thrown("an error with a Blob")).body.text()).toBe("text");
   });

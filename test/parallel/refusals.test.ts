@@ -1,6 +1,7 @@
 // A refusal names its cause and the remedy. A value that is not refused arrives, however its send is timed.
 
 import { once } from "node:events";
+import { openAsBlob } from "node:fs";
 import { open } from "node:fs/promises";
 import { select, send } from "goroutine-kit";
 import { describe, expect, it } from "vitest";
@@ -46,6 +47,11 @@ describe("a refusal", () => {
     expect(() => channel.trySend(value)).toThrow(CannotCrossError);
     expect(() => channel.trySend(value)).toThrow(explanation);
     expect(channel.len).toBe(0);
+  });
+
+  it("gives the platform's reason for the Blob of a file", async () => {
+    const blob = await openAsBlob(new URL(import.meta.url));
+    expect(() => sharedChan(1).trySend(blob)).toThrow(/^value is .*Blob.*File-backed/);
   });
 
   it("does not recommend transfer for an object that cannot be transferred either", () => {

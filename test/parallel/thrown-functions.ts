@@ -25,6 +25,8 @@ const throwers = {
   "an error with a Blob": () => Object.assign(new Error("bad"), { body: new Blob(["text"]) }),
   "an error with a bad transfer list": () =>
     transfer(Object.assign(new Error("bad"), { code: 7 }), [{}]),
+  "an error with such objects inside": () =>
+    new AggregateError([{ a: 1, retry() {} }, "text"], "all", { cause: { status: 1, retry() {} } }),
   "a promise": () => Promise.resolve(),
 };
 

@@ -94,12 +94,14 @@ export function setPart(error: Error, [key, value, enumerable]: Part): void {
 /**
  * Returns the parts of an error besides its name and message.
  *
- * @param describesCause whether a cause that cannot cross is replaced by its description. If not, it is left as it is.
+ * @param describesCause whether a cause that cannot cross is replaced. If not, it is left as it is.
+ * @param remainsOf returns the replacement for such a cause, or for one of the errors of an AggregateError.
  */
 export function partsOf(
   error: Error,
   describesCause: boolean,
   canCross: (part: unknown) => boolean,
+  remainsOf: (part: unknown) => unknown = describe,
 ): Part[] {
   const keys = new Set(Object.getOwnPropertyNames(error));
   for (const key of ["stack", "code"]) if (key in error) keys.add(key); // they may be getters of the class
@@ -111,7 +113,11 @@ export function partsOf(
       const value: unknown = Reflect.get(error, key);
       if ((key === "cause" && !describesCause) || canCross(value))
         parts.push([key, value, enumerable]);
-      else if (key === "cause") parts.push([key, describe(value), enumerable]);
+      else if (key === "cause") parts.push([key, remainsOf(value), enumerable]);
+      else if (key === "errors" && Array.isArray(value)) {
+        const errors = value.map((each) => (canCross(each) ? each : remainsOf(each)));
+        parts.push([key, errors, enumerable]);
+      }
     } catch {
       // Its getter has thrown.
     }

@@ -9,6 +9,7 @@
  * - Properties are read once and in order, as by structured clone.
  */
 
+import { describe } from "../../runtime/describe.ts";
 import { CannotCrossError } from "../errors.ts";
 import { isNodeBuffer } from "../platform/bytes.ts";
 import type { Attachments } from "./attachments.ts";
@@ -204,7 +205,10 @@ export class GraphPacker extends Writer {
 
   #error(value: Error): void {
     const describesCauses = this.#describesCauses;
-    const parts = partsOf(value, describesCauses, (part) => this.#canCross(part));
+    const canCross = (part: unknown) => this.#canCross(part);
+    const parts = partsOf(value, describesCauses, canCross, (part) =>
+      this.#isRecord(part) ? copyableParts(part, canCross) : describe(part),
+    );
     this.tagged(TAG.error, kindOf(value));
     this.string(String(value.name));
     this.string(String(value.message));

@@ -59,7 +59,7 @@ export function detachedError(path: string, buffer: object): CannotCrossError {
 
 /** Returns the error for an object that the platform will not copy. */
 function uncopyableError(path: string, value: object): CannotCrossError {
-  if (isTransferable(value)) {
+  if (isTransferable(value) && dryRun(value) !== null) {
     const advice =
       "wrap the whole value in transfer(value, [object]), with this object in the list";
     return new CannotCrossError(
@@ -119,8 +119,9 @@ class Search {
   #properties(path: string, value: object): void {
     const category = categoryOf(value, this.#given);
     if (category === "platform") return;
-    // The properties of a port or a file are the platform's business, and would only hide the real cause.
-    if (category === "refused" && isTransferable(value)) throw uncopyableError(path, value);
+    // The properties of a port, a file or a Blob are the platform's business, and would only hide the real cause.
+    if (category === "refused" && (isTransferable(value) || dryRun(value) === null))
+      throw uncopyableError(path, value);
     for (const [key, inner] of Object.entries(value)) this.walk(step(path, value, key), inner);
     if (category === "refused") throw uncopyableError(path, value);
   }
