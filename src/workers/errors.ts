@@ -36,6 +36,19 @@ export class SharedMemoryError extends RangeError {
   }
 }
 
+/** Marks the errors for values that would fit if the memory were empty. */
+const temporary = new WeakSet<object>();
+
+export function markTemporary(error: SharedMemoryError): SharedMemoryError {
+  temporary.add(error);
+  return error;
+}
+
+/** Reports whether `error` says that shared memory is full for now, so that waiting may help. */
+export function isTemporary(error: unknown): error is SharedMemoryError {
+  return temporary.has(error as object);
+}
+
 const TOO_LARGE = "Send the value in parts, or move its buffers with transfer";
 const UNRECEIVED =
   "It is usually held by values that wait in shared channels, even closed ones, and by the arguments of queued calls. To release it, receive those values or drop the channel on every thread. To need less, lower the capacities, make fewer calls at a time, or move large buffers with transfer";

@@ -1,6 +1,6 @@
 // The capacity of shared memory for many calls, short-lived channels and large values, and errors once it is full.
 
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { sharedChan, shutdown } from "../../src/parallel/index.ts";
 import { Agent, currentAgent, makeHeap } from "../../src/workers/index.ts";
 import { runProgram } from "../run-program.ts";
@@ -56,6 +56,43 @@ describe("values in abandoned channels are freed in time", { tags: "slow-platfor
     const { status, stdout, stderr } = await runProgram(program, way, String(megabytes));
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     expect(Number(stdout)).toBeLessThan(1_500_000_000);
+  });
+});
+
+describe("an awaited send that finds shared memory full", () => {
+  /** Returns a channel whose memory has no room for another `text`. */
+  function fullChannel(text: string) {
+    const channel = newChannel<string>(new Agent(makeHeap(1 << 20)), 1000);
+    expect(() => {
+      while (channel.trySend(text));
+    }).toThrow("shared memory is full");
+    return channel;
+  }
+  const text = "x".repeat(50_000);
+
+  it("goes on once there is room", async () => {
+    const channel = fullChannel(text);
+    const { len } = channel;
+    const sending = channel.send(text);
+    await channel.recv();
+    await sending;
+    expect(channel.len).toBe(len);
+  });
+
+  it("ends when it is cancelled, or the channel is closed", async () => {
+    const [channel, controller] = [fullChannel(text), new AbortController()];
+    const [cancelled, closed] = [channel.send(text, controller.signal), channel.send(text)];
+    controller.abort(new Error("enough"));
+    await expect(cancelled).rejects.toThrow("enough");
+    channel.close();
+    await expect(closed).rejects.toThrow("closed channel");
+  });
+
+  it("fails if the memory stays full", async () => {
+    const sending = fullChannel(text).send(text);
+    const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 10_000);
+    onTestFinished(() => clock.mockRestore());
+    await expect(sending).rejects.toThrow("shared memory is full");
   });
 });
 

@@ -16,6 +16,7 @@ import { spend } from "../../runtime/time-slice.ts";
 import type { Agent } from "../agent.ts";
 import { CLOSED, receive, send } from "../channel/channel.ts";
 import { freeBuffer } from "../channel/shared-channel.ts";
+import { GIVE_UP_MS } from "../memory/pacer.ts";
 import { attempt, begin, DONE, outcomeOf, WAITS } from "../sync/monitor.ts";
 import { DIED, entryOf, VALUE, winnerOf } from "../waiting/shared-waiter.ts";
 import { type Message, messageAt, putMessage } from "./message.ts";
@@ -71,9 +72,8 @@ export function takeUnread(agent: Agent, channel: number): Message[] {
   return unread;
 }
 
-/** The interval between retries while shared memory is full, and their time limit. */
+/** The interval between retries while shared memory is full. */
 const RETRY_MS = 5;
-const GIVE_UP_MS = 10_000;
 
 export class Outbox {
   readonly #agent: Agent;

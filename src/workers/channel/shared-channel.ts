@@ -18,7 +18,7 @@ import { type ChannelIterator, iterateUntil } from "../../runtime/iterators.ts";
 import { SPANS_THREADS } from "../../runtime/spans-threads.ts";
 import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
 import type { Agent } from "../agent.ts";
-import { diedError } from "../errors.ts";
+import { diedError, isTemporary } from "../errors.ts";
 import { mayBlock } from "../memory/futex.ts";
 import { KIND } from "../memory/object-head.ts";
 import { canTakeMessages } from "../platform/node.ts";
@@ -35,11 +35,13 @@ import {
   close,
   countOf,
   initChannel,
+  isClosed,
   receive,
   receiveIf,
   send,
 } from "./channel.ts";
 import { channelIterator } from "./iterator.ts";
+import { sendWhenRoom } from "./room.ts";
 
 /** The outcome of a receive. `ok` is false once the channel is closed and drained. */
 export type SharedReceived<T> = { value: T; ok: true } | { value: undefined; ok: false };
@@ -350,7 +352,8 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   // --------------------------------------------------------------------------------- for async functions
 
   /**
-   * Sends `value`. Waits until a receiver takes it or the buffer has room.
+   * Sends `value`. Waits until a receiver takes it or the buffer has room. If shared memory is full, it also waits up
+   * to ten seconds for room there, and copies the value only then.
    *
    * @param cancel ends the wait: the promise rejects with its reason, and nothing was sent.
    * @throws {SendOnClosedError} (as a rejection, like the others) if the channel is closed, now or during the
@@ -360,11 +363,23 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   send(value: T, cancel?: Cancel): Promise<void> {
     const refused = cancel && rejected(cancel);
     if (refused) return refused;
+    const outcome = this.#sendIfRoom(value, cancel);
+    return outcome instanceof Error ? this.#sendWhenRoom(value, cancel) : outcome;
+  }
+
+  // Apart from `send`, which would otherwise allocate for these closures in every call.
+  #sendWhenRoom(value: T, cancel: Cancel | undefined): Promise<void> {
+    const closed = () => isClosed(this.agent.heap.words, this.address);
+    return sendWhenRoom(() => this.#sendIfRoom(value, cancel), closed, cancel);
+  }
+
+  /** Returns the send, or the error if shared memory is full for now. */
+  #sendIfRoom(value: T, cancel: Cancel | undefined): Promise<void> | Error {
     let waiter: number;
     try {
       waiter = this.bring(value);
     } catch (error) {
-      return Promise.reject(error);
+      return isTemporary(error) ? error : Promise.reject(error);
     }
     return this.sending.enter(waiter, cancel && { cancel });
   }

@@ -15,7 +15,7 @@
  *   memory is full, and learns of a death however many goroutines wait.
  */
 
-import { SharedMemoryError, TooManyThreadsError } from "../errors.ts";
+import { markTemporary, SharedMemoryError, TooManyThreadsError } from "../errors.ts";
 import { LOCK_SPINS, lockOrTakeOver, unlock } from "./futex.ts";
 import { handledObjects, KIND } from "./object-head.ts";
 import { Pacer } from "./pacer.ts";
@@ -248,7 +248,8 @@ export class SharedHeap {
   /** Returns the error for an allocation that has failed. */
   fullError(words: number): SharedMemoryError {
     const use = describeUse(this.words, this.#segments.usage());
-    return new SharedMemoryError(words * 4, this.bytes.length, use);
+    const error = new SharedMemoryError(words * 4, this.bytes.length, use);
+    return words <= this.largest ? markTemporary(error) : error;
   }
 }
 

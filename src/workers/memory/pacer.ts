@@ -13,6 +13,9 @@ const MAX_STEP = 2 ** 28;
 /** The least time between two collections that are due because an allocation has failed. */
 const FULL_INTERVAL_MS = 1000;
 
+/** The time for which a call or a send waits for room before it fails. */
+export const GIVE_UP_MS = 10_000;
+
 export class Pacer {
   /** Called when a collection is due. */
   onDue: () => void = () => {};

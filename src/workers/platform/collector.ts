@@ -1,5 +1,5 @@
 /**
- * Brings about a full garbage collection on this thread. JavaScript has no function for that, but every engine counts the
+ * Brings about a full garbage collection on this thread. JavaScript has no standard function for that, but every engine counts the
  * bytes of ArrayBuffers, and collects when they grow. So this allocates large buffers, the ballast, until a marker object
  * has been collected. The buffers are never written, so they cost address space but no physical memory.
  */
@@ -24,6 +24,9 @@ let markers: FinalizationRegistry<ArrayBuffer[]> | undefined;
  * garbage, so another follows it.
  */
 export function collectGarbage(): void {
+  // Bun's partial collections would take the marker and leave older handles, but it has a function for a full one.
+  const bun = (globalThis as { Bun?: { gc(isFull: boolean): void } }).Bun;
+  if (bun !== undefined) return bun.gc(true);
   isAnotherDue = current !== null;
   if (isAnotherDue) return;
   current = [];

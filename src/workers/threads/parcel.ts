@@ -62,9 +62,12 @@ export function disposeParcel({ transferList }: Parcel): void {
   if (resources.length > 0) dispose(resources);
 }
 
-/** The size of the buffers that a parcel moves. */
+/** The weight of a port or a file, at which about a hundred abandoned ones cause a garbage collection. */
+const RESOURCE_BYTES = 2 ** 21;
+
+/** The size of the objects that a parcel moves. */
 export function bytesOf({ transferList }: Parcel): number {
   let bytes = 0;
-  for (const object of transferList) if (isBuffer(object)) bytes += object.byteLength;
+  for (const object of transferList) bytes += isBuffer(object) ? object.byteLength : RESOURCE_BYTES;
   return bytes;
 }
