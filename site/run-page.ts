@@ -132,13 +132,13 @@ function coloursOf(findings: Findings): ReturnType<typeof distinctColours> {
 }
 
 function withLink(
-  { results, suite, cores }: Findings,
+  { results, suite, cores, programNotes }: Findings,
   caption: string,
   chart: Chart | undefined,
 ): readonly Block[] {
   const name = `${results.suites.length > 1 ? `${slug(suite.name)}-` : ""}${chart?.name}`;
   return charts(`${escaped(caption)} [SVG file](${name}.svg)`, [
-    chart && { ...chart, name, footnote: cores },
+    chart && { ...chart, name, footnote: [cores, ...programNotes].join(" ") },
   ]);
 }
 

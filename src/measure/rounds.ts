@@ -143,15 +143,19 @@ export function measuredJoined(before: Measured | undefined, now: Measured): Mea
     work: figuresJoined(before?.work ?? [], now.work),
     ...(now.coreShares && { coreShares: [...(before?.coreShares ?? []), ...now.coreShares] }),
     ...(now.floor && { floor: [...(before?.floor ?? []), ...now.floor] }),
-    ...(now.beside && { beside: figuresJoined(before?.beside ?? [], now.beside) }),
+    ...((now.beside ?? before?.beside) && {
+      beside: figuresJoined(before?.beside ?? [], now.beside ?? []),
+    }),
     ...(now.derived && { derived: figuresJoined(before?.derived ?? [], now.derived) }),
     ...(now.sharedResults && { sharedResults: Object.fromEntries(sharedResults) }),
   };
 }
 
+/** A last figure that only some rounds have is kept. */
 function figuresJoined(before: readonly Figure[], now: readonly Figure[]): readonly Figure[] {
-  return now.map((figure, i) => ({
+  const both = now.map((figure, i) => ({
     ...figure,
     samples: [...(before[i]?.samples ?? []), ...figure.samples],
   }));
+  return [...both, ...before.slice(now.length)];
 }

@@ -14,8 +14,9 @@ func init() {
 		if !ok {
 			deliver = func(m message) bool { c.deliver(m); return true }
 		}
-		c.network = goroutineKitDriver.Network(deliver)
+		c.network = goroutineKitDriver.Network(deliver, func(m message) int { return int(m.to) })
 		return goroutineKitDriver.Cluster{
+			Value:  c,
 			Start:  func(id int) { c.start(id) },
 			Stop:   func(id int) { c.stop(id) },
 			Update: func(command string) int { return int(c.update(command)) },

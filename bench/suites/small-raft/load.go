@@ -5,6 +5,7 @@ package smallraft
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"log"
 	"math/rand"
 	"os"
@@ -27,6 +28,7 @@ var (
 	nodeCount = flags.Int("nodes", 3, "the number of nodes")
 	clients   = flags.Int("clients", 16, "the number of clients")
 	delayMs   = flags.Float64("delay-ms", 0, "the time that a message takes")
+	isQueued  = flags.Bool("queued", false, "deliver through a queue for each node, unless there is a delay")
 	warmMs    = flags.Float64("warm-ms", 250, "the duration of the warm-up")
 	runMs     = flags.Float64("run-ms", 500, "the duration of the measurement")
 	osThreads = flags.Bool("os-threads", false, "lock each node and each client to a thread of the operating system")
@@ -46,6 +48,7 @@ var failure = log.New(os.Stderr, "", 0)
 type Cluster struct {
 	Start, Stop func(id int)
 	Update      func(command string) int
+	Value       any // the program's own cluster
 }
 
 // NewCluster is set while the program's package is initialized.
@@ -53,8 +56,8 @@ var NewCluster func(size int, apply func(id, index int, command string)) Cluster
 
 var messages, drops atomic.Uint64
 
-// Network returns the network of a cluster, which counts its messages and delays them if asked to.
-func Network[Message any](deliver func(Message) bool) func(Message) {
+// Network returns the network of a cluster, which counts its messages and delays or queues them if asked to.
+func Network[Message any](deliver func(Message) bool, receiver func(Message) int) func(Message) {
 	network := func(m Message) {
 		messages.Add(1)
 		if !deliver(m) {
@@ -63,6 +66,9 @@ func Network[Message any](deliver func(Message) bool) func(Message) {
 	}
 	if *delayMs > 0 {
 		return measure.Delayed(time.Duration(*delayMs*1e6), network)
+	}
+	if *isQueued {
+		return measure.Queued(*nodeCount, receiver, network)
 	}
 	return network
 }
@@ -75,18 +81,26 @@ type driver struct {
 	ended    []bool
 	caughtUp sync.WaitGroup
 	sent     []int // by client
+	// The indexes of "first" and "last" in the log of node 0.
+	firstIndex, lastIndex int
 }
 
-func (d *driver) record(id, _ int, command string) {
+func (d *driver) record(id, index int, command string) {
 	switch {
 	case d.ended[id]:
 	case command == "first":
 		d.applied[id] = nil
+		if id == 0 {
+			d.firstIndex = index
+		}
 		if *osThreads {
 			runtime.LockOSThread() // a node applies commands on the goroutine that receives its messages
 		}
 	case command == "last":
 		d.ended[id] = true
+		if id == 0 {
+			d.lastIndex = index
+		}
 		d.caughtUp.Done()
 	default:
 		d.applied[id] = append(d.applied[id], command)
@@ -125,7 +139,7 @@ func (d *driver) measureFailover(first int, electMs float64) result {
 }
 
 // ordered returns the clients' commands among those that a node has applied, each only once, since a node may or may not
-// apply a retried command again. Any other command is the no-op of a new leader.
+// apply a retried command again. Any other command is a no-op.
 func (d *driver) ordered(applied []string) (commands []string, hasNoOp bool) {
 	counts := make([]int, len(d.sent))
 	for _, command := range applied {
@@ -142,6 +156,24 @@ func (d *driver) ordered(applied []string) (commands []string, hasNoOp bool) {
 	return commands, hasNoOp
 }
 
+// hadOneTerm reports whether one leader appended both "first" and "last". The nodes must have stopped. It uses
+// reflection so that a program without the contract's disks still compiles, and reports false for such a program.
+func (d *driver) hadOneTerm() (isSame bool) {
+	defer func() { _ = recover() }()
+	field := func(of reflect.Value, name string) reflect.Value { return reflect.Indirect(of).FieldByName(name) }
+	entries := field(field(reflect.ValueOf(d.Value), "disks").Index(0), "log")
+	termAt := func(index int) int64 {
+		return field(entries.Index(index), "term").Convert(reflect.TypeOf(int64(0))).Int()
+	}
+	return termAt(d.firstIndex) == termAt(d.lastIndex)
+}
+
+// reject ends the process because its results are wrong. The line on the output tells this from a crash.
+func reject(reason string) {
+	json.NewEncoder(measure.Output).Encode(result{"wrong": reason})
+	failure.Fatal(reason)
+}
+
 // finish stops the cluster and checks that all nodes have applied every command in the same order.
 func (d *driver) finish() (leaderChanged bool) {
 	d.caughtUp.Wait()
@@ -152,7 +184,7 @@ func (d *driver) finish() (leaderChanged bool) {
 	for _, applied := range d.applied {
 		commands, hasNoOp := d.ordered(applied)
 		if !reflect.DeepEqual(commands, first) {
-			failure.Fatal("the nodes applied different commands")
+			reject("the nodes applied different commands")
 		}
 		leaderChanged = leaderChanged || hasNoOp
 	}
@@ -161,9 +193,9 @@ func (d *driver) finish() (leaderChanged bool) {
 		expected += count
 	}
 	if len(first) != expected {
-		failure.Fatalf("%d commands were applied, not %d", len(first), expected)
+		reject(fmt.Sprintf("%d commands were applied, not %d", len(first), expected))
 	}
-	return leaderChanged
+	return leaderChanged && !d.hadOneTerm()
 }
 
 // Run measures the program and prints the results.

@@ -27,6 +27,7 @@ parser.add_argument("--measure", choices=["commits", "failover"], default="commi
 parser.add_argument("--nodes", type=int, default=3)
 parser.add_argument("--clients", type=int, default=16)
 parser.add_argument("--delay-ms", type=float, default=0)
+parser.add_argument("--queued", action="store_true", help="deliver through a queue for each node, unless there is a delay")
 parser.add_argument("--warm-ms", type=float, default=250)
 parser.add_argument("--run-ms", type=float, default=500)
 options = parser.parse_args()
@@ -43,6 +44,8 @@ def crash(error: "BaseException | None") -> NoReturn:
 
 def end(failure: str = "") -> NoReturn:
     """Exits without waiting for threads that the program has left running."""
+    if failure:  # this line tells wrong results from a crash
+        print(json.dumps({"wrong": failure.strip()}), file=sys.__stdout__, flush=True)
     print(failure, end="", file=sys.__stderr__, flush=True)
     os._exit(1 if failure else 0)
 
@@ -93,6 +96,20 @@ def deliver_when_due() -> NoReturn:
         network(message)
 
 
+queues: "list[SimpleQueue[Message]]" = [SimpleQueue() for _ in range(options.nodes)]
+
+
+def queued_network(message: Message) -> None:
+    messages[message.sender] += 1
+    queues[message.to].put(message)
+
+
+def deliver_queued(id: int) -> NoReturn:
+    while True:
+        if cluster.deliver(queues[id].get()) is False:
+            drops[id] += 1
+
+
 def ms_since(begun: float) -> float:
     return (perf_counter() - begun) * 1000
 
@@ -114,8 +131,8 @@ def measure_failover(leader: int, elect_ms: float) -> dict[str, object]:
 
 
 def ordered(log: list[str]) -> tuple[list[str], bool]:
-    """Returns the clients' commands between "first" and "last", and whether there is any other, which is the no-op of a
-    new leader. Each is returned once, since a node may or may not apply a retried command again."""
+    """Returns the clients' commands between "first" and "last", and whether there is any other, which is a no-op.
+    Each is returned once, since a node may or may not apply a retried command again."""
     counts = [0] * options.clients
     commands, has_no_op = [], False
     for command in log[log.index("first") : log.index("last")]:
@@ -131,6 +148,16 @@ def ordered(log: list[str]) -> tuple[list[str], bool]:
     return commands, has_no_op
 
 
+def had_one_term() -> bool:
+    """Returns whether one leader appended both "first" and "last", or False for a program without the contract's disks."""
+    try:
+        entries = list(cluster.disks[0].log)[1:]
+        last = [entry.command for entry in entries].index("last")
+        return any(entry.command == "first" and entry.term == entries[last].term for entry in entries[:last])
+    except (AttributeError, ValueError):
+        return False
+
+
 def finish() -> bool:
     """Stops the cluster, and checks that all nodes have applied every command in the same order. Returns whether the
     leader changed."""
@@ -143,12 +170,16 @@ def finish() -> bool:
         end("the nodes applied different commands\n")
     if len(logs[0]) != sum(clients.sequences):
         end(f"{len(logs[0])} commands were applied, not {sum(clients.sequences)}\n")
-    return any(no_ops)
+    return any(no_ops) and not had_one_term()
 
 
 cluster.network = delayed_network if options.delay_ms else network
 if options.delay_ms:
     threading.Thread(target=deliver_when_due, daemon=True).start()
+elif options.queued:
+    cluster.network = queued_network
+    for id in range(options.nodes):
+        threading.Thread(target=deliver_queued, args=(id,), daemon=True).start()
 started = perf_counter()
 for id in range(options.nodes):
     cluster.start(id)

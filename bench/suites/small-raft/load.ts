@@ -122,7 +122,7 @@ async function measureFailover(leader: number, electMs: number): Promise<object>
 
 /**
  * Returns the clients' commands between "first" and "last", each only once, since a node may or may not apply a retried
- * command again. Any other command is the no-op of a new leader.
+ * command again. Any other command is a no-op.
  */
 function ordered(log: readonly unknown[]): { commands: unknown[]; hasNoOp: boolean } {
   const counts = clients.sequences.map(() => 0);
@@ -140,6 +140,13 @@ function ordered(log: readonly unknown[]): { commands: unknown[]; hasNoOp: boole
   return { commands, hasNoOp };
 }
 
+/** Reports whether one leader appended both "first" and "last", or false for a program without the contract's disks. */
+function hadOneTerm(): boolean {
+  const entries = cluster.disks?.[0]?.log?.slice(1) ?? [];
+  const last = entries.find(({ command }) => command === "last");
+  return entries.some(({ command, term }) => command === "first" && term === last?.term);
+}
+
 /** Stops the cluster, and checks that all nodes have applied every command in the same order. */
 async function finish(): Promise<{ leaderChanged: boolean }> {
   while (!applied.every((log) => log.includes("last"))) await sleep(10);
@@ -152,7 +159,7 @@ async function finish(): Promise<{ leaderChanged: boolean }> {
   const expected = clients.sequences.reduce((sum, count) => sum + count);
   if (first.length !== expected)
     throw new Error(`${first.length} commands were applied, not ${expected}`);
-  return { leaderChanged: logs.some(({ hasNoOp }) => hasNoOp) };
+  return { leaderChanged: logs.some(({ hasNoOp }) => hasNoOp) && !hadOneTerm() };
 }
 
 const started = performance.now();

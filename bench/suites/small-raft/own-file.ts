@@ -78,9 +78,21 @@ export async function ownRafts(
     ...PROGRAMS,
     ...Object.fromEntries(own.map(({ subject, path }) => [subject.name, { file: path }])),
   });
+  const queued = new Set<string>();
   return raftSweep({
     ...programs,
     ...builds,
+    // A `deliver` that waits for its receiver can deadlock within `network`. Whether it does depends on how the program
+    // sends and on the load, so only a program that has failed gets queues. TypeScript cannot wait there, and a delay
+    // is a queue already.
+    startOf(subject, flags, config) {
+      const start = builds.startOf(subject, flags, config);
+      if ("kind" in start || !isOwnFile(subject) || subject.side === "ours" || config.delayMs > 0)
+        return start;
+      return queued.has(subject.name)
+        ? { ...start, command: [...start.command, "--queued"], isQueued: true }
+        : { ...start, fallBack: () => queued.add(subject.name) };
+    },
     title: `your ${first.title} beside ${isPlain ? `${SMALL_RAFT}/${PROGRAMS[example.name]?.file}` : new Intl.ListFormat("en-GB").format(others.map(({ title }) => title))}`,
     // CPU time alone would flatter a Raft that waits.
     rows: [...programs.rows, ...OTHER_CLOCK_ROWS],

@@ -6,7 +6,7 @@ import { MEAN_LATENCY } from "../report/uneven.ts";
 import type { SubjectResult } from "../results.ts";
 import { BYTES, MESSAGES } from "../work.ts";
 import { isSaturated } from "./offered-load.ts";
-import { ACHIEVED, LATENESS, LEADER_CHANGES, P99_LATENCY, STALLS } from "./outcomes.ts";
+import { ACHIEVED, LATENESS, LEADER_CHANGES, P99_LATENCY, QUEUED, STALLS } from "./outcomes.ts";
 
 /** The parameters of the load, which failover and idle memory do not have. */
 const LOAD_KEYS: readonly string[] = ["clients", "bytes"];
@@ -75,5 +75,11 @@ const SATURATED: Caveat = {
 
 export function caveatOf(subject: SubjectResult): Caveat | undefined {
   if (isSaturated(subject)) return SATURATED;
+  if (samplesBeside(subject, QUEUED))
+    return {
+      status: "queued",
+      note: `${subject.title} hung or crashed when network called deliver directly, so the benchmark then passed its messages through a queue for each node. Its figures include this extra work`,
+      isOfProgram: true,
+    };
   return samplesBeside(subject, STALLS)?.includes(1) ? STALLED : undefined;
 }

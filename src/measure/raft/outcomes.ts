@@ -20,6 +20,7 @@ export const OFFERED = "offered rate";
 export const ACHIEVED = "achieved rate";
 export const LATENESS = "p99 lateness";
 export const STALLS = "stalls";
+export const QUEUED = "queued delivery";
 export const LEADER_CHANGES = "leader changes";
 
 export function outcomeOf(row: RowPlan, subject: SubjectPlan, lines: readonly object[]): Measured {

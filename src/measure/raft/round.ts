@@ -20,7 +20,7 @@ import {
 } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { workOf } from "../work.ts";
-import { outcomeOf } from "./outcomes.ts";
+import { outcomeOf, QUEUED } from "./outcomes.ts";
 import { PHASES, phasesOf } from "./phases.ts";
 import { type ClusterConfig, configIn } from "./rows.ts";
 import { type Part, type PhaseLengths, runMsOf, slicesOf } from "./slices.ts";
@@ -52,7 +52,12 @@ type Line = object | { readonly interrupted: string };
 export type Flags = Readonly<Record<string, string | number>>;
 
 /** A process of a group. By default, it is Node, with whole slices and no planted work. */
-export type ClusterCommand = Command & Partial<Part>;
+export interface ClusterCommand extends Command, Partial<Part> {
+  /** Called if the process hangs or crashes before it prints a line. The round is then repeated with a new command. */
+  readonly fallBack?: () => void;
+  /** Set if the driver passes the messages through queues that other programs do not have. */
+  readonly isQueued?: true;
+}
 
 /** The programs of a suite. */
 export interface Clusters {
@@ -114,6 +119,14 @@ async function runRound(
       const parts = starts.map((start) => ({ compiles: true, share: 1, planted: 0, ...start }));
       const script = config.measure === "commits" ? slicesOf(parts, loads, phases) : undefined;
       const ended = await runInTurn<Line>(starts, clusters.timeoutMs ?? TIMEOUT_MS, signal, script);
+      const fallBacks = starts.flatMap(({ fallBack }, at) =>
+        ended[at]?.lines.length === 0 ? (fallBack ?? []) : [],
+      );
+      if (fallBacks.length > 0 && !signal.aborted) {
+        for (const fallBack of fallBacks) fallBack();
+        attempt--;
+        continue;
+      }
       const failures = ended.map((each) => failureIn(each, clusters.effort));
       const isLossy = config.measure === "failover" && (config.loss ?? 0) > 0;
       if (!isLossy && failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
@@ -129,7 +142,10 @@ async function runRound(
           config.where !== "processes" &&
           plan.command.includes("--election-ms");
         const outcomeIn = (each: RowPlan): Measured => ({
-          ...outcomeOf(each, subjects[i] as SubjectPlan, (ended[at] as Ended<Line>).lines),
+          ...withQueuesMarked(
+            outcomeOf(each, subjects[i] as SubjectPlan, (ended[at] as Ended<Line>).lines),
+            plan,
+          ),
           ...(isDerived && {
             derived: [workOf("election timeout", Number(flags["election-ms"]), "ms")],
           }),
@@ -143,6 +159,12 @@ async function runRound(
   } finally {
     if (folder !== null) await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   }
+}
+
+function withQueuesMarked(outcome: Measured, { isQueued }: ClusterCommand): Measured {
+  return isQueued
+    ? { ...outcome, beside: [...(outcome.beside ?? []), workOf(QUEUED, 1)] }
+    : outcome;
 }
 
 /** Returns the start of a subject on its core. A cluster with a disk has threads that write, and keeps all cores. */

@@ -77,6 +77,7 @@ function recordsOf(
   const { commit, dirty, startedAt, command } = findings.results;
   const { derived = [], beside = [], work = [] } = outcome.kind === "measured" ? outcome : {};
   const metric = metricOf(row);
+  const caveat = caveatsOf(findings.presentation, subject).find(({ isOfProgram }) => isOfProgram);
   const { csvUnit = row.unit, csvFigures } = metrics?.[metric] ?? {};
   const common: CsvRecord = {
     ...leadingColumns,
@@ -91,7 +92,7 @@ function recordsOf(
     commit: commit ?? undefined,
     dirty: dirty?.toString(),
     started_at: startedAt,
-    note: "reason" in outcome ? outcome.reason.replace(/\s+/g, " ") : undefined,
+    note: "reason" in outcome ? outcome.reason.replace(/\s+/g, " ") : caveat?.note,
     command,
     cores: summary && coresOf(findings.results.machine, findings.presentation, row, subject),
     program: findings.nameOf(subject),

@@ -117,6 +117,14 @@ export class Findings {
       .join(" ");
   }
 
+  /** The caveats about whole programs, which a chart must state too. */
+  get programNotes(): readonly string[] {
+    const notes = this.rows
+      .flatMap(({ subjects }) => subjects.flatMap((each) => caveatsOf(this.presentation, each)))
+      .flatMap(({ isOfProgram, note }) => (isOfProgram ? `${note}.` : []));
+    return [...new Set(notes)];
+  }
+
   /** The comparisons that have no line, and the reasons for missing figures and ratios. */
   get notes(): readonly string[] {
     const notes = this.metrics.flatMap(({ title, label, axes, rows }, index) =>
@@ -130,7 +138,7 @@ export class Findings {
             return caveatsOf(this.presentation, subject).map((caveat) =>
               caveat === UNEVEN
                 ? `${this.nameOf(subject)} ${unevenInWords(subject)}`
-                : !caveat.hasNoRatio && caveat.note,
+                : !caveat.hasNoRatio && !caveat.isOfProgram && caveat.note,
             );
           return `${this.sideBySide ? "" : `${subject.title}: `}${subject.outcome.reason}`;
         });
@@ -152,6 +160,7 @@ export class Findings {
     );
     return [
       ...new Set([
+        ...this.programNotes,
         ...notes,
         ...caveats.flatMap((caveat) => (caveat.hasNoRatio ? `${capitalized(caveat.note)}.` : [])),
       ]),

@@ -39,6 +39,8 @@ export interface Caveat {
   readonly note: string;
   /** Set if the figure cannot be compared with another. */
   readonly hasNoRatio?: true;
+  /** Set if the note names its program and is stated once for all rows. */
+  readonly isOfProgram?: true;
 }
 
 /** The presentation of the rows that measure one quantity. */
