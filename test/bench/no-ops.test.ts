@@ -1,4 +1,5 @@
-// The load drivers tell a change of leader from a no-op that a leader appends during its term.
+// The load drivers tell a change of leader from a no-op that a leader appends during its term, and a retried
+// command from an entry that is applied twice.
 
 import { execFile } from "node:child_process";
 import { join } from "node:path";
@@ -23,6 +24,7 @@ describe.each([
       "func main() {": "var done bool\nfunc main() {",
     }),
     noOp: "n.append(noOp)",
+    reapply: "n.cluster.apply(n.id, n.commitIndex, n.log[n.commitIndex].command)",
     election: "n.becomeFollower(); n.becomeCandidate()",
     start: async (program: string) => [
       await buildGoDriver(
@@ -39,6 +41,8 @@ describe.each([
             if command == "0 2" and not hasattr(Node, "done"): Node.done = True; ${statement}`,
     }),
     noOp: "self.append(NO_OP)",
+    reapply:
+      "self.cluster.apply(self.id, self.commit_index, self.disk.log[self.commit_index].command)",
     election: "self.become_follower(); self.become_candidate()",
     start: async (program: string) => [
       (await findPython()) ?? "",
@@ -56,6 +60,8 @@ describe.each([
         if (command === "0 2" && !Node.done) { Node.done = true; ${statement} }`,
     }),
     noOp: "this.#append(NO_OP);",
+    reapply:
+      "this.#cluster.apply(this.#id, this.#commitIndex, this.#disk.log[this.#commitIndex].command);",
     election: "this.#becomeFollower(); this.#becomeCandidate();",
     async start(program: string) {
       const bundle = join(folderWith({}), "bundle.mjs");
@@ -72,7 +78,7 @@ describe.each([
       ];
     },
   },
-])("in $file", ({ file, timeout, edit, noOp, election, start }) => {
+])("in $file", ({ file, timeout, edit, noOp, reapply, election, start }) => {
   it.for([
     ["a no-op within a term leaves a round valid", noOp, false],
     ["an election voids a round", election, true],
@@ -86,5 +92,16 @@ describe.each([
     });
     expect(stdout).toContain('"commits"');
     expect(stdout.includes("the leader changed")).toBe(isVoid);
+  });
+
+  it("fails if one node applies an entry twice", { timeout: 100_000 }, async (context) => {
+    await useToolchain(context, file);
+    const [command = "", ...args] = await start(copyOf(file, { ...timeout, ...edit(reapply) }));
+    await expect(
+      promisify(execFile)(command, [...args, "--warm-ms=1", "--run-ms=1"], {
+        cwd: ROOT,
+        signal: context.signal,
+      }),
+    ).rejects.toThrow("the nodes applied different commands");
   });
 });

@@ -83,9 +83,15 @@ type driver struct {
 	sent     []int // by client
 	// The indexes of "first" and "last" in the log of node 0.
 	firstIndex, lastIndex int
+	indexes               []int       // by node, the index that it applied last
+	hasReapplied          atomic.Bool // set once a node's index has failed to increase
 }
 
 func (d *driver) record(id, index int, command string) {
+	if index <= d.indexes[id] {
+		d.hasReapplied.Store(true)
+	}
+	d.indexes[id] = index
 	switch {
 	case d.ended[id]:
 	case command == "first":
@@ -132,6 +138,7 @@ func (d *driver) measureCommits() (lines []any) {
 
 func (d *driver) measureFailover(first int, electMs float64) result {
 	d.Stop(first)
+	d.indexes[first] = 0
 	defer d.Start(first)
 	begun := time.Now()
 	d.Update("last")
@@ -183,7 +190,8 @@ func (d *driver) finish() (leaderChanged bool) {
 	first, _ := d.ordered(d.applied[0])
 	for _, applied := range d.applied {
 		commands, hasNoOp := d.ordered(applied)
-		if !reflect.DeepEqual(commands, first) {
+		// A retried command has a new index. Without one, a repeat is an entry applied twice, and must not be overlooked.
+		if !reflect.DeepEqual(commands, first) || d.hasReapplied.Load() && !reflect.DeepEqual(applied, d.applied[0]) {
 			reject("the nodes applied different commands")
 		}
 		leaderChanged = leaderChanged || hasNoOp
@@ -202,6 +210,7 @@ func (d *driver) finish() (leaderChanged bool) {
 func Run() {
 	rand.Seed(time.Now().UnixNano()) // before Go 1.20, every run would draw the same timeouts
 	d := &driver{applied: make([][]string, *nodeCount), ended: make([]bool, *nodeCount), sent: make([]int, *clients)}
+	d.indexes = make([]int, *nodeCount)
 	d.caughtUp.Add(*nodeCount)
 	d.Cluster = NewCluster(*nodeCount, d.record)
 	started := time.Now()

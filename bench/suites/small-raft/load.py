@@ -43,11 +43,16 @@ def crash(error: "BaseException | None") -> NoReturn:
 
 
 def end(failure: str = "") -> NoReturn:
-    """Exits without waiting for threads that the program has left running."""
+    """Exits normally, which flushes the program's files and runs its atexit handlers, unless that would wait for a
+    thread that it has left running."""
     if failure:  # this line tells wrong results from a crash
         print(json.dumps({"wrong": failure.strip()}), file=sys.__stdout__, flush=True)
     print(failure, end="", file=sys.__stderr__, flush=True)
-    os._exit(1 if failure else 0)
+    clients.threads.shutdown()
+    status = 1 if failure else 0
+    if any(not thread.daemon and thread is not threading.main_thread() for thread in threading.enumerate()):
+        os._exit(status)
+    sys.exit(status)
 
 
 def import_file(path: Path) -> ModuleType:
@@ -65,8 +70,21 @@ sys.excepthook = lambda _type, error, _traceback: crash(error)
 threading.excepthook = lambda raised: None if raised.exc_type is SystemExit else crash(raised.exc_value)
 
 applied: list[list[str]] = [[] for _ in range(options.nodes)]
+last_indexes = [0] * options.nodes
+has_reapplied = False  # set once a node's index has failed to increase
+
+
+def apply(id: int, index: int, command: str) -> None:
+    global has_reapplied
+    if isinstance(index, int) and index > last_indexes[id]:
+        last_indexes[id] = index
+    else:
+        has_reapplied = True
+    applied[id].append(command)
+
+
 program = import_file(options.file) if options.file else import_module(options.program)
-cluster = program.Cluster(options.nodes, lambda id, _index, command: applied[id].append(command))
+cluster = program.Cluster(options.nodes, apply)
 messages = [0] * options.nodes  # by sender, since a node sends one message at a time
 drops = [0] * options.nodes
 if options.program == "raft_asyncio":
@@ -126,8 +144,13 @@ def measure_failover(leader: int, elect_ms: float) -> dict[str, object]:
     cluster.update("last")
     failover_ms = ms_since(begun)
     applied[leader] = []
+    last_indexes[leader] = 0
     cluster.start(leader)
     return {"electMs": elect_ms, "failoverMs": failover_ms}
+
+
+def measured_part(log: list[str]) -> list[str]:
+    return log[log.index("first") : log.index("last")]
 
 
 def ordered(log: list[str]) -> tuple[list[str], bool]:
@@ -135,7 +158,7 @@ def ordered(log: list[str]) -> tuple[list[str], bool]:
     Each is returned once, since a node may or may not apply a retried command again."""
     counts = [0] * options.clients
     commands, has_no_op = [], False
-    for command in log[log.index("first") : log.index("last")]:
+    for command in measured_part(log):
         if command == "first":
             has_no_op = False
             continue
@@ -166,7 +189,9 @@ def finish() -> bool:
     for id in range(options.nodes):
         cluster.stop(id)
     logs, no_ops = zip(*map(ordered, applied))
-    if any(log != logs[0] for log in logs):
+    # A retried command has a new index. Without one, a repeat is an entry applied twice, and must not be overlooked.
+    compared = tuple(map(measured_part, applied)) if has_reapplied else logs
+    if any(log != compared[0] for log in compared):
         end("the nodes applied different commands\n")
     if len(logs[0]) != sum(clients.sequences):
         end(f"{len(logs[0])} commands were applied, not {sum(clients.sequences)}\n")

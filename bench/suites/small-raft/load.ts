@@ -5,7 +5,7 @@
 
 import { Console } from "node:console";
 import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
+import { isDeepStrictEqual, parseArgs } from "node:util";
 import { WaitGroup } from "../../../src/index.ts";
 import { divertOutput, printResult } from "../../../src/measure/processes/turn.ts";
 import { Clients, followOrders, type RunAll } from "../../../src/measure/raft/load.ts";
@@ -44,7 +44,14 @@ const program =
 const Cluster: ClusterClass | undefined = program.Cluster ?? program.default?.Cluster;
 if (Cluster === undefined) throw new Error("the program does not export a class Cluster");
 const applied = Array.from({ length: Number(values.nodes) }, (): string[] => []);
-const cluster = new Cluster(applied.length, (id, _index, command) => applied[id]?.push(command));
+const lastIndexes = applied.map(() => 0);
+/** Set once a node's index has failed to increase. */
+let hasReapplied = false;
+const cluster = new Cluster(applied.length, (id, index, command) => {
+  hasReapplied ||= !(index > (lastIndexes[id] ?? 0));
+  lastIndexes[id] = index;
+  return applied[id]?.push(command);
+});
 let [messages, drops] = [0, 0];
 const delayMs = Number(values["delay-ms"]);
 let isDelivering = false;
@@ -116,8 +123,14 @@ async function measureFailover(leader: number, electMs: number): Promise<object>
   await cluster.stop(leader);
   const failoverMs = await timeMs(() => cluster.update("last"));
   applied[leader] = [];
+  lastIndexes[leader] = 0;
   cluster.start(leader);
   return { electMs, failoverMs };
+}
+
+/** Returns what a node has applied between "first" and "last". */
+function measuredPart(log: readonly unknown[]): unknown[] {
+  return log.slice(log.lastIndexOf("first") + 1, log.indexOf("last"));
 }
 
 /**
@@ -128,7 +141,7 @@ function ordered(log: readonly unknown[]): { commands: unknown[]; hasNoOp: boole
   const counts = clients.sequences.map(() => 0);
   const commands: unknown[] = [];
   let hasNoOp = false;
-  for (const command of log.slice(log.lastIndexOf("first") + 1, log.indexOf("last"))) {
+  for (const command of measuredPart(log)) {
     const [, client, sequence] = /^(\d+) (\d+)$/.exec(String(command)) ?? [];
     const count = counts[Number(client)];
     if (count === undefined) hasNoOp = true;
@@ -153,9 +166,10 @@ async function finish(): Promise<{ leaderChanged: boolean }> {
   for (const id of applied.keys()) await cluster.stop(id);
   const logs = applied.map(ordered);
   const first = logs[0]?.commands ?? [];
-  const differs = ({ commands }: (typeof logs)[number]): boolean =>
-    commands.length !== first.length || commands.some((command, i) => command !== first[i]);
-  if (logs.some(differs)) throw new Error("the nodes applied different commands");
+  // A retried command has a new index. Without one, a repeat is an entry applied twice, and must not be overlooked.
+  const compared = hasReapplied ? applied.map(measuredPart) : logs.map(({ commands }) => commands);
+  if (compared.some((commands) => !isDeepStrictEqual(commands, compared[0])))
+    throw new Error("the nodes applied different commands");
   const expected = clients.sequences.reduce((sum, count) => sum + count);
   if (first.length !== expected)
     throw new Error(`${first.length} commands were applied, not ${expected}`);
