@@ -10,7 +10,7 @@ import { ofCommits, ofOpenLoop } from "../../src/measure/raft/outcomes.ts";
 import { configIn } from "../../src/measure/raft/rows.ts";
 import { toCsv } from "../../src/measure/report/csv.ts";
 import { toLatex, toMarkdown } from "../../src/measure/report/exports.ts";
-import type { Findings } from "../../src/measure/report/findings.ts";
+import { Findings } from "../../src/measure/report/findings.ts";
 import { layoutOf, type Table } from "../../src/measure/report/table.ts";
 import { tablesOf } from "../../src/measure/report/tables.ts";
 import type { ResultSet } from "../../src/measure/results.ts";
@@ -78,10 +78,29 @@ describe("an uneven median", () => {
     const records = parseCsv(toCsv([findings]));
     expect(records.filter(({ verdict, ratio }) => verdict || ratio)).toEqual([]);
     const mean = records.find(({ metric }) => metric === "latency-mean");
-    expect([mean?.["status"], Number(mean?.["value"])]).toEqual(["uneven", expect.closeTo(0.145)]);
+    expect([mean?.["status"], Number(mean?.["value"])]).toEqual([
+      "measured",
+      expect.closeTo(0.145),
+    ]);
+    const marked = records.filter(({ status }) => status === "uneven");
+    expect(new Set(marked.map(({ metric, program }) => `${program} ${metric}`))).toEqual(
+      new Set(["a.ts latency"]),
+    );
     const [medians, means] = chartsOf(page);
     expect(medians?.svg).toContain("uneven");
     expect(means?.description).toContain("a.ts 145 µs at 3");
+  });
+
+  it("keeps the status of a quick run", async () => {
+    const { findings } = await madeUp(await files(), serving(STARVING));
+    const quick = new Findings(
+      { ...findings.results, effort: "quick" },
+      findings.suite,
+      findings.presentation,
+    );
+    expect(new Set(parseCsv(toCsv([quick])).map(({ status }) => status))).toEqual(
+      new Set(["quick"]),
+    );
   });
 
   it("leaves the throughput its verdict", async () => {

@@ -82,7 +82,7 @@ it("measures a deliver that runs the handler under a lock in Python and TypeScri
   timeout: 200_000,
 }, async (context) => {
   await useToolchain(context, ".py");
-  const { status, err, statuses } = await measure(
+  const { status, err, read, statuses } = await measure(
     {
       // With a reentrant lock, it overflows its stack at once, which spares the test the wait for a deadlock.
       "locking.py": sourceOf("raft.py", {
@@ -103,7 +103,9 @@ it("measures a deliver that runs the handler under a lock in Python and TypeScri
     "--quick",
   );
   expect(status, err).toBe(0);
-  expect(statuses()).toEqual({ "locking.py": "queued", "locking.ts": "quick" });
+  expect(statuses()).toEqual({ "locking.py": "quick", "locking.ts": "quick" });
+  expect(read("csv")).toContain("locking.py hung or crashed");
+  expect(read("csv")).not.toContain("locking.ts hung or crashed");
 });
 
 it.for([

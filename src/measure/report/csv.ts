@@ -11,7 +11,7 @@ import { intervalAround, sum, typical } from "../statistics.ts";
 import { coresOf } from "./cores.ts";
 import { csvField } from "./escape.ts";
 import { caveatsOf, type Findings, metricOf, subjectsOf, verdictText } from "./findings.ts";
-import type { CsvFigure } from "./presentation.ts";
+import type { Caveat, CsvFigure } from "./presentation.ts";
 import { hasUnevenMedian, MEDIAN_LATENCY, UNEVEN, unevenInWords } from "./uneven.ts";
 import { isSpeed, shownRatio, slug } from "./words.ts";
 
@@ -107,7 +107,10 @@ function recordsOf(
       ...(isSpeed(row.unit) && { clock: clockOf(row, subject).replace("processor", "cpu") }),
       ...(outcome.kind === "measured" && estimateOf(outcome.samples.slice(0, summary?.rounds))),
       ...(main && answerRecord(findings, row, main)),
-      ...(subject.isUneven && { note: unevenInWords(subject) }),
+      ...(subject.isUneven && {
+        note: unevenInWords(subject),
+        status: statusOf(findings, subject, UNEVEN),
+      }),
     },
     ...[...beside, ...work]
       .filter(({ what }) => what !== "operation")
@@ -118,7 +121,7 @@ function recordsOf(
         if (style === undefined) return [];
         const isUneven = figure.what === MEDIAN_LATENCY && hasUnevenMedian(subject);
         const record = figureRecord(figure, style, summary?.rounds);
-        return [isUneven ? { ...record, status: UNEVEN.status } : record];
+        return [isUneven ? { ...record, status: statusOf(findings, subject, UNEVEN) } : record];
       }),
     ...(outcome.kind === "measured" && outcome.floor
       ? [{ metric: `${metric}-floor`, unit: csvUnit, clock: "wall", ...estimateOf(outcome.floor) }]
@@ -135,12 +138,17 @@ function recordsOf(
   ].map((record) => ({ ...common, ...record }));
 }
 
-function statusOf({ presentation, results }: Findings, subject: SubjectResult): string {
+/** `ofRecord` is a caveat on one figure alone. A quick run overrides it, and also a caveat on the program. */
+function statusOf(
+  { presentation, results }: Findings,
+  subject: SubjectResult,
+  ofRecord?: Caveat,
+): string {
   const { kind } = subject.outcome;
   if (kind !== "measured") return kind === "cannot" ? "not applicable" : kind;
-  return (
-    caveatsOf(presentation, subject)[0]?.status ?? (results.effort === "quick" ? "quick" : kind)
-  );
+  const caveat = caveatsOf(presentation, subject).find((each) => each !== UNEVEN);
+  if (caveat && !caveat.isOfProgram) return caveat.status;
+  return results.effort === "quick" ? "quick" : ((ofRecord ?? caveat)?.status ?? kind);
 }
 
 function answerRecord(findings: Findings, row: RowResult, answer: Answer): CsvRecord {
