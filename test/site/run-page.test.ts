@@ -59,6 +59,16 @@ describe("the first sentence", () => {
     const { findings } = await madeUp(await raft(options), winsWithThree);
     expect(resultInWords(findings)).toBe(sentence);
   });
+
+  it.each([
+    [{ nodes: "3,5" }, 0.5, /faster than threads in both settings\.$/],
+    [{ nodes: "3,5" }, 1, /and threads in either setting\.$/],
+    [{ only: "failover" }, 1, /^Failover \(wall time\) was \d+ ms for both programs\.$/],
+    [{ only: "failover", nodes: "3,5" }, 0.5, /from \d+ ms \(\d nodes\) to \d+ ms \(\d nodes\);/],
+  ])("words %j with a relative time of %d", async (options, time, sentence) => {
+    const { findings } = await madeUp(await raft(options), costing({ [GOROUTINES]: [time] }));
+    expect(resultInWords(findings)).toMatch(sentence);
+  });
 });
 
 it("has the result, the table and the charts before the details, and no internal name", async () => {

@@ -86,26 +86,37 @@ function tallyInWords(
     }))
     .filter(({ count }) => count > 0)
     .sort((a, b) => b.count - a.count);
-  if (first === undefined)
-    return `there is no winner between ${one} and ${other} in any of the ${rows.length} settings`;
-  const share = first.count === rows.length ? "all" : `${first.count} of`;
+  const [any, all] =
+    rows.length === 2
+      ? ["either setting", "both"]
+      : [`any of the ${rows.length} settings`, `all ${rows.length}`];
+  if (first === undefined) return `there is no winner between ${one} and ${other} in ${any}`;
+  const share = first.count === rows.length ? all : `${first.count} of ${rows.length}`;
   const rest = second ? `, and ${second.word} in ${second.count}` : "";
-  return `${one} ${words.verb} ${first.word} than ${other} in ${share} ${rows.length} settings${rest}`;
+  return `${one} ${words.verb} ${first.word} than ${other} in ${share} settings${rest}`;
 }
 
 /** States the lowest and the highest figure. It leaves a median that misleads to its mean, which is the next metric. */
 function figuresInWords(findings: Findings, { label, axes, rows }: Metric): string {
   const all = rows.flatMap((row) => row.subjects.map((subject) => ({ row, subject })));
   if (all.some(({ subject }) => subject.isUneven)) return "";
-  const texts = all
+  const measured = all
     .filter(({ subject }) => subject.summary)
-    .sort((a, b) => Number(a.subject.summary?.mean) - Number(b.subject.summary?.mean))
-    .map(({ row, subject }) => {
-      const where = [findings.nameOf(subject), settingText(row.parameters, axes)].filter(Boolean);
-      return `${figureOf(row, subject)} (${where.join(", ")})`;
-    });
+    .sort((a, b) => Number(a.subject.summary?.mean) - Number(b.subject.summary?.mean));
+  const figures = measured.map(({ row, subject }) => figureOf(row, subject));
+  // Figures from different settings do not compare programs, and names beside them would suggest that they do.
+  const hasOneSetting = new Set(measured.map(({ row }) => row)).size === 1;
+  const texts = measured.map(({ row, subject }, i) => {
+    const where = [
+      hasOneSetting && findings.nameOf(subject),
+      settingText(row.parameters, axes),
+    ].filter(Boolean);
+    return where.length === 0 ? figures[i] : `${figures[i]} (${where.join(", ")})`;
+  });
   if (texts.length === 0) return "";
-  return texts.length === 1
-    ? `${label} was ${texts[0]}.`
-    : `${label} ranged from ${texts[0]} to ${texts.at(-1)}; the run names no winner.`;
+  if (texts.length === 1) return `${label} was ${texts[0]}.`;
+  if (figures[0] !== figures.at(-1))
+    return `${label} ranged from ${texts[0]} to ${texts.at(-1)}; the run names no winner.`;
+  const programs = texts.length === 2 ? "for both programs" : "for every program";
+  return `${label} was ${figures[0]} ${hasOneSetting ? programs : "throughout"}.`;
 }
