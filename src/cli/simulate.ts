@@ -113,8 +113,10 @@ function fileRequestOf(values: Values<typeof OPTIONS>, files: readonly string[])
     ...values,
     seeds: values.seeds ?? (values.from && String(DEFAULT_SEEDS)),
   });
-  if (request.kind === "bugs" || styleOf(values) !== undefined)
-    throw new UsageError("--bugs and --style apply to the library's Raft, not to a FILE");
+  if (request.kind === "bugs" || styleOf(values) !== undefined) {
+    const flag = values.bugs ? "--bugs" : values.style === undefined ? "--twin" : "--style";
+    throw new UsageError(`${flag} applies to the library's Raft, not to a FILE`);
+  }
   const common = {
     file,
     stage: stageNamed(values.stage),

@@ -42,6 +42,10 @@ describe.for(SKELETONS)("the skeleton of %s", ([file, name, style]) => {
     expect(skeleton).not.toMatch(/up_?to_?date|term [<>] |\.match_?index|\.majority[^ ]/i);
   });
 
+  it("does not describe itself by another language", () => {
+    expect(skeletonOf(file)).not.toMatch(/idiom/);
+  });
+
   it("cannot drift from the example", () => {
     const source = standaloneSource(file);
     expect(skeletonOf(file, source.replace("1024", "4096"))).toContain("4096");

@@ -98,7 +98,7 @@ describe("the command", () => {
     [["missing.ts"], /missing.ts does not exist/],
     [[ROOT], /must be a file that ends in/],
     [[EXAMPLE, EXAMPLE], /expected one FILE/],
-    [[EXAMPLE, "--twin", "csp"], /not to a FILE/],
+    [[EXAMPLE, "--twin", "csp"], /--twin applies .* not to a FILE/],
     [[EXAMPLE, "--out", "picture.png"], /must be an .svg file or a folder/],
     [["--out", "a.svg"], /--out needs a FILE/],
     [
@@ -108,7 +108,7 @@ describe("the command", () => {
     [["--stage", "elections"], /--stage needs a FILE/],
     [["--init", "raft.rs"], /"raft.rs"; it must end in/],
     [["--init", "a.go", "--style", "mutex"], /--style is "mutex"; it must be channels or locks/],
-    [[EXAMPLE, "--style", "locks"], /not to a FILE/],
+    [[EXAMPLE, "--style", "locks"], /--style applies .* not to a FILE/],
     [["--init", "a.ts", "--seed", "1", "b.ts"], /leave out --seed, b.ts/],
   ])("rejects invalid command line %#", async (args, message) => {
     expect(await run(args)).toEqual({ status: 2, out: "", err: expect.stringMatching(message) });

@@ -101,7 +101,9 @@ const SYNTAXES: Readonly<Record<Example, Syntax>> = {
 export function standaloneSource(example: Example): string {
   const read = (file: Example) => readText(join(ROOT, "examples", "27-raft", file));
   if (example === "variants/raft_queue.py") return mergeQueueRaft(read("raft.py"), read(example));
-  return read(example).replace(/^\/\/\n\/\/ From onTimeout on, .*\n/m, "");
+  return read(example)
+    .replace("The small Raft in Go, in Python's idiom.", "A Raft in Go, in the lock style.")
+    .replace(/^\/\/\n\/\/ From onTimeout on, .*\n/m, "");
 }
 
 export function skeletonOf(example: Example, source: string = standaloneSource(example)): string {
