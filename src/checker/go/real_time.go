@@ -8,7 +8,11 @@ import (
 	"time"
 )
 
-func Run(*testing.T) { checkerServe(func() {}) }
+// On the test's own goroutine, package testing would recover a panic and raise it again, with its own frames on top.
+func Run(*testing.T) {
+	go checkerServe(func() {})
+	select {}
+}
 
 // A run in real time cannot be replayed, so its random numbers need not repeat.
 func checkerSeed(int64) int64 { return time.Now().UnixNano() }
