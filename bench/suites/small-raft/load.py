@@ -43,15 +43,17 @@ def crash(error: "BaseException | None") -> NoReturn:
 
 
 def end(failure: str = "") -> NoReturn:
-    """Exits normally, which flushes the program's files and runs its atexit handlers, unless that would wait for a
-    thread that it has left running."""
+    """Exits normally, which flushes the program's files and runs its atexit handlers, unless that waits for more than
+    a second for a thread that it has left running."""
     if failure:  # this line tells wrong results from a crash
         print(json.dumps({"wrong": failure.strip()}), file=sys.__stdout__, flush=True)
     print(failure, end="", file=sys.__stderr__, flush=True)
     clients.threads.shutdown()
     status = 1 if failure else 0
     if any(not thread.daemon and thread is not threading.main_thread() for thread in threading.enumerate()):
-        os._exit(status)
+        watchdog = threading.Timer(1, os._exit, [status])
+        watchdog.daemon = True
+        watchdog.start()
     sys.exit(status)
 
 
