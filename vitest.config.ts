@@ -29,7 +29,7 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
           find: new RegExp(`^goroutine-kit${subpath.slice(1)}$`),
           replacement: fileURLToPath(
             new URL(
-              target.node.replace("./dist/", "./src/").replace(/\.js$/, ".ts"),
+              target.default.replace("./dist/modules/", "./src/").replace(/\.js$/, ".ts"),
               import.meta.url,
             ),
           ),
@@ -37,19 +37,20 @@ const sources = Object.entries(manifest.exports).flatMap(([subpath, target]) =>
       ],
 );
 
-const threads = "test/{parallel,threading/os,workers}/**/*.test.ts";
-const unisolated = ["test/{bench,measure,metrics,repository,site}/**/*.test.ts"];
+const threads = "test/{csp/parallel,threading/os,workers}/**/*.test.ts";
+const unisolated = ["test/{bench,repository,site,tools/benchmark,tools/metrics}/**/*.test.ts"];
 /** The projects whose files share a process and run compiled sources. */
 const sharing = {
   shared: [
-    "test/{csp,pipeline,sync,time}/**/*.test.ts",
+    "test/csp/*.test.ts",
+    "test/csp/{pipeline,sync,time}/**/*.test.ts",
     "test/threading/*.test.ts",
-    "test/context/{after-func,cancel,cause,context,deadline,errors,everywhere,operations,scopes,signal,without-cancel}.test.ts",
-    "test/interop/{lost-errors,ts-chan}.test.ts",
+    "test/csp/context/{after-func,cancel,cause,context,deadline,errors,everywhere,operations,scopes,signal,without-cancel}.test.ts",
+    "test/csp/interop/{lost-errors,ts-chan}.test.ts",
     "test/runtime/{cancel,cancel-errors,fake-globals,fifo,signals}.test.ts",
   ],
   "shared-workers": [
-    "test/parallel/{batches,crossable,errors,laws,mixed-select,one-cancellation,shared-chan}.test.ts",
+    "test/csp/parallel/{batches,crossable,errors,laws,mixed-select,one-cancellation,shared-chan}.test.ts",
     "test/threading/os/shared-*.test.ts",
     "test/workers/{adaptive-spin,damaged-values,heap,large-values,platform,shared-channel,wire}.test.ts",
   ],
@@ -57,7 +58,8 @@ const sharing = {
     "test/testing/{complete,deadlines,explain,explore,explore-all,laws,schedule,simulate,timers-race,transcript}.test.ts",
   ],
   stores: [
-    "test/raft/{kv,node,rules,simulation,storage,transport}/**/*.test.ts",
+    "test/extras/kv/**/*.test.ts",
+    "test/raft/{node,rules,simulation,storage,transport}/**/*.test.ts",
     "test/raft/*.test.ts",
   ],
 };
@@ -66,13 +68,13 @@ const sharers = Object.values(sharing).flat();
 const loners = [
   "test/bench/{bench,headlines,toolchains}.test.ts",
   "test/csp/{bad-input,errors-at-exit,event-loop,thrown-values}.test.ts",
-  "test/raft/kv/{overload,real-clients.long,time-slices}.test.ts",
+  "test/extras/kv/{overload,real-clients.long,time-slices}.test.ts",
   "test/raft/node/{equal-work,setup-mistakes}.test.ts",
   "test/raft/storage/{new-directory,platforms,slow-locker}.test.ts",
   "test/runtime/{growth,misplaced,request-timers}.test.ts",
   "test/testing/dropped-timers.test.ts",
   "test/threading/{future-memory,identity}.test.ts",
-  "test/time/{fake-timers,sleep,system-clock}.test.ts",
+  "test/csp/time/{fake-timers,sleep,system-clock}.test.ts",
 ];
 const seeds = "test/{**/*.seeds,conformance/channels}.test.ts";
 /** Coverage is only measured in sources that vitest has transformed. */

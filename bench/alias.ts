@@ -5,13 +5,13 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { runIfMain, UsageError, type Values } from "../src/cli/command-line.ts";
-import { selectRows } from "../src/cli/compare/selection.ts";
-import { runSession, runWithBriefErrors } from "../src/cli/compare/session.ts";
-import { npmCommand } from "../src/cli/run-options.ts";
-import type { Output } from "../src/measure/display.ts";
-import type { ResultSet } from "../src/measure/results.ts";
-import type { Suite } from "../src/measure/suite.ts";
+import type { Output } from "../src/tools/benchmark/display.ts";
+import type { ResultSet } from "../src/tools/benchmark/results.ts";
+import type { Suite } from "../src/tools/benchmark/suite.ts";
+import { runIfMain, UsageError, type Values } from "../src/tools/cli/command-line.ts";
+import { selectRows } from "../src/tools/cli/compare/selection.ts";
+import { runSession, runWithBriefErrors } from "../src/tools/cli/compare/session.ts";
+import { npmCommand } from "../src/tools/cli/run-options.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { hashOf, withCommit } from "./cli/baseline.ts";
 import { namesHelp } from "./cli/help.ts";

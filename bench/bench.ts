@@ -4,17 +4,17 @@
  */
 
 import { parseArgs } from "node:util";
-import { runIfMain, UsageError } from "../src/cli/command-line.ts";
+import type { Output } from "../src/tools/benchmark/display.ts";
+import { runIfMain, UsageError } from "../src/tools/cli/command-line.ts";
 import {
   replay,
   runSession,
   runWithBriefErrors,
   type Session,
-} from "../src/cli/compare/session.ts";
-import { optionsOf } from "../src/cli/compare/settings.ts";
-import { quotingHint } from "../src/cli/quoting-hint.ts";
-import { npmCommand } from "../src/cli/run-options.ts";
-import type { Output } from "../src/measure/display.ts";
+} from "../src/tools/cli/compare/session.ts";
+import { optionsOf } from "../src/tools/cli/compare/settings.ts";
+import { quotingHint } from "../src/tools/cli/quoting-hint.ts";
+import { npmCommand } from "../src/tools/cli/run-options.ts";
 import { HELP, helpOf, listOfSuites } from "./cli/help.ts";
 import { OPTIONS, REPORT, savedReport, sessionOf } from "./cli/options.ts";
 import { RAFT_FILE } from "./suites/small-raft/own-file.ts";

@@ -13,10 +13,11 @@ import { mkdir, mkdtemp, readFile, rename, rm, utimes, writeFile } from "node:fs
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { failureOf } from "../src/measure/rounds.ts";
-import type { Tree, Unavailable } from "../src/measure/row.ts";
+import { failureOf } from "../src/tools/benchmark/rounds.ts";
+import type { Tree, Unavailable } from "../src/tools/benchmark/row.ts";
 import { findPython as pythonCommand } from "../src/tools/python.ts";
 import { ROOT } from "../src/tools/root.ts";
+import { sourceExports } from "./harness/source-exports.ts";
 import { copySources, SMALL_RAFT } from "./harness/tree.ts";
 
 const run = promisify(execFile);
@@ -58,8 +59,10 @@ export function buildPrograms(signal?: AbortSignal, tree?: Tree): Promise<void> 
 }
 
 const HARNESS = [
-  "src/measure",
-  "src/tools",
+  // Not the commands, since the store's server is among the measured programs.
+  ...readdirSync(join(ROOT, "src/tools"))
+    .filter((name) => name === "benchmark" || name.endsWith(".ts"))
+    .map((name) => `src/tools/${name}`),
   "bench/harness",
   "bench/suites",
   "bench/tsconfig.json",
@@ -107,8 +110,9 @@ async function runCompiler(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   // With this manifest, "goroutine-kit" resolves to the compiled copy.
-  const published = await readFile(join(ROOT, "package.json"), "utf8");
-  await writeFile(join(into, "package.json"), published.replaceAll('"./dist/', '"./src/'));
+  const published = JSON.parse(await readFile(join(ROOT, "package.json"), "utf8"));
+  const exports = sourceExports(published, (path) => existsSync(join(folder, path)));
+  await writeFile(join(into, "package.json"), JSON.stringify({ ...published, exports }));
   const tsc = fileURLToPath(new URL("bin/tsc", import.meta.resolve("typescript/package.json")));
   // Nothing is type-checked, so the types of the dependencies need not be read.
   const args = [tsc, "-p", "bench", "--outDir", into, "--noResolve", "--lib", "es5"];

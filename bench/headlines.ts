@@ -1,6 +1,6 @@
 /** The summary of `npm start`: the two Rafts, the paper's answer, and one line about channels. */
 
-import type { Run } from "../src/measure/results.ts";
+import type { Run } from "../src/tools/benchmark/results.ts";
 import { coresInWords, decided, idiomsInWords, twinsInBrief } from "./headlines/answer.ts";
 import { languagesOrPublished } from "./headlines/missing-language.ts";
 import { relation } from "./headlines/phrasing.ts";

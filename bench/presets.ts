@@ -1,7 +1,7 @@
 /** The two standard runs: the rows that `npm start` fits into four minutes, and the rows that are published. */
 
-import { type Cost, plainName } from "../src/measure/row.ts";
-import type { Suite } from "../src/measure/suite.ts";
+import { type Cost, plainName } from "../src/tools/benchmark/row.ts";
+import type { Suite } from "../src/tools/benchmark/suite.ts";
 import { ECHOES, WORKLOADS as EVERYDAY } from "./suites/everyday/workload.ts";
 import { WEIGHT_ROWS } from "./suites/weight/programs.ts";
 

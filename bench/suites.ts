@@ -1,6 +1,6 @@
 /** The list of suites. */
 
-import type { Suite } from "../src/measure/suite.ts";
+import type { Suite } from "../src/tools/benchmark/suite.ts";
 import { functionSuite } from "./harness/function-suite.ts";
 import { type Preset, presetRows, withPresets } from "./presets.ts";
 import { channelsSuite } from "./suites/channels/suite.ts";

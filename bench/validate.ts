@@ -4,14 +4,14 @@
  */
 
 import { join } from "node:path";
-import { readArguments, wholeNumber } from "../src/cli/command-line.ts";
-import { terminalOf } from "../src/cli/terminal.ts";
-import { runComparison } from "../src/measure/comparison.ts";
-import { Display } from "../src/measure/display.ts";
-import { measureClusters, withFlags } from "../src/measure/raft/round.ts";
-import { rowOf, throughput } from "../src/measure/raft/rows.ts";
-import { ratioOf } from "../src/measure/statistics.ts";
-import type { Suite } from "../src/measure/suite.ts";
+import { runComparison } from "../src/tools/benchmark/comparison.ts";
+import { Display } from "../src/tools/benchmark/display.ts";
+import { measureClusters, withFlags } from "../src/tools/benchmark/raft/round.ts";
+import { rowOf, throughput } from "../src/tools/benchmark/raft/rows.ts";
+import { ratioOf } from "../src/tools/benchmark/statistics.ts";
+import type { Suite } from "../src/tools/benchmark/suite.ts";
+import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
+import { terminalOf } from "../src/tools/cli/terminal.ts";
 import { BENCH_DIST, BUILT_SUITES, buildPrograms } from "./build.ts";
 import { NODE } from "./harness/languages.ts";
 

@@ -3,7 +3,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readArguments } from "../src/cli/command-line.ts";
+import { readArguments } from "../src/tools/cli/command-line.ts";
 import { ROOT, readText } from "../src/tools/root.ts";
 import { referenceOf } from "./api/reference.ts";
 

@@ -10,7 +10,7 @@ import {
   ExtractorConfig,
   ExtractorLogLevel,
 } from "@microsoft/api-extractor";
-import { readArguments } from "../src/cli/command-line.ts";
+import { readArguments } from "../src/tools/cli/command-line.ts";
 import { entryPoints, mergeNames, parseNames, readSurface } from "./api/surface.ts";
 import { runCommand } from "./command.ts";
 

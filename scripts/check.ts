@@ -6,7 +6,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { posix } from "node:path";
-import { readArguments, UsageError } from "../src/cli/command-line.ts";
+import { readArguments, UsageError } from "../src/tools/cli/command-line.ts";
 import { type Command, runCommand } from "./command.ts";
 
 /** Returns the changed and new files according to git. */
@@ -18,7 +18,7 @@ function changedFiles(): string[] {
     .map((line) => line.slice(3).replace(/.* -> /, ""));
 }
 
-/** Returns the test folder for a file or folder, for example test/raft/kv for src/raft/kv/store/store.ts. */
+/** Returns the test folder for a file or folder, for example test/extras/kv for src/extras/kv/store/store.ts. */
 function testsOf(path: string): string[] {
   const [top = "", ...rest] = path.split("/");
   const parts = top === "src" || top === "test" ? rest : [top, ...rest];

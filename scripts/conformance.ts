@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative, resolve, sep } from "node:path";
-import { readArguments } from "../src/cli/command-line.ts";
+import { readArguments } from "../src/tools/cli/command-line.ts";
 import { sections } from "../test/conformance/manifest.ts";
 import { type Line, scoreSection, type TestResult } from "../test/conformance/score.ts";
 import { goVersion } from "../test/differential/toolchain.ts";

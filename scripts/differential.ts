@@ -2,7 +2,7 @@
 // tests do. Half of the programs are unrestricted; the others can have only one outcome. Prints each
 // difference with the program in Go and TypeScript. Exits with 0 if there is none.
 
-import { readArguments, wholeNumber } from "../src/cli/command-line.ts";
+import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import {
   compareDeterminate,
   compareUnrestricted,

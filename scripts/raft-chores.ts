@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FULL_LOADS, measureChores, tenthOf } from "../bench/suites/operations/store-chores.ts";
 import type { Load } from "../bench/suites/operations/store-node.ts";
-import { readArguments } from "../src/cli/command-line.ts";
-import { readChoice } from "../src/cli/run-options.ts";
+import { readArguments } from "../src/tools/cli/command-line.ts";
+import { readChoice } from "../src/tools/cli/run-options.ts";
 
 const loads = {
   "small-tenth": tenthOf(FULL_LOADS.small),

@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { readArguments, wholeNumber } from "../src/cli/command-line.ts";
-import { KvClient, type KvStatus, QuotaError } from "../src/raft/kv/index.ts";
+import { KvClient, type KvStatus, QuotaError } from "../src/extras/kv/index.ts";
+import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import { freePorts } from "../test/free-ports.ts";
 
 const { keys, value, quota, heap, program } = await readArguments(

@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { readArguments, UsageError } from "../src/cli/command-line.ts";
+import { readArguments, UsageError } from "../src/tools/cli/command-line.ts";
 import { isCi, runCommand } from "./command.ts";
 import { Checkout, pack } from "./releases/checkout.ts";
 import { brokenTests, fileOf, suspectFiles } from "./releases/compare.ts";

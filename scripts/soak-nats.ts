@@ -2,9 +2,9 @@
 // NATS while its servers and receivers are killed and suspended, for longer than the tests do. Exits with 0
 // if every stored value was handled and none is left.
 
-import { readArguments, UsageError, wholeNumber } from "../src/cli/command-line.ts";
-import { natsServer } from "../test/nats/server.ts";
-import { soak } from "../test/nats/soak.ts";
+import { readArguments, UsageError, wholeNumber } from "../src/tools/cli/command-line.ts";
+import { natsServer } from "../test/extras/nats/server.ts";
+import { soak } from "../test/extras/nats/soak.ts";
 import { seeded } from "../test/workers/soak/soak.ts";
 
 const usage = `usage: npm run soak:nats -- [--values N] [--faults N] [--replicas 1|3] [--seed N]

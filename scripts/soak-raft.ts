@@ -5,9 +5,14 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readArguments, UsageError, type Values, wholeNumber } from "../src/cli/command-line.ts";
-import { readStyle, STYLE_OPTIONS } from "../src/cli/style.ts";
 import { LinearizabilityError } from "../src/raft/simulation/linearizability.ts";
+import {
+  readArguments,
+  UsageError,
+  type Values,
+  wholeNumber,
+} from "../src/tools/cli/command-line.ts";
+import { readStyle, STYLE_OPTIONS } from "../src/tools/cli/style.ts";
 import compile from "../test/compiled.ts";
 import { ProcessCluster } from "../test/raft/processes/node-process.ts";
 import { allFaults, type Fault, soak } from "../test/raft/processes/soak.ts";

@@ -1,7 +1,7 @@
 // `npm run soak -- --kills 500 --seed 7`: kills threads at random while values flow between them, for longer
 // than the tests do. Prints what happened to the values. Exits with 0 if each of them is accounted for.
 
-import { readArguments, wholeNumber } from "../src/cli/command-line.ts";
+import { readArguments, wholeNumber } from "../src/tools/cli/command-line.ts";
 import { seeded, soak } from "../test/workers/soak/soak.ts";
 
 /** The number of threads to kill in one scene. A scene ends early if a channel breaks. */

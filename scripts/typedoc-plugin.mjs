@@ -33,9 +33,9 @@ const LEAKED = [
 /** The entry points of the package by typedoc's name, each with its import path and source. */
 const ENTRY_POINTS = new Map(
   Object.entries(JSON.parse(readFileSync("package.json", "utf8")).exports)
-    .filter(([, target]) => target.node !== undefined)
+    .filter(([, target]) => target.default !== undefined)
     .map(([subpath, target]) => {
-      const path = target.node.replace(/^\.\/dist\/|\.js$/g, "");
+      const path = target.default.replace(/^\.\/dist\/modules\/|\.js$/g, "");
       const entry = { name: `goroutine-kit${subpath.slice(1)}`, source: `src/${path}.ts` };
       return [path.replace(/\/index$/, ""), entry];
     }),

@@ -1,12 +1,12 @@
 /** The material of a report: benchmark results, code metrics, traces and sources. */
 
 import { join } from "node:path";
-import type { Warn } from "../src/cli/examples/catalogue.ts";
-import type { ResultSet } from "../src/measure/results.ts";
-import { allExamples, type Comparison, compare } from "../src/metrics/comparison.ts";
-import { SourceSyntaxError } from "../src/metrics/errors.ts";
-import { openMeasurer } from "../src/metrics/measure.ts";
-import { groupsUnder, twinGroups } from "../src/metrics/sources.ts";
+import type { ResultSet } from "../src/tools/benchmark/results.ts";
+import type { Warn } from "../src/tools/cli/examples/catalogue.ts";
+import { allExamples, type Comparison, compare } from "../src/tools/metrics/comparison.ts";
+import { SourceSyntaxError } from "../src/tools/metrics/errors.ts";
+import { openMeasurer } from "../src/tools/metrics/measure.ts";
+import { groupsUnder, twinGroups } from "../src/tools/metrics/sources.ts";
 import { ROOT, readText } from "../src/tools/root.ts";
 import { recordTraces } from "./trace/record.ts";
 import type { Trace } from "./trace/trace.ts";

@@ -1,7 +1,7 @@
 /** The published results, which `npm run reference` writes. */
 
 import { join } from "node:path";
-import type { ResultSet, RowResult, Run } from "../src/measure/results.ts";
+import type { ResultSet, RowResult, Run } from "../src/tools/benchmark/results.ts";
 import { ROOT, readText } from "../src/tools/root.ts";
 
 export const REFERENCE_RUN = "site/reference-run.json";

@@ -1,6 +1,6 @@
 /** The files that a report may contain. They are known in advance, so a conflict is found before anything is measured. */
 
-import { rowNames, type Suite } from "../src/measure/suite.ts";
+import { rowNames, type Suite } from "../src/tools/benchmark/suite.ts";
 import { OutputFolder } from "./build/output-folder.ts";
 
 /** The paper's own charts, including those that an earlier report may have left. Its appendix adds one for each benchmark of the library. */

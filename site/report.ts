@@ -2,7 +2,7 @@
 
 import { isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
-import { readExamples } from "../src/cli/examples/catalogue.ts";
+import { readExamples } from "../src/tools/cli/examples/catalogue.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { clustersScript, wholeStyle } from "./build/assets.ts";
 import type { Files } from "./build/output-folder.ts";

@@ -2,23 +2,23 @@
 
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { settingText } from "../src/measure/parameters.ts";
-import { sweepCharts } from "../src/measure/report/charts.ts";
-import { type Findings, type Metric, subjectsOf } from "../src/measure/report/findings.ts";
-import { derivedSettings, originOf } from "../src/measure/report/origin.ts";
-import type { LineChart } from "../src/measure/report/presentation.ts";
-import { resultInWords } from "../src/measure/report/result.ts";
-import { renderFailures, renderWarnings } from "../src/measure/report/summary.ts";
-import { layoutOf, type Table } from "../src/measure/report/table.ts";
-import { tablesOf } from "../src/measure/report/tables.ts";
+import { settingText } from "../src/tools/benchmark/parameters.ts";
+import { sweepCharts } from "../src/tools/benchmark/report/charts.ts";
+import { type Findings, type Metric, subjectsOf } from "../src/tools/benchmark/report/findings.ts";
+import { derivedSettings, originOf } from "../src/tools/benchmark/report/origin.ts";
+import type { LineChart } from "../src/tools/benchmark/report/presentation.ts";
+import { resultInWords } from "../src/tools/benchmark/report/result.ts";
+import { renderFailures, renderWarnings } from "../src/tools/benchmark/report/summary.ts";
+import { layoutOf, type Table } from "../src/tools/benchmark/report/table.ts";
+import { tablesOf } from "../src/tools/benchmark/report/tables.ts";
 import {
   capitalized,
   clockInWords,
   isSpeed,
   slug,
   withClock,
-} from "../src/measure/report/words.ts";
-import type { RowResult } from "../src/measure/results.ts";
+} from "../src/tools/benchmark/report/words.ts";
+import type { RowResult } from "../src/tools/benchmark/results.ts";
 import { ROOT } from "../src/tools/root.ts";
 import { wholeStyle } from "./build/assets.ts";
 import { barsChart } from "./charts/bars.ts";

@@ -32,9 +32,14 @@ export {
   withTimeout,
   withTimeoutCause,
   withValue,
-} from "./context/index.ts";
+} from "./csp/context/index.ts";
 export * from "./csp/index.ts";
-export { type Cancel, NotACancelError } from "./runtime/cancel.ts";
+export * from "./csp/sync/index.ts";
+export * from "./csp/time/index.ts";
+export { type Cancel, NotACancelError } from "./runtime/cancellation/cancel.ts";
+export { dump } from "./runtime/diagnostics/report.ts";
+export { stacks } from "./runtime/diagnostics/stacks.ts";
+export { trace } from "./runtime/diagnostics/trace.ts";
 export { YieldError } from "./runtime/goroutine.ts";
 export type { ChannelIterator } from "./runtime/iterators.ts";
 export {
@@ -44,8 +49,3 @@ export {
   type Parked,
 } from "./runtime/operation.ts";
 export { PanicError } from "./runtime/panic.ts";
-export { dump } from "./runtime/report.ts";
-export { stacks } from "./runtime/stacks.ts";
-export { trace } from "./runtime/trace.ts";
-export * from "./sync/index.ts";
-export * from "./time/index.ts";

@@ -11,6 +11,7 @@ import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plugin } from "vitest/config";
 import type { TestProject } from "vitest/node";
+import { sourceExports } from "../bench/harness/source-exports.ts";
 import manifest from "../package.json" with { type: "json" };
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -22,7 +23,7 @@ export const compiledRoot: string = join(root, "node_modules/.cache/goroutine-ki
 const folders = [
   "src",
   "test/runtime/platform-internals",
-  "test/parallel",
+  "test/csp/parallel",
   "test/threading",
   "test/workers",
 ];
@@ -56,11 +57,9 @@ function recompile(): void {
 
 function compileChanged(): void {
   mkdirSync(compiledRoot, { recursive: true });
-  const { name, exports } = manifest;
-  const sources = JSON.parse(JSON.stringify(exports).replaceAll("./dist/", "./src/")) as unknown;
   writeFileSync(
     join(compiledRoot, "package.json"),
-    JSON.stringify({ name, type: "module", exports: sources }),
+    JSON.stringify({ name: manifest.name, type: "module", exports: sourceExports(manifest) }),
   );
   const config = {
     extends: join(root, "tsconfig.base.json"),

@@ -46,14 +46,14 @@ export function partOf(file: string, tags: readonly string[]): Part {
 const long = [
   /\.(long|seeds)\.test\.ts$/,
   // Need more than Node, or test the project's tools instead of the product.
-  /^test\/(bench|docs|examples|measure|metrics|nats|site|tools)\//,
+  /^test\/(bench|docs|examples|extras\/nats|scripts|site|tools(?!\/checker))\//,
   /^test\/repository\/lint\./,
   // Run each of their programs in many ways or orders.
   /^test\/(conformance|workers\/(model|soak|threads))\//,
   // Fill memory, wait for real timeouts, or start many processes.
-  /^test\/(cli|raft\/processes|workers\/(hosts|program-worker))\//,
-  /^test\/raft\/(kv\/(cluster|cut-off|server-stop)|simulation\/thousand-nodes)\./,
-  /^test\/(parallel|threading\/os)\/(memory|lifetime|deadlock|death|process)\./,
+  /^test\/(raft\/processes|workers\/(hosts|program-worker))\//,
+  /^test\/(extras\/kv\/(cluster|cut-off|server-stop)|raft\/simulation\/thousand-nodes)\./,
+  /^test\/(csp\/parallel|threading\/os)\/(memory|lifetime|deadlock|death|process)\./,
 ];
 
 /** Reports whether the whole file, given by its path from the root, belongs to the part "long". */

@@ -2,10 +2,8 @@
 
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { UsageError } from "../../src/cli/command-line.ts";
-import type { Session } from "../../src/cli/compare/session.ts";
-import { shortTitle } from "../../src/measure/report/words.ts";
-import { git } from "../../src/measure/results.ts";
+import { shortTitle } from "../../src/tools/benchmark/report/words.ts";
+import { git } from "../../src/tools/benchmark/results.ts";
 import {
   baselineName,
   type Pair,
@@ -13,8 +11,10 @@ import {
   type RowPlan,
   type SubjectPlan,
   type Tree,
-} from "../../src/measure/row.ts";
-import type { Suite } from "../../src/measure/suite.ts";
+} from "../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { UsageError } from "../../src/tools/cli/command-line.ts";
+import type { Session } from "../../src/tools/cli/compare/session.ts";
 import { Scratch } from "../build.ts";
 import { hasPath, missingDependencies, SMALL_RAFT } from "../harness/tree.ts";
 

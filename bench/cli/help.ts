@@ -1,10 +1,10 @@
 /** The texts of `--help`, `SUITE --help` and `--list`. */
 
-import { programsOf } from "../../src/cli/compare/selection.ts";
-import { SESSION_HELP } from "../../src/cli/compare/session.ts";
-import { helpLine, parameterHelp } from "../../src/cli/compare/settings.ts";
-import { capitalized } from "../../src/measure/report/words.ts";
-import { rowNames, type Suite } from "../../src/measure/suite.ts";
+import { capitalized } from "../../src/tools/benchmark/report/words.ts";
+import { rowNames, type Suite } from "../../src/tools/benchmark/suite.ts";
+import { programsOf } from "../../src/tools/cli/compare/selection.ts";
+import { SESSION_HELP } from "../../src/tools/cli/compare/session.ts";
+import { helpLine, parameterHelp } from "../../src/tools/cli/compare/settings.ts";
 import { wrapText } from "../../src/tools/wrap.ts";
 import { missingLanguages } from "../harness/languages.ts";
 import { SUITES } from "../suites.ts";

@@ -2,16 +2,16 @@
 
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { UsageError, type Values } from "../../src/cli/command-line.ts";
-import { EXPORT_OPTIONS } from "../../src/cli/compare/export-files.ts";
-import { selectRows, withoutSuite } from "../../src/cli/compare/selection.ts";
-import { SESSION_OPTIONS, type Session } from "../../src/cli/compare/session.ts";
-import { readSettings } from "../../src/cli/compare/settings.ts";
-import { readEffort } from "../../src/cli/run-options.ts";
-import { settingsOf } from "../../src/measure/parameters.ts";
-import { raftSweep } from "../../src/measure/raft/sweep.ts";
-import { Findings } from "../../src/measure/report/findings.ts";
-import { rowNames, type Suite } from "../../src/measure/suite.ts";
+import { settingsOf } from "../../src/tools/benchmark/parameters.ts";
+import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
+import { Findings } from "../../src/tools/benchmark/report/findings.ts";
+import { rowNames, type Suite } from "../../src/tools/benchmark/suite.ts";
+import { UsageError, type Values } from "../../src/tools/cli/command-line.ts";
+import { EXPORT_OPTIONS } from "../../src/tools/cli/compare/export-files.ts";
+import { selectRows, withoutSuite } from "../../src/tools/cli/compare/selection.ts";
+import { SESSION_OPTIONS, type Session } from "../../src/tools/cli/compare/session.ts";
+import { readSettings } from "../../src/tools/cli/compare/settings.ts";
+import { readEffort } from "../../src/tools/cli/run-options.ts";
 import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";

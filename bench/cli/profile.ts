@@ -3,11 +3,11 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import type { Profiler } from "node:inspector";
 import { join, resolve } from "node:path";
-import { UsageError } from "../../src/cli/command-line.ts";
-import type { Session } from "../../src/cli/compare/session.ts";
-import { isSpeed, slug } from "../../src/measure/report/words.ts";
-import type { Effort, Profile, RowPlan, SubjectPlan } from "../../src/measure/row.ts";
-import { sum } from "../../src/measure/statistics.ts";
+import { isSpeed, slug } from "../../src/tools/benchmark/report/words.ts";
+import type { Effort, Profile, RowPlan, SubjectPlan } from "../../src/tools/benchmark/row.ts";
+import { sum } from "../../src/tools/benchmark/statistics.ts";
+import { UsageError } from "../../src/tools/cli/command-line.ts";
+import type { Session } from "../../src/tools/cli/compare/session.ts";
 
 /** The number of functions of a program that a table shows. Their shares in the other programs are kept too. */
 const HOTTEST = 8;

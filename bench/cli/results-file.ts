@@ -5,8 +5,8 @@
  * Invariant: a field that some release did not write is optional.
  */
 
-import { answeredRow } from "../../src/measure/report/answers.ts";
-import type { ResultSet, RowResult } from "../../src/measure/results.ts";
+import { answeredRow } from "../../src/tools/benchmark/report/answers.ts";
+import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 
 /** Throws unless a value has the expected form. `path` is its place in the file, such as `suites[0].name`. */
 type Check = (value: unknown, path: string) => void;

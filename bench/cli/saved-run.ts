@@ -1,20 +1,24 @@
 /** Saved runs, and their use as the baseline of a new one: `--against FILE.json`. */
 
 import { readFileSync } from "node:fs";
-import { UsageError } from "../../src/cli/command-line.ts";
-import type { Session } from "../../src/cli/compare/session.ts";
-import { settingText } from "../../src/measure/parameters.ts";
-import { USUAL } from "../../src/measure/raft/rows.ts";
-import { answeredRow } from "../../src/measure/report/answers.ts";
-import { metricOf, SAVED_RUN, withSoundAnswers } from "../../src/measure/report/findings.ts";
+import { settingText } from "../../src/tools/benchmark/parameters.ts";
+import { USUAL } from "../../src/tools/benchmark/raft/rows.ts";
+import { answeredRow } from "../../src/tools/benchmark/report/answers.ts";
+import {
+  metricOf,
+  SAVED_RUN,
+  withSoundAnswers,
+} from "../../src/tools/benchmark/report/findings.ts";
 import type {
   ResultSet,
   RowResult,
   SubjectResult,
   SuiteResult,
-} from "../../src/measure/results.ts";
-import { baselineName, type RowPlan, type Setting } from "../../src/measure/row.ts";
-import type { Suite } from "../../src/measure/suite.ts";
+} from "../../src/tools/benchmark/results.ts";
+import { baselineName, type RowPlan, type Setting } from "../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { UsageError } from "../../src/tools/cli/command-line.ts";
+import type { Session } from "../../src/tools/cli/compare/session.ts";
 import { isOwnFile } from "../suites/small-raft/own-file.ts";
 import { asBaseline, pairWithBaseline } from "./baseline.ts";
 import { parseResults } from "./results-file.ts";

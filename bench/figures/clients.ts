@@ -1,8 +1,8 @@
 /** The two full Rafts by number of clients, for the paper's chart and the summary of a run. */
 
-import { answerBetween } from "../../src/measure/report/answers.ts";
-import type { Run } from "../../src/measure/results.ts";
-import type { Ratio } from "../../src/measure/statistics.ts";
+import { answerBetween } from "../../src/tools/benchmark/report/answers.ts";
+import type { Run } from "../../src/tools/benchmark/results.ts";
+import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 
 /** Returns the speed of the full Raft's goroutines relative to its threads, from the fewest clients to the most. */
 export function ratiosByClients({ suites }: Run): readonly { at: number; ratio: Ratio }[] {

@@ -1,8 +1,8 @@
 /** The tables and charts of the suite "elections", for `npm run bench` and for the paper. */
 
-import type { LineChart, Series } from "../../src/measure/report/presentation.ts";
-import type { Table } from "../../src/measure/report/table.ts";
-import type { RowResult, SubjectResult } from "../../src/measure/results.ts";
+import type { LineChart, Series } from "../../src/tools/benchmark/report/presentation.ts";
+import type { Table } from "../../src/tools/benchmark/report/table.ts";
+import type { RowResult, SubjectResult } from "../../src/tools/benchmark/results.ts";
 
 /** The names of the figures beside each median. */
 export const FIGURES = {

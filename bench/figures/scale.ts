@@ -4,10 +4,10 @@
  * Invariant: a line of a table comes from one search, the median one, so both of its sizes were really tried.
  */
 
-import type { Table } from "../../src/measure/report/table.ts";
-import { amount, capitalized } from "../../src/measure/report/words.ts";
-import type { RowResult, SubjectResult } from "../../src/measure/results.ts";
-import type { Figure, Unit } from "../../src/measure/row.ts";
+import type { Table } from "../../src/tools/benchmark/report/table.ts";
+import { amount, capitalized } from "../../src/tools/benchmark/report/words.ts";
+import type { RowResult, SubjectResult } from "../../src/tools/benchmark/results.ts";
+import type { Figure, Unit } from "../../src/tools/benchmark/row.ts";
 
 /** The phases of a trial, and the caps that can end one. Saved runs number them from 1, so only append. */
 const OBSTACLES = [

@@ -11,8 +11,8 @@
 import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { printResult } from "../../src/measure/processes/turn.ts";
-import type { Effort } from "../../src/measure/row.ts";
+import { printResult } from "../../src/tools/benchmark/processes/turn.ts";
+import type { Effort } from "../../src/tools/benchmark/row.ts";
 import { readWorkloadSize } from "./workload-size.ts";
 
 /** Measures a program of a peer at the given size. */

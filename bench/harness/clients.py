@@ -1,4 +1,4 @@
-"""The load that the parent orders for each turn of a cluster, as in src/measure/raft/load.ts."""
+"""The load that the parent orders for each turn of a cluster, as in src/tools/benchmark/raft/load.ts."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 /** The simplest kind of suite: TypeScript functions that do the same job. bench/README.md has an example. */
 
-import type { Command } from "../../src/measure/processes/cores.ts";
-import type { SubjectPlan } from "../../src/measure/row.ts";
-import type { Suite } from "../../src/measure/suite.ts";
+import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
+import type { SubjectPlan } from "../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../build.ts";
 import { nodeStart } from "./languages.ts";
 import type { Program } from "./program.ts";

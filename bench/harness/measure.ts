@@ -8,8 +8,13 @@
 
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { processorMs, STEADY_PARTS, turn, warmUp } from "../../src/measure/processes/turn.ts";
-import { geometricMean, median } from "../../src/measure/statistics.ts";
+import {
+  processorMs,
+  STEADY_PARTS,
+  turn,
+  warmUp,
+} from "../../src/tools/benchmark/processes/turn.ts";
+import { geometricMean, median } from "../../src/tools/benchmark/statistics.ts";
 import type { ParkProgram, Program } from "./program.ts";
 import { SIZE_STEP, type Size } from "./size.ts";
 

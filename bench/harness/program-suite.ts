@@ -7,9 +7,9 @@
  */
 
 import { pathToFileURL } from "node:url";
-import { count, sweep } from "../../src/measure/parameters.ts";
-import type { Command } from "../../src/measure/processes/cores.ts";
-import { packageVersion } from "../../src/measure/results.ts";
+import { count, sweep } from "../../src/tools/benchmark/parameters.ts";
+import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
+import { packageVersion } from "../../src/tools/benchmark/results.ts";
 import type {
   Effort,
   Pair,
@@ -18,9 +18,9 @@ import type {
   SubjectPlan,
   Unavailable,
   VariantSet,
-} from "../../src/measure/row.ts";
-import { plainName } from "../../src/measure/row.ts";
-import type { Suite } from "../../src/measure/suite.ts";
+} from "../../src/tools/benchmark/row.ts";
+import { plainName } from "../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
 import {
   builtFile,
   type Languages,

@@ -6,8 +6,8 @@
  * quick run has one per subject.
  */
 
-import { type Command, onOneCore } from "../../src/measure/processes/cores.ts";
-import { type Ended, runInTurn } from "../../src/measure/processes/group.ts";
+import { type Command, onOneCore } from "../../src/tools/benchmark/processes/cores.ts";
+import { type Ended, runInTurn } from "../../src/tools/benchmark/processes/group.ts";
 import type {
   Effort,
   Measured,
@@ -15,9 +15,9 @@ import type {
   Outcome,
   SubjectPlan,
   Unavailable,
-} from "../../src/measure/row.ts";
-import { clockOf } from "../../src/measure/row.ts";
-import { ONE_OPERATION } from "../../src/measure/work.ts";
+} from "../../src/tools/benchmark/row.ts";
+import { clockOf } from "../../src/tools/benchmark/row.ts";
+import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
 import type { Measurement } from "./measure.ts";
 import { LATENCY_SHARES } from "./measure.ts";
 import { count, type Workload, workloadSizeOf, workOfSize } from "./size.ts";

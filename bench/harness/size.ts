@@ -1,7 +1,7 @@
 /** Workloads and their sizes. Invariant: a calibrated size is always a multiple of SIZE_STEP. */
 
-import type { Effort, Figure, RowPlan } from "../../src/measure/row.ts";
-import { ONE_OPERATION, workOf } from "../../src/measure/work.ts";
+import type { Effort, Figure, RowPlan } from "../../src/tools/benchmark/row.ts";
+import { ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
 import type { WorkloadSize } from "./workload-size.ts";
 
 /** Calibrated sizes are multiples of this, so they divide evenly among 16 channels or 10 goroutines. */

@@ -4,8 +4,8 @@ import { exec, execFile, execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { git } from "../../src/measure/results.ts";
-import type { Tree } from "../../src/measure/row.ts";
+import { git } from "../../src/tools/benchmark/results.ts";
+import type { Tree } from "../../src/tools/benchmark/row.ts";
 import { ROOT } from "../../src/tools/root.ts";
 
 export const SMALL_RAFT = "examples/27-raft";

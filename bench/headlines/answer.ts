@@ -4,9 +4,9 @@
  * Invariant: each claim follows from an answer of the run. Without that answer, the sentence is empty or says why.
  */
 
-import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
-import type { Answer, Run, SuiteResult } from "../../src/measure/results.ts";
-import type { Ratio } from "../../src/measure/statistics.ts";
+import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import type { Answer, Run, SuiteResult } from "../../src/tools/benchmark/results.ts";
+import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import { ratiosByClients } from "../figures/clients.ts";
 import { type Case, relation, speedsInWords } from "./phrasing.ts";
 

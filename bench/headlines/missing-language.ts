@@ -3,8 +3,8 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { readReferenceRun } from "../../site/reference-run.ts";
-import { rowIn } from "../../src/measure/report/answers.ts";
-import type { Run } from "../../src/measure/results.ts";
+import { rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import type { Run } from "../../src/tools/benchmark/results.ts";
 import { causeInWords, languagesInWords, SMALL_RAFT } from "./answer.ts";
 
 /** The download pages, by the subject of the small Raft. */

@@ -4,8 +4,8 @@
  * Invariant: an undecided ratio gets no figure.
  */
 
-import { times } from "../../src/measure/report/words.ts";
-import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
+import { times } from "../../src/tools/benchmark/report/words.ts";
+import { type Ratio, verdictOf } from "../../src/tools/benchmark/statistics.ts";
 
 /** Returns the words between the verb and the other program, for a decided ratio. */
 export function relation(ratio: Ratio): string {

@@ -1,9 +1,9 @@
 /** The small Raft by language and idiom, as a table for the terminal. */
 
-import { rowIn } from "../../src/measure/report/answers.ts";
-import { figureOf, times } from "../../src/measure/report/words.ts";
-import type { Run } from "../../src/measure/results.ts";
-import { verdictOf } from "../../src/measure/statistics.ts";
+import { rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import { figureOf, times } from "../../src/tools/benchmark/report/words.ts";
+import type { Run } from "../../src/tools/benchmark/results.ts";
+import { verdictOf } from "../../src/tools/benchmark/statistics.ts";
 import { LANGUAGES, ratioIn, SMALL_RAFT } from "./answer.ts";
 
 /** The caption of `idiomsTable`, which mentions only the languages that ran. */

@@ -6,8 +6,8 @@
  */
 
 import { join } from "node:path";
-import { rowIn } from "../../src/measure/report/answers.ts";
-import type { ResultSet } from "../../src/measure/results.ts";
+import { rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { pairTable, type Sections } from "./tables.ts";
 

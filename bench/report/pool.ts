@@ -6,11 +6,11 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { answeredRow, pairOf, rowIn } from "../../src/measure/report/answers.ts";
-import type { ResultSet, RowResult } from "../../src/measure/results.ts";
-import { MIN_ROUNDS, measuredJoined } from "../../src/measure/rounds.ts";
-import { type Outcome, plainName } from "../../src/measure/row.ts";
-import { sum } from "../../src/measure/statistics.ts";
+import { answeredRow, pairOf, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
+import { MIN_ROUNDS, measuredJoined } from "../../src/tools/benchmark/rounds.ts";
+import { type Outcome, plainName } from "../../src/tools/benchmark/row.ts";
+import { sum } from "../../src/tools/benchmark/statistics.ts";
 import { headlinesOf } from "../headlines.ts";
 
 /** The fewest runs whose results may be published. */

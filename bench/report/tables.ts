@@ -1,9 +1,9 @@
 /** The published tables, and their places in a page. Invariant: the lines of a table are fixed, so a loss is shown like a win. */
 
-import { caveatOf } from "../../src/measure/raft/metrics.ts";
-import { answerBetween, floorOf, rowIn } from "../../src/measure/report/answers.ts";
-import { subjectsOf, verdictText } from "../../src/measure/report/findings.ts";
-import { markdownTable } from "../../src/measure/report/table.ts";
+import { caveatOf } from "../../src/tools/benchmark/raft/metrics.ts";
+import { answerBetween, floorOf, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import { subjectsOf, verdictText } from "../../src/tools/benchmark/report/findings.ts";
+import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import {
   amount,
   capitalized,
@@ -13,8 +13,8 @@ import {
   shownRatio,
   times,
   withClock,
-} from "../../src/measure/report/words.ts";
-import type { Answer, ResultSet, RowResult } from "../../src/measure/results.ts";
+} from "../../src/tools/benchmark/report/words.ts";
+import type { Answer, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { TIE } from "../figures/tie.ts";
 
 /** The generated parts of a page, by the names in their markers. */

@@ -17,10 +17,9 @@ export function entryPoints(root: string): [name: string, path: string][] {
     exports: Record<string, { node?: string; default?: string }>;
   };
   return Object.entries(exports).flatMap(([subpath, target]): [string, string][] => {
-    // Releases before 0.3.0 have no condition for Node.
-    const file = target.node ?? target.default;
-    if (file === undefined) return [];
-    return [[`goroutine-kit${subpath.slice(1)}`, file.replace(/^\.\/dist\/|\.js$/g, "")]];
+    // The build for bundlers has the paths of the sources. Releases before 0.3.0 have only that build, directly in dist.
+    const path = (target.default ?? target.node)?.replace(/^\.\/dist\/(modules\/)?|\.js$/g, "");
+    return path === undefined ? [] : [[`goroutine-kit${subpath.slice(1)}`, path]];
   });
 }
 

@@ -9,11 +9,14 @@ import { type Plugin, rollup } from "rollup";
 const CHUNKS: readonly (readonly [name: string, paths: RegExp])[] = [
   // On its own, so that only the entry points that need it load it, and before the libraries that they import.
   ["text-codecs", /^runtime\/platform\/text-codecs$/],
-  ["goroutine-kit-core", /^(?:runtime|csp|context|sync|time)\//],
+  ["$1", /^csp\/(parallel|pipeline)\//],
+  ["goroutine-kit-core", /^(?:runtime|csp(?!\/interop))\//],
   ["threading-os", /^threading\/os\//],
   ["raft", /^raft\/(?:rules|node|storage)\//],
   ["raft-$1", /^raft\/([^/]+)\//],
-  ["$1", /^(workers|parallel|pipeline|observe|testing|threading|nats)\//],
+  ["raft-kv", /^extras\/kv\//],
+  ["nats", /^extras\/nats\//],
+  ["$1", /^(workers|observe|testing|threading)\//],
 ];
 
 /** Every import names its file in full. Rollup's own resolver would list the folder for each one. */
@@ -33,11 +36,11 @@ const thisFile: Plugin = {
 
 /**
  * Writes `entries` and all that they import from the folder `from` to the folder `to`, and returns these modules.
- * Each entry keeps its path. If `library` is given, only its modules go into chunks.
+ * `entries` maps the path of each module to that of its output. If `library` is given, only its modules go into chunks.
  */
 export async function joinModules(
   from: string,
-  entries: readonly string[],
+  entries: ReadonlyMap<string, string>,
   format: "es" | "cjs",
   to: string,
   library?: readonly string[],
@@ -45,7 +48,9 @@ export async function joinModules(
   const pathOf = (id: string): string =>
     relative(from, id).replaceAll(sep, "/").slice(0, -".js".length);
   const build = await rollup({
-    input: Object.fromEntries(entries.map((path) => [path, resolve(from, `${path}.js`)])),
+    input: Object.fromEntries(
+      [...entries].map(([path, output]) => [output, resolve(from, `${path}.js`)]),
+    ),
     external: (id) => !id.startsWith(".") && !isAbsolute(id),
     treeshake: false,
     cache: false,

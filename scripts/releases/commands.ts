@@ -36,7 +36,7 @@ export async function runIfMain(url: string): Promise<void> {
 }
 `;
 
-/** The code of each command's function, by its module in `src/cli` and its name. `$command` is the module above. */
+/** The code of each command's function, by its module in the folder `cli` and its name. `$command` is the module above. */
 export const commandFacades: ReadonlyMap<string, string> = new Map([
   ["main.ts main", `${facade("main")}\nawait $command.runIfMain(import.meta.url);`],
   ["compare.ts compare", facade("compare", "compare")],

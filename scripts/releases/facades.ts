@@ -3,7 +3,7 @@
 // Invariant: a facade has every export of its module. A public one comes from the package, and a constant made of
 // literals keeps its value. Any other throws when it is used, except for the commands and a few helpers of the tests.
 
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import ts from "typescript-6";
 import { entryPoints } from "../api/surface.ts";
@@ -77,6 +77,8 @@ export function writeFacades(root: string): void {
           publicNames.set(each.target, { entry, name, member: each.name });
     }
 
+  // Releases up to 0.8.0 have the commands directly in src.
+  const cli = existsSync(join(src, "cli")) ? join(src, "cli") : join(src, "tools", "cli");
   const helper = join(src, "internal-name.ts");
   const commands = join(src, "installed-command.ts");
   for (const file of files) {
@@ -85,7 +87,7 @@ export function writeFacades(root: string): void {
       if (known !== undefined) return publicExport(name, target, known);
       if (name === "swapPanicHandler") return swapPanicHandler;
       if (name === "VERSION" && basename(file) === "copies.ts") return version;
-      const command = commandFacades.get(`${pathFrom(join(src, "cli"), file)} ${name}`);
+      const command = commandFacades.get(`${pathFrom(cli, file)} ${name}`);
       if (command !== undefined)
         return `import * as $command from "./${pathFrom(dirname(file), commands)}";\n${command}`;
       if (!keptHelpers.has(name)) return internalExport(name, target);

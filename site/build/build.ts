@@ -7,7 +7,7 @@
 import { statSync } from "node:fs";
 import { copyFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { readExamples } from "../../src/cli/examples/catalogue.ts";
+import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { contentsPage } from "../examples/contents.ts";
 import { examplePage } from "../examples/page.ts";
 import { stepsOf } from "../examples/steps.ts";

@@ -19,7 +19,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { UsageError } from "../../src/cli/command-line.ts";
+import { UsageError } from "../../src/tools/cli/command-line.ts";
 import { readText } from "../../src/tools/root.ts";
 
 const STATE = ".goroutine-kit";

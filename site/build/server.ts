@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { watch } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import type { Terminal } from "../../src/cli/terminal.ts";
+import type { Terminal } from "../../src/tools/cli/terminal.ts";
 import { serveFolder } from "./static-server.ts";
 
 /** Serves until the command is interrupted. */

@@ -1,7 +1,7 @@
 /** The bundle size and the dependencies of the library, for the home page. */
 
 import manifest from "../../package.json" with { type: "json" };
-import type { ResultSet } from "../../src/measure/results.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import type { Weight } from "../front/page.ts";
 
 /** Takes the size from the benchmarks, so that the home page and the paper give the same figure. */

@@ -1,8 +1,8 @@
 /** The figures of a row of benchmarks, as bars from zero. */
 
 import * as Plot from "@observablehq/plot";
-import { figureOf, isSpeed, withClock } from "../../src/measure/report/words.ts";
-import type { RowResult } from "../../src/measure/results.ts";
+import { figureOf, isSpeed, withClock } from "../../src/tools/benchmark/report/words.ts";
+import type { RowResult } from "../../src/tools/benchmark/results.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { rowChart } from "./rows.ts";

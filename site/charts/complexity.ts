@@ -1,7 +1,7 @@
 /** A chart that compares a metric of two idioms file by file, one to the left and one to the right. */
 
 import * as Plot from "@observablehq/plot";
-import type { Totals } from "../../src/metrics/measure.ts";
+import type { Totals } from "../../src/tools/metrics/measure.ts";
 import { type Chart, drawTwice, FONT_SIZE } from "./draw.ts";
 import { colour } from "./palette.ts";
 

@@ -1,8 +1,8 @@
 /** A paired ratio over the number of clients or nodes: a line through its values in a band of their intervals. */
 
 import * as Plot from "@observablehq/plot";
-import { ratioText } from "../../src/measure/report/words.ts";
-import type { Ratio } from "../../src/measure/statistics.ts";
+import { ratioText } from "../../src/tools/benchmark/report/words.ts";
+import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { colour } from "./palette.ts";
 import { ratioScale, tickText } from "./ratios.ts";

@@ -4,9 +4,12 @@
  */
 
 import * as Plot from "@observablehq/plot";
-import { amount } from "../../src/measure/report/words.ts";
-import type { RowResult as Row, SubjectResult as Subject } from "../../src/measure/results.ts";
-import type { Measured } from "../../src/measure/row.ts";
+import { amount } from "../../src/tools/benchmark/report/words.ts";
+import type {
+  RowResult as Row,
+  SubjectResult as Subject,
+} from "../../src/tools/benchmark/results.ts";
+import type { Measured } from "../../src/tools/benchmark/row.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { rowChart } from "./rows.ts";
 import { colourOf } from "./subjects.ts";

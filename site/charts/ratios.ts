@@ -1,8 +1,8 @@
 /** Paired ratios: for each question, a dot at its ratio and a bar for its interval, against a line at 1. */
 
 import * as Plot from "@observablehq/plot";
-import { ratioText, times } from "../../src/measure/report/words.ts";
-import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
+import { ratioText, times } from "../../src/tools/benchmark/report/words.ts";
+import { type Ratio, verdictOf } from "../../src/tools/benchmark/statistics.ts";
 import { type Chart, drawTwice } from "./draw.ts";
 import { type ColourName, colour } from "./palette.ts";
 import { rowChart } from "./rows.ts";

@@ -4,7 +4,7 @@
  */
 
 import * as Plot from "@observablehq/plot";
-import { printable } from "../../src/measure/report/escape.ts";
+import { printable } from "../../src/tools/benchmark/report/escape.ts";
 import { cellsOf } from "../../src/tools/cells.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
 import { CHARACTER_PX, FONT_SIZE } from "./draw.ts";

@@ -1,6 +1,6 @@
 /** The colour of a subject, the same in all charts. */
 
-import type { SubjectPlan as Subject } from "../../src/measure/row.ts";
+import type { SubjectPlan as Subject } from "../../src/tools/benchmark/row.ts";
 import { type ColourName, colour } from "./palette.ts";
 
 /** The colour of its idiom, or else of its side. */

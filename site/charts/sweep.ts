@@ -1,10 +1,14 @@
 /** A line chart: a line for each series, with an error bar for each confidence interval. */
 
 import * as Plot from "@observablehq/plot";
-import { printable } from "../../src/measure/report/escape.ts";
-import type { ChartAxis, LineChart, Series } from "../../src/measure/report/presentation.ts";
-import { amount } from "../../src/measure/report/words.ts";
-import type { Value } from "../../src/measure/row.ts";
+import { printable } from "../../src/tools/benchmark/report/escape.ts";
+import type {
+  ChartAxis,
+  LineChart,
+  Series,
+} from "../../src/tools/benchmark/report/presentation.ts";
+import { amount } from "../../src/tools/benchmark/report/words.ts";
+import type { Value } from "../../src/tools/benchmark/row.ts";
 import { cellsOf } from "../../src/tools/cells.ts";
 import { wrapLine } from "../../src/tools/wrap.ts";
 import { CHARACTER_PX, type Chart, drawTwice } from "./draw.ts";

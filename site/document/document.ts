@@ -5,10 +5,10 @@
  * through `escaped`.
  */
 
-import type { Table } from "../../src/measure/report/table.ts";
+import type { Table } from "../../src/tools/benchmark/report/table.ts";
 import type { Chart } from "../charts/draw.ts";
 
-export { markdownText as escaped } from "../../src/measure/report/escape.ts";
+export { markdownText as escaped } from "../../src/tools/benchmark/report/escape.ts";
 
 export type Language = "typescript" | "go" | "python" | "text";
 

@@ -4,7 +4,7 @@
  * Invariant: all text is escaped; only the charts, which are generated here, are inserted as they are.
  */
 
-import { layoutOf, type Table } from "../../src/measure/report/table.ts";
+import { layoutOf, type Table } from "../../src/tools/benchmark/report/table.ts";
 import type { Chart } from "../charts/draw.ts";
 import { escapeHtml, inline } from "../layout/layout.ts";
 import { clusters } from "../live/page.ts";

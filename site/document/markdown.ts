@@ -1,6 +1,6 @@
 /** Renders a document as Markdown; charts are linked files. */
 
-import { markdownTable } from "../../src/measure/report/table.ts";
+import { markdownTable } from "../../src/tools/benchmark/report/table.ts";
 import { anchorOf, type Block, type Document, type Listing, splitAtChapters } from "./document.ts";
 
 /** `chartFile` gives the path of a chart, relative to the Markdown file. */

@@ -1,6 +1,6 @@
 /** The list of all examples, as a page of the site and as examples/README.md. */
 
-import type { Example } from "../../src/cli/examples/catalogue.ts";
+import type { Example } from "../../src/tools/cli/examples/catalogue.ts";
 import { renderMarkdown } from "../guides/markdown.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 

@@ -1,6 +1,6 @@
 /** The page of an example: its four programs side by side, step by step, with their output. */
 
-import type { Example, Program } from "../../src/cli/examples/catalogue.ts";
+import type { Example, Program } from "../../src/tools/cli/examples/catalogue.ts";
 import { anchorOf, type Language } from "../document/document.ts";
 import { highlighted } from "../document/highlight.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";

@@ -5,7 +5,7 @@ import {
   GENERATED_SECTION,
   type LanguageName,
   type Program,
-} from "../../src/cli/examples/catalogue.ts";
+} from "../../src/tools/cli/examples/catalogue.ts";
 import type { Step } from "./steps.ts";
 
 const VIEWS: Readonly<Record<LanguageName, { readonly title: string; readonly fence: string }>> = {

@@ -15,7 +15,7 @@ import {
   type LanguageName,
   type Program,
   type Warn,
-} from "../../src/cli/examples/catalogue.ts";
+} from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
 
 export interface Step {

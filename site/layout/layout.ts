@@ -5,7 +5,7 @@
  */
 
 import { Marked } from "marked";
-import { escapeHtml } from "../../src/measure/report/escape.ts";
+import { escapeHtml } from "../../src/tools/benchmark/report/escape.ts";
 
 export { escapeHtml };
 

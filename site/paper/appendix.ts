@@ -1,10 +1,10 @@
 /** The appendix of a reader's report: the summary of the run, and the results that the paper has no place for. */
 
 import { electionCharts } from "../../bench/figures/elections.ts";
-import { latencyCharts } from "../../src/measure/raft/offered-load.ts";
-import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
-import { capitalized, withClock } from "../../src/measure/report/words.ts";
-import type { ResultSet, Run } from "../../src/measure/results.ts";
+import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
+import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import { capitalized, withClock } from "../../src/tools/benchmark/report/words.ts";
+import type { ResultSet, Run } from "../../src/tools/benchmark/results.ts";
 import { barsChart } from "../charts/bars.ts";
 import { distributionsChart } from "../charts/distributions.ts";
 import { type Line, ratiosChart } from "../charts/ratios.ts";

@@ -1,7 +1,7 @@
 /** The charts that the paper's source can name. */
 
 import { ratiosByClients } from "../../bench/figures/clients.ts";
-import { withClock } from "../../src/measure/report/words.ts";
+import { withClock } from "../../src/tools/benchmark/report/words.ts";
 import { barsChart } from "../charts/bars.ts";
 import { complexityChart } from "../charts/complexity.ts";
 import { curveChart } from "../charts/curve.ts";

@@ -1,7 +1,7 @@
 /** The length and complexity of the Rafts, counted in their sources. */
 
 import { basename } from "node:path";
-import { type Totals, totalsOf } from "../../src/metrics/measure.ts";
+import { type Totals, totalsOf } from "../../src/tools/metrics/measure.ts";
 import type { Pair } from "../charts/complexity.ts";
 import type { Material } from "../material.ts";
 

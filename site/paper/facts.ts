@@ -5,9 +5,9 @@
  */
 
 import { medianLimit } from "../../bench/figures/scale.ts";
-import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
-import type { RowResult, SubjectResult } from "../../src/measure/results.ts";
-import type { Ratio } from "../../src/measure/statistics.ts";
+import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import type { RowResult, SubjectResult } from "../../src/tools/benchmark/results.ts";
+import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
 import type { Material } from "../material.ts";
 import { countOf, METRICS } from "./code.ts";
 

@@ -1,6 +1,6 @@
 /** The paper as a document: as it is published, and with a reader's own run beside the published one. */
 
-import type { ResultSet } from "../../src/measure/results.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { type Document, escaped, notice } from "../document/document.ts";
 import type { Material } from "../material.ts";
 import { readReferenceRun } from "../reference-run.ts";

@@ -2,8 +2,8 @@
 
 import { limitsOf, medianLimit, whole } from "../../bench/figures/scale.ts";
 import { TIE } from "../../bench/figures/tie.ts";
-import { amount, figureOf, ratioText } from "../../src/measure/report/words.ts";
-import { type Ratio, verdictOf } from "../../src/measure/statistics.ts";
+import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
+import { type Ratio, verdictOf } from "../../src/tools/benchmark/statistics.ts";
 import { escaped } from "../document/document.ts";
 import type { Facts } from "./facts.ts";
 

@@ -1,7 +1,7 @@
 /** The circumstances of a reader's run: its warnings, its machine and its missing results. */
 
-import { digits } from "../../src/measure/report/words.ts";
-import type { ResultSet, SubjectResult as Subject } from "../../src/measure/results.ts";
+import { digits } from "../../src/tools/benchmark/report/words.ts";
+import type { ResultSet, SubjectResult as Subject } from "../../src/tools/benchmark/results.ts";
 import { type Block, escaped, folded, list, notice, table } from "../document/document.ts";
 
 const EFFORTS = {

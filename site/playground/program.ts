@@ -1,14 +1,14 @@
 /** Compiles the reader's program: removes its types and links its imports to the library. */
 
 import { transform } from "sucrase";
-import * as context from "../../src/context/index.ts";
+import * as context from "../../src/csp/context/index.ts";
+import * as pipeline from "../../src/csp/pipeline/index.ts";
+import * as sync from "../../src/csp/sync/index.ts";
+import * as time from "../../src/csp/time/index.ts";
 import * as gen from "../../src/gen.ts";
 import * as kit from "../../src/index.ts";
-import * as pipeline from "../../src/pipeline/index.ts";
-import * as sync from "../../src/sync/index.ts";
 import { randomUnit } from "../../src/testing/index.ts";
 import * as threading from "../../src/threading/index.ts";
-import * as time from "../../src/time/index.ts";
 import { textOf } from "./print.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** The programs available in the playground: its own, those of the tutorial, and the examples that can run in it. */
 
-import type { Example, Program } from "../../src/cli/examples/catalogue.ts";
+import type { Example, Program } from "../../src/tools/cli/examples/catalogue.ts";
 
 export interface ReadyProgram {
   /** The name in the URL. */

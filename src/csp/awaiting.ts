@@ -5,7 +5,7 @@
  * nobody.
  */
 
-import { type Cancel, cancellable } from "../runtime/cancel.ts";
+import { type Cancel, cancellable } from "../runtime/cancellation/cancel.ts";
 import { type Operation, operation } from "../runtime/operation.ts";
 import { fail, park, ready, withinSlice } from "../runtime/scheduler.ts";
 import { type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";

@@ -9,7 +9,7 @@
  * - Remote cases get `attempt` instead, which checks and completes in one step.
  */
 
-import type { Cancel } from "../runtime/cancel.ts";
+import type { Cancel } from "../runtime/cancellation/cancel.ts";
 import { nameForCopies } from "../runtime/copies.ts";
 import { Operation } from "../runtime/operation.ts";
 import type { CaseWaiter } from "../runtime/selecting.ts";

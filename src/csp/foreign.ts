@@ -5,11 +5,11 @@
  * else about it.
  */
 
-import type { Cancel } from "../runtime/cancel.ts";
+import type { Cancel } from "../runtime/cancellation/cancel.ts";
 import { nameForCopies } from "../runtime/copies.ts";
 import type { Operation } from "../runtime/operation.ts";
 import type { Case } from "./case.ts";
-import type { Received } from "./directions.ts";
+import type { Received } from "./chan-types.ts";
 
 /** Marks a foreign channel; its value is true. */
 export const FOREIGN: unique symbol = Symbol.for(nameForCopies("foreign channel"));

@@ -15,7 +15,7 @@ import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { completed, makeRunnable } from "../runtime/scheduler.ts";
 import { resumeDelayed } from "../runtime/wake-delay.ts";
 import { NotAFunctionError } from "./errors.ts";
-import "../runtime/trace.ts";
+import "../runtime/diagnostics/trace.ts";
 
 /**
  * The return type of a goroutine's function: the promise of an async function, a generator that yields only

@@ -8,14 +8,14 @@
  *   process exits with 2, like Go's.
  */
 
-import { exitWithDeadlock, exitWithStacks } from "../runtime/deadlock.ts";
+import { exitWithDeadlock, exitWithStacks } from "../runtime/diagnostics/deadlock.ts";
+import { deadlockReport } from "../runtime/diagnostics/report.ts";
 import { isAsyncGenerator, isGenerator, isThenable, spawn } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
 import { warnOfExtra } from "../runtime/options.ts";
 import { GOEXIT } from "../runtime/panic.ts";
 import { onEventLoopEmpty, onQuitSignal } from "../runtime/platform/event-loop.ts";
 import { exit, exitStatus } from "../runtime/platform/exit.ts";
-import { deadlockReport } from "../runtime/report.ts";
 import { type GoroutineFunction } from "../runtime/runqueue.ts";
 import { isMainThread } from "../runtime/threads.ts";
 import { NotAFunctionError } from "./errors.ts";

@@ -7,7 +7,7 @@
  * - A signal has a listener only while somebody waits.
  */
 
-import { type CancelSignal, signalOf } from "../runtime/cancel.ts";
+import { type CancelSignal, signalOf } from "../runtime/cancellation/cancel.ts";
 import { MAKER } from "../runtime/copies.ts";
 import { type Goroutine, isThenable } from "../runtime/goroutine.ts";
 import { fail, park, ready, withinSlice } from "../runtime/scheduler.ts";

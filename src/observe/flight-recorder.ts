@@ -10,9 +10,14 @@
 import { warnOfUnknown } from "../runtime/options.ts";
 import "../runtime/dispose.ts";
 import { now } from "../runtime/clock.ts";
-import { identityOf } from "../runtime/diagnostics.ts";
+import { identityOf } from "../runtime/diagnostics/diagnostics.ts";
+import {
+  type GoroutineInfo,
+  type Observer,
+  observe,
+  type WaitInfo,
+} from "../runtime/diagnostics/observer.ts";
 import { liveCount } from "../runtime/live.ts";
-import { type GoroutineInfo, type Observer, observe, type WaitInfo } from "../runtime/observer.ts";
 import { textOf } from "../runtime/panic.ts";
 import { asyncLocal, asyncLocalIsCheap } from "../runtime/platform/async-context.ts";
 import { onSignal } from "../runtime/platform/event-loop.ts";

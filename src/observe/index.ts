@@ -1,6 +1,5 @@
 /** Observes goroutines: events, profiles, leaks and the flight recorder. */
 
-export { goroutineLeaks } from "../runtime/live.ts";
 export {
   type GoroutineInfo,
   type GoroutineLeak,
@@ -8,7 +7,8 @@ export {
   observe,
   type Passage,
   type WaitInfo,
-} from "../runtime/observer.ts";
+} from "../runtime/diagnostics/observer.ts";
+export { goroutineLeaks } from "../runtime/live.ts";
 export { NoFilesError } from "../runtime/platform/output.ts";
 export type { WaitedOn } from "../runtime/waiter.ts";
 export {

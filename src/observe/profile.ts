@@ -4,10 +4,10 @@
  */
 
 import { coarseSecond } from "../runtime/clock.ts";
+import type { GoroutineLeak } from "../runtime/diagnostics/observer.ts";
+import { secondsWaited } from "../runtime/diagnostics/report.ts";
 import { goroutineLeaks, liveGoroutines } from "../runtime/live.ts";
-import type { GoroutineLeak } from "../runtime/observer.ts";
 import { startStack } from "../runtime/panic.ts";
-import { secondsWaited } from "../runtime/report.ts";
 import { selectOf } from "../runtime/selecting.ts";
 import { type AnyGoroutine, occupiedQueues } from "../runtime/waiter.ts";
 

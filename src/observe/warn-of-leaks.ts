@@ -1,6 +1,6 @@
 /** Warnings about leaked goroutines. */
 
-import { observe } from "../runtime/observer.ts";
+import { observe } from "../runtime/diagnostics/observer.ts";
 import { writeReport } from "../runtime/platform/output.ts";
 
 /**

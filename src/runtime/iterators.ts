@@ -9,8 +9,8 @@
  * for it, built on its own waiters: csp/range.ts and workers/channel/iterator.ts.
  */
 
-import { type Cancel, CancelSignal, ownCancelSignal, signalOf } from "./cancel.ts";
-import { type Listener, listenerOf } from "./cancel-signal.ts";
+import { type Cancel, CancelSignal, ownCancelSignal, signalOf } from "./cancellation/cancel.ts";
+import { type Listener, listenerOf } from "./cancellation/cancel-signal.ts";
 
 /** An async iterator that is itself iterable and supports leaving the loop early. */
 export interface ChannelIterator<out T> extends AsyncIterator<T, undefined>, AsyncIterable<T> {

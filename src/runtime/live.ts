@@ -20,9 +20,9 @@ import {
   countCollections,
   mayAge,
   OLDEST_KEPT,
-} from "./aging.ts";
-import { ends, identityOf, leaks, starts } from "./diagnostics.ts";
-import { type GoroutineLeak, observed } from "./observer.ts";
+} from "./diagnostics/aging.ts";
+import { ends, identityOf, leaks, starts } from "./diagnostics/diagnostics.ts";
+import { type GoroutineLeak, observed } from "./diagnostics/observer.ts";
 import { startStack } from "./panic.ts";
 import type { Live } from "./running.ts";
 import { type GoroutineFunction, runQueueLength } from "./runqueue.ts";

@@ -6,9 +6,9 @@
  * - Goexit is not an error.
  */
 
-import { isCancellation } from "./cancel-errors.ts";
-import { identityOf, panics } from "./diagnostics.ts";
-import { observed } from "./observer.ts";
+import { isCancellation } from "./cancellation/cancel-errors.ts";
+import { identityOf, panics } from "./diagnostics/diagnostics.ts";
+import { observed } from "./diagnostics/observer.ts";
 import { throwUncaught } from "./platform/exit.ts";
 import type { AnyGoroutine } from "./waiter.ts";
 

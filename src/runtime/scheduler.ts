@@ -13,7 +13,7 @@
  */
 
 import { coarseSecond, second } from "./clock.ts";
-import * as observers from "./observer.ts";
+import * as observers from "./diagnostics/observer.ts";
 import { isolatesRequests } from "./platform/host.ts";
 import { macrotask } from "./platform/tasks.ts";
 import * as state from "./running.ts";

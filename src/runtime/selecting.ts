@@ -10,9 +10,9 @@
  * - A select that has ended references nothing and returns to the pool; nobody else refers to it.
  */
 
-import type { CancelSignal, Listener } from "./cancel-signal.ts";
-import { interrupts, publishInterrupt } from "./diagnostics.ts";
-import * as observers from "./observer.ts";
+import type { CancelSignal, Listener } from "./cancellation/cancel-signal.ts";
+import { interrupts, publishInterrupt } from "./diagnostics/diagnostics.ts";
+import * as observers from "./diagnostics/observer.ts";
 import { randomBelow } from "./random.ts";
 import * as scheduler from "./scheduler.ts";
 import * as waiters from "./waiter.ts";

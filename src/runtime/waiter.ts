@@ -12,8 +12,8 @@
  *   wait.
  */
 
+import { allOccupied, type ListedQueue, list, occupied } from "./diagnostics/wait-registry.ts";
 import type { AnyGoroutine } from "./running.ts";
-import { allOccupied, type ListedQueue, list, occupied } from "./wait-registry.ts";
 
 export type { AnyGoroutine };
 

@@ -4,8 +4,13 @@
  */
 
 import { describe } from "../runtime/describe.ts";
+import {
+  asDeadlocked,
+  deadlockMessage,
+  dumpOf,
+  type Snapshot,
+} from "../runtime/diagnostics/report.ts";
 import { textOf } from "../runtime/panic.ts";
-import { asDeadlocked, deadlockMessage, dumpOf, type Snapshot } from "../runtime/report.ts";
 
 /** The source of a run's choices: a seed, or a schedule of `exploreAll`. */
 export type Origin = number | readonly number[];

@@ -3,7 +3,7 @@
  * a long time. So it goes on until `maxSteps`, which takes longer than a test runner waits.
  */
 
-import { dump } from "../runtime/report.ts";
+import { dump } from "../runtime/diagnostics/report.ts";
 import { type Origin, replay } from "./errors.ts";
 import type { EventLoop } from "./event-loop.ts";
 import type { Options } from "./options.ts";

@@ -9,9 +9,7 @@
  */
 
 import "../runtime/dispose.ts";
-import { pauseAging } from "../runtime/aging.ts";
-import { liveGoroutines } from "../runtime/live.ts";
-import { afterMicrotasks, macrotask } from "../runtime/platform/tasks.ts";
+import { pauseAging } from "../runtime/diagnostics/aging.ts";
 import {
   dumpOf,
   type FoundWait,
@@ -19,9 +17,11 @@ import {
   type Snapshot,
   snapshot,
   snapshotOf,
-} from "../runtime/report.ts";
+} from "../runtime/diagnostics/report.ts";
+import { locateWaits } from "../runtime/diagnostics/wait-stacks.ts";
+import { liveGoroutines } from "../runtime/live.ts";
+import { afterMicrotasks, macrotask } from "../runtime/platform/tasks.ts";
 import { isIdle } from "../runtime/scheduler.ts";
-import { locateWaits } from "../runtime/wait-stacks.ts";
 import type { AnyGoroutine, Waiter } from "../runtime/waiter.ts";
 import { LeakCheckInSimulationError, LeakError } from "./errors.ts";
 import { hasFileRequest } from "./host.ts";

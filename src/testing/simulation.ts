@@ -18,20 +18,20 @@
  *   would otherwise wait for it forever.
  */
 
+import { observed } from "../runtime/diagnostics/observer.ts";
+import { dump, snapshot } from "../runtime/diagnostics/report.ts";
+import { unreportedInSimulation } from "../runtime/diagnostics/unreported-errors.ts";
 import { spawn } from "../runtime/goroutine.ts";
 import { liveCount } from "../runtime/live.ts";
-import { observed } from "../runtime/observer.ts";
 import { PanicError } from "../runtime/panic.ts";
 import { asyncLocal } from "../runtime/platform/async-context.ts";
 import { writeReport } from "../runtime/platform/output.ts";
 import { afterMicrotasks } from "../runtime/platform/tasks.ts";
 import { randomState } from "../runtime/random.ts";
-import { dump, snapshot } from "../runtime/report.ts";
 import { followGoroutinesForNow, sched } from "../runtime/running.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { isIdle, parkAsync, postponedCount, ready, resumePostponed } from "../runtime/scheduler.ts";
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
-import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
 import { type AnyGoroutine, occupiedQueues, VALUE, WaitQueue } from "../runtime/waiter.ts";
 import { hasDelayedJobs } from "../runtime/wake-delay.ts";
 import { type Direction, seedOf } from "./direction.ts";

@@ -11,8 +11,8 @@
  * - A pause is the early end of a slice. A real slice ends by the clock, so on a busy machine at any operation.
  */
 
+import { observed } from "../runtime/diagnostics/observer.ts";
 import { Goroutine } from "../runtime/goroutine.ts";
-import { observed } from "../runtime/observer.ts";
 import { randomBelow, randomUnit } from "../runtime/random.ts";
 import { sched } from "../runtime/running.ts";
 import type { Runnable } from "../runtime/runqueue.ts";

@@ -6,8 +6,8 @@
  * transcript, to the byte.
  */
 
+import { observe, type Wait as Parked } from "../runtime/diagnostics/observer.ts";
 import { liveGoroutines, lives } from "../runtime/live.ts";
-import { observe, type Wait as Parked } from "../runtime/observer.ts";
 import { callerStack } from "../runtime/panic.ts";
 import { type Wakeable, watchPostponed } from "../runtime/scheduler.ts";
 import { type AnyGoroutine, START, Waiter } from "../runtime/waiter.ts";

@@ -8,13 +8,13 @@
  */
 
 import { type Clock, swapClock } from "../runtime/clock.ts";
+import { unreportedInSimulation } from "../runtime/diagnostics/unreported-errors.ts";
+import { swapWaits } from "../runtime/diagnostics/wait-registry.ts";
 import { abandonGoroutines, emptyWorld, swapWorld } from "../runtime/live.ts";
 import { swapPanicHandler } from "../runtime/panic.ts";
 import { type Chooser, restoreRandom, seedRandom, swapChooser } from "../runtime/random.ts";
 import { beginSimulation, endSimulation } from "../runtime/scheduler.ts";
 import { selectOf } from "../runtime/selecting.ts";
-import { unreportedInSimulation } from "../runtime/unreported-errors.ts";
-import { swapWaits } from "../runtime/wait-registry.ts";
 import { type AnyGoroutine, occupiedQueues, type Waiter } from "../runtime/waiter.ts";
 
 interface WorldOptions {

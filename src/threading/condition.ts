@@ -8,7 +8,7 @@
  *   wait.
  */
 
-import { timeOutWith } from "../runtime/cancel.ts";
+import { timeOutWith } from "../runtime/cancellation/cancel.ts";
 import { now } from "../runtime/clock.ts";
 import { isThenable } from "../runtime/goroutine.ts";
 import { asyncWaiter, park, ready } from "../runtime/scheduler.ts";

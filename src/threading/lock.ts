@@ -8,7 +8,7 @@
  * - The lock has no owner: any thread may release it. So it does not need to know the calling thread.
  */
 
-import { printAs } from "../runtime/printing.ts";
+import { printAs } from "../runtime/diagnostics/printing.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
 import { RuntimeError } from "./errors.ts";

@@ -8,11 +8,7 @@
  *   report is written, and the process exits with 2.
  */
 
-import { exitWithDeadlock } from "../runtime/deadlock.ts";
-import { enlist } from "../runtime/live.ts";
-import { onEventLoopEmpty } from "../runtime/platform/event-loop.ts";
-import { exit, exitStatus } from "../runtime/platform/exit.ts";
-import { writeReport } from "../runtime/platform/output.ts";
+import { exitWithDeadlock } from "../runtime/diagnostics/deadlock.ts";
 import {
   type GoroutineState,
   type ParkedWait,
@@ -20,9 +16,13 @@ import {
   stacksOf,
   unattributedLines,
   whatTracingAdds,
-} from "../runtime/report.ts";
+} from "../runtime/diagnostics/report.ts";
+import { tracing } from "../runtime/diagnostics/trace.ts";
+import { enlist } from "../runtime/live.ts";
+import { onEventLoopEmpty } from "../runtime/platform/event-loop.ts";
+import { exit, exitStatus } from "../runtime/platform/exit.ts";
+import { writeReport } from "../runtime/platform/output.ts";
 import { isMainThread } from "../runtime/threads.ts";
-import { tracing } from "../runtime/trace.ts";
 import { enumerate, mainThread } from "./current.ts";
 import { NotCallableError, SystemExit } from "./errors.ts";
 import { runExitHooks } from "./exit.ts";

@@ -8,7 +8,7 @@
  * - Making one starts to track threads, since it needs to know the caller (identity.ts).
  */
 
-import { printAs } from "../runtime/printing.ts";
+import { printAs } from "../runtime/diagnostics/printing.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import {
   type AnyGoroutine,

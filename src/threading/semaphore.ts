@@ -6,7 +6,7 @@
  * - `release` hands permits to the threads that have waited longest, and adds the rest to the value.
  */
 
-import { printAs } from "../runtime/printing.ts";
+import { printAs } from "../runtime/diagnostics/printing.ts";
 import { parkAsync, postponedPromise, proceed, ready } from "../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { ValueError } from "./errors.ts";

@@ -20,7 +20,7 @@ import { Activity } from "./activity.ts";
 import { NotCallableError, RuntimeError } from "./errors.ts";
 import { calls, trackIfCheap } from "./identity.ts";
 import { mayWait, parkFor } from "./timeout.ts";
-import "../runtime/trace.ts";
+import "../runtime/diagnostics/trace.ts";
 
 const OPTIONS = ["target", "args", "name", "daemon"];
 

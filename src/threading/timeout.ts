@@ -6,7 +6,7 @@
  * - A wait that has timed out has left its queue, and no lock or value was handed to it.
  */
 
-import { timeOutWith } from "../runtime/cancel.ts";
+import { timeOutWith } from "../runtime/cancellation/cancel.ts";
 import { warnOfObjectAsTimeout } from "../runtime/options.ts";
 import { asyncWaiter, fail, park } from "../runtime/scheduler.ts";
 import { CALL, VALUE, type Waiter, type WaitQueue } from "../runtime/waiter.ts";

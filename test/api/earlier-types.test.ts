@@ -1,8 +1,8 @@
 // Uses of the types that compiled with 0.2.0 or 0.3.0, and that the tests of those releases lack. The compiler checks them.
 
 import { expect, expectTypeOf, it } from "vitest";
+import { type Attempt, merge, retry, type Stream } from "../../src/csp/pipeline/index.ts";
 import { type Chan, type Context, chan } from "../../src/index.ts";
-import { type Attempt, merge, retry, type Stream } from "../../src/pipeline/index.ts";
 
 it("an Attempt gets a context, and can be called without one", async () => {
   const plain: Attempt<number> = (attempt) => attempt;

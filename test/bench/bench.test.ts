@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { bench } from "../../bench/bench.ts";
 import { missingLanguages } from "../../bench/harness/languages.ts";
-import { git } from "../../src/measure/results.ts";
+import { git } from "../../src/tools/benchmark/results.ts";
 import { readText } from "../../src/tools/root.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";

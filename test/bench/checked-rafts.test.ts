@@ -4,11 +4,11 @@ import { basename, extname, join } from "node:path";
 import { expect, it } from "vitest";
 import { bench } from "../../bench/bench.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { copyOf, siteOf, useToolchain, verdictOf } from "../checker/programs.ts";
-import { CORRECT } from "../checker/variants.ts";
 import { type Edits, edited, VARIATIONS } from "../examples/raft/edits.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
+import { copyOf, siteOf, useToolchain, verdictOf } from "../tools/checker/programs.ts";
+import { CORRECT } from "../tools/checker/variants.ts";
 import { parseCsv } from "./made-up.ts";
 
 const PROGRAMS = [

@@ -5,10 +5,10 @@ import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { savedReport } from "../../bench/cli/options.ts";
 import { writeRunPage } from "../../site/run-page.ts";
-import { toCsv } from "../../src/measure/report/csv.ts";
-import { toLatex, toMarkdown } from "../../src/measure/report/exports.ts";
-import { Findings } from "../../src/measure/report/findings.ts";
-import type { Machine } from "../../src/measure/results.ts";
+import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
+import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts";
+import { Findings } from "../../src/tools/benchmark/report/findings.ts";
+import type { Machine } from "../../src/tools/benchmark/results.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { madeUp, parseCsv, raft } from "./made-up.ts";
 

@@ -3,9 +3,9 @@
 import { describe, expect, it } from "vitest";
 import { BUDGET_MS, LIMIT_MS, START } from "../../bench/presets.ts";
 import { SUITES, suitesOf } from "../../bench/suites.ts";
-import type { Suite } from "../../src/measure/suite.ts";
-import { ONE_OPERATION } from "../../src/measure/work.ts";
-import { runSuites } from "../measure/suites.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
+import { runSuites } from "../tools/benchmark/suites.ts";
 
 /** @param slowness the factor by which every round takes longer than planned. */
 async function runAt(slowness: number) {

@@ -7,10 +7,10 @@ import { outcomeOf } from "../../bench/suites/elections/outcome.ts";
 import { electionsSuite } from "../../bench/suites/elections/suite.ts";
 import { runTrial } from "../../bench/suites/elections/trial.ts";
 import { sweepChart } from "../../site/charts/sweep.ts";
-import { readSettings } from "../../src/cli/compare/settings.ts";
-import { answeredRow } from "../../src/measure/report/answers.ts";
-import type { RowPlan } from "../../src/measure/row.ts";
 import { newNode } from "../../src/raft/csp/index.ts";
+import { answeredRow } from "../../src/tools/benchmark/report/answers.ts";
+import type { RowPlan } from "../../src/tools/benchmark/row.ts";
+import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import type { NewNode } from "../raft/twins.ts";
 
 const usual: Conditions = { minMs: 150, maxMs: 300, delayMs: 0.2, syncMs: 4.5, preVote: false };

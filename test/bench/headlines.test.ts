@@ -5,12 +5,12 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { idiomsCaption, idiomsTable } from "../../bench/headlines/small-raft.ts";
 import { headlinesOf } from "../../bench/headlines.ts";
 import { START } from "../../bench/presets.ts";
-import { renderAnswered, renderSummary } from "../../src/measure/report/summary.ts";
-import type { ResultSet } from "../../src/measure/results.ts";
+import { renderAnswered, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { wrapText } from "../../src/tools/wrap.ts";
-import { resultsOf } from "../measure/results.ts";
 import { folderWith } from "../temporary-folder.ts";
+import { resultsOf } from "../tools/benchmark/results.ts";
 
 const read = (path: string) => readText(join(ROOT, path));
 const reference = JSON.parse(read("site/reference-run.json")) as ResultSet;

@@ -2,7 +2,7 @@
 
 import { expect, it } from "vitest";
 import { lossSuite } from "../../bench/suites/raft/loss/suite.ts";
-import type { Measured, RowPlan, Setting } from "../../src/measure/row.ts";
+import type { Measured, RowPlan, Setting } from "../../src/tools/benchmark/row.ts";
 
 async function measured(setting: Setting) {
   const { signal } = new AbortController();

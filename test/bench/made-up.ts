@@ -2,16 +2,16 @@
 
 import { join } from "node:path";
 import { sessionOf } from "../../bench/cli/options.ts";
-import { runSession, type Session } from "../../src/cli/compare/session.ts";
-import { Findings } from "../../src/measure/report/findings.ts";
+import { Findings } from "../../src/tools/benchmark/report/findings.ts";
 import type {
   Measured,
   MeasureRound,
   RowPlan,
   SideBySide,
   SubjectPlan,
-} from "../../src/measure/row.ts";
-import { ONE_OPERATION } from "../../src/measure/work.ts";
+} from "../../src/tools/benchmark/row.ts";
+import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
+import { runSession, type Session } from "../../src/tools/cli/compare/session.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { missesTarget } from "../../bench/suites/nats/suite.ts";
-import type { Row } from "../../src/measure/row.ts";
-import { ONE_OPERATION } from "../../src/measure/work.ts";
+import type { Row } from "../../src/tools/benchmark/row.ts";
+import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
 
 describe("the target of the NATS suite", () => {
   const row = (name: string, samples: Readonly<Record<string, readonly number[]>>): Row => ({

@@ -9,8 +9,8 @@ import { bundleRaft } from "../../bench/suites/small-raft/bundle.ts";
 import { buildGoDriver } from "../../bench/suites/small-raft/go.ts";
 import { findPython } from "../../src/tools/python.ts";
 import { ROOT } from "../../src/tools/root.ts";
-import { copyOf, useToolchain } from "../checker/programs.ts";
 import { folderWith } from "../temporary-folder.ts";
+import { copyOf, useToolchain } from "../tools/checker/programs.ts";
 
 const HOME = join(ROOT, "bench/suites/small-raft");
 

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { heap, summing, timed, waking } from "../../bench/suites/operations/row.ts";
 import { operationsSuite } from "../../bench/suites/operations/suite.ts";
-import { selectRows } from "../../src/cli/compare/selection.ts";
+import { selectRows } from "../../src/tools/cli/compare/selection.ts";
 
 describe("--only", () => {
   const rows = ["await/ping-pong", "await/ping-pong-signal", "map", "parallel/await/call"];

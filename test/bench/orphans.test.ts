@@ -8,9 +8,9 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { buildPrograms, findPython } from "../../bench/build.ts";
 import { nodeStart } from "../../bench/harness/languages.ts";
 import { buildLibraries, ROSTER } from "../../bench/suites/raft/roster.ts";
-import { IN_TURN } from "../../src/measure/processes/turn.ts";
+import { IN_TURN } from "../../src/tools/benchmark/processes/turn.ts";
 import { ROOT } from "../../src/tools/root.ts";
-import { natsServer } from "../nats/server.ts";
+import { natsServer } from "../extras/nats/server.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 function descendantsOf(pid: number): number[] {

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { sessionOf } from "../../bench/cli/options.ts";
-import { toCsv } from "../../src/measure/report/csv.ts";
+import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, madeUp, parseCsv } from "./made-up.ts";
 

@@ -2,17 +2,17 @@
 
 import { readdirSync } from "node:fs";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
-import { selectRows } from "../../src/cli/compare/selection.ts";
-import { readSettings } from "../../src/cli/compare/settings.ts";
-import { awaitLeader, type ClusterSettings } from "../../src/measure/raft/cluster.ts";
-import { EventLoopCluster } from "../../src/measure/raft/event-loop.ts";
-import { FaultyCluster } from "../../src/measure/raft/faulty.ts";
-import { fullRafts } from "../../src/measure/raft/full-rafts.ts";
-import { RAFT_PARAMETERS } from "../../src/measure/raft/parameters.ts";
-import { readFlags } from "../../src/measure/raft/process.ts";
-import { withFlags } from "../../src/measure/raft/round.ts";
-import { raftSweep } from "../../src/measure/raft/sweep.ts";
 import { MemoryNetwork } from "../../src/raft/transport/index.ts";
+import { awaitLeader, type ClusterSettings } from "../../src/tools/benchmark/raft/cluster.ts";
+import { EventLoopCluster } from "../../src/tools/benchmark/raft/event-loop.ts";
+import { FaultyCluster } from "../../src/tools/benchmark/raft/faulty.ts";
+import { fullRafts } from "../../src/tools/benchmark/raft/full-rafts.ts";
+import { RAFT_PARAMETERS } from "../../src/tools/benchmark/raft/parameters.ts";
+import { readFlags } from "../../src/tools/benchmark/raft/process.ts";
+import { withFlags } from "../../src/tools/benchmark/raft/round.ts";
+import { raftSweep } from "../../src/tools/benchmark/raft/sweep.ts";
+import { selectRows } from "../../src/tools/cli/compare/selection.ts";
+import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 afterEach(() => void vi.restoreAllMocks());

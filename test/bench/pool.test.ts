@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from "vitest";
 import { objectionsToPooling, pooled } from "../../bench/report/pool.ts";
-import { answerBetween, rowIn } from "../../src/measure/report/answers.ts";
-import type { ResultSet } from "../../src/measure/results.ts";
-import { resultsOf } from "../measure/results.ts";
+import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
+import { resultsOf } from "../tools/benchmark/results.ts";
 
 const ROW = "small-raft/commit-throughput";
 

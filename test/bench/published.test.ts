@@ -10,9 +10,9 @@ import { RESULTS_SECTIONS } from "../../bench/report/results.ts";
 import { pairTable, withSections } from "../../bench/report/tables.ts";
 import { ECHOES } from "../../bench/suites/everyday/workload.ts";
 import { readReferenceRun } from "../../site/reference-run.ts";
-import { rowIn } from "../../src/measure/report/answers.ts";
+import { rowIn } from "../../src/tools/benchmark/report/answers.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { resultsOf } from "../measure/results.ts";
+import { resultsOf } from "../tools/benchmark/results.ts";
 
 const read = (path: string) => readText(join(ROOT, path));
 const reference = readReferenceRun();

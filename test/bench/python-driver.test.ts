@@ -6,10 +6,10 @@ import { promisify } from "node:util";
 import { expect, it, type TestContext } from "vitest";
 import { findPython } from "../../src/tools/python.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { copyOf, useToolchain } from "../checker/programs.ts";
-import { pyImport } from "../checker/variants.ts";
 import type { Edits } from "../examples/raft/edits.ts";
 import { folderWith } from "../temporary-folder.ts";
+import { copyOf, useToolchain } from "../tools/checker/programs.ts";
+import { pyImport } from "../tools/checker/variants.ts";
 
 const DRIVER = join(ROOT, "bench/suites/small-raft/load.py");
 const SLOW = { timeout: 100_000 };

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { bench } from "../../bench/bench.ts";
-import { terminalOf } from "../../src/cli/terminal.ts";
+import { terminalOf } from "../../src/tools/cli/terminal.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 

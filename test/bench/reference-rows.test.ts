@@ -5,11 +5,11 @@ import { sessionOf } from "../../bench/cli/options.ts";
 import { readSavedRun } from "../../bench/cli/saved-run.ts";
 import { REFERENCE } from "../../bench/presets.ts";
 import { suitesOf } from "../../bench/suites.ts";
-import { machine } from "../../src/measure/results.ts";
-import type { Measured, VariantSet } from "../../src/measure/row.ts";
-import type { Suite } from "../../src/measure/suite.ts";
-import { BYTES, MESSAGES } from "../../src/measure/work.ts";
-import { runSuites } from "../measure/suites.ts";
+import { machine } from "../../src/tools/benchmark/results.ts";
+import type { Measured, VariantSet } from "../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { BYTES, MESSAGES } from "../../src/tools/benchmark/work.ts";
+import { runSuites } from "../tools/benchmark/suites.ts";
 
 const SUITES = suitesOf(REFERENCE);
 

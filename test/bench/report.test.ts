@@ -8,22 +8,22 @@ import { smallRaftSuite } from "../../bench/suites/small-raft/suite.ts";
 import { SUITES } from "../../bench/suites.ts";
 import { chartsOf } from "../../site/document/document.ts";
 import { runDocument } from "../../site/run-page.ts";
-import { selectRows } from "../../src/cli/compare/selection.ts";
-import type { Session } from "../../src/cli/compare/session.ts";
-import { readSettings } from "../../src/cli/compare/settings.ts";
-import { drawOf } from "../../src/measure/raft/faulty.ts";
-import { toCsv } from "../../src/measure/report/csv.ts";
-import { toLatex, toMarkdown } from "../../src/measure/report/exports.ts";
-import type { Findings } from "../../src/measure/report/findings.ts";
-import { estimateText, ProgressBar } from "../../src/measure/report/progress.ts";
-import { tablesOf } from "../../src/measure/report/tables.ts";
+import { drawOf } from "../../src/tools/benchmark/raft/faulty.ts";
+import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
+import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts";
+import type { Findings } from "../../src/tools/benchmark/report/findings.ts";
+import { estimateText, ProgressBar } from "../../src/tools/benchmark/report/progress.ts";
+import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
 import {
   type Ratio,
   ratioOf,
   unpairedRatioOf,
   verdictOnChange,
-} from "../../src/measure/statistics.ts";
-import type { Suite } from "../../src/measure/suite.ts";
+} from "../../src/tools/benchmark/statistics.ts";
+import type { Suite } from "../../src/tools/benchmark/suite.ts";
+import { selectRows } from "../../src/tools/cli/compare/selection.ts";
+import type { Session } from "../../src/tools/cli/compare/session.ts";
+import { readSettings } from "../../src/tools/cli/compare/settings.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { costing, GOROUTINES, madeUp, parseCsv, raft } from "./made-up.ts";
 

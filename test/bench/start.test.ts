@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { start } from "../../bench/start.ts";
-import type { ResultSet } from "../../src/measure/results.ts";
+import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
 

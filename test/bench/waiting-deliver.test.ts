@@ -4,15 +4,15 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { bench } from "../../bench/bench.ts";
-import { measuredJoined } from "../../src/measure/rounds.ts";
-import type { Measured } from "../../src/measure/row.ts";
-import { workOf } from "../../src/measure/work.ts";
+import { measuredJoined } from "../../src/tools/benchmark/rounds.ts";
+import type { Measured } from "../../src/tools/benchmark/row.ts";
+import { workOf } from "../../src/tools/benchmark/work.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
-import { useToolchain } from "../checker/programs.ts";
-import { MUTEX, pyImport } from "../checker/variants.ts";
 import { type Edits, edited } from "../examples/raft/edits.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";
+import { useToolchain } from "../tools/checker/programs.ts";
+import { MUTEX, pyImport } from "../tools/checker/variants.ts";
 import { parseCsv } from "./made-up.ts";
 
 const sourceOf = (file: string, edits: Edits): string =>

@@ -7,10 +7,10 @@ import { argumentOf, readWorkloadSize, sizeFault } from "../../bench/harness/wor
 import { WORKLOADS as CHANNELS } from "../../bench/suites/channels/workload.ts";
 import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
-import { ofCommits } from "../../src/measure/raft/outcomes.ts";
-import { differenceInWords } from "../../src/measure/report/words.ts";
-import type { Effort } from "../../src/measure/row.ts";
-import { differencesInWork, ONE_OPERATION, workOf } from "../../src/measure/work.ts";
+import { ofCommits } from "../../src/tools/benchmark/raft/outcomes.ts";
+import { differenceInWords } from "../../src/tools/benchmark/report/words.ts";
+import type { Effort } from "../../src/tools/benchmark/row.ts";
+import { differencesInWork, ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
 
 const messages = (each: number) => ({ work: [workOf("messages a commit", each)] });
 

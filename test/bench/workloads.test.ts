@@ -9,8 +9,8 @@ import {
   WORKLOADS,
   type WorkloadName,
 } from "../../bench/suites/channels/workload.ts";
-import type { Outcome } from "../../src/measure/row.ts";
-import { ONE_OPERATION } from "../../src/measure/work.ts";
+import type { Outcome } from "../../src/tools/benchmark/row.ts";
+import { ONE_OPERATION } from "../../src/tools/benchmark/work.ts";
 
 function line(workload: WorkloadName, size: number, answer: number): Line<WorkloadName> {
   return { workload, size, answer, value: 12, batches: [12] };

@@ -43,7 +43,8 @@ const noStack = "goroutines here have no stack that could be moved or shrunk";
 /** Names of "Channels and select" that do not run with shared channels, with the reason. */
 export const notOverSharedChan: Readonly<Record<string, string>> = {
   powser2: "it sends objects with methods, which do not survive the copy to another thread",
-  chancap: "it tests the capacities of local channels; test/parallel tests those of shared ones",
+  chancap:
+    "it tests the capacities of local channels; test/csp/parallel tests those of shared ones",
   TestChanSendInterface: "it expects the same object, but another thread gets a copy",
   chanlinear: "it tests the wait queues of 100,000 local channels",
   select2: "it measures the memory of local selects, in its own process",
@@ -88,7 +89,7 @@ export const sections: readonly Section[] = [
   },
   {
     title: "sync",
-    folder: "sync",
+    folder: "csp/sync",
     kinds: everyKind,
     names: [
       ...named(`
@@ -115,7 +116,7 @@ export const sections: readonly Section[] = [
   },
   {
     title: "sync (misuse and plain functions)",
-    folder: "sync",
+    folder: "csp/sync",
     kinds: [],
     names: named(`
       TestWaitGroupMisuse TestMutexMisuse TestOnceFunc TestOnceValue TestOnceValues
@@ -125,7 +126,7 @@ export const sections: readonly Section[] = [
   },
   {
     title: "errgroup",
-    folder: "sync",
+    folder: "csp/sync",
     kinds: everyKind,
     names: [
       ...named("TestZeroGroup TestWithContext TestCancelCause TestTryGo TestGoLimit"),
@@ -138,7 +139,7 @@ export const sections: readonly Section[] = [
   },
   {
     title: "semaphore",
-    folder: "sync",
+    folder: "csp/sync",
     kinds: everyKind,
     names: named(`
       TestWeighted TestWeightedTryAcquire TestWeightedAcquire TestWeightedDoesntBlockIfTooBig
@@ -148,14 +149,14 @@ export const sections: readonly Section[] = [
   },
   {
     title: "semaphore (misuse)",
-    folder: "sync",
+    folder: "csp/sync",
     kinds: [],
     names: named("TestWeightedPanic"),
     notApplicable: {},
   },
   {
     title: "singleflight",
-    folder: "sync",
+    folder: "csp/sync",
     kinds: everyKind,
     names: named(`
       TestDo TestDoErr TestDoDupSuppress TestForget TestForgetUnshared TestDoChan TestPanicDo
@@ -167,7 +168,7 @@ export const sections: readonly Section[] = [
   },
   {
     title: "context (with goroutines)",
-    folder: "context",
+    folder: "csp/context",
     kinds: ["async", "generator"],
     names: named(`
       TestDeadline TestTimeout TestCanceledTimeout TestSimultaneousCancels
@@ -179,7 +180,7 @@ export const sections: readonly Section[] = [
   },
   {
     title: "context",
-    folder: "context",
+    folder: "csp/context",
     kinds: [],
     names: named(`
       TestBackground TestTODO TestWithCancel TestParentFinishesChild TestChildFinishesFirst
@@ -190,7 +191,7 @@ export const sections: readonly Section[] = [
   },
   {
     title: "time (with goroutines)",
-    folder: "time",
+    folder: "csp/time",
     kinds: ["async", "generator"],
     names: named(`
       TestSleep TestAfterFunc TestAfterStress TestAfter TestAfterTick TestAfterStop
@@ -208,7 +209,7 @@ export const sections: readonly Section[] = [
   },
   {
     title: "time",
-    folder: "time",
+    folder: "csp/time",
     kinds: [],
     names: named("TestNewTickerLtZeroDuration"),
     notApplicable: {},

@@ -1,8 +1,8 @@
 // Runs goroutines of the test cases on worker threads. A worker imports this module, and with it all cases in the
 // same order, so that an index identifies the same goroutine function on every thread.
 
+import { parallel } from "../../src/csp/parallel/index.ts";
 import { go } from "../../src/index.ts";
-import { parallel } from "../../src/parallel/index.ts";
 import type { KindOfGoroutine } from "../runtime/kinds.ts";
 import "./cases.ts";
 import { type AnyBoth, goAs, pairAt, pairIndex, type T, versionOf } from "./kinds.ts";

@@ -3,7 +3,7 @@
 // thread and cannot detect a deadlock of several.
 
 import { afterAll, describe, it } from "vitest";
-import { GOMAXPROCS, shutdown } from "../../src/parallel/index.ts";
+import { GOMAXPROCS, shutdown } from "../../src/csp/parallel/index.ts";
 import type { NextKind } from "../runtime/kinds.ts";
 import { cases } from "./cases.ts";
 import { type AnyBoth, type Case, goAs, kinds, runMain, type T } from "./kinds.ts";

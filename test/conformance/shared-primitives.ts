@@ -1,7 +1,7 @@
 // Channels and wait groups that threads share, for the test cases.
 
+import { SharedWaitGroup, sharedChan } from "../../src/csp/parallel/index.ts";
 import type { WaitGroup } from "../../src/index.ts";
-import { SharedWaitGroup, sharedChan } from "../../src/parallel/index.ts";
 import { RECEIVERS, SENDERS } from "../../src/workers/channel/channel.ts";
 import type { SharedChannel } from "../../src/workers/index.ts";
 import { lengthOf } from "../workers/queues.ts";

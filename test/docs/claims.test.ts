@@ -3,13 +3,13 @@
 import { EventEmitter } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import * as events from "../../src/csp/interop/events.ts";
+import * as streams from "../../src/csp/interop/streams.ts";
+import * as shared from "../../src/csp/parallel/index.ts";
+import * as pipeline from "../../src/csp/pipeline/index.ts";
 import * as gen from "../../src/gen.ts";
 import * as kit from "../../src/index.ts";
-import * as events from "../../src/interop/events.ts";
-import * as streams from "../../src/interop/streams.ts";
-import * as shared from "../../src/parallel/index.ts";
-import * as pipeline from "../../src/pipeline/index.ts";
-import { inGenerator } from "../pipeline/consumers.ts";
+import { inGenerator } from "../csp/pipeline/consumers.ts";
 
 type Wait = (cancel: kit.Cancel) => PromiseLike<unknown>;
 

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { main } from "../../src/cli/main.ts";
-import type { Terminal } from "../../src/cli/terminal.ts";
+import { main } from "../../src/tools/cli/main.ts";
+import type { Terminal } from "../../src/tools/cli/terminal.ts";
 import { runCaptured } from "../run-captured.ts";
 import { root } from "./programs.ts";
 import { pagesIn } from "./snippets.ts";

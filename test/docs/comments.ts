@@ -70,7 +70,7 @@ const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       });`,
     place: "main",
   },
-  "src/pipeline/map.ts": {
+  "src/csp/pipeline/map.ts": {
     imports: `import { main } from "goroutine-kit";
       import { map } from "goroutine-kit/pipeline";`,
     place: "main",
@@ -78,7 +78,7 @@ const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       const show = (page: number) => console.log(page);`,
     after: `if (pages.length !== 2) throw new Error("there are two pages");`,
   },
-  "src/pipeline/retry.ts": {
+  "src/csp/pipeline/retry.ts": {
     imports: `import { background, main } from "goroutine-kit";
       import { retry } from "goroutine-kit/pipeline";`,
     place: "main",
@@ -86,7 +86,7 @@ const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       const fetchPage = async (from: string, _: typeof parent) => from.length;`,
     after: `if (page !== 1) throw new Error("the page has one letter");`,
   },
-  "src/sync/errgroup.ts": {
+  "src/csp/sync/errgroup.ts": {
     imports: `import { background as parentOf, type Context, errgroup, main } from "goroutine-kit";
       type Page = string;`,
     place: "main",
@@ -94,7 +94,7 @@ const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       const fetchPage = async (url: string, _: Context) => url;`,
     after: `if (pages.join() !== "a,b") throw new Error("the pages come in order");`,
   },
-  "src/context/context.ts": {
+  "src/csp/context/context.ts": {
     imports: `import { background, contextKey, main, withValue } from "goroutine-kit";
       type User = string;`,
     place: "main",

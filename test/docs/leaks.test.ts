@@ -7,9 +7,9 @@ import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readExamples } from "../../src/cli/examples/catalogue.ts";
+import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
-import { natsServer, Server } from "../nats/server.ts";
+import { natsServer, Server } from "../extras/nats/server.ts";
 import { type Ended, programFolder, root, runNode, writeProgram } from "./programs.ts";
 import { pagesIn, snippetsOf } from "./snippets.ts";
 

@@ -3,9 +3,9 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join, posix, relative, sep } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import type { Waitable } from "../../src/csp/sync/operations.ts";
 import { wait } from "../../src/gen.ts";
 import { background, type Cancel, Canceled, go, withCancel } from "../../src/index.ts";
-import type { Waitable } from "../../src/sync/operations.ts";
 import { allBlocked, simulate } from "../../src/testing/index.ts";
 import { readText } from "../../src/tools/root.ts";
 import { programFolder, root, typeErrors } from "./programs.ts";
@@ -20,7 +20,7 @@ const folder = programFolder();
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const file = join(folder, "latch.ts");
-const sync = relative(folder, join(root, "src/sync")).replaceAll(sep, "/");
+const sync = relative(folder, join(root, "src/csp/sync")).replaceAll(sep, "/");
 const source = snippetsOf(readText(join(root, "CONTRIBUTING.md")))[0]?.source ?? "";
 writeFileSync(
   file,

@@ -3,7 +3,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { natsServer, Server } from "../nats/server.ts";
+import { natsServer, Server } from "../extras/nats/server.ts";
 import { programFolder, root, runNode, typeErrors, writeProgram } from "./programs.ts";
 import { pagesIn, portable, snippetsOf } from "./snippets.ts";
 

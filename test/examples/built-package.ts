@@ -2,11 +2,12 @@
 // checked here.
 
 import { execFile } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { sourceExports } from "../../bench/harness/source-exports.ts";
 
 const compiler = createRequire(import.meta.url).resolve("typescript/package.json");
 const tsc = join(dirname(compiler), "bin", "tsc");
@@ -19,7 +20,12 @@ export interface BuiltPackage {
 /** Builds the package whose sources are in `from`. Rejects with the compiler's output if that fails. */
 export async function buildPackage(from: string): Promise<BuiltPackage> {
   const root = mkdtempSync(join(tmpdir(), "goroutine-kit-package-"));
-  cpSync(join(from, "package.json"), join(root, "package.json"));
+  // The files are compiled one by one, so each entry point has the path of its source.
+  const manifest = JSON.parse(readFileSync(join(from, "package.json"), "utf8"));
+  const exports = JSON.parse(
+    JSON.stringify(sourceExports(manifest)).replaceAll("./src/", "./dist/"),
+  );
+  writeFileSync(join(root, "package.json"), JSON.stringify({ ...manifest, exports }));
   for (const folder of ["node_modules", "examples"]) {
     symlinkSync(join(from, folder), join(root, folder), "junction");
   }

@@ -9,8 +9,8 @@ import {
   LANGUAGES,
   type Program,
   readExamples,
-} from "../../src/cli/examples/catalogue.ts";
-import { fromBuild, Runner } from "../../src/cli/examples/runner.ts";
+} from "../../src/tools/cli/examples/catalogue.ts";
+import { fromBuild, Runner } from "../../src/tools/cli/examples/runner.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { type BuiltPackage, buildPackage } from "./built-package.ts";
 

@@ -4,8 +4,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type Example, readExamples } from "../../src/cli/examples/catalogue.ts";
-import { fromBuild, Runner } from "../../src/cli/examples/runner.ts";
+import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
+import { fromBuild, Runner } from "../../src/tools/cli/examples/runner.ts";
 import { ROOT } from "../../src/tools/root.ts";
 import { type BuiltPackage, buildPackage } from "./built-package.ts";
 

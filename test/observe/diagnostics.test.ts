@@ -2,6 +2,7 @@
 
 import { channel, subscribe, unsubscribe } from "node:diagnostics_channel";
 import { afterEach, expect, it, vi } from "vitest";
+import { shutdown } from "../../src/csp/parallel/index.ts";
 import * as gen from "../../src/gen.ts";
 import {
   background,
@@ -15,10 +16,9 @@ import {
   WaitGroup,
   withTimeout,
 } from "../../src/index.ts";
-import { shutdown } from "../../src/parallel/index.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { Lock } from "../../src/threading/index.ts";
-import { add } from "../parallel/functions.ts";
+import { add } from "../csp/parallel/functions.ts";
 
 const stops: (() => void)[] = [];
 afterEach(() => {

@@ -1,9 +1,9 @@
 // The flight recorder keeps no value of a program alive.
 
 import { expect, it } from "vitest";
+import { map } from "../../src/csp/pipeline/index.ts";
 import { chan, go, recv, select, sleep } from "../../src/index.ts";
 import { flightRecorder } from "../../src/observe/index.ts";
-import { map } from "../../src/pipeline/index.ts";
 import { collectGarbage } from "../runtime/garbage.ts";
 
 it.each<[string, (value: object) => Promise<unknown>]>([

@@ -1,14 +1,14 @@
 // Names and argument forms of release 6f71040 that later got other names.
 
 import { expect, it } from "vitest";
+import { sleep } from "../../src/csp/time/index.ts";
+import { KvStore, WatchLaggedError } from "../../src/extras/kv/index.ts";
 import { newNode } from "../../src/raft/csp/index.ts";
-import { KvStore, WatchLaggedError } from "../../src/raft/kv/index.ts";
 import { Cluster, encodeCommand, PatienceError } from "../../src/raft/simulation/index.ts";
 import { DirectoryLockedError, MemoryDisk, MemoryStorage } from "../../src/raft/storage/index.ts";
 import { soundNetwork } from "../../src/raft/transport/index.ts";
 import { simulate } from "../../src/testing/index.ts";
-import { sleep } from "../../src/time/index.ts";
-import { ServerCluster } from "./kv/servers.ts";
+import { ServerCluster } from "../extras/kv/servers.ts";
 
 it("a simulated cluster takes soundNetwork, spoilDisk and tell, and throws PatienceError", async () => {
   const lines: string[] = [];

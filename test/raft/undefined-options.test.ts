@@ -1,8 +1,8 @@
 // An option that is undefined counts as absent: programs pass on options that they may not have.
 
 import { expect, it } from "vitest";
+import { KvServer } from "../../src/extras/kv/server/server.ts";
 import { newNode } from "../../src/raft/csp/index.ts";
-import { KvServer } from "../../src/raft/kv/server/server.ts";
 import { checkNodeOptions, type NodeOptions } from "../../src/raft/node/options.ts";
 import { checkOptions, configurationOf } from "../../src/raft/rules/index.ts";
 import { checkDiskOptions } from "../../src/raft/storage/disk-options.ts";

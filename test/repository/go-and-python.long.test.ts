@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { basename, dirname, join } from "node:path";
 import { expect, it, type TestContext } from "vitest";
 import { buildGoDriver } from "../../bench/suites/small-raft/go.ts";
-import { prepare } from "../../src/checker/go/language.ts";
+import { prepare } from "../../src/tools/checker/go/language.ts";
 import { folderWith } from "../temporary-folder.ts";
 import { root } from "./sources.ts";
 
@@ -42,7 +42,7 @@ it("mypy finds nothing in the new Python, apart from tests", (context) => {
 
 /** These folders hold parts of programs. Each function joins them to the example Raft, and returns the joined folder. */
 const JOINED: Readonly<Record<string, (folder: string) => Promise<string>>> = {
-  async "src/checker/go"(folder) {
+  async "src/tools/checker/go"(folder) {
     const example = join(root, "examples/27-raft/raft.go");
     await (await prepare(example, folder, new AbortController().signal)).inRealTime();
     return join(folder, "real");

@@ -20,7 +20,7 @@ const excluded = [
 const entries = Object.entries(manifest.exports).filter(([name]) => !excluded.includes(name));
 
 it.each(entries)("%s can be imported without any platform APIs", async (_name, target) => {
-  const source = (target as { node: string }).node.replace("./dist/", "src/");
+  const source = (target as { default: string }).default.replace("./dist/modules/", "src/");
   const { outputFiles } = await build({
     entryPoints: [join(root, source.replace(/js$/, "ts"))],
     bundle: true,

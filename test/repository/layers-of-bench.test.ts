@@ -29,7 +29,7 @@ function wrongImports(base: string): string[] {
       .filter((specifier) => specifier.startsWith("."))
       .map((specifier) => join(dirname(file.path), specifier))
       // The NATS suite starts its server as the tests do.
-      .filter((target) => target !== "test/nats/server.ts")
+      .filter((target) => target !== "test/extras/nats/server.ts")
       .filter((target) => !file.path.startsWith("site/") || target.startsWith("bench/"))
       .filter((target) => {
         const rise = layerOf(target) - layerOf(file.path);

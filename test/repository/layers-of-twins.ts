@@ -9,7 +9,9 @@ import { imports, type SourceFile } from "./sources.ts";
 type Allowed = Readonly<Record<string, "all" | readonly string[]>>;
 
 /** Names that read a caller's signal. None of them waits. */
-const signals: Allowed = { "src/runtime/cancel.ts": ["Cancel", "CancelSignal", "signalOf"] };
+const signals: Allowed = {
+  "src/runtime/cancellation/cancel.ts": ["Cancel", "CancelSignal", "signalOf"],
+};
 
 const SHARED = "src/raft/node/";
 

@@ -1,5 +1,5 @@
-// The allowed dependencies between the modules of src, and on other packages. A module is a folder of src, or a file
-// directly in src. The rules:
+// The allowed dependencies between the modules of src, and on other packages. A module is a folder or file of src
+// that has a rule below, without the modules inside it. The rules:
 //
 // - A module may import only those listed for it, and their dependencies.
 // - The wings of goroutines and of threads never import each other, not even indirectly. Otherwise a comparison of
@@ -14,38 +14,38 @@ import { dirname, join } from "node:path/posix";
 import { shortcutsOf } from "./layers-of-twins.ts";
 import { imports, type SourceFile, sourceFiles } from "./sources.ts";
 
-const goWing = ["csp", "time", "context", "sync"];
+const goWing = ["csp", "csp/time", "csp/context", "csp/sync"];
 
 /** The modules that each module may import. */
 const dependencies: Readonly<Record<string, readonly string[]>> = {
   runtime: [],
   workers: ["runtime", "worker.ts"],
   csp: ["runtime"],
-  time: ["csp"],
-  context: ["csp", "time"],
-  sync: ["csp", "context"],
-  pipeline: ["sync"],
-  parallel: ["workers", "csp", "sync", "context"],
+  "csp/time": ["csp"],
+  "csp/context": ["csp", "csp/time"],
+  "csp/sync": ["csp", "csp/context"],
+  "csp/pipeline": ["csp/sync"],
+  "csp/parallel": ["workers", "csp", "csp/sync", "csp/context"],
+  "csp/interop": ["csp"],
   threading: ["runtime", "workers"],
   observe: ["runtime"],
   testing: ["runtime"],
-  interop: ["csp"],
-  nats: ["csp", "context"],
   "raft/rules": [],
   "raft/node": ["raft/rules", "raft/storage", "raft/transport"],
   "raft/csp": ["index.ts", "raft/node"],
   "raft/threads": ["threading", "raft/node"],
   "raft/storage": ["raft/rules", "runtime"],
   "raft/transport": ["raft/rules", "workers"],
-  "raft/kv": ["raft/node"],
   "raft/simulation": ["testing", "raft/node"],
+  "extras/kv": ["raft/node"],
+  "extras/nats": ["csp", "csp/context"],
   tools: [],
-  metrics: [],
-  measure: ["tools", "raft/csp", "raft/threads"],
-  checker: ["tools", "index.ts", "gen.ts", "threading", "observe", "testing"],
+  "tools/metrics": [],
+  "tools/benchmark": ["tools", "raft/csp", "raft/threads"],
+  "tools/checker": ["tools", "index.ts", "gen.ts", "threading", "observe", "testing"],
   "worker.ts": [],
   "index.ts": goWing,
-  "gen.ts": [...goWing, "pipeline"],
+  "gen.ts": [...goWing, "csp/pipeline"],
 };
 
 /** The folders and files of src/workers, lowest first. Each may import only those before it. */
@@ -68,25 +68,25 @@ export const workersOrder: readonly string[] = [
 
 /** The modules of each wing. */
 const wings: readonly (readonly string[])[] = [
-  [...goWing, "pipeline", "parallel", "raft/csp", "index.ts", "gen.ts"],
+  [...goWing, "csp/pipeline", "csp/parallel", "raft/csp", "index.ts", "gen.ts"],
   ["threading", "raft/threads"],
 ];
 
 /** May import anything, but is not imported. */
-const top = "cli";
+const top = "tools/cli";
 
 /** The command and its libraries, which run only in Node. */
-const nodeOnly = [top, "checker", "measure", "metrics", "tools"];
+const nodeOnly = [top, "tools", "tools/benchmark", "tools/checker", "tools/metrics"];
 
 /** The other packages, with the path that may import each. */
 const packages: Readonly<Record<string, string>> = {
   "@msgpack/msgpack": "src/raft/transport/",
-  "@nats-io/jetstream": "src/nats/",
-  "@nats-io/kv": "src/nats/",
-  "@nats-io/transport-node": "src/nats/",
-  sucrase: "src/checker/typescript/sucrase.ts",
-  "ts-chan": "src/interop/ts-chan.ts",
-  "web-tree-sitter": "src/metrics/",
+  "@nats-io/jetstream": "src/extras/nats/",
+  "@nats-io/kv": "src/extras/nats/",
+  "@nats-io/transport-node": "src/extras/nats/",
+  sucrase: "src/tools/checker/typescript/sucrase.ts",
+  "ts-chan": "src/csp/interop/ts-chan.ts",
+  "web-tree-sitter": "src/tools/metrics/",
 };
 
 /** Returns a line for each violation of the rules in the `src` of `base`. */
@@ -103,10 +103,13 @@ export function layeringErrors(base: string): string[] {
   ];
 }
 
-/** The module of a file: a folder of src/raft, or else a folder or file of src. */
+/** The folders of src whose subfolders are modules of their own. */
+const groups = ["csp", "raft", "extras", "tools"];
+
+/** The module of a file: a subfolder of one of the groups, or else a folder or file of src. */
 function moduleOf(path: string): string {
-  const [, first = "", second = ""] = path.split("/");
-  return first === "raft" && second !== "" ? `raft/${second}` : first;
+  const [, first = "", second = "", third] = path.split("/");
+  return groups.includes(first) && third !== undefined ? `${first}/${second}` : first;
 }
 
 /** The direct and indirect dependencies of a module. */

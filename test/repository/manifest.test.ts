@@ -12,9 +12,9 @@ const entryPoints = Object.entries(manifest.exports).filter(
   (entry): entry is [string, Exclude<(typeof entry)[1], string>] => typeof entry[1] === "object",
 );
 
-/** The source that a built file comes from. */
+/** The source that a file of the build for bundlers comes from. */
 function sourceOf(built: string): string {
-  return built.replace(/^\.\/dist\//, "./src/").replace(/\.js$/, ".ts");
+  return built.replace(/^\.\/dist\/modules\//, "./src/").replace(/\.js$/, ".ts");
 }
 
 function read(path: string): string {
@@ -25,12 +25,12 @@ describe("the package", () => {
   it.each(entryPoints)(
     "has a source for %s, and offers it to import, require and bundlers",
     (_subpath, target) => {
-      expect(existsSync(join(root, sourceOf(target.node)))).toBe(true);
+      expect(existsSync(join(root, sourceOf(target.default)))).toBe(true);
       expect(target).toEqual({
         module: target.default,
         require: target.node.replace("./dist/", "./dist/commonjs/"),
         node: target.node,
-        default: target.node.replace("./dist/", "./dist/modules/"),
+        default: expect.stringMatching(/^\.\/dist\/modules\//),
       });
       expect(Object.keys(target)).toEqual(["module", "require", "node", "default"]);
     },
@@ -56,7 +56,7 @@ describe("the package", () => {
     };
     const expected = entryPoints.map(([subpath, target]) => [
       `goroutine-kit${subpath.slice(1)}`,
-      [sourceOf(target.node)],
+      [sourceOf(target.default)],
     ]);
     expect(settings.compilerOptions.paths).toEqual(Object.fromEntries(expected));
   });
@@ -64,7 +64,7 @@ describe("the package", () => {
   it("has the same entry points in typedoc.json", () => {
     const typedoc = JSON.parse(read("typedoc.json")) as { entryPoints: string[] };
     expect(typedoc.entryPoints).toEqual(
-      entryPoints.map(([, target]) => sourceOf(target.node).slice(2)),
+      entryPoints.map(([, target]) => sourceOf(target.default).slice(2)),
     );
   });
 

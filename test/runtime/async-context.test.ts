@@ -26,7 +26,7 @@ import {
 } from "../../src/index.ts";
 import { simulate } from "../../src/testing/index.ts";
 import { Lock, Thread, ThreadPoolExecutor, Timer } from "../../src/threading/index.ts";
-import { add } from "../parallel/functions.ts";
+import { add } from "../csp/parallel/functions.ts";
 
 /** One of two concurrent requests. */
 interface Request {

@@ -1,6 +1,7 @@
 // The errors that count as a cancellation when cancelled work throws them.
 
 import { describe, expect, it, vi } from "vitest";
+import { AbortError } from "../../src/csp/pipeline/index.ts";
 import {
   background,
   Canceled,
@@ -11,7 +12,6 @@ import {
   sleep,
   withCancelCause,
 } from "../../src/index.ts";
-import { AbortError } from "../../src/pipeline/index.ts";
 
 const coded = (code: unknown) => Object.assign(new Error("failed"), { code });
 const saying = (message: string, code: unknown) => Object.assign(new Error(message), { code });

@@ -4,13 +4,13 @@ import { expect, it } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { Case } from "../../src/csp/case.ts";
 import { Channel } from "../../src/csp/chan.ts";
+import { Locker } from "../../src/csp/sync/locker.ts";
 import * as hereGen from "../../src/gen.ts";
 import * as here from "../../src/index.ts";
 import { PROTOCOL, VERSION } from "../../src/runtime/copies.ts";
 import { Goroutine } from "../../src/runtime/goroutine.ts";
 import { CaseWaiter, SelectWait } from "../../src/runtime/selecting.ts";
 import { Waiter, WaitQueue } from "../../src/runtime/waiter.ts";
-import { Locker } from "../../src/sync/locker.ts";
 import { anotherCopy, describeBeside } from "./copies.ts";
 
 describeBeside(await anotherCopy(process.cwd()));

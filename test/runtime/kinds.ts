@@ -4,6 +4,14 @@
 // goroutine-kit/gen. An async goroutine awaits the methods instead, and resumes the body with each result.
 
 import type { Cases, SelectEvent } from "../../src/csp/index.ts";
+import type {
+  SharedCond,
+  SharedLocker,
+  SharedOnce,
+  SharedRWMutex,
+  SharedSemaphore,
+  SharedWaitGroup,
+} from "../../src/csp/parallel/index.ts";
 import * as gen from "../../src/gen.ts";
 import {
   type Cancel,
@@ -29,14 +37,6 @@ import {
   sleep,
   type WaitGroup,
 } from "../../src/index.ts";
-import type {
-  SharedCond,
-  SharedLocker,
-  SharedOnce,
-  SharedRWMutex,
-  SharedSemaphore,
-  SharedWaitGroup,
-} from "../../src/parallel/index.ts";
 import { swapPanicHandler } from "../../src/runtime/panic.ts";
 import { type SimulateOptions, simulate } from "../../src/testing/index.ts";
 import { awaited, drive, isDriven, type Steps } from "./steps.ts";

@@ -2,15 +2,15 @@
 
 import { EventEmitter } from "node:events";
 import { beforeEach, expect, it, vi } from "vitest";
+import * as events from "../../src/csp/interop/events.ts";
+import * as streams from "../../src/csp/interop/streams.ts";
+import * as parallel from "../../src/csp/parallel/index.ts";
+import * as pipeline from "../../src/csp/pipeline/index.ts";
 import * as gen from "../../src/gen.ts";
 import * as kit from "../../src/index.ts";
-import * as events from "../../src/interop/events.ts";
-import * as streams from "../../src/interop/streams.ts";
-import * as parallel from "../../src/parallel/index.ts";
-import * as pipeline from "../../src/pipeline/index.ts";
 import * as testing from "../../src/testing/index.ts";
 import * as threading from "../../src/threading/index.ts";
-import { inGenerator } from "../pipeline/consumers.ts";
+import { inGenerator } from "../csp/pipeline/consumers.ts";
 
 // `main` would end the process.
 vi.mock("../../src/runtime/platform/exit.ts", async (original) => ({

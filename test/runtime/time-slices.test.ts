@@ -4,6 +4,8 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";
+import { fromAsyncIterable } from "../../src/csp/interop/events.ts";
+import { batch, broadcast, map, mapUnordered, merge, retry } from "../../src/csp/pipeline/index.ts";
 import * as gen from "../../src/gen.ts";
 import {
   background,
@@ -17,8 +19,6 @@ import {
   WaitGroup,
   withLock,
 } from "../../src/index.ts";
-import { fromAsyncIterable } from "../../src/interop/events.ts";
-import { batch, broadcast, map, mapUnordered, merge, retry } from "../../src/pipeline/index.ts";
 import { Thread, ThreadPoolExecutor } from "../../src/threading/index.ts";
 
 const SLOW_CALLS = 60;

@@ -10,7 +10,12 @@ import { PALETTE } from "../../site/charts/palette.ts";
 import { ratioScale, ratiosChart } from "../../site/charts/ratios.ts";
 import { chartsOf } from "../../site/document/document.ts";
 import { paperWithOwnRun } from "../../site/paper/paper.ts";
-import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../measure/results.ts";
+import {
+  materialOf,
+  type Outcomes,
+  type RunOptions,
+  resultsOf,
+} from "../tools/benchmark/results.ts";
 
 async function rowsOf(found: Outcomes, options: RunOptions = {}) {
   const { suites } = await resultsOf(found, options);

@@ -8,7 +8,7 @@ import { contentsReadme } from "../../site/examples/contents.ts";
 import { examplePage } from "../../site/examples/page.ts";
 import { exampleReadme } from "../../site/examples/readme.ts";
 import { introductionOf, StepError, stepsOf } from "../../site/examples/steps.ts";
-import { type Example, readExamples } from "../../src/cli/examples/catalogue.ts";
+import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 

@@ -7,7 +7,7 @@ import { publishSite } from "../../site/build/publish.ts";
 import { siteHeader } from "../../site/layout/layout.ts";
 import { readReferenceRun } from "../../site/reference-run.ts";
 import { reportFolder } from "../../site/report-folder.ts";
-import { openHistory, saveRun } from "../../src/cli/run-history.ts";
+import { openHistory, saveRun } from "../../src/tools/cli/run-history.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const read = (...path: string[]) => readFileSync(join(...path), "utf8");

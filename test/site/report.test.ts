@@ -10,7 +10,7 @@ import { gatherMaterial } from "../../site/material.ts";
 import { readReferenceRun } from "../../site/reference-run.ts";
 import { reportFiles } from "../../site/report.ts";
 import { reportPaths } from "../../site/report-folder.ts";
-import { readExamples } from "../../src/cli/examples/catalogue.ts";
+import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { ROOT } from "../../src/tools/root.ts";
 import { createFolder } from "../temporary-folder.ts";
 

@@ -11,9 +11,9 @@ import { findBrowser } from "../../scripts/browser.ts";
 import { chartsOf } from "../../site/document/document.ts";
 import { toHtml } from "../../site/document/html.ts";
 import { runDocument, writeRunPage } from "../../site/run-page.ts";
-import { Findings } from "../../src/measure/report/findings.ts";
-import { resultInWords } from "../../src/measure/report/result.ts";
-import { workOf } from "../../src/measure/work.ts";
+import { Findings } from "../../src/tools/benchmark/report/findings.ts";
+import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
+import { workOf } from "../../src/tools/benchmark/work.ts";
 import { costing, GOROUTINES, type Invent, madeUp, ownFiles, raft } from "../bench/made-up.ts";
 import { folderWith } from "../temporary-folder.ts";
 

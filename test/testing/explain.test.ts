@@ -95,7 +95,13 @@ it("rejects damaged switches", async () => {
 it("tells the user's files from its own under a path with spaces and parentheses", () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "my (é) @app ")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const part of ["runtime", "runtime/platform", "testing"]) {
+  for (const part of [
+    "runtime",
+    "runtime/cancellation",
+    "runtime/diagnostics",
+    "runtime/platform",
+    "testing",
+  ]) {
     const from = join(import.meta.dirname, "../../src", part);
     mkdirSync(join(folder, "kit (1)", part), { recursive: true });
     for (const file of readdirSync(from).filter((name) => name.endsWith(".ts"))) {

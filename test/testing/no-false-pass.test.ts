@@ -3,8 +3,8 @@
 import { randomInt } from "node:crypto";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { fromAsyncIterable } from "../../src/csp/interop/events.ts";
 import { chan, Gosched, go, Mutex, sleep, WaitGroup } from "../../src/index.ts";
-import { fromAsyncIterable } from "../../src/interop/events.ts";
 import {
   ExploreError,
   explore,

@@ -7,7 +7,7 @@ import {
   SharedMutex,
   SharedRWMutex,
   SharedSemaphore,
-} from "../../src/parallel/index.ts";
+} from "../../src/csp/parallel/index.ts";
 import {
   SharedCondition,
   SharedLock,

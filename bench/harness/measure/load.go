@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// A Cluster takes the load that the parent orders for each turn, as in src/measure/raft/load.ts.
+// A Cluster takes the load that the parent orders for each turn, as in src/tools/benchmark/raft/load.ts.
 type Cluster struct {
 	// Propose returns once the client's command with this number is applied.
 	Propose func(client, sequence int) error

@@ -1,6 +1,6 @@
 /** The measured process for Node peers of the channel benchmark. */
 
-import type { Effort } from "../../../src/measure/row.ts";
+import type { Effort } from "../../../src/tools/benchmark/row.ts";
 import { runChild } from "../../harness/child.ts";
 import {
   BRIEF_PHASES,

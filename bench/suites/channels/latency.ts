@@ -7,7 +7,7 @@
  */
 
 import { stat } from "node:fs";
-import { quantile } from "../../../src/measure/statistics.ts";
+import { quantile } from "../../../src/tools/benchmark/statistics.ts";
 import { LATENCY_SHARES, type Measurement } from "../../harness/measure.ts";
 import type { EndlessProgram } from "./peer.ts";
 import type { LatencyName } from "./workload.ts";

@@ -1,6 +1,6 @@
 /** The peers of the channel suite. */
 
-import type { SubjectPlan } from "../../../src/measure/row.ts";
+import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
 import type { RosterEntry as Entry } from "../../harness/program-suite.ts";
 import type { WorkloadName } from "./workload.ts";
 

@@ -1,7 +1,7 @@
 /** The channel suite of the comparison: which programs take part in each row, and which are compared. */
 
-import type { Effort, Pair, SubjectPlan } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
+import type { Effort, Pair, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
 import { REFERENCE, ROSTER, VARIANTS } from "./roster.ts";
 import { WORKLOADS, type WorkloadName } from "./workload.ts";

@@ -4,8 +4,12 @@
  */
 
 import { fileURLToPath } from "node:url";
-import { type Command, onTwoCores } from "../../../src/measure/processes/cores.ts";
-import { type Ended, runInTurn, type Script } from "../../../src/measure/processes/group.ts";
+import { type Command, onTwoCores } from "../../../src/tools/benchmark/processes/cores.ts";
+import {
+  type Ended,
+  runInTurn,
+  type Script,
+} from "../../../src/tools/benchmark/processes/group.ts";
 import type {
   Effort,
   MeasureRound,
@@ -13,10 +17,10 @@ import type {
   RowPlan,
   SubjectPlan,
   Unavailable,
-} from "../../../src/measure/row.ts";
-import { geometricMean } from "../../../src/measure/statistics.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
-import { ONE_OPERATION } from "../../../src/measure/work.ts";
+} from "../../../src/tools/benchmark/row.ts";
+import { geometricMean } from "../../../src/tools/benchmark/statistics.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { findFreePython } from "../../build.ts";
 import {
   type Languages,

@@ -4,8 +4,8 @@
  * Invariant: a trial that elects nobody counts as longer than all others. A quantile among those is reported as LIMIT_MS.
  */
 
-import type { Outcome } from "../../../src/measure/row.ts";
-import { ONE_OPERATION, workOf } from "../../../src/measure/work.ts";
+import type { Outcome } from "../../../src/tools/benchmark/row.ts";
+import { ONE_OPERATION, workOf } from "../../../src/tools/benchmark/work.ts";
 import { FIGURES } from "../../figures/elections.ts";
 import { type Downtime, LIMIT_MS } from "./conditions.ts";
 

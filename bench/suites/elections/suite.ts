@@ -1,9 +1,21 @@
 /** Figure 16 of the Raft paper in virtual time: the downtime after a leader crashes, with and without pre-vote. */
 
-import { count, duration, parameter, productOf, sweep } from "../../../src/measure/parameters.ts";
-import { runInTurn } from "../../../src/measure/processes/group.ts";
-import type { Effort, Outcome, RowPlan, Setting, SubjectPlan } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
+import {
+  count,
+  duration,
+  parameter,
+  productOf,
+  sweep,
+} from "../../../src/tools/benchmark/parameters.ts";
+import { runInTurn } from "../../../src/tools/benchmark/processes/group.ts";
+import type {
+  Effort,
+  Outcome,
+  RowPlan,
+  Setting,
+  SubjectPlan,
+} from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../../build.ts";
 import { electionCharts, electionTables } from "../../figures/elections.ts";
 import { nodeStart } from "../../harness/languages.ts";

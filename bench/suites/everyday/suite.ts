@@ -1,7 +1,7 @@
 /** The everyday suite: common uses of the package, each beside the library that people would otherwise take. */
 
-import type { SubjectPlan } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
+import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite, type RosterEntry } from "../../harness/program-suite.ts";
 import { subjectsOf, WORKLOADS } from "./workload.ts";
 

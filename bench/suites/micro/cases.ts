@@ -1,6 +1,6 @@
 /** The cases of the micro suite, by the names of their rows, such as "async/await-gosched". */
 
-import { slug } from "../../../src/measure/report/words.ts";
+import { slug } from "../../../src/tools/benchmark/report/words.ts";
 import { asyncCases } from "./async-cases.ts";
 import type { Case } from "./case.ts";
 import { floorCases } from "./floor-cases.ts";

@@ -1,8 +1,8 @@
 /** The micro suite: single operations of goroutine-kit, without other libraries. One process runs all cases of a round. */
 
-import { onOneCore } from "../../../src/measure/processes/cores.ts";
-import { type RowPlan, withGuests } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
+import { onOneCore } from "../../../src/tools/benchmark/processes/cores.ts";
+import { type RowPlan, withGuests } from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { measureValues } from "../../harness/programs.ts";

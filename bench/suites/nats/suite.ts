@@ -9,13 +9,13 @@
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { WaitGroup } from "../../../src/index.ts";
-import { columns } from "../../../src/measure/report/blocks.ts";
-import { figure } from "../../../src/measure/report/words.ts";
-import type { Measured, Row, RowPlan, Tree } from "../../../src/measure/row.ts";
-import { ratioOf } from "../../../src/measure/statistics.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
-import { ONE_OPERATION } from "../../../src/measure/work.ts";
-import { natsServer, Server } from "../../../test/nats/server.ts";
+import { columns } from "../../../src/tools/benchmark/report/blocks.ts";
+import { figure } from "../../../src/tools/benchmark/report/words.ts";
+import type { Measured, Row, RowPlan, Tree } from "../../../src/tools/benchmark/row.ts";
+import { ratioOf } from "../../../src/tools/benchmark/statistics.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
+import { natsServer, Server } from "../../../test/extras/nats/server.ts";
 import { buildPrograms } from "../../build.ts";
 import { builtFile } from "../../harness/languages.ts";
 
@@ -30,8 +30,8 @@ interface Side {
 }
 
 async function ours(connection: NatsConnection, tree: Tree | undefined): Promise<Side> {
-  const path = "../../../src/nats/index";
-  const { bytes, NatsQueue }: typeof import("../../../src/nats/index.ts") = await import(
+  const path = "../../../src/extras/nats/index";
+  const { bytes, NatsQueue }: typeof import("../../../src/extras/nats/index.ts") = await import(
     tree ? pathToFileURL(builtFile({ tree }, `nats/${path}.js`)).href : `${path}.ts`
   );
   const queue = await NatsQueue.open<Uint8Array>(connection, `ours${tree?.commit ?? ""}`, {

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { KvServer } from "goroutine-kit/raft/kv";
-import { encodeCommand } from "../../../src/raft/kv/store/commands.ts";
+import { encodeCommand } from "../../../src/extras/kv/store/commands.ts";
 import type { Order } from "./store-audience.ts";
 import { check, keyOf, type Load, startServer } from "./store-node.ts";
 

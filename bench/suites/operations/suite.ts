@@ -4,9 +4,9 @@
  */
 
 import { join } from "node:path";
-import { type Command, onOneCore } from "../../../src/measure/processes/cores.ts";
-import type { Effort, RowPlan, SubjectPlan } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
+import { type Command, onOneCore } from "../../../src/tools/benchmark/processes/cores.ts";
+import type { Effort, RowPlan, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { Scratch } from "../../build.ts";
 import { profileEnvironment } from "../../harness/languages.ts";
 import { measureValues } from "../../harness/programs.ts";

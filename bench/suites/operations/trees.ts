@@ -2,7 +2,7 @@
 
 import { basename, join } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
-import type { Tree } from "../../../src/measure/row.ts";
+import type { Tree } from "../../../src/tools/benchmark/row.ts";
 import { buildPackage } from "../../harness/tree.ts";
 
 /** The programs in a tree. Each takes the name of a row. */

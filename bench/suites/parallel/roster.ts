@@ -1,6 +1,6 @@
 /** The peers of the thread suite. All of them run on two cores. */
 
-import type { SubjectPlan } from "../../../src/measure/row.ts";
+import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
 import type { RosterEntry, Runtime } from "../../harness/program-suite.ts";
 
 /** The subject that the targets refer to. */

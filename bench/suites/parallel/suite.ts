@@ -3,7 +3,7 @@
  * compared with MessagePort, worker pools, Go and Python.
  */
 
-import type { Suite } from "../../../src/measure/suite.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
 import { REFERENCE, ROSTER } from "./roster.ts";
 import { WORKLOADS } from "./workload.ts";

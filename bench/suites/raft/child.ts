@@ -1,15 +1,15 @@
 /** The measured process of the Raft suite: that of `goroutine-kit compare`, with more substrates and measurements. */
 
-import type { Substrate } from "../../../src/measure/raft/cluster.ts";
-import { measureAndExit, type NewCluster } from "../../../src/measure/raft/process.ts";
+import type { Substrate } from "../../../src/tools/benchmark/raft/cluster.ts";
+import { measureAndExit, type NewCluster } from "../../../src/tools/benchmark/raft/process.ts";
 import { heapBytes, measureMemory } from "./memory.ts";
 import { keepsLeader } from "./stable.ts";
 
 /** Returns a constructor for clusters on this substrate, and loads nothing of the others. */
 async function clusterOn(substrate: Substrate): Promise<NewCluster> {
   if (substrate === "event-loop") {
-    const { EventLoopCluster } = await import("../../../src/measure/raft/event-loop.ts");
-    const { FaultyCluster } = await import("../../../src/measure/raft/faulty.ts");
+    const { EventLoopCluster } = await import("../../../src/tools/benchmark/raft/event-loop.ts");
+    const { FaultyCluster } = await import("../../../src/tools/benchmark/raft/faulty.ts");
     return (settings) =>
       new (settings.loss === undefined ? EventLoopCluster : FaultyCluster)(settings);
   }

@@ -1,6 +1,6 @@
 /** Commands as an application writes them: JSON, which its client encodes with TextEncoder and its state machine parses. */
 
-import { Ledger } from "../../../src/measure/raft/ledger.ts";
+import { Ledger } from "../../../src/tools/benchmark/raft/ledger.ts";
 
 const VALUE = "x".repeat(90);
 /** The approximate size of a command, which grows with the digits of its numbers. */

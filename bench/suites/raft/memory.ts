@@ -1,7 +1,7 @@
 /** Measures the memory of an idle node by starting many clusters and waiting for their elections. */
 
-import { awaitLeader, type Cluster } from "../../../src/measure/raft/cluster.ts";
-import type { MemoryLine } from "../../../src/measure/raft/process.ts";
+import { awaitLeader, type Cluster } from "../../../src/tools/benchmark/raft/cluster.ts";
+import type { MemoryLine } from "../../../src/tools/benchmark/raft/process.ts";
 import { collector } from "../../harness/measure.ts";
 
 const NODES = 300;

@@ -1,8 +1,8 @@
 /** `--on`: where the nodes of a cluster run, and what each place cannot measure. */
 
-import { choice } from "../../../src/measure/parameters.ts";
-import { configOf, conflictIn } from "../../../src/measure/raft/parameters.ts";
-import type { RowPlan, Setting } from "../../../src/measure/row.ts";
+import { choice } from "../../../src/tools/benchmark/parameters.ts";
+import { configOf, conflictIn } from "../../../src/tools/benchmark/raft/parameters.ts";
+import type { RowPlan, Setting } from "../../../src/tools/benchmark/row.ts";
 
 /** By the value of `--on`. */
 export const PLACES = {

@@ -6,6 +6,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { KvClient } from "goroutine-kit/raft/kv";
@@ -14,12 +15,14 @@ import {
   type ClusterSettings,
   NO_TRAFFIC,
   type WeighedTraffic,
-} from "../../../src/measure/raft/cluster.ts";
-import { commandOf, sequenceOf, type Tally } from "../../../src/measure/raft/ledger.ts";
-import { Clients, type Loaded, type Order } from "../../../src/measure/raft/load.ts";
+} from "../../../src/tools/benchmark/raft/cluster.ts";
+import { commandOf, sequenceOf, type Tally } from "../../../src/tools/benchmark/raft/ledger.ts";
+import { Clients, type Loaded, type Order } from "../../../src/tools/benchmark/raft/load.ts";
 import { freePorts } from "./tcp.ts";
 
 const MANIFEST = fileURLToPath(import.meta.resolve("goroutine-kit/package.json"));
+/** The command `goroutine-kit` in the compiled sources: today, and up to 0.8.0. */
+const PROGRAMS = ["src/tools/cli/main.js", "src/cli/main.js"];
 const WITH_PARENT = new URL("../../harness/with-parent.js", import.meta.url).href;
 
 export class ProcessesCluster implements Cluster {
@@ -38,7 +41,7 @@ export class ProcessesCluster implements Cluster {
     const { nodes, folder, idiom } = this.settings;
     const addresses = (await freePorts(nodes)).map((port) => `127.0.0.1:${port}`);
     const peers = addresses.map((address, i) => `${i + 1}=${address}`).join(",");
-    const program = join(MANIFEST, "..", "src", "cli", "main.js");
+    const program = PROGRAMS.map((path) => join(MANIFEST, "..", path)).find(existsSync) as string;
     this.#processes = addresses.map((_, i) => {
       const id = `${i + 1}`;
       const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--twin", idiom];

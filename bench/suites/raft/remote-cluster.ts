@@ -8,9 +8,9 @@ import {
   LeaderLostError,
   NO_TRAFFIC,
   type WeighedTraffic,
-} from "../../../src/measure/raft/cluster.ts";
-import type { Tally } from "../../../src/measure/raft/ledger.ts";
-import type { Loaded, Order } from "../../../src/measure/raft/load.ts";
+} from "../../../src/tools/benchmark/raft/cluster.ts";
+import type { Tally } from "../../../src/tools/benchmark/raft/ledger.ts";
+import type { Loaded, Order } from "../../../src/tools/benchmark/raft/load.ts";
 import type { Exchange, Request } from "./remote-node.ts";
 
 type StartNodes = (settings: ClusterSettings) => Promise<readonly Exchange[]>;

@@ -4,11 +4,11 @@
  */
 
 import type { Transport } from "goroutine-kit/raft/transport";
-import type { ClusterSettings } from "../../../src/measure/raft/cluster.ts";
-import { LeaderLostError, leaderLost } from "../../../src/measure/raft/cluster.ts";
-import { commandOf } from "../../../src/measure/raft/ledger.ts";
-import { Clients, type Order } from "../../../src/measure/raft/load.ts";
-import { newMember } from "../../../src/measure/raft/member.ts";
+import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
+import { LeaderLostError, leaderLost } from "../../../src/tools/benchmark/raft/cluster.ts";
+import { commandOf } from "../../../src/tools/benchmark/raft/ledger.ts";
+import { Clients, type Order } from "../../../src/tools/benchmark/raft/load.ts";
+import { newMember } from "../../../src/tools/benchmark/raft/member.ts";
 import { JsonLedger, jsonCommandOf } from "./json-commands.ts";
 
 export type Request =

@@ -6,17 +6,21 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Command } from "../../../src/measure/processes/cores.ts";
+import type { Command } from "../../../src/tools/benchmark/processes/cores.ts";
 import {
   type Idiom,
   type Substrate,
   snapshotIntervalOf,
-} from "../../../src/measure/raft/cluster.ts";
-import { COMMAND_BYTES } from "../../../src/measure/raft/ledger.ts";
-import { type ClusterCommand, type Flags, withFlags } from "../../../src/measure/raft/round.ts";
-import type { ClusterConfig } from "../../../src/measure/raft/rows.ts";
-import { twin } from "../../../src/measure/raft/twins.ts";
-import type { Outcome, SubjectPlan, Unavailable } from "../../../src/measure/row.ts";
+} from "../../../src/tools/benchmark/raft/cluster.ts";
+import { COMMAND_BYTES } from "../../../src/tools/benchmark/raft/ledger.ts";
+import {
+  type ClusterCommand,
+  type Flags,
+  withFlags,
+} from "../../../src/tools/benchmark/raft/round.ts";
+import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
+import { twin } from "../../../src/tools/benchmark/raft/twins.ts";
+import type { Outcome, SubjectPlan, Unavailable } from "../../../src/tools/benchmark/row.ts";
 import { buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 

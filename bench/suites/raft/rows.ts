@@ -1,8 +1,8 @@
 /** The named rows of the Raft suite: fixed settings of a cluster, and the programs that each compares. */
 
 import { isDeepStrictEqual } from "node:util";
-import { peakBytes } from "../../../src/measure/processes/turn.ts";
-import type { Batching, StorageKind } from "../../../src/measure/raft/cluster.ts";
+import { peakBytes } from "../../../src/tools/benchmark/processes/turn.ts";
+import type { Batching, StorageKind } from "../../../src/tools/benchmark/raft/cluster.ts";
 import {
   type ClusterConfig,
   failover,
@@ -12,9 +12,9 @@ import {
   rowOf,
   throughput,
   USUAL,
-} from "../../../src/measure/raft/rows.ts";
-import { FAILOVER_NOTE, TWIN_PAIRS } from "../../../src/measure/raft/twins.ts";
-import type { Effort, Pair, SubjectPlan, VariantSet } from "../../../src/measure/row.ts";
+} from "../../../src/tools/benchmark/raft/rows.ts";
+import { FAILOVER_NOTE, TWIN_PAIRS } from "../../../src/tools/benchmark/raft/twins.ts";
+import type { Effort, Pair, SubjectPlan, VariantSet } from "../../../src/tools/benchmark/row.ts";
 import { JSON_COMMAND_BYTES } from "./json-commands.ts";
 import { ROSTER } from "./roster.ts";
 

@@ -3,16 +3,22 @@
  * Load, answer check and rounds are those of `goroutine-kit compare`.
  */
 
-import { productOf } from "../../../src/measure/parameters.ts";
-import { fullRafts } from "../../../src/measure/raft/full-rafts.ts";
-import { RAFT_PARAMETERS } from "../../../src/measure/raft/parameters.ts";
-import { measureClusters } from "../../../src/measure/raft/round.ts";
-import { configIn, USUAL } from "../../../src/measure/raft/rows.ts";
-import { raftSweep } from "../../../src/measure/raft/sweep.ts";
-import { settingOf, twin } from "../../../src/measure/raft/twins.ts";
-import type { Effort, MeasureRound, Outcome, RowPlan, Setting } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
-import { ONE_OPERATION } from "../../../src/measure/work.ts";
+import { productOf } from "../../../src/tools/benchmark/parameters.ts";
+import { fullRafts } from "../../../src/tools/benchmark/raft/full-rafts.ts";
+import { RAFT_PARAMETERS } from "../../../src/tools/benchmark/raft/parameters.ts";
+import { measureClusters } from "../../../src/tools/benchmark/raft/round.ts";
+import { configIn, USUAL } from "../../../src/tools/benchmark/raft/rows.ts";
+import { raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
+import { settingOf, twin } from "../../../src/tools/benchmark/raft/twins.ts";
+import type {
+  Effort,
+  MeasureRound,
+  Outcome,
+  RowPlan,
+  Setting,
+} from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { ON, PLACES, placeOf, refuse } from "./places.ts";

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { fileURLToPath } from "node:url";
 import { type Address, TcpTransport } from "goroutine-kit/raft/transport";
-import type { ClusterSettings } from "../../../src/measure/raft/cluster.ts";
+import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { type Answer, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
 
 const HOST = "127.0.0.1";

@@ -3,7 +3,7 @@
 import { go, type RecvChan, type SendChan } from "goroutine-kit";
 import { GOMAXPROCS, parallel, type SharedChan, sharedChan } from "goroutine-kit/parallel";
 import { WorkerTransport } from "goroutine-kit/raft/transport";
-import type { ClusterSettings } from "../../../src/measure/raft/cluster.ts";
+import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { type Answer, type Exchange, newRemoteNode, type Request } from "./remote-node.ts";
 
 /** The capacity of an inbox, in messages. */

@@ -1,7 +1,7 @@
 //go:build ignore
 
 // Hands a program's cluster to the driver in load.go. This file joins the program's package, so it uses only what
-// docs/raft-checker.md asks of a program, and its import has the prefix that src/checker/go/package.ts makes unique.
+// docs/raft-checker.md asks of a program, and its import has the prefix that src/tools/checker/go/package.ts makes unique.
 package main
 
 import goroutineKitDriver "goroutine-kit/bench/suites/small-raft"

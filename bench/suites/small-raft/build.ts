@@ -6,19 +6,19 @@
 
 import { cpSync, existsSync, mkdtempSync } from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
-import { extensionOf } from "../../../src/checker/extension.ts";
-import { onTwoCores } from "../../../src/measure/processes/cores.ts";
+import { onTwoCores } from "../../../src/tools/benchmark/processes/cores.ts";
 import {
   type ClusterCommand,
   type Clusters,
   type Flags,
   withFlags,
-} from "../../../src/measure/raft/round.ts";
-import { configIn } from "../../../src/measure/raft/rows.ts";
-import type { PhaseLengths } from "../../../src/measure/raft/slices.ts";
-import { failureOf } from "../../../src/measure/rounds.ts";
-import type { Outcome, RowPlan, SubjectPlan, Tree } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
+} from "../../../src/tools/benchmark/raft/round.ts";
+import { configIn } from "../../../src/tools/benchmark/raft/rows.ts";
+import type { PhaseLengths } from "../../../src/tools/benchmark/raft/slices.ts";
+import { failureOf } from "../../../src/tools/benchmark/rounds.ts";
+import type { Outcome, RowPlan, SubjectPlan, Tree } from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { extensionOf } from "../../../src/tools/checker/extension.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 import {
   buildPrograms,

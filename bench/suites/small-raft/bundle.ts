@@ -4,8 +4,8 @@ import { writeFileSync } from "node:fs";
 import { basename, dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type BuildFailure, build, type Message, type Plugin } from "esbuild";
-import { extensionOf } from "../../../src/checker/extension.ts";
-import { slug } from "../../../src/measure/report/words.ts";
+import { slug } from "../../../src/tools/benchmark/report/words.ts";
+import { extensionOf } from "../../../src/tools/checker/extension.ts";
 
 const SHOWN_ERRORS = 5;
 

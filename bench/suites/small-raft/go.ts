@@ -7,8 +7,8 @@ import { execFile } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { explainBuildError } from "../../../src/checker/go/errors.ts";
-import { packageFiles } from "../../../src/checker/go/package.ts";
+import { explainBuildError } from "../../../src/tools/checker/go/errors.ts";
+import { packageFiles } from "../../../src/tools/checker/go/package.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 
 export interface GoBuild {

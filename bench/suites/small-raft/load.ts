@@ -7,9 +7,9 @@ import { Console } from "node:console";
 import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual, parseArgs } from "node:util";
 import { WaitGroup } from "../../../src/index.ts";
-import { divertOutput, printResult } from "../../../src/measure/processes/turn.ts";
-import { Clients, followOrders, type RunAll } from "../../../src/measure/raft/load.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
+import { divertOutput, printResult } from "../../../src/tools/benchmark/processes/turn.ts";
+import { Clients, followOrders, type RunAll } from "../../../src/tools/benchmark/raft/load.ts";
 import { delayLine } from "./delay-line.ts";
 import { type ClusterClass, compileCluster, sourceOf } from "./program.ts";
 

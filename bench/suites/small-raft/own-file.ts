@@ -3,12 +3,12 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { extensionOf } from "../../../src/checker/extension.ts";
-import { UsageError } from "../../../src/cli/command-line.ts";
-import { shellWords } from "../../../src/cli/run-options.ts";
-import { OTHER_CLOCK_ROWS, raftSweep } from "../../../src/measure/raft/sweep.ts";
-import type { SideBySide, SubjectPlan } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
+import { OTHER_CLOCK_ROWS, raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
+import type { SideBySide, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { extensionOf } from "../../../src/tools/checker/extension.ts";
+import { UsageError } from "../../../src/tools/cli/command-line.ts";
+import { shellWords } from "../../../src/tools/cli/run-options.ts";
 import { missingLanguages } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";
 import { PROGRAMS, smallRaftBuilds } from "./build.ts";

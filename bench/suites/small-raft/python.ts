@@ -3,7 +3,7 @@
 import { execFile } from "node:child_process";
 import { basename } from "node:path";
 import { promisify } from "node:util";
-import { quote } from "../../../src/checker/remote/frames.ts";
+import { quote } from "../../../src/tools/checker/remote/frames.ts";
 import type { Toolchain } from "../../build.ts";
 
 const PRINT_SYNTAX_ERROR = `

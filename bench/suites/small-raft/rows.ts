@@ -9,8 +9,8 @@ import {
   type RaftRow,
   rowOf,
   throughput,
-} from "../../../src/measure/raft/rows.ts";
-import { type Pair, type SubjectPlan, type VariantSet } from "../../../src/measure/row.ts";
+} from "../../../src/tools/benchmark/raft/rows.ts";
+import { type Pair, type SubjectPlan, type VariantSet } from "../../../src/tools/benchmark/row.ts";
 
 const ours = { side: "ours", substrate: "event loop" } as const;
 const go = { side: "language", idiom: "go", substrate: "goroutines" } as const;

@@ -1,16 +1,16 @@
 /** The small Rafts with parameters: in each language, the program with channels beside the one with a lock. */
 
-import { UsageError } from "../../../src/cli/command-line.ts";
-import { readChoice } from "../../../src/cli/run-options.ts";
-import { count, duration } from "../../../src/measure/parameters.ts";
-import { canPin } from "../../../src/measure/processes/cores.ts";
-import { peakBytes } from "../../../src/measure/processes/turn.ts";
-import { METRICS } from "../../../src/measure/raft/metrics.ts";
-import { configOf } from "../../../src/measure/raft/parameters.ts";
-import { measureClusters } from "../../../src/measure/raft/round.ts";
-import type { ClusterConfig } from "../../../src/measure/raft/rows.ts";
-import { type RaftPrograms, raftSweep } from "../../../src/measure/raft/sweep.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
+import { count, duration } from "../../../src/tools/benchmark/parameters.ts";
+import { canPin } from "../../../src/tools/benchmark/processes/cores.ts";
+import { peakBytes } from "../../../src/tools/benchmark/processes/turn.ts";
+import { METRICS } from "../../../src/tools/benchmark/raft/metrics.ts";
+import { configOf } from "../../../src/tools/benchmark/raft/parameters.ts";
+import { measureClusters } from "../../../src/tools/benchmark/raft/round.ts";
+import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
+import { type RaftPrograms, raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { UsageError } from "../../../src/tools/cli/command-line.ts";
+import { readChoice } from "../../../src/tools/cli/run-options.ts";
 import { BENCH_DIST } from "../../build.ts";
 import { missingLanguages } from "../../harness/languages.ts";
 import { SMALL_RAFT } from "../../harness/tree.ts";

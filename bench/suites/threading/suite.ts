@@ -1,6 +1,6 @@
 /** The threading suite of the comparison: Lock against Mutex, Queue against a channel, and threads against Python's. */
 
-import type { Suite } from "../../../src/measure/suite.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
 import { WORKLOADS } from "./workload.ts";
 

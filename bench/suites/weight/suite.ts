@@ -1,10 +1,10 @@
 /** The weight suite of the comparison: import time, the first call to a worker, and bundle sizes. */
 
-import { packageVersion } from "../../../src/measure/results.ts";
-import { failureOf } from "../../../src/measure/rounds.ts";
-import type { Outcome, RowPlan } from "../../../src/measure/row.ts";
-import type { Suite } from "../../../src/measure/suite.ts";
-import { ONE_OPERATION } from "../../../src/measure/work.ts";
+import { packageVersion } from "../../../src/tools/benchmark/results.ts";
+import { failureOf } from "../../../src/tools/benchmark/rounds.ts";
+import type { Outcome, RowPlan } from "../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { buildProject, type Project, WEIGHT_ROWS, type WeightRow } from "./programs.ts";
 
 const OURS = "goroutine-kit";

@@ -5,7 +5,7 @@
  * Invariant: the wait lasts at most two rounds of the event loop, however busy that is.
  */
 
-import { type Cancel, parkCancellable, rejected } from "../../runtime/cancel.ts";
+import { type Cancel, parkCancellable, rejected } from "../../runtime/cancellation/cancel.ts";
 import { startTimer } from "../../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";

@@ -9,7 +9,7 @@
  *   thread dies.
  */
 
-import { printAs } from "../../runtime/printing.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import {
   DONE,
   KIND,

@@ -7,7 +7,7 @@
  *   functions, or the Threads, of one OS thread.
  */
 
-import { printAs } from "../../runtime/printing.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import {
   DONE,
   KIND,

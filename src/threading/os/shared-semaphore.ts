@@ -9,7 +9,7 @@
  *   what they acquire. An unbounded one does not: its permits may be meant to be used up.
  */
 
-import { printAs } from "../../runtime/printing.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
   BlockingOp,

@@ -7,7 +7,7 @@
  * - A batch is sent in parts. All values of a part are packed before the channel is touched, or none is sent.
  */
 
-import { type Cancel, rejected } from "../../runtime/cancel.ts";
+import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { postponedPromise, proceed } from "../../runtime/scheduler.ts";
 import { BatchSizeError, diedError, MustNotBlockError } from "../errors.ts";

@@ -3,7 +3,7 @@
  * some abandoned channels, which can take seconds with a large heap. So an awaited send waits, as a call does.
  */
 
-import { type Cancel, rejected } from "../../runtime/cancel.ts";
+import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
 import { GIVE_UP_MS } from "../memory/pacer.ts";

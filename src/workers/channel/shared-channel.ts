@@ -1,14 +1,14 @@
 /**
  * One thread's handle of a shared channel. It turns the steps of channel.ts into operations on values, for
  * async functions, for generator goroutines and for threads that block. It implements the interfaces of
- * csp/directions.ts.
+ * csp/chan-types.ts.
  *
  * Invariants:
  * - A value is packed into the waiter, or rejected, before the channel is touched.
  * - Operations refer to the handle, so the channel exists as long as anybody waits on it.
  */
 
-import { type Cancel, rejected } from "../../runtime/cancel.ts";
+import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
 import {
   CapacityError,
   CloseOfClosedError,

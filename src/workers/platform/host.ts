@@ -1,6 +1,6 @@
 /** The start and end of threads: in Node, in a browser, or by the program's own worker script. */
 
-import { workerEnds, workerStarts } from "../../runtime/diagnostics.ts";
+import { workerEnds, workerStarts } from "../../runtime/diagnostics/diagnostics.ts";
 import { noteWorkerOutput } from "../../runtime/platform/exit.ts";
 import { attempt } from "../../runtime/platform/host.ts";
 import { START_DATA } from "../../runtime/threads.ts";

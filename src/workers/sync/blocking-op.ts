@@ -11,8 +11,8 @@
  *   also refers to the handle, which keeps the shared object alive.
  */
 
-import { afterAnnouncing } from "../../runtime/announcing.ts";
-import { type Cancel, rejected, signalOf } from "../../runtime/cancel.ts";
+import { afterAnnouncing } from "../../runtime/cancellation/announcing.ts";
+import { type Cancel, rejected, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfObjectAsTimeout } from "../../runtime/options.ts";

@@ -17,10 +17,15 @@
  *   gets no event for an empty loop waits without blocking.
  */
 
-import { inspectDeadlock } from "../../runtime/deadlock.ts";
+import { inspectDeadlock } from "../../runtime/diagnostics/deadlock.ts";
+import {
+  blocksOf,
+  parkedWaits,
+  type Snapshot,
+  snapshot,
+} from "../../runtime/diagnostics/report.ts";
+import { groupedBlocks, locatedSnapshot } from "../../runtime/diagnostics/stacks.ts";
 import { endAsIfLoopEmpty, staysForTimeout } from "../../runtime/platform/event-loop.ts";
-import { blocksOf, parkedWaits, type Snapshot, snapshot } from "../../runtime/report.ts";
-import { groupedBlocks, locatedSnapshot } from "../../runtime/stacks.ts";
 import { setOtherThreads } from "../../runtime/threads.ts";
 import type { Agent } from "../agent.ts";
 import { SharedMemoryError } from "../errors.ts";

@@ -2,7 +2,7 @@
 // The mistakes of the exercises are in docs/raft-exercises.md.
 
 import type { Idiom } from "../../../bench/suites/small-raft/program.ts";
-import type { Property } from "../../../src/checker/properties/violation.ts";
+import type { Property } from "../../../src/tools/checker/properties/violation.ts";
 
 /** Replacements, by the text that they replace. */
 export type Edits = Readonly<Record<string, string>>;

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { findExample, readExamples } from "../../../src/cli/examples/catalogue.ts";
+import { findExample, readExamples } from "../../../src/tools/cli/examples/catalogue.ts";
 import { ROOT, readText } from "../../../src/tools/root.ts";
 
 const sources = findExample(readExamples(), "raft")?.programs.map(({ source }) => source) ?? [];

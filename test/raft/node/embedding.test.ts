@@ -1,7 +1,7 @@
 // Ordinary mistakes in a program that embeds a node: reused buffers, invalid commands, and an apply that awaits or throws.
 
 import { describe, expect, expectTypeOf, it, onTestFinished, vi } from "vitest";
-import { sharedChan } from "../../../src/parallel/index.ts";
+import { sharedChan } from "../../../src/csp/parallel/index.ts";
 import {
   configurationOf,
   LimitError,

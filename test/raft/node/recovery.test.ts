@@ -1,11 +1,11 @@
 // The virtual time that a cluster takes to recover from a lost append or a lost leader.
 
 import { describe, expect, it } from "vitest";
+import { now } from "../../../src/csp/time/index.ts";
 import { sleep } from "../../../src/index.ts";
 import { RemovedError } from "../../../src/raft/rules/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
-import { now } from "../../../src/time/index.ts";
 import { twins } from "../twins.ts";
 import { altered, HEARTBEAT_MS, leaderOf, startTrio } from "./trio.ts";
 

@@ -10,7 +10,7 @@ import { freePorts } from "../../free-ports.ts";
 import { Proxy } from "./proxy.ts";
 
 const command = [
-  ...compiledProgram(new URL("../../../src/cli/main.ts", import.meta.url)),
+  ...compiledProgram(new URL("../../../src/tools/cli/main.ts", import.meta.url)),
   "raft",
   "serve",
 ];

@@ -5,7 +5,7 @@ import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { KvClient } from "../../../src/raft/kv/index.ts";
+import { KvClient } from "../../../src/extras/kv/index.ts";
 import { Caller } from "../../../src/raft/transport/caller.ts";
 import { freePorts } from "../../free-ports.ts";
 import { hasSignals, NodeProcess } from "./node-process.ts";

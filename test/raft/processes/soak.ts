@@ -5,8 +5,8 @@
 // - Each client makes one call at a time.
 // - Each key is used only for a limited number of calls, because the check takes long for long histories.
 
-import { KvClient } from "../../../src/raft/kv/client/client.ts";
-import { KvTimeoutError, SessionExpiredError } from "../../../src/raft/kv/errors.ts";
+import { KvClient } from "../../../src/extras/kv/client/client.ts";
+import { KvTimeoutError, SessionExpiredError } from "../../../src/extras/kv/errors.ts";
 import { type Call, History } from "../../../src/raft/simulation/history.ts";
 import { checkLinearizability } from "../../../src/raft/simulation/linearizability.ts";
 import { hasSignals, type NodeProcess, type ProcessCluster } from "./node-process.ts";

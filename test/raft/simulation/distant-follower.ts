@@ -1,9 +1,9 @@
 // A cluster under writes, in virtual time, whose third node starts late at a round trip of 80 ms and needs a snapshot.
 
+import { sleep } from "../../../src/csp/time/index.ts";
 import { configurationOf, type NodeOptions, type RaftNode } from "../../../src/raft/node/index.ts";
 import { MemoryDisk, MemoryStorage } from "../../../src/raft/storage/index.ts";
 import { MemoryNetwork } from "../../../src/raft/transport/index.ts";
-import { sleep } from "../../../src/time/index.ts";
 
 export interface DistantFollower extends AsyncDisposable {
   readonly leader: RaftNode<void>;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { chan } from "../../../src/csp/index.ts";
-import { sharedChan } from "../../../src/parallel/index.ts";
+import { sharedChan } from "../../../src/csp/parallel/index.ts";
 import type { Message, NodeId } from "../../../src/raft/rules/index.ts";
 import { packed } from "../../../src/raft/transport/frames.ts";
 import { WorkerTransport } from "../../../src/raft/transport/worker.ts";

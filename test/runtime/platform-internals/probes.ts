@@ -192,7 +192,7 @@ export const probes: Readonly<Record<string, Probe>> = {
   },
   onerror: {
     async run(isHidden) {
-      const { listenForErrors } = await import("../../../src/interop/error-listeners.ts");
+      const { listenForErrors } = await import("../../../src/csp/interop/error-listeners.ts");
       const socket = new Socket();
       finished(socket, ignore);
       for (const listener of isHidden ? socket.listeners("error") : [])

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import type { Material } from "../../../site/material.ts";
 import { linesListing } from "../../../site/paper/listings.ts";
-import { materialOf } from "../../measure/results.ts";
+import { materialOf } from "../../tools/benchmark/results.ts";
 
 const real = await materialOf({});
 const materialWith = (source: string): Material => ({ ...real, source: () => source });

@@ -9,7 +9,12 @@ import { paperOf, paperWithOwnRun } from "../../../site/paper/paper.ts";
 import { readReferenceRun } from "../../../site/reference-run.ts";
 import { markdownFiles } from "../../../site/report.ts";
 import { ROOT } from "../../../src/tools/root.ts";
-import { materialOf, type Outcomes, type RunOptions, resultsOf } from "../../measure/results.ts";
+import {
+  materialOf,
+  type Outcomes,
+  type RunOptions,
+  resultsOf,
+} from "../../tools/benchmark/results.ts";
 
 const real = await materialOf({});
 const published = paperOf({ ...real, results: readReferenceRun() });

@@ -5,7 +5,7 @@ import type { Material } from "../../../site/material.ts";
 import { Facts } from "../../../site/paper/facts.ts";
 import { filled } from "../../../site/paper/placeholders.ts";
 import { blocksOf } from "../../../site/paper/source.ts";
-import { resultsOf } from "../../measure/results.ts";
+import { resultsOf } from "../../tools/benchmark/results.ts";
 
 async function factsWith(
   go: readonly number[],

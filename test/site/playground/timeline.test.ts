@@ -4,7 +4,7 @@ import { parseHTML } from "linkedom";
 import { describe, expect, it } from "vitest";
 import { playable } from "../../../site/playground/programs.ts";
 import { drawStill } from "../../../site/playground/still.ts";
-import { readExamples } from "../../../src/cli/examples/catalogue.ts";
+import { readExamples } from "../../../src/tools/cli/examples/catalogue.ts";
 
 async function drawn(source: string, kind: "name" | "ms" | "value"): Promise<Element[]> {
   const { timeline } = await drawStill(source);

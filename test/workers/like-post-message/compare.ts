@@ -3,8 +3,8 @@
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
+import { GOMAXPROCS } from "../../../src/csp/parallel/index.ts";
 import { main } from "../../../src/index.ts";
-import { GOMAXPROCS } from "../../../src/parallel/index.ts";
 import { type Choice, make, type Outcome, openRoutes } from "./routes.ts";
 import { type Sample, samples } from "./samples.ts";
 

@@ -1,7 +1,12 @@
 // The ways in which a value reaches another thread. Each route sends a sample, and reports what became of it.
 
+import {
+  parallel,
+  type SharedChan,
+  sharedChan,
+  transfer,
+} from "../../../src/csp/parallel/index.ts";
 import { recv, select, send } from "../../../src/index.ts";
-import { parallel, type SharedChan, sharedChan, transfer } from "../../../src/parallel/index.ts";
 import {
   OsThread,
   ProcessPoolExecutor,

@@ -3,7 +3,7 @@
 import { serve } from "../../../src/worker.ts";
 
 serve(async () => {
-  const { parallel } = await import("../../../src/parallel/index.ts");
+  const { parallel } = await import("../../../src/csp/parallel/index.ts");
   parallel("#duplicate", () => 1);
   parallel("#duplicate", () => 2);
 });

@@ -1,7 +1,7 @@
 // Functions for worker threads, which are found by their ids.
 
+import { parallel } from "../../../src/csp/parallel/index.ts";
 import { type RecvChan, type SendChan } from "../../../src/index.ts";
-import { parallel } from "../../../src/parallel/index.ts";
 import { portable, type SharedQueue } from "../../../src/threading/os/index.ts";
 
 export const square = parallel("#square", (n: number) => n * n);

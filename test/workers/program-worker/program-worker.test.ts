@@ -1,8 +1,8 @@
 // Worker threads that run a script of the program instead of the package, as in a bundle.
 
 import { afterAll, describe, expect, it } from "vitest";
+import { GOMAXPROCS, parallel, sharedChan, shutdown } from "../../../src/csp/parallel/index.ts";
 import { go } from "../../../src/index.ts";
-import { GOMAXPROCS, parallel, sharedChan, shutdown } from "../../../src/parallel/index.ts";
 import {
   OsThread,
   ProcessPoolExecutor,

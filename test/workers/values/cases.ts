@@ -1,7 +1,7 @@
 // One value of each kind that can be sent to another thread. The tests send them by every route.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { transfer } from "../../../src/parallel/index.ts";
+import { transfer } from "../../../src/csp/parallel/index.ts";
 
 export interface Case {
   /** Makes a new value to send. */

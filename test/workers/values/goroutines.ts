@@ -1,6 +1,6 @@
 // Functions for the workers of the goroutine pool, which inspect the values they receive.
 
-import { parallel, type SharedChan, transfer } from "../../../src/parallel/index.ts";
+import { parallel, type SharedChan, transfer } from "../../../src/csp/parallel/index.ts";
 import { inspect } from "./cases.ts";
 
 export const inspectCall = parallel(import.meta.url, (value: unknown) => inspect(value));

@@ -1,7 +1,7 @@
 // Sending values to other threads: every way to do so, for goroutines and Python's threads, supports the same values.
 
 import { afterAll, describe, expect, it } from "vitest";
-import { sharedChan, shutdown, transfer } from "../../../src/parallel/index.ts";
+import { sharedChan, shutdown, transfer } from "../../../src/csp/parallel/index.ts";
 import { OsThread, ProcessPoolExecutor, SharedQueue } from "../../../src/threading/os/index.ts";
 import { type Case, table } from "./cases.ts";
 import * as goroutines from "./goroutines.ts";

@@ -123,7 +123,7 @@ func (c *lossyCluster) advance() {
 	}
 }
 
-// loses counts the message, and draws its fate as drawOf in src/measure/raft/faulty.ts does.
+// loses counts the message, and draws its fate as drawOf in src/tools/benchmark/raft/faulty.ts does.
 func (c *lossyCluster) loses(message *raftpb.Message) bool {
 	if c.sent == nil {
 		return false

@@ -3,10 +3,10 @@
  * losses, so the result compares their protocols and does not depend on the machine.
  */
 
-import { count, parameter, sweep, withUnits } from "../../../../src/measure/parameters.ts";
-import type { Command } from "../../../../src/measure/processes/cores.ts";
-import { runInTurn } from "../../../../src/measure/processes/group.ts";
-import { twin } from "../../../../src/measure/raft/twins.ts";
+import { count, parameter, sweep, withUnits } from "../../../../src/tools/benchmark/parameters.ts";
+import type { Command } from "../../../../src/tools/benchmark/processes/cores.ts";
+import { runInTurn } from "../../../../src/tools/benchmark/processes/group.ts";
+import { twin } from "../../../../src/tools/benchmark/raft/twins.ts";
 import type {
   Effort,
   MeasureRound,
@@ -14,9 +14,9 @@ import type {
   RowPlan,
   SubjectPlan,
   Unavailable,
-} from "../../../../src/measure/row.ts";
-import type { Suite } from "../../../../src/measure/suite.ts";
-import { MESSAGES, workOf } from "../../../../src/measure/work.ts";
+} from "../../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
+import { MESSAGES, workOf } from "../../../../src/tools/benchmark/work.ts";
 import { buildPrograms } from "../../../build.ts";
 import { nodeStart } from "../../../harness/languages.ts";
 import { buildLibraries, ROSTER, type RosterEntry, versions } from "../roster.ts";

@@ -14,8 +14,8 @@ import { MemoryDisk, MemoryStorage } from "goroutine-kit/raft/storage";
 import { MemoryNetwork, reliableNetwork, type Transport } from "goroutine-kit/raft/transport";
 import { simulate } from "goroutine-kit/testing";
 import { now } from "goroutine-kit/time";
-import { drawOf } from "../../../../src/measure/raft/faulty.ts";
-import { commandOf, Ledger, settled } from "../../../../src/measure/raft/ledger.ts";
+import { drawOf } from "../../../../src/tools/benchmark/raft/faulty.ts";
+import { commandOf, Ledger, settled } from "../../../../src/tools/benchmark/raft/ledger.ts";
 import type { Conditions, Result } from "./conditions.ts";
 
 export async function runWrites(makeNode: typeof newNode, conditions: Conditions): Promise<Result> {

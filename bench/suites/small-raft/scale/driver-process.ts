@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Command } from "../../../../src/measure/processes/cores.ts";
+import type { Command } from "../../../../src/tools/benchmark/processes/cores.ts";
 import type { Counts, Driver } from "./trial.ts";
 import { usageOf } from "./usage.ts";
 

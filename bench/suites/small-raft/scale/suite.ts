@@ -1,11 +1,11 @@
 /** The scale suite: the most nodes of each small Raft that one process can run on one core. trial.ts defines a trial. */
 
-import { choice, count, sweep } from "../../../../src/measure/parameters.ts";
-import { onOneCore } from "../../../../src/measure/processes/cores.ts";
-import { USUAL } from "../../../../src/measure/raft/rows.ts";
-import { failureOf } from "../../../../src/measure/rounds.ts";
-import type { Effort, Outcome, RowPlan, SubjectPlan } from "../../../../src/measure/row.ts";
-import type { Suite } from "../../../../src/measure/suite.ts";
+import { choice, count, sweep } from "../../../../src/tools/benchmark/parameters.ts";
+import { onOneCore } from "../../../../src/tools/benchmark/processes/cores.ts";
+import { USUAL } from "../../../../src/tools/benchmark/raft/rows.ts";
+import { failureOf } from "../../../../src/tools/benchmark/rounds.ts";
+import type { Effort, Outcome, RowPlan, SubjectPlan } from "../../../../src/tools/benchmark/row.ts";
+import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { besideOf, scaleTables } from "../../../figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
 import { CELLS } from "../rows.ts";

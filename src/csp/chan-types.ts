@@ -1,0 +1,102 @@
+/** The channel types: send-only, receive-only and bidirectional. */
+
+import type { Cancel } from "../runtime/cancellation/cancel.ts";
+import type { ChannelIterator } from "../runtime/iterators.ts";
+
+/**
+ * The outcome of a receive, like Go's `v, ok := <-ch`. `ok` is false once the channel is closed and drained.
+ */
+export type Received<T> = { value: T; ok: true } | { value: undefined; ok: false };
+
+/** A send-only channel: Go's `chan<- T`. */
+export interface SendChan<in T> {
+  /**
+   * Sends `value`. Waits until a receiver takes it or the buffer has room.
+   *
+   * @param cancel ends the wait: the promise rejects with its reason, and nothing was sent.
+   * @throws {SendOnClosedError} (as a rejection) if the channel is closed, now or during the wait.
+   *
+   * @example
+   * ```ts
+   * const results = chan<number>();
+   * go(async () => await results.send(6 * 7));
+   * console.log(await results.recv()); // => 42
+   * ```
+   */
+  send(value: T, cancel?: Cancel): Promise<void>;
+  /**
+   * Sends `value` if that is possible without waiting. Returns whether it was sent.
+   *
+   * @throws {SendOnClosedError} if the channel is closed.
+   *
+   * @example
+   * ```ts
+   * const events = chan<string>(1);
+   * console.log(events.trySend("first")); // => true
+   * console.log(events.trySend("second")); // => false
+   * ```
+   */
+  trySend(value: T): boolean;
+  /**
+   * Closes the channel. Buffered values can still be received. Waiting receivers get `undefined`; waiting
+   * senders throw.
+   *
+   * @throws {CloseOfClosedError} if the channel is already closed.
+   *
+   * @example
+   * ```ts
+   * const numbers = chan<number>();
+   * go(async () => {
+   *   for (const n of [1, 2, 3]) await numbers.send(n);
+   *   numbers.close(); // ends the receiver's loop
+   * });
+   * for await (const n of numbers) console.log(n); // => 1, 2, 3
+   * ```
+   */
+  close(): void;
+  /** The number of values in the buffer. */
+  readonly len: number;
+  /** The capacity of the buffer. */
+  readonly cap: number;
+}
+
+/** A receive-only channel: Go's `<-chan T`. Can be iterated with `for await`. */
+export interface RecvChan<out T> extends AsyncIterable<T> {
+  /**
+   * Receives a value, or `undefined` once the channel is closed and drained. If the value is itself a
+   * promise, `recv` resolves to what that promise resolves to; use `recvOk` to receive the promise.
+   *
+   * @param cancel ends the wait: the promise rejects with its reason, and no value was taken.
+   *
+   * @example
+   * ```ts
+   * const words = chan<string>(1);
+   * await words.send("last");
+   * words.close();
+   * console.log(await words.recv()); // => last
+   * console.log(await words.recv()); // => undefined
+   * ```
+   */
+  recv(cancel?: Cancel): Promise<T | undefined>;
+  /** Receives a value and reports whether there was one, like Go's `v, ok := <-ch`. */
+  recvOk(cancel?: Cancel): Promise<Received<T>>;
+  /** Receives a value if one is available without waiting, else returns undefined. */
+  tryRecv(): T | undefined;
+  /** Like `recvOk`, but returns undefined instead of waiting. */
+  tryRecvOk(): Received<T> | undefined;
+  /**
+   * Iterates until `cancel` ends or the channel is closed and drained: `for await (const job of
+   * jobs.until(ctx))`. Cancelling ends the loop without an error; `ctx.err()` tells whether that happened.
+   *
+   * @throws {NotACancelError} if `cancel` is neither a Context nor an AbortSignal.
+   */
+  until(cancel: Cancel): ChannelIterator<T>;
+  [Symbol.asyncIterator](): ChannelIterator<T>;
+  /** The number of values in the buffer. */
+  readonly len: number;
+  /** The capacity of the buffer. */
+  readonly cap: number;
+}
+
+/** A bidirectional channel: Go's `chan T`. */
+export interface Chan<T> extends SendChan<T>, RecvChan<T> {}

@@ -1,0 +1,392 @@
+/**
+ * A context that can be cancelled: Go's `cancelCtx`.
+ *
+ * Invariants:
+ * - It ends once; `err` and `cause` do not change after that.
+ * - No user code sees a tree partly ended. First every context in it is ended, parents before children, and its done
+ *   channel closed, which runs no user code yet. Then the signals are aborted, whose listeners run at once.
+ * - An ended context has no children and no parents.
+ * - Parents refer to a child weakly, so that a context that was dropped without being cancelled can be collected. The
+ *   reference is strong while anything depends on the end of the child: a wait that it cancels, a wait for its done
+ *   channel that has aged (runtime/aging.ts; younger ones are held by their queues), or its AbortSignal, which may
+ *   have listeners. (A done channel and a CancelSignal refer to their context.)
+ * - `err`, `done` and `signal` agree. If the context or one above it has a `Poll`, each of them calls that first.
+ * - Contexts of several copies of this package form one tree, so members that one context uses of another are not
+ *   private.
+ */
+
+import { beginAnnouncing, endAnnouncing } from "../../runtime/cancellation/announcing.ts";
+import { CancelSignal, ownCancelSignal } from "../../runtime/cancellation/cancel.ts";
+import { beforeAging } from "../../runtime/diagnostics/wait-registry.ts";
+import { allowManyListeners } from "../../runtime/platform/host.ts";
+import { Channel, chan } from "../chan.ts";
+import { type Chan, type RecvChan } from "../chan-types.ts";
+import type { Polled } from "../poll.ts";
+import { ChildRef, Children } from "./children.ts";
+import { faceOf, type Innermost } from "./compat/face.ts";
+import { type Context, DerivedContext, innermost } from "./context.ts";
+import { removeStacksSoon, restore } from "./errors.ts";
+
+/**
+ * Ends a context if it is due to end, for code that never pauses and so lets no message or timer run.
+ *
+ * @param readsClock false for a wait, which lets timers run anyway.
+ */
+export type Poll = (readsClock: boolean) => void;
+
+// The done channel of contexts that ended before `done` was called.
+const closedDone: Chan<never> = chan<never>();
+closedDone.close();
+
+/** Keeps a context alive as long as its done channel. */
+const contextOfDone = new WeakMap<object, CancelContext>();
+/** The contexts that are held because a wait for their done channel has aged. */
+const keptByDone = new WeakSet<CancelContext>();
+beforeAging(({ on }) => {
+  const ctx = contextOfDone.get(on);
+  if (ctx === undefined || keptByDone.has(ctx)) return;
+  keptByDone.add(ctx);
+  ctx.holdAlive();
+});
+
+const NO_PARENTS: readonly CancelContext[] = [];
+
+export class CancelContext extends DerivedContext {
+  #err: Error | undefined = undefined;
+  #cause: unknown = undefined;
+  /** True if `err` has returned its error. */
+  #isErrRead = false;
+  #poll: Poll | null = null;
+  #done: Channel<never> | null = null;
+  #controller: AbortController | null = null;
+  #cancelSignal: ContextSignal | null = null;
+  #atEnd: (() => void)[] | null = null;
+  #children: Children<CancelContext> | null = null;
+  #cancelParents: readonly CancelContext[] = NO_PARENTS;
+  #ref: ChildRef<CancelContext> | null = null;
+
+  get childContexts(): Children<CancelContext> | null {
+    return this.#children;
+  }
+
+  set childContexts(children: Children<CancelContext> | null) {
+    this.#children = children;
+  }
+
+  /** The contexts whose end ends this one: `parent` or the nearest one above it, and at most one more. */
+  get cancelParents(): readonly CancelContext[] {
+    return this.#cancelParents;
+  }
+
+  /** The reference that they hold to this context. */
+  get childRef(): ChildRef<CancelContext> | null {
+    return this.#ref;
+  }
+
+  override done(): RecvChan<never> {
+    if (this.#done === null) {
+      if (this.#err !== undefined) return closedDone;
+      this.#done = this.#poll === null ? new Channel<never>(0) : new PolledDone(this);
+      contextOfDone.set(this.#done, this);
+    }
+    return this.#done;
+  }
+
+  override err(): Error | undefined {
+    if (this.#err === undefined) this.#poll?.(true);
+    const err = this.#err;
+    // Not at its end: most contexts are cancelled after their work, and nobody sees the error.
+    if (err !== undefined && !this.#isErrRead) {
+      this.#isErrRead = true;
+      restore(err);
+    }
+    return err;
+  }
+
+  /** True if it has ended, as far as this thread has noticed. */
+  get hasEnded(): boolean {
+    return this.#err !== undefined;
+  }
+
+  /** Its Poll, which includes those of the contexts above it; null if there is none. */
+  get endPoll(): Poll | null {
+    return this.#poll;
+  }
+
+  /** Adds a Poll. Call this before the context is used. */
+  addPoll(poll: Poll): void {
+    const other = this.#poll;
+    this.#poll =
+      other === null
+        ? poll
+        : (readsClock) => {
+            other(readsClock);
+            poll(readsClock);
+          };
+  }
+
+  /** The reason for which it has ended; undefined until then. */
+  get endCause(): unknown {
+    return this.#cause;
+  }
+
+  override get signal(): AbortSignal {
+    if (this.#controller === null) {
+      this.#controller = new AbortController();
+      const { signal } = this.#controller;
+      allowManyListeners(signal);
+      if (this.#poll !== null) polledSignal(signal, () => this.err());
+      if (this.#err === undefined) this.keepAliveFor(signal);
+    }
+    // Also for a listener of another context in the tree, which may run before this one is announced.
+    if (this.#err !== undefined) this.#abort(this.#controller);
+    return this.#controller.signal;
+  }
+
+  #abort(controller: AbortController): void {
+    controller.abort(this.err());
+    removeStacksSoon();
+  }
+
+  /** Keeps this context alive for the listeners of its new `signal`. */
+  protected keepAliveFor(_signal: AbortSignal): void {
+    this.holdAlive();
+  }
+
+  override get [ownCancelSignal](): CancelSignal {
+    this.#cancelSignal ??= new ContextSignal(this);
+    return this.#cancelSignal;
+  }
+
+  override get endsWithParent(): boolean {
+    return false;
+  }
+
+  protected override hasOwnValue(key: unknown): boolean {
+    return key === innermost;
+  }
+
+  protected override ownValue(): unknown {
+    return faceOf(this);
+  }
+
+  protected override kindName(): string {
+    return "WithCancel";
+  }
+
+  /** Ends this context when `parent` ends; at once if `parent` has ended. */
+  endWith(parent: CancelContext): void {
+    if (this.#err !== undefined) return;
+    const err = parent.err();
+    if (err !== undefined) {
+      this.cancelTree(err, parent.endCause);
+      return;
+    }
+    const poll = parent.endPoll;
+    if (poll !== null) this.addPoll(poll);
+    this.#ref ??= new ChildRef<CancelContext>(this);
+    // Not `push`, which would reserve room for 17.
+    const others = this.#cancelParents;
+    this.#cancelParents = others.length === 0 ? [parent] : [...others, parent];
+    parent.childContexts ??= new Children();
+    parent.childContexts.add(this.#ref);
+    if (this.#ref.isStrong) parent.holdAlive();
+  }
+
+  /** Makes the holds count from now on, although the context has no parent yet. */
+  protected countHolds(): void {
+    this.#ref ??= new ChildRef<CancelContext>(this);
+  }
+
+  /** Undoes `endWith(parent)`. */
+  leaveParent(parent: CancelContext): void {
+    if (this.#ref === null || !this.#cancelParents.includes(parent)) return;
+    this.#cancelParents = this.#cancelParents.filter((each) => each !== parent);
+    parent.childContexts?.remove(this.#ref);
+    if (this.#ref.isStrong) parent.releaseHold();
+  }
+
+  /** True if its AbortSignal has been asked for. */
+  get hasSignal(): boolean {
+    return this.#controller !== null;
+  }
+
+  /** True for a context that nobody may ever cancel. Another thread that has received it does not hold it. */
+  get isLoose(): boolean {
+    return false;
+  }
+
+  /** Makes the references to this context and to all above it strong until it ends or `releaseHold` is called. */
+  holdAlive(): void {
+    let ctx: CancelContext | undefined = this;
+    while (ctx?.childRef?.hold(ctx)) {
+      ctx.cancelParents[1]?.holdAlive(); // there are at most two
+      ctx = ctx.cancelParents[0];
+    }
+  }
+
+  /** Undoes one call of `holdAlive`. */
+  releaseHold(): void {
+    let ctx: CancelContext | undefined = this;
+    while (ctx?.childRef?.release()) {
+      ctx.cancelParents[1]?.releaseHold();
+      ctx = ctx.cancelParents[0];
+    }
+  }
+
+  /** Undoes the hold for its done channel, if nobody waits for that any more. */
+  releaseIdleDone(): void {
+    if (this.#done?.recvq.empty === true && keptByDone.delete(this)) this.releaseHold();
+  }
+
+  /**
+   * Calls `step` when this context ends; at once if it has ended. Other contexts of the tree may not have ended yet, so
+   * `step` may release resources or start a goroutine, but must not run user code.
+   */
+  atEnd(step: () => void): void {
+    if (this.#err !== undefined) {
+      step();
+      return;
+    }
+    if (this.#atEnd === null) this.#atEnd = [step];
+    else this.#atEnd.push(step);
+  }
+
+  /** Ends this context and all below it with `err`, which is also the cause if none is given. */
+  cancelTree(err: Error, cause?: unknown): void {
+    if (this.#err !== undefined) return;
+    beginAnnouncing();
+    try {
+      this.#endTree(err, cause);
+    } finally {
+      endAnnouncing();
+    }
+  }
+
+  #endTree(err: Error, cause: unknown): void {
+    if (this.#children === null) {
+      this.endAlone(err, cause ?? err);
+      this.announceEnd();
+      return;
+    }
+    const ended: CancelContext[] = [];
+    const open: CancelContext[] = [this];
+    for (let ctx = open.pop(); ctx !== undefined; ctx = open.pop()) {
+      if (ctx.hasEnded) continue;
+      ended.push(ctx);
+      const children = ctx.childContexts?.list() ?? [];
+      ctx.endAlone(err, cause ?? err);
+      for (const child of children.reverse()) open.push(child);
+    }
+    for (const ctx of ended) ctx.announceEnd();
+  }
+
+  /** The first half of `cancelTree` for one context. Runs no user code. */
+  endAlone(err: Error, cause: unknown): void {
+    this.#err = err;
+    this.#cause = cause;
+    this.#children = null;
+    const ref = this.#ref;
+    if (ref !== null) {
+      for (const parent of this.#cancelParents) {
+        parent.childContexts?.remove(ref);
+        if (ref.isStrong) parent.releaseHold();
+      }
+      this.#cancelParents = NO_PARENTS;
+      this.#ref = null;
+    }
+    this.#done?.close();
+    const steps = this.#atEnd;
+    this.#atEnd = null;
+    if (steps !== null) for (const step of steps) step();
+  }
+
+  /** The second half of `cancelTree` for one context: calls the listeners of its signals. */
+  announceEnd(): void {
+    this.#cancelSignal?.fire();
+    if (this.#controller !== null) this.#abort(this.#controller);
+  }
+}
+
+/** The CancelSignal of a context. */
+class ContextSignal extends CancelSignal {
+  readonly #ctx: CancelContext;
+
+  constructor(ctx: CancelContext) {
+    super();
+    this.#ctx = ctx;
+  }
+
+  get aborted(): boolean {
+    const ctx = this.#ctx;
+    ctx.endPoll?.(false);
+    return ctx.hasEnded;
+  }
+
+  get reason(): unknown {
+    return this.#ctx.err();
+  }
+
+  override get cause(): unknown {
+    return this.#ctx.endCause;
+  }
+
+  protected override begin(): void {
+    this.#ctx.holdAlive();
+  }
+
+  protected override end(): void {
+    this.#ctx.releaseHold();
+  }
+}
+
+/** Returns the innermost context that can be cancelled, of any copy and version, that `ctx` is or is derived from. */
+export function anyInnermostOf(ctx: Context): Innermost<CancelContext> | undefined {
+  return (ctx.value(innermost) as Innermost<CancelContext> | null | undefined) ?? undefined;
+}
+
+/** Returns the CancelContext behind `anyInnermostOf(ctx)`; undefined if there is none, or it is from before 0.3. */
+export function innermostOf(ctx: Context): CancelContext | undefined {
+  return ctx instanceof CancelContext ? ctx : anyInnermostOf(ctx)?.context;
+}
+
+/** The reason for which `ctx` has ended, or undefined until then. */
+export function causeOf(ctx: Context): unknown {
+  const err = ctx.err();
+  return err && ((ctx instanceof CancelContext ? ctx.endCause : anyInnermostOf(ctx)?.cause) ?? err);
+}
+
+/** Makes `signal` call `poll` before it answers. Code that never pauses gives its abort event no chance to run. */
+export function polledSignal(signal: AbortSignal, poll: () => void): AbortSignal {
+  const read = (name: keyof AbortSignal) => () => {
+    poll();
+    return Reflect.get(AbortSignal.prototype, name, signal);
+  };
+  const throwIfAborted = () => {
+    if (signal.aborted) throw signal.reason;
+  };
+  return Object.defineProperties(signal, {
+    aborted: { get: read("aborted") },
+    reason: { get: read("reason") },
+    throwIfAborted: { value: throwIfAborted },
+  });
+}
+
+/** A done channel that polls its context before it answers. */
+class PolledDone extends Channel<never> {
+  readonly #ctx: Context;
+
+  constructor(ctx: Context) {
+    super(0);
+    this.#ctx = ctx;
+  }
+
+  override get closed(): boolean {
+    return this.#ctx.err() !== undefined;
+  }
+
+  override poll(): Polled<never> {
+    this.#ctx.err();
+    return super.poll();
+  }
+}

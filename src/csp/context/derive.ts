@@ -1,0 +1,393 @@
+/**
+ * The functions that derive a context from a parent: Go's `WithCancel`, `WithDeadline`, `WithValue` and their relatives.
+ *
+ * Invariants:
+ * - An AbortSignal or a spread context serves as a parent too. It passes on its end, but no deadline and no values.
+ * - A context ends at its own deadline or its parent's, whichever is earlier. Its timer is stopped when it ends.
+ * - A timeout follows the monotonic clock, and a date the system's clock.
+ */
+
+import "../../runtime/dispose.ts";
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { type ClockTimer, skewMs, startTimer, wallTime } from "../../runtime/clock.ts";
+import { startDateTimer, untilDate } from "../../runtime/date-timer.ts";
+import { noteTaken } from "../../runtime/diagnostics/unreported-errors.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
+import { bindScope } from "../../runtime/platform/async-context.ts";
+import { listenForSignals } from "../../runtime/platform/signals.ts";
+import { isMainThread } from "../../runtime/threads.ts";
+import { NotAFunctionError } from "../errors.ts";
+import { type GoroutineBody, go } from "../go.ts";
+import { checkDuration } from "../time/duration.ts";
+import { warnIfNowIsNoDate } from "../time/now.ts";
+import { CancelContext, causeOf } from "./cancel-context.ts";
+import { type Context, type ContextKey, deadlineSourceOf, ValueContext } from "./context.ts";
+import { Canceled, DeadlineError, DeadlineExceeded, NilKeyError, SignalError } from "./errors.ts";
+import { asContext, propagate } from "./parents.ts";
+import { WithoutCancel } from "./without-cancel.ts";
+
+/** Cancels a context. Only the first call has an effect. `using` calls it at the end of the block. */
+export type CancelFunc = (() => void) & Disposable;
+
+/** As CancelFunc, with the cause that `cause(ctx)` returns from then on; `Canceled` if it is null or undefined. */
+export type CancelCauseFunc = ((cause?: unknown) => void) & Disposable;
+
+/**
+ * Returns a context and a function that cancels it. The context ends with `Canceled` when `cancel` is called, or when
+ * `parent` ends, whichever comes first. Call `cancel` as soon as the work under the context is done, since that also
+ * releases the context's resources; `using _ = cancel` does so at the end of the block.
+ *
+ * @throws {NilParentError} if `parent` is null or undefined.
+ *
+ * @example
+ * ```ts
+ * const [ctx, cancel] = withCancel(background());
+ * const jobs = chan<string>();
+ * const wg = new WaitGroup();
+ * wg.go(async () => {
+ *   for await (const job of jobs.until(ctx)) console.log(job); // => resize
+ * });
+ * await jobs.send("resize");
+ * cancel(); // ends the loop
+ * await wg.wait();
+ * ```
+ */
+export function withCancel(parent: Context | Cancel): [ctx: Context, cancel: CancelFunc] {
+  if (arguments.length > 1) warnOfExtra("withCancel", arguments[1]);
+  const ctx = new CancelContext(asContext("withCancel", parent));
+  propagate(ctx);
+  return [ctx, cancelFunc(ctx)];
+}
+
+/**
+ * As `withCancel`, with a `cancel` that takes the cause: after `cancel(error)`, `ctx.err()` is `Canceled` and
+ * `cause(ctx)` is `error`.
+ *
+ * @throws {NilParentError} if `parent` is null or undefined.
+ */
+export function withCancelCause(parent: Context | Cancel): [ctx: Context, cancel: CancelCauseFunc] {
+  if (arguments.length > 1) warnOfExtra("withCancelCause", arguments[1]);
+  const ctx = new CancelContext(asContext("withCancelCause", parent));
+  propagate(ctx);
+  const cancel = ((cause?: unknown) => ctx.cancelTree(Canceled, cause)) as CancelCauseFunc;
+  cancel[Symbol.dispose] = () => ctx.cancelTree(Canceled);
+  return [ctx, cancel];
+}
+
+/** Returns the function that cancels `ctx`. */
+function cancelFunc(ctx: CancelContext): CancelFunc {
+  const cancel = (() => ctx.cancelTree(Canceled)) as CancelFunc;
+  cancel[Symbol.dispose] = cancel;
+  return cancel;
+}
+
+/**
+ * Go's `context.Cause`: returns the reason for which `ctx` has ended, or undefined until then. It is the cause that
+ * was given to the cancel function of `withCancelCause`, to `withDeadlineCause` or to `withTimeoutCause`, or the reason
+ * of the AbortSignal of `contextFromSignal`, whether that ended `ctx` itself or a context above it. If there is none,
+ * it is `ctx.err()`. The error of an errgroup counts as handled once this has returned it.
+ */
+export function cause(ctx: Context | Cancel): unknown {
+  const context = asContext("cause", ctx);
+  const reason = causeOf(context);
+  if (reason !== context.err()) noteTaken(reason);
+  return reason;
+}
+
+// ---------------------------------------------------------------------------------------- deadlines
+
+/**
+ * Returns a context and a function that cancels it. The context ends with `DeadlineExceeded` at `deadline`, with
+ * `Canceled` when `cancel` is called, or when `parent` ends, whichever comes first. If the deadline has passed, the
+ * context has ended already. Infinity means no deadline. The deadline follows the system's clock, within a second, when
+ * that is corrected or the machine has slept.
+ *
+ * @param deadline milliseconds since the Unix epoch, as returned by `Date.now()`, or a Date.
+ * @throws {DeadlineError} if it is neither.
+ * @throws {NilParentError} if `parent` is null or undefined.
+ */
+export function withDeadline(
+  parent: Context | Cancel,
+  deadline: number | Date,
+): [ctx: Context, cancel: CancelFunc] {
+  if (arguments.length > 2) warnOfExtra("withDeadline", arguments[2]);
+  return withDeadlineCause(parent, deadline, undefined);
+}
+
+/** As `withDeadline`; if the deadline ends the context, `cause(ctx)` is `cause`. */
+export function withDeadlineCause(
+  parent: Context | Cancel,
+  deadline: number | Date,
+  cause: unknown,
+): [ctx: Context, cancel: CancelFunc] {
+  const dateMs = toMs("withDeadline", deadline);
+  if (typeof deadline === "number") warnIfNowIsNoDate();
+  const above = asContext("withDeadline", parent);
+  const parentMs = above.deadline() ?? Number.POSITIVE_INFINITY;
+  if (dateMs === Number.POSITIVE_INFINITY) return withCancel(above);
+  // It has a timer even if the parent's deadline is earlier, since a change of the clock may reverse that.
+  const ctx = parentMs < dateMs ? new CancelContext(above) : new DateContext(above, dateMs);
+  propagate(ctx);
+  expire(ctx, untilDate(dateMs), cause, dateMs);
+  return [ctx, cancelFunc(ctx)];
+}
+
+/**
+ * As `withDeadline`, with a deadline `timeoutMs` milliseconds from now, whatever happens to the system's clock. If that
+ * is 0 or negative, the context has ended already.
+ *
+ * Prefer it to `AbortSignal.any([AbortSignal.timeout(ms), signal])`, whose timeout Node 20 may garbage-collect before
+ * it fires.
+ *
+ * @throws {DurationError} if `timeoutMs` is not a number.
+ * @throws {NilParentError} if `parent` is null or undefined.
+ *
+ * @example
+ * ```ts
+ * const [ctx, cancel] = withTimeout(background(), 10);
+ * using _ = cancel;
+ * try {
+ *   await chan<string>().recv(ctx); // has no sender
+ * } catch (error) {
+ *   console.log(errorIs(error, DeadlineExceeded)); // => true
+ * }
+ * ```
+ */
+export function withTimeout(
+  parent: Context | Cancel,
+  timeoutMs: number,
+): [ctx: Context, cancel: CancelFunc] {
+  if (arguments.length > 2) warnOfExtra("withTimeout", arguments[2]);
+  return withTimeoutCause(parent, timeoutMs, undefined);
+}
+
+/** As `withTimeout`; if the time-out ends the context, `cause(ctx)` is `cause`. */
+export function withTimeoutCause(
+  parent: Context | Cancel,
+  timeoutMs: number,
+  cause: unknown,
+): [ctx: Context, cancel: CancelFunc] {
+  checkDuration("withTimeout", timeoutMs);
+  const above = asContext("withTimeout", parent);
+  if (timeoutMs === Number.POSITIVE_INFINITY) return withCancel(above);
+  const dueMs = wallTime() + timeoutMs;
+  const source = deadlineSourceOf(above);
+  const isLater = endsBefore(source, dueMs);
+  // Two timeouts keep their order, so the later one needs no timer.
+  if (isLater && !mayMove(source)) return withCancel(above);
+  const ctx = isLater ? new CancelContext(above) : new TimeoutContext(above, dueMs);
+  propagate(ctx);
+  expire(ctx, timeoutMs, cause);
+  return [ctx, cancelFunc(ctx)];
+}
+
+/** Reports whether the deadline of `ctx` is before `dueMs`, a time as returned by `wallTime`. */
+function endsBefore(ctx: Context, dueMs: number): boolean {
+  if (ctx instanceof TimeoutContext) return ctx.dueMs < dueMs;
+  const deadlineMs = ctx.deadline();
+  return deadlineMs !== undefined && deadlineMs < dueMs + skewMs();
+}
+
+/** Reports whether the deadline of `ctx` may become later. A timeout ends by its own timer, whatever is above it. */
+function mayMove(ctx: Context): boolean {
+  return !(ctx instanceof TimeoutContext) && ctx.value(MOVABLE_DEADLINE) !== undefined;
+}
+
+/** The key for which a context has a value if its deadline may move, so that later ones below it need their own timers. */
+export const MOVABLE_DEADLINE: object = {};
+
+/** Ends `ctx` in `delayMs`, or at `dateMs` if that is given. Returns the timer, unless `ctx` has ended. */
+export function expire(
+  ctx: CancelContext,
+  delayMs: number,
+  cause?: unknown,
+  dateMs?: number,
+): ClockTimer | undefined {
+  const end = () => ctx.cancelTree(DeadlineExceeded, cause);
+  if (delayMs <= 0) end();
+  if (ctx.hasEnded) return undefined;
+  const timer =
+    dateMs === undefined ? startTimer(delayMs, end) : startDateTimer(dateMs, delayMs, end);
+  ctx.atEnd(() => void timer.stop());
+  if (!isMainThread) pollTimer(ctx, timer, wallTime() + delayMs, dateMs, end);
+  return timer;
+}
+
+// Workers exist to compute without a pause, in which no timer fires.
+function pollTimer(
+  ctx: CancelContext,
+  timer: ClockTimer,
+  dueMs: number,
+  dateMs: number | undefined,
+  end: () => void,
+): void {
+  const isDue = () => (dateMs === undefined ? wallTime() >= dueMs : untilDate(dateMs) <= 0);
+  ctx.addPoll((readsClock) => {
+    if (readsClock && timer.pending && isDue()) end();
+  });
+}
+
+/** A context with a deadline of its own. */
+abstract class DeadlineContext extends CancelContext {
+  abstract override deadline(): number;
+
+  protected override get hasOwnDeadline(): boolean {
+    return true;
+  }
+
+  protected override kindName(): string {
+    const dateMs = this.deadline();
+    return `WithDeadline(${dateText(dateMs)} [${untilDate(dateMs)} ms])`;
+  }
+}
+
+class TimeoutContext extends DeadlineContext {
+  /** On the scale of `wallTime()`. */
+  readonly #dueMs: number;
+
+  constructor(parent: Context, dueMs: number) {
+    super(parent);
+    this.#dueMs = dueMs;
+  }
+
+  get dueMs(): number {
+    return this.#dueMs;
+  }
+
+  override deadline(): number {
+    return this.#dueMs + skewMs();
+  }
+}
+
+class DateContext extends DeadlineContext {
+  readonly #dateMs: number;
+
+  constructor(parent: Context, dateMs: number) {
+    super(parent);
+    this.#dateMs = dateMs;
+  }
+
+  override deadline(): number {
+    return this.#dateMs;
+  }
+
+  protected override hasOwnValue(key: unknown): boolean {
+    return key === MOVABLE_DEADLINE || super.hasOwnValue(key);
+  }
+}
+
+// The largest time that a Date can represent.
+const LARGEST_DATE_MS = 8.64e15;
+
+function dateText(ms: number): string {
+  return Math.abs(ms) <= LARGEST_DATE_MS ? new Date(ms).toISOString() : `${ms} ms`;
+}
+
+function toMs(caller: string, deadline: number | Date): number {
+  const ms = deadline instanceof Date ? deadline.getTime() : deadline;
+  if (typeof ms !== "number" || Number.isNaN(ms)) throw new DeadlineError(caller, deadline);
+  return ms;
+}
+
+// ------------------------------------------------------------------------------------------- values
+
+/**
+ * Go's `context.WithValue`: returns a context that is like `parent`, except that its `value(key)` is `value`. Use it
+ * for data that belongs to a request and passes through many calls, not for optional parameters. Values stay on
+ * their thread: a context that is sent to a worker has none there.
+ *
+ * @param key best one made by `contextKey`, whose values are typed. A string may collide with another module's key.
+ * @throws {NilKeyError} if `key` is null or undefined.
+ * @throws {NilParentError} if `parent` is null or undefined.
+ */
+export function withValue<T, V extends T = T>(
+  parent: Context | Cancel,
+  key: ContextKey<T> | NonNullable<unknown> | null | undefined,
+  value: V,
+): Context {
+  const above = asContext("withValue", parent);
+  if (key === null || key === undefined) throw new NilKeyError();
+  return new ValueContext(above, key, value);
+}
+
+/**
+ * Go's `context.WithoutCancel`: returns a context that has the values of `parent` and is not cancelled when `parent`
+ * is. For work that should continue after the request that started it.
+ *
+ * @throws {NilParentError} if `parent` is null or undefined.
+ */
+export function withoutCancel(parent: Context | Cancel): Context {
+  if (arguments.length > 1) warnOfExtra("withoutCancel", arguments[1]);
+  return new WithoutCancel(asContext("withoutCancel", parent));
+}
+
+// ----------------------------------------------------------------------------- functions and signals
+
+/**
+ * Prevents the call. Returns true if it did, false if the function has been started or was stopped before. `using`
+ * calls it at the end of the block.
+ */
+export type StopFunc = (() => boolean) & Disposable;
+
+/**
+ * Calls `fn` in a goroutine of its own once `ctx` has ended; at once if it has ended already. Returns a function that
+ * prevents the call. It does not wait for a `fn` that is running.
+ *
+ * @throws {NotAFunctionError} if `fn` is not a function.
+ * @throws {NilParentError} if `ctx` is null or undefined.
+ */
+export function afterFunc(ctx: Context | Cancel, fn: () => GoroutineBody): StopFunc {
+  if (arguments.length > 2) warnOfExtra("contextAfterFunc", arguments[2]);
+  if (typeof fn !== "function") throw new NotAFunctionError("afterFunc", fn);
+  // As in Go, the call is a child context: cancelling the child stops it.
+  const call = new CancelContext(asContext("afterFunc", ctx));
+  let stopped = false;
+  const start = bindScope(() => go(fn));
+  call.atEnd(() => {
+    if (!stopped) start();
+  });
+  propagate(call);
+  call.holdAlive();
+  const stop = (() => {
+    if (call.hasEnded) return false;
+    stopped = true;
+    call.cancelTree(Canceled);
+    return true;
+  }) as StopFunc;
+  stop[Symbol.dispose] = () => void stop();
+  return stop;
+}
+
+/**
+ * Go's `signal.NotifyContext`: returns a context that ends with `Canceled` when the process receives one of `signals`,
+ * when `stop` is called, or when `parent` ends. After a signal, `cause(ctx)` is a SignalError that names it.
+ *
+ * The signals are intercepted until `stop` is called. Call it as soon as shutdown begins, so that a second Ctrl-C kills
+ * the process. Launchers such as npm can deliver SIGINT, SIGTERM or SIGHUP twice, so a duplicate from another process is
+ * ignored for half a second, even after `stop`. A signal that the program sends itself with `process.kill` is not
+ * ignored; under fake timers, call it as `process.kill` rather than through a named import. Browsers and worker threads
+ * receive no signals.
+ *
+ * If shutdown code blocks the event loop during that half second, signals stay ignored until the loop runs again.
+ *
+ * @param signals their names; `"SIGINT"` and `"SIGTERM"` by default.
+ * @throws {RangeError} if a name is not that of a signal which a process can catch.
+ * @throws {NilParentError} if `parent` is null or undefined.
+ */
+export function notifyContext(
+  parent: Context | Cancel,
+  ...signals: string[]
+): [ctx: Context, stop: CancelFunc] {
+  const ctx = new CancelContext(asContext("notifyContext", parent));
+  const names = signals.length > 0 ? signals : ["SIGINT", "SIGTERM"];
+  const stopListening = listenForSignals(names, (name) =>
+    ctx.cancelTree(Canceled, new SignalError(name)),
+  );
+  propagate(ctx);
+  const stop = (() => {
+    stopListening();
+    ctx.cancelTree(Canceled);
+  }) as CancelFunc;
+  stop[Symbol.dispose] = stop;
+  return [ctx, stop];
+}

@@ -1,0 +1,161 @@
+/**
+ * The errors with which contexts end, and those for wrong arguments.
+ *
+ * Invariants:
+ * - Contexts of this package end with `Canceled` or `DeadlineExceeded` only, so `ctx.err() === Canceled` works as in
+ *   Go. The classes are for `instanceof`.
+ * - These two are shared by all contexts, so each context removes what users have written on its error before it
+ *   returns that for the first time.
+ * - Errors for wrong arguments are thrown before anything was created.
+ */
+
+import { endingOf, someCause } from "../../runtime/cancellation/cancel-errors.ts";
+import { sharedByCopies } from "../../runtime/copies.ts";
+import { describe } from "../../runtime/describe.ts";
+import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
+import { Canceled, CanceledError } from "./canceled.ts";
+
+export { Canceled, CanceledError };
+
+/** The class of `DeadlineExceeded`. */
+export class DeadlineExceededError extends Error {
+  override readonly name = "DeadlineExceededError";
+  /** True for all errors that mean "too late", as Go's `Timeout()`. */
+  readonly timeout = true;
+  constructor() {
+    super("context deadline exceeded");
+  }
+}
+
+/**
+ * The result of `err()` after a context's deadline has passed.
+ *
+ * All contexts share this object and `Canceled`, so wrap them instead of changing them. A change is undone before the
+ * next context returns the error, but requests that handle it at the same time see each other's changes. Freezing it,
+ * or adding a read-only property that cannot be deleted, is permanent.
+ */
+export const DeadlineExceeded: DeadlineExceededError = sharedByCopies(
+  "DeadlineExceeded",
+  () => new DeadlineExceededError(),
+);
+
+// One instance serves all contexts, so any stack would mislead. Node's `fetch` writes its own into the reason of its
+// signal, by assignment or by `Error.captureStackTrace`. Old engines skip a fixed property silently; new ones throw.
+const canFixStack: boolean = (() => {
+  try {
+    Error.captureStackTrace?.(withoutStack(new Error(), false));
+    return true;
+  } catch {
+    return false;
+  }
+})();
+
+function withoutStack(error: Error, configurable: boolean): Error {
+  Reflect.defineProperty(error, "stack", { get: () => String(error), set() {}, configurable });
+  return error;
+}
+
+function removeStacks(): void {
+  for (const error of [Canceled, DeadlineExceeded]) withoutStack(error, !canFixStack);
+}
+removeStacks();
+
+let isRemovalDue = false;
+
+/** Removes, after the pending promise jobs, the stacks that users of an aborted signal write into the two errors. */
+export function removeStacksSoon(): void {
+  if (canFixStack || isRemovalDue) return;
+  isRemovalDue = true;
+  afterMicrotasks(() => {
+    isRemovalDue = false;
+    removeStacks();
+  });
+}
+
+/** The own properties of the two errors, besides `stack`; made on first use. */
+const pristine = new Map<Error, Record<string, unknown>>();
+
+/** Undoes what users have written on `error`, if that is `Canceled` or `DeadlineExceeded`. */
+export function restore(error: Error): void {
+  if (error !== Canceled && error !== DeadlineExceeded) return;
+  let own = pristine.get(error);
+  if (own === undefined) {
+    const fresh = error === Canceled ? new CanceledError() : new DeadlineExceededError();
+    own = { ...Object.fromEntries(Object.entries(fresh)), message: fresh.message };
+    pristine.set(error, own);
+  }
+  for (const key of Reflect.ownKeys(error)) {
+    if (key === "stack" || Object.hasOwn(own, key)) continue;
+    if (!Reflect.deleteProperty(error, key)) Reflect.set(error, key, undefined);
+  }
+  for (const key in own) {
+    const value = own[key];
+    if (Reflect.get(error, key) === value) continue;
+    Reflect.defineProperty(error, key, { value, writable: true });
+  }
+}
+
+/**
+ * Go's `errors.Is`: reports whether `error` is `target` or wraps it. It looks through `cause`, the `errors` of an
+ * AggregateError, and both errors of a SuppressedError, to any depth.
+ *
+ * The platform's errors count too: a `TimeoutError` is `DeadlineExceeded`, and an `AbortError` is `Canceled` unless a
+ * deadline has caused it. So use this instead of `error === DeadlineExceeded`, which is false for Node's own functions.
+ * `errorIs(error, ctx.err())` tells whether the end of `ctx` explains the error; it is false until `ctx` has ended.
+ *
+ * A `CanceledError`, such as that of axios, counts like an `AbortError`. The RateDeadlineError of a rate limiter is
+ * `DeadlineExceeded`.
+ */
+export function errorIs(error: unknown, target: unknown): boolean {
+  // The result of `ctx.err()` for a context that has not ended.
+  if (target === undefined) return false;
+  if (target === Canceled) return someCause(error, (each) => endingOf(each) === "cancel");
+  if (target === DeadlineExceeded) return someCause(error, (each) => endingOf(each) === "deadline");
+  return someCause(error, (each) => each === target);
+}
+
+/** The cause of a context that `notifyContext` has ended because the process received a signal. */
+export class SignalError extends Error {
+  override readonly name = "SignalError";
+  /** The name of the signal, such as `"SIGTERM"`. */
+  readonly signal: string;
+  constructor(signal: string) {
+    super(`${signal} received`);
+    this.signal = signal;
+  }
+}
+
+/** A value that should be a context or an AbortSignal is neither. */
+export class NotAContextError extends TypeError {
+  override readonly name = "NotAContextError";
+  constructor(caller: string, value: unknown) {
+    super(`${caller}: ${describe(value)} is neither a context nor an AbortSignal`);
+  }
+}
+
+/** The parent of a context is null or undefined. */
+export class NilParentError extends TypeError {
+  override readonly name = "NilParentError";
+  constructor(caller: string) {
+    super(`${caller}: cannot create context from nil parent`);
+  }
+}
+
+/** The key of a value is null or undefined. */
+export class NilKeyError extends TypeError {
+  override readonly name = "NilKeyError";
+  constructor() {
+    super("withValue: nil key");
+  }
+}
+
+/** A deadline is neither a number of milliseconds nor a Date. */
+export class DeadlineError extends RangeError {
+  override readonly name = "DeadlineError";
+  constructor(caller: string, deadline: unknown) {
+    const shown = deadline instanceof Date ? "an invalid Date" : describe(deadline);
+    super(
+      `${caller}: ${shown} is neither a number of milliseconds since the Unix epoch nor a Date`,
+    );
+  }
+}

@@ -1,0 +1,24 @@
+/**
+ * Contexts that have no cancel function, so that a long-lived parent must not keep them for the mere use of their signal.
+ *
+ * Invariant: such a context lives as long as its AbortSignal does, and its parents hold it while that has listeners.
+ */
+
+import { watchListeners } from "../../runtime/platform/signal-listeners.ts";
+import { CancelContext } from "./cancel-context.ts";
+
+/** The contexts by their signals, which keep them alive. */
+export const listenedContexts: WeakMap<AbortSignal, CancelContext> = new WeakMap();
+
+export class ListenedContext extends CancelContext {
+  protected override keepAliveFor(signal: AbortSignal): void {
+    listenedContexts.set(signal, this);
+    watchListeners(signal, (hasListeners) => this.listenersChanged(hasListeners));
+  }
+
+  /** Called when its signal gets the first listener, and when it loses the last. */
+  protected listenersChanged(hasListeners: boolean): void {
+    if (hasListeners) this.holdAlive();
+    else this.releaseHold();
+  }
+}

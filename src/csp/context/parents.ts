@@ -1,0 +1,230 @@
+/**
+ * The ways in which a context follows something else: a parent (Go's `propagateCancel`), or an AbortSignal.
+ *
+ * Invariants:
+ * - A parent that cannot end costs nothing.
+ * - A parent made by this package, or by another copy of it, has a list of its children. That includes a parent
+ *   wrapped in a class of another kind that returns the parent's `done`. For any other parent its `afterFunc` method is
+ *   used or, if it has none, a goroutine waits until the parent or the child has ended.
+ * - However many contexts are made from a signal, they add one listener to it, which does not keep them alive: they
+ *   are children of one context that belongs to the signal. The reason of the signal is their cause.
+ * - Nobody can cancel a context that joins a signal and a parent. So neither keeps it alive alone, unless something
+ *   waits for it or listens to it.
+ */
+
+import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
+import type { Parked } from "../../runtime/operation.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
+import { throwUncaught } from "../../runtime/platform/exit.ts";
+import { listenUnwatched } from "../../runtime/platform/signal-listeners.ts";
+import { go } from "../go.ts";
+import { recv } from "../operations.ts";
+import { selectOperation } from "../select.ts";
+import { anyInnermostOf, CancelContext, causeOf } from "./cancel-context.ts";
+import { background, type Context, NEVER } from "./context.ts";
+import { Canceled, DeadlineExceeded, NilParentError, NotAContextError } from "./errors.ts";
+import { ListenedContext, listenedContexts } from "./listened-context.ts";
+
+/** Reports whether `cancel` is a context, as opposed to a signal or a spread context. */
+export function isContext(cancel: Cancel): cancel is Context {
+  return typeof (cancel as Partial<Context>).done === "function";
+}
+
+/** Returns `parent` as a context. `caller` is the name of the function that was given it, for error messages. */
+export function asContext(caller: string, parent: Cancel): Context {
+  if (parent === null || parent === undefined) throw new NilParentError(caller);
+  return isContext(parent) ? parent : contextOf(abortSignalOf(caller, parent));
+}
+
+function abortSignalOf(caller: string, cancel: Cancel): AbortSignal {
+  const signal = (cancel as { signal?: AbortSignal } | null)?.signal ?? (cancel as AbortSignal);
+  if (typeof signal?.addEventListener !== "function") throw new NotAContextError(caller, cancel);
+  return signal;
+}
+
+/** A context of another kind that can call a function once it has ended. */
+interface AfterFuncContext extends Context {
+  afterFunc(f: () => void): () => unknown;
+}
+
+/** Ends `child` when its parent ends; at once if the parent has ended. */
+export function propagate(child: CancelContext): void {
+  const parent = child.endSource;
+  if (parent instanceof CancelContext) child.endWith(parent);
+  else if (parent.done() !== NEVER) follow(child, parent);
+}
+
+function follow(child: CancelContext, parent: Context): void {
+  const inner = anyInnermostOf(parent);
+  const isOurs = inner?.done() === parent.done();
+  if (isOurs && inner.context !== undefined) child.endWith(inner.context);
+  else if (parent.err() !== undefined) endAs(child, parent);
+  else if (isOurs) child.endWith(proxyOf(inner as unknown as OldReleaseContext));
+  else if (hasAfterFunc(parent)) {
+    const stop = parent.afterFunc(() => endAs(child, parent));
+    // Not by `atEnd`, which must not run user code.
+    signalOf(child).addEventListener("abort", () => {
+      try {
+        stop();
+      } catch (error) {
+        throwUncaught(error);
+      }
+    });
+  } else go(watch, child, parent);
+}
+
+/** A context from before 0.3. */
+interface OldReleaseContext extends Context {
+  atEnd(step: () => void): void;
+  hold(): void;
+  release(): void;
+}
+
+/** Stands between a context from before 0.3 and its children of this version, which that context cannot end itself. */
+class ProxyContext extends CancelContext {
+  readonly #old: OldReleaseContext;
+
+  constructor(old: OldReleaseContext) {
+    super(old);
+    this.#old = old;
+    // A listener on its signal would keep the old context alive for good. With `atEnd`, listeners below this context
+    // run while the old tree is still ending.
+    old.atEnd(() => endAs(this, old));
+  }
+
+  /** Passes the holds of its children on. It has no parents of this version to pass them to. */
+  override get childRef(): CancelContext["childRef"] {
+    const holds = {
+      hold: () => {
+        this.#old.hold();
+        return false;
+      },
+      release: () => {
+        this.#old.release();
+        return false;
+      },
+    };
+    // Only `holdAlive` and `releaseHold` read it.
+    return holds as unknown as CancelContext["childRef"];
+  }
+}
+
+const proxies = new WeakMap<OldReleaseContext, ProxyContext>();
+
+function proxyOf(old: OldReleaseContext): ProxyContext {
+  const proxy = proxies.get(old) ?? new ProxyContext(old);
+  proxies.set(old, proxy);
+  return proxy;
+}
+
+function hasAfterFunc(ctx: Context): ctx is AfterFuncContext {
+  return "afterFunc" in ctx && typeof ctx.afterFunc === "function";
+}
+
+function* watch(child: CancelContext, parent: Context): Generator<Parked, void, unknown> {
+  const event = yield* selectOperation({
+    parent: recv(parent.done()),
+    child: recv(child.done()),
+  });
+  if (event.case === "parent") endAs(child, parent);
+}
+
+function endAs(child: CancelContext, parent: Context): void {
+  child.cancelTree(parent.err() ?? Canceled, causeOf(parent));
+}
+
+// ------------------------------------------------------------------------------------ AbortSignals
+
+class SignalContext extends CancelContext {
+  protected override kindName(): string {
+    return "WithSignal";
+  }
+}
+
+/** A context that ends with a signal or with its parent. */
+class JoinedContext extends ListenedContext {
+  protected override kindName(): string {
+    return "WithSignal";
+  }
+}
+
+/**
+ * The context of the signal of a ListenedContext. Its listener is never removed, so that does not hold the listened
+ * context; whatever holds this context does.
+ */
+class OwnSignalContext extends JoinedContext {
+  readonly #listened: readonly [CancelContext];
+
+  constructor(listened: CancelContext) {
+    super(background());
+    this.#listened = [listened];
+    this.countHolds();
+  }
+
+  override get cancelParents(): readonly CancelContext[] {
+    return this.#listened;
+  }
+
+  override get isLoose(): boolean {
+    return this.#listened[0].isLoose;
+  }
+}
+
+const contexts = new WeakMap<AbortSignal, CancelContext>();
+
+/** Returns the one context that belongs to `signal`. */
+function contextOf(signal: AbortSignal): CancelContext {
+  const known = contexts.get(signal);
+  if (known !== undefined) return known;
+  const listened = listenedContexts.get(signal);
+  const ctx =
+    listened === undefined ? new SignalContext(background()) : new OwnSignalContext(listened);
+  contexts.set(signal, ctx);
+  const end = () => ctx.cancelTree(errorOf(signal.reason), signal.reason);
+  if (signal.aborted) end();
+  else if (listened === undefined) signalOf(signal).addEventListener("abort", end);
+  else listenUnwatched(signal, end);
+  // The own property is that of `polledSignal`: reading it calls the listener if the signal is due to abort.
+  if (Object.hasOwn(signal, "aborted")) ctx.addPoll(() => void signal.aborted);
+  return ctx;
+}
+
+function errorOf(reason: unknown): Error {
+  if (reason === DeadlineExceeded) return DeadlineExceeded;
+  // Not `instanceof`: Jest's jsdom has another DOMException than Node's signals, and some platforms have none.
+  const isPlatformError = Object.prototype.toString.call(reason) === "[object DOMException]";
+  return isPlatformError && (reason as Error).name === "TimeoutError" ? DeadlineExceeded : Canceled;
+}
+
+/** The joined contexts by signal and parent. Each stays alive as long as both do. */
+const joined = new WeakMap<AbortSignal, WeakMap<Context, Context>>();
+
+/**
+ * Returns a context that ends when `signal` is aborted or `parent` ends, whichever comes first. Its `err()` is
+ * `DeadlineExceeded` if the signal was made by `AbortSignal.timeout()` or belongs to a context that ended so, and
+ * `Canceled` otherwise. `cause(ctx)` is the signal's reason.
+ *
+ * You don't need to cancel this context. A long-lived parent retains it only while it has waiters or signal listeners,
+ * or once it has been sent to a worker thread. Outside Node, a signal derived with `AbortSignal.any` does not count as a
+ * listener, so hold a reference to the context or to `signal` while the derived signal is in use.
+ *
+ * @param parent `background()` by default.
+ * @throws {NotAContextError} if `signal` is not an AbortSignal, or `parent` is not a context.
+ */
+export function contextFromSignal(signal: AbortSignal, parent?: Context | Cancel): Context {
+  if (arguments.length > 2) warnOfExtra("contextFromSignal", arguments[2]);
+  const source = abortSignalOf("contextFromSignal", signal);
+  if (parent === undefined) return contextOf(source);
+  const above = asContext("contextFromSignal", parent);
+  const byParent = joined.get(source) ?? new WeakMap<Context, Context>();
+  const known = byParent.get(above);
+  if (known !== undefined) return known;
+  const ctx = new JoinedContext(above);
+  // The signal comes first. `propagate` may start a goroutine that asks for `ctx.done()`, and that channel polls (see
+  // `Poll`) only if `ctx` has the signal's poll by then.
+  const ofSignal = contextOf(source);
+  if (above.err() === undefined) ctx.endWith(ofSignal);
+  propagate(ctx);
+  joined.set(source, byParent.set(above, ctx));
+  return ctx;
+}

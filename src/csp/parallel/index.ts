@@ -1,0 +1,34 @@
+/** Goroutines on worker threads, and objects that threads share. */
+
+export { isMainThread } from "../../runtime/threads.ts";
+export {
+  BatchSizeError,
+  CannotCrossError,
+  MustNotBlockError,
+  NoSharedMemoryError,
+  ParcelLostError,
+  SharedMemoryError,
+  TransferLostError,
+  WorkerDiedError,
+} from "../../workers/errors.ts";
+export { transfer } from "../../workers/wire/transfer-list.ts";
+export { AtomicInt32, AtomicInt64 } from "./atomics.ts";
+export {
+  NotAnIntegerError,
+  OnMainThreadOnlyError,
+  ProcessorsError,
+  ShutdownError,
+  SimulatedWorldError,
+  StartedWhileImportedError,
+  TooManyCasesError,
+} from "./errors.ts";
+export { type ParallelFunction, type ParallelResult, parallel } from "./parallel.ts";
+export { GOMAXPROCS, NumCPU, shutdown } from "./pool.ts";
+export { type SharedChan, sharedChan } from "./shared-chan.ts";
+export { SharedCond } from "./shared-cond.ts";
+export { type SharedLocker, SharedMutex } from "./shared-mutex.ts";
+export { SharedOnce } from "./shared-once.ts";
+export { SharedRWMutex } from "./shared-rw-mutex.ts";
+export { SharedSemaphore } from "./shared-semaphore.ts";
+export { SharedWaitGroup } from "./shared-wait-group.ts";
+export type { ParallelGeneratorFunction } from "./streaming.ts";

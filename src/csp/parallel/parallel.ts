@@ -1,0 +1,208 @@
+/**
+ * `parallel`, which makes a function of a module run on worker threads.
+ *
+ * Invariants:
+ * - Arguments are copied when the goroutine is started, so later changes do not reach it. An argument that
+ *   cannot cross is rejected then, and nothing is started.
+ * - `go` of a parallel function also starts a goroutine on the calling thread, which waits for the one on the
+ *   worker. It is counted and appears in dumps, and an error that escapes the function escapes it too.
+ */
+
+import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
+import type { StandIn } from "../../runtime/live.ts";
+import type { Parked } from "../../runtime/operation.ts";
+import { sched } from "../../runtime/running.ts";
+import type { GoroutineFunction } from "../../runtime/runqueue.ts";
+import { type Agent, addressOf, bodyOf, declare, newSlot, placeOf } from "../../workers/index.ts";
+import { type RemoteFunction, START_REMOTE } from "../go.ts";
+import { type Dispatcher, WaitingCaller } from "./call.ts";
+import type { Checked } from "./crossable.ts";
+import { SimulatedWorldError } from "./errors.ts";
+import { thePool } from "./pool.ts";
+import { isForeignWorker, thisServer } from "./server.ts";
+import { isAsyncGeneratorFunction, streaming } from "./streaming.ts";
+import type {
+  CheckedGenerator,
+  GeneratorFunctionOf,
+  IfGenerator,
+  InfersIterator,
+} from "./streaming-types.ts";
+
+/**
+ * The result of a parallel function: its return value or, if that is a promise or a generator, the result of
+ * that.
+ */
+export type ParallelResult<R> =
+  R extends Generator<Parked, infer Returned, unknown> ? Returned : Awaited<R>;
+
+/**
+ * A function that runs on a worker thread. Start it with `go(fn, ...args)`, or await its result: `await
+ * fn(...args)`.
+ */
+export interface ParallelFunction<A extends unknown[], R> {
+  (...args: A): Promise<R>;
+  /**
+   * Calls the function on a worker of its own, which is terminated when `cancel` ends. This stops even a
+   * function that never pauses, and affects no other goroutine. At most GOMAXPROCS such calls run at a time;
+   * others wait their turn. If earlier such calls have left goroutines on that worker, it is terminated only once
+   * these have ended or cannot run.
+   *
+   * Cancelling a call that has not begun only removes it. Otherwise the goroutines that it has started end with its
+   * worker. Workers are reused, and a process can start 65,535 in all. Workers can call `until` too.
+   *
+   * Leftover goroutines keep their worker occupied, so later calls get new workers until there are twice GOMAXPROCS.
+   * After that, a call shares a worker with them. Cancelling such a call rejects at once. If its function then blocks
+   * those goroutines for five seconds, the worker is terminated anyway, with a warning.
+   *
+   * @throws (as a rejection) the reason of `cancel` once that ends.
+   */
+  until(cancel: Cancel, ...args: A): Promise<R>;
+}
+
+/**
+ * Makes a function that runs on worker threads. `go(countPrimes, 2, 1000, out)` starts it as a goroutine on a
+ * worker; `await countPrimes(2, 1000, out)` also returns its result, or throws its error.
+ *
+ * Call it at the top level of a module: `export const f = parallel(import.meta.url, ...)`. Workers import the
+ * module to find the function, so its other top-level code runs on every worker too, and each worker has its
+ * own copy of the module's variables. Put startup code in `main(...)`, which does nothing on workers, or
+ * behind `if (isMainThread)`.
+ *
+ * Workers see the program's `process.argv`. Only `process.argv[1]` differs while they import modules, so a script that
+ * compares it with its own path does not start again there.
+ *
+ * An error arrives with its name, message, stack, code, cause and own properties, and keeps a standard class.
+ * `Canceled` and `DeadlineExceeded` are the same on every thread. Properties that cannot be copied are left out. If the
+ * `cause` cannot be copied, a thrown error has its copyable properties or a description in its place, and sending the error as a value throws a
+ * CannotCrossError.
+ *
+ * A loop that never awaits sees the end of a context that it has received, or derived from one, through `ctx.err()`,
+ * `ctx.done()` and `ctx.signal.aborted`. It also sees a timeout that it has set itself. The deadline of a received
+ * context is kept by the thread that made it, so it is late while that thread is blocked.
+ *
+ * The main thread hands over transferred ports, and transferred buffers of more than 64 KiB in all. So such a call
+ * cannot begin while the main thread computes. A SharedMemoryError for a result that did not fit means that the
+ * function has run.
+ *
+ * A goroutine that a call starts lives on after the call, and keeps a surplus worker from being ended. Timers, sockets
+ * and promises outside goroutines do not. When a worker dies, calls that had not begun run on another one. If three
+ * workers die while they import the module of a call, that call fails too.
+ *
+ * An async generator function streams its values to `for await`; see {@link ParallelGeneratorFunction}.
+ *
+ * @typeParam A the arguments.
+ * @typeParam R the return type of `fn`.
+ * @typeParam G the generator, if `fn` is an async generator function. Let the compiler infer it.
+ * @param module `import.meta.url`, or `__filename` in a CommonJS module. In a bundle, an id of the form
+ *   `#name` that is unique to this function; see `goroutine-kit/worker`.
+ * @param fn a plain, async, generator or async generator function. Its arguments and its results must
+ *   be able to cross between threads: anything that structured clone copies, shared channels and other shared
+ *   objects, contexts and signals.
+ * @throws {ModuleUrlError} if `module` is none of these.
+ *
+ * @example
+ * ```ts
+ * import { main } from "goroutine-kit";
+ * import { parallel } from "goroutine-kit/parallel";
+ *
+ * export const sum = parallel(import.meta.url, (from: number, to: number) => {
+ *   let total = 0;
+ *   for (let n = from; n < to; n++) total += n;
+ *   return total;
+ * });
+ *
+ * main(async () => {
+ *   const [low, high] = await Promise.all([sum(0, 500), sum(500, 1000)]);
+ *   console.log(low + high); // => 499500
+ * });
+ * ```
+ */
+export function parallel<A extends unknown[], R, G = unknown>(
+  module: string,
+  fn: ((...args: A) => R) &
+    InfersIterator<G> &
+    IfGenerator<G, CheckedGenerator<A, G>, Checked<A, ParallelResult<R>>>,
+): IfGenerator<G, GeneratorFunctionOf<A, G>, ParallelFunction<A, ParallelResult<R>>>;
+export function parallel(module: string, fn: (...args: unknown[]) => unknown): unknown {
+  if (!isAsyncGeneratorFunction(fn)) return onWorkers(module, fn);
+  return streaming(fn, (serve) => onWorkers(module, serve, true));
+}
+
+/** @param isBackground whether its calls leave the process free to end. */
+function onWorkers<A extends unknown[], R>(
+  module: string,
+  fn: (...args: A) => R,
+  isBackground = false,
+): ParallelFunction<A, ParallelResult<R>> {
+  declare(module, fn);
+  const { name } = fn; // slow to read for each call
+  let address = 0;
+
+  function submit(
+    args: unknown[],
+    wantsResult: boolean,
+    agent: Agent,
+    dispatch: Dispatcher["dispatch"],
+  ): Promise<ParallelResult<R>> {
+    const { slots, heap } = agent;
+    address ||= addressOf(heap, placeOf(fn));
+    const slot = newSlot();
+    slots.putOrKeep(bodyOf(args), slot, 0);
+    const caller = new WaitingCaller<ParallelResult<R>>(agent, name, wantsResult, isBackground);
+    try {
+      dispatch(address, slot, caller);
+    } catch (error) {
+      slots.discard(slot, 0);
+      throw error;
+    }
+    slots.sent(slot, 0);
+    caller.wait();
+    return caller.promise;
+  }
+
+  function start(args: unknown[], wantsResult: boolean): Promise<ParallelResult<R>> {
+    const to = dispatcherOf(name);
+    return submit(args, wantsResult, to.agent, (...request) => to.dispatch(...request));
+  }
+
+  const call = ((...args: A) => {
+    try {
+      return start(args, true);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }) as ParallelFunction<A, ParallelResult<R>> & RemoteFunction;
+  call.until = async (cancel, ...args) => {
+    const signal = signalOf(cancel);
+    if (signal.aborted) throw signal.reason;
+    const to = dispatcherOf(name);
+    let end: (reason: unknown) => void = () => {};
+    const promise = submit(args, true, to.agent, (...request) => {
+      end = to.dispatchDedicated(...request);
+    });
+    const abort = () => end(signal.reason);
+    signal.addEventListener("abort", abort);
+    try {
+      return await promise;
+    } finally {
+      signal.removeEventListener("abort", abort);
+    }
+  };
+  call[START_REMOTE] = (args: unknown[]): GoroutineFunction => {
+    const promise = start(args, false);
+    const waits: StandIn = () => promise;
+    waits.standsFor = call;
+    return waits;
+  };
+  Object.defineProperty(call, "name", { value: name, configurable: true });
+  return call;
+}
+
+function dispatcherOf(name: string): Dispatcher {
+  if (sched.simulated) throw new SimulatedWorldError(name);
+  if (isForeignWorker)
+    throw new Error(
+      `${name} cannot be called on a worker of another copy of goroutine-kit; call it from the main thread, or load one copy by either import or require`,
+    );
+  return thisServer() ?? thePool();
+}

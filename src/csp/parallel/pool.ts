@@ -1,0 +1,363 @@
+/**
+ * The pool of worker threads that run parallel goroutines. It lives on the main thread and follows each call to its
+ * end. Two schedulers decide where calls run: plain-scheduler.ts and until-scheduler.ts. `GOMAXPROCS` and `shutdown`
+ * control it.
+ *
+ * Invariants:
+ * - Every call ends once: with its worker's answer, or with an error if it is cancelled, its worker dies or the pool is
+ *   shut down. Nothing refers to its result afterwards.
+ * - A call begins at most once. When a worker dies, the calls that it had begun fail, and the others run elsewhere.
+ * - Cancelling a call that has not begun frees its arguments, and neither starts nor ends a thread.
+ * - The process stays alive exactly as long as a shutdown, or a call that is not in the background, is in progress.
+ */
+
+import "./crossable.ts";
+import { describe } from "../../runtime/describe.ts";
+import { PanicError } from "../../runtime/panic.ts";
+import { throwUncaught } from "../../runtime/platform/exit.ts";
+import { writeReport } from "../../runtime/platform/output.ts";
+import { isMainThread } from "../../runtime/threads.ts";
+import {
+  type Agent,
+  CANCEL,
+  cores,
+  currentAgent,
+  type HostEnd,
+  INHABITED,
+  isCall,
+  KeepAlive,
+  laterIfAlive,
+  type Message,
+  message,
+  newSlot,
+  PANICKED,
+  type PackedError,
+  packThrown,
+  READY,
+  RUN_DEDICATED,
+  RUN_NO_RESULT,
+  THREW,
+  takeBody,
+  unpackError,
+  VACANT,
+  WorkerDiedError,
+} from "../../workers/index.ts";
+import { type Caller, Calls, type Dispatcher } from "./call.ts";
+import { OnMainThreadOnlyError, ProcessorsError, ShutdownError } from "./errors.ts";
+import { PlainScheduler } from "./plain-scheduler.ts";
+import type { Scheduler, SchedulerHost } from "./scheduler.ts";
+import type { Panic } from "./server.ts";
+import { UntilScheduler } from "./until-scheduler.ts";
+import { type Call, PoolWorker, type WorkerListener } from "./worker.ts";
+
+/** The interval between checks of the workers while any call has not begun. */
+const CHECK_MS = 10;
+/** The number of workers that may die while they import the module of a call. After that, the call fails. */
+const MAX_FALSE_STARTS = 3;
+
+class Pool implements Dispatcher, WorkerListener, SchedulerHost {
+  readonly agent: Agent = currentAgent();
+  readonly #calls: Calls<Call> = new Calls();
+  readonly #keepAlive: KeepAlive = new KeepAlive();
+  readonly #plain: PlainScheduler = new PlainScheduler(this);
+  readonly #until: UntilScheduler = new UntilScheduler(this);
+  /** All workers that have not ended. */
+  readonly #workers: Set<PoolWorker> = new Set();
+  /** The number of calls that keep the process alive. */
+  #awaited = 0;
+  #isCheckDue = false;
+  #started = 0;
+  #added = 0;
+  #processors = cores();
+
+  constructor() {
+    this.agent.reassignBlocked = () => this.#check();
+  }
+
+  get processors(): number {
+    return this.#processors;
+  }
+
+  set processors(n: number) {
+    this.#processors = n;
+    this.hasRoom();
+  }
+
+  dispatch(fn: number, args: Int32Array, caller: Caller): void {
+    this.#add(this.#plain, fn, args, caller);
+  }
+
+  dispatchDedicated(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void {
+    const call = this.#add(this.#until, fn, args, caller);
+    return (reason) => {
+      if (!this.isWanted(call)) return;
+      const { worker } = call;
+      const hasBegun = this.#withdraw(call, reason);
+      if (worker === null) this.#until.dropCancelled();
+      else if (hasBegun) this.#until.interrupt(worker);
+      // Not at once: the same signal may be about to cancel the calls behind this one.
+      if (worker !== null)
+        Promise.resolve()
+          .then(() => this.#until.schedule())
+          .catch(throwUncaught);
+    };
+  }
+
+  #add(scheduler: Scheduler, fn: number, args: Int32Array, caller: Caller): Call {
+    const call: Call = {
+      number: 0,
+      order: this.#added++,
+      caller,
+      fn,
+      args,
+      worker: null,
+      ticket: 0,
+      falseStarts: 0,
+    };
+    call.number = this.#calls.add(call);
+    if (!caller.isBackground && ++this.#awaited === 1) this.#keepAlive.set(true);
+    try {
+      scheduler.add(call);
+    } catch (error) {
+      this.#remove(call);
+      throw error;
+    }
+    this.#checkLater();
+    return call;
+  }
+
+  /** Ends all workers. Calls in progress fail. Resolves when the workers have ended. */
+  async shutdown(): Promise<void> {
+    const workers = [...this.#workers];
+    for (const worker of workers) {
+      if (worker.load === 0 && !worker.isInhabited && worker.isUpToDate) worker.leave();
+      else worker.terminate();
+    }
+    this.#plain.clear();
+    this.#until.clear();
+    for (const call of this.#calls.all()) this.#withdraw(call, new ShutdownError(call.caller.name));
+    const keepAlive = new KeepAlive();
+    keepAlive.set(true);
+    await Promise.all(workers.map(({ ended }) => ended));
+    keepAlive.set(false);
+  }
+
+  // -------------------------------------------------------------------------------------- scheduling
+
+  startWorker(isDedicated: boolean): PoolWorker {
+    const worker = new PoolWorker(this.agent, this.#started + 1, isDedicated, this);
+    this.#started++;
+    this.#workers.add(worker);
+    return worker;
+  }
+
+  isWanted(call: Call): boolean {
+    return this.#calls.get(call.number) === call;
+  }
+
+  hasRoom(): void {
+    this.#plain.schedule();
+    this.#until.schedule();
+  }
+
+  #schedulerOf(worker: PoolWorker): PlainScheduler | UntilScheduler {
+    return worker.isDedicated ? this.#until : this.#plain;
+  }
+
+  #checkLater(): void {
+    if (this.#isCheckDue) return;
+    this.#isCheckDue = true;
+    laterIfAlive(CHECK_MS, () => {
+      this.#isCheckDue = false;
+      this.#check();
+      if (this.#plain.hasUnbegun || this.#until.hasUnbegun) this.#checkLater();
+    });
+  }
+
+  // Returns whether a call has got another worker.
+  #check(): boolean {
+    const offers = this.#plain.offers + this.#until.offers;
+    this.#plain.check();
+    this.hasRoom();
+    return this.#plain.offers + this.#until.offers > offers;
+  }
+
+  // -------------------------------------------------------------------------- messages from workers
+
+  onMessage(worker: PoolWorker, received: Message): void {
+    const { kind, call: number, body } = received;
+    if (isCall(received)) this.#relay(worker, received);
+    else if (kind === CANCEL) worker.cancels.get(number)?.(undefined);
+    else if (kind === PANICKED) this.#panic(worker, body as Int32Array);
+    else if (kind === INHABITED || kind === VACANT) worker.isInhabited = kind === INHABITED;
+    else if (kind !== READY) this.#answer(worker, received);
+    if (kind !== CANCEL) this.#schedulerOf(worker).schedule();
+  }
+
+  #answer(worker: PoolWorker, answer: Message): void {
+    this.#schedulerOf(worker).answered(worker);
+    const call = this.#calls.get(answer.call);
+    // If the call was cancelled, another may have its number now.
+    if (call?.worker === worker) {
+      this.#remove(call);
+      call.caller.answered(answer, worker.where);
+    } else if (answer.body !== null) this.agent.slots.discard(answer.body, 0);
+  }
+
+  // A goroutine on `worker` calls a parallel function.
+  #relay(worker: PoolWorker, { kind, call, fn, body }: Message): void {
+    const caller = new RelayedCaller(this.agent, worker, call, kind !== RUN_NO_RESULT);
+    const args = body as Int32Array;
+    try {
+      if (kind === RUN_DEDICATED)
+        worker.cancels.set(call, this.dispatchDedicated(fn, args, caller));
+      else this.dispatch(fn, args, caller);
+    } catch (error) {
+      this.agent.slots.discard(args, 0);
+      caller.failed(error); // no worker could be started
+    }
+  }
+
+  #panic(worker: PoolWorker, body: Int32Array): void {
+    const report = (panic: unknown) => {
+      const { id, name, started, error } = panic as Panic;
+      const note = `${started === null ? "" : `\nstarted by\n${started}`}\non worker ${worker.number}`;
+      throwUncaught(
+        new PanicError({ id, name }, unpackError(error as PackedError, worker.where), note),
+      );
+    };
+    takeBody(this.agent, body, report, throwUncaught);
+  }
+
+  ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
+    const { loading, seen } = worker.tickets;
+    const unbegun = worker.unbegun();
+    const suspects = unbegun.filter(({ fn }) => (loading === 0 ? seen === 0 : fn === loading));
+    for (const call of suspects) call.falseStarts++;
+    // If the worker never started, a new one would fail too.
+    const retried = unbegun.filter(
+      (call) => worker.isReady && call.falseStarts < MAX_FALSE_STARTS && worker.takeBack(call),
+    );
+    const lost =
+      worker.load === 0 ? [] : this.#calls.all().filter((call) => call.worker === worker);
+    this.#workers.delete(worker);
+    this.#schedulerOf(worker).remove(worker, retried);
+    for (const call of lost) this.#withdraw(call, died(worker, call, end, loading));
+    // Nobody else can cancel the calls that it has made by `until`.
+    for (const cancel of [...worker.cancels.values()]) cancel(undefined);
+    this.hasRoom();
+    if (lost.length > 0) return;
+    const error = new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end), end.error);
+    // An error in starting or importing comes again, to the calls that need it.
+    const wasPreparing = loading !== 0 || seen === 0;
+    if (end.error !== undefined && !wasPreparing) throwUncaught(error);
+    else if (!wasExpected && (worker.isInhabited || (end.error !== undefined && seen !== 0)))
+      writeReport(String(error));
+  }
+
+  // ---------------------------------------------------------------------------------- ends of calls
+
+  /** Fails a call, wherever it is. Returns whether it had begun. */
+  #withdraw(call: Call, error: unknown): boolean {
+    const hasBegun = call.worker?.takeBack(call) === false;
+    if (!hasBegun) this.agent.slots.discard(call.args, 0);
+    this.#remove(call);
+    call.caller.failed(error);
+    return hasBegun;
+  }
+
+  refuse(call: Call, error: unknown): void {
+    this.#withdraw(call, error);
+  }
+
+  #remove(call: Call): void {
+    call.worker?.release(call);
+    this.#calls.remove(call.number);
+    if (!call.caller.isBackground && --this.#awaited === 0) this.#keepAlive.set(false);
+  }
+}
+
+/** A goroutine on a worker that has called a parallel function. */
+class RelayedCaller implements Caller {
+  readonly name: string;
+  readonly wantsResult: boolean;
+  readonly #agent: Agent;
+  readonly #worker: PoolWorker;
+  readonly #call: number;
+
+  constructor(agent: Agent, worker: PoolWorker, call: number, wantsResult: boolean) {
+    this.name = `call ${call} of worker ${worker.number}`;
+    this.wantsResult = wantsResult;
+    this.#agent = agent;
+    this.#worker = worker;
+    this.#call = call;
+  }
+
+  answered({ kind, body }: Message): void {
+    this.#worker.cancels.delete(this.#call);
+    if (!this.#worker.isLeaving) this.#worker.post(message(kind, this.#call, body));
+    else if (body !== null) this.#agent.slots.discard(body, 0);
+  }
+
+  failed(error: unknown): void {
+    const { slots } = this.#agent;
+    const body = newSlot();
+    packThrown(error, (packed) => slots.putOrKeep(packed, body, 0));
+    slots.sent(body, 0);
+    this.answered(message(THREW, this.#call, body));
+  }
+}
+
+/** @param loading the address of the function whose module the worker was importing, or 0. */
+function died(worker: PoolWorker, call: Call, end: HostEnd, loading: number): WorkerDiedError {
+  const doing = call.fn === loading ? "imported the module of" : "ran";
+  const what = `worker ${worker.number} died while it ${doing} ${call.caller.name}`;
+  return new WorkerDiedError(what, reasonOf(end), end.error);
+}
+
+function reasonOf({ error, status }: HostEnd): string {
+  if (error === undefined) return `it ended with status ${status}`;
+  return error instanceof Error ? `${error.name}: ${error.message}` : describe(error);
+}
+
+let pool: Pool | undefined;
+
+/** Returns the pool. The first call makes it. */
+export function thePool(): Pool {
+  pool ??= new Pool();
+  return pool;
+}
+
+/**
+ * Sets the maximum number of workers that run parallel goroutines and returns the previous setting, which is
+ * NumCPU() at first. If `n` is less than 1, the setting does not change. Workers are started on demand;
+ * surplus workers end once nothing runs on them. Calls by `until` have as many workers again.
+ *
+ * @throws {ProcessorsError} if `n` is not an integer.
+ * @throws {OnMainThreadOnlyError} on a worker.
+ */
+export function GOMAXPROCS(n: number): number {
+  if (!Number.isSafeInteger(n)) throw new ProcessorsError(n);
+  if (!isMainThread) throw new OnMainThreadOnlyError("GOMAXPROCS");
+  const pool = thePool();
+  const before = pool.processors;
+  if (n >= 1) pool.processors = n;
+  return before;
+}
+
+/** Returns the number of cores that the process can use. A container's CPU quota counts, rounded up. */
+export function NumCPU(): number {
+  return cores();
+}
+
+/**
+ * Ends all workers; resolves when they have ended. Parallel goroutines that are running or waiting to run
+ * fail with a ShutdownError, so wait for them first. A parallel goroutine started later starts new workers.
+ * Most programs need not call this: workers do not keep the process alive.
+ *
+ * @throws {OnMainThreadOnlyError} (as a rejection) on a worker.
+ */
+export async function shutdown(): Promise<void> {
+  if (!isMainThread) throw new OnMainThreadOnlyError("shutdown");
+  await thePool().shutdown();
+}

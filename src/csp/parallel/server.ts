@@ -1,0 +1,204 @@
+/**
+ * The server on a pool worker. It runs the parallel functions that the main thread sends, each in a
+ * goroutine. When one of these calls a parallel function itself, the server passes the call to the main
+ * thread.
+ *
+ * Invariants:
+ * - An error that escapes a goroutine on the worker is sent to the main thread, where it is an uncaught exception.
+ * - The pool must not end a worker on which goroutines have outlived their calls. So the main thread learns of them before
+ *   it gets the answer that leaves the worker without calls. Goroutines that a module starts while it is imported do not
+ *   count: each worker has its own.
+ */
+
+import { liveCount, liveGoroutines, lives } from "../../runtime/live.ts";
+import { GOEXIT, startStack, swapPanicHandler } from "../../runtime/panic.ts";
+import type { AnyGoroutine } from "../../runtime/waiter.ts";
+import {
+  CANCEL,
+  type CallChannels,
+  type CallEnd,
+  CallServer,
+  currentAgent,
+  endThread,
+  find,
+  INHABITED,
+  isRoleTaken,
+  KeepAlive,
+  laterIfAlive,
+  type Message,
+  message,
+  PANICKED,
+  type Place,
+  type PortableFunction,
+  RUN,
+  RUN_DEDICATED,
+  RUN_NO_RESULT,
+  type Runner,
+  role,
+  VACANT,
+} from "../../workers/index.ts";
+import { goWithCompletion } from "../sync/completion.ts";
+import { type Caller, Calls, type Dispatcher } from "./call.ts";
+import { StartedWhileImportedError } from "./errors.ts";
+
+/** An error that has escaped a goroutine. */
+export interface Panic {
+  readonly id: number;
+  readonly name: string;
+  readonly started: string | null;
+  readonly error: unknown;
+}
+
+class Server implements Dispatcher, Runner {
+  readonly agent = currentAgent();
+  readonly closed = endThread;
+  readonly #server: CallServer;
+  /** The parallel calls made by goroutines on this worker. */
+  readonly #calls: Calls<Caller> = new Calls();
+  readonly #tenants: Tenants = new Tenants((isInhabited) =>
+    this.#server.post(message(isInhabited ? INHABITED : VACANT, 0, null)),
+  );
+
+  constructor(channels: CallChannels) {
+    this.#server = new CallServer(this.agent, channels, this);
+    swapPanicHandler((goroutine, error) => this.#postPanic(goroutine, error));
+    new KeepAlive().set(true); // until the thread is closed
+    this.#server.serve(channels);
+  }
+
+  dispatch(fn: number, args: Int32Array, caller: Caller): void {
+    this.#dispatch(caller.wantsResult ? RUN : RUN_NO_RESULT, fn, args, caller);
+  }
+
+  dispatchDedicated(fn: number, args: Int32Array, caller: Caller): (reason: unknown) => void {
+    let hasEnded = false;
+    // The call keeps its number until the main thread has answered, even if it was cancelled before.
+    const call = this.#dispatch(RUN_DEDICATED, fn, args, {
+      name: caller.name,
+      wantsResult: true,
+      answered: (answer, where) => {
+        if (!hasEnded) caller.answered(answer, where);
+        else if (answer.body !== null) this.agent.slots.discard(answer.body, 0);
+        hasEnded = true;
+      },
+      failed: (error) => {
+        if (!hasEnded) caller.failed(error);
+        hasEnded = true;
+      },
+    });
+    return (reason) => {
+      if (hasEnded) return;
+      hasEnded = true;
+      this.#server.post(message(CANCEL, call, null));
+      caller.failed(reason);
+    };
+  }
+
+  #dispatch(kind: number, fn: number, args: Int32Array, caller: Caller): number {
+    // While a module is imported, goroutines that are already running may still call parallel functions.
+    if (this.#server.isSearching && liveCount() === 0) {
+      throw new StartedWhileImportedError(caller.name);
+    }
+    const call = this.#calls.add(caller);
+    this.#server.post(message(kind, call, args, fn));
+    return call;
+  }
+
+  find(place: Place): Promise<PortableFunction> {
+    return find(place).finally(() => this.#tenants.imported());
+  }
+
+  run(fn: PortableFunction, args: unknown[], { returned, threw }: CallEnd): void {
+    this.#tenants.callBegins();
+    goWithCompletion(fn, args, {
+      returned: (value) => {
+        this.#tenants.callEnds();
+        returned(value);
+      },
+      threw: (error) => {
+        this.#tenants.callEnds();
+        if (error === GOEXIT) returned(undefined);
+        else threw(error);
+      },
+    });
+  }
+
+  /** Receives the answer to a call that this worker has made. */
+  onMessage(answer: Message): void {
+    const caller = this.#calls.get(answer.call);
+    this.#calls.remove(answer.call);
+    caller?.answered(answer, "    at another worker");
+  }
+
+  #postPanic(goroutine: AnyGoroutine, thrown: unknown): void {
+    const { id, name } = goroutine;
+    const started = startStack(goroutine) ?? null;
+    const toBody = (error: unknown): Panic => ({ id, name, started, error });
+    this.#server.postError(PANICKED, 0, thrown, toBody);
+  }
+}
+
+let server: Server | undefined;
+
+/** True on a pool worker that belongs to another copy of the package. */
+export const isForeignWorker: boolean = isRoleTaken("parallel");
+
+/** Starts a worker thread that runs a server. */
+export const startServer = role<CallChannels>("parallel", import.meta.url, (channels) => {
+  server = new Server(channels);
+});
+
+/** Returns the server of this thread; undefined if this is not a pool worker. */
+export function thisServer(): Dispatcher | undefined {
+  return server;
+}
+
+/** The interval between checks whether goroutines that have outlived their calls have ended. */
+const CHECK_MS = 100;
+
+/** Tells the main thread whether goroutines live on this worker after their calls have returned. */
+class Tenants {
+  readonly #report: (isInhabited: boolean) => void;
+  #ofModules: AnyGoroutine[] = [];
+  /** The calls that are running, each of which is one goroutine. */
+  #calls = 0;
+  #isInhabited = false;
+  #isCheckDue = false;
+
+  constructor(report: (isInhabited: boolean) => void) {
+    this.#report = report;
+  }
+
+  /**
+   * Called after an import, to exclude the goroutines that the module has started. If others are running, there is no way
+   * to tell them apart, so all of them keep the worker alive.
+   */
+  imported(): void {
+    if (this.#calls === 0 && !this.#isInhabited) this.#ofModules = liveGoroutines();
+  }
+
+  /** Called before the goroutine of a call is started. */
+  callBegins(): void {
+    if (this.#isInhabited) this.#check();
+    this.#calls++;
+  }
+
+  /** Called by the goroutine of a call, before it answers. */
+  callEnds(): void {
+    if (this.#calls === 1) this.#check();
+    this.#calls--;
+  }
+
+  #check(): void {
+    const others = liveCount() - this.#calls;
+    const isInhabited = others > 0 && others > this.#ofModules.filter(lives).length;
+    if (isInhabited !== this.#isInhabited) this.#report(isInhabited);
+    this.#isInhabited = isInhabited;
+    if (!isInhabited || this.#isCheckDue) return;
+    this.#isCheckDue = true;
+    laterIfAlive(CHECK_MS, () => {
+      this.#isCheckDue = false;
+      if (this.#isInhabited) this.#check();
+    });
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * `sharedChan`: channels shared between threads. They work like those made by `chan`, from async functions
+ * and generator goroutines of any thread, and from threads that block.
+ *
+ * Values are copied as by structured clone. Shared objects (channels, mutexes, wait groups, contexts) are not
+ * copied: the receiver gets the same object.
+ *
+ * Invariant: a channel exists as long as an object on some thread, or a value in transit, refers to it.
+ * (Channels that hold each other in a cycle exist until the process ends.)
+ */
+
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../runtime/operation.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
+import {
+  currentAgent,
+  isClosed,
+  makeChannel,
+  recvBatch,
+  recvBatchSync,
+  reviveChannelsAs,
+  SharedChannel,
+  sendBatch,
+  sendBatchSync,
+} from "../../workers/index.ts";
+import type { Case } from "../case.ts";
+import type { Chan, Received } from "../chan-types.ts";
+import { FOREIGN, type ForeignChannel } from "../foreign.ts";
+import "./shared-context.ts";
+import "./crossable.ts";
+import { SharedReceive, SharedSend } from "./shared-cases.ts";
+
+/** A channel shared between threads, made by `sharedChan`. */
+export class SharedChan<T> extends SharedChannel<T> implements Chan<T>, ForeignChannel<T> {
+  // The receive case of this channel. It has no state, so one is enough.
+  #receive: SharedReceive<T> | null = null;
+
+  static {
+    printAs(this, ({ agent, address, len, cap }) => {
+      const closed = isClosed(agent.heap.words, address);
+      return `SharedChan { len: ${len}, cap: ${cap}, closed: ${closed} }`;
+    });
+  }
+
+  get [FOREIGN](): true {
+    return true;
+  }
+
+  /**
+   * Sends all `values` in order. Equivalent to a `send` of each, but much cheaper, since the channel is
+   * locked once for many values. Waits whenever the buffer is full. Values of other senders may come in
+   * between.
+   *
+   * @param cancel ends the wait: the promise rejects with the signal's reason. Values that were already sent
+   *   stay sent.
+   * @throws {SendOnClosedError} (as a rejection, like the others) if the channel is closed, now or during the
+   *   wait. Values that were already sent stay sent.
+   * @throws {CannotCrossError, SharedMemoryError} if one of the values cannot be sent to another thread.
+   *   Values are sent in groups of at most 256; no value of its group was sent.
+   */
+  sendBatch(values: ArrayLike<T>, cancel?: Cancel): Promise<void> {
+    return sendBatch(this, values, cancel);
+  }
+
+  /**
+   * Receives between 1 and `most` values: waits for the first, then takes as many more as are available
+   * without waiting. Returns an empty array once the channel is closed and drained.
+   *
+   * @param cancel ends the wait: the promise rejects with the signal's reason, and no value was taken.
+   * @throws {BatchSizeError} if `most` is not a whole number from 1.
+   */
+  recvBatch(most: number, cancel?: Cancel): Promise<T[]> {
+    return recvBatch(this, most, cancel);
+  }
+
+  /**
+   * Like `sendBatch`, but blocks the thread whenever the buffer is full.
+   *
+   * @throws {MustNotBlockError} on a thread that must not block.
+   */
+  sendBatchSync(values: ArrayLike<T>): void {
+    sendBatchSync(this, values);
+  }
+
+  /**
+   * Like `recvBatch`, but blocks the thread until there is a value.
+   *
+   * @throws {MustNotBlockError} on a thread that must not block.
+   */
+  recvBatchSync(most: number): T[] {
+    return recvBatchSync(this, most);
+  }
+
+  /** Returns the receive case for a select. @internal */
+  receiveCase(): Case<T | undefined> {
+    this.#receive ??= new SharedReceive<T>(this);
+    return this.#receive;
+  }
+
+  /** Returns a send case for a select. @internal */
+  sendCase(value: T): Case<void> {
+    return new SharedSend<T>(this, value);
+  }
+
+  /** Returns the operation by which a generator receives. @internal */
+  receiveOkOperation(cancel?: Cancel): Operation<Received<T>> {
+    return this.receivingOk.operation(() => this.agent.thread.waiter(), { cancel });
+  }
+}
+
+/**
+ * Makes a channel that can be shared with other threads: as an argument of a parallel function, or through
+ * another shared channel. The default capacity of 0 makes it unbuffered: a send waits for a receiver, on any
+ * thread.
+ *
+ * @throws {CapacityError} if `capacity` is not a whole number from 0 to 1,048,576.
+ * @throws {SharedMemoryError} if the shared memory of the process has no room for the buffer, which takes 16
+ *   bytes per value.
+ */
+export function sharedChan<T>(capacity = 0): SharedChan<T> {
+  if (arguments.length > 1) warnOfExtra("sharedChan", arguments[1]);
+  const agent = currentAgent();
+  const address = makeChannel(agent, capacity);
+  return agent.handles.hold(new SharedChan<T>(agent, address), address);
+}
+
+reviveChannelsAs(SharedChan);

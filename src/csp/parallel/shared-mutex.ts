@@ -1,0 +1,133 @@
+/**
+ * Go's sync.Mutex, shared between threads. Its algorithm is in workers/sync/mutex.ts.
+ *
+ * Invariants:
+ * - Goroutines wait for it only while it is locked, and it stays locked while it is handed over.
+ * - It belongs to no goroutine: one may lock it and another unlock it, on any thread, as in Go. Only if a
+ *   thread dies does it matter which thread locked it.
+ */
+
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../runtime/operation.ts";
+import { WaitQueue } from "../../runtime/waiter.ts";
+import {
+  BlockingOp,
+  DONE,
+  ImmediateOp,
+  KIND,
+  locationOf,
+  mutex,
+  registerShared,
+  type SharedLocation,
+  SharedObject,
+  wordOf,
+} from "../../workers/index.ts";
+import { UnlockOfUnlockedMutexError } from "../sync/errors.ts";
+import { Guard } from "../sync/guard.ts";
+import { LOCKING, type Lockable } from "../sync/operations.ts";
+
+/** A SharedMutex, a SharedRWMutex (for writing), or the `rLocker()` of one. */
+export interface SharedLocker extends Lockable {
+  /** Locks if that is possible without waiting. Returns whether it did. */
+  tryLock(): boolean;
+  /** Locks; waits until that is possible. */
+  lock(cancel?: Cancel): Promise<Guard>;
+  /** Locks; blocks the thread until that is possible. */
+  lockSync(): Guard;
+  /** Unlocks, and hands the lock to the goroutine that has waited longest. */
+  unlock(): void;
+  /** Its name in reports. */
+  describe(): string;
+}
+
+const plan = { kind: KIND.mutex, words: mutex.MUTEX_WORDS };
+
+/**
+ * A mutual exclusion lock for goroutines of all threads. Pass it to them as an argument or through a shared
+ * channel. It is fair: goroutines get it in the order in which they came, whatever their thread.
+ */
+export class SharedMutex extends SharedObject implements SharedLocker {
+  readonly #locking: BlockingOp<Guard>;
+  readonly #unlocking: ImmediateOp;
+  readonly #thread: number;
+
+  static {
+    printAs(this, (lock) => `SharedMutex { locked: ${wordOf(lock, mutex.OWNER) !== 0} }`);
+  }
+
+  /**
+   * @param at internal: the location of an existing SharedMutex.
+   * @throws {SharedMemoryError} if the shared memory of the process is full.
+   */
+  constructor(at?: SharedLocation) {
+    super(at, plan);
+    const { agent, address } = locationOf(this);
+    this.#thread = agent.thread.threadNumber;
+    this.#locking = new BlockingOp(agent, address, new WaitQueue("sync.Mutex.Lock", this), {
+      step: mutex.lockMutex,
+      conclude: () => new Guard(this),
+    });
+    this.#unlocking = new ImmediateOp(agent, address, mutex.unlockMutex);
+  }
+
+  #request(): number {
+    return this.#locking.request(this.#thread);
+  }
+
+  /** Locks if that is possible without waiting. Returns whether it did. */
+  tryLock(): boolean {
+    return this.#locking.tryNow(this.#request(), () => null) !== null;
+  }
+
+  /**
+   * Locks; waits until that is possible. The guard unlocks when it is disposed of (`using guard = await
+   * mutex.lock()`); otherwise call `unlock`. In a generator goroutine: `yield* lock(mutex)` of
+   * `goroutine-kit/gen`.
+   *
+   * @param cancel ends the wait: the promise rejects with the signal's reason, and the lock is not held.
+   */
+  lock(cancel?: Cancel): Promise<Guard> {
+    return this.#locking.enter(this.#request(), { cancel });
+  }
+
+  /**
+   * Locks; blocks the thread until that is possible. If a goroutine of the same thread holds the lock, it
+   * cannot run to unlock it: a deadlock. So use this only on threads whose goroutines never hold the lock
+   * across an `await`.
+   *
+   * @throws {MustNotBlockError} on a thread that must not block.
+   */
+  lockSync(): Guard {
+    return this.#locking.block("lockSync", this.#request());
+  }
+
+  /**
+   * Unlocks, and hands the lock to the goroutine that has waited longest. Any goroutine of any thread may
+   * call it.
+   *
+   * @throws {UnlockOfUnlockedMutexError} if it is not locked.
+   */
+  unlock(): void {
+    if (this.#unlocking.take() !== DONE) throw new UnlockOfUnlockedMutexError();
+  }
+
+  /**
+   * Whether a thread died while it held the lock. True until the next unlock, so the next holder can tell
+   * that the guarded state may be half changed. (POSIX reports EOWNERDEAD for robust mutexes.)
+   */
+  get ownerDied(): boolean {
+    const { agent, address } = locationOf(this);
+    return Atomics.load(agent.heap.words, address + mutex.OWNER_DIED) === 1;
+  }
+
+  describe(): string {
+    return `shared mutex ${locationOf(this).address}`;
+  }
+
+  [LOCKING](cancel?: Cancel): Operation<Guard> {
+    return this.#locking.operation(() => this.#request(), { cancel });
+  }
+}
+
+registerShared(plan, (at) => new SharedMutex(at));

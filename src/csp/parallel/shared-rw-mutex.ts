@@ -1,0 +1,225 @@
+/**
+ * Go's sync.RWMutex, shared between threads. Its algorithm is in workers/sync/rw-mutex.ts.
+ *
+ * Invariants, as in Go's contract:
+ * - A waiting writer blocks new readers, so readers cannot starve writers.
+ * - A writer that unlocks admits all waiting readers before the next writer, so writers cannot starve
+ *   readers.
+ */
+
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../runtime/operation.ts";
+import { type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
+import {
+  BlockingOp,
+  DONE,
+  freeHolders,
+  ImmediateOp,
+  joinHolders,
+  KIND,
+  locationOf,
+  registerShared,
+  rwMutex,
+  type SharedLocation,
+  SharedObject,
+  wordOf,
+} from "../../workers/index.ts";
+import { RUnlockOfUnlockedRWMutexError, UnlockOfUnlockedRWMutexError } from "../sync/errors.ts";
+import { Guard } from "../sync/guard.ts";
+import { LOCKING, READ_LOCKING, type ReadLockable } from "../sync/operations.ts";
+import type { SharedLocker } from "./shared-mutex.ts";
+
+const plan = { kind: KIND.rwMutex, words: rwMutex.RW_MUTEX_WORDS };
+
+/** A lock for many readers or one writer, for goroutines of all threads. As a locker it locks for writing. */
+export class SharedRWMutex extends SharedObject implements SharedLocker, ReadLockable {
+  readonly #writing: BlockingOp<Guard>;
+  readonly #unlocking: ImmediateOp;
+  readonly #readSide: ReadSide;
+  readonly #thread: number;
+
+  static {
+    printAs(this, (rw) => {
+      const writing = wordOf(rw, rwMutex.WRITER) !== 0;
+      return `SharedRWMutex { writing: ${writing}, readers: ${wordOf(rw, rwMutex.READERS)} }`;
+    });
+  }
+
+  /**
+   * @param at internal: the location of an existing SharedRWMutex.
+   * @throws {SharedMemoryError} if the shared memory of the process is full.
+   */
+  constructor(at?: SharedLocation) {
+    super(at, plan);
+    const location = locationOf(this);
+    const { agent, address } = location;
+    this.#thread = agent.thread.threadNumber;
+    this.#writing = new BlockingOp(agent, address, new WaitQueue("sync.RWMutex.Lock", this), {
+      step: rwMutex.lockForWriting,
+      withdrawn: rwMutex.writerWithdrawn,
+      conclude: () => new Guard(this),
+    });
+    this.#unlocking = new ImmediateOp(agent, address, rwMutex.unlockWriter);
+    this.#readSide = new ReadSide(location, this);
+  }
+
+  #request(): number {
+    return this.#writing.request(this.#thread);
+  }
+
+  /** Locks for writing if that is possible without waiting. Returns whether it did. */
+  tryLock(): boolean {
+    return this.#writing.tryNow(this.#request(), () => null) !== null;
+  }
+
+  /**
+   * Locks for writing; waits until that is possible. The guard unlocks when it is disposed of (`using guard =
+   * await rw.lock()`); otherwise call `unlock`. In a generator goroutine: `yield* lock(rw)` of
+   * `goroutine-kit/gen`.
+   *
+   * @param cancel ends the wait: the promise rejects with the signal's reason, the lock is not held, and
+   *   readers that waited for this writer go on.
+   */
+  lock(cancel?: Cancel): Promise<Guard> {
+    return this.#writing.enter(this.#request(), { cancel });
+  }
+
+  /**
+   * Locks for writing; blocks the thread until that is possible.
+   *
+   * @throws {MustNotBlockError} on a thread that must not block.
+   */
+  lockSync(): Guard {
+    return this.#writing.block("lockSync", this.#request());
+  }
+
+  /**
+   * Unlocks after writing. All waiting readers go on or, if there are none, the writer that has waited
+   * longest.
+   *
+   * @throws {UnlockOfUnlockedRWMutexError} if it is not locked for writing.
+   */
+  unlock(): void {
+    if (this.#unlocking.take() !== DONE) throw new UnlockOfUnlockedRWMutexError();
+  }
+
+  /** Locks for reading if that is possible without waiting. Returns whether it did. */
+  tryRLock(): boolean {
+    return this.#readSide.tryLock();
+  }
+
+  /**
+   * Locks for reading; waits while a writer holds the lock or waits for it. The guard unlocks when it is
+   * disposed of (`using guard = await rw.rLock()`); otherwise call `rUnlock`. In a generator goroutine:
+   * `yield* rLock(rw)` of `goroutine-kit/gen`.
+   *
+   * A goroutine that holds the lock for reading must not lock it for reading again: if a writer has come in
+   * between, the two wait for each other forever, as in Go.
+   *
+   * @param cancel ends the wait: the promise rejects with the signal's reason, and the lock is not held.
+   */
+  rLock(cancel?: Cancel): Promise<Guard> {
+    return this.#readSide.lock(cancel);
+  }
+
+  /**
+   * Locks for reading; blocks the thread until that is possible.
+   *
+   * @throws {MustNotBlockError} on a thread that must not block.
+   */
+  rLockSync(): Guard {
+    return this.#readSide.lockSync();
+  }
+
+  /**
+   * Undoes one `rLock`. The last reader hands the lock to the writer that has waited longest.
+   *
+   * @throws {RUnlockOfUnlockedRWMutexError} if it is not locked for reading.
+   */
+  rUnlock(): void {
+    this.#readSide.unlock();
+  }
+
+  /** Go's RLocker: a locker whose `lock` and `unlock` are `rLock` and `rUnlock`. */
+  rLocker(): SharedLocker {
+    return this.#readSide;
+  }
+
+  /**
+   * Whether a thread died while it held the lock for writing. True until the next `unlock`: the guarded state
+   * may be half changed.
+   */
+  get ownerDied(): boolean {
+    const { agent, address } = locationOf(this);
+    return Atomics.load(agent.heap.words, address + rwMutex.OWNER_DIED) === 1;
+  }
+
+  describe(): string {
+    const { agent, address } = locationOf(this);
+    const { words } = agent.heap;
+    const writes = Atomics.load(words, address + rwMutex.WRITER) !== 0;
+    const readers = Atomics.load(words, address + rwMutex.READERS);
+    return `shared rwmutex ${address} (${writes ? "writing" : `${readers} reading`})`;
+  }
+
+  [LOCKING](cancel?: Cancel): Operation<Guard> {
+    return this.#writing.operation(() => this.#request(), { cancel });
+  }
+
+  [READ_LOCKING](cancel?: Cancel): Operation<Guard> {
+    return this.#readSide[LOCKING](cancel);
+  }
+}
+
+/** The read side of a SharedRWMutex, as a locker. */
+export class ReadSide implements SharedLocker, WaitedOn {
+  readonly rw: SharedRWMutex;
+  readonly #reading: BlockingOp<Guard>;
+  readonly #unlocking: ImmediateOp;
+  readonly #holder: number;
+
+  constructor({ agent, address }: SharedLocation, rw: SharedRWMutex) {
+    this.rw = rw;
+    this.#holder = joinHolders(agent, address, rwMutex.HOLDERS);
+    this.#reading = new BlockingOp(agent, address, new WaitQueue("sync.RWMutex.RLock", this), {
+      step: rwMutex.lockForReading,
+      conclude: () => new Guard(this),
+    });
+    this.#unlocking = new ImmediateOp(agent, address, rwMutex.unlockReader);
+  }
+
+  #request(): number {
+    return this.#reading.request(this.#holder);
+  }
+
+  tryLock(): boolean {
+    return this.#reading.tryNow(this.#request(), () => null) !== null;
+  }
+
+  lock(cancel?: Cancel): Promise<Guard> {
+    return this.#reading.enter(this.#request(), { cancel });
+  }
+
+  lockSync(): Guard {
+    return this.#reading.block("rLockSync", this.#request());
+  }
+
+  unlock(): void {
+    if (this.#unlocking.take(this.#holder) !== DONE) throw new RUnlockOfUnlockedRWMutexError();
+  }
+
+  describe(): string {
+    return this.rw.describe();
+  }
+
+  [LOCKING](cancel?: Cancel): Operation<Guard> {
+    return this.#reading.operation(() => this.#request(), { cancel });
+  }
+}
+
+registerShared(
+  plan,
+  (at) => new SharedRWMutex(at),
+  (agent, address) => freeHolders(agent, address, rwMutex.HOLDERS),
+);

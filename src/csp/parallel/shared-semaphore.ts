@@ -1,0 +1,150 @@
+/**
+ * Go's golang.org/x/sync/semaphore, shared between threads. Its algorithm is in workers/sync/semaphore.ts.
+ *
+ * Invariants:
+ * - The amount held is between 0 and the size.
+ * - Waiters of all threads are served in FIFO order: while the first does not fit, none behind it is served.
+ * - What a thread holds is released if it dies.
+ */
+
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
+import type { Operation } from "../../runtime/operation.ts";
+import { WaitQueue } from "../../runtime/waiter.ts";
+import {
+  amountOf,
+  BlockingOp,
+  DONE,
+  freeHolders,
+  ImmediateOp,
+  joinHolders,
+  KIND,
+  locationOf,
+  registerShared,
+  SharedLocation,
+  SharedObject,
+  semaphore,
+  wordOf,
+} from "../../workers/index.ts";
+import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "../sync/errors.ts";
+import { Permit } from "../sync/guard.ts";
+import { ACQUIRING, type Acquirable } from "../sync/operations.ts";
+
+const plan = { kind: KIND.semaphore, words: semaphore.SEMAPHORE_WORDS };
+
+/** Go's semaphore.Weighted for goroutines of all threads: limits the use of a resource of a certain size. */
+export class SharedSemaphore extends SharedObject implements Acquirable {
+  /** The size of the resource. */
+  readonly size: number;
+  readonly #acquiring: BlockingOp<Permit>;
+  readonly #releasing: ImmediateOp;
+  readonly #holder: number;
+
+  static {
+    printAs(this, (sem) => {
+      const held = sem.size - wordOf(sem, semaphore.FREE);
+      return `SharedSemaphore { size: ${sem.size}, held: ${held} }`;
+    });
+  }
+
+  /**
+   * @throws {SemaphoreSizeError} if `size` is not a whole number from 0 to 2,147,483,647.
+   * @throws {SharedMemoryError} if the shared memory of the process is full.
+   */
+  constructor(size: number | SharedLocation) {
+    if (!(size instanceof SharedLocation)) checkSize(size);
+    super(size instanceof SharedLocation ? size : undefined, {
+      ...plan,
+      init: (words, address) =>
+        semaphore.initSemaphore(words, address, size as number, size as number),
+    });
+    const { agent, address } = locationOf(this);
+    this.size = agent.heap.words[address + semaphore.LIMIT] as number;
+    this.#holder = joinHolders(agent, address, semaphore.HOLDERS);
+    this.#acquiring = new BlockingOp(agent, address, new WaitQueue("semaphore.Acquire", this), {
+      step: semaphore.acquire,
+      withdrawn: semaphore.serve,
+      conclude: (_outcome, entry, { heap }) => new Permit(this, amountOf(heap.words, entry)),
+    });
+    this.#releasing = new ImmediateOp(agent, address, semaphore.release);
+  }
+
+  /**
+   * Acquires `weight`; waits until that much is free and all goroutines that waited before have been served.
+   * A request for more than the size waits until it is cancelled, as in Go. The permit releases when it is
+   * disposed of (`using permit = await sem.acquire()`); otherwise call `release`. In a generator goroutine:
+   * `yield* acquire(sem)` of `goroutine-kit/gen`.
+   *
+   * @param weight 1 by default.
+   * @param cancel ends the wait: the promise rejects with the signal's reason, nothing is held, and those
+   *   that waited behind it go on if they can.
+   * @throws {WeightError} (as a rejection) if `weight` is not a whole number from 0 to 2,147,483,647.
+   */
+  acquire(weight = 1, cancel?: Cancel): Promise<Permit> {
+    if (!isWeight(weight))
+      return Promise.reject(new WeightError("acquire", weight, semaphore.MOST));
+    return this.#acquiring.enter(this.#acquiring.request(this.#holder, weight), { cancel });
+  }
+
+  /**
+   * Like `acquire`, but blocks the thread.
+   *
+   * @throws {MustNotBlockError} on a thread that must not block.
+   * @throws {WeightError} if `weight` is not a whole number from 0 to 2,147,483,647.
+   */
+  acquireSync(weight = 1): Permit {
+    if (!isWeight(weight)) throw new WeightError("acquireSync", weight, semaphore.MOST);
+    return this.#acquiring.block("acquireSync", this.#acquiring.request(this.#holder, weight));
+  }
+
+  /**
+   * Acquires `weight`, 1 by default, if that is possible without waiting. Returns whether it did.
+   *
+   * @throws {WeightError} if `weight` is not a whole number from 0 to 2,147,483,647.
+   */
+  tryAcquire(weight = 1): boolean {
+    if (!isWeight(weight)) throw new WeightError("tryAcquire", weight, semaphore.MOST);
+    return (
+      this.#acquiring.tryNow(this.#acquiring.request(this.#holder, weight), () => null) !== null
+    );
+  }
+
+  /**
+   * Releases `weight`, 1 by default. Any thread may call it.
+   *
+   * @throws {ReleasedMoreThanHeldError} if less than that is held.
+   * @throws {WeightError} if `weight` is not a whole number from 0 to 2,147,483,647.
+   */
+  release(weight = 1): void {
+    if (!isWeight(weight)) throw new WeightError("release", weight, semaphore.MOST);
+    if (this.#releasing.take(this.#holder, weight) !== DONE) throw new ReleasedMoreThanHeldError();
+  }
+
+  describe(): string {
+    const { agent, address } = locationOf(this);
+    const free = Atomics.load(agent.heap.words, address + semaphore.FREE);
+    return `shared semaphore ${address} (${this.size - free} of ${this.size} held)`;
+  }
+
+  [ACQUIRING](weight: number, cancel?: Cancel): Operation<Permit> {
+    return this.#acquiring.operation(() => this.#acquiring.request(this.#holder, weight), {
+      cancel,
+    });
+  }
+}
+
+function checkSize(size: number): void {
+  if (Number.isInteger(size) && size >= 0 && size <= semaphore.MOST) return;
+  throw new SemaphoreSizeError(size, semaphore.MOST);
+}
+
+// A weight above the size is allowed: the request waits forever, as in Go. It only has to fit into 32 bits.
+function isWeight(weight: number): boolean {
+  return Number.isInteger(weight) && weight >= 0 && weight <= semaphore.MOST;
+}
+
+registerShared(
+  plan,
+  (at) => new SharedSemaphore(at),
+  (agent, address) => freeHolders(agent, address, semaphore.HOLDERS),
+);

@@ -1,0 +1,212 @@
+/**
+ * A pool worker, as seen by the main thread. The other side is server.ts.
+ *
+ * Invariants:
+ * - `load` is the number of calls that were offered to the worker and have neither ended nor been taken back.
+ * - A worker that is leaving gets no more calls.
+ */
+
+import { throwUncaught } from "../../runtime/platform/exit.ts";
+import {
+  type Agent,
+  CallThread,
+  type HostEnd,
+  laterIfAlive,
+  type Message,
+  message,
+  PING,
+  PLACES,
+  placeOfTicket,
+  RUN,
+  RUN_NO_RESULT,
+  Tickets,
+} from "../../workers/index.ts";
+import type { Caller } from "./call.ts";
+import { startServer } from "./server.ts";
+
+/** A call in progress. */
+export interface Call {
+  number: number;
+  /** Its place in the order of all calls. */
+  readonly order: number;
+  readonly caller: Caller;
+  readonly fn: number;
+  /** The slot of the arguments, which belongs to the worker once that has begun the call. */
+  readonly args: Int32Array;
+  /** Null while the call is in a queue. */
+  worker: PoolWorker | null;
+  ticket: number;
+  /** The number of workers that have died while they got ready for this call. */
+  falseStarts: number;
+}
+
+/** Receives the events of workers. */
+export interface WorkerListener {
+  onMessage(worker: PoolWorker, message: Message): void;
+  /** A worker that was full can take calls again. */
+  hasRoom(): void;
+  /** @param wasExpected whether the pool had told the worker to end. */
+  ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void;
+}
+
+/**
+ * The time for which a terminated worker still counts as running. It normally ends within milliseconds, but the platform
+ * cannot interrupt a native call such as `execFileSync`, which may take any time.
+ */
+const ENDING_MS = 1000;
+
+export class PoolWorker {
+  /** Workers are numbered from 1 in the order in which they were started. */
+  readonly number: number;
+  /** True for a worker that runs calls by `until`, one at a time. */
+  readonly isDedicated: boolean;
+  /** The line that is appended to the stacks of its errors. */
+  readonly where: string;
+  readonly tickets: Tickets = new Tickets();
+  /** Resolves when the thread has ended. */
+  readonly ended: Promise<void>;
+  load = 0;
+  /** True once the worker has sent a message. */
+  isReady = false;
+  /** True while goroutines live there whose calls have returned. */
+  isInhabited = false;
+  /**
+   * Functions that cancel the calls made by goroutines on this worker, by call number. Only calls made by
+   * `until` have one.
+   */
+  readonly cancels: Map<number, (reason: unknown) => void> = new Map();
+  /** True if it was terminated at least ENDING_MS ago. */
+  isOverdue = false;
+  #isLeaving = false;
+  readonly #thread: CallThread;
+  /** The calls that may not have begun, at the places of their tickets. */
+  readonly #offers: (Call | null)[] = new Array(PLACES).fill(null);
+  #lastTicket = 0;
+
+  constructor(agent: Agent, number: number, isDedicated: boolean, listener: WorkerListener) {
+    this.number = number;
+    this.isDedicated = isDedicated;
+    this.where = `    at worker ${number}`;
+    let hasEnded = (): void => {};
+    this.ended = new Promise((resolve) => {
+      hasEnded = resolve;
+    });
+    this.#thread = new CallThread(
+      agent,
+      {
+        onMessage: (received) => {
+          this.isReady = true;
+          listener.onMessage(this, received);
+        },
+        hasRoom: () => listener.hasRoom(),
+        ended: (end) => {
+          const wasExpected = this.#isLeaving;
+          this.#isLeaving = true;
+          listener.ended(this, end, wasExpected);
+          hasEnded();
+        },
+      },
+      (channels, onEnd) => startServer(channels, `goroutine-kit ${number}`, onEnd),
+      this.tickets,
+    );
+  }
+
+  /** True if a goroutine has blocked the worker for long. No other goroutine runs there meanwhile. */
+  get isBlocked(): boolean {
+    return !this.#isLeaving && this.#thread.isBlocked;
+  }
+
+  /** True if it can be offered a call now. */
+  get hasRoom(): boolean {
+    return !this.#isLeaving && !this.#thread.isFull && this.tickets.unseen < PLACES;
+  }
+
+  /** True if it has room, and has seen all that it was offered. */
+  get isUpToDate(): boolean {
+    return this.tickets.unseen === 0 && this.hasRoom;
+  }
+
+  get isLeaving(): boolean {
+    return this.#isLeaving;
+  }
+
+  /** Sends it a call, which can be taken back until it begins. */
+  offer(call: Call): void {
+    const ticket = this.tickets.issue();
+    this.#lastTicket = ticket;
+    this.#offers[placeOfTicket(ticket)] = call;
+    call.worker = this;
+    call.ticket = ticket;
+    this.load++;
+    this.post(
+      message(
+        call.caller.wantsResult ? RUN : RUN_NO_RESULT,
+        call.number,
+        call.args,
+        call.fn,
+        ticket,
+      ),
+    );
+  }
+
+  /** The calls that it has not begun, in the order of their offers. */
+  unbegun(): Call[] {
+    const calls: Call[] = [];
+    for (let n = 1; n <= PLACES; n++) {
+      const call = this.#offers[placeOfTicket(this.#lastTicket + n)];
+      if (call && this.tickets.isOpen(call.ticket)) calls.push(call);
+    }
+    return calls;
+  }
+
+  /** Takes one of its calls back. Returns false if that has begun. */
+  takeBack(call: Call): boolean {
+    if (!this.tickets.revoke(call.ticket)) return false;
+    this.release(call);
+    return true;
+  }
+
+  /** Makes its waiting calls begin oldest first, after it was offered older ones than it had. */
+  sortOffers(): void {
+    const calls = this.unbegun();
+    const sorted = calls.toSorted((a, b) => a.order - b.order);
+    if (sorted.every((call, index) => call === calls[index])) return;
+    for (const call of sorted.filter((each) => this.takeBack(each))) this.offer(call);
+  }
+
+  /** Forgets one of its calls. */
+  release(call: Call): void {
+    const place = placeOfTicket(call.ticket);
+    if (this.#offers[place] === call) this.#offers[place] = null;
+    call.worker = null;
+    this.load--;
+  }
+
+  /** Sends a ticket without a call: the worker is up to date again once its event loop has run. */
+  ping(): void {
+    const ticket = this.tickets.issue();
+    this.tickets.revoke(ticket);
+    this.post(message(PING, 0, null, 0, ticket));
+  }
+
+  post(outgoing: Message): void {
+    this.#thread.post(outgoing);
+  }
+
+  /** Lets the worker end once it has received everything that was sent to it. */
+  leave(): void {
+    if (this.#isLeaving) return;
+    this.#isLeaving = true;
+    this.#thread.close();
+  }
+
+  /** Ends the worker at once. */
+  terminate(): void {
+    this.#isLeaving = true;
+    this.#thread.terminate().catch(throwUncaught);
+    // The pool checks its workers for as long as any call waits, so this need not tell it.
+    laterIfAlive(ENDING_MS, () => {
+      this.isOverdue = true;
+    });
+  }
+}

@@ -1,0 +1,275 @@
+/**
+ * `broadcast`: gives each of several readers every value of one source.
+ *
+ * Invariants:
+ * - One goroutine reads the source, from the first receive of any reader on, or at once with `keepOpen`.
+ * - Each value goes to all who have subscribed at that moment, in one step.
+ * - A reader has at most `capacity` values to receive, or one more while the source waits for it.
+ * - With `overflow`, the source waits only for readers that were waiting since the last lull (lull.ts), until the next.
+ *   The source of a latest-value broadcast (capacity 1, "dropOldest") never waits.
+ * - It ends once: with the source, when it is stopped or cancelled or, without `keepOpen`, when its last reader has
+ *   left. The source is released then, and later readers get only the error, if there was one.
+ */
+
+import "../../runtime/dispose.ts";
+import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
+import { listenerOf } from "../../runtime/cancellation/cancel-signal.ts";
+import { type Failure, suppress } from "../../runtime/diagnostics/unreported-errors.ts";
+import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
+import { operation, type Parked } from "../../runtime/operation.ts";
+import { warnOfUnknown } from "../../runtime/options.ts";
+import { GOEXIT } from "../../runtime/panic.ts";
+import { park, ready } from "../../runtime/scheduler.ts";
+import { countCall } from "../../runtime/time-slice.ts";
+import { WaitQueue } from "../../runtime/waiter.ts";
+import type { Context } from "../context/index.ts";
+import { CapacityError, MAX_CAPACITY } from "../errors.ts";
+import { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";
+import { Cancellation } from "./cancelling.ts";
+import { Lull } from "./lull.ts";
+import { type Reader, readerOf, type Source } from "./source.ts";
+import { Stream } from "./stream.ts";
+import { type Publisher, Subscription } from "./subscription.ts";
+
+/** The options of `broadcast`. A context serves as options. */
+export interface BroadcastOptions {
+  /** The number of values by which each reader may fall behind; 0 by default. */
+  readonly capacity?: number | undefined;
+  /**
+   * The policy for a value that comes while a reader's buffer is full. It affects that reader only. By default the
+   * source waits for the reader. A reader that is waiting when a burst comes first gets to run, and receives all of
+   * it unless it stops for a timer or for I/O. The exception is "dropOldest" with a capacity of 1, where the source
+   * never waits.
+   */
+  readonly overflow?: Overflow | undefined;
+  /**
+   * For readers that come and go. The source starts at once and outlives the last reader, until it ends or the broadcast
+   * is stopped or cancelled. Values that come while nobody has subscribed are dropped, so the source should be one that
+   * waits for events, such as a channel. False by default.
+   *
+   * If the source fails while nobody has subscribed, its error goes to the observers.
+   */
+  readonly keepOpen?: boolean | undefined;
+  /** Ends the broadcast, like the argument `cancel`. If both are given, either does. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A source that several readers share. `using` stops it at the end of the block. */
+export interface Broadcast<T> extends Disposable {
+  /**
+   * Returns a stream of every value from now on. Read it or stop it: without `overflow`, the source waits for it even
+   * before its first receive. Once the broadcast has ended, the stream has no values, and fails if the broadcast did.
+   *
+   * @param cancel ends this stream alone, which fails with the signal's reason.
+   */
+  subscribe(cancel?: Cancel): Stream<T>;
+  /** Releases the source. The streams of the readers end without an error, after the values in their buffers. */
+  stop(): void;
+}
+
+const OPTIONS = ["capacity", "overflow", "keepOpen", "signal"];
+const POLICIES: readonly unknown[] = [undefined, "dropNewest", "dropOldest", "fail"];
+
+/**
+ * Shares `source` among several readers, each of which gets every value. The source starts with the first receive, so
+ * subscribe all readers before that. It is released when the last one has left. If it fails, each reader gets the error
+ * after the values before it. For readers that come and go, as in a chat room, set `keepOpen`.
+ *
+ * By default the slowest reader sets the pace. With `overflow`, a reader that waits for a timer or I/O holds back nobody.
+ * With `{ capacity: 1, overflow: "dropOldest" }` the source never waits, so even a CPU-bound reader gets the latest value.
+ *
+ * @example
+ * ```ts
+ * import { broadcast } from "goroutine-kit/pipeline";
+ *
+ * const words = broadcast(["to", "be"]);
+ * const [shown, saved] = await Promise.all([words.subscribe(), words.subscribe()]);
+ * console.log(shown.join(" ")); // => to be
+ * console.log(saved.length); // => 2
+ * ```
+ *
+ * @param cancel ends the broadcast: the streams of all readers fail with the signal's reason.
+ * @throws {CapacityError} if the capacity is not valid for a channel.
+ * @throws {OverflowPolicyError} if `overflow` is none of the three policies.
+ * @throws {SourceError} if `source` is neither a channel nor iterable.
+ */
+export function broadcast<T>(
+  source: Source<T>,
+  options: BroadcastOptions = {},
+  cancel?: Cancel,
+): Broadcast<T> {
+  const { capacity = 0, overflow, keepOpen = false } = options;
+  if (!Number.isInteger(capacity) || capacity < 0 || capacity > MAX_CAPACITY)
+    throw new CapacityError(capacity, MAX_CAPACITY);
+  if (!POLICIES.includes(overflow)) throw new OverflowPolicyError(overflow);
+  warnOfUnknown("broadcast", options, OPTIONS);
+  const cancellation = new Cancellation(cancel, options);
+  const hub = new Hub(
+    readerOf("broadcast", source),
+    { capacity, overflow, keepOpen },
+    cancellation,
+  );
+  const stop = (): void => hub.end(null);
+  return { subscribe: (own) => hub.subscribe(own), stop, [Symbol.dispose]: stop };
+}
+
+/** The checked options of `broadcast`. */
+interface Plan {
+  readonly capacity: number;
+  readonly overflow: Overflow | undefined;
+  readonly keepOpen: boolean;
+}
+
+class Hub<T> implements Publisher<T> {
+  readonly #id = nextWaitedOnId();
+  readonly #reader: Reader<T>;
+  readonly #capacity: number;
+  readonly #overflow: Overflow | undefined;
+  readonly #keepOpen: boolean;
+  /** Whether a waiting reader gets to run before the overflow policy applies to it. */
+  readonly #deliversBursts: boolean;
+  readonly #subscriptions = new Set<Subscription<T>>();
+  /** The readers for which the source waits. */
+  readonly #behind = new Set<Subscription<T>>();
+  readonly #waiting = new WaitQueue("broadcast", this);
+  readonly #lull = new Lull(() => this.#stopWaiting());
+  /** Reads and releases the source. It emits nothing itself. */
+  readonly #pump: Stream<never>;
+  readonly #stopListening: () => void;
+  #lulls = 0;
+  #hasEnded = false;
+  #failure: Failure | null = null;
+
+  constructor(
+    reader: Reader<T>,
+    { capacity, overflow, keepOpen }: Plan,
+    cancellation: Cancellation,
+  ) {
+    this.#reader = reader;
+    this.#capacity = capacity;
+    this.#overflow = overflow;
+    this.#keepOpen = keepOpen;
+    this.#deliversBursts = overflow !== undefined && !(overflow === "dropOldest" && capacity === 1);
+    const broadcasting = (_out: unknown, ctx: Context) => this.#run(ctx);
+    this.#pump = new Stream<never>([reader], new Cancellation(), broadcasting);
+    const signal = signalOf(cancellation.context);
+    const onCancel = listenerOf(() => this.#cancel({ error: cancellation.ended?.reason }));
+    this.#stopListening = () => signal.remove(onCancel);
+    if (signal.aborted) onCancel.abort();
+    else signal.add(onCancel);
+    if (keepOpen) this.#pump.check();
+  }
+
+  subscribe(cancel: Cancel | undefined): Stream<T> {
+    const cancellation = new Cancellation(cancel);
+    const signal = signalOf(cancellation.context);
+    const subscription = new Subscription(this, signal);
+    if (this.#hasEnded) subscription.end(this.#failure);
+    else if (!signal.aborted) this.#subscriptions.add(subscription);
+    const pump = this.#pump;
+    const close = (): Iterable<Parked> => {
+      subscription.leave();
+      if (this.#isNeeded) return [];
+      this.end(null);
+      return pump.finish();
+    };
+    subscription.stream = new Stream<T>([{ close }], cancellation, function subscriber(out, ctx) {
+      if (ctx.err() === undefined) pump.check();
+      return subscription.run(out, ctx);
+    });
+    return subscription.stream;
+  }
+
+  advanced(subscription: Subscription<T>): void {
+    this.#lull.interrupt();
+    if (subscription.length > this.#capacity || !this.#behind.delete(subscription)) return;
+    if (this.#behind.size === 0) this.#waiting.drain(ready);
+  }
+
+  left(subscription: Subscription<T>): void {
+    this.advanced(subscription);
+    if (this.#subscriptions.delete(subscription) && !this.#isNeeded) this.end(null);
+  }
+
+  get #isNeeded(): boolean {
+    return this.#subscriptions.size > 0 || (this.#keepOpen && !this.#hasEnded);
+  }
+
+  /** Releases the source, and lets each reader finish its buffer. */
+  end(failure: Failure | null): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#failure = failure;
+    this.#stopListening();
+    for (const subscription of this.#subscriptions) subscription.end(failure);
+    this.#pump.stop();
+    this.#waiting.drain(ready);
+  }
+
+  describe(): string {
+    return `broadcast ${this.#id} (${this.#behind.size} of ${this.#subscriptions.size} readers behind)`;
+  }
+
+  #cancel(failure: Failure): void {
+    this.end(failure);
+    for (const subscription of this.#subscriptions) subscription.leave();
+  }
+
+  *#run(ctx: Context): Generator<Parked, void, unknown> {
+    const caughtUp = operation<void>((g) => {
+      if (this.#behind.size === 0 || this.#hasEnded) return true;
+      park(g, this.#waiting);
+      return false;
+    });
+    try {
+      while (yield* this.#passOn(ctx)) yield* caughtUp;
+    } catch (error) {
+      if (error !== GOEXIT) this.#sourceFailed(error);
+    }
+    this.end(null);
+  }
+
+  #sourceFailed(error: unknown): void {
+    if (!this.#hasEnded && this.#subscriptions.size === 0) suppress(error);
+    this.end({ error });
+  }
+
+  // A generator of its own, so that nothing keeps the last value alive while the source is quiet.
+  *#passOn(ctx: Context): Generator<Parked, boolean, unknown> {
+    countCall();
+    const next = this.#reader.tryNext(ctx) ?? (yield* this.#reader.next(ctx));
+    if (!next.ok || this.#hasEnded) return false;
+    for (const subscription of this.#subscriptions) this.#offer(subscription, next.value);
+    if (this.#deliversBursts) this.#lull.expect();
+    return true;
+  }
+
+  #offer(subscription: Subscription<T>, value: T): void {
+    if (this.#deliversBursts && subscription.stream?.hasReceiver)
+      subscription.waitedAt = this.#lulls;
+    if (subscription.tryHand(value)) return;
+    if (subscription.length < this.#capacity) subscription.push(value);
+    else if (this.#overflow === undefined || subscription.waitedAt === this.#lulls) {
+      this.#behind.add(subscription);
+      subscription.push(value);
+    } else this.#overflowWith(subscription, value);
+  }
+
+  /** Applies the policy to the readers that have had a chance to run, and have made no room. */
+  #stopWaiting(): void {
+    this.#lulls++;
+    if (this.#hasEnded) return;
+    for (const subscription of this.#behind) {
+      this.#overflowWith(subscription, subscription.takeBack());
+      this.advanced(subscription);
+    }
+  }
+
+  #overflowWith(subscription: Subscription<T>, value: T): void {
+    if (this.#overflow === "dropOldest") subscription.replaceOldest(value);
+    else if (this.#overflow === "fail") {
+      subscription.end({ error: new OverflowError(undefined, this.#capacity) });
+      this.left(subscription);
+    }
+  }
+}

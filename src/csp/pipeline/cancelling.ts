@@ -1,0 +1,59 @@
+/** Contexts among the values of type Cancel, which can also be AbortSignals. */
+
+import { type Cancel, type CancelSignal, signalOf } from "../../runtime/cancellation/cancel.ts";
+import { untilDate } from "../../runtime/date-timer.ts";
+import { background, type Context, contextFromSignal } from "../context/index.ts";
+import { asContext, isContext } from "../context/parents.ts";
+
+/** The two ways to cancel a function of this folder: its last argument, and the option `signal`. */
+export class Cancellation {
+  readonly #cancel: Cancel | undefined;
+  readonly #option: Cancel | undefined;
+  readonly #signals: CancelSignal[];
+  #context: Context | null = null;
+
+  /**
+   * @param options may be a context themselves, whose deadline and values then count too.
+   * @throws {NotACancelError} if one of them is given and is no Cancel.
+   */
+  constructor(cancel?: Cancel, options?: { readonly signal?: AbortSignal | undefined }) {
+    this.#cancel = cancel;
+    const given = options as Cancel | undefined;
+    this.#option = given !== undefined && isContext(given) ? given : (options?.signal ?? undefined);
+    this.#signals = cancel === undefined ? [] : [signalOf(cancel)];
+    if (this.#option !== undefined) this.#signals.push(signalOf(this.#option));
+  }
+
+  /** A context that ends with either. */
+  get context(): Context {
+    this.#context ??=
+      this.#cancel === undefined || this.#option === undefined
+        ? contextOf(this.#cancel ?? this.#option)
+        : contextFromSignal(abortSignalOf(this.#option), contextOf(this.#cancel));
+    return this.#context;
+  }
+
+  /** Like `context`, but makes none for a single signal, which would keep its listener. */
+  get either(): Cancel | undefined {
+    return this.#signals.length === 2 ? this.context : (this.#cancel ?? this.#option);
+  }
+
+  /** The one that has ended, with its own reason; undefined if none has. */
+  get ended(): { readonly reason: unknown } | undefined {
+    return this.#signals.find((signal) => signal.aborted);
+  }
+}
+
+function abortSignalOf(cancel: Cancel): AbortSignal {
+  return "signal" in cancel ? cancel.signal : cancel;
+}
+
+function contextOf(cancel: Cancel | undefined): Context {
+  return cancel === undefined ? background() : asContext("cancel", cancel);
+}
+
+/** The milliseconds until the deadline of `cancel`; Infinity if it has none or is a signal. */
+export function timeLeftOf(cancel: Cancel | undefined): number {
+  const deadline = cancel !== undefined && isContext(cancel) ? cancel.deadline() : undefined;
+  return deadline === undefined ? Number.POSITIVE_INFINITY : untilDate(deadline);
+}

@@ -1,0 +1,101 @@
+/** The errors of pipelines. All but MapError and IdleTimeoutError are thrown before anything has started. */
+
+import { describe } from "../../runtime/describe.ts";
+import { textOf } from "../../runtime/panic.ts";
+
+/** A source is neither a channel nor iterable. */
+export class SourceError extends TypeError {
+  override readonly name = "SourceError";
+  constructor(caller: string, source: unknown) {
+    super(`${caller}: ${describe(source)} is neither a channel nor iterable`);
+  }
+}
+
+/** The limit of calls at a time is neither a whole number from 1 nor Infinity. */
+export class ConcurrencyError extends RangeError {
+  override readonly name = "ConcurrencyError";
+  constructor(caller: string, limit: unknown) {
+    super(`${caller}: limit ${describe(limit)} is neither a whole number from 1 nor Infinity`);
+  }
+}
+
+/**
+ * Calls of a `map` with `stopOnError: false` have failed; `errors` has their errors, in the order of failing. If the
+ * source has failed, its error is the `cause` and the last of `errors`.
+ */
+export class MapError extends AggregateError {
+  override readonly name = "MapError";
+  /** The values whose calls have failed, in the order of `errors`. */
+  readonly values: readonly unknown[];
+  /** The results of the other calls if the stream was awaited as a whole; empty if they were received one by one. */
+  declare readonly results: readonly unknown[];
+
+  /** @internal */
+  constructor(errors: unknown[], values: unknown[], results: unknown[], source?: ErrorOptions) {
+    const all = source === undefined ? errors : [...errors, source.cause];
+    super(all, `map: ${all.length} failed, the first with ${textOf(all[0])}`, source);
+    this.values = values;
+    // Not enumerable, or logging the error would print all results.
+    Object.defineProperty(this, "results", { value: results });
+  }
+}
+
+/** The source of `idleTimeout` has been silent for too long. */
+export class IdleTimeoutError extends Error {
+  override readonly name = "IdleTimeoutError";
+  /** True for all errors that mean "too late", as for those of a context. */
+  readonly timeout = true;
+  constructor(timeoutMs: number) {
+    super(`idleTimeout: the source was silent for ${timeoutMs} ms`);
+  }
+}
+
+/** The rate or the burst of a RateLimiter is not a number that it can have. */
+export class RateError extends RangeError {
+  override readonly name = "RateError";
+  constructor(what: string, value: unknown, allowed: string) {
+    super(`RateLimiter: ${what} ${describe(value)} is not ${allowed}`);
+  }
+}
+
+/** A number of events is not a whole number from 0. */
+export class EventsError extends RangeError {
+  override readonly name = "EventsError";
+  constructor(caller: string, n: unknown) {
+    super(`RateLimiter.${caller}: n is ${describe(n)}, not a whole number from 0`);
+  }
+}
+
+/** `wait` was asked for more events than the burst of the RateLimiter allows at once, so they could never happen. */
+export class BurstError extends RangeError {
+  override readonly name = "BurstError";
+  constructor(n: number, burst: number) {
+    super(`RateLimiter.wait: ${n} events exceed the limiter's burst of ${burst}`);
+  }
+}
+
+/** The RateLimiter would not allow the events before the deadline of the context. */
+export class RateDeadlineError extends Error {
+  override readonly name = "RateDeadlineError";
+  /** True for all errors that mean "too late", as for those of a context. */
+  readonly timeout = true;
+  constructor(n: number, leftMs: number) {
+    super(`RateLimiter.wait: ${n} events would exceed the context's deadline, in ${leftMs} ms`);
+  }
+}
+
+/** An option of `retry` is out of range. */
+export class RetryOptionError extends RangeError {
+  override readonly name = "RetryOptionError";
+  constructor(option: string, value: unknown, allowed = "a number of milliseconds from 0") {
+    super(`retry: ${option} is ${describe(value)}, but must be ${allowed}`);
+  }
+}
+
+/** The size of a batch is not a whole number from 1. */
+export class BatchSizeError extends RangeError {
+  override readonly name = "BatchSizeError";
+  constructor(size: unknown) {
+    super(`batch: size ${describe(size)} is not a whole number from 1`);
+  }
+}

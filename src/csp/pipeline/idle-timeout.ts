@@ -1,0 +1,77 @@
+/**
+ * `idleTimeout`: fails a stream whose source stays silent.
+ *
+ * Invariants:
+ * - The source is read only once a receiver has asked for a value, and the timer runs only during that read.
+ * - The stream ends without an error only if its source has ended before its context.
+ */
+
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { startTimer } from "../../runtime/clock.ts";
+import type { Parked } from "../../runtime/operation.ts";
+import { type Context, withCancel } from "../context/index.ts";
+import { checkDuration } from "../time/duration.ts";
+import { Cancellation } from "./cancelling.ts";
+import { IdleTimeoutError } from "./errors.ts";
+import { type Reader, readerOf, type Source } from "./source.ts";
+import { type Output, Stream } from "./stream.ts";
+
+/**
+ * Passes on the values of `source`, and fails with an IdleTimeoutError if the next one, or the end, takes more than
+ * `timeoutMs` milliseconds. The time runs from the moment you ask for a value, so a slow reader is no silence.
+ *
+ * Give it the context of the request. Some clients end their stream without an error when that is cancelled, and this
+ * stream throws nevertheless. Cancel the context afterwards: an async generator cannot be released in the middle of a read.
+ *
+ * @example
+ * ```ts
+ * import { chan } from "goroutine-kit";
+ * import { idleTimeout } from "goroutine-kit/pipeline";
+ *
+ * const silent = chan<string>();
+ * await idleTimeout(silent, 10).catch((error) => console.log((error as Error).name)); // => IdleTimeoutError
+ * ```
+ *
+ * @param cancel ends the stream, which fails with the signal's reason.
+ * @throws {DurationError} if `timeoutMs` is not a number.
+ * @throws {SourceError} if `source` is neither a channel nor iterable.
+ */
+export function idleTimeout<T>(source: Source<T>, timeoutMs: number, cancel?: Cancel): Stream<T> {
+  checkDuration("idleTimeout", timeoutMs);
+  const cancellation = new Cancellation(cancel);
+  const reader = readerOf("idleTimeout", source);
+  return new Stream<T>([reader], cancellation, function* watching(out, parent) {
+    const [ctx, giveUp] = withCancel(parent);
+    const onSilence = () => {
+      out.fail(new IdleTimeoutError(timeoutMs));
+      giveUp();
+    };
+    while (yield* passOnInTime(reader, out, ctx, timeoutMs, onSilence)) yield* out.asked(ctx);
+    // The source may have heard of the cancellation before the stream's context.
+    if (cancellation.ended !== undefined) throw cancellation.ended.reason;
+  });
+}
+
+/** Emits the next value; false if there is none. Calls `onSilence` if it has not come in time. */
+function* passOnInTime<T>(
+  reader: Reader<T>,
+  out: Output<T>,
+  ctx: Context,
+  timeoutMs: number,
+  onSilence: () => void,
+): Generator<Parked, boolean, unknown> {
+  let next = reader.tryNext(ctx);
+  if (next === undefined) {
+    // In two halves: after a reader has blocked the event loop, timers fire before the data that has arrived is read.
+    let timer = startTimer(timeoutMs / 2, () => {
+      timer = startTimer(timeoutMs / 2, onSilence);
+    });
+    try {
+      next = yield* reader.next(ctx);
+    } finally {
+      timer.stop();
+    }
+  }
+  if (next.ok) yield* out.emit(next.value);
+  return next.ok;
+}

@@ -1,0 +1,17 @@
+/**
+ * Pipelines: concurrent work on the values of iterables and channels, with limits, rates and retries. These functions
+ * return a Stream, which is a channel, and an array for those who await it.
+ */
+
+export { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";
+export { batch } from "./batch.ts";
+export { type Broadcast, type BroadcastOptions, broadcast } from "./broadcast.ts";
+export * from "./errors.ts";
+export { idleTimeout } from "./idle-timeout.ts";
+export { type MapOptions, type Mapper, map, mapUnordered } from "./map.ts";
+export { merge } from "./merge.ts";
+export { RateLimiter, type Reservation } from "./rate-limiter.ts";
+export { AbortError, type Attempt, type RetryOptions, retry } from "./retry.ts";
+export type { Source } from "./source.ts";
+export type { Stream } from "./stream.ts";
+export { debounce, throttle } from "./throttle.ts";

@@ -1,0 +1,118 @@
+/** `map`: calls a function for each value of a source, a limited number at a time, and streams the results. */
+
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
+import type { Parked } from "../../runtime/operation.ts";
+import { warnOfUnknown } from "../../runtime/options.ts";
+import type { Context } from "../context/index.ts";
+import { NotAFunctionError } from "../errors.ts";
+import { Cancellation } from "./cancelling.ts";
+import { ConcurrencyError } from "./errors.ts";
+import { Mapping } from "./mapping.ts";
+import { readerOf, type Source } from "./source.ts";
+import { type Producer, Stream } from "./stream.ts";
+
+/** The options of `map` and `mapUnordered`. */
+export interface MapOptions {
+  /** The largest number of calls at a time: a whole number from 1, or Infinity. */
+  readonly limit: number;
+  /**
+   * If false, a call that fails is skipped and cancels nothing. After the last result, the stream throws a MapError with
+   * all errors. True by default.
+   *
+   * The errors are kept until the end, so with an endless source, catch them in your function. If the stream is stopped
+   * or cancelled, they go to the observers.
+   */
+  readonly stopOnError?: boolean | undefined;
+  /**
+   * Ends the stream, like the argument `cancel`. If both are given, either does.
+   *
+   * Any object with a `signal` can be the argument `cancel`, so unknown fields of that argument cause no warning.
+   */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const OPTIONS = ["limit", "stopOnError", "signal"];
+
+/**
+ * The function that `map` calls: async, a generator function or a plain one. `ctx` ends when another call has failed
+ * or the result is no longer wanted: pass it to everything that waits, `fetch(url, ctx)` included. Success does not end it.
+ * A Response that was received can be read even if a later call fails or the loop is left.
+ *
+ * After success, `ctx` still ends with the context that was given to `map`. That holds while the result is reachable,
+ * or a stream or a Response that was in one of its fields when it was first returned. Beyond that, it holds for the latest
+ * 1,000 finished calls whose signal has a listener, since many clients never remove theirs. Listeners on a worker thread
+ * are not seen, nor, outside Node, those of `fetch` and `AbortSignal.any`.
+ */
+export type Mapper<T, R> = (
+  value: T,
+  ctx: Context,
+) => PromiseLike<R> | Generator<Parked, R, unknown> | R;
+
+/**
+ * Calls `fn` for each value of `source`, at most `limit` at a time, and returns the results in the order of the
+ * source. Await them all, or take them one by one:
+ *
+ * ```ts
+ * const pages = await map(urls, fetchPage, { limit: 8 });
+ * for await (const page of map(urls, fetchPage, { limit: 8 })) show(page);
+ * ```
+ *
+ * If they are taken one by one, `fn` is called at most `2 * limit` values ahead of the receiver. The first error
+ * cancels the other calls and, once they have ended, is thrown to the receiver.
+ *
+ * The stream also waits for calls that ignore their context, and so does leaving the loop. Errors that it does not
+ * throw go to the observers.
+ *
+ * @param cancel ends the stream: the calls are cancelled, and the results fail with the signal's reason.
+ * @throws {ConcurrencyError} if `limit` is neither a whole number from 1 nor Infinity.
+ * @throws {SourceError} if `source` is neither a channel nor iterable.
+ * @throws {NotAFunctionError} if `fn` is not a function.
+ */
+export function map<T, R>(
+  source: Source<T>,
+  fn: Mapper<T, R>,
+  options: MapOptions,
+  cancel?: Cancel,
+): Stream<R> {
+  return start("map", source, fn, options, cancel);
+}
+
+/**
+ * As `map`, but returns each result as soon as it is ready, in any order. A result that has not been taken counts
+ * towards `limit`.
+ */
+export function mapUnordered<T, R>(
+  source: Source<T>,
+  fn: Mapper<T, R>,
+  options: MapOptions,
+  cancel?: Cancel,
+): Stream<R> {
+  return start("mapUnordered", source, fn, options, cancel);
+}
+
+function start<T, R>(
+  caller: "map" | "mapUnordered",
+  source: Source<T>,
+  fn: Mapper<T, R>,
+  options: MapOptions,
+  cancel: Cancel | undefined,
+): Stream<R> {
+  if (typeof fn !== "function") throw new NotAFunctionError(caller, fn);
+  const limit = options?.limit;
+  if (!(limit >= 1 && (Number.isSafeInteger(limit) || limit === Number.POSITIVE_INFINITY))) {
+    throw new ConcurrencyError(caller, limit);
+  }
+  warnOfUnknown(caller, options, OPTIONS);
+  const cancellation = new Cancellation(cancel, options);
+  const reader = readerOf(caller, source);
+  const plan = {
+    reader,
+    fn,
+    limit,
+    isOrdered: caller === "map",
+    stopOnError: options.stopOnError ?? true,
+  };
+  const mapping: Producer<R> = (out, ctx) => new Mapping(plan, out).run(ctx);
+  return new Stream<R>([reader], cancellation, mapping, suppress);
+}

@@ -1,0 +1,258 @@
+/**
+ * One run of `map` or `mapUnordered`.
+ *
+ * Invariants:
+ * - One goroutine reads the source and starts the calls, in order, at most `limit` at a time. The call of a generator
+ *   function runs as a goroutine of its own.
+ * - In order, at most `2 * limit` values are between the source and the receiver, or any number if all results are
+ *   awaited at once.
+ * - The first error cancels the calls. The run ends once they have ended and the finished results are delivered.
+ * - An error that the stream will not throw goes to the observers, unless it is the cancellation itself.
+ */
+
+import { signalOf } from "../../runtime/cancellation/cancel.ts";
+import { endingOf } from "../../runtime/cancellation/cancel-errors.ts";
+import { type Failure, suppress } from "../../runtime/diagnostics/unreported-errors.ts";
+import { isThenable } from "../../runtime/goroutine.ts";
+import { operation, type Parked } from "../../runtime/operation.ts";
+import { GOEXIT } from "../../runtime/panic.ts";
+import { afterMicrotasks } from "../../runtime/platform/tasks.ts";
+import { sched } from "../../runtime/running.ts";
+import { park, ready } from "../../runtime/scheduler.ts";
+import { countCall } from "../../runtime/time-slice.ts";
+import { WaitQueue } from "../../runtime/waiter.ts";
+import type { Received } from "../chan-types.ts";
+import type { Context } from "../context/index.ts";
+import { isSteps } from "../sync/call.ts";
+import { type Completion, goWithCompletion } from "../sync/completion.ts";
+import { type CallContext, CallContexts } from "./call-context.ts";
+import { MapError } from "./errors.ts";
+import { type Entry, Results, SKIPPED } from "./results.ts";
+import type { Reader } from "./source.ts";
+import { counted, type Output } from "./stream.ts";
+
+/** The checked arguments of `map`. */
+export interface Plan<T> {
+  readonly reader: Reader<T>;
+  readonly fn: (value: T, ctx: Context) => unknown;
+  readonly limit: number;
+  readonly isOrdered: boolean;
+  readonly stopOnError: boolean;
+}
+
+/** The state of a call in progress. It serves one call after another. */
+interface Lane<T, R> extends Completion {
+  value: T | undefined;
+  ctx: CallContext | null;
+  /** The place of an ordered result: in `#results`, or in `#collected`. */
+  entry: Entry<R> | null;
+  index: number;
+}
+
+export class Mapping<T, R> {
+  readonly #plan: Plan<T>;
+  readonly #out: Output<R>;
+  readonly #contexts: CallContexts;
+  /**
+   * A context costs more than a call. So a function that declares only the value gets the common one, unless its first
+   * call asks for a signal all the same, as `fetch` does.
+   */
+  #takesContext: boolean;
+  /** Null if all results are awaited at once; `#collected` has them then. */
+  readonly #results: Results<R> | null;
+  readonly #collected: (R | typeof SKIPPED)[] = [];
+  /** All lanes. Nothing else may be keeping the contexts of their calls alive. */
+  readonly #lanes: Lane<T, R>[] = [];
+  readonly #free: Lane<T, R>[] = [];
+  readonly #errors: unknown[] = [];
+  readonly #failedValues: T[] = [];
+  readonly #waiting = new WaitQueue("map", { describe: () => `${this.#calls} calls` });
+  #isWakeDue = false;
+  #calls = 0;
+  /** False once no further call will begin. */
+  #isReading = true;
+  /** True once the stream was stopped or cancelled. */
+  #isStopped = false;
+  /** Has the error of the source as its cause, if errors are collected. */
+  #ofSource: ErrorOptions | undefined;
+  /** The error that has cancelled the calls. The stream throws no later one. */
+  #failure: Failure | null = null;
+
+  constructor(plan: Plan<T>, out: Output<R>) {
+    this.#plan = plan;
+    this.#out = out;
+    this.#contexts = new CallContexts(out.parent);
+    this.#takesContext = plan.fn.length !== 1;
+    this.#results = out.all === null ? new Results(out.channel, () => this.#wake()) : null;
+  }
+
+  /** Runs until the results are delivered, or `ctx` ends. */
+  *run(ctx: Context): Generator<Parked, void, unknown> {
+    const signal = signalOf(ctx);
+    if (signal.aborted) throw signal.reason;
+    const stop = () => {
+      this.#isStopped = true;
+      this.#results?.discard();
+      this.#fail(signal.reason);
+      for (const error of this.#errors.splice(0)) this.#suppress(error);
+      if (this.#ofSource !== undefined) this.#suppress(this.#ofSource.cause);
+    };
+    signal.addEventListener("abort", stop);
+    // Waits until a call ends or a result is taken.
+    const change = operation<void>((g) => {
+      park(g, this.#waiting);
+      return false;
+    });
+    try {
+      while (this.#isReading) {
+        if (!this.#hasRoom) yield* change;
+        else if (this.#tryNext()) yield* counted;
+        else yield* this.#next();
+      }
+    } catch (error) {
+      this.#isReading = false;
+      if (this.#failure !== null) this.#suppress(error);
+      else if (this.#plan.stopOnError) this.#fail(error);
+      else this.#ofSource = { cause: error };
+    }
+    while (this.#calls > 0 || this.#results?.length) yield* change;
+    signal.removeEventListener("abort", stop);
+    const all = this.#out.all ?? [];
+    for (const result of this.#collected) if (result !== SKIPPED) all.push(result);
+    if (this.#errors.length > 0 || this.#ofSource !== undefined)
+      throw new MapError(this.#errors, this.#failedValues, all, this.#ofSource);
+  }
+
+  get #hasRoom(): boolean {
+    const { limit, isOrdered } = this.#plan;
+    const entries = this.#results?.length ?? 0;
+    return isOrdered ? this.#calls < limit && entries < 2 * limit : this.#calls + entries < limit;
+  }
+
+  // For a receiver that takes results as fast as they come, one wake-up per result would cost more than the calls. So
+  // while it has enough left, the next calls begin only once the promise jobs have run.
+  #wake(): void {
+    if (this.#waiting.empty || (this.#isReading && !this.#hasRoom)) return;
+    const hasEnough =
+      this.#isReading && !sched.simulated && (this.#results?.length ?? 0) > this.#plan.limit / 2;
+    if (!hasEnough) this.#waiting.drain(ready);
+    else if (!this.#isWakeDue) {
+      this.#isWakeDue = true;
+      afterMicrotasks(this.#wakeLate);
+    }
+  }
+
+  readonly #wakeLate = (): void => {
+    this.#isWakeDue = false;
+    this.#waiting.drain(ready);
+  };
+
+  // These two keep the values out of `run`, where the last one would stay alive while the source is quiet.
+  #tryNext(): boolean {
+    const next = this.#plan.reader.tryNext(this.#contexts.all);
+    if (next !== undefined) this.#call(next);
+    return next !== undefined;
+  }
+
+  *#next(): Generator<Parked, void, unknown> {
+    this.#call(yield* this.#plan.reader.next(this.#contexts.all));
+  }
+
+  #call({ value, ok }: Received<T>): void {
+    if (!ok) {
+      this.#isReading = false;
+      return;
+    }
+    const { fn, isOrdered } = this.#plan;
+    const lane = this.#free.pop() ?? this.#newLane();
+    this.#calls++;
+    lane.value = value;
+    if (this.#takesContext || this.#lanes.length === 1) lane.ctx ??= this.#contexts.create();
+    if (lane.ctx !== null) lane.ctx.isRunning = true;
+    const ctx = lane.ctx ?? this.#contexts.all;
+    if (isOrdered && this.#results !== null) lane.entry = this.#results.add();
+    else if (isOrdered) lane.index = this.#collected.push(SKIPPED) - 1;
+    countCall();
+    try {
+      follow(fn(value, ctx), lane);
+      this.#takesContext ||= ctx.hasSignal;
+    } catch (error) {
+      lane.threw(error);
+    }
+  }
+
+  #newLane(): Lane<T, R> {
+    const lane: Lane<T, R> = {
+      value: undefined,
+      ctx: null,
+      entry: null,
+      index: -1,
+      returned: (result) => this.#end(lane, result as R),
+      threw: (error) => {
+        if (error !== GOEXIT) this.#callFailed(lane.value as T, error);
+        this.#end(lane, SKIPPED);
+      },
+    };
+    this.#lanes.push(lane);
+    return lane;
+  }
+
+  #end(lane: Lane<T, R>, result: R | typeof SKIPPED): void {
+    if (lane.ctx !== null) lane.ctx.isRunning = false;
+    // The next call reuses the context, unless this result may depend on it.
+    const needed = lane.ctx?.isNeededBy(result) ? lane.ctx : null;
+    if (needed !== null) {
+      lane.ctx = null;
+      needed.keepFor(result);
+    }
+    if (this.#results !== null)
+      this.#results.settle(lane.entry ?? this.#results.add(), result, needed);
+    else if (lane.index >= 0) this.#collected[lane.index] = result;
+    else this.#collected.push(result);
+    lane.value = undefined;
+    lane.entry = null;
+    this.#free.push(lane);
+    this.#calls--;
+    this.#wake();
+  }
+
+  #callFailed(value: T, error: unknown): void {
+    if (this.#failure !== null) {
+      // One failure aborts many calls, which is no news to observers.
+      if (this.#isStopped || endingOf(error) !== "cancel") this.#suppress(error);
+    } else if (this.#plan.stopOnError) this.#fail(error);
+    else {
+      this.#errors.push(error);
+      this.#failedValues.push(value);
+    }
+  }
+
+  #suppress(error: unknown): void {
+    const isCancellation = error === this.#contexts.all.err() || error === this.#failure?.error;
+    if (!isCancellation && error !== GOEXIT) suppress(error);
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= { error };
+    this.#isReading = false;
+    this.#out.fail(error);
+    this.#results?.seal();
+    this.#contexts.cancel(error);
+    this.#wake();
+  }
+}
+
+/** Reports the outcome of a call that has returned a promise, a generator or its result. */
+function follow(returned: unknown, to: Completion): void {
+  if (typeof returned !== "object" || returned === null) to.returned(returned);
+  else if (isThenable(returned)) Promise.resolve(returned).then(to.returned, to.threw);
+  else if (isSteps(returned))
+    goWithCompletion(
+      function mapper() {
+        return returned;
+      },
+      [],
+      to,
+    );
+  else to.returned(returned);
+}

@@ -1,0 +1,237 @@
+/**
+ * `retry`: calls a function again if it fails, with growing delays.
+ *
+ * Invariants:
+ * - By default a delay is drawn from 0 to a bound that doubles ("full jitter": Marc Brooker, "Exponential Backoff And
+ *   Jitter", 2015), so that clients which failed together do not retry together.
+ * - No call begins after `cancel` has ended, and no delay begins that would outlast its deadline.
+ */
+
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { GIVEN_UP } from "../../runtime/cancellation/cancel-errors.ts";
+import type { Operation, Parked } from "../../runtime/operation.ts";
+import { warnOfUnknown } from "../../runtime/options.ts";
+import { GOEXIT } from "../../runtime/panic.ts";
+import { randomUnit } from "../../runtime/random.ts";
+import { WaitQueue } from "../../runtime/waiter.ts";
+import type { Context } from "../context/index.ts";
+import { NotAFunctionError } from "../errors.ts";
+import { callAsync, callSteps, steps } from "../sync/call.ts";
+import { sleep, sleepOperation } from "../time/sleep.ts";
+import { AttemptContext } from "./call-context.ts";
+import { Cancellation, timeLeftOf } from "./cancelling.ts";
+import { RetryOptionError } from "./errors.ts";
+
+/** The number of attempts, and the delays between them. */
+export interface RetryOptions {
+  /** The largest number of calls, the first included: a whole number from 1, or Infinity; 5 by default. */
+  readonly attempts?: number | undefined;
+  /** The bound of the first delay, in milliseconds; 100 by default. It doubles each time. */
+  readonly firstDelayMs?: number | undefined;
+  /** The largest bound of a delay, in milliseconds; 10,000 by default. */
+  readonly maxDelayMs?: number | undefined;
+  /**
+   * The time in milliseconds after which the context of an attempt ends with `DeadlineExceeded`; no limit by default. An
+   * attempt that then throws is repeated like any other. One that ignores its context is waited for.
+   */
+  readonly attemptTimeoutMs?: number | undefined;
+  /** Decides after each failed call but the last whether to try again. If not, `retry` throws that error. */
+  readonly shouldRetry?:
+    | ((error: unknown, attempt: number) => boolean | PromiseLike<boolean>)
+    | undefined;
+  /**
+   * Chooses the delay after a failed call, for instance from a Retry-After header. `maxDelayMs` does not shorten it.
+   * For undefined or NaN, the usual delay applies.
+   */
+  readonly delayMs?: ((error: unknown, attempt: number) => number | undefined) | undefined;
+  /** Ends the attempts, like the argument `cancel`. If both are given, either does. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const OPTIONS = [
+  "attempts",
+  "attemptTimeoutMs",
+  "firstDelayMs",
+  "maxDelayMs",
+  "shouldRetry",
+  "delayMs",
+  "signal",
+];
+
+/**
+ * The function that `retry` calls: async, a generator function or a plain one. The first attempt is 1. `ctx` ends with
+ * the caller's context, after `attemptTimeoutMs`, and when the attempt has failed. Success lifts the timeout and does not
+ * end it, so a Response can be read afterwards.
+ *
+ * After success, `ctx` follows the caller's context within the same limits as that of a `Mapper`. As a consequence, if
+ * the attempt leaves an abort listener on `ctx.signal`, its result keeps alive everything that the listener refers to, until
+ * the caller's context ends. Remove the listener if you cache the result. That also saves a linear search of the result's
+ * fields for streams.
+ */
+export type Attempt<T> = (
+  attempt: number,
+  // Not optional, which would make a function expect undefined. `retry` always passes one, but other callers need not.
+  ...ctx: Context[]
+) => PromiseLike<T> | Generator<Parked, T, unknown> | T;
+
+/** Throw it in a function that `retry` calls to give up at once. `retry` then throws its `cause`. */
+export class AbortError extends Error {
+  override readonly name = "AbortError";
+
+  /** @param cause an error, or the message of one. */
+  constructor(cause: unknown) {
+    const error = typeof cause === "string" ? new Error(cause) : cause;
+    super(GIVEN_UP, { cause: error });
+  }
+}
+
+/**
+ * Calls `fn` until it succeeds, and returns its result. Makes at most `attempts` calls, with random delays in between
+ * that double on average.
+ *
+ * ```ts
+ * const page = await retry((_, ctx) => fetchPage(url, ctx), { attempts: 3, attemptTimeoutMs: 500 }, parent);
+ * ```
+ *
+ * In a generator goroutine: `yield* retry(fn)` of `goroutine-kit/gen`.
+ *
+ * @param cancel ends it: the promise rejects with the signal's reason, and `fn` is not called again.
+ * @throws (as a rejection) the error of the last call; the cause of an AbortError, at once; if a context's
+ * deadline comes before the next call, the error of the previous one.
+ * @throws {RetryOptionError} if an option is out of range.
+ * @throws {NotAFunctionError} if `fn` is not a function.
+ */
+export async function retry<T>(
+  fn: Attempt<T>,
+  options: RetryOptions = {},
+  cancel?: Cancel,
+): Promise<T> {
+  const backoff = new Backoff(fn, options, cancel);
+  for (;;) {
+    const ctx = backoff.begin();
+    try {
+      return ctx.hasSucceeded((await callAsync(() => fn(backoff.attempt, ctx), called)) as T);
+    } catch (error) {
+      ctx.hasFailed(error);
+      if (!(await backoff.mayRetry(error))) throw error;
+      await sleep(backoff.delayAfter(error), backoff.cancel).catch(() => backoff.checkCancelled());
+    }
+  }
+}
+
+/** `await retry(fn)` for generator goroutines: `const page = yield* retry(fetchPage)`. */
+export function retryOperation<T>(
+  fn: Attempt<T>,
+  options: RetryOptions = {},
+  cancel?: Cancel,
+): Operation<T> {
+  return steps(function* () {
+    const backoff = new Backoff(fn, options, cancel);
+    for (;;) {
+      const ctx = backoff.begin();
+      try {
+        return ctx.hasSucceeded((yield* callSteps(() => fn(backoff.attempt, ctx), called)) as T);
+      } catch (error) {
+        ctx.hasFailed(error);
+        if (!(yield* callSteps(() => backoff.mayRetry(error), called))) throw error;
+        const delay = sleepOperation(backoff.delayAfter(error), backoff.cancel);
+        try {
+          yield* delay;
+        } catch {
+          backoff.checkCancelled();
+        }
+      }
+    }
+  });
+}
+
+// Goroutines wait here for functions of the other kind.
+const called = new WaitQueue("retry", { describe: () => "" });
+
+/** Decides whether there is another attempt, and when. */
+class Backoff {
+  /** The number of the current call, from 1. */
+  attempt = 0;
+  readonly #attempts: number;
+  readonly #attemptTimeoutMs: number;
+  readonly #maxDelayMs: number;
+  readonly #options: RetryOptions;
+  readonly #cancellation: Cancellation;
+  #boundMs: number;
+
+  constructor(fn: unknown, options: RetryOptions, cancel: Cancel | undefined) {
+    if (typeof fn !== "function") throw new NotAFunctionError("retry", fn);
+    warnOfUnknown("retry", options, OPTIONS);
+    const { attemptTimeoutMs = Number.POSITIVE_INFINITY } = options;
+    if (!(typeof attemptTimeoutMs === "number" && attemptTimeoutMs > 0))
+      throw new RetryOptionError(
+        "attemptTimeoutMs",
+        attemptTimeoutMs,
+        "a number of milliseconds above 0",
+      );
+    const { attempts = 5, firstDelayMs = 100, maxDelayMs = 10_000 } = options;
+    if (!(attempts >= 1 && (Number.isInteger(attempts) || attempts === Number.POSITIVE_INFINITY))) {
+      throw new RetryOptionError("attempts", attempts, "a whole number from 1, or Infinity");
+    }
+    if (!(firstDelayMs >= 0)) throw new RetryOptionError("firstDelayMs", firstDelayMs);
+    if (!(maxDelayMs >= 0)) throw new RetryOptionError("maxDelayMs", maxDelayMs);
+    checkHook("shouldRetry", options.shouldRetry);
+    checkHook("delayMs", options.delayMs);
+    this.#attempts = attempts;
+    this.#attemptTimeoutMs = attemptTimeoutMs;
+    this.#maxDelayMs = maxDelayMs;
+    this.#boundMs = firstDelayMs;
+    this.#options = options;
+    this.#cancellation = new Cancellation(cancel, options);
+  }
+
+  get cancel(): Cancel | undefined {
+    return this.#cancellation.either;
+  }
+
+  checkCancelled(): void {
+    const { ended } = this.#cancellation;
+    if (ended !== undefined) throw ended.reason;
+  }
+
+  /** Begins the next attempt, and returns its context. */
+  begin(): AttemptContext {
+    this.checkCancelled();
+    this.attempt++;
+    return new AttemptContext(this.cancel, this.#attemptTimeoutMs);
+  }
+
+  /** Returns whether a call that threw `error` may be repeated. Throws if `retry` ends with another error. */
+  mayRetry(error: unknown): boolean | PromiseLike<boolean> {
+    if (isAbort(error)) throw error.cause;
+    if (error === GOEXIT || this.attempt >= this.#attempts) return false;
+    this.checkCancelled();
+    const { shouldRetry } = this.#options;
+    return shouldRetry === undefined || shouldRetry(error, this.attempt);
+  }
+
+  /** Returns the delay in milliseconds after a call that threw `error`. Throws that if the deadline comes first. */
+  delayAfter(error: unknown): number {
+    const chosen = this.#options.delayMs?.(error, this.attempt) ?? Number.NaN;
+    if (typeof chosen !== "number") {
+      throw Object.assign(new RetryOptionError("the result of delayMs", chosen), { cause: error });
+    }
+    const delayMs = Number.isNaN(chosen)
+      ? randomUnit() * Math.min(this.#boundMs, this.#maxDelayMs)
+      : chosen;
+    if (delayMs >= timeLeftOf(this.cancel)) throw error;
+    this.#boundMs *= 2;
+    return delayMs;
+  }
+}
+
+function checkHook(name: string, hook: unknown): void {
+  if (hook !== undefined && typeof hook !== "function")
+    throw new RetryOptionError(name, hook, "a function");
+}
+
+// An error from another thread or another copy of the package is no instance of this class.
+function isAbort(error: unknown): error is AbortError {
+  if (error instanceof AbortError) return true;
+  return error instanceof Error && error.name === "AbortError" && error.message === GIVEN_UP;
+}

@@ -1,0 +1,201 @@
+/**
+ * Sources: channels and iterables from which streams are made.
+ *
+ * Invariants:
+ * - `return` is called on an iterator that was not read to its end, so that its `finally` blocks run.
+ * - A pending `next()` of an iterator cannot be cancelled: it is abandoned, and its value is dropped.
+ * - A stream is stopped when its reader is closed; any other channel stays as it is.
+ * - Closing releases a Node or Web stream at once, even if it is quiet or was never read.
+ * - A promise in an array or a set is no unhandled rejection while it waits to be read.
+ */
+
+import { cancellable } from "../../runtime/cancellation/cancel.ts";
+import { isThenable } from "../../runtime/goroutine.ts";
+import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
+import { streamOpener } from "../../runtime/stream-iterators.ts";
+import { WaitQueue } from "../../runtime/waiter.ts";
+import { parkUntilSettled } from "../awaiting.ts";
+import { isChannel } from "../chan.ts";
+import type { Received, RecvChan } from "../chan-types.ts";
+import type { Context } from "../context/index.ts";
+import { isForeign } from "../foreign.ts";
+import { recv, recvOk } from "../operations.ts";
+import { Cancellation } from "./cancelling.ts";
+import { SourceError } from "./errors.ts";
+import { type Input, type Output, Stream } from "./stream.ts";
+
+/** The input of a stream: a channel, another stream, or any iterable or async iterable, also of promises. */
+export type Source<T> = Iterable<T | PromiseLike<T>> | AsyncIterable<T>;
+
+/**
+ * Reads a source, for one goroutine at a time. `ok` is false when there are no more values. Both ways to read throw
+ * the error of `ctx` once that has ended.
+ */
+export interface Reader<T> extends Input {
+  /** Returns the next value if that is possible without waiting; otherwise undefined, and `next` waits for it. */
+  tryNext(ctx: Context): Received<T> | undefined;
+  /** Waits for the next value. */
+  next(ctx: Context): Generator<Parked, Received<T>, unknown>;
+}
+
+/**
+ * Returns a reader of `source`, from which nothing is read yet. `caller` is the function that was given it, for error
+ * messages.
+ *
+ * @throws {SourceError} if it is neither a channel nor iterable.
+ */
+export function readerOf<T>(caller: string, source: Source<T>): Reader<T> {
+  if (isReceived<T>(source)) return new ChannelReader<T>(source);
+  const open = streamOpener<T>(source);
+  if (open !== undefined) return new IteratorReader<T>(open, true);
+  const object = Object(source) as Partial<AsyncIterable<T> & Iterable<T>>;
+  const iterate = object[Symbol.asyncIterator] ?? object[Symbol.iterator];
+  if (iterate === undefined) throw new SourceError(caller, source);
+  if (Array.isArray(source) || source instanceof Set) {
+    for (const value of source) if (value instanceof Promise) value.catch(() => {});
+  }
+  return new IteratorReader<T>(iterate.bind(source) as () => AnyIterator<T>, "next" in object);
+}
+
+/** As `readerOf`, but returns a channel, for use in a select. */
+export function channelOf<T>(caller: string, source: Source<T>): RecvChan<T> {
+  if (isReceived<T>(source)) return source;
+  const reader = readerOf(caller, source);
+  return new Stream<T>([reader], new Cancellation(), function* read(out, ctx) {
+    while (yield* passOn(reader, out, ctx));
+  });
+}
+
+/** Emits the next value; false if there is none. A loop with the value in a variable would keep it while it waits. */
+export function* passOn<T>(
+  reader: Reader<T>,
+  out: Output<T>,
+  ctx: Context,
+): Generator<Parked, boolean, unknown> {
+  const next = reader.tryNext(ctx) ?? (yield* reader.next(ctx));
+  if (next.ok) yield* out.emit(next.value);
+  return next.ok;
+}
+
+function isReceived<T>(source: Source<T>): source is RecvChan<T> {
+  return isChannel(source) || isForeign<T>(source);
+}
+
+class ChannelReader<T> implements Reader<T> {
+  readonly #channel: RecvChan<T>;
+
+  constructor(channel: RecvChan<T>) {
+    this.#channel = channel;
+  }
+
+  tryNext(ctx: Context): Received<T> | undefined {
+    checkEnded(ctx);
+    return this.#channel.tryRecvOk();
+  }
+
+  *next(ctx: Context): Generator<Parked, Received<T>, unknown> {
+    return this.tryNext(ctx) ?? (yield* recvOk(this.#channel, ctx));
+  }
+
+  close(): Iterable<Parked> {
+    // Not `instanceof`: it may be a stream of another copy of the package.
+    if (!("finish" in this.#channel && "then" in this.#channel)) return [];
+    const stream = this.#channel as Stream<T>;
+    stream.stop();
+    return stream.finish();
+  }
+}
+
+// A source that never waits would not notice otherwise.
+function checkEnded(ctx: Context): void {
+  const error = ctx.err();
+  if (error !== undefined) throw error;
+}
+
+type Step<T> = IteratorResult<T | PromiseLike<T>, unknown>;
+type AnyIterator<T> = Iterator<T | PromiseLike<T>> | AsyncIterator<T>;
+
+const END: Received<never> = { value: undefined, ok: false };
+
+class IteratorReader<T> implements Reader<T> {
+  readonly #iterate: () => AnyIterator<T>;
+  readonly #holdsResources: boolean;
+  readonly #waiting = new WaitQueue("await", { describe: () => "" });
+  #iterator: AnyIterator<T> | null = null;
+  /** The promise of a pending `next()`; when the reader is closed, one that was abandoned. */
+  #answer: PromiseLike<Step<T>> | null = null;
+  /** A value that is a promise, not awaited yet. */
+  #promised: PromiseLike<T> | null = null;
+  #open = true;
+
+  /** @param holdsResources whether the source must be released even if it was never read. */
+  constructor(iterate: () => AnyIterator<T>, holdsResources: boolean) {
+    this.#holdsResources = holdsResources;
+    this.#iterate = iterate;
+  }
+
+  tryNext(ctx: Context): Received<T> | undefined {
+    if (!this.#open) return END;
+    checkEnded(ctx);
+    this.#iterator ??= this.#iterate();
+    let answer: Step<T> | PromiseLike<Step<T>>;
+    try {
+      answer = this.#iterator.next();
+    } catch (error) {
+      this.#open = false; // an iterator that has thrown is over
+      throw error;
+    }
+    if (!isThenable(answer)) return this.#take(answer);
+    this.#answer = answer;
+    return undefined;
+  }
+
+  *next(ctx: Context): Generator<Parked, Received<T>, unknown> {
+    let received = this.#answer === null && this.#promised === null ? this.tryNext(ctx) : undefined;
+    if (this.#answer !== null) {
+      try {
+        const step = yield* this.#await(this.#answer, ctx);
+        this.#answer = null;
+        received = this.#take(step);
+      } catch (error) {
+        if (error !== ctx.err()) this.#open = false;
+        throw error;
+      }
+    }
+    if (received !== undefined) return received;
+    const promised = this.#promised as PromiseLike<T>;
+    this.#promised = null;
+    return { value: yield* this.#await(promised, ctx), ok: true };
+  }
+
+  // One queue serves all waits, since nothing is read after one was cancelled.
+  #await<V>(promise: PromiseLike<V>, ctx: Context): Operation<V> {
+    if (ctx.err() !== undefined) promise.then(undefined, () => {});
+    const perform = cancellable((g) => {
+      parkUntilSettled(g, this.#waiting, promise);
+      return false;
+    }, ctx);
+    return operation(perform);
+  }
+
+  #take({ value, done }: Step<T>): Received<T> | undefined {
+    if (done === true) {
+      this.#open = false;
+      return END;
+    }
+    if (typeof value !== "object" || value === null || !isThenable(value)) {
+      return { value, ok: true };
+    }
+    this.#promised = value;
+    return undefined;
+  }
+
+  close(): Iterable<Parked> {
+    if (!this.#open || (this.#iterator === null && !this.#holdsResources)) return [];
+    this.#open = false;
+    const release = async () => (this.#iterator ?? this.#iterate()).return?.();
+    const released = recv(release());
+    // An async generator returns only after its pending `next()`, which may never end.
+    return this.#answer === null ? released : [];
+  }
+}

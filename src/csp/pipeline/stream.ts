@@ -1,0 +1,408 @@
+/**
+ * Streams: channels whose values are produced while they are received. All functions of this folder return one.
+ *
+ * Invariants:
+ * - Nothing runs before the first receive, or after the stream has ended.
+ * - The inner channel is unbuffered, so the producer waits for the receiver.
+ * - A stream ends once, when the producer and all goroutines that it started have ended. Then it is closed or, if the
+ *   producer failed, every receive throws the error.
+ * - The first error wins, also over a later cancellation and over errors in releasing the sources.
+ * - However it ends, even before its start, it releases its sources.
+ * - Its goroutines run in the async context in which it was made.
+ */
+
+import "../../runtime/dispose.ts";
+import { type Cancel, cancellable, signalOf } from "../../runtime/cancellation/cancel.ts";
+import type { Failure } from "../../runtime/diagnostics/unreported-errors.ts";
+import type { Goroutine } from "../../runtime/goroutine.ts";
+import { type ChannelIterator, iterateUntil } from "../../runtime/iterators.ts";
+import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
+import { GOEXIT } from "../../runtime/panic.ts";
+import { bindScope } from "../../runtime/platform/async-context.ts";
+import { fail, park, ready } from "../../runtime/scheduler.ts";
+import type { CaseWaiter } from "../../runtime/selecting.ts";
+import { countCall } from "../../runtime/time-slice.ts";
+import { CALL, WaitQueue } from "../../runtime/waiter.ts";
+import { Case, type CaseResult } from "../case.ts";
+import { Channel } from "../chan.ts";
+import { Send } from "../chan-cases.ts";
+import type { Received, RecvChan } from "../chan-types.ts";
+import { type CancelFunc, type Context, withCancel } from "../context/index.ts";
+import { FOREIGN, type ForeignChannel } from "../foreign.ts";
+import { go } from "../go.ts";
+import { recvOk } from "../operations.ts";
+import { wait } from "../sync/operations.ts";
+import { WaitGroup } from "../sync/wait-group.ts";
+import type { Cancellation } from "./cancelling.ts";
+
+/** The producer's end of a stream. */
+export interface Output<T> {
+  /** Sends `value`: `yield* out.emit(value)` waits until a receiver has taken it. */
+  emit(value: T): Operation<void>;
+  /** The channel to which `emit` sends, for use in a select. */
+  readonly channel: Channel<T>;
+  /**
+   * The array for all values if the stream is awaited as a whole, in which case `emit` never waits; otherwise null.
+   */
+  readonly all: T[] | null;
+  /** The context of the stream's creator, which does not end with the stream. */
+  readonly parent: Context;
+  /** Waits until a receiver asks for a value, or `ctx` ends. */
+  asked(ctx: Context): Operation<void>;
+  /** Records the error with which the stream will fail once the producer has returned, unless it has one. */
+  fail(error: unknown): void;
+}
+
+/** A source that a stream must release. */
+export interface Input {
+  /** Starts to release it, without throwing. `yield*` waits until that is done, and throws its error. */
+  close(): Iterable<Parked>;
+}
+
+/** Emits the values of a stream, and returns when there are no more. `ctx` ends when the stream is stopped. */
+export type Producer<T> = (out: Output<T>, ctx: Context) => Generator<Parked, void, unknown>;
+
+/** Completes at once. In a loop that may never wait it counts the rounds, so that timers and I/O still run. */
+export const counted: Operation<void> = operation<void>(() => true);
+
+/**
+ * Ends all waits in `queue` with the error of `ctx` when that ends. One listener does that at less cost than a
+ * `cancel` for each wait.
+ */
+function endWith(ctx: Context, queue: WaitQueue): void {
+  signalOf(ctx).addEventListener("abort", () => {
+    for (let w = queue.first, next = w?.later; w !== null; w = next ?? null, next = w?.later) {
+      // A select that sends or receives is cancelled as a whole, and `map` withdraws its own sender.
+      if (w.mode >= CALL) continue;
+      queue.remove(w);
+      fail(w, ctx.err());
+    }
+  });
+}
+
+/**
+ * A channel together with the goroutines that produce its values. Receive from it as from any channel: by
+ * `for await`, `recv`, in a `select`, in a generator by `yield* recvOk(stream)`. Or await it: `await stream` is an
+ * array of all its values.
+ *
+ * It starts with the first receive. It ends when there are no more values, when it fails, when its context ends, or
+ * when the receiver stops it: by leaving a `for await` loop, by `stop()`, or by `using` at the end of the block. Its
+ * goroutines are cancelled then, and its sources released. If it failed, every receive throws the error.
+ *
+ * To release a source, the stream returns an iterator, destroys a Node stream, cancels a Web stream or stops another
+ * stream. A channel stays open. Leaving the loop and `await using` wait until that is done, and throw if it fails. They
+ * do not wait for a source in the middle of a read, which might never end.
+ *
+ * A stream runs in the async context in which it was made. It lets timers and I/O run after a millisecond, or after
+ * about 16 calls of your function if those take longer.
+ */
+export class Stream<T>
+  implements RecvChan<T>, PromiseLike<T[]>, Disposable, AsyncDisposable, ForeignChannel<T>
+{
+  readonly #channel = new Channel<T>(0);
+  readonly #running = new WaitGroup();
+  readonly #cancellation: Cancellation;
+  /** Starts the producer; null once it has. */
+  #start: (() => void) | null;
+  /** The producer, while it waits for a receiver to ask. */
+  #unasked: WaitQueue | null = null;
+  /** Collects the values if the stream is awaited as a whole from its start. */
+  #all: T[] | null = null;
+  #cancel: CancelFunc | null = null;
+  #stopped = false;
+  /** The first error. It becomes `#failure`, which receives throw, at the end. */
+  #firstError: Failure | null = null;
+  #failure: Failure | null = null;
+  /** An error in releasing the sources of a stopped stream, for the one who waits for its end. */
+  #releaseError: Failure | null = null;
+  #whole: Promise<T[]> | null = null;
+  /** Gets the first error if the stream is stopped before a receiver has got that. Null once nothing can be lost. */
+  #onLost: ((error: unknown) => void) | null;
+
+  /** @internal */
+  constructor(
+    inputs: readonly Input[],
+    cancellation: Cancellation,
+    producer: Producer<T>,
+    onLost: ((error: unknown) => void) | null = null,
+  ) {
+    this.#cancellation = cancellation;
+    this.#onLost = onLost;
+    this.#start = bindScope(() => {
+      this.#running.add(1);
+      go(Object.assign(() => this.#run(inputs, producer), { standsFor: producer }));
+    });
+  }
+
+  /** The number of values in the buffer: always 0. */
+  get len(): number {
+    return 0;
+  }
+
+  /** The capacity of the buffer: always 0. */
+  get cap(): number {
+    return 0;
+  }
+
+  /** True while a receiver waits. @internal */
+  get hasReceiver(): boolean {
+    return !this.#channel.recvq.empty;
+  }
+
+  get [FOREIGN](): true {
+    return true;
+  }
+
+  // ----------------------------------------------------------------------------- its beginning and end
+
+  #begin(): void {
+    const start = this.#start;
+    this.#start = null;
+    start?.();
+    this.#unasked?.drain(ready);
+  }
+
+  *#run(inputs: readonly Input[], producer: Producer<T>): Generator<Parked, void, unknown> {
+    try {
+      if (!this.#stopped) {
+        const [ctx, cancel] = withCancel(this.#cancellation.context);
+        this.#cancel = cancel;
+        yield* producer(this.#output(ctx), ctx);
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#cancel?.();
+    for (const closing of inputs.map((input) => input.close())) {
+      try {
+        yield* closing;
+      } catch (error) {
+        if (this.#stopped) this.#releaseError ??= { error };
+        else this.#fail(error);
+      }
+    }
+    this.#end();
+  }
+
+  #output(ctx: Context): Output<T> {
+    const [channel, all] = [this.#channel, this.#all];
+    if (all === null) endWith(ctx, channel.sendq);
+    const emit = (value: T) => {
+      const ended = ctx.err();
+      if (ended !== undefined) throw ended;
+      countCall(); // the source may be a user's iterator
+      if (all === null) return new Send<T>(channel, value);
+      all.push(value);
+      return counted;
+    };
+    return {
+      emit,
+      channel,
+      all,
+      parent: this.#cancellation.context,
+      asked: (cancel) => operation(cancellable((g) => this.#parkUnlessAsked(g), cancel)),
+      fail: (error) => this.#fail(error),
+    };
+  }
+
+  #parkUnlessAsked(g: Goroutine): boolean {
+    if (this.hasReceiver) return true;
+    park(g, (this.#unasked ??= new WaitQueue("chan send", this.#channel)));
+    return false;
+  }
+
+  #fail(error: unknown): void {
+    if (error === GOEXIT) return;
+    // A stream that was cancelled by a signal fails with the signal's own reason.
+    const { ended } = this.#cancellation;
+    if (ended !== undefined && this.#firstError === null) this.#onLost = null;
+    this.#firstError ??= { error: ended === undefined ? error : ended.reason };
+  }
+
+  #end(): void {
+    const failure = this.#stopped ? null : this.#firstError;
+    this.#failure = failure;
+    if (failure !== null) this.#channel.recvq.drain((w) => fail(w, this.#thrown(failure)));
+    if (!this.#channel.closed) this.#channel.close();
+    this.#running.done();
+  }
+
+  /** Returns the error of `failure`, which a receiver is about to get. */
+  #thrown(failure: Failure): unknown {
+    this.#onLost = null;
+    return failure.error;
+  }
+
+  /** Stops the stream, cancels its goroutines and releases its sources. Receives return `undefined` from then on. */
+  stop(): void {
+    this.#stopped = true;
+    if (this.#firstError !== null) this.#onLost?.(this.#firstError.error);
+    this.#onLost = null;
+    if (this.#start !== null) this.#channel.close();
+    this.#begin();
+    this.#cancel?.();
+  }
+
+  [Symbol.dispose](): void {
+    this.stop();
+  }
+
+  /** Like leaving a loop: stops the stream, waits for its end, and throws the error in releasing a source, if any. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#leave();
+  }
+
+  /** Stops the stream and waits until its goroutines have ended. @internal */
+  *finish(): Generator<Parked, void, unknown> {
+    this.stop();
+    yield* wait(this.#running);
+    this.#checkReleased();
+  }
+
+  #checkReleased(): void {
+    const failure = this.#releaseError;
+    this.#releaseError = null;
+    if (failure !== null) throw failure.error;
+  }
+
+  /** Throws the error if the stream has failed, and starts it if it was not started. @internal */
+  check(): void {
+    if (this.#failure !== null) throw this.#thrown(this.#failure);
+    this.#begin();
+  }
+
+  // --------------------------------------------------------------------------------------- receiving
+
+  recv(cancel?: Cancel): Promise<T | undefined> {
+    return this.#refusal() ?? this.#channel.recv(cancel);
+  }
+
+  recvOk(cancel?: Cancel): Promise<Received<T>> {
+    return this.#refusal() ?? this.#channel.recvOk(cancel);
+  }
+
+  tryRecv(): T | undefined {
+    this.check();
+    return this.#channel.tryRecv();
+  }
+
+  tryRecvOk(): Received<T> | undefined {
+    this.check();
+    return this.#channel.tryRecvOk();
+  }
+
+  until(cancel: Cancel): ChannelIterator<T> {
+    const inner = iterateUntil<T>(this, cancel);
+    return this.#loop(async () => {
+      const step = await inner.next();
+      return step.done === true ? this.#leave() : step;
+    });
+  }
+
+  [Symbol.asyncIterator](): ChannelIterator<T> {
+    const inner = this.#channel[Symbol.asyncIterator]();
+    return this.#loop(() => this.#refusal() ?? inner.next());
+  }
+
+  #loop(next: () => Promise<IteratorResult<T, undefined>>): ChannelIterator<T> {
+    const loop: ChannelIterator<T> = {
+      next,
+      return: () => this.#leave(),
+      [Symbol.asyncIterator]: () => loop,
+    };
+    return loop;
+  }
+
+  async #leave(): Promise<IteratorResult<T, undefined>> {
+    this.stop();
+    await this.#running.wait();
+    this.#checkReleased();
+    return { value: undefined, done: true };
+  }
+
+  /** As `check`, for methods that return a promise. */
+  #refusal(): Promise<never> | undefined {
+    if (this.#failure !== null) return Promise.reject(this.#thrown(this.#failure));
+    this.#begin();
+    return undefined;
+  }
+
+  /** Resolves with an array of all values, except those received before. */
+  then<A = T[], B = never>(
+    onFulfilled?: ((values: T[]) => A | PromiseLike<A>) | null,
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    this.#whole ??= this.#collect();
+    return this.#whole.then(onFulfilled, onRejected);
+  }
+
+  /** As `then`, for the error alone. */
+  catch<B = never>(
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<T[] | B> {
+    return this.then(undefined, onRejected);
+  }
+
+  /** As `then`, with a function to call however the stream ends. */
+  finally(onFinally?: (() => void) | null): Promise<T[]> {
+    return this.then().finally(onFinally);
+  }
+
+  async #collect(): Promise<T[]> {
+    const values: T[] = [];
+    if (this.#start !== null) this.#all = values;
+    for (let next = await this.recvOk(); next.ok; next = await this.recvOk())
+      values.push(next.value);
+    return values;
+  }
+
+  /** The case of a select that receives. @internal */
+  receiveCase(): Case<T | undefined> {
+    return new StreamReceive<T>(this, this.#channel.receive);
+  }
+
+  /** @internal */
+  sendCase(): never {
+    throw new TypeError("send: a stream is received from, not sent to");
+  }
+
+  /** The operation of a generator goroutine that receives. @internal */
+  receiveOkOperation(cancel?: Cancel): Operation<Received<T>> {
+    const receive = recvOk(this.#channel, cancel);
+    return operation((g) => {
+      this.check();
+      return receive.perform(g);
+    });
+  }
+}
+
+/** A receive from a stream's channel that throws if the stream has failed. */
+class StreamReceive<T> extends Case<T | undefined> {
+  override readonly value = undefined;
+  readonly #stream: Stream<T>;
+  readonly #receive: Case<T | undefined>;
+
+  constructor(stream: Stream<T>, receive: Case<T | undefined>) {
+    super();
+    this.#stream = stream;
+    this.#receive = receive;
+  }
+
+  perform(g: Goroutine): boolean {
+    this.#stream.check();
+    return this.#receive.perform(g);
+  }
+
+  isReady(): boolean {
+    this.#stream.check();
+    return this.#receive.isReady();
+  }
+
+  complete(into: CaseResult): boolean {
+    return this.#receive.complete(into);
+  }
+
+  enqueue(w: CaseWaiter): void {
+    this.#receive.enqueue(w);
+  }
+}

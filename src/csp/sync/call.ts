@@ -1,0 +1,117 @@
+/**
+ * Calls a function of any kind (async, generator or plain) from either kind of goroutine, and waits for its
+ * result. Also operations that wait more than once, as such a call may. (A generator would work with `yield*`, but `await`
+ * would accept it too and do nothing.)
+ *
+ * Invariants:
+ * - The calling goroutine calls the function at once, and gets what it returns or throws.
+ * - If an async function calls a generator function, the generator runs as a goroutine of its own, since only
+ *   goroutines can perform operations. The caller stays parked until it ends.
+ * - Like any operation, one made by `steps` does nothing until `yield*`, and can be performed again.
+ */
+
+import { isGenerator, isThenable } from "../../runtime/goroutine.ts";
+import { Operation, operation, type Parked } from "../../runtime/operation.ts";
+import type { GoroutineFunction } from "../../runtime/runqueue.ts";
+import { asyncWaiter, fail, park, ready } from "../../runtime/scheduler.ts";
+import { countCall } from "../../runtime/time-slice.ts";
+import { VALUE, type Waiter, type WaitQueue } from "../../runtime/waiter.ts";
+import { parkUntilSettled } from "../awaiting.ts";
+import { type Completion, goWithCompletion } from "./completion.ts";
+
+/**
+ * Calls `fn` for an async function, which awaits what this returns. If `fn` is a generator function, the caller is parked
+ * in `queue` while it runs. Not async itself, which would wrap the promise of `fn` in another.
+ */
+export function callAsync(fn: GoroutineFunction, queue: WaitQueue): unknown {
+  countCall();
+  let result: unknown;
+  try {
+    result = fn();
+  } catch (error) {
+    return Promise.reject(error);
+  }
+  if (!isObject(result) || result instanceof Promise || !isSteps(result)) return result;
+  const { waiter, promise } = asyncWaiter<unknown>(VALUE);
+  park(waiter, queue);
+  goWithCompletion(() => result, [], wakes(waiter));
+  return promise;
+}
+
+/**
+ * Calls `fn` for a generator goroutine. If `fn` returns a promise, the caller is parked in `queue` until it
+ * settles.
+ */
+export function* callSteps(
+  fn: GoroutineFunction,
+  queue: WaitQueue,
+): Generator<Parked, unknown, unknown> {
+  countCall();
+  const returned = fn();
+  const steps = stepsOf(returned, queue);
+  return steps === null ? returned : yield* steps;
+}
+
+/**
+ * Returns the steps by which a generator goroutine waits for the result of a call that returned `returned`.
+ * Returns null if `returned` is the result itself.
+ */
+function stepsOf(
+  returned: unknown,
+  queue: WaitQueue,
+): Operation<unknown> | Generator<Parked, unknown, unknown> | null {
+  if (!isObject(returned)) return null;
+  if (isThenable(returned)) {
+    return operation((g) => {
+      parkUntilSettled(g, queue, returned);
+      return false;
+    });
+  }
+  return isSteps(returned) ? returned : null;
+}
+
+/** True for a generator. Other iterators, such as that of `text.matchAll`, are results. */
+export function isSteps(value: object): value is Generator<Parked, unknown, unknown> {
+  return isGenerator(value) && "throw" in value;
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+/** Returns a Completion that wakes `w`, which is parked, with the outcome of a function. */
+function wakes(w: Waiter): Completion {
+  return {
+    returned: (value) => {
+      w.queue?.remove(w);
+      w.value = value;
+      ready(w);
+    },
+    threw: (error) => {
+      w.queue?.remove(w);
+      fail(w, error);
+    },
+  };
+}
+
+class Steps<T> extends Operation<T> {
+  readonly #begin: () => Iterator<Parked, T, unknown>;
+
+  constructor(begin: () => Iterator<Parked, T, unknown>) {
+    super();
+    this.#begin = begin;
+  }
+
+  override [Symbol.iterator](): Iterator<Parked, T, unknown> {
+    return this.#begin();
+  }
+
+  perform(): never {
+    throw new Error("sync: this operation waits more than once; perform it with yield*");
+  }
+}
+
+/** Makes an operation from a generator function. */
+export function steps<T>(begin: () => Iterator<Parked, T, unknown>): Operation<T> {
+  return new Steps<T>(begin);
+}

@@ -1,0 +1,438 @@
+/**
+ * golang.org/x/sync/errgroup: groups of goroutines that work on parts of one task and report the first error.
+ *
+ * Invariants:
+ * - The number of active goroutines never exceeds the limit. A free slot goes to the caller that has waited
+ *   longest in `go`, and its goroutine starts at that moment.
+ * - The first error cancels the group's context before the failed goroutine counts as ended.
+ * - A cancellation, thrown after that context has ended, never hides another error. Any other error makes `wait` or
+ *   the disposal throw, or is reported (runtime/diagnostics/unreported-errors.ts).
+ * - If no failure is thrown, the first doubtful cancellation (runtime/cancellation/cancel-errors.ts) is thrown or gets a warning.
+ * - After the block of an `await using`, no goroutine of the group runs or starts.
+ */
+
+import { judge, type Verdict } from "../../runtime/cancellation/cancel-errors.ts";
+import "../../runtime/dispose.ts";
+import {
+  type Cancel,
+  cancellable,
+  parkCancellable,
+  rejected,
+} from "../../runtime/cancellation/cancel.ts";
+import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import {
+  type Failure,
+  noteDoubt,
+  noteFailure,
+  noteWait,
+  reviseHeading,
+  suppress,
+  warnOfDropped,
+  wasTaken,
+} from "../../runtime/diagnostics/unreported-errors.ts";
+import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
+import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
+import { warnOfExtra, warnOfUnknown } from "../../runtime/options.ts";
+import { GOEXIT } from "../../runtime/panic.ts";
+import { bindScope } from "../../runtime/platform/async-context.ts";
+import { completed, fail, park, parkAsync, ready } from "../../runtime/scheduler.ts";
+import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
+import { causeOf } from "../context/cancel-context.ts";
+import { type CancelCauseFunc, type Context, withCancelCause } from "../context/index.ts";
+import { NotAFunctionError } from "../errors.ts";
+import type { GoroutineBody } from "../go.ts";
+import { steps } from "./call.ts";
+import { type Completion, goWithCompletion } from "./completion.ts";
+import { GroupDisposedError, LimitError, LimitInUseError } from "./errors.ts";
+import { GOING, WAITING } from "./operations.ts";
+import { WaitGroup } from "./wait-group.ts";
+
+/**
+ * The function of a goroutine in a Group: async, generator or plain. It fails by throwing or, as in Go, by
+ * returning an Error (`return ctx.err()`). Other return values are the results of a group made by
+ * `withResults<T>`, whose `R` is `T[]`; other groups ignore them.
+ */
+export type MemberFunction<R = void> = R extends readonly (infer T)[]
+  ? () => PromiseLike<T> | Generator<Parked, T, unknown> | T | Error
+  : () => GoroutineBody | Error;
+
+type AnyMember = () => unknown;
+
+/** The options of `withContext` and `withResults`. */
+export interface GroupOptions {
+  /**
+   * Decides whether an error that a goroutine throws after the group's context has ended is a cancellation, which may be
+   * dropped, or a failure. It replaces the default test, which goes by names and codes. It is not asked about
+   * `ctx.err()` itself. If it throws, the error is a failure, and what it has thrown goes to the observers.
+   *
+   * For the default test, a timeout is a failure until the context has ended, and a SuppressedError is a cancellation
+   * only if both of its errors are. The group prints a warning if it drops one of these:
+   * - a timeout that the end of its context does not explain, unless a client has reported it as a plain abort;
+   * - a cause that nobody has read with `cause(ctx)`;
+   * - an AggregateError with a real failure in it.
+   *
+   * Once any code has read `cause(ctx)`, a goroutine that throws that cause counts as cancelled, and the error can be dropped
+   * without a warning. Set this option if such an error must be thrown.
+   */
+  readonly isCancellation?: ((error: unknown) => boolean) | undefined;
+}
+
+interface GroupFailure extends Failure {
+  /** True if the error only says that the group's context had ended. */
+  readonly isCancellation: boolean;
+}
+
+const UNAWAITED = "errgroup: a goroutine has failed, and nobody waited for its group";
+const UNFINISHED = "errgroup: a goroutine has failed, and the wait for its group did not finish";
+
+/**
+ * A group of goroutines that work on parts of one task. A Group made with `new` has no limit and no context.
+ * `R` is what `wait` returns: nothing, or an array if the group was made by `withResults`.
+ */
+export class Group<R = void> implements WaitedOn, AsyncDisposable {
+  readonly #id = nextWaitedOnId();
+  readonly #members = new WaitGroup();
+  readonly #blocked: WaitQueue = new WaitQueue("errgroup.Go", this);
+  readonly #completion: Completion = {
+    returned: (value) => {
+      if (value instanceof Error) this.#fail(value);
+      this.#ended();
+    },
+    threw: (error) => {
+      if (error !== GOEXIT) this.#fail(error);
+      this.#ended();
+    },
+  };
+  readonly #cancel: CancelCauseFunc | null;
+  readonly #ctx: Context | null;
+  readonly #isCancellation: GroupOptions["isCancellation"];
+  /** The results, in the order in which the goroutines started; null if they are ignored. */
+  readonly #results: unknown[] | null;
+  #limit = Number.POSITIVE_INFINITY;
+  #active = 0;
+  /** The error that `wait` throws. */
+  #failure: GroupFailure | null = null;
+  /** Like `#failure`, but only of the errors since `wait` last threw. The disposal throws it, or it is reported. */
+  #unthrown: GroupFailure | null = null;
+  /** The first doubtful cancellation since `wait` last threw, unless there is a failure to throw. */
+  #doubt: Failure | null = null;
+  /** The heading under which `#unthrown` is reported. */
+  #heading = UNAWAITED;
+  #isDisposed = false;
+
+  /** @internal The parameters are for `withContext` and `withResults`. */
+  constructor(
+    cancel: CancelCauseFunc | null = null,
+    results: unknown[] | null = null,
+    ctx: Context | null = null,
+    isCancellation?: GroupOptions["isCancellation"],
+  ) {
+    if (new.target === Group) warnOfExtra("errgroup.Group", cancel);
+    this.#isCancellation = isCancellation;
+    this.#ctx = ctx;
+    this.#cancel = cancel;
+    this.#results = results;
+  }
+
+  /**
+   * Starts a goroutine that calls `fn`. If the limit has been reached, waits for a goroutine of the group to
+   * end first. The first error in the group cancels its context and is thrown by `wait`; it is not a panic.
+   * Generator goroutines use `yield* goInGroup(group, fn)` from `goroutine-kit/gen`.
+   *
+   * @param cancel ends the wait: the promise rejects with its reason, and `fn` is not called.
+   * @throws {NotAFunctionError} (as a rejection) if `fn` is not a function.
+   * @throws {GroupDisposedError} (as a rejection) after the block of its `await using`.
+   */
+  go(fn: MemberFunction<R>, cancel?: Cancel): Promise<void> {
+    if (typeof fn !== "function") return Promise.reject(notAFunction("go", fn));
+    if (this.#isDisposed) return Promise.reject(new GroupDisposedError());
+    const refused = cancel !== undefined && rejected(cancel);
+    if (refused) return refused;
+    if (this.tryGo(fn)) return completed();
+    const start = this.#starter(fn);
+    if (cancel === undefined) return parkAsync(this.#blocked, VALUE, start);
+    return parkCancellable(this.#blocked, VALUE, start, cancel);
+  }
+
+  /**
+   * Starts a goroutine that calls `fn`, unless the limit has been reached. Returns whether it was started.
+   *
+   * @throws {NotAFunctionError} if `fn` is not a function.
+   * @throws {GroupDisposedError} after the block of its `await using`.
+   */
+  tryGo(fn: MemberFunction<R>): boolean {
+    if (arguments.length > 1) warnOfExtra("errgroup.Group.tryGo", arguments[1]);
+    if (typeof fn !== "function") throw notAFunction("tryGo", fn);
+    if (this.#isDisposed) throw new GroupDisposedError();
+    if (this.#active >= this.#limit) return false;
+    this.#start(fn);
+    return true;
+  }
+
+  /**
+   * Limits the number of active goroutines in the group. A negative limit means no limit; a limit of 0 keeps
+   * any goroutine from starting. Callers already waiting in `go` proceed as far as the new limit allows.
+   *
+   * @throws {LimitInUseError} if goroutines of the group are active.
+   * @throws {LimitError} if `limit` is not an integer.
+   */
+  setLimit(limit: number): void {
+    if (!Number.isSafeInteger(limit)) throw new LimitError(limit);
+    if (this.#active > 0) throw new LimitInUseError(this.#active);
+    this.#limit = limit < 0 ? Number.POSITIVE_INFINITY : limit;
+    this.#admit();
+  }
+
+  /**
+   * Waits until all goroutines of the group have ended, then cancels the group's context. Returns their
+   * results if the group was made by `withResults`. Generator goroutines use `yield* wait(group)` from
+   * `goroutine-kit/gen`.
+   *
+   * @param cancel ends the wait: the promise rejects with its reason. The group keeps running; only another
+   *   call of `wait` throws its error.
+   * @throws (as a rejection) the group's first error, if any. A real failure takes precedence over an earlier error that
+   *   only reports the context's cancellation.
+   */
+  wait(cancel?: Cancel): Promise<R> {
+    this.#beginWait();
+    return this.#members.wait(cancel).then(() => this.#finish());
+  }
+
+  /**
+   * Cancels the group's context, if it has one, and waits until its goroutines have ended. `await using _ = group` does
+   * so at the end of the block, however that is left. Call `wait` in the block to let them finish their work.
+   *
+   * A Group made with `new` has no context, so it only waits. If the block throws too, JavaScript joins both errors in
+   * a SuppressedError.
+   *
+   * @throws (as a rejection) the first error in the group that is no cancellation, unless `wait` has thrown it. That
+   *   includes an error of a goroutine that cleans up after it was cancelled.
+   */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#cancel?.();
+    this.#beginWait();
+    while (this.#active > 0) await this.#members.wait();
+    this.#isDisposed = true;
+    this.#blocked.drain((w) => fail(w, new GroupDisposedError()));
+    const failure = this.#takeUnthrown();
+    if (failure === null) return;
+    this.#endDoubt(failure.isCancellation);
+    if (!failure.isCancellation) throw failure.error;
+    this.#suppress(failure.error);
+  }
+
+  get [MAKER](): Maker {
+    return thisCopy;
+  }
+
+  [WAITING](cancel?: Cancel): Operation<R> {
+    return steps(() => this.#waitSteps(cancel));
+  }
+
+  *#waitSteps(cancel?: Cancel): Generator<Parked, R, unknown> {
+    this.#beginWait();
+    yield* this.#members[WAITING](cancel);
+    return this.#finish();
+  }
+
+  [GOING](fn: MemberFunction<R>, cancel?: Cancel): Operation<void> {
+    if (typeof fn !== "function") throw new NotAFunctionError("goInGroup", fn);
+    const perform = cancellable((g) => {
+      if (this.tryGo(fn)) return true;
+      g.value = this.#starter(fn);
+      park(g, this.#blocked);
+      return false;
+    }, cancel);
+    return operation(perform);
+  }
+
+  describe(): string {
+    return `errgroup ${this.#id} (${this.#active} of ${this.#limit} active)`;
+  }
+
+  /** Returns a function that starts `fn` later, in the async context of the current caller. */
+  #starter(fn: AnyMember): () => void {
+    return bindScope(() => this.#start(fn));
+  }
+
+  #start(fn: AnyMember): void {
+    this.#active++;
+    this.#members.add(1);
+    const results = this.#results;
+    goWithCompletion(fn, [], results === null ? this.#completion : this.#storing(results));
+  }
+
+  /** Like `#completion`, but stores the result of the next goroutine. */
+  #storing(results: unknown[]): Completion {
+    const index = results.push(undefined) - 1;
+    const { returned, threw } = this.#completion;
+    return {
+      returned: (value) => {
+        results[index] = value;
+        returned(value);
+      },
+      threw,
+    };
+  }
+
+  // Starts waiting functions before it subtracts the ended goroutine, so that `wait` also waits for them.
+  #ended(): void {
+    this.#active--;
+    this.#admit();
+    this.#members.done();
+  }
+
+  #admit(): void {
+    while (this.#active < this.#limit) {
+      const w = this.#blocked.shift();
+      if (w === null) return;
+      (w.value as () => void)();
+      w.value = undefined;
+      ready(w);
+    }
+  }
+
+  #fail(error: unknown): void {
+    const verdict = this.#judge(error);
+    const failure = { error, isCancellation: verdict !== "failure" };
+    if (outranks(failure, this.#failure)) this.#failure = failure;
+    const previous = this.#unthrown;
+    const owed = previous === null || outranks(failure, previous) ? failure : previous;
+    this.#unthrown = owed;
+    const displaced = owed === failure ? previous : failure;
+    if (displaced !== null && displaced.error !== owed.error) this.#suppress(displaced.error);
+    // Also for the same error again: a goroutine that throws `cause(ctx)` has not handled it.
+    if (!owed.isCancellation && Object.is(owed.error, error))
+      noteFailure(this, owed, this.#heading);
+    if (!owed.isCancellation) this.#endDoubt(false);
+    else if (verdict === "doubtful" && this.#doubt === null)
+      noteDoubt(this, (this.#doubt = failure));
+    this.#cancel?.(error);
+  }
+
+  #judge(error: unknown): Verdict {
+    const ended = this.#ctx?.err();
+    if (this.#ctx === null || ended === undefined) return "failure";
+    if (error === ended) return "cancellation";
+    if (this.#isCancellation === undefined)
+      return this.#judgeByDefault(error, ended, causeOf(this.#ctx));
+    try {
+      return this.#isCancellation.call(undefined, error) ? "cancellation" : "failure";
+    } catch (ofTest) {
+      suppress(ofTest);
+      return "failure";
+    }
+  }
+
+  #judgeByDefault(error: unknown, ended: Error, cause: unknown): Verdict {
+    const isOwnFailure = this.#failure?.isCancellation === false && this.#failure.error === cause;
+    const verdict = judge(error, [ended]);
+    if (isOwnFailure || verdict === "cancellation") return verdict;
+    const byCause = judge(error, [ended, cause]);
+    // Unless it has come from `cause(ctx)`, a goroutine may have failed with it, and cancelled the parent on its way out.
+    return verdict === "failure" && byCause !== "failure" && !wasTaken(cause)
+      ? "doubtful"
+      : byCause;
+  }
+
+  #endDoubt(isDropped: boolean): void {
+    if (this.#doubt === null) return;
+    noteWait(this.#doubt);
+    if (isDropped) warnOfDropped(this.#doubt);
+    this.#doubt = null;
+  }
+
+  #takeUnthrown(): GroupFailure | null {
+    const failure = this.#unthrown;
+    this.#unthrown = null;
+    if (failure !== null) noteWait(failure);
+    return failure;
+  }
+
+  #suppress(error: unknown): void {
+    if (error !== this.#ctx?.err()) suppress(error);
+  }
+
+  #beginWait(): void {
+    if (this.#active === 0 || this.#heading === UNFINISHED) return;
+    this.#heading = UNFINISHED;
+    if (this.#unthrown?.isCancellation === false) reviseHeading(this, this.#unthrown, UNFINISHED);
+  }
+
+  #finish(): R {
+    this.#heading = UNAWAITED;
+    if (this.#failure !== null) {
+      const later = this.#takeUnthrown();
+      if (later !== null && later.error !== this.#failure.error) this.#suppress(later.error);
+      this.#endDoubt(this.#doubt?.error !== this.#failure.error);
+      throw this.#failure.error;
+    }
+    this.#cancel?.();
+    return this.#results?.slice() as R;
+  }
+}
+
+/**
+ * Returns a Group and a context derived from `parent`. The context is cancelled when the first goroutine of
+ * the group fails, with that error as the cause, or when `wait` returns.
+ *
+ * @throws {NilParentError} if `parent` is null or undefined.
+ * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
+ *
+ * @example
+ * ```ts
+ * const [group, ctx] = errgroup.withContext(background());
+ * await group.go(() => sleep(60_000, ctx)); // cancelled by the error below
+ * await group.go(() => Promise.reject(new Error("disk full")));
+ * await group.wait().catch((error) => console.log(error.message)); // => disk full
+ * ```
+ */
+export function withContext(
+  parent: Context | Cancel,
+  // `valueOf` admits the index that `parents.map(...)` passes. Overloads would break wrappers typed with `typeof`.
+  options?: GroupOptions & { valueOf?: unknown },
+): [group: Group, ctx: Context] {
+  const isCancellation = testOf("errgroup.withContext", options);
+  const [ctx, cancel] = withCancelCause(parent);
+  return [new Group(cancel, null, ctx, isCancellation), ctx];
+}
+
+/**
+ * Like `withContext`, but `wait` returns the results of the goroutines, in the order in which `go` was
+ * called:
+ *
+ * ```ts
+ * const [group, ctx] = errgroup.withResults<Page>(parent);
+ * for (const url of urls) await group.go(() => fetchPage(url, ctx));
+ * const pages = await group.wait();
+ * ```
+ *
+ * @throws {NilParentError} if `parent` is null or undefined.
+ * @throws {NotAFunctionError} if `isCancellation` is given and is not a function.
+ */
+export function withResults<T>(
+  parent: Context | Cancel,
+  options?: GroupOptions & { valueOf?: unknown },
+): [group: Group<T[]>, ctx: Context] {
+  const isCancellation = testOf("errgroup.withResults", options);
+  const [ctx, cancel] = withCancelCause(parent);
+  return [new Group<T[]>(cancel, [], ctx, isCancellation), ctx];
+}
+
+function testOf(caller: string, options: GroupOptions | undefined): GroupOptions["isCancellation"] {
+  // `parents.map(withContext)` passes a number.
+  if (options === undefined || options === null || typeof options === "number") return undefined;
+  warnOfUnknown(caller, options, ["isCancellation"]);
+  const { isCancellation } = options;
+  if (isCancellation === undefined || typeof isCancellation === "function") return isCancellation;
+  throw new NotAFunctionError(`${caller}: isCancellation`, isCancellation);
+}
+
+/** Reports whether `failure` takes the place of `previous`, or is the first. */
+function outranks(failure: GroupFailure, previous: GroupFailure | null): boolean {
+  return previous === null || (previous.isCancellation && !failure.isCancellation);
+}
+
+function notAFunction(method: string, fn: unknown): NotAFunctionError {
+  return new NotAFunctionError(`errgroup.Group.${method}`, fn);
+}

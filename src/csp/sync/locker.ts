@@ -1,0 +1,96 @@
+/**
+ * Go's sync.Locker: what all locks have in common.
+ *
+ * Invariants:
+ * - Locks are handed over in FIFO order: `unlock` passes the lock to the goroutine that has waited longest,
+ *   and no other can take it in between. Go's Mutex does so in starvation mode only. Otherwise it lets
+ *   running goroutines take the lock first, which saves a thread switch; on a single thread there is none to
+ *   save.
+ * - `tryLock` returns false while a goroutine is waiting.
+ * - A waiter stores the result of its wait from the start, so handing over the lock only has to wake it.
+ */
+
+import {
+  type Cancel,
+  cancellable,
+  parkCancellable,
+  rejected,
+} from "../../runtime/cancellation/cancel.ts";
+import { MAKER, type Maker, nameForCopies, thisCopy } from "../../runtime/copies.ts";
+import { type Operation, operation } from "../../runtime/operation.ts";
+import { park, parkAsync, postponedPromise, proceed, ready } from "../../runtime/scheduler.ts";
+import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
+import { Guard } from "./guard.ts";
+import { has, LOCKING } from "./operations.ts";
+
+/** The name of the method with which a Cond makes a woken goroutine lock again. */
+export const RELOCKING: unique symbol = Symbol.for(nameForCopies("relock"));
+
+/** A lock: a Mutex, an RWMutex (for writing), or the `rLocker()` of an RWMutex. */
+export abstract class Locker implements WaitedOn {
+  /** The goroutines waiting to lock. */
+  protected readonly waiters: WaitQueue;
+  readonly #locking: Operation<Guard> = operation((g) => {
+    g.value = new Guard(this);
+    if (this.tryLock()) return true;
+    park(g, this.waiters);
+    return false;
+  });
+
+  /** @param reason Go's wait reason, for reports. */
+  constructor(reason: string) {
+    this.waiters = new WaitQueue(reason, this);
+  }
+
+  /** Locks if that is possible without waiting. Returns whether it succeeded. */
+  abstract tryLock(): boolean;
+
+  /** Unlocks, and hands the lock to the goroutine that has waited longest. Any goroutine may call it, as in Go. */
+  abstract unlock(): void;
+
+  /** Returns the lock's name for reports. */
+  abstract describe(): string;
+
+  /**
+   * Locks, waiting until the lock is available. The guard unlocks when it is disposed of (`using guard =
+   * await mutex.lock()`); otherwise call `unlock`. Generator goroutines use `yield* lock(mutex)` from
+   * `goroutine-kit/gen`.
+   *
+   * @param cancel ends the wait: the promise rejects with its reason, and the lock is not held.
+   */
+  lock(cancel?: Cancel): Promise<Guard> {
+    const refused = cancel !== undefined && rejected(cancel);
+    if (refused) return refused;
+    if (this.tryLock()) return proceed() ? Guard.resolved(this) : postponedPromise(new Guard(this));
+    if (cancel === undefined) return parkAsync(this.waiters, VALUE, new Guard(this));
+    return parkCancellable(this.waiters, VALUE, new Guard(this), cancel, () => this.abandoned());
+  }
+
+  get [MAKER](): Maker {
+    return thisCopy;
+  }
+
+  [LOCKING](cancel?: Cancel): Operation<Guard> {
+    if (cancel === undefined) return this.#locking;
+    const perform = cancellable(
+      (g) => this.#locking.perform(g),
+      cancel,
+      () => this.abandoned(),
+    );
+    return operation(perform);
+  }
+
+  /** Locks on behalf of `w`, which is not parked: wakes it, or parks it until it has the lock. */
+  [RELOCKING](w: Waiter): void {
+    if (this.tryLock()) ready(w);
+    else park(w, this.waiters);
+  }
+
+  /** Called after a wait was cancelled, since that may unblock others. */
+  protected abandoned(): void {}
+}
+
+/** Reports whether `value` is a Locker, made by this copy of the package or another. */
+export function isLocker(value: unknown): value is Locker {
+  return has(value, RELOCKING);
+}

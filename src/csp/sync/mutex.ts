@@ -1,0 +1,68 @@
+/**
+ * Go's sync.Mutex.
+ *
+ * Invariants:
+ * - Goroutines wait only while the mutex is locked, and it stays locked while it is handed over.
+ * - No goroutine owns it: one may lock it and another unlock it, as in Go.
+ */
+
+import { firstWanted } from "../../runtime/cancellation/cancel.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
+import { ready } from "../../runtime/scheduler.ts";
+import { type Waiter } from "../../runtime/waiter.ts";
+import { UnlockOfUnlockedMutexError } from "./errors.ts";
+import { Locker } from "./locker.ts";
+
+/**
+ * A mutual exclusion lock. It is fair: goroutines get it in the order in which they asked for it.
+ *
+ * Code between two awaits is never interrupted, so a Mutex is needed only for state that must stay consistent
+ * across an await.
+ *
+ * @example
+ * ```ts
+ * const mutex = new Mutex();
+ * let balance = 100;
+ * async function withdraw(amount: number) {
+ *   using _ = await mutex.lock(); // unlocks at the end of the block
+ *   const before = balance;
+ *   await sleep(1);
+ *   balance = before - amount;
+ * }
+ * await Promise.all([withdraw(30), withdraw(50)]);
+ * console.log(balance); // => 20
+ * ```
+ */
+export class Mutex extends Locker {
+  readonly #id = nextWaitedOnId();
+  #locked = false;
+
+  static {
+    printAs(
+      this,
+      (mutex) => `Mutex { locked: ${mutex.#locked}, waiting: ${mutex.waiters.length} }`,
+    );
+  }
+
+  constructor() {
+    super("sync.Mutex.Lock");
+  }
+
+  tryLock(): boolean {
+    if (this.#locked) return false;
+    this.#locked = true;
+    return true;
+  }
+
+  /** @throws {UnlockOfUnlockedMutexError} if the mutex is not locked. */
+  unlock(): void {
+    if (!this.#locked) throw new UnlockOfUnlockedMutexError();
+    if (firstWanted(this.waiters) === null) this.#locked = false;
+    else ready(this.waiters.shift() as Waiter);
+  }
+
+  describe(): string {
+    return `mutex ${this.#id}`;
+  }
+}

@@ -1,0 +1,256 @@
+/**
+ * Go's golang.org/x/sync/semaphore.
+ *
+ * Invariants:
+ * - Nothing is acquired that would make `held` exceed `size`. Only `resize` can do that.
+ * - Waiters are served by priority, and equals in FIFO order. While the first one does not fit, none behind it is
+ *   served, so small requests cannot starve large ones.
+ * - Requests for more than `size` wait in a queue of their own, where they block nobody. After `resize` they move
+ *   there when they are first in line; at a size of 0 the line stays as it is, so that a pause costs nothing.
+ */
+
+import { afterAnnouncing } from "../../runtime/cancellation/announcing.ts";
+import {
+  type Cancel,
+  cancellable,
+  firstWanted,
+  parkCancellable,
+  rejected,
+} from "../../runtime/cancellation/cancel.ts";
+import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
+import { type Operation, operation } from "../../runtime/operation.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
+import { completedWith, park, parkAsync, ready } from "../../runtime/scheduler.ts";
+import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
+import { ReleasedMoreThanHeldError, SemaphoreSizeError, WeightError } from "./errors.ts";
+import { Permit } from "./guard.ts";
+import { ACQUIRING, RANKING } from "./operations.ts";
+
+/**
+ * A weighted semaphore, Go's semaphore.Weighted: limits how much of a resource is in use at a time.
+ *
+ * `withLock` can give a request a priority. A SharedSemaphore has no priorities, and no `held`, `waiting` or `resize`.
+ *
+ * @example
+ * ```ts
+ * const slots = new Semaphore(2);
+ * let running = 0;
+ * let most = 0;
+ * async function download() {
+ *   using _ = await slots.acquire(); // releases at the end of the block
+ *   most = Math.max(most, ++running);
+ *   await sleep(1);
+ *   running--;
+ * }
+ * await Promise.all([download(), download(), download()]);
+ * console.log(most); // => 2
+ * ```
+ */
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- `defineCount` makes it true.
+export class Semaphore implements WaitedOn {
+  /** The total weight that can be held at a time. `resize` changes it. */
+  readonly size: number;
+  readonly #id = nextWaitedOnId();
+  #waiters: WaitQueue = new WaitQueue("semaphore.Acquire", this);
+  readonly #oversized: WaitQueue = new WaitQueue("semaphore.Acquire (more than its size)", this);
+  #inUse = 0;
+  #waiting = 0;
+  #arrivals = 0;
+
+  static {
+    defineCount(this.prototype, "held", (semaphore) => semaphore.#inUse);
+    defineCount(this.prototype, "waiting", (semaphore) => semaphore.#waiting);
+    printAs(
+      this,
+      (sem) => `Semaphore { size: ${sem.size}, held: ${sem.#inUse}, waiting: ${sem.#waiting} }`,
+    );
+  }
+
+  /** @throws {SemaphoreSizeError} if `size` is not a non-negative integer. */
+  constructor(size: number) {
+    if (arguments.length > 1 && new.target === Semaphore) warnOfExtra("Semaphore", arguments[1]);
+    this.size = checkedSize(size);
+  }
+
+  /**
+   * Changes the size. A larger one serves waiters at once. A smaller one takes nothing from the holders; waiters go on
+   * when enough has been released. A size of 0 pauses the semaphore.
+   *
+   * @example
+   * ```ts
+   * const slots = new Semaphore(1);
+   * const permits = [slots.acquire(), slots.acquire()];
+   * console.log(slots.held, slots.waiting); // => 1 1
+   * slots.resize(2);
+   * console.log(slots.held, slots.waiting); // => 2 0
+   * await Promise.all(permits);
+   * ```
+   *
+   * @throws {SemaphoreSizeError} if `size` is not a non-negative integer.
+   */
+  resize(size: number): void {
+    (this as { size: number }).size = checkedSize(size);
+    let w = this.#oversized.first;
+    while (w !== null && permitOf(w).weight > size) w = w.later;
+    if (w !== null) this.#requeue(this.#waiters);
+    this.#serve();
+  }
+
+  /**
+   * Acquires `weight`. Waits until that much is free and all earlier requests have been served. A request for
+   * more than the size waits until it is cancelled, as in Go, or the size is raised. The permit releases when it is disposed of
+   * (`using permit = await sem.acquire()`); otherwise call `release`. Generator goroutines use `yield*
+   * acquire(sem)` from `goroutine-kit/gen`.
+   *
+   * @param weight 1 by default.
+   * @param cancel ends the wait: the promise rejects with its reason, and nothing is held.
+   * @throws {WeightError} (as a rejection) if `weight` is not a non-negative integer.
+   */
+  acquire(weight?: number, cancel?: Cancel): Promise<Permit>;
+  // The priority is for `withLock`, which calls RANKING first. A subclass may pass on a third argument of its own.
+  acquire(weight = 1, cancel?: Cancel, third = 0): Promise<Permit> {
+    const priority = third === 0 || this.#waiters.constructor === WaitQueue ? 0 : third;
+    if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
+    const refused = cancel !== undefined && rejected(cancel);
+    if (refused) return refused;
+    const permit = new Permit(this, weight, priority, this.#arrivals++);
+    if (this.#take(weight, priority)) return completedWith(permit);
+    this.#waiting++;
+    const queue = this.#queueFor(weight);
+    if (cancel === undefined) return parkAsync(queue, VALUE, permit);
+    return parkCancellable(queue, VALUE, permit, cancel, this.#abandoned);
+  }
+
+  get [MAKER](): Maker {
+    return thisCopy;
+  }
+
+  [ACQUIRING](weight: number, cancel?: Cancel, priority = 0): Operation<Permit> {
+    const perform = cancellable(
+      (g) => {
+        g.value = new Permit(this, weight, priority, this.#arrivals++);
+        if (this.#take(weight, priority)) return true;
+        this.#waiting++;
+        park(g, this.#queueFor(weight));
+        return false;
+      },
+      cancel,
+      this.#abandoned,
+    );
+    return operation(perform);
+  }
+
+  /** Makes the waiters use a queue of the class `Queue`, which only programs with priorities need. @internal */
+  [RANKING](Queue: typeof WaitQueue): void {
+    if (this.#waiters.constructor === WaitQueue)
+      this.#requeue(new Queue(this.#waiters.reason, this));
+  }
+
+  /**
+   * Acquires `weight`, 1 by default, if that is possible without waiting. Returns whether it succeeded.
+   *
+   * @throws {WeightError} if `weight` is not a non-negative integer.
+   */
+  tryAcquire(weight = 1): boolean {
+    if (!isWeight(weight)) throw new WeightError("tryAcquire", weight);
+    return this.#take(weight, 0);
+  }
+
+  /**
+   * Releases `weight`, 1 by default.
+   *
+   * @throws {ReleasedMoreThanHeldError} if less than that is held.
+   * @throws {WeightError} if `weight` is not a non-negative integer.
+   */
+  release(weight = 1): void {
+    if (!isWeight(weight)) throw new WeightError("release", weight);
+    if (weight > this.#inUse) throw new ReleasedMoreThanHeldError();
+    this.#inUse -= weight;
+    this.#serve();
+  }
+
+  describe(): string {
+    return `semaphore ${this.#id} (${this.#inUse} of ${this.size} held)`;
+  }
+
+  #take(weight: number, priority: number): boolean {
+    const { first } = this.#waiters;
+    if (weight > this.size - this.#inUse) return false;
+    if (first !== null && permitOf(first).priority >= priority) return false;
+    this.#inUse += weight;
+    return true;
+  }
+
+  readonly #abandoned = (): void => {
+    this.#waiting--;
+    afterAnnouncing(() => this.#serve());
+  };
+
+  #serve(): void {
+    for (let w = firstWanted(this.#waiters); w !== null; w = firstWanted(this.#waiters)) {
+      const { weight } = permitOf(w);
+      const fits = weight <= this.size - this.#inUse;
+      if (!fits && (weight <= this.size || this.size === 0)) return;
+      this.#waiters.shift();
+      if (fits) {
+        this.#inUse += weight;
+        this.#waiting--;
+        ready(w);
+      } else this.#oversized.push(w);
+    }
+  }
+
+  #queueFor(weight: number): WaitQueue {
+    const isOversized = weight > this.size && (this.size > 0 || this.#waiters.empty);
+    return isOversized ? this.#oversized : this.#waiters;
+  }
+
+  /** Queues all waiters again in the order of their arrival, with `waiters` as the line. */
+  #requeue(waiters: WaitQueue): void {
+    const all: Waiter[] = [];
+    for (const queue of [this.#waiters, this.#oversized]) queue.drain((w) => all.push(w));
+    this.#waiters = waiters;
+    all.sort((a, b) => permitOf(a).arrival - permitOf(b).arrival);
+    for (const w of all) this.#queueFor(permitOf(w).weight).push(w);
+  }
+}
+
+// Declared in an interface, since TypeScript then lets a subclass have either a field or a getter of the same name.
+export interface Semaphore {
+  /** The weight that is held now. It exceeds `size` for a while if `resize` has lowered that. */
+  readonly held: number;
+  /**
+   * The number of callers that wait, whatever their weights. To shed load:
+   * `if (slots.waiting >= 100) throw new Error("too busy")`.
+   */
+  readonly waiting: number;
+}
+
+/** Defines a getter that an assignment hides, so that a subclass can keep a value of its own under that name. */
+function defineCount(on: Semaphore, name: string, read: (semaphore: Semaphore) => number): void {
+  Object.defineProperty(on, name, {
+    configurable: true,
+    get(this: Semaphore) {
+      return read(this);
+    },
+    set(this: Semaphore, value: unknown) {
+      const field = { value, writable: true, enumerable: true, configurable: true };
+      Object.defineProperty(this, name, field);
+    },
+  });
+}
+
+function permitOf(w: Waiter): Permit {
+  return w.value as Permit;
+}
+
+function checkedSize(size: number): number {
+  if (!isWeight(size)) throw new SemaphoreSizeError(size);
+  return size;
+}
+
+function isWeight(weight: number): boolean {
+  return Number.isSafeInteger(weight) && weight >= 0;
+}

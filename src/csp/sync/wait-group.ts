@@ -1,0 +1,152 @@
+/**
+ * Go's sync.WaitGroup.
+ *
+ * Invariants:
+ * - The counter is never negative.
+ * - Goroutines wait only while the counter is above zero, and are woken the moment it reaches zero. So Go's
+ *   "Add called concurrently with Wait" cannot happen.
+ */
+
+import {
+  type Cancel,
+  cancellable,
+  parkCancellable,
+  rejected,
+} from "../../runtime/cancellation/cancel.ts";
+import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import { printAs } from "../../runtime/diagnostics/printing.ts";
+import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
+import { seeEpilogues } from "../../runtime/goroutine.ts";
+import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
+import { GOEXIT } from "../../runtime/panic.ts";
+import { completed, park, parkAsync, ready } from "../../runtime/scheduler.ts";
+import { VALUE, type WaitedOn, WaitQueue } from "../../runtime/waiter.ts";
+import { NotAFunctionError } from "../errors.ts";
+import type { GoroutineBody } from "../go.ts";
+import { steps } from "./call.ts";
+import { type Completion, goWithCompletion } from "./completion.ts";
+import { DeltaError, NegativeCounterError, WaitGroupReusedError } from "./errors.ts";
+import { WAITING } from "./operations.ts";
+
+/**
+ * Waits for a number of goroutines, or other events, to finish.
+ *
+ * @example
+ * ```ts
+ * const wg = new WaitGroup();
+ * let total = 0;
+ * for (const n of [1, 2, 3]) {
+ *   wg.go(async () => {
+ *     await sleep(n);
+ *     total += n;
+ *   });
+ * }
+ * await wg.wait();
+ * console.log(total); // => 6
+ * ```
+ */
+export class WaitGroup implements WaitedOn {
+  readonly #id = nextWaitedOnId();
+  readonly #waiters: WaitQueue = new WaitQueue("sync.WaitGroup.Wait", this);
+  /** Shared by all goroutines of `go`; made by the first. */
+  #completion: Completion | null = null;
+  #counter = 0;
+
+  static {
+    printAs(this, (group) => `WaitGroup { counter: ${group.#counter} }`);
+  }
+
+  constructor() {
+    if (arguments.length > 0 && new.target === WaitGroup) warnOfExtra("WaitGroup", arguments[0]);
+  }
+
+  /**
+   * Adds `delta`, which may be negative, to the counter. When the counter reaches zero, all waiting
+   * goroutines resume.
+   *
+   * @throws {NegativeCounterError} if the counter would become negative.
+   * @throws {DeltaError} if `delta` is not an integer.
+   */
+  add(delta: number): void {
+    if (!Number.isSafeInteger(delta)) throw new DeltaError(delta);
+    const counter = this.#counter + delta;
+    if (counter < 0) throw new NegativeCounterError();
+    this.#counter = counter;
+    if (counter === 0) this.#waiters.drain(ready);
+  }
+
+  /** Subtracts one from the counter. A goroutine calls it when it finishes. */
+  done(): void {
+    this.add(-1);
+  }
+
+  /**
+   * Adds one to the counter, starts a goroutine that calls `fn(...args)`, and subtracts one when that ends:
+   * Go 1.25's WaitGroup.Go. An error that escapes `fn` is a panic. The counter then stays as it is, so that
+   * `wait` does not return as if everything had finished.
+   *
+   * A goroutine of the group may start further ones, and `wait` waits for those too.
+   *
+   * @throws {NotAFunctionError} if `fn` is not a function.
+   */
+  go<A extends unknown[]>(fn: (...args: A) => GoroutineBody, ...args: A): void {
+    if (typeof fn !== "function") throw new NotAFunctionError("sync.WaitGroup.go", fn);
+    this.add(1);
+    this.#completion ??= {
+      isEpilogue: true,
+      returned: () => this.done(),
+      threw: (error) => {
+        if (error === GOEXIT) this.done();
+        throw error;
+      },
+    };
+    goWithCompletion(fn, args, this.#completion);
+  }
+
+  /**
+   * Waits until the counter is zero. Generator goroutines use `yield* wait(wg)` from `goroutine-kit/gen`.
+   *
+   * @param cancel ends the wait: the promise rejects with its reason. The goroutines themselves continue.
+   * @throws {WaitGroupReusedError} (as a rejection) if the counter reached zero and was raised again before
+   *   this call returned.
+   */
+  wait(cancel?: Cancel): Promise<void> {
+    if (cancel !== undefined) seeEpilogues();
+    const refused = cancel !== undefined && rejected(cancel);
+    if (refused) return refused;
+    if (this.#counter === 0) return completed();
+    const parked: Promise<void> =
+      cancel === undefined
+        ? parkAsync(this.#waiters, VALUE)
+        : parkCancellable(this.#waiters, VALUE, undefined, cancel);
+    return parked.then(() => this.#checkNotReused());
+  }
+
+  get [MAKER](): Maker {
+    return thisCopy;
+  }
+
+  [WAITING](cancel?: Cancel): Operation<void> {
+    return steps(() => this.#waitSteps(cancel));
+  }
+
+  *#waitSteps(cancel?: Cancel): Generator<Parked, void, unknown> {
+    if (cancel !== undefined) seeEpilogues();
+    const waits = this.#counter > 0;
+    const perform = cancellable((g) => {
+      if (waits) park(g, this.#waiters);
+      return !waits;
+    }, cancel);
+    yield* operation(perform);
+    if (waits) this.#checkNotReused();
+  }
+
+  describe(): string {
+    return `wait group ${this.#id} (counter ${this.#counter})`;
+  }
+
+  #checkNotReused(): void {
+    if (this.#counter > 0) throw new WaitGroupReusedError();
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * `withLock`: runs a function under a lock or a semaphore, for programs that cannot write `using`.
+ *
+ * Invariant: the lock is released once, when the function has returned or thrown. If the wait is cancelled, the function
+ * is not called.
+ */
+
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { describe } from "../../runtime/describe.ts";
+import type { Operation, Parked } from "../../runtime/operation.ts";
+import { warnOfExtra, warnOfUnknown, warnOnce } from "../../runtime/options.ts";
+import { WaitQueue } from "../../runtime/waiter.ts";
+import { NotAFunctionError } from "../errors.ts";
+import { callAsync, callSteps, steps } from "./call.ts";
+import { NotALockerError } from "./errors.ts";
+import {
+  ACQUIRING,
+  type Acquirable,
+  acquireRanked,
+  has,
+  LOCKING,
+  type Lockable,
+  lock,
+  RANKING,
+} from "./operations.ts";
+import { RankedQueue } from "./ranked-queue.ts";
+
+/** The options of `withLock`. A context serves as options. */
+export interface LockOptions {
+  /** The weight to acquire of a semaphore; 1 by default. */
+  readonly weight?: number | undefined;
+  /**
+   * The place among the waiters of a Semaphore: higher first, and equals in the order of their arrival. 0 by default, as
+   * for `acquire`. Other locks have no priorities.
+   */
+  readonly priority?: number | undefined;
+  /** Ends the wait for the lock. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+type Locked<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;
+
+/** The methods of locks and semaphores that this file calls. Only a Semaphore has RANKING and takes a priority. */
+interface LockOrSemaphore {
+  lock(cancel?: Cancel): Promise<Disposable>;
+  acquire(weight?: number, cancel?: Cancel, priority?: number): Promise<Disposable>;
+  [RANKING](Queue: typeof WaitQueue): void;
+}
+
+/**
+ * Calls `fn` while it holds a lock, and returns its result: `await withLock(mutex, () => save(state), ctx)`. In a
+ * generator goroutine: `yield* withLock(...)` from `goroutine-kit/gen`.
+ *
+ * @example
+ * ```ts
+ * const slots = new Semaphore(1);
+ * const run = (name: string, priority: number) => withLock(slots, () => console.log(name), { priority });
+ * await Promise.all([run("first", 0), run("report", 0), run("urgent", 1)]); // => first, urgent, report
+ * ```
+ *
+ * @param locker a Mutex, an RWMutex (for writing), its `rLocker()`, a Semaphore, or one of these shared between threads.
+ * @param fn async, a generator function or a plain one.
+ * @param options an options object, a context or a signal. If the wait is cancelled, the promise rejects with the reason.
+ * @throws {NotALockerError} (as a rejection) if `locker` is none of these.
+ * @throws {NotAFunctionError} if `fn` is not a function.
+ */
+export async function withLock<T>(
+  locker: Lockable | Acquirable,
+  fn: Locked<T>,
+  options?: LockOptions | Cancel,
+): Promise<T> {
+  if (arguments.length > 3) warnOfExtra("withLock", arguments[3]);
+  const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
+  const target = locker as unknown as LockOrSemaphore;
+  const held = await (isSemaphore ? target.acquire(weight, cancel, priority) : target.lock(cancel));
+  try {
+    return (await callAsync(fn, callers())) as T;
+  } finally {
+    held[Symbol.dispose]();
+  }
+}
+
+/** `await withLock(locker, fn)` for generator goroutines. */
+export function withLockOperation<T>(
+  locker: Lockable | Acquirable,
+  fn: Locked<T>,
+  options?: LockOptions | Cancel,
+): Operation<T> {
+  if (arguments.length > 3) warnOfExtra("withLock", arguments[3]);
+  const { isSemaphore, weight, priority, cancel } = check(locker, fn, options);
+  return steps(function* () {
+    const held: Disposable = isSemaphore
+      ? yield* acquireRanked(locker as Acquirable, weight, cancel, priority)
+      : yield* lock(locker as Lockable, cancel);
+    try {
+      return (yield* callSteps(fn, callers())) as T;
+    } finally {
+      held[Symbol.dispose]();
+    }
+  });
+}
+
+interface Checked extends Omit<LockOptions, "signal"> {
+  readonly isSemaphore: boolean;
+  readonly cancel: Cancel | undefined;
+}
+
+const LOCK_OPTIONS = ["signal"];
+const WEIGHTED_OPTIONS = ["weight", "signal"];
+const RANKED_OPTIONS = ["weight", "priority", "signal"];
+
+function check(locker: unknown, fn: unknown, options: LockOptions | Cancel | undefined): Checked {
+  const isSemaphore = has(locker, ACQUIRING);
+  if (!isSemaphore && !has(locker, LOCKING)) throw new NotALockerError("withLock", locker);
+  if (typeof fn !== "function") throw new NotAFunctionError("withLock", fn);
+  if (!areOptions(options)) return { isSemaphore, weight: 1, cancel: options };
+  const { weight, priority, signal } = options;
+  const ranks = has(locker, RANKING);
+  warnOfUnknown(
+    "withLock",
+    options,
+    ranks ? RANKED_OPTIONS : isSemaphore ? WEIGHTED_OPTIONS : LOCK_OPTIONS,
+  );
+  if (!ranks || priority === undefined) return { isSemaphore, weight, cancel: signal };
+  if (typeof priority !== "number" || Number.isNaN(priority)) {
+    // No error, since the options of a `fetch`, whose priority is a string, may serve as these.
+    warnOnce(
+      `withLock: the option "priority" has no effect, since ${describe(priority)} is not a number`,
+      "GOROUTINE_KIT_UNKNOWN_OPTION",
+    );
+    return { isSemaphore, weight, cancel: signal };
+  }
+  if (priority !== 0) (locker as LockOrSemaphore)[RANKING](RankedQueue);
+  return { isSemaphore, weight, priority, cancel: signal };
+}
+
+/** False for a signal or a context, and for what is no object, which the wait itself refuses. */
+function areOptions(options: LockOptions | Cancel | undefined): options is LockOptions {
+  if (options?.constructor === Object || has(options, "weight")) return true;
+  // A browser's TaskSignal has a string as its `priority`.
+  return typeof (options as LockOptions | undefined)?.priority === "number";
+}
+
+let queue: WaitQueue | undefined;
+
+/** The queue in which goroutines wait for functions of the other kind. */
+function callers(): WaitQueue {
+  return (queue ??= new WaitQueue("withLock", { describe: () => "" }));
+}

@@ -1,0 +1,90 @@
+/**
+ * The current time, as Go's `time.Now`.
+ *
+ * Go's `Time` has two readings: the system's clock for dates, and a monotonic one for durations. A number has room for
+ * one. So `now` is the monotonic clock plus the forward jumps of the system's clock, and `since` takes these out again.
+ *
+ * Invariants:
+ * - `now` is never behind `Date.now()`, on whose scale deadlines are.
+ * - It never goes back, except when a test replaces `Date.now` or puts it back.
+ */
+
+import { isTimeReal, skewMs, wallTime } from "../../runtime/clock.ts";
+import { warnOnce } from "../../runtime/options.ts";
+
+/** A step of `now`, after a sleep of the machine or a correction of its clock. */
+interface Jump {
+  readonly fromMs: number;
+  readonly byMs: number;
+}
+
+const MAX_JUMPS = 1000;
+/** The lead over `Date.now()` that is worth a warning. */
+const WARNING_MS = 1000;
+
+/** The latest jumps, the sum of all, and the `Date.now` that has made them. */
+let jumps: Jump[] = [];
+let jumpedMs = 0;
+let dateNow: unknown;
+let isUsed = false;
+
+/** `now`, for this package's own timers. */
+export function currentTime(): number {
+  if (!isTimeReal()) return wallTime();
+  const source: unknown = Reflect.get(Date, "now");
+  if (source !== dateNow) [dateNow, jumps, jumpedMs] = [source, [], 0];
+  const leadMs = skewMs();
+  const wallMs = wallTime();
+  if (leadMs > jumpedMs) {
+    if (jumps.push({ fromMs: wallMs + jumpedMs, byMs: leadMs - jumpedMs }) > MAX_JUMPS)
+      jumps.shift();
+    jumpedMs = leadMs;
+  }
+  return wallMs + jumpedMs;
+}
+
+/**
+ * Returns the milliseconds since the Unix epoch, with a fraction. It catches up with `Date.now()` after a sleep of the
+ * machine, but never goes back: if the system's clock is set back, it stays ahead. Measure durations with `since`.
+ *
+ * While it is ahead, `withDeadline(ctx, now() + ms)` and `until(ctx.deadline())` are off by as much, and print a
+ * warning. `withTimeout(ctx, ms)` and `ctx.deadline() - Date.now()` are always right.
+ */
+export function now(): number {
+  isUsed = true;
+  return currentTime();
+}
+
+/** Returns the milliseconds since `timeMs`, a result of `now`, without sleeps of the machine and changes of its clock. */
+export function since(timeMs: number): number {
+  let elapsedMs = currentTime() - timeMs;
+  if (jumpedMs === 0 || !isTimeReal()) return elapsedMs;
+  for (let at = jumps.length - 1; at >= 0; at--) {
+    const { fromMs, byMs } = jumps[at] as Jump;
+    if (fromMs < timeMs) break;
+    elapsedMs -= byMs;
+  }
+  return elapsedMs;
+}
+
+/** Returns the milliseconds until `timeMs`, a deadline or a time as returned by `now`; negative if it has passed. */
+export function until(timeMs: number): number {
+  const leftMs = timeMs - currentTime();
+  warnIfAhead();
+  return leftMs;
+}
+
+/** Warns, where a program may take a result of `now` for a date, if the two differ. */
+export function warnIfNowIsNoDate(): void {
+  if (!isUsed) return;
+  currentTime();
+  warnIfAhead();
+}
+
+function warnIfAhead(): void {
+  if (jumpedMs - skewMs() > WARNING_MS && isTimeReal())
+    warnOnce(
+      "the system's clock was set back, so now() is ahead of Date.now(), and withDeadline(ctx, now() + ms) and until(ctx.deadline()) are off by as much; use withTimeout(ctx, ms) and ctx.deadline() - Date.now()",
+      "GOROUTINE_KIT_CLOCK_SET_BACK",
+    );
+}

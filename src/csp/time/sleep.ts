@@ -1,0 +1,86 @@
+/**
+ * Go's `time.Sleep`.
+ *
+ * Invariants:
+ * - Each sleeper is parked in a queue of its own, so a sleep in a simulation leaves nothing outside it.
+ * - A sleeper wakes once: its timer removes it from the queue, and its cancellation stops the timer.
+ */
+
+import { type Cancel, cancelWith, rejected, signalOf } from "../../runtime/cancellation/cancel.ts";
+import { startTimer } from "../../runtime/clock.ts";
+import { type Operation, operation } from "../../runtime/operation.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
+import { asyncWaiter, completed, park, ready } from "../../runtime/scheduler.ts";
+import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
+import { checkDuration } from "./duration.ts";
+
+/**
+ * Waits for at least `durationMs` milliseconds. Does not wait if that is 0 or negative, and waits forever if it is
+ * infinite.
+ *
+ * @param cancel ends the sleep: the promise rejects with the signal's reason.
+ * @throws {DurationError} (as a rejection) if `durationMs` is not a number.
+ *
+ * @example
+ * ```ts
+ * await sleep(10);
+ *
+ * const signal = AbortSignal.timeout(10);
+ * await sleep(60_000, signal).catch((error) => console.log(error.name)); // => TimeoutError
+ * ```
+ */
+export function sleep(durationMs: number, cancel?: Cancel): Promise<void> {
+  if (arguments.length > 2) warnOfExtra("sleep", arguments[2]);
+  try {
+    checkDuration("sleep", durationMs);
+  } catch (error) {
+    return Promise.reject(error);
+  }
+  const refused = cancel !== undefined && rejected(cancel);
+  if (refused) return refused;
+  if (durationMs <= 0) return completed();
+  const { waiter, promise } = asyncWaiter<void>(VALUE);
+  fallAsleep(waiter, durationMs, cancel);
+  return promise;
+}
+
+/**
+ * `await sleep(durationMs)` for generator goroutines: `yield* sleep(100)`.
+ *
+ * @param cancel ends the sleep: the signal's reason is thrown.
+ * @throws {DurationError} if `durationMs` is not a number.
+ */
+export function sleepOperation(durationMs: number, cancel?: Cancel): Operation<void> {
+  if (arguments.length > 2) warnOfExtra("sleep", arguments[2]);
+  checkDuration("sleep", durationMs);
+  return operation<void>((g) => {
+    const signal = cancel === undefined ? undefined : signalOf(cancel);
+    if (signal?.aborted) throw signal.reason;
+    if (durationMs <= 0) return true;
+    fallAsleep(g, durationMs, cancel);
+    return false;
+  });
+}
+
+function fallAsleep(w: Waiter, durationMs: number, cancel: Cancel | undefined): void {
+  const queue = new WaitQueue("sleep", new Duration(durationMs));
+  park(w, queue);
+  const timer = startTimer(durationMs, () => {
+    queue.remove(w);
+    ready(w);
+  });
+  if (cancel !== undefined) cancelWith(w, signalOf(cancel), () => timer.stop());
+}
+
+/** The description of a sleeper's timer in reports. */
+class Duration implements WaitedOn {
+  readonly #durationMs: number;
+
+  constructor(durationMs: number) {
+    this.#durationMs = durationMs;
+  }
+
+  describe(): string {
+    return `a timer of ${this.#durationMs} ms`;
+  }
+}

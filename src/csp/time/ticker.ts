@@ -1,0 +1,108 @@
+/**
+ * Go's `time.Ticker` and `time.Tick`: send the time on a channel at regular intervals.
+ *
+ * Invariants:
+ * - Ticks are due at whole intervals from the last setting. A late tick does not delay the next ones, and missed ticks
+ *   are not made up for (Go's `runtime/time.go`).
+ * - The channel holds at most one tick. While a slow receiver has not taken it, others are dropped.
+ * - `stop` and `reset` remove a tick that was not received, as in Go 1.23 and later.
+ */
+
+import "../../runtime/dispose.ts";
+import { type ClockTimer, now as monotonicMs, startTimer } from "../../runtime/clock.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
+import { chan } from "../chan.ts";
+import { type Chan, type RecvChan } from "../chan-types.ts";
+import { checkDuration, IntervalError } from "./duration.ts";
+import { currentTime } from "./now.ts";
+
+/** Sends the time, as returned by `now`, on `c` at every interval. `using` stops it at the end of the block. */
+export class Ticker implements Disposable {
+  readonly #channel: Chan<number> = chan<number>(1);
+  readonly #onTick = (): void => this.#tick();
+  #intervalMs = 0;
+  #dueMs = 0;
+  #timer: ClockTimer;
+
+  constructor(intervalMs: number) {
+    checkInterval("NewTicker", intervalMs);
+    this.#timer = this.#start(intervalMs);
+  }
+
+  /** The channel of the ticks. `stop` does not close it, so that a receiver does not mistake the end for a tick. */
+  get c(): RecvChan<number> {
+    return this.#channel;
+  }
+
+  /** Stops the ticker. Nothing can be received from `c` until it is reset. */
+  stop(): void {
+    this.#timer.stop();
+    this.#channel.tryRecv();
+  }
+
+  /**
+   * Restarts the ticker with a new interval. The next tick comes in `intervalMs` milliseconds.
+   *
+   * @throws {IntervalError} if `intervalMs` is not greater than 0.
+   */
+  reset(intervalMs: number): void {
+    checkInterval("Ticker.Reset", intervalMs);
+    this.stop();
+    this.#timer = this.#start(intervalMs);
+  }
+
+  [Symbol.dispose](): void {
+    this.stop();
+  }
+
+  #start(intervalMs: number): ClockTimer {
+    this.#intervalMs = intervalMs;
+    this.#dueMs = monotonicMs() + intervalMs;
+    return startTimer(intervalMs, this.#onTick);
+  }
+
+  #tick(): void {
+    this.#channel.trySend(currentTime());
+    const lateMs = Math.max(0, monotonicMs() - this.#dueMs);
+    this.#dueMs += this.#intervalMs * (1 + Math.floor(lateMs / this.#intervalMs));
+    this.#timer = startTimer(this.#dueMs - monotonicMs(), this.#onTick);
+  }
+}
+
+/**
+ * Returns a ticker that ticks every `intervalMs` milliseconds, for the first time in `intervalMs`. It keeps the
+ * process alive until it is stopped.
+ *
+ * @throws {IntervalError} if `intervalMs` is not greater than 0.
+ *
+ * @example
+ * ```ts
+ * using ticker = newTicker(10); // stops at the end of the block
+ * for (const n of [1, 2, 3]) {
+ *   await ticker.c.recv();
+ *   console.log(n); // => 1, 2, 3
+ * }
+ * ```
+ */
+export function newTicker(intervalMs: number): Ticker {
+  if (arguments.length > 1) warnOfExtra("newTicker", arguments[1]);
+  return new Ticker(intervalMs);
+}
+
+/**
+ * Returns the channel of a ticker that cannot be stopped, for programs that need it as long as they run. If
+ * `intervalMs` is 0 or negative, nothing is ever sent; Go returns a nil channel.
+ *
+ * @throws {DurationError} if `intervalMs` is not a number.
+ */
+export function tick(intervalMs: number): RecvChan<number> {
+  if (arguments.length > 1) warnOfExtra("tick", arguments[1]);
+  checkDuration("tick", intervalMs);
+  return intervalMs > 0 ? new Ticker(intervalMs).c : chan<number>();
+}
+
+function checkInterval(caller: string, intervalMs: number): void {
+  if (typeof intervalMs !== "number" || !(intervalMs > 0)) {
+    throw new IntervalError(caller, intervalMs);
+  }
+}

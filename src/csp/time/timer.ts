@@ -1,0 +1,148 @@
+/**
+ * Go's `time.Timer` and `time.After`: send the time on a channel once, after a delay.
+ *
+ * Invariants, as in Go 1.23 and later:
+ * - `stop` and `reset` remove a value that was not received, so no stale value can be received after they return.
+ * - They return whether they prevented a value from being received.
+ */
+
+import "../../runtime/dispose.ts";
+import { type ClockTimer, now as monotonicMs, startTimer } from "../../runtime/clock.ts";
+import { warnOfExtra } from "../../runtime/options.ts";
+import { type Waiter, WaitQueue } from "../../runtime/waiter.ts";
+import { Channel, chan } from "../chan.ts";
+import { type Chan, type RecvChan } from "../chan-types.ts";
+import { checkDuration } from "./duration.ts";
+import { currentTime } from "./now.ts";
+
+/** Sends the time, as returned by `now`, on `c` when it fires. `using` stops it at the end of the block. */
+export class Timer implements Disposable {
+  readonly #channel: Chan<number> = chan<number>(1);
+  #timer: ClockTimer;
+
+  constructor(durationMs: number) {
+    checkDuration("newTimer", durationMs);
+    this.#timer = this.#start(durationMs);
+  }
+
+  /** The channel on which the time is sent. It is never closed. */
+  get c(): RecvChan<number> {
+    return this.#channel;
+  }
+
+  /**
+   * Stops the timer. Nothing can be received from `c` until it is reset. Returns true if this prevented a value from
+   * being received, false if the value had been received or the timer was stopped before.
+   */
+  stop(): boolean {
+    const pending = this.#timer.stop();
+    const unread = this.#channel.tryRecvOk() !== undefined;
+    return pending || unread;
+  }
+
+  /**
+   * Sets the timer to fire in `durationMs` milliseconds from now instead. Returns what `stop` would have returned.
+   *
+   * @throws {DurationError} if `durationMs` is not a number.
+   */
+  reset(durationMs: number): boolean {
+    checkDuration("Timer.reset", durationMs);
+    if (this.#timer.postpone?.(durationMs)) return true;
+    const active = this.stop();
+    this.#timer = this.#start(durationMs);
+    return active;
+  }
+
+  [Symbol.dispose](): void {
+    this.stop();
+  }
+
+  #start(durationMs: number): ClockTimer {
+    return startTimer(durationMs, () => this.#channel.trySend(currentTime()));
+  }
+}
+
+/**
+ * Returns a timer that fires in `durationMs` milliseconds: at once if that is 0 or negative, never if it is infinite.
+ *
+ * @throws {DurationError} if `durationMs` is not a number.
+ */
+export function newTimer(durationMs: number): Timer {
+  if (arguments.length > 1) warnOfExtra("newTimer", arguments[1]);
+  return new Timer(durationMs);
+}
+
+/**
+ * Returns a channel on which the time, as returned by `now`, is sent once in `durationMs` milliseconds. Use it in a
+ * select that should not wait longer. A timer runs only while a goroutine waits for the channel, so an abandoned one
+ * does not keep the process alive.
+ *
+ * @throws {DurationError} if `durationMs` is not a number.
+ *
+ * @example
+ * ```ts
+ * const replies = chan<string>();
+ * const event = await select({ reply: recv(replies), timeout: recv(after(10)) });
+ * console.log(event.case); // => timeout
+ * ```
+ */
+export function after(durationMs: number): RecvChan<number> {
+  if (arguments.length > 1) warnOfExtra("after", arguments[1]);
+  checkDuration("after", durationMs);
+  return new DueChannel(monotonicMs() + durationMs);
+}
+
+/**
+ * The channel of `after`. Operations on it send the time first if it is due. A timer runs only while receivers are
+ * parked.
+ */
+class DueChannel extends Channel<number> {
+  override readonly recvq: WaitQueue = new TimedQueue(this);
+  readonly dueMs: number;
+  #sent = false;
+
+  constructor(dueMs: number) {
+    super(1);
+    this.dueMs = dueMs;
+  }
+
+  override get len(): number {
+    if (monotonicMs() >= this.dueMs) this.fire();
+    return super.len;
+  }
+
+  override poll(): ReturnType<Channel<number>["poll"]> {
+    if (monotonicMs() >= this.dueMs) this.fire();
+    return super.poll();
+  }
+
+  /** Sends the time at which it was due, once. */
+  fire(): void {
+    if (this.#sent) return;
+    this.#sent = true;
+    this.trySend(currentTime() - Math.max(0, monotonicMs() - this.dueMs));
+  }
+}
+
+/** The receivers of a DueChannel. */
+class TimedQueue extends WaitQueue {
+  readonly #channel: DueChannel;
+  #timer: ClockTimer | null = null;
+
+  constructor(channel: DueChannel) {
+    super("chan receive", channel);
+    this.#channel = channel;
+  }
+
+  override push(w: Waiter): void {
+    super.push(w);
+    this.#timer ??= startTimer(this.#channel.dueMs - monotonicMs(), () => this.#channel.fire());
+  }
+
+  override remove(w: Waiter): void {
+    super.remove(w);
+    if (!this.empty) return;
+    this.#timer?.stop();
+    this.#timer = null;
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Limits the number of values in a queue, as counted by its senders. (A limit of the server, `max_msgs`, was found to
+ * stall streams with three replicas on nats-server 2.9.)
+ *
+ * Invariant: the count is at least the number of values stored when this sender last heard from the server, plus its
+ * own that are in transit. Values of other senders show in the sequence numbers that the server returns, so the
+ * capacity is exceeded by no more than they have in transit. A sender that has not heard from the server for
+ * LONGEST_PAUSE_MS, or never, asks before it sends.
+ */
+
+import { sleep } from "../../csp/time/index.ts";
+import type { Cancel } from "../../runtime/cancellation/cancel.ts";
+import { now } from "../../runtime/clock.ts";
+import { awaitUntil } from "./waiting.ts";
+
+/** The part of a stream's state that is needed here. */
+export interface StreamState {
+  /** The number of values stored. */
+  readonly messages: number;
+  /** The sequence number of the last one ever stored. */
+  readonly last_seq: number;
+  /** The time when the stream was created. Its numbers start again if it is created anew. */
+  readonly created: string;
+}
+
+const SHORTEST_PAUSE_MS = 2;
+const LONGEST_PAUSE_MS = 100;
+
+export class Backlog {
+  readonly #capacity: number;
+  readonly #readState: () => Promise<StreamState>;
+  #lastSequence = 0;
+  /** The number of values up to the last one that had been removed when the state was read. */
+  #removed = 0;
+  #underWay = 0;
+  #reading: Promise<void> | null = null;
+  #pauseMs = 0;
+  #created = "";
+  #heardMs = Number.NEGATIVE_INFINITY;
+
+  /** @param readState asks the server; its errors end the waits for room. */
+  constructor(capacity: number, readState: () => Promise<StreamState>) {
+    this.#capacity = capacity;
+    this.#readState = readState;
+  }
+
+  get #isFull(): boolean {
+    return this.#lastSequence - this.#removed + this.#underWay >= this.#capacity;
+  }
+
+  /** Waits for room and reserves it. Each successful call must be followed by one of `settle`. */
+  async reserve(cancel: Cancel | undefined): Promise<void> {
+    let isStale = now() - this.#heardMs > LONGEST_PAUSE_MS;
+    while (isStale || this.#isFull) {
+      this.#reading ??= this.#read().finally(() => {
+        this.#reading = null;
+      });
+      await awaitUntil(this.#reading, cancel);
+      isStale = false;
+    }
+    this.#pauseMs = 0;
+    this.#underWay++;
+  }
+
+  /**
+   * Called when a send has ended. `sequence` is the number that the server gave the value, or 0 if it was not stored.
+   */
+  settle(sequence: number): void {
+    this.#underWay--;
+    if (sequence > this.#lastSequence) this.#heardMs = now();
+    this.#lastSequence = Math.max(this.#lastSequence, sequence);
+  }
+
+  /** Asks the server once, after a pause that grows while the queue stays full. */
+  async #read(): Promise<void> {
+    if (this.#pauseMs > 0) await sleep(this.#pauseMs);
+    this.#pauseMs = Math.min(Math.max(SHORTEST_PAUSE_MS, this.#pauseMs * 2), LONGEST_PAUSE_MS);
+    const { messages, last_seq, created } = await this.#readState();
+    if (created !== this.#created) this.#lastSequence = 0;
+    this.#created = created;
+    this.#heardMs = now();
+    this.#lastSequence = Math.max(this.#lastSequence, last_seq);
+    this.#removed = last_seq - messages;
+  }
+}

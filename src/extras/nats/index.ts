@@ -1,0 +1,10 @@
+/** Work queues and leases between machines, on NATS JetStream. */
+
+import "../../runtime/platform/text-codecs.ts";
+
+export { bytes, type Codec, type FailedValue, json, type Schema } from "./codec.ts";
+export type { Delivery } from "./delivery.ts";
+export * from "./errors.ts";
+export { type Lease, type LeaseBucketOptions, type LeaseOptions, NatsLeases } from "./lease.ts";
+export { NatsQueue, type QueueOptions, type QueueStatus, type SendOptions } from "./queue.ts";
+export type { Receiver, ReceiverOptions } from "./receiver.ts";

@@ -1,0 +1,120 @@
+/** Waits for a NATS server that may be unreachable for a while. */
+
+import { type JetStreamClient, jetstream } from "@nats-io/jetstream";
+import type { NatsConnection } from "@nats-io/transport-node";
+import { chan } from "../../csp/chan.ts";
+import { sleep } from "../../csp/time/index.ts";
+import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
+import { isClosed, isUnserved, passes, reasonOf } from "./refusals.ts";
+
+/**
+ * Awaits a promise of the client, which has no cancellation: `cancel` ends the wait with its reason. A later
+ * rejection of the promise is ignored.
+ */
+export async function awaitUntil<T>(promise: Promise<T>, cancel: Cancel | undefined): Promise<T> {
+  if (cancel === undefined) return promise;
+  const settled = chan<void>(1);
+  const settle = (): void => {
+    settled.trySend();
+  };
+  promise.then(settle, settle);
+  await settled.recv(cancel);
+  return promise;
+}
+
+/** The client's own timeout for a request. */
+const USUAL_TIMEOUT_MS = 5000;
+
+/**
+ * Returns a client for attempt number `attempt`, from 0. While several machines create the same stream or consumer, a
+ * cluster leaves some requests about it unanswered, so the first attempts are short.
+ */
+export function clientForAttempt(connection: NatsConnection, attempt: number): JetStreamClient {
+  return jetstream(connection, { timeout: Math.min(500 * 2 ** attempt, USUAL_TIMEOUT_MS) });
+}
+
+/**
+ * The number of attempts, about ten seconds, after which a server without JetStream is reported. A server that is
+ * stopping also has none for a moment.
+ */
+const MAX_UNSERVED = 14;
+
+/** The requests of one queue or lease. They fail with ConnectionClosedError, or with the refusal of server or client. */
+export class Requests {
+  readonly #connection: NatsConnection;
+  readonly #subject: string;
+
+  /** @param subject the queue or lease, for error messages. */
+  constructor(connection: NatsConnection, subject: string) {
+    this.#connection = connection;
+    this.#subject = subject;
+  }
+
+  async once<T>(attempt: () => Promise<T>): Promise<T> {
+    try {
+      return await attempt();
+    } catch (error) {
+      throw reasonOf(this.#connection, this.#subject, error);
+    }
+  }
+
+  /**
+   * Makes up to `attempts` attempts, each with the client of `clientForAttempt`. A server without JetStream is
+   * reported at once.
+   *
+   * @param alsoPasses tells further failures after which to try again.
+   */
+  async briefly<T>(
+    attempts: number,
+    attempt: (client: JetStreamClient) => Promise<T>,
+    alsoPasses: (error: unknown) => boolean = () => false,
+  ): Promise<T> {
+    for (let number = 0; ; number++) {
+      try {
+        return await attempt(clientForAttempt(this.#connection, number));
+      } catch (error) {
+        const mayPass = !isUnserved(error) && (passes(error) || alsoPasses(error));
+        if (!mayPass || number + 1 === attempts || isClosed(this.#connection))
+          throw reasonOf(this.#connection, this.#subject, error);
+      }
+      await sleep(50 * 2 ** number);
+    }
+  }
+
+  /**
+   * Calls `attempt` again after each failure that passes, with pauses that grow from 50 ms to 1 s.
+   *
+   * @param probe asks for the stream if nothing listens on the subject, to tell an election from a deletion.
+   */
+  async persevere<T>(
+    attempt: () => Promise<T>,
+    cancel?: Cancel,
+    probe?: () => Promise<unknown>,
+  ): Promise<T> {
+    let unserved = 0;
+    for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs * 2, 1000)) {
+      let failure: unknown;
+      try {
+        return await awaitUntil(attempt(), cancel);
+      } catch (error) {
+        failure = this.#passing(error, cancel);
+      }
+      if (probe !== undefined && isUnserved(failure))
+        failure = await awaitUntil(probe(), cancel).then(
+          () => null,
+          (error: unknown) => this.#passing(error, cancel),
+        );
+      unserved = isUnserved(failure) ? unserved + 1 : 0;
+      if (unserved > MAX_UNSERVED) throw failure;
+      await sleep(pauseMs, cancel);
+    }
+  }
+
+  /** Returns an error that passes, and throws for any other. */
+  #passing(error: unknown, cancel: Cancel | undefined): unknown {
+    if (cancel !== undefined && signalOf(cancel).aborted && !passes(error)) throw error;
+    if (isClosed(this.#connection) || !passes(error))
+      throw reasonOf(this.#connection, this.#subject, error);
+    return error;
+  }
+}

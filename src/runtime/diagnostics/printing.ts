@@ -1,0 +1,20 @@
+/**
+ * What `console.log` prints for a channel, a lock or a context in Node, Bun and Deno.
+ *
+ * Invariants:
+ * - The result is always a string. Chai would recurse forever if it got the object back.
+ * - Unlike `describe`, printing assigns no number to a channel, so adding a log line does not change a report.
+ */
+
+import { describe } from "../describe.ts";
+import { attempt } from "../platform/host.ts";
+
+/** Makes the instances of a class print as `line`. Call it in a static block, which keeps it out of the public types. */
+export function printAs<T>(type: { prototype: T }, line: (object: T) => string): void {
+  (type.prototype as Record<symbol, unknown>)[Symbol.for("nodejs.util.inspect.custom")] = function (
+    this: T,
+  ) {
+    // `this` may be a proxy, which has no private fields.
+    return attempt(() => line(this)) ?? describe(this);
+  };
+}

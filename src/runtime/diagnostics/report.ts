@@ -1,0 +1,222 @@
+/**
+ * Reports on a thread's goroutines: dumps, deadlock reports and leak checks.
+ *
+ * Invariants:
+ * - Every live goroutine appears once. Every parked wait appears once, with its goroutine if known, otherwise
+ *   in a separate section.
+ * - A wait is attributed to a goroutine only if that is certain: always for generators, for async functions
+ *   up to their first await, while tracing and by a probe (wait-stacks.ts). Only in a program at rest does the last
+ *   one go by elimination.
+ */
+
+import { coarseSecond } from "../clock.ts";
+import { Goroutine } from "../goroutine.ts";
+import { goroutineLeaks, liveGoroutines } from "../live.ts";
+import { startStack } from "../panic.ts";
+import { selectOf } from "../selecting.ts";
+import { type AnyGoroutine, occupiedQueues, type Waiter } from "../waiter.ts";
+import { tracing, waitStack } from "./trace.ts";
+
+const STARTS = "where each was started";
+const STARTS_AND_WAITS = "where each was started and where it waits";
+
+/** One parked wait. */
+export interface ParkedWait {
+  /** Go's wait reason: `chan receive`, `select`, `sync.Mutex.Lock`, `sleep` ... */
+  readonly reason: string;
+  /** The object waited on, for instance `chan 7 (cap 0)`. A select may have several. */
+  readonly on: string;
+  /** The duration of the wait, to about a second; 0 below two seconds. */
+  readonly seconds: number;
+  /** The stack of the wait, if it was traced or probed. Empty if all its frames belong to this package. */
+  readonly stack: string | undefined;
+}
+
+/** A live goroutine as it appears in a dump. */
+export interface GoroutineState {
+  readonly id: number;
+  readonly name: string;
+  /**
+   * Its parked waits. There are several if it awaits several operations, and none if it is running or ready,
+   * awaits something else, or its waits are not known.
+   */
+  readonly waits: readonly ParkedWait[];
+  /** The stack of the `go` call; only while tracing. */
+  readonly started: string | undefined;
+}
+
+export interface Snapshot {
+  readonly goroutines: readonly GoroutineState[];
+  /** Waits that could not be attributed to a goroutine. */
+  readonly unattributed: readonly ParkedWait[];
+  /** The state to show for a goroutine without a known wait, if it cannot be running. */
+  readonly defaultState?: "waiting" | "awaiting a promise";
+}
+
+export interface FoundWait {
+  readonly waiter: Waiter;
+  readonly goroutine: AnyGoroutine | null;
+  readonly wait: ParkedWait;
+}
+
+/**
+ * Collects the state of all goroutines of this thread.
+ *
+ * @param isAtRest false for a running program. There a goroutine without a known wait may be awaiting I/O, and a wait
+ * without a known goroutine may be that of a callback.
+ */
+export function snapshot(isAtRest = true): Snapshot {
+  return snapshotOf(liveGoroutines(), parkedWaits(), isAtRest);
+}
+
+/** Groups waits by goroutine. With `byElimination`, a single wait that is left goes to the single goroutine without one. */
+export function snapshotOf(
+  live: readonly AnyGoroutine[],
+  found: readonly FoundWait[],
+  byElimination: boolean,
+): Snapshot {
+  const waits = new Map<AnyGoroutine, ParkedWait[]>(live.map((g) => [g, []]));
+  const unattributed: ParkedWait[] = [];
+  for (const { goroutine, wait } of found) {
+    // A wait whose goroutine has ended belongs to nobody.
+    const those = goroutine === null ? undefined : waits.get(goroutine);
+    (those ?? unattributed).push(wait);
+  }
+  const silent = live.filter((g) => waits.get(g)?.length === 0 && !(g instanceof Goroutine));
+  const [onlyWait, onlyGoroutine] = [unattributed[0], silent[0]];
+  if (
+    byElimination &&
+    unattributed.length === 1 &&
+    silent.length === 1 &&
+    onlyWait &&
+    onlyGoroutine
+  ) {
+    waits.set(onlyGoroutine, [onlyWait]);
+    unattributed.length = 0;
+  }
+  const goroutines = live.map((g) => ({
+    id: g.id,
+    name: g.name,
+    waits: waits.get(g) ?? [],
+    started: startStack(g),
+  }));
+  return { goroutines, unattributed };
+}
+
+/** Marks a snapshot as that of a deadlock, in which no goroutine is running. */
+export function asDeadlocked(all: Snapshot): Snapshot {
+  return { ...all, defaultState: all.unattributed.length > 0 ? "waiting" : "awaiting a promise" };
+}
+
+/** All parked waits of this thread. A select counts as one. */
+export function parkedWaits(): FoundWait[] {
+  const waits: FoundWait[] = [];
+  const seen = new Set<unknown>();
+  for (const queue of occupiedQueues()) {
+    for (let w = queue.first; w !== null; w = w.later) {
+      const select = selectOf(w);
+      if (select !== undefined) {
+        if (seen.has(select)) continue;
+        seen.add(select);
+        const on = select.waitedOn().join(", ");
+        const wait = { ...describeWait(w, "select", on), stack: waitStack(select.waiter) };
+        waits.push({ waiter: select.waiter, goroutine: w.owner, wait });
+      } else {
+        const wait = describeWait(w, queue.reason, queue.on.describe());
+        waits.push({ waiter: w, goroutine: w.owner, wait });
+      }
+    }
+  }
+  return waits;
+}
+
+function describeWait(w: Waiter, reason: string, on: string): ParkedWait {
+  return { reason, on, seconds: secondsWaited(w, coarseSecond()), stack: waitStack(w) };
+}
+
+/** The clock has whole seconds, so a difference of 1 can be a wait of a millisecond, and counts as 0. */
+export function secondsWaited(w: Waiter, nowSecond: number): number {
+  const seconds = nowSecond - w.since;
+  return seconds >= 2 ? seconds : 0;
+}
+
+/** Formats a goroutine dump in the style of Go. */
+export function dump(): string {
+  return withLeaks(withHint(blocksOf(snapshot(false)), STARTS_AND_WAITS));
+}
+
+/** Appends the goroutines that were garbage-collected to `text`. */
+export function withLeaks(text: string): string {
+  const lines = goroutineLeaks().map(({ count, name, reason }) => {
+    return `\t${count} x ${name}${reason === undefined ? "" : ` [${reason}]`}`;
+  });
+  if (lines.length === 0) return text;
+  return `${text}\n\nleaked, and collected since nothing could wake them:\n${lines.join("\n")}`;
+}
+
+/** Formats `goroutines` and the waits that belong to nobody. */
+export function dumpOf(snapshot: Snapshot): string {
+  return withHint(blocksOf(snapshot), whatTracingAdds(snapshot));
+}
+
+/** Joins the blocks of a report and, unless tracing is on, says that it would show `missing`. */
+export function withHint(blocks: readonly string[], missing: string): string {
+  const hint = `(set GOROUTINE_KIT_TRACE=1, or call trace(), to see ${missing})`;
+  return blocks.concat(tracing() ? [] : hint).join("\n\n");
+}
+
+/** The end of the hint below a report that was made without tracing. */
+export function whatTracingAdds({ goroutines, unattributed }: Snapshot): string {
+  const waits = goroutines.flatMap((g) => g.waits).concat(unattributed);
+  if (waits.some(({ stack }) => stack === undefined)) return STARTS_AND_WAITS;
+  // Tracing locates `go(() => withLock(...))`, but a pipeline's own goroutine has no line in the program.
+  return waits.every(({ stack }) => stack) ? STARTS : `${STARTS} and perhaps where it waits`;
+}
+
+/** Formats each goroutine, then the waits that belong to nobody. */
+export function blocksOf({ goroutines, unattributed, defaultState }: Snapshot): string[] {
+  const blocks = goroutines.map((g) => goroutineBlock(g, defaultState));
+  if (unattributed.length > 0) {
+    const lines = unattributedLines(unattributed, waitText);
+    blocks.push(`waits of the async goroutines above, or of callbacks:\n${lines.join("\n")}`);
+  }
+  return blocks;
+}
+
+export function goroutineBlock(g: GoroutineState, defaultState = "awake or awaiting"): string {
+  const state = g.waits.map(waitText).join("; ") || defaultState;
+  return [`goroutine ${g.id} [${state}]: ${g.name}`, ...stacksOf(g)].join("\n");
+}
+
+/** The distinct stacks of a goroutine's waits, and that of its start, as far as they are known. */
+export function stacksOf({ waits, started }: GoroutineState): string[] {
+  const stacks = [...new Set(waits.flatMap(({ stack }) => stack || []))];
+  return started ? [...stacks, "started by", started] : stacks;
+}
+
+/** Lists waits that have no goroutine, each followed by its stack. */
+export function unattributedLines(
+  waits: readonly ParkedWait[],
+  textOf: (wait: ParkedWait) => string,
+): string[] {
+  return waits
+    .flatMap((wait) => [`[${textOf(wait)}]`, ...(wait.stack ? wait.stack.split("\n") : [])])
+    .map((line) => `\t${line}`);
+}
+
+function waitText(wait: ParkedWait): string {
+  const on = wait.on === "" ? "" : ` on ${wait.on}`;
+  return `${wait.reason}${on}${wait.seconds > 0 ? `, ${wait.seconds} s` : ""}`;
+}
+
+/** Go's message when nothing can run: `runtime/proc.go`, checkdead. */
+export function deadlockMessage({ goroutines }: Snapshot): string {
+  return goroutines.length === 0
+    ? "fatal error: no goroutines (main called runtime.Goexit) - deadlock!"
+    : "fatal error: all goroutines are asleep - deadlock!";
+}
+
+/** The deadlock message, followed by every goroutine of this thread. */
+export function deadlockReport(all: Snapshot): string {
+  return `${deadlockMessage(all)}\n\n${withLeaks(dumpOf(all))}`;
+}

@@ -1,0 +1,42 @@
+/**
+ * Tracing: where each goroutine was started and where it waits. It is off by default, because capturing a
+ * stack takes microseconds and following async functions doubles the cost of an await on Node 20 and 22.
+ */
+
+import { callerStack, recordStarts } from "../panic.ts";
+import { asyncLocal } from "../platform/async-context.ts";
+import { environment } from "../platform/host.ts";
+import { followGoroutines, sched } from "../running.ts";
+import type { AnyGoroutine, Waiter } from "../waiter.ts";
+import { observe, type Wait } from "./observer.ts";
+
+let waitStacks: WeakMap<Waiter, string> | null = null;
+
+/**
+ * Starts recording, for goroutine dumps and deadlock reports, where each goroutine is started and where it
+ * waits, and which async goroutine each wait belongs to. Set the environment variable `GOROUTINE_KIT_TRACE=1`
+ * to trace from the start of the program.
+ *
+ * Tracing captures a stack at every wait, which makes a channel round trip about 90 times slower. `stacks` finds most
+ * waits without it.
+ */
+export function trace(): void {
+  if (waitStacks !== null) return;
+  const stacks = new WeakMap<Waiter, string>();
+  waitStacks = stacks;
+  recordStarts();
+  followGoroutines(sched.ambient ?? asyncLocal<AnyGoroutine>() ?? null);
+  observe({ parked: (wait) => void stacks.set((wait as Wait).waiter, callerStack()) });
+}
+
+/** Reports whether tracing is on. */
+export function tracing(): boolean {
+  return waitStacks !== null;
+}
+
+/** The stack with which `w`, or the select it belongs to, parked, if recorded. */
+export function waitStack(w: Waiter): string | undefined {
+  return waitStacks?.get(w);
+}
+
+if (environment("GOROUTINE_KIT_TRACE") === "1") trace();

@@ -1,0 +1,133 @@
+/**
+ * Reports errors that nobody has asked for, much like unhandled rejections.
+ *
+ * A rejected promise must be handled in the same turn of the event loop, but an errgroup or a source of a channel
+ * may be asked long after it has failed. So its error is reported only when it is garbage-collected or the process exits.
+ * docs/cancellation.md has the rule for which errors count.
+ *
+ * Invariants:
+ * - An error is reported at most once, and never after `noteWait`.
+ * - A report, on any thread, makes the exit status 1 if it would be 0. It never ends the process.
+ * - A warning changes neither the exit status nor the result of a simulation.
+ * - An error that a real run would report fails a simulation instead.
+ */
+
+import { someCause } from "../cancellation/cancel-errors.ts";
+import { textOf } from "../panic.ts";
+import { failLater, onExit, type Report, reportAtExitOfMain } from "../platform/exit.ts";
+import { type DiagnosticsChannel, diagnosticsChannel } from "../platform/host.ts";
+import { writeReport } from "../platform/output.ts";
+import { sched } from "../running.ts";
+import { isMainThread } from "../threads.ts";
+import { observed } from "./observer.ts";
+
+/** A thrown value, which may be undefined. */
+export interface Failure {
+  readonly error: unknown;
+}
+
+const unreported = new Map<Failure, Report>();
+let holders: FinalizationRegistry<Failure> | null = null;
+
+/**
+ * The failures that fail the running simulation unless somebody asks for them, with their headings. The simulation
+ * reports and clears them.
+ */
+export const unreportedInSimulation: Map<Failure, string> = new Map();
+
+/** Records that `holder`, through which the program could still get the error, has failed unnoticed. */
+export function noteFailure(holder: object, failure: Failure, heading: string): void {
+  if (sched.simulated) unreportedInSimulation.set(failure, heading);
+  // Anything left behind by a simulation does not concern the program around it.
+  if (sched.simulated || unreported.has(failure) || typeof FinalizationRegistry !== "function")
+    return;
+  const { error } = failure;
+  // Reads the stack now: until then, an error keeps the objects on its call stack alive, the holder among them.
+  const stack = error instanceof Error ? error.stack : undefined;
+  const text = `${heading}:\n${stack ?? textOf(error)}`;
+  const print = () => {
+    writeReport(text);
+    failLater();
+  };
+  watch(holder, failure, isMainThread ? { print, withdraw() {} } : reportAtExitOfMain(text));
+}
+
+/** Changes the heading of `failure`, if it is still to be reported. */
+export function reviseHeading(holder: object, failure: Failure, heading: string): void {
+  if (!(sched.simulated ? unreportedInSimulation : unreported).has(failure)) return;
+  take(failure)?.withdraw();
+  noteFailure(holder, failure, heading);
+}
+
+function watch(holder: object, failure: Failure, pending: Report): void {
+  if (holders === null) {
+    holders = new FinalizationRegistry(report);
+    onExit(() => {
+      for (const each of unreported.keys()) report(each);
+    });
+  }
+  unreported.set(failure, pending);
+  holders.register(holder, failure, failure);
+}
+
+/** The number of warnings after which there are no more, since their texts come from data. */
+const MOST_WARNINGS = 100;
+let warned: Set<string> | undefined;
+
+/** Warns, once for each text, of an error that was dropped as a cancellation, although it may be a failure. */
+export function warnOfDropped({ error }: Failure): void {
+  const parts: string[] = [];
+  someCause(error, (part) => parts.push(textOf(part)) === 5);
+  const text = `Warning: errgroup dropped this error as a cancellation, but it may be a failure:\n  ${parts.join("\n  ")}\nCatch it in its goroutine, or decide with the option isCancellation.`;
+  warned ??= new Set();
+  if (warned.size >= MOST_WARNINGS || warned.has(text)) return;
+  warned.add(text);
+  // Not by `process.emitWarning`, which prints nothing if the process exits at once, as it often does after a shutdown.
+  writeReport(text);
+}
+
+/** Like `noteFailure`, for an error that only deserves `warnOfDropped`. */
+export function noteDoubt(holder: object, failure: Failure): void {
+  if (sched.simulated || typeof FinalizationRegistry !== "function") return;
+  if (failure.error instanceof Error) void failure.error.stack; // see noteFailure
+  watch(holder, failure, { print: () => warnOfDropped(failure), withdraw() {} });
+}
+
+/** Records that somebody gets the error, so that it need not be reported. */
+export function noteWait(failure: Failure): void {
+  if (sched.simulated) unreportedInSimulation.delete(failure);
+  take(failure)?.withdraw();
+}
+
+function take(failure: Failure): Report | undefined {
+  const pending = unreported.get(failure);
+  if (unreported.delete(failure)) holders?.unregister(failure);
+  return pending;
+}
+
+let taken: WeakSet<object> | undefined;
+
+/** Reports whether `noteTaken` was called with `error`. True also for a primitive, which leaves no trace. */
+export function wasTaken(error: unknown): boolean {
+  return Object(error) !== error || taken?.has(error as object) === true;
+}
+
+/** Records that the program has taken `error` from elsewhere than its holder. */
+export function noteTaken(error: unknown): void {
+  if (Object(error) === error) (taken ??= new WeakSet()).add(error as object);
+  for (const failure of (sched.simulated ? unreportedInSimulation : unreported).keys())
+    if (failure.error === error) noteWait(failure);
+}
+
+function report(failure: Failure): void {
+  take(failure)?.print();
+}
+
+let suppressions: DiagnosticsChannel | undefined;
+
+/** Passes an error to the observers that nobody else gets. */
+export function suppress(error: unknown): void {
+  observed.watch?.suppressed(error);
+  suppressions ??= diagnosticsChannel("goroutine-kit:suppressed");
+  if (suppressions.hasSubscribers) suppressions.publish({ error });
+}

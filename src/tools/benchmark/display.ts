@@ -1,0 +1,105 @@
+/** A run in the terminal: each row as soon as it is decided, and below it a line of progress that is overwritten. */
+
+import { wrapText } from "../wrap.ts";
+import type { Listener, Progress } from "./comparison.ts";
+import { MAX_CELLS, renderRow } from "./report/blocks.ts";
+import { printable } from "./report/escape.ts";
+import { renderFailures, renderSummary, renderWarnings } from "./report/summary.ts";
+import { capitalized } from "./report/words.ts";
+import type { ResultSet, RowResult } from "./results.ts";
+import type { Effort } from "./row.ts";
+import type { Suite } from "./suite.ts";
+
+/** The terminal, and the signal that ends the run early. */
+export interface Output {
+  readonly out: (text: string) => void;
+  readonly err: (text: string) => void;
+  /** Whether `out` is a terminal, where a line can be overwritten. */
+  readonly isTerminal: boolean;
+  readonly width: number;
+  readonly interrupted: AbortSignal;
+}
+
+export interface DisplayOptions {
+  readonly effort: Effort;
+  /** True to print the results as JSON, and all text to standard error. */
+  readonly json: boolean;
+}
+
+const LEGEND =
+  'How to read a ratio: "0.80x the speed of B (0.75 to 0.85)" means slower than B. The range is the 95% confidence ' +
+  'interval. If it includes 1 there is no winner: "no difference" if it is within 10% of 1, and "undecided" if it is wider.';
+
+const ERASE_LINE = "\r\u001b[K";
+const STATUS_INTERRUPTED = 130;
+
+export class Display implements Listener {
+  readonly #output: Output;
+  readonly #options: DisplayOptions;
+  #hasBegun = false;
+
+  constructor(output: Output, options: DisplayOptions) {
+    this.#output = output;
+    this.#options = options;
+  }
+
+  suite({ title, setting }: Suite): void {
+    if (!this.#hasBegun && this.#options.effort !== "quick") this.paragraph(LEGEND);
+    this.#hasBegun = true;
+    this.paragraph(`== ${capitalized(title)}`);
+    if (setting !== undefined && this.#options.effort !== "quick") this.paragraph(setting);
+    this.status("building");
+  }
+
+  round({ title, round, row, rows }: Progress): void {
+    this.status(`row ${row} of ${rows}, round ${round}: ${title}`);
+  }
+
+  row(row: RowResult): void {
+    if (this.#options.effort !== "quick") this.block(renderRow(row, this.#output.width));
+  }
+
+  /** Prints text as it is, unless it is empty. */
+  block(text: string): void {
+    this.status("");
+    if (text !== "") this.#output[this.#options.json ? "err" : "out"](`${text}\n\n`);
+  }
+
+  paragraph(text: string): void {
+    this.block(this.#wrapped(text));
+  }
+
+  /** Prints each text on its own line, wrapped. */
+  lines(texts: readonly string[]): void {
+    this.block(texts.map((text) => this.#wrapped(text)).join("\n"));
+  }
+
+  #wrapped(text: string): string {
+    return wrapText(printable(text), Math.min(this.#output.width, MAX_CELLS));
+  }
+
+  /** Prints the warnings, the summary, the failures and the JSON. Returns the exit status. */
+  conclude(results: ResultSet): number {
+    const summary = renderSummary(results);
+    for (const warning of renderWarnings(results)) this.paragraph(warning);
+    if (summary.length > 0) this.paragraph("== Summary");
+    this.lines(summary);
+    return this.finish(results);
+  }
+
+  /** Prints the failures and the JSON. Returns the exit status. */
+  finish(results: ResultSet): number {
+    const { out, err, interrupted } = this.#output;
+    const failures = renderFailures(results);
+    for (const line of failures) err(`${line}\n`);
+    if (this.#options.json) out(`${JSON.stringify(results, null, 2)}\n`);
+    if (interrupted.aborted) return STATUS_INTERRUPTED;
+    return failures.length === 0 ? 0 : 1;
+  }
+
+  /** Replaces the progress line, if the output is a terminal. */
+  status(text: string): void {
+    const { out, isTerminal, width } = this.#output;
+    if (isTerminal && !this.#options.json) out(ERASE_LINE + text.slice(0, width - 1));
+  }
+}

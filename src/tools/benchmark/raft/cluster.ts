@@ -1,0 +1,112 @@
+/**
+ * The interface of a measured cluster, wherever its nodes run: on one thread (event-loop.ts), or, in
+ * bench/suites/raft, on a worker thread each or in processes.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { NotLeaderError, NotRunningError, OutcomeUnknownError } from "../../../raft/node/index.ts";
+import type { Allocation, Tally } from "./ledger.ts";
+import type { Loadable, Loaded, Order, Traffic } from "./load.ts";
+
+export type Idiom = "csp" | "threads";
+/** "tcp" has a bare node in each process, and "processes" a server of the key-value store. */
+export type Substrate = "event-loop" | "worker-threads" | "tcp" | "processes";
+export type StorageKind = "memory" | "disk";
+/** If off, a node processes one message and one command at a time, and an append carries one entry. */
+export type Batching = "on" | "off";
+
+export interface ClusterSettings {
+  readonly idiom: Idiom;
+  readonly storage: StorageKind;
+  readonly nodes: number;
+  readonly clients: number;
+  readonly batching: Batching;
+  /** The length of a command. Default: COMMAND_BYTES. */
+  readonly commandBytes?: number;
+  /** The memory of a command. Default: "slab". */
+  readonly allocation?: Allocation;
+  /** The time that a message takes, on an event loop. */
+  readonly delayMs: number;
+  /** The probability that a message is lost. Set only for a FaultyCluster, whose clients retry. */
+  readonly loss?: number;
+  readonly electionTimeoutMs: number;
+  /** The seed of the election timeouts and the snapshot interval. Clusters with the same seed draw the same ones. */
+  readonly seed: number;
+  /** The directory for the nodes' files. */
+  readonly folder: string;
+}
+
+/** The heartbeat interval in milliseconds, the same as in bench/suites/raft/go/main.go. */
+export function heartbeatMsOf({ electionTimeoutMs }: ClusterSettings): number {
+  return electionTimeoutMs / 3;
+}
+
+/**
+ * Returns the number of entries between two snapshots, around the default of 10,000. At a fixed interval, snapshots can
+ * fall into step with V8's young collections, and the Raft that is collected just after its purges gains a tenth.
+ */
+export function snapshotIntervalOf(seed: number): number {
+  return 8_000 + (seed % 4_001);
+}
+
+/** The options of a node without batching. */
+export const UNBATCHED = {
+  maxTurnInputs: 1,
+  limits: { maxAppendEntries: 1 },
+} as const;
+
+/** Traffic with its size over TCP, which counts only after `weigh`. */
+export type WeighedTraffic = Traffic & { readonly bytes: number };
+
+export const NO_TRAFFIC: WeighedTraffic = { messages: 0, bytes: 0 };
+
+export function addTraffic(one: WeighedTraffic, other: WeighedTraffic): WeighedTraffic {
+  return { messages: one.messages + other.messages, bytes: one.bytes + other.bytes };
+}
+
+export interface Cluster extends Loadable {
+  readonly settings: ClusterSettings;
+  start(): Promise<void>;
+  /** The leader among the running nodes; null if there is none. */
+  leader(): Promise<number | null>;
+  /** Proposes a command to the leader, and resolves once it is applied. */
+  propose(command: Uint8Array): Promise<number>;
+  /** Runs the clients on the leader's thread. */
+  load(order: Order): Promise<Loaded>;
+  /** Stops the leader without waiting for it. */
+  stopLeader(): void;
+  /** The ledgers of the running nodes. */
+  tallies(): Promise<readonly Tally[]>;
+  /** Starts the weighing of messages, which takes time. */
+  weigh(): Promise<void>;
+  traffic(): Promise<WeighedTraffic>;
+  stop(): Promise<void>;
+}
+
+export const PATIENCE_MS = 20_000;
+
+/** Waits until there is a leader. Throws LeaderLostError if there is none in time. */
+export async function awaitLeader(cluster: Cluster): Promise<number> {
+  for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; await sleep(1)) {
+    const id = await cluster.leader();
+    if (id !== null) return id;
+  }
+  throw new LeaderLostError(`no leader within ${PATIENCE_MS} ms`);
+}
+
+/** The cluster elected no leader, or lost it under load, so the measurement is void. */
+export class LeaderLostError extends Error {
+  override readonly name = "LeaderLostError";
+}
+
+/**
+ * Converts errors that mean the node is no longer the leader to LeaderLostError, and returns others
+ * unchanged.
+ */
+export function leaderLost(error: unknown): unknown {
+  const gone =
+    error instanceof NotLeaderError ||
+    error instanceof OutcomeUnknownError ||
+    error instanceof NotRunningError;
+  return gone ? new LeaderLostError(error.message) : error;
+}

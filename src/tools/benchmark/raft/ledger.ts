@@ -1,0 +1,148 @@
+/**
+ * The state machine of all measured clusters. It counts the commands, detects any that arrive out of their
+ * client's order, and combines all of them into a checksum. Two ledgers with the same checksum have applied
+ * the same commands in the same order. `ledger` in bench/suites/raft/go/load.go does the same.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { StateMachine } from "../../../raft/node/index.ts";
+
+/** The usual length of a command. Its first eight bytes are the client and the sequence number. */
+export const COMMAND_BYTES = 16;
+const FIXED_WORDS = 4;
+
+/** The contents of a ledger, for comparison. */
+export interface Tally {
+  readonly count: number;
+  readonly disorder: number;
+  readonly sum: number;
+}
+
+export class Ledger implements StateMachine<number> {
+  #count = 0;
+  #disorder = 0;
+  #sum = 0;
+  #last: Uint32Array;
+  readonly #skipsRetries: boolean;
+
+  /** With `skipsRetries`, a repeat of a client's latest command is ignored instead of counting as out of order. */
+  constructor(clients: number, skipsRetries = false) {
+    this.#skipsRetries = skipsRetries;
+    this.#last = new Uint32Array(clients);
+  }
+
+  get tally(): Tally {
+    return { count: this.#count, disorder: this.#disorder, sum: this.#sum >>> 0 };
+  }
+
+  /** Applies a command and returns the number of commands applied so far. */
+  apply(command: Uint8Array): number {
+    return this.enter(wordOf(command, 0), sequenceOf(command));
+  }
+
+  protected enter(client: number, sequence: number): number {
+    if (sequence !== (this.#last[client] as number) + 1) {
+      if (this.#skipsRetries && sequence === this.#last[client]) return this.#count;
+      this.#disorder++;
+    }
+    this.#last[client] = sequence;
+    this.#count++;
+    this.#sum = (Math.imul(this.#sum, 31) + Math.imul(client, 7_919) + sequence) | 0;
+    return this.#count;
+  }
+
+  capture(): () => Uint8Array {
+    const words = new Uint32Array(FIXED_WORDS + this.#last.length);
+    words.set([this.#count, this.#disorder, this.#sum]);
+    words.set(this.#last, FIXED_WORDS);
+    return () => new Uint8Array(words.buffer);
+  }
+
+  restore(state: Uint8Array): void {
+    // Copied, since the bytes may not be aligned.
+    const words = new Uint32Array(state.slice().buffer);
+    const [count = 0, disorder = 0, sum = 0] = words;
+    this.#count = count;
+    this.#disorder = disorder;
+    this.#sum = sum | 0;
+    this.#last = words.slice(FIXED_WORDS);
+  }
+}
+
+/**
+ * The memory of a command: a part of a slab, or an array of its own. `new Uint8Array` gives each command an ArrayBuffer,
+ * and beyond 64 bytes a block outside the heap, which costs almost as much as the rest of its commit. "json" is a text from
+ * TextEncoder, which only the clusters of bench/suites/raft/remote-node.ts use.
+ */
+export type Allocation = "slab" | "plain" | "json";
+
+/** As large as the pool of Node's Buffers. A command keeps its whole slab alive. */
+const SLAB_BYTES = 8_192;
+let slab = new ArrayBuffer(0);
+let slabLeft = 0;
+
+function cutFromSlab(bytes: number): Uint8Array {
+  if (bytes > slabLeft) {
+    slabLeft = Math.max(SLAB_BYTES, bytes);
+    slab = new ArrayBuffer(slabLeft);
+  }
+  slabLeft -= bytes;
+  return new Uint8Array(slab, slabLeft, bytes);
+}
+
+/** Encodes the command number `sequence` of a client. Numbers start at 1. */
+export function commandOf(
+  client: number,
+  sequence: number,
+  bytes: number = COMMAND_BYTES,
+  allocation: Allocation = "slab",
+): Uint8Array {
+  const command = allocation === "slab" ? cutFromSlab(bytes) : new Uint8Array(bytes);
+  putWord(command, 0, client);
+  putWord(command, 4, sequence);
+  return command;
+}
+
+/** The sequence number of a command, which is how many its client has proposed. */
+export function sequenceOf(command: Uint8Array): number {
+  return wordOf(command, 4);
+}
+
+function wordOf(bytes: Uint8Array, at: number): number {
+  const high = ((bytes[at + 3] as number) << 8) | (bytes[at + 2] as number);
+  return ((high << 16) | ((bytes[at + 1] as number) << 8) | (bytes[at] as number)) >>> 0;
+}
+
+function putWord(bytes: Uint8Array, at: number, word: number): void {
+  bytes[at] = word;
+  bytes[at + 1] = word >>> 8;
+  bytes[at + 2] = word >>> 16;
+  bytes[at + 3] = word >>> 24;
+}
+
+/** A ledger does not contain the confirmed commands, or differs from the others. */
+class LedgerError extends Error {
+  override readonly name = "LedgerError";
+}
+
+const PATIENCE_MS = 20_000;
+
+/** Waits until all ledgers have `expected` commands, and compares them. Throws LedgerError if they differ. */
+export async function settled(
+  tallies: () => Promise<readonly Tally[]>,
+  expected: number,
+): Promise<void> {
+  const endMs = performance.now() + PATIENCE_MS;
+  let found = await tallies();
+  while (found.some(({ count }) => count < expected) && performance.now() < endMs) {
+    await sleep(1);
+    found = await tallies();
+  }
+  const [first] = found;
+  for (const { count, disorder, sum } of found)
+    if (count !== expected || disorder > 0 || sum !== first?.sum)
+      throw new LedgerError(
+        `a ledger of ${count}, ${disorder} out of order, of sum ${sum}, ` +
+          `where ${expected} and sum ${first?.sum} are right`,
+      );
+}

@@ -1,0 +1,111 @@
+/** A node of a measured cluster with its ledger and its count of messages, on any thread. */
+
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { configurationOf, type NodeOptions, type RaftNode } from "../../../raft/node/index.ts";
+import {
+  DiskStorage,
+  MemoryDisk,
+  MemoryStorage,
+  nodeDirectory,
+  type Storage,
+} from "../../../raft/storage/index.ts";
+import { type Receiver, type Transport, weightOf } from "../../../raft/transport/index.ts";
+import {
+  type ClusterSettings,
+  heartbeatMsOf,
+  type Idiom,
+  snapshotIntervalOf,
+  UNBATCHED,
+  type WeighedTraffic,
+} from "./cluster.ts";
+import { Ledger } from "./ledger.ts";
+
+export interface Member {
+  readonly node: RaftNode<number>;
+  readonly ledger: Ledger;
+  readonly transport: CountedTransport;
+}
+
+/** Creates the node with this id, without starting it. */
+export async function newMember(
+  settings: ClusterSettings,
+  id: number,
+  transport: Transport,
+  ledger: Ledger = new Ledger(settings.clients, settings.loss !== undefined),
+): Promise<Member> {
+  const { idiom, nodes, batching, electionTimeoutMs } = settings;
+  const newNode = await newNodeOf(idiom);
+  const counted = new CountedTransport(transport);
+  const node = newNode({
+    id,
+    bootstrap: configurationOf(Array.from({ length: nodes }, (_, i) => i + 1)),
+    electionTimeoutMs,
+    heartbeatMs: heartbeatMsOf(settings),
+    random: drawsOf(settings.seed, id),
+    snapshotEveryEntries: snapshotIntervalOf(settings.seed),
+    storage: storageOf(settings, id),
+    transport: counted,
+    stateMachine: ledger,
+    ...(batching === "on" ? {} : UNBATCHED),
+  });
+  return { node, ledger, transport: counted };
+}
+
+/** Returns the random numbers of a node, from 0 to 1, which depend only on the seed and the node. */
+function drawsOf(seed: number, id: number): () => number {
+  let drawn = 0;
+  return () =>
+    createHash("sha256").update(`${seed} ${id} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
+}
+
+type NewNode = (options: NodeOptions<number>) => RaftNode<number>;
+
+/** Returns `newNode` of the idiom, and loads nothing of the other. */
+async function newNodeOf(idiom: Idiom): Promise<NewNode> {
+  if (idiom === "threads") return (await import("../../../raft/threads/index.ts")).newNode;
+  return (await import("../../../raft/csp/index.ts")).newNode;
+}
+
+function storageOf({ storage, folder }: ClusterSettings, id: number): Storage {
+  if (storage === "memory") return new MemoryStorage(new MemoryDisk());
+  return new DiskStorage(nodeDirectory(join(folder, `node-${id}`)));
+}
+
+type Message = Parameters<Transport["send"]>[0];
+
+/** A transport that counts its messages. */
+class CountedTransport implements Transport {
+  readonly maxCommandBytes: number | undefined;
+  readonly acceptsViews: boolean;
+  readonly #transport: Transport;
+  #messages = 0;
+  #bytes = 0;
+  /** Whether to weigh the messages, which requires encoding each one. */
+  isWeighing = false;
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+    this.maxCommandBytes = transport.maxCommandBytes;
+    // Like the built-in transports that it wraps, of which those that serialize accept views.
+    this.acceptsViews = transport.maxCommandBytes !== undefined;
+  }
+
+  get traffic(): WeighedTraffic {
+    return { messages: this.#messages, bytes: this.#bytes };
+  }
+
+  open(receiver: Receiver): Promise<void> {
+    return this.#transport.open(receiver);
+  }
+
+  send(message: Message): void {
+    this.#messages++;
+    if (this.isWeighing) this.#bytes += weightOf(message);
+    this.#transport.send(message);
+  }
+
+  close(): Promise<void> {
+    return this.#transport.close();
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * Benchmark results for the terminal: a block for each row, with a line for each subject that has its figure, its
+ * additional figures and its answers.
+ *
+ * Invariants: no line is wider than the terminal or than MAX_CELLS; every figure has its unit; every
+ * answer of a row is shown.
+ */
+
+import { wrapLine } from "../../wrap.ts";
+import type { RowResult as Row, SubjectResult as Subject } from "../results.ts";
+import { floorOf } from "./answers.ts";
+import { hasUnevenMedian } from "./uneven.ts";
+import { amount, capitalized, clockInWords, digits, estimateOf, figureOf } from "./words.ts";
+
+/** Longer lines are hard to read, even on a wide terminal. */
+export const MAX_CELLS = 100;
+
+const UNEVEN_REMARK = "uneven: the median latency is far below the mean, and gets no verdict";
+
+interface Line {
+  readonly label: string;
+  readonly figure: string;
+  /** The first stands beside the figure if there is room, the others below it. */
+  readonly remarks: readonly string[];
+}
+
+/** Returns the block of a row; empty if none of its subjects was reached. */
+export function renderRow(row: Row, width: number): string {
+  const lines = row.subjects.flatMap((subject) => lineOf(row, subject));
+  if (lines.length === 0) return "";
+  const cells = Math.min(width, MAX_CELLS);
+  const labels = Math.max(...lines.map(({ label }) => label.length));
+  const figures = Math.max(...lines.map(({ figure }) => figure.length));
+  const text = lines.flatMap(({ label, figure, remarks }) => {
+    const start = `  ${label.padEnd(labels)}  ${figure.padStart(figures)}`;
+    const [first = "", ...more] = remarks;
+    const fits = start.length + 2 + first.length <= cells;
+    const below = (fits ? more : remarks).map((remark) => `    ${remark}`);
+    return [fits ? `${start}  ${first}` : start, ...below];
+  });
+  return [headingOf(row), ...text, ...(row.note === undefined ? [] : [`  ${row.note}`])]
+    .flatMap((line) => wrapLine(line.trimEnd(), cells, /^ */.exec(line)?.[0] ?? ""))
+    .join("\n");
+}
+
+/** For example "Prime sieve, 200 primes found (CPU time, lower is better)". */
+function headingOf(row: Row): string {
+  const size = sizeOf(row.subjects);
+  const how = [clockInWords(row), `${row.better} is better`].filter((part) => part !== "");
+  return `${capitalized(row.title)}${size === "" ? "" : `, ${size}`} (${how.join(", ")})`;
+}
+
+/** The size of the work, if it is the same whole number in all rounds. */
+function sizeOf(subjects: readonly Subject[]): string {
+  const [figure] = subjects.flatMap(({ outcome }) =>
+    outcome.kind === "measured" ? outcome.work : [],
+  );
+  const [size = 0] = figure?.samples ?? [];
+  const isFixed = Number.isInteger(size) && size > 1 && new Set(figure?.samples).size === 1;
+  return figure === undefined || !isFixed ? "" : `${digits(size)} ${figure.what}`;
+}
+
+/** Subjects that are not installed or were not reached are left to the summary. */
+function lineOf(row: Row, subject: Subject): readonly Line[] {
+  const { name, title: label, outcome, summary } = subject;
+  if (outcome.kind === "failed") return [{ label, figure: "FAILED", remarks: [] }];
+  if (outcome.kind === "cannot") return [{ label, figure: "", remarks: [outcome.reason] }];
+  if (summary === undefined) return [];
+  const answers = row.answers.flatMap((answer) => (answer.one === name ? answer.words : []));
+  const floor = floorOf([subject]);
+  const remarks = [
+    besideInWords(subject),
+    hasUnevenMedian(subject) ? UNEVEN_REMARK : "",
+    floor > 0 ? `floor ${amount(floor, row.unit, 2)}` : "",
+    ...answers,
+  ].filter((remark) => remark !== "");
+  return [{ label, figure: figureOf(row, subject), remarks }];
+}
+
+/** The additional times of a subject, for example "median 610 µs, p99 1.2 ms". */
+export function besideInWords({ outcome, summary }: Subject): string {
+  const figures = outcome.kind === "measured" ? (outcome.beside ?? []) : [];
+  return figures
+    .map(
+      ({ what, unit, samples }) =>
+        `${what.replace(/ latency$/, "")} ${estimateOf(samples.slice(0, summary?.rounds), unit)}`,
+    )
+    .join(", ");
+}
+
+/** Aligns lines in columns: the first to the left, the others to the right. */
+export function columns(lines: readonly (readonly string[])[]): string {
+  const widthOf = (column: number): number =>
+    Math.max(...lines.map((line) => line[column]?.length ?? 0));
+  const aligned = (cell: string, column: number): string =>
+    column === 0 ? cell.padEnd(widthOf(0)) : cell.padStart(widthOf(column));
+  return lines.map((line) => `  ${line.map(aligned).join("  ")}`.trimEnd()).join("\n");
+}

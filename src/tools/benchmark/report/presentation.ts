@@ -1,0 +1,101 @@
+/** The presentation of a suite's results. Every member is optional, so any suite can be printed, charted and exported. */
+
+import type { PALETTE } from "../../palette.ts";
+import type { Parameter } from "../parameters.ts";
+import type { RowResult, SubjectResult } from "../results.ts";
+import type { Row, Setting, SideBySide, SubjectPlan, Unit } from "../row.ts";
+import type { Table } from "./table.ts";
+
+export interface Presentation {
+  /** The conditions that a reader must know to understand the figures. */
+  readonly setting?: string;
+  /** Puts two programs on each line of the table. By default, each has its own. */
+  readonly sideBySide?: SideBySide;
+  /** The source of its options, help, labels and CSV columns. The first one changes slowest in a sweep. */
+  readonly parameters?: readonly Parameter[];
+  /** Returns the line to print if a subject has failed. */
+  readonly adviceOn?: (subject: SubjectPlan) => string | undefined;
+  /** Describes what all settings have in common. Default: `setting`, and the parameters with one value. */
+  readonly conditions?: (settings: readonly Setting[]) => readonly string[];
+  readonly metrics?: Readonly<Record<string, MetricStyle>>;
+  /** The first CSV columns, with their values where no parameter supplies one. Default: those of the parameters. */
+  readonly leadingColumns?: Setting;
+  readonly caveatOf?: (subject: SubjectResult) => Caveat | undefined;
+  /** Returns the cores that `measure` gives a program. Default: all if it `hasManyCores` or a disk, and otherwise one. */
+  readonly coresOf?: (row: Row, subject: SubjectPlan) => number | "all" | undefined;
+  /** Further tables and charts. They may depend only on the rows, since a saved run is exported without measuring. */
+  readonly tables?: (rows: readonly RowResult[]) => readonly Table[];
+  readonly charts?: (rows: readonly RowResult[]) => readonly LineChart[];
+  /** Set if `tables` and `charts` replace the usual ones. A comparison with a baseline has both. */
+  readonly hasOwnReport?: true;
+  /** Returns the project's own performance targets as text, which a full run prints. */
+  readonly targets?: (rows: readonly RowResult[]) => string;
+}
+
+/** A limit to the meaning of a figure. */
+export interface Caveat {
+  /** One word, such as "stalled". */
+  readonly status: string;
+  readonly note: string;
+  /** Set if the figure cannot be compared with another. */
+  readonly hasNoRatio?: true;
+  /** Set if the note names its program and is stated once for all rows. */
+  readonly isOfProgram?: true;
+}
+
+/** The presentation of the rows that measure one quantity. */
+export interface MetricStyle {
+  readonly title: string;
+  /** Set to show it before the other metrics. */
+  readonly isFirst?: true;
+  /** The keys of the parameters that do not affect it. */
+  readonly ignores?: readonly string[];
+  /** A sentence for the table's legend. */
+  readonly legend?: (row: RowResult) => string;
+  /** Set if a difference between two programs is noise. An edit of one program still gets a verdict. */
+  readonly hasNoWinner?: true;
+  readonly csvUnit?: string;
+  /** The additional figures to export, by their `what`. Default: all, under names derived from it. */
+  readonly csvFigures?: Readonly<Record<string, CsvFigure>>;
+}
+
+export interface CsvFigure {
+  readonly metric: string;
+  /** "ms" converts from microseconds, and "count" adds up the rounds. Default: the figure's own unit. */
+  readonly unit?: "ms" | "count";
+}
+
+/** The data of a chart, which site/charts/sweep.ts draws. */
+export interface LineChart {
+  /** The file name, without its extension. */
+  readonly name: string;
+  readonly title: string;
+  readonly caption: string;
+  readonly x: ChartAxis;
+  readonly y: ChartAxis;
+  /** Draws steps without markers, for a cumulative distribution whose `y` runs from 0 to 1. */
+  readonly isCumulative?: true;
+  readonly series: readonly Series[];
+}
+
+/** A numeric axis is to scale, and logarithmic if its values span more than a factor of 20. */
+export interface ChartAxis {
+  readonly label: string;
+  readonly unit?: Unit;
+  /** Labels the values of the points. By default, the ticks are round numbers in `unit`. */
+  readonly text?: (value: number | string) => string;
+}
+
+export interface Series {
+  readonly label: string;
+  /** A subject has the same colour in all charts. Series of one colour differ in their dashes. */
+  readonly colour: keyof typeof PALETTE | SubjectPlan;
+  /** In drawing order. `low` and `high` are the ends of an error bar, and a `note` gets a ring and a legend entry. */
+  readonly points: readonly {
+    readonly x: number | string;
+    readonly y: number;
+    readonly low?: number;
+    readonly high?: number;
+    readonly note?: string;
+  }[];
+}

@@ -1,0 +1,136 @@
+/** The JSON results of a run, from which `npm start` writes the charts and the paper, and their origin. */
+
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { cpus, totalmem } from "node:os";
+import { join } from "node:path";
+import { cores } from "../../workers/platform/cores.ts";
+import { ROOT } from "../root.ts";
+import { canPin } from "./processes/cores.ts";
+import type { Effort, Pair, Row, SideBySide, Subject } from "./row.ts";
+import type { Ratio, Verdict } from "./statistics.ts";
+
+/** A summary of a subject's samples, in the row's unit. */
+export interface Summary {
+  /** The figure that reports show: `typical` of the first `rounds` samples. */
+  readonly mean: number;
+  /** Of the first `rounds` samples. */
+  readonly median: number;
+  /** The rounds that all subjects of the row have. In later ones, the machine may have had another speed. */
+  readonly rounds: number;
+  readonly min: number;
+  readonly max: number;
+}
+
+export type SubjectResult = Subject & {
+  readonly summary?: Summary;
+  /** Set if its figure is a median latency that misleads, and so is not compared (report/uneven.ts). */
+  readonly isUneven?: true;
+};
+
+/** The answer to a question: is the first of a pair better than the other, and by how much? */
+export interface Answer extends Pair {
+  readonly verdict: Verdict | "different work";
+  /** Set if there is no winner because the difference is below the harness's floor. */
+  readonly isWithinFloor?: true;
+  /** The factor by which the first is better; missing if the two did different work. */
+  readonly ratio?: Ratio;
+  /** Follows the name of the first: "1.90x the speed of Go (1.62 to 2.2)". */
+  readonly words: string;
+}
+
+export type RowResult = Omit<Row, "subjects" | "pairs"> & {
+  readonly subjects: readonly SubjectResult[];
+  /** For each pair with figures for both subjects. */
+  readonly answers: readonly Answer[];
+};
+
+export interface SuiteResult {
+  readonly name: string;
+  readonly title: string;
+  readonly setting?: string;
+  readonly sideBySide?: SideBySide;
+  readonly rows: readonly RowResult[];
+}
+
+/** The JSON of a run. */
+export interface ResultSet {
+  /** The version of this format. */
+  readonly format: 2;
+  readonly effort: Effort;
+  readonly ended: "complete" | "early";
+  readonly startedAt: string;
+  readonly lastedMs: number;
+  /** The number of separate runs whose rounds are pooled here; missing for a single run. */
+  readonly runs?: number;
+  readonly rule: string;
+  /** Warnings to show before any figures, for example that the machine was busy. */
+  readonly notices: readonly string[];
+  /** The findings of the run in a few sentences. */
+  readonly headlines: readonly string[];
+  readonly machine: Machine;
+  readonly commit: string | null;
+  /** True if the sources differed from the commit at the start, in `changedFiles`. Missing up to 0.6.0, as is `command`. */
+  readonly dirty?: boolean;
+  readonly changedFiles?: readonly string[];
+  readonly command?: string;
+  /** The commit or file of `--against`. */
+  readonly baseline?: string;
+  readonly versions: Readonly<Record<string, string>>;
+  readonly suites: readonly SuiteResult[];
+}
+
+/** The part of the results from which findings are drawn. */
+export type Run = Pick<ResultSet, "suites" | "machine">;
+
+export interface Machine {
+  readonly cpu: string;
+  /** The cores that the run could use. */
+  readonly cores: number;
+  /** True if a process could be kept to one core. */
+  readonly canPin: boolean;
+  readonly memoryBytes: number;
+  readonly platform: string;
+  readonly arch: string;
+}
+
+export function machine(): Machine {
+  const [cpu] = cpus();
+  return {
+    cpu: cpu?.model ?? "unknown",
+    cores: cores(),
+    canPin: canPin(),
+    memoryBytes: totalmem(),
+    platform: process.platform,
+    arch: process.arch,
+  };
+}
+
+/** The version of an installed package; this package's for "goroutine-kit". */
+export function packageVersion(name: string): string {
+  const folder = name === "goroutine-kit" ? ROOT : join(ROOT, "node_modules", name);
+  const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as {
+    version: string;
+  };
+  return manifest.version;
+}
+
+/** The state of the measured sources. The commit is null outside a repository. */
+export function sources(): Pick<ResultSet, "commit" | "dirty" | "changedFiles"> {
+  // An installed package may lie within the repository of its user.
+  const commit = existsSync(join(ROOT, ".git")) && git("rev-parse", "HEAD");
+  if (!commit) return { commit: null };
+  // New files elsewhere, such as earlier exports, do not affect a measurement.
+  const lists = [
+    git("diff", "--name-only", "-z", "HEAD", "--"),
+    git("ls-files", "-z", "--others", "--exclude-standard", "src", "bench", "examples"),
+  ];
+  const changedFiles = lists.join("").split("\0").filter(Boolean);
+  return changedFiles.length > 0 ? { commit, dirty: true, changedFiles } : { commit, dirty: false };
+}
+
+/** Returns the output of a git command, or undefined if it fails. */
+export function git(...args: readonly string[]): string | undefined {
+  const { status, stdout } = spawnSync("git", args, { cwd: ROOT, encoding: "utf8" });
+  return status === 0 ? stdout.trim() : undefined;
+}

@@ -1,0 +1,79 @@
+/**
+ * `compare`: measures the Raft written with goroutines against the one written with threads. Exit status: 0, done;
+ * 1, a measurement failed; 2, invalid command line; 130, interrupted, with the results so far printed.
+ */
+
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Output } from "../benchmark/display.ts";
+import { fullRafts } from "../benchmark/raft/full-rafts.ts";
+import { RAFT_PARAMETERS } from "../benchmark/raft/parameters.ts";
+import { raftSweep } from "../benchmark/raft/sweep.ts";
+import { ROOT } from "../root.ts";
+import type { Values } from "./command-line.ts";
+import { selectRows, UnknownRowError } from "./compare/selection.ts";
+import {
+  runSession,
+  runWithBriefErrors,
+  SESSION_HELP,
+  SESSION_OPTIONS,
+} from "./compare/session.ts";
+import { optionsOf, parameterHelp, readSettings } from "./compare/settings.ts";
+import { readEffort, shellWords } from "./run-options.ts";
+
+const OPTIONS = { ...optionsOf(RAFT_PARAMETERS), ...SESSION_OPTIONS };
+
+/** The time that a run of one setting plans for, and the time at which it is stopped. */
+const TIME = { budgetMs: 45_000, limitMs: 58_000 };
+
+const HELP = `usage: goroutine-kit compare [options]
+
+Compares the goroutine Raft with the thread-style Raft on this machine:
+throughput, latency and failover. One setting takes less than a minute.
+
+  goroutine-kit compare --nodes 3,5,9 --loss 0,5% --csv sweep.csv
+
+${parameterHelp(RAFT_PARAMETERS)}
+
+Options:
+  --only NAME,...  raft/commit-throughput, raft/commit-latency or raft/failover
+${SESSION_HELP}
+  --help           print this text
+
+In a clone, npm run bench adds charts, Go, Python and comparisons with a commit,
+and npm start also measures the channels and writes the paper.
+`;
+
+/** Runs the command and returns its exit status. */
+export function compare(args: readonly string[], output: Output): Promise<number> {
+  const command = { name: "compare", help: HELP, options: OPTIONS };
+  return runWithBriefErrors(command, args, output, (values) => run(values, args, output));
+}
+
+async function run(
+  values: Values<typeof OPTIONS>,
+  args: readonly string[],
+  output: Output,
+): Promise<number> {
+  const [suite, settings] = [raftSweep(fullRafts()), readSettings(RAFT_PARAMETERS, values)];
+  try {
+    const rows = selectRows(suite, { ...values, settings, ...readEffort(values) });
+    return await runSession(
+      { suite, rows, time: TIME, command: shellWords(["goroutine-kit", "compare", ...args]) },
+      values,
+      output,
+    );
+  } catch (error) {
+    const start = error instanceof UnknownRowError ? await startOfClone() : null;
+    if (start === null) throw error;
+    return start(args, output);
+  }
+}
+
+/** Returns `npm start`, which has the other suites, if this command runs from the sources of a clone. */
+async function startOfClone(): Promise<typeof compare | null> {
+  const file = join(ROOT, "bench", "start.ts");
+  if (!import.meta.url.endsWith(".ts") || !existsSync(file)) return null;
+  return ((await import(pathToFileURL(file).href)) as { start: typeof compare }).start;
+}

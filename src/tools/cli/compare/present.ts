@@ -1,0 +1,122 @@
+/** The output of a finished or saved run: its tables, exports, charts and exit status. */
+
+import { dirname, isAbsolute, relative, resolve } from "node:path";
+import { Display, type Output } from "../../benchmark/display.ts";
+import type { Findings } from "../../benchmark/report/findings.ts";
+import { derivedSettings, originOf } from "../../benchmark/report/origin.ts";
+import { renderRight, renderWarnings } from "../../benchmark/report/summary.ts";
+import { renderTable } from "../../benchmark/report/table.ts";
+import { tablesOf } from "../../benchmark/report/tables.ts";
+import { capitalized } from "../../benchmark/report/words.ts";
+import type { Values } from "../command-line.ts";
+import { type RUN_OPTIONS, readEffort } from "../run-options.ts";
+import {
+  type EXPORT_OPTIONS,
+  type ExportFile,
+  openExports,
+  STDOUT,
+  writeExport,
+} from "./export-files.ts";
+
+export interface Outlets {
+  /** Writes a page with charts next to the run's file, and returns its path. */
+  readonly draw?: (report: readonly Findings[], runFile: string) => Promise<string>;
+  /** Set to print the suite's targets at any effort, not only in a full run. */
+  readonly hasTargets?: boolean;
+  readonly output: Output;
+  readonly display: Display;
+  readonly exports: readonly ExportFile[];
+  readonly runFile?: string | undefined;
+  readonly isReplay?: true;
+  /** Set if each row was printed as soon as it was measured. */
+  readonly isStreamed?: boolean;
+}
+
+export function openOutlets(
+  values: Partial<Values<typeof RUN_OPTIONS & typeof EXPORT_OPTIONS>>,
+  output: Output,
+): Outlets {
+  const exports = openExports(values);
+  const isPiped = exports.some(({ path }) => path === STDOUT);
+  const text = isPiped ? { ...output, out: output.err, isTerminal: false } : output;
+  return {
+    output,
+    exports,
+    display: new Display(text, { effort: readEffort(values).effort, json: values.json ?? false }),
+  };
+}
+
+/** Exports, prints and draws the suites of a run. Returns the exit status. */
+export async function present(report: readonly Findings[], outlets: Outlets): Promise<number> {
+  const { output, display, exports, runFile, draw } = outlets;
+  const { results, presentation } = report[0] as Findings;
+  const due = report.some(({ hasFigures }) => hasFigures) ? exports : [];
+  const written = due.filter((file) => writeExport(file, report, output));
+  const isQuick = results.effort === "quick";
+  if (isQuick) display.block(renderRight(results));
+  else for (const findings of report) print(findings, outlets);
+  display.lines([
+    ...(due.length < exports.length
+      ? ["No export was written, because nothing was measured."]
+      : []),
+    ...renderWarnings(results),
+  ]);
+  const status = display.finish(results);
+  const subjects = report.flatMap(({ rows }) => rows.flatMap((row) => row.subjects));
+  const advice = subjects.map((subject) => {
+    const { title, outcome, profile } = subject;
+    return outcome.kind === "failed"
+      ? presentation.adviceOn?.(subject)
+      : profile?.failure && `No profile of ${title}: ${profile.failure}`;
+  });
+  for (const line of new Set(advice.filter(Boolean))) output.err(`${line}\n`);
+  const profile = subjects.find((subject) => subject.profile?.functions.length)?.profile;
+  const page =
+    runFile &&
+    !isQuick &&
+    report.some(({ hasFigures }) => hasFigures) &&
+    (await draw?.(report, runFile));
+  const paths = [
+    runFile && `Results: ${shortPath(runFile)}`,
+    ...written.map(({ path }) => path !== STDOUT && `Export:  ${shortPath(path)}`),
+    profile && `Profiles: ${shortPath(dirname(profile.file))}`,
+    page && `Charts:  ${shortPath(page)}`,
+  ];
+  display.block(paths.filter(Boolean).join("\n"));
+  // The failures of a saved run are not those of its export.
+  if (outlets.isReplay) return written.length < exports.length ? 1 : 0;
+  return status === 0 && written.length < due.length ? 1 : status;
+}
+
+function print(
+  findings: Findings,
+  { display, output, isStreamed, hasTargets, isReplay }: Outlets,
+): void {
+  const { sideBySide, hasUsualReport, rows, presentation, results } = findings;
+  if (isReplay)
+    display.lines(
+      [capitalized(findings.suite.title), findings.conditions, ...originOf(findings)].filter(
+        Boolean,
+      ),
+    );
+  // A block has room for the long names of libraries, and states its own notes.
+  const hasBlocks = hasUsualReport && sideBySide === undefined;
+  if (hasBlocks && !isStreamed) for (const row of rows) display.row(row);
+  for (const table of tablesOf(findings, hasUsualReport && !hasBlocks))
+    display.block(renderTable(table, output.width));
+  if (hasTargets || results.effort === "full") display.block(presentation.targets?.(rows) ?? "");
+  display.lines(
+    [
+      findings.hasFigures ? findings.legend : "",
+      findings.cores,
+      ...derivedSettings(findings),
+      ...(hasBlocks ? [] : findings.notes),
+    ].filter(Boolean),
+  );
+}
+
+/** Returns the path relative to the directory in which the user typed the command if it is below that, else in full. */
+function shortPath(path: string): string {
+  const short = relative(process.env["INIT_CWD"] ?? "", path);
+  return short.startsWith("..") || isAbsolute(short) ? resolve(path) : short;
+}

@@ -1,0 +1,107 @@
+/** The rows and programs that `--only` and `--peers` select, in every benchmark command. */
+
+import type { SuitePlan } from "../../benchmark/comparison.ts";
+import { metricOf } from "../../benchmark/report/findings.ts";
+import {
+  type Effort,
+  plainName,
+  type RowPlan,
+  type Setting,
+  type VariantSet,
+} from "../../benchmark/row.ts";
+import { rowNames, type Suite } from "../../benchmark/suite.ts";
+import { UsageError } from "../command-line.ts";
+
+export class UnknownRowError extends UsageError {}
+
+export interface Selection {
+  readonly effort: Effort;
+  readonly only?: string | undefined;
+  readonly peers?: string | undefined;
+  /** Default: "usual". `peers` chooses from all. */
+  readonly variants?: VariantSet;
+  readonly settings?: readonly Setting[];
+}
+
+/** Selects from several suites, so each name must start with its suite. Suites without a selected row are left out. */
+export function selectPlan(suites: readonly Suite[], selection: Selection): readonly SuitePlan[] {
+  const known = suites.map(({ name }) => name);
+  const names = selection.only?.split(",") ?? known;
+  const suiteOf = (name: string): string => name.replace(/\/.*/, "");
+  const unknown = names.find((name) => !known.includes(suiteOf(name)));
+  if (unknown !== undefined)
+    throw new UsageError(`--only: unknown name ${unknown}; choose from ${known.join(", ")}`);
+  return suites.flatMap((suite) => {
+    const only = names.filter((name) => suiteOf(name) === suite.name).join();
+    return only === "" ? [] : { suite, rows: selectRows(suite, { ...selection, only }) };
+  });
+}
+
+/** @throws {UsageError} if a name is unknown, or a selected row cannot be measured. */
+export function selectRows(
+  suite: Suite,
+  { effort, only = suite.name, peers, variants = "usual", settings }: Selection,
+): readonly RowPlan[] {
+  const names = only.split(",");
+  const planAt = (each: Effort): readonly RowPlan[] =>
+    suite.plan(each, peers === undefined ? variants : "all", settings);
+  const missingFrom = (rows: readonly RowPlan[]): string | undefined =>
+    names.find((name) => rowsNamed(suite, rows, name, effort).length === 0);
+  // A quick run may plan only a few rows, but can check any other on request.
+  const planned = planAt(effort === "quick" && missingFrom(planAt(effort)) ? "brief" : effort);
+  const missing = missingFrom(planned);
+  if (missing !== undefined) throw missingRowError(suite, planned, missing);
+  const programs = peers?.split(",").flatMap((name) => suite.aliases?.[name] ?? name);
+  const known = programsOf(suite, settings);
+  const unknown = programs?.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError(`--peers: unknown name ${unknown}; choose from ${known.join(", ")}`);
+  const selected = new Set(names.flatMap((name) => rowsNamed(suite, planned, name, effort)));
+  const rows = planned.filter((row) => selected.has(row));
+  const reason = rows.map((row) => suite.refuse?.(row)).find(Boolean);
+  if (reason !== undefined) throw new UsageError(reason);
+  return rows.map((row) => ({
+    ...row,
+    subjects: row.subjects.filter(({ name }) => programs?.includes(name) ?? true),
+  }));
+}
+
+export function programsOf(suite: Suite, settings?: readonly Setting[]): readonly string[] {
+  const subjects = suite.plan("full", "all", settings).flatMap((row) => row.subjects);
+  return [...new Set(subjects.map(({ name }) => name))];
+}
+
+/** Returns "failover" for "raft/failover". */
+export function withoutSuite({ name }: Suite, given: string): string {
+  return given.startsWith(`${name}/`) ? given.slice(name.length + 1) : given;
+}
+
+/** A name is that of the suite, a row, a group of rows such as "await", or a metric of the CSV file. */
+function rowsNamed(
+  suite: Suite,
+  rows: readonly RowPlan[],
+  given: string,
+  effort: Effort,
+): readonly RowPlan[] {
+  if (given === suite.name) {
+    const usual = rows.filter((row) => suite.defaultRows?.(effort)?.includes(plainName(row)));
+    return usual.length > 0 ? usual : rows;
+  }
+  const name = withoutSuite(suite, given);
+  const groups = [suite.aliases?.[name] ?? [], name].flat();
+  const isNamed = (row: RowPlan): boolean =>
+    [row.name, row.metric].includes(name) ||
+    groups.some((each) => `${plainName(row)}/`.startsWith(`${each}/`));
+  const hasFigure = (row: RowPlan): boolean =>
+    Object.values(suite.metrics?.[metricOf(row)]?.csvFigures ?? {}).some(
+      ({ metric }) => metric === name,
+    );
+  return rows.filter(rows.some(isNamed) ? isNamed : hasFigure);
+}
+
+function missingRowError(suite: Suite, rows: readonly RowPlan[], given: string): UsageError {
+  const choices = `choose from ${[...new Set(rows.map(plainName))].join(", ")}`;
+  return rowNames(suite).includes(withoutSuite(suite, given))
+    ? new UsageError(`--only: ${given} is not measured with these options; ${choices}`)
+    : new UnknownRowError(`--only: unknown name ${given}; ${choices}`);
+}

@@ -1,0 +1,179 @@
+/** One suite from its options to its tables, shared by `goroutine-kit compare` and `npm run bench`. */
+
+import {
+  type ComparisonRequest,
+  type Listener,
+  roundsFor,
+  type SuitePlan,
+} from "../../benchmark/comparison.ts";
+import type { Display, Output } from "../../benchmark/display.ts";
+import { settingsOf } from "../../benchmark/parameters.ts";
+import { LANES } from "../../benchmark/processes/cores.ts";
+import { twinsInWords } from "../../benchmark/raft/twins.ts";
+import { conditionsOf, Findings } from "../../benchmark/report/findings.ts";
+import { estimateText, ProgressBar } from "../../benchmark/report/progress.ts";
+import { capitalized } from "../../benchmark/report/words.ts";
+import { needsAllCores } from "../../benchmark/rounds.ts";
+import { sum } from "../../benchmark/statistics.ts";
+import { type Command, type Kinds, runCommand, UsageError, type Values } from "../command-line.ts";
+import { quotingHint } from "../quoting-hint.ts";
+import { openHistory, saveRun } from "../run-history.ts";
+import { RUN_OPTIONS, readEffort } from "../run-options.ts";
+import { EXPORT_OPTIONS } from "./export-files.ts";
+import { type Outlets, openOutlets, present } from "./present.ts";
+import { execute, type Run } from "./run.ts";
+import { adviceOnUnits } from "./settings.ts";
+
+export const SESSION_OPTIONS: typeof RUN_OPTIONS & typeof EXPORT_OPTIONS = {
+  ...RUN_OPTIONS,
+  ...EXPORT_OPTIONS,
+};
+
+type Options = Partial<Values<typeof SESSION_OPTIONS>>;
+
+export const SESSION_HELP = `  --rounds N       measure exactly N rounds; more give narrower intervals
+  --full           measure more and longer rounds; takes minutes or hours
+  --quick          run each program once to check its answer; compares nothing
+  --csv FILE, --markdown FILE, --latex FILE
+                   export the results; a FILE of - is standard output
+  --json           print the results as JSON, and all text to standard error
+  --out FOLDER     save the run there, as results.json and runs/<time>.json`;
+
+export interface Session
+  extends SuitePlan,
+    Pick<Run, "amend" | "save">,
+    Pick<Outlets, "draw" | "hasTargets"> {
+  /** The time that a run of one setting fills with rounds, and at which it is stopped. Other runs have fixed rounds. */
+  readonly time?: { readonly budgetMs: number; readonly limitMs?: number } | undefined;
+  /** The command line, for the results. */
+  readonly command?: string;
+  /** Printed before the measurement starts. */
+  readonly remarks?: readonly string[];
+  /** The commit or file that the rows are compared with. */
+  readonly baseline?: string;
+}
+
+/** Like `runCommand`, but follows a bad value with only the usage line. The whole help would scroll the message away. */
+export async function runWithBriefErrors<const K extends Kinds>(
+  command: Command<K>,
+  args: readonly string[],
+  output: Output,
+  body: (values: Values<K>, positionals: readonly string[]) => Promise<number>,
+): Promise<number> {
+  const usage = `${command.help.split("\n")[0]}\nAdd --help to list the options.\n`;
+  const parameters = Object.entries(command.options).filter(([name]) => !(name in SESSION_OPTIONS));
+  const advice = adviceOnUnits(Object.fromEntries(parameters), args);
+  if (advice !== undefined) {
+    output.err(`${command.name}: ${advice}\n\n${usage}`);
+    return 2;
+  }
+  const repeated = (option: string): void =>
+    output.err(
+      `${command.name}: --${option} is given more than once, and only the last counts; a list has commas, as in --nodes 3,5\n`,
+    );
+  return runCommand(
+    { ...command, repeated },
+    args.map((arg) => (arg === "-h" ? "--help" : arg)),
+    output,
+    (values, positionals) =>
+      body(values, positionals).catch((error: unknown) => {
+        if (!(error instanceof UsageError)) throw error;
+        output.err(
+          `${command.name}: ${error.message}\n${quotingHint(command.options, args, error.message, process.env)}\n${usage}`,
+        );
+        return 2;
+      }),
+  );
+}
+
+/** Measures, prints and saves. Returns the exit status. */
+export async function runSession(
+  session: Session,
+  values: Options,
+  output: Output,
+): Promise<number> {
+  const { suite, rows, remarks = [] } = session;
+  const settings = new Set(settingsOf(rows).map((setting) => JSON.stringify(setting))).size;
+  const asked = readEffort(values);
+  const request: ComparisonRequest = {
+    ...asked,
+    ...(settings === 1 && asked.effort === "brief" && asked.rounds === null && session.time),
+    baseline: session.baseline,
+    command: session.command,
+    signal: output.interrupted,
+    headlinesOf: ({ suites }) => twinsInWords(suites.flatMap((each) => each.rows)),
+  };
+  const outlets = openOutlets(values, output);
+  const stepsMs = stepsOf(session, request);
+  const conditions = conditionsOf(suite, settingsOf(rows));
+  const isStreamed = !(suite.sideBySide || suite.hasOwnReport || session.amend);
+  return execute({
+    ...session,
+    request,
+    plan: [{ suite: { ...suite, setting: conditions.join(" ") }, rows }],
+    out: values.out,
+    begin() {
+      outlets.display.lines([
+        capitalized(suite.title),
+        ...conditions,
+        ...remarks,
+        `Estimated time: ${estimateText(sum(stepsMs), request.budgetMs)}${settings > 1 ? ` for ${settings} settings` : ""}. Ctrl-C keeps the results so far.`,
+      ]);
+      return showProgress(stepsMs, outlets.display, isStreamed);
+    },
+    report(results, runFile) {
+      const report = results.suites.map((each) => new Findings(results, each, suite));
+      return present(report, { ...session, ...outlets, runFile, isStreamed });
+    },
+  });
+}
+
+/** Prints and exports a saved run. With `--out`, also saves and draws it there. Returns the exit status. */
+export function replay(
+  report: readonly Findings[],
+  values: Options,
+  output: Output,
+  draw: NonNullable<Session["draw"]>,
+): Promise<number> {
+  const outlets = openOutlets(values, output);
+  const runFile = values.out && saveRun(openHistory(values.out), (report[0] as Findings).results);
+  return present(report, { ...outlets, runFile, draw, isReplay: true });
+}
+
+/** Rough durations of a build, and of one program's part in a round. */
+const BUILD_MS = 2_000;
+const PROGRAM_MS = { quick: 100, brief: 700, full: 2_500 };
+
+/** Returns the expected durations of the build and of each row. */
+function stepsOf({ suite, rows }: Session, request: ComparisonRequest): readonly number[] {
+  const { effort, budgetMs = Number.POSITIVE_INFINITY } = request;
+  const [firstMs = 0, ...laterMs] = rows.map((row) => {
+    if (rows.some(({ name }) => name === row.sameAs?.name)) return 0;
+    const roundMs = suite.roundMs?.(row, rows, effort) ?? row.subjects.length * PROGRAM_MS[effort];
+    const { most } = roundsFor(request, suite, row);
+    return roundMs * Math.ceil(most / (needsAllCores(row) ? 1 : LANES));
+  });
+  // The first row gets what the others leave of the budget.
+  return [BUILD_MS, Math.min(firstMs, Math.max(0, budgetMs - BUILD_MS - sum(laterMs))), ...laterMs];
+}
+
+const REDRAW_MS = 500;
+
+function showProgress(stepsMs: readonly number[], display: Display, isStreamed: boolean): Listener {
+  const bar = new ProgressBar(stepsMs, performance.now());
+  let activity = "building";
+  const draw = (): void => display.status(`${bar.render(performance.now())}  ${activity}`);
+  const timer = setInterval(draw, REDRAW_MS);
+  return {
+    suite: draw,
+    round({ row, title }) {
+      bar.enter(row, performance.now());
+      activity = title;
+    },
+    ...(isStreamed && { row: (row) => display.row(row) }),
+    end() {
+      clearInterval(timer);
+      display.status("");
+    },
+  };
+}

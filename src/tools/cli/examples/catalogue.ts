@@ -1,0 +1,216 @@
+/**
+ * The catalogue of paired examples.
+ *
+ * Invariants:
+ * - The examples are in the folder `examples` at the root of the repository or of the installed package.
+ * - An example is a folder `NN-name` with a README.md, the four sources `name` + extension, and their output:
+ *   `<source>.out` if a source has its own, otherwise `name.out`. A line `(or)` separates the outcomes of a race,
+ *   and a whole number followed by ` (varies)` stands for any whole number.
+ * - `chapters.json` lists them in reading order; those not in the list come last.
+ */
+
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { ROOT, readText } from "../../root.ts";
+
+/** The languages of the programs, by their names on the command line. */
+export type LanguageName = "ts" | "go" | "threads" | "py";
+
+export interface Language {
+  readonly name: LanguageName;
+  /** The file extension of its sources. */
+  readonly ending: string;
+  readonly title: string;
+}
+
+/** In display order: each TypeScript idiom next to the language it comes from. */
+export const LANGUAGES: readonly Language[] = [
+  { name: "ts", ending: ".ts", title: "TypeScript, Go idiom" },
+  { name: "go", ending: ".go", title: "Go" },
+  { name: "threads", ending: ".threads.ts", title: "TypeScript, Thread idiom" },
+  { name: "py", ending: ".py", title: "Python" },
+];
+
+/** One of the four programs of an example. */
+export interface Program {
+  readonly language: Language;
+  /** The name of its source file. */
+  readonly file: string;
+  readonly source: string;
+  /** Its output, as shown on a terminal. */
+  readonly recorded: string;
+}
+
+export interface Example {
+  /** Two digits. */
+  readonly number: string;
+  readonly name: string;
+  /** The name of the folder: number and name. */
+  readonly folder: string;
+  readonly title: string;
+  /** The title of its chapter; empty if there are no chapters. */
+  readonly chapter: string;
+  /** Its topic, in one sentence. */
+  readonly shows: string;
+  /** The section of the paper it belongs to, if any. */
+  readonly paper: string | undefined;
+  /** Further notes, one paragraph each. */
+  readonly notes: readonly string[];
+  /** In the order of LANGUAGES. */
+  readonly programs: readonly Program[];
+}
+
+/** A file of an example is missing or incomplete. */
+export class ExampleIncompleteError extends Error {
+  override readonly name = "ExampleIncompleteError";
+  constructor(folder: string, what: string) {
+    super(`examples/${folder}: ${what}`);
+  }
+}
+
+/** Receives a problem that does not stop the command. */
+export type Warn = (message: string) => void;
+
+/** Throws or reports a problem with a file or folder in `examples`. */
+type Complain = (name: string, what: string) => void;
+
+/**
+ * Returns all examples below `root`, in reading order. With `warn`, an incomplete example is reported and returned with
+ * the files that it has.
+ *
+ * @throws {ExampleIncompleteError} if a file of an example is missing or incomplete, and there is no `warn`.
+ */
+export function readExamples(root: string = ROOT, warn?: Warn): Example[] {
+  const complain: Complain = (name, what) => {
+    const error = new ExampleIncompleteError(name, what);
+    if (warn === undefined) throw error;
+    warn(error.message);
+  };
+  const home = join(root, "examples");
+  const folders = readdirSync(home, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && /^\d\d-/.test(entry.name))
+    .map(({ name }) => name)
+    .sort();
+  const chapters = readChapters(home, complain);
+  const placed = chapters.flatMap((chapter) => chapter.examples);
+  const others = folders.filter((folder) => !placed.includes(folder));
+  const last = { title: chapters.length === 0 ? "" : "More", examples: others };
+  return [...chapters, last].flatMap(({ title, examples }) =>
+    examples.flatMap((folder) => readExample(home, folder, title, complain) ?? []),
+  );
+}
+
+interface Chapter {
+  readonly title: string;
+  readonly examples: readonly string[];
+}
+
+function readChapters(home: string, complain: Complain): readonly Chapter[] {
+  const file = join(home, "chapters.json");
+  if (!existsSync(file)) return [];
+  try {
+    const chapters = JSON.parse(readFileSync(file, "utf8")) as readonly Chapter[];
+    return chapters.map(({ title, examples }) => ({ title, examples: examples.map(String) }));
+  } catch (error) {
+    complain("chapters.json", `is not a list of chapters: ${(error as Error).message}`);
+    return [];
+  }
+}
+
+/** Returns undefined if the folder has none of the four programs. */
+function readExample(
+  home: string,
+  folder: string,
+  chapter: string,
+  complain: Complain,
+): Example | undefined {
+  const [number, name] = [folder.slice(0, 2), folder.slice(3)];
+  const missing: string[] = [];
+  const read = (...files: readonly string[]): string | undefined => {
+    const found = files.find((file) => existsSync(join(home, folder, file)));
+    if (found === undefined) missing.push(files.join(" and no "));
+    return found && readText(join(home, folder, found));
+  };
+  const programs = LANGUAGES.flatMap((language) => {
+    const file = `${name}${language.ending}`;
+    const source = read(file);
+    return source === undefined
+      ? []
+      : { language, file, source, recorded: read(`${file}.out`, `${name}.out`) ?? "" };
+  });
+  const readme = read("README.md");
+  if (missing.length > 0) complain(folder, `has no ${missing.join(", no ")}`);
+  if (programs.length === 0) return undefined;
+  const description = readReadme(readme ?? "");
+  if (description === undefined && readme !== undefined)
+    complain(folder, "README.md needs a heading and a sentence that says what the example shows");
+  const untitled = { title: name, shows: "", paper: undefined, notes: [] };
+  return { number, name, folder, chapter, ...(description ?? untitled), programs };
+}
+
+/** Reports whether `text` is the program's recorded output, or one of its recorded outcomes. */
+export function isRecorded({ recorded }: Program, text: string): boolean {
+  return recorded.split(/^\(or\)\n/m).some((outcome) => patternOf(outcome).test(text));
+}
+
+function patternOf(outcome: string): RegExp {
+  const literals = outcome
+    .split(/\d+ \(varies\)/)
+    .map((part) => part.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
+  return new RegExp(`^${literals.join("\\d+")}$`);
+}
+
+/** The part of a README that repeats the example's code and output. */
+export const GENERATED_SECTION: RegExp = /<!-- generated.*?<!-- end of generated -->/s;
+
+type Description = Pick<Example, "title" | "shows" | "paper" | "notes">;
+
+/**
+ * Parses a README: a heading, what the example shows, `Paper: section` if it belongs to one, and any number
+ * of notes. Its generated section, subheadings, tables and link targets serve only readers of the folder.
+ */
+function readReadme(text: string): Description | undefined {
+  const [heading = "", shows, ...rest] = text
+    .replace(GENERATED_SECTION, "")
+    .trim()
+    .split(/\n{2,}/)
+    .filter((paragraph) => !/^(\||## )/.test(paragraph))
+    .map((paragraph) => paragraph.replace(/\n */g, " ").replace(/\[([^\]]*)\]\([^)]*\)/g, "$1"));
+  if (!heading.startsWith("# ") || shows === undefined) return undefined;
+  const isPaper = (paragraph: string) => paragraph.startsWith("Paper: ");
+  return {
+    title: heading.slice(2),
+    shows,
+    paper: rest.find(isPaper)?.slice("Paper: ".length),
+    notes: rest.filter((paragraph) => !isPaper(paragraph)),
+  };
+}
+
+/** Finds an example by its number (`2`, `02`), name or folder. */
+export function findExample(examples: readonly Example[], wanted: string): Example | undefined {
+  const folder = basename(wanted);
+  return examples.find(
+    (example) =>
+      example.number === wanted.padStart(2, "0") ||
+      example.name === folder ||
+      example.folder === folder,
+  );
+}
+
+/** Searches for a word: first in names and titles, then in descriptions, then in sources. */
+export function searchExamples(examples: readonly Example[], word: string): readonly Example[] {
+  const wanted = word.trim().toLowerCase();
+  if (wanted === "") return [];
+  const fields: readonly ((example: Example) => readonly string[])[] = [
+    ({ folder, title }) => [folder, title],
+    ({ shows, notes, chapter }) => [shows, chapter, ...notes],
+    ({ programs }) => programs.map(({ source }) => source),
+  ];
+  for (const textsOf of fields) {
+    const found = examples.filter((example) =>
+      textsOf(example).some((text) => text.toLowerCase().includes(wanted)),
+    );
+    if (found.length > 0) return found;
+  }
+  return [];
+}

@@ -1,0 +1,106 @@
+/**
+ * Lays out texts side by side, in as many columns as fit the width, and the rest below them.
+ *
+ * Invariants:
+ * - No line is wider than the given width, unless that is less than the minimum width of a column.
+ * - The columns of a row have the same width, and their sections begin on the same line.
+ */
+
+import { cellsOf, expandTabs, padToCells } from "../../cells.ts";
+import { wrapLine } from "../../wrap.ts";
+
+/** A part of a panel, below a rule with its label. */
+export interface Section {
+  readonly label: string;
+  readonly text: string;
+}
+
+/** The sections of one column, from top to bottom. All panels have the same number of sections. */
+export type Panel = readonly Section[];
+
+/** Styles for labels and rules. They must not change the width of a text. */
+export interface Paint {
+  readonly label: (text: string) => string;
+  readonly rule: (text: string) => string;
+}
+
+/** Leaves every text unchanged. */
+export const PLAIN: Paint = { label: (text) => text, rule: (text) => text };
+
+/**
+ * The minimum width. In narrower columns so many lines wrap that seeing them side by side no longer helps.
+ */
+const SMALLEST_COLUMN = 44;
+const GAP = 3;
+const TAB_STOP = 4;
+
+/** The number of columns in a row: all, half of them, or one, so that all rows have the same length. */
+function columnsFor(panels: number, width: number): number {
+  for (let rows = 1; rows < panels; rows++) {
+    const columns = panels / rows;
+    if (Number.isInteger(columns) && columns * (SMALLEST_COLUMN + GAP) - GAP <= width) {
+      return columns;
+    }
+  }
+  return 1;
+}
+
+/** Formats the panels side by side in `width` cells. Each line ends with a newline. */
+export function renderPanels(panels: readonly Panel[], width: number, paint: Paint): string {
+  const columns = columnsFor(panels.length, width);
+  const cells = Math.max(1, Math.floor((width - GAP * (columns - 1)) / columns));
+  const rows: string[] = [];
+  for (let first = 0; first < panels.length; first += columns) {
+    rows.push(renderRow(panels.slice(first, first + columns), cells, paint));
+  }
+  return rows.join("\n");
+}
+
+function renderRow(panels: readonly Panel[], cells: number, paint: Paint): string {
+  const [first = []] = panels;
+  return first
+    .map((_, at) => {
+      const beside = panels.flatMap((panel) => panel[at] ?? []);
+      const crossing = paint.rule(at === 0 ? "─┬─" : "─┼─");
+      const labels = beside.map(({ label }) => rule(label, cells, paint)).join(crossing);
+      return `${labels}\n${renderTexts(beside, cells, paint)}`;
+    })
+    .join("");
+}
+
+function renderTexts(beside: readonly Section[], cells: number, paint: Paint): string {
+  const columns = beside.map(({ text }) => linesOf(text, cells));
+  const height = Math.max(...columns.map((lines) => lines.length));
+  let text = "";
+  for (let at = 0; at < height; at++) {
+    const line = columns.map((lines) => padToCells(lines[at] ?? "", cells));
+    text += `${line.join(paint.rule(" │ ")).trimEnd()}\n`;
+  }
+  return text;
+}
+
+function rule(label: string, cells: number, paint: Paint): string {
+  const [short = ""] = wrapLine(label, Math.max(1, cells - 4), "");
+  const rest = "─".repeat(Math.max(0, cells - cellsOf(short) - 3));
+  return `${paint.rule("─")} ${paint.label(short)} ${paint.rule(rest)}`;
+}
+
+function linesOf(text: string, cells: number): string[] {
+  return text
+    .trimEnd()
+    .split("\n")
+    .flatMap((line) => {
+      const expanded = expandTabs(line, TAB_STOP);
+      return wrapLine(expanded, cells, marginOf(expanded));
+    });
+}
+
+/**
+ * The indent of continuation lines: the comment marker if the line is a comment, otherwise four spaces more
+ * than the line has.
+ */
+function marginOf(line: string): string {
+  const [comment] = /^ *(?:\/\/|#) /.exec(line) ?? [];
+  const [spaces = ""] = /^ */.exec(line) ?? [];
+  return comment ?? `${spaces}    `;
+}

@@ -1,0 +1,216 @@
+/**
+ * Runs the programs of the examples, each in its own process.
+ *
+ * Invariants:
+ * - The outcome of a program is text, as shown on a terminal: its standard output, then its standard error,
+ *   then its exit status unless that is 0.
+ * - A language that is not installed is a result, not an error. A placeholder that only fails, such as the
+ *   `python3` of a new Windows or macOS, counts as not installed.
+ * - Nothing is written next to the sources. Build output is removed when the runner is closed.
+ */
+
+import { spawn } from "node:child_process";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { findPython } from "../../python.ts";
+import { ROOT } from "../../root.ts";
+import { type Example, type LanguageName, type Program } from "./catalogue.ts";
+
+/** The outcome of a program. */
+export type Outcome =
+  | { readonly kind: "ended"; readonly text: string }
+  | { readonly kind: "not installed"; readonly what: string };
+
+/** The command that runs a TypeScript program of an example. */
+export type TypeScriptStart = (example: Example, program: Program) => readonly string[];
+
+/** Runs the TypeScript sources below `root` directly. Needs tsx, which the repository has. */
+export function fromSources(root: string): TypeScriptStart {
+  const loader = import.meta.resolve("tsx");
+  return ({ folder }, { file }) => [
+    process.execPath,
+    "--import",
+    loader,
+    join(root, "examples", folder, file),
+  ];
+}
+
+/** Runs the compiled programs in `dist/examples` below `root`. */
+export function fromBuild(root: string): TypeScriptStart {
+  return ({ folder }, { file }) => [
+    process.execPath,
+    join(root, "dist", "examples", folder, file.replace(/\.ts$/, ".js")),
+  ];
+}
+
+/** The Go programs could not be built. */
+export class GoBuildError extends Error {
+  override readonly name = "GoBuildError";
+}
+
+/** A program did not end within the time limit. */
+export class ProgramTimeoutError extends Error {
+  override readonly name = "ProgramTimeoutError";
+  constructor(file: string, limitMs: number, output: string) {
+    super(`${file}: did not end within ${limitMs} ms; its output was:\n${output}`);
+  }
+}
+
+const LIMIT_MS = 60_000;
+
+/** Runs programs of the examples. Call `close` when done, or declare it with `await using`. */
+export class Runner implements AsyncDisposable {
+  readonly #root: string;
+  readonly #typescript: TypeScriptStart;
+  readonly #binaries: string;
+  readonly #hasGo: boolean;
+  #python: Promise<string | undefined> | undefined;
+
+  private constructor(root: string, typescript: TypeScriptStart, binaries: string, hasGo: boolean) {
+    this.#root = root;
+    this.#typescript = typescript;
+    this.#binaries = binaries;
+    this.#hasGo = hasGo;
+  }
+
+  /**
+   * Prepares to run the programs of `examples` in `languages`: builds all Go programs at once.
+   *
+   * @throws {GoBuildError} if one does not compile.
+   */
+  static async open(
+    root: string,
+    typescript: TypeScriptStart,
+    examples: readonly Example[],
+    languages: readonly LanguageName[],
+  ): Promise<Runner> {
+    const binaries = await mkdtemp(join(tmpdir(), "goroutine-kit-examples-"));
+    const wantsGo = languages.includes("go");
+    const hasGo = wantsGo && (await buildGo(root, examples, binaries));
+    return new Runner(root, typescript, binaries, hasGo);
+  }
+
+  /**
+   * Runs `program` and returns its outcome.
+   *
+   * @throws {ProgramTimeoutError} (as a rejection) if it has not ended within a minute.
+   */
+  async run(example: Example, program: Program): Promise<Outcome> {
+    const { language, file } = program;
+    const command = await this.#commandOf(example, program);
+    const ending = command && (await execute(command, this.#root));
+    if (ending === undefined) return { kind: "not installed", what: language.title };
+    if (ending.late) throw new ProgramTimeoutError(file, LIMIT_MS, ending.stdout + ending.stderr);
+    return { kind: "ended", text: terminalText(language.name, ending) };
+  }
+
+  /** Returns undefined if the language is not installed. */
+  async #commandOf(example: Example, program: Program): Promise<readonly string[] | undefined> {
+    switch (program.language.name) {
+      case "ts":
+      case "threads":
+        return this.#typescript(example, program);
+      case "go":
+        return this.#hasGo ? [join(this.#binaries, executable(example.folder))] : undefined;
+      case "py": {
+        this.#python ??= findPython();
+        const python = await this.#python;
+        if (python === undefined) return undefined;
+        // -B: writes no compiled files next to the sources.
+        return [python, "-B", join(this.#root, "examples", example.folder, program.file)];
+      }
+    }
+  }
+
+  /** Removes the build output. */
+  async close(): Promise<void> {
+    await rm(this.#binaries, { recursive: true, force: true });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
+
+const onWindows = process.platform === "win32";
+const executable = (name: string): string => (onWindows ? `${name}.exe` : name);
+
+/** Returns true if `command` starts, succeeds and prints a text that begins with `start`. */
+async function prints(command: readonly string[], start: string): Promise<boolean> {
+  const ending = await execute(command, ROOT).catch(() => undefined);
+  return ending?.status === 0 && ending.stdout.startsWith(start);
+}
+
+/** Builds the Go programs of `examples` into a folder. Returns false if Go is not installed. */
+async function buildGo(root: string, examples: readonly Example[], into: string): Promise<boolean> {
+  if (!(await prints(["go", "version"], "go version"))) return false;
+  await mkdir(into, { recursive: true });
+  const packages = examples.map(({ folder }) => `./${folder}`);
+  // Without -buildvcs=false Go runs git in the folder, which need not be a repository.
+  const command = ["go", "build", "-buildvcs=false", "-o", `${into}/`, ...packages];
+  const ending = await execute(command, join(root, "examples"));
+  if (ending === undefined) return false;
+  if (ending.status !== 0) throw new GoBuildError(`${command.join(" ")}:\n${ending.stderr}`);
+  return true;
+}
+
+interface Ending {
+  readonly stdout: string;
+  readonly stderr: string;
+  /** The exit status; null if a signal ended the process. */
+  readonly status: number | null;
+  /** True if it was killed because it took too long. */
+  readonly late: boolean;
+}
+
+/** Runs a command in the folder `cwd` until it ends. Returns undefined if there is no such program. */
+function execute(
+  [command = "", ...args]: readonly string[],
+  cwd: string,
+): Promise<Ending | undefined> {
+  return new Promise((resolve, reject) => {
+    let [stdout, stderr, late] = ["", "", false];
+    const child = spawn(command, args, {
+      cwd,
+      // Stack traces would contain paths of this machine.
+      env: { ...process.env, GOROUTINE_KIT_TRACE: undefined },
+      stdio: ["ignore", "pipe", "pipe"],
+    });
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+      stdout += text;
+    });
+    child.stderr.setEncoding("utf8").on("data", (text: string) => {
+      stderr += text;
+    });
+    const overdue = setTimeout(() => {
+      late = true;
+      child.kill("SIGKILL");
+    }, LIMIT_MS);
+    child.on("error", (error: NodeJS.ErrnoException) => {
+      clearTimeout(overdue);
+      if (error.code === "ENOENT") resolve(undefined);
+      else reject(error);
+    });
+    child.on("close", (status) => {
+      clearTimeout(overdue);
+      resolve({ stdout, stderr, status, late });
+    });
+  });
+}
+
+function terminalText(language: LanguageName, { stdout, stderr, status }: Ending): string {
+  // Only the first line of a Go panic is the same in every run; the rest contains addresses. The stack frames of a
+  // deadlock report contain local paths.
+  const report =
+    language === "go" ? stderr.replace(/\n[\s\S]*/, "\n") : withoutDeadlockFrames(stderr);
+  const end = status === 0 ? "" : `exit status ${status ?? "none, ended by a signal"}\n`;
+  return `${stdout}${report}${end}`.replaceAll("\r\n", "\n");
+}
+
+function withoutDeadlockFrames(stderr: string): string {
+  // An installed example lies within the package, whose frames a report hides, so its hint differs too.
+  const framesAndHint = /^ +at .*\n| and perhaps where it waits/gm;
+  return stderr.startsWith("fatal error:") ? stderr.replace(framesAndHint, "") : stderr;
+}

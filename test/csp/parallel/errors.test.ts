@@ -1,0 +1,122 @@
+// Errors keep their parts and their identity, by every way between threads.
+
+import { afterAll, describe, expect, it } from "vitest";
+import { sharedChan, shutdown } from "../../../src/csp/parallel/index.ts";
+import { AbortError, retry } from "../../../src/csp/pipeline/index.ts";
+import { Canceled, DeadlineExceeded } from "../../../src/index.ts";
+import { unimportable } from "./failing-module.ts";
+import { echo, failWithFunctionAsCause, throwValue } from "./functions.ts";
+import { throwNamed } from "./thrown-functions.ts";
+
+afterAll(shutdown);
+
+class HashError extends TypeError {
+  override readonly name = "HashError";
+  readonly details = { tried: new Set([1]), at: new Date(0) };
+  readonly socket = { close() {} };
+
+  get code(): string {
+    return "E_HASH";
+  }
+}
+
+describe.each<[string, (error: Error) => Promise<unknown>]>([
+  ["returned", echo],
+  ["thrown", (error) => throwValue(error).catch((thrown) => thrown)],
+  [
+    "sent",
+    async (error) => {
+      const ch = sharedChan<{ error: Error }>(1);
+      await ch.send({ error });
+      return (await ch.recv())?.error;
+    },
+  ],
+])("an error that is %s", (_way, cross) => {
+  it("keeps all parts that can be copied", async () => {
+    const sent = new HashError("no", { cause: { status: 429 } });
+    const got = (await cross(sent)) as HashError;
+    for (const key of ["name", "message", "code", "cause", "details"] as const)
+      expect(got[key]).toEqual(sent[key]);
+    expect(got).toBeInstanceOf(TypeError);
+    expect(got.stack).toContain(sent.stack);
+    expect(Object.keys(got)).toEqual(["details"]);
+  });
+
+  it("keeps identity, also within other errors", async () => {
+    expect(await cross(Canceled)).toBe(Canceled);
+    const sent = new AggregateError([
+      DeadlineExceeded,
+      new DOMException("late", "TimeoutError"),
+      new Error("odd", { cause: cross }),
+    ]);
+    sent.cause = sent;
+    const got = (await cross(sent)) as AggregateError;
+    expect(got.cause).toBe(got);
+    expect(got.errors[0]).toBe(DeadlineExceeded);
+    expect(got.errors[1]).toBeInstanceOf(DOMException);
+    expect(got.errors.map(String)).toEqual(sent.errors.map(String));
+    expect(Canceled.stack).not.toContain("worker");
+  });
+
+  it("still ends a retry", async () => {
+    const abort = await cross(new AbortError("hopeless"));
+    await expect(retry(() => Promise.reject(abort))).rejects.toThrow("hopeless");
+  });
+});
+
+it("a thrown error describes a cause that cannot be copied", async () => {
+  await expect(failWithFunctionAsCause()).rejects.toMatchObject({
+    message: "odd",
+    cause: "function parseInt",
+  });
+});
+
+describe("a thrown value keeps its name, its message and the properties that can be copied", () => {
+  const thrown = (name: Parameters<typeof throwNamed>[0]) =>
+    throwNamed(name).catch((error) => error);
+
+  it("if it is an error of another realm", async () => {
+    const error = await thrown("an error of another realm");
+    expect(error).toBeInstanceOf(TypeError);
+    expect(error).toMatchObject({ name: "RuleError", message: "too short", field: "title" });
+    expect(error.cause).toMatchObject({ message: "inner", code: "E_INNER" });
+  });
+
+  it("if it is not an error", async () => {
+    const [plain, legacy] = [
+      await thrown("an object with a function"),
+      await thrown("an object whose class has the message"),
+    ];
+    expect(plain).toEqual({ name: "Busy", message: "full", code: 429 });
+    expect(legacy).toEqual({ name: "Legacy", message: "try later", status: 503 });
+  });
+
+  it("if it is a cause, or one of several errors", async () => {
+    const { errors, cause } = await thrown("an error with such objects inside");
+    expect([errors, cause]).toEqual([[{ a: 1 }, "text"], { status: 1 }]);
+  });
+
+  it("if only the platform can copy them", async () => {
+    expect(await (await thrown("an error with a Blob")).body.text()).toBe("text");
+  });
+
+  it("if its transfer list is wrong", async () => {
+    expect(await thrown("an error with a bad transfer list")).toMatchObject({ code: 7 });
+  });
+
+  it("and is described if it has none", async () => {
+    expect(await thrown("a promise")).toBe("an object of class Promise");
+  });
+});
+
+it("an error from the import of a module says so, and keeps its class and code", async () => {
+  for (const call of [unimportable(), unimportable()]) {
+    const error = await call.catch((thrown) => thrown);
+    expect(error).toBeInstanceOf(RangeError);
+    expect(error.code).toBe("EADDRINUSE");
+    expect(error.message).toMatch(
+      /^port in use \(thrown while a worker thread imported \S+failing/,
+    );
+    expect(error.stack.split("thrown while")).toHaveLength(2);
+  }
+});

@@ -1,0 +1,86 @@
+// Functions that the tests of transfers run on worker threads.
+
+import type { RecvChan, SendChan } from "goroutine-kit";
+import { parallel, type SharedChan, transfer } from "../../../src/csp/parallel/index.ts";
+import { currentAgent } from "../../../src/workers/index.ts";
+import { POSTED } from "../../../src/workers/memory/thread-records.ts";
+
+/** Receives buffers, adds 1 to each byte, and transfers them to `to`. */
+export const increment = parallel(
+  import.meta.url,
+  async function increment(
+    from: SharedChan<ArrayBuffer>,
+    to: SharedChan<ArrayBuffer>,
+    mode: "blocking" | "async",
+  ) {
+    for (;;) {
+      const buffer = mode === "blocking" ? from.recvSync() : await from.recv();
+      if (buffer === undefined) return;
+      const bytes = new Uint8Array(buffer);
+      for (let i = 0; i < bytes.length; i++) bytes[i] = (bytes[i] as number) + 1;
+      if (mode === "blocking") to.sendSync(transfer(buffer, [buffer]));
+      else await to.send(transfer(buffer, [buffer]));
+    }
+  },
+);
+
+/** Receives a port and posts "hello" to it. */
+export const greet = parallel(
+  import.meta.url,
+  async function greet(ports: RecvChan<{ port: MessagePort }>) {
+    const { port } = (await ports.recv()) as { port: MessagePort };
+    port.postMessage("hello");
+  },
+);
+
+/** Makes buffers of the given sizes and transfers them to `to`. */
+export const produce = parallel(
+  import.meta.url,
+  async function produce(to: SendChan<ArrayBuffer>, sizes: number[]) {
+    for (const size of sizes) {
+      const buffer = new ArrayBuffer(size);
+      await to.send(transfer(buffer, [buffer]));
+    }
+    to.close();
+  },
+);
+
+/** Returns the sizes of the buffers that it receives. */
+export const measure = parallel(
+  import.meta.url,
+  async function measure(from: SharedChan<ArrayBuffer>) {
+    const sizes: number[] = [];
+    for await (const buffer of from) sizes.push(buffer.byteLength);
+    return sizes;
+  },
+);
+
+/** Writes 7 into shared memory. */
+export const write = parallel(
+  import.meta.url,
+  async function write({ memory }: { memory: SharedArrayBuffer }) {
+    new Uint8Array(memory)[0] = 7;
+  },
+);
+
+/** Transfers a view back to its caller. */
+export const giveBack = parallel(import.meta.url, function giveBack(view: Uint8Array) {
+  return transfer(view, [view.buffer]);
+});
+
+/** Blocks for each buffer without the fallback of polling. Returns how often it has waited for the main thread. */
+export const receiveUnpolled = parallel(
+  import.meta.url,
+  function receiveUnpolled(from: SharedChan<ArrayBuffer>) {
+    const wait = Atomics.wait.bind(Atomics);
+    const posted = currentAgent().thread.record + POSTED;
+    let waits = 0;
+    Reflect.set(Atomics, "wait", (words: Int32Array, at: number, value: number, ms?: number) => {
+      if (at === posted) waits++;
+      return wait(words, at, value, at === posted ? undefined : ms);
+    });
+    while (from.recvSync() !== undefined);
+    Atomics.wait = wait;
+    return waits;
+  },
+);

@@ -1,0 +1,165 @@
+// Sleeps, timers, tickers, contexts and rate limiters under the fake timers of vitest and node:test. They follow
+// setTimeout, whatever else is faked.
+
+import { mock } from "node:test";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { RateLimiter } from "../../../src/csp/pipeline/index.ts";
+import {
+  after,
+  afterFunc,
+  background,
+  DeadlineExceeded,
+  Gosched,
+  go,
+  newTicker,
+  now,
+  since,
+  sleep,
+  withDeadline,
+  withTimeout,
+} from "../../../src/index.ts";
+
+const fakes = [
+  {
+    name: "vitest's setTimeout",
+    install: () => vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] }),
+    advance: (ms: number) => vi.advanceTimersByTime(ms),
+    uninstall: () => vi.useRealTimers(),
+  },
+  {
+    name: "all of vitest's",
+    install: () => vi.useFakeTimers(),
+    advance: (ms: number) => vi.advanceTimersByTime(ms),
+    uninstall: () => vi.useRealTimers(),
+  },
+  {
+    name: "node:test's setTimeout",
+    install() {
+      // Node 20 and 22 warn that these are experimental.
+      using _ = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+      mock.timers.enable({ apis: ["setTimeout"] });
+    },
+    advance: (ms: number) => mock.timers.tick(ms),
+    uninstall: () => mock.timers.reset(),
+  },
+  {
+    name: "all of node:test's",
+    install: () => mock.timers.enable(),
+    advance: (ms: number) => mock.timers.tick(ms),
+    uninstall: () => mock.timers.reset(),
+  },
+];
+
+/** Lets every runnable goroutine run. */
+async function settle(): Promise<void> {
+  for (let i = 0; i < 20; i++) await Gosched();
+}
+
+describe.each(fakes)("under $name", ({ install, advance, uninstall }) => {
+  afterEach(() => {
+    uninstall();
+  });
+
+  it("sleep, after and afterFunc fire exactly at their time", async () => {
+    install();
+    const log: string[] = [];
+    const start = now();
+    go(async () => {
+      await sleep(1);
+      log.push("slept 1");
+      await sleep(1000);
+      log.push("slept 1001");
+      expect(since(start)).toBeGreaterThanOrEqual(1001);
+    });
+    go(() =>
+      after(500)
+        .recv()
+        .then(() => log.push("after 500")),
+    );
+    afterFunc(60_000, () => void log.push("minute"));
+    await settle();
+    expect(log).toEqual([]);
+    advance(1);
+    await settle();
+    expect(log).toEqual(["slept 1"]);
+    advance(999);
+    await settle();
+    expect(log).toEqual(["slept 1", "after 500"]);
+    advance(1);
+    await settle();
+    expect(log).toEqual(["slept 1", "after 500", "slept 1001"]);
+    advance(58_998);
+    await settle();
+    expect(log).toHaveLength(3);
+    advance(1);
+    await settle();
+    expect(log.at(-1)).toBe("minute");
+  });
+
+  it("a ticker ticks at each interval", async () => {
+    install();
+    using ticker = newTicker(100);
+    // If only setTimeout is faked, the real time that these lines take brings each tick nearer.
+    advance(50);
+    for (let i = 0; i < 5; i++) {
+      expect(ticker.c.tryRecv()).toBeUndefined();
+      advance(100);
+      expect(ticker.c.tryRecv()).toBeTypeOf("number");
+    }
+  });
+
+  it("contexts are cancelled at their deadlines", async () => {
+    install();
+    const [byTimeout] = withTimeout(background(), 100);
+    const [byDeadline] = withDeadline(background(), new Date(now() + 100));
+    // If only setTimeout is faked, the real time that these lines take brings the deadline nearer.
+    advance(50);
+    expect([byTimeout.err(), byDeadline.err()]).toEqual([undefined, undefined]);
+    advance(51);
+    expect([byTimeout.err(), byDeadline.err()]).toEqual([DeadlineExceeded, DeadlineExceeded]);
+  });
+
+  it("a rate limiter admits one event per interval", async () => {
+    install();
+    // The interval is so long that the real time that these lines take is negligible.
+    const limiter = new RateLimiter(0.01, 1);
+    let passed = 0;
+    go(async () => {
+      for (; passed < 3; passed++) await limiter.wait();
+    });
+    await settle();
+    expect(passed).toBe(1);
+    advance(100_001);
+    await settle();
+    expect(passed).toBe(2);
+    advance(100_001);
+    await settle();
+    expect(passed).toBe(3);
+  });
+
+  it("a sleep longer than the maximum of setTimeout lasts its full duration", async () => {
+    install();
+    let awake = false;
+    go(async () => {
+      await sleep(2 ** 31 + 10);
+      awake = true;
+    });
+    await settle();
+    advance(2 ** 31 - 1);
+    await settle();
+    expect(awake).toBe(false);
+    advance(12);
+    await settle();
+    expect(awake).toBe(true);
+  });
+});
+
+it("now and sleep follow the real clock after useRealTimers", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout"] });
+  const [ctx] = withTimeout(background(), 3_600_000);
+  vi.advanceTimersByTime(3_600_000);
+  expect(ctx.err()).toBe(DeadlineExceeded);
+  vi.useRealTimers();
+  expect(Math.abs(now() - Date.now())).toBeLessThan(60_000);
+  await sleep(1);
+});

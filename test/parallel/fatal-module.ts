@@ -1,7 +1,0 @@
-// A module that ends every worker that imports it.
-
-import { isMainThread, parallel } from "../../src/parallel/index.ts";
-
-if (!isMainThread) process.exit(7);
-
-export const unreachable = parallel(import.meta.url, () => 1);

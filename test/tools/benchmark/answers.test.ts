@@ -1,0 +1,74 @@
+// The figures of a row whose programs have different numbers of rounds.
+
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { answeredRow } from "../../../src/tools/benchmark/report/answers.ts";
+import { besideInWords } from "../../../src/tools/benchmark/report/blocks.ts";
+import type { Subject } from "../../../src/tools/benchmark/row.ts";
+import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
+
+const measured = (name: string, samples: number[]): Subject => ({
+  name,
+  title: name,
+  side: "ours",
+  outcome: {
+    kind: "measured",
+    samples,
+    work: ONE_OPERATION,
+    beside: [{ what: "p99 latency", unit: "ms", samples }],
+  },
+});
+
+it("the figures of a row come from the same rounds, so a machine that speeds up favours no program", () => {
+  const subjects: Subject[] = [
+    measured("slow", [20, 20, 160, 5, 5, 5, 5]),
+    measured("fast", [5, 10, 20]),
+    {
+      name: "none",
+      title: "none",
+      side: "library",
+      outcome: { kind: "cannot", reason: "no select" },
+    },
+  ];
+  const row = answeredRow(
+    { name: "a", title: "a", operation: "a", unit: "ms", better: "lower", subjects },
+    [],
+  );
+  expect(row.subjects.map(({ summary }) => summary?.median)).toEqual([20, 10, undefined]);
+  expect(row.subjects.map(({ summary }) => summary?.mean.toFixed(6))).toEqual([
+    "40.000000",
+    "10.000000",
+    undefined,
+  ]);
+  expect(row.subjects.map(besideInWords)).toEqual(["p99 40 ms", "p99 10 ms", ""]);
+});
+
+it("the quotient of two figures is their ratio, so that a table and a sentence never name different winners", () => {
+  const rounds = fc.array(
+    fc.tuple(fc.integer({ min: 1, max: 1e6 }), fc.integer({ min: 1, max: 1e6 })),
+    { minLength: 3 },
+  );
+  fc.assert(
+    fc.property(rounds, (pairs) => {
+      const subjects = ([0, 1] as const).map((i) =>
+        measured(
+          `${i}`,
+          pairs.map((pair) => pair[i]),
+        ),
+      );
+      const row = answeredRow(
+        { name: "a", title: "a", operation: "a", unit: "1/s", better: "higher", subjects },
+        [{ one: "0", other: "1" }],
+      );
+      const [one = 0, other = 0] = row.subjects.map(({ summary }) => summary?.mean);
+      expect(one / other / (row.answers[0]?.ratio?.mean ?? 0)).toBeCloseTo(1, 9);
+    }),
+    { seed: 1 },
+  );
+});
+
+it("a figure whose samples are not all positive is their median", () => {
+  const subjects = [measured("memory", [-8, 0, 24])];
+  const plan = { name: "a", title: "a", operation: "a", unit: "B", better: "lower" } as const;
+  expect(answeredRow({ ...plan, subjects }, []).subjects[0]?.summary?.mean).toBe(0);
+});

@@ -1,0 +1,123 @@
+/** Processes that are measured in turn: their order, failures and timeouts. */
+
+import { getEventListeners } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import type { Command } from "../../../src/tools/benchmark/processes/cores.ts";
+import { runInTurn, type Script } from "../../../src/tools/benchmark/processes/group.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-turns-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const TIMEOUT_MS = 20_000;
+
+function node(script: string): Command {
+  return { command: [process.execPath, "--input-type=module", "--eval", script], env: {} };
+}
+
+/** A process that measures `batches` batches, writes the start and end of each to `log`, and prints a result. */
+function measuring(name: string, batches: number, log: string): Command {
+  return node(`
+    import { appendFileSync } from "node:fs";
+    import { createInterface } from "node:readline";
+    const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+    const note = (what) => appendFileSync(${JSON.stringify(log)}, "${name} " + what + "\\n");
+    note("warm");
+    for (let i = 0; i < ${batches}; i++) {
+      console.log("turn");
+      await lines.next();
+      note("begins");
+      await new Promise((resolve) => setTimeout(resolve, 5));
+      note("ends");
+    }
+    console.log(JSON.stringify({ name: "${name}" }));
+    process.exit(0);
+  `);
+}
+
+const run = (starts: readonly Command[], signal = new AbortController().signal) =>
+  runInTurn<{ name: string }>(starts, TIMEOUT_MS, signal);
+
+describe("processes that are measured together", () => {
+  it("run one at a time, in another order each round, after all have warmed up", async () => {
+    const log = join(folder, "log");
+    const starts = [measuring("a", 2, log), measuring("b", 3, log), measuring("c", 2, log)];
+    const ended = await run(starts);
+    expect(ended).toEqual(["a", "b", "c"].map((name) => ({ lines: [{ name }], trouble: "" })));
+    const turns = ["a", "b", "c", "b", "c", "a", "b"];
+    expect(readFileSync(log, "utf8").trim().split("\n")).toEqual([
+      ...["a warm", "b warm", "c warm"],
+      ...turns.flatMap((name) => [`${name} begins`, `${name} ends`]),
+    ]);
+  });
+
+  it("follow the orders of a script, skip a turn without one, and report after the last", async () => {
+    const following = node(`
+      import { createInterface } from "node:readline";
+      const orders = [];
+      console.log("turn");
+      for await (const order of createInterface({ input: process.stdin })) {
+        orders.push(order);
+        console.log("turn");
+      }
+      console.log(JSON.stringify({ orders }));
+    `);
+    const durations: (readonly number[])[] = [];
+    function* script(): Script {
+      durations.push(yield ["a", "b"]);
+      durations.push(yield [null, "c"]);
+    }
+    const ended = await runInTurn(
+      [following, following],
+      TIMEOUT_MS,
+      new AbortController().signal,
+      script(),
+    );
+    expect(ended.map(({ lines }) => lines)).toEqual([
+      [{ orders: ["a"] }],
+      [{ orders: ["b", "c"] }],
+    ]);
+    expect(durations.flat().map(Math.sign)).toEqual([1, 1, 0, 1]);
+  });
+
+  it("continue if one of them exits or cannot be started", async () => {
+    const [right, dead, absent] = await run([
+      measuring("a", 2, join(folder, "beside")),
+      node("throw new TypeError('no such channel')"),
+      { command: [join(folder, "absent")], env: {} },
+    ]);
+    expect(right).toEqual({ lines: [{ name: "a" }], trouble: "" });
+    expect(dead?.trouble).toBe("exited with status 1: TypeError: no such channel");
+    expect(absent?.trouble).toContain("ENOENT");
+  });
+
+  it("are killed if they print nothing within the timeout", async () => {
+    const silent = node("setInterval(() => {}, 1_000)");
+    const [ended] = await runInTurn([silent], 100, new AbortController().signal);
+    expect(ended?.trouble).toBe("timed out after 100 ms");
+  });
+
+  it("are killed if the run is aborted, and remove their abort listeners", async () => {
+    const controller = new AbortController();
+    const waiting = run([node("setInterval(() => {}, 1_000)")], controller.signal);
+    controller.abort();
+    const [ended] = await waiting;
+    expect(ended?.lines).toEqual([]);
+    expect(ended?.trouble).not.toBe("");
+    expect(getEventListeners(controller.signal, "abort")).toEqual([]);
+  });
+});
+
+it("ends the processes that have started if another cannot start", async () => {
+  const file = join(folder, "pid");
+  const waiting = node(`
+    import { writeFileSync } from "node:fs";
+    writeFileSync(${JSON.stringify(file)}, String(process.pid));
+    console.log("turn");
+    process.stdin.resume();
+  `);
+  await expect(run([waiting, node("\0")])).rejects.toThrow("null bytes");
+  expect(() => process.kill(Number(readFileSync(file, "utf8")), 0)).toThrow("ESRCH");
+});

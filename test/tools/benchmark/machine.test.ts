@@ -1,0 +1,48 @@
+// The report follows from what the machine really had: its cores, and their time.
+
+import { expect, it } from "vitest";
+import { machine } from "../../../src/tools/benchmark/results.ts";
+import type { Suite } from "../../../src/tools/benchmark/suite.ts";
+import { resultsOf } from "./results.ts";
+import { runSuites, suitesOf } from "./suites.ts";
+
+const found = { "cores/computation": { go: [2], "go-2": [1] } };
+
+it.each([
+  [0.97, []],
+  [0.5, [expect.stringMatching(/busy.*only 50% of the time/)]],
+])(
+  "warns of a busy machine if programs had %d of their core, however steady they were",
+  async (share, notices) => {
+    expect((await resultsOf(found, { measured: { coreShares: [share] } })).notices).toEqual(
+      notices,
+    );
+  },
+);
+
+it.each([
+  [2, "brief", "measured"],
+  [1, "brief", "cannot"],
+  [1, "quick", "measured"],
+] as const)("with %d cores, a %s run has a program for two: %s", async (cores, effort, kind) => {
+  const [plain] = suitesOf(found) as [Suite];
+  const rows = plain.plan(effort, "all").map((row) => ({
+    ...row,
+    subjects: row.subjects.map((each) =>
+      each.name === "go-2" ? { ...each, hasManyCores: true as const } : each,
+    ),
+  }));
+  const { signal } = new AbortController();
+  const request = {
+    effort,
+    signal,
+    rounds: 3,
+  } as const;
+  const { suites } = await runSuites({ ...request, machine: { ...machine(), cores } }, [
+    { ...plain, plan: () => rows },
+  ]);
+  expect(suites[0]?.rows[0]?.subjects.map(({ outcome }) => outcome.kind)).toEqual([
+    "measured",
+    kind,
+  ]);
+});
