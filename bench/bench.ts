@@ -28,7 +28,7 @@ const ALL_OPTIONS = {
 
 /** The chart library takes a while to load. */
 const draw: NonNullable<Session["draw"]> = async (report, file) =>
-  (await import("../site/run-page.ts")).writeRunPage(report, file);
+  (await import("./report/run-page.ts")).writeRunPage(report, file);
 
 /** Runs the command and returns its exit status. */
 export async function bench(args: readonly string[], output: Output): Promise<number> {

@@ -2,13 +2,14 @@
 
 import { isAbsolute, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
+import { type Chart, standalone } from "../bench/report/charts/draw.ts";
+import { chartsOf, type Document } from "../bench/report/document/document.ts";
+import { toMarkdown } from "../bench/report/document/markdown.ts";
+import { wholeStyle } from "../bench/report/style.ts";
 import { readExamples } from "../src/tools/cli/examples/catalogue.ts";
 import { ROOT } from "../src/tools/root.ts";
-import { clustersScript, wholeStyle } from "./build/assets.ts";
+import { clustersScript, siteSheets } from "./build/assets.ts";
 import type { Files } from "./build/output-folder.ts";
-import { type Chart, standalone } from "./charts/draw.ts";
-import { chartsOf, type Document } from "./document/document.ts";
-import { toMarkdown } from "./document/markdown.ts";
 import { examplePage } from "./examples/page.ts";
 import { stepsOf } from "./examples/steps.ts";
 import { layout } from "./layout/layout.ts";
@@ -20,7 +21,7 @@ import { paperWithOwnRun } from "./paper/paper.ts";
 export async function reportFiles(folder: string, material: Material): Promise<Files> {
   const paper = paperWithOwnRun(material);
   const script = await clustersScript(ROOT, material.source);
-  const style = await wholeStyle(ROOT);
+  const style = await wholeStyle(siteSheets(ROOT));
   const html = standalonePaper(paper, style, script);
   return new Map([
     ...markdownFiles(folder, paper),

@@ -11,7 +11,7 @@ import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts"
 import { MIN_ROUNDS, measuredJoined } from "../../src/tools/benchmark/rounds.ts";
 import { type Outcome, plainName } from "../../src/tools/benchmark/row.ts";
 import { sum } from "../../src/tools/benchmark/statistics.ts";
-import { headlinesOf } from "../headlines.ts";
+import { headlinesOf } from "./headlines.ts";
 
 /** The fewest runs whose results may be published. */
 export const MIN_RUNS = 3;

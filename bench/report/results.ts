@@ -1,8 +1,5 @@
 /** The tables and charts of docs/results.md. */
 
-import { barsChart } from "../../site/charts/bars.ts";
-import type { Chart } from "../../site/charts/draw.ts";
-import { sweepChart } from "../../site/charts/sweep.ts";
 import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
 import { rowIn } from "../../src/tools/benchmark/report/answers.ts";
 import { subjectsOf } from "../../src/tools/benchmark/report/findings.ts";
@@ -11,9 +8,12 @@ import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
 import { markdownTable, type Table } from "../../src/tools/benchmark/report/table.ts";
 import { capitalized, digits, shortTitle } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { electionCharts, medianTables } from "../figures/elections.ts";
-import { scaleTables } from "../figures/scale.ts";
+import { barsChart } from "./charts/bars.ts";
+import type { Chart } from "./charts/draw.ts";
+import { sweepChart } from "./charts/sweep.ts";
 import { DEPLOYED_SECTIONS } from "./deployed.ts";
+import { electionCharts, medianTables } from "./figures/elections.ts";
+import { scaleTables } from "./figures/scale.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
 
 const [GOROUTINES, THREADS] = ["csp-event-loop", "threads-event-loop"];

@@ -15,7 +15,7 @@ import {
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { Answer, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { TIE } from "../figures/tie.ts";
+import { TIE } from "./figures/tie.ts";
 
 /** The generated parts of a page, by the names in their markers. */
 export type Sections = Readonly<Record<string, (results: ResultSet) => string>>;

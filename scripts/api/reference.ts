@@ -3,7 +3,7 @@
 
 import { join } from "node:path";
 import ts from "typescript-6";
-import { anchorOf } from "../../site/document/document.ts";
+import { anchorOf } from "../../bench/report/document/document.ts";
 import topics from "./topics.json" with { type: "json" };
 
 const OPENING = `# API reference

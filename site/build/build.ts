@@ -7,6 +7,8 @@
 import { statSync } from "node:fs";
 import { copyFile, cp, mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { readReferenceRun } from "../../bench/report/reference-run.ts";
+import { fonts, styleSheet } from "../../bench/report/style.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
 import { contentsPage } from "../examples/contents.ts";
 import { examplePage } from "../examples/page.ts";
@@ -23,8 +25,7 @@ import { playgroundPage } from "../playground/page.ts";
 import { playable, type ReadyProgram, starters, tutorialPrograms } from "../playground/programs.ts";
 import { drawStill } from "../playground/still.ts";
 import { raftPages } from "../raft/pages.ts";
-import { readReferenceRun } from "../reference-run.ts";
-import { clustersScript, fonts, styleSheet } from "./assets.ts";
+import { clustersScript, siteSheets } from "./assets.ts";
 import { bundle } from "./bundle.ts";
 import { weightIn } from "./weight.ts";
 
@@ -56,7 +57,7 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   await mkdir(assets, { recursive: true });
   for (const [name, content] of await fonts()) await writeFile(join(assets, name), content);
   await copyFile(join(root, "site/style/icon.svg"), join(assets, "icon.svg"));
-  await writeFile(join(assets, "style.css"), await styleSheet(root));
+  await writeFile(join(assets, "style.css"), await styleSheet(siteSheets(root)));
   await writeFile(join(assets, "clusters.js"), await clustersScript(root, source));
   for (const section of ["examples", "guides"]) {
     const copying = await bundle(root, { entry: `site/${section}/copying.ts` });

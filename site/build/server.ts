@@ -17,7 +17,7 @@ export async function serveSite(
 ): Promise<void> {
   const server = await serveFolder(folder, { port });
   out(`${server.url} (Ctrl-C ends it)\n`);
-  const watchers = ["site", "examples", "src", "docs"].map((name) =>
+  const watchers = ["site", "bench/report", "examples", "src", "docs"].map((name) =>
     watch(join(root, name), { recursive: true }, (_, file) => {
       if (file !== null && !join(root, name, file).startsWith(folder)) rebuild();
     }),

@@ -1,9 +1,9 @@
 /** A chart that compares a metric of two idioms file by file, one to the left and one to the right. */
 
 import * as Plot from "@observablehq/plot";
+import { type Chart, drawTwice, FONT_SIZE } from "../../bench/report/charts/draw.ts";
+import { colour } from "../../bench/report/charts/palette.ts";
 import type { Totals } from "../../src/tools/metrics/measure.ts";
-import { type Chart, drawTwice, FONT_SIZE } from "./draw.ts";
-import { colour } from "./palette.ts";
 
 export interface Pair {
   /** The name that both have in common, such as a file name. */

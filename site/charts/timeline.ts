@@ -5,9 +5,9 @@
  */
 
 import * as Plot from "@observablehq/plot";
+import { type Chart, drawTwice } from "../../bench/report/charts/draw.ts";
+import { type ColourName, colour } from "../../bench/report/charts/palette.ts";
 import { type Trace, type TraceMessage, type TraceRole, withoutPauses } from "../trace/trace.ts";
-import { type Chart, drawTwice } from "./draw.ts";
-import { type ColourName, colour } from "./palette.ts";
 
 const ROLES: Readonly<Record<TraceRole, { readonly name: ColourName; readonly width: number }>> = {
   follower: { name: "faint", width: 3 },

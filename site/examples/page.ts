@@ -1,8 +1,8 @@
 /** The page of an example: its four programs side by side, step by step, with their output. */
 
+import { anchorOf, type Language } from "../../bench/report/document/document.ts";
+import { highlighted } from "../../bench/report/document/highlight.ts";
 import type { Example, Program } from "../../src/tools/cli/examples/catalogue.ts";
-import { anchorOf, type Language } from "../document/document.ts";
-import { highlighted } from "../document/highlight.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
 import { TIMELINE_LEGEND } from "../playground/page.ts";
 import { EXAMPLE_SEED, playable, whyUnplayable } from "../playground/programs.ts";

@@ -1,7 +1,7 @@
 /** The home page, with a first program in both languages. */
 
-import type { Language } from "../document/document.ts";
-import { highlighted } from "../document/highlight.ts";
+import type { Language } from "../../bench/report/document/document.ts";
+import { highlighted } from "../../bench/report/document/highlight.ts";
 import { escapeHtml, type Page } from "../layout/layout.ts";
 
 /** The package's size and dependencies. */

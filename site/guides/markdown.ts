@@ -1,9 +1,9 @@
 /** Renders a Markdown document of the repository as the HTML of a page. */
 
 import { Marked } from "marked";
-import { anchorOf, type Language } from "../document/document.ts";
-import { highlighted } from "../document/highlight.ts";
-import { isWordy, labelOf } from "../document/tables.ts";
+import { anchorOf, type Language } from "../../bench/report/document/document.ts";
+import { highlighted } from "../../bench/report/document/highlight.ts";
+import { isWordy, labelOf } from "../../bench/report/document/tables.ts";
 import { escapeHtml, inline } from "../layout/layout.ts";
 import type { ReadyProgram } from "../playground/programs.ts";
 

@@ -4,10 +4,10 @@
  * Invariant: every link is relative, so the site works in any folder of any server and from a file.
  */
 
-import { Marked } from "marked";
+import { framed, inline, inlinedAssets } from "../../bench/report/document/page.ts";
 import { escapeHtml } from "../../src/tools/benchmark/report/escape.ts";
 
-export { escapeHtml };
+export { escapeHtml, inline };
 
 export interface Page {
   /** The path within the site, for example `examples/01-goroutine.html`. */
@@ -48,27 +48,17 @@ const FONTS = ["sans", "serif", "code"];
 
 export function layout(page: Page): string {
   const { file, title, description, body, inlined, kind = "" } = page;
-  const heading = file === "index.html" ? title : `${title} · goroutine-kit`;
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escapeHtml(heading)}</title>
-<meta name="description" content="${escapeHtml(description)}">
-<meta name="color-scheme" content="light dark">
-${inlined === undefined ? linkedAssets(page) : inlinedAssets(inlined)}
-</head>
-<body class="${kind}">
-${inlined === undefined ? siteHeader(file) : ""}
-${page.hasOutline ? outlineOf(body) : ""}
-<main id="main-content">
-${body}
-</main>
-${inlined === undefined ? "" : `<script>${inlined.script.replaceAll("</script", "<\\/script")}</script>`}
-</body>
-</html>
-`;
+  const header = inlined === undefined ? siteHeader(file) : "";
+  return framed({
+    title,
+    isFrontPage: file === "index.html",
+    description,
+    assets: inlined === undefined ? linkedAssets(page) : inlinedAssets(inlined.style),
+    kind,
+    before: `${header}\n${page.hasOutline ? outlineOf(body) : ""}`,
+    body,
+    after: inlined ? `<script>${inlined.script.replaceAll("</script", "<\\/script")}</script>` : "",
+  });
 }
 
 /** Links to the sections of a page, and to its subsections if they fit on a screen. */
@@ -105,10 +95,6 @@ export function siteStyle(file: string): string {
   ].join("\n");
 }
 
-function inlinedAssets({ style }: { readonly style: string }): string {
-  return `<link rel="icon" href="data:,">\n<style>${style}</style>`;
-}
-
 /** The navigation of the page `file`. */
 export function siteHeader(file: string): string {
   const links = SECTIONS.map(({ file: target, title }) => {
@@ -127,11 +113,4 @@ export function siteHeader(file: string): string {
 function sectionOf(file: string): string {
   if (/^guides\/(benchmark|results)/.test(file)) return "benchmarks";
   return file.includes("/") ? file.replace(/\/.*/, "") : file;
-}
-
-const marked = new Marked({ gfm: true, renderer: { html: ({ text }) => escapeHtml(text) } });
-
-/** Renders inline Markdown (code, emphasis, links) as HTML; raw HTML in it is escaped. Keeps "95 %" on one line. */
-export function inline(text: string): string {
-  return marked.parseInline(text.replace(/(\d) %/g, "$1\u00a0%"), { async: false });
 }

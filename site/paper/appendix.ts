@@ -1,16 +1,24 @@
 /** The appendix of a reader's report: the summary of the run, and the results that the paper has no place for. */
 
-import { electionCharts } from "../../bench/figures/elections.ts";
+import { barsChart } from "../../bench/report/charts/bars.ts";
+import { distributionsChart } from "../../bench/report/charts/distributions.ts";
+import { type Line, ratiosChart } from "../../bench/report/charts/ratios.ts";
+import { sweepChart } from "../../bench/report/charts/sweep.ts";
+import {
+  type Block,
+  charts,
+  escaped,
+  folded,
+  heading,
+  list,
+  table,
+} from "../../bench/report/document/document.ts";
+import { electionCharts } from "../../bench/report/figures/elections.ts";
+import { ownOrPublished } from "../../bench/report/reference-run.ts";
 import { latencyCharts } from "../../src/tools/benchmark/raft/offered-load.ts";
 import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
 import { capitalized, withClock } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, Run } from "../../src/tools/benchmark/results.ts";
-import { barsChart } from "../charts/bars.ts";
-import { distributionsChart } from "../charts/distributions.ts";
-import { type Line, ratiosChart } from "../charts/ratios.ts";
-import { sweepChart } from "../charts/sweep.ts";
-import { type Block, charts, escaped, folded, heading, list, table } from "../document/document.ts";
-import { ownOrPublished } from "../reference-run.ts";
 import { LIBRARY_SUITES } from "../report-folder.ts";
 import { detailsOf } from "./run-details.ts";
 

@@ -1,13 +1,13 @@
 /** The charts that the paper's source can name. */
 
-import { ratiosByClients } from "../../bench/figures/clients.ts";
+import { barsChart } from "../../bench/report/charts/bars.ts";
+import { curveChart } from "../../bench/report/charts/curve.ts";
+import type { Chart } from "../../bench/report/charts/draw.ts";
+import { ratiosChart } from "../../bench/report/charts/ratios.ts";
+import { idiomColourOf } from "../../bench/report/charts/subjects.ts";
+import { ratiosByClients } from "../../bench/report/figures/clients.ts";
 import { withClock } from "../../src/tools/benchmark/report/words.ts";
-import { barsChart } from "../charts/bars.ts";
 import { complexityChart } from "../charts/complexity.ts";
-import { curveChart } from "../charts/curve.ts";
-import type { Chart } from "../charts/draw.ts";
-import { ratiosChart } from "../charts/ratios.ts";
-import { idiomColourOf } from "../charts/subjects.ts";
 import { timelineChart } from "../charts/timeline.ts";
 import type { Material } from "../material.ts";
 import { windowOf } from "../trace/trace.ts";

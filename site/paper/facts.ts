@@ -4,7 +4,7 @@
  * Invariant: a missing number is NaN, so that whatever is computed from it is missing too.
  */
 
-import { medianLimit } from "../../bench/figures/scale.ts";
+import { medianLimit } from "../../bench/report/figures/scale.ts";
 import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
 import type { RowResult, SubjectResult } from "../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";

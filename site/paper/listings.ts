@@ -4,7 +4,7 @@
  * Invariant: a listing is contiguous, complete source text.
  */
 
-import type { Language, Listing } from "../document/document.ts";
+import type { Language, Listing } from "../../bench/report/document/document.ts";
 import type { Material } from "../material.ts";
 
 class ExcerptError extends Error {

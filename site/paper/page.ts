@@ -1,7 +1,7 @@
 /** The paper as a page of the site, and as a standalone HTML file. */
 
-import type { Document } from "../document/document.ts";
-import { toHtml } from "../document/html.ts";
+import type { Document } from "../../bench/report/document/document.ts";
+import { toHtml } from "../../bench/report/document/html.ts";
 import type { Links } from "../guides/links.ts";
 import { layout, type Page } from "../layout/layout.ts";
 import { PAPER_SOURCE } from "./paper.ts";

@@ -1,9 +1,9 @@
 /** The paper as a document: as it is published, and with a reader's own run beside the published one. */
 
+import { type Document, escaped, notice } from "../../bench/report/document/document.ts";
+import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
-import { type Document, escaped, notice } from "../document/document.ts";
 import type { Material } from "../material.ts";
-import { readReferenceRun } from "../reference-run.ts";
 import { appendix } from "./appendix.ts";
 import { Facts } from "./facts.ts";
 import { warningsAbout } from "./run-details.ts";

@@ -1,10 +1,10 @@
 /** The placeholders of the paper's source, and the formats of its figures. README.md describes them. */
 
-import { limitsOf, medianLimit, whole } from "../../bench/figures/scale.ts";
-import { TIE } from "../../bench/figures/tie.ts";
+import { escaped } from "../../bench/report/document/document.ts";
+import { limitsOf, medianLimit, whole } from "../../bench/report/figures/scale.ts";
+import { TIE } from "../../bench/report/figures/tie.ts";
 import { amount, figureOf, ratioText } from "../../src/tools/benchmark/report/words.ts";
 import { type Ratio, verdictOf } from "../../src/tools/benchmark/statistics.ts";
-import { escaped } from "../document/document.ts";
 import type { Facts } from "./facts.ts";
 
 const PLACEHOLDER = /\{\{(.+?)\}\}/g;

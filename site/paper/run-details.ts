@@ -1,8 +1,15 @@
 /** The circumstances of a reader's run: its warnings, its machine and its missing results. */
 
+import {
+  type Block,
+  escaped,
+  folded,
+  list,
+  notice,
+  table,
+} from "../../bench/report/document/document.ts";
 import { digits } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, SubjectResult as Subject } from "../../src/tools/benchmark/results.ts";
-import { type Block, escaped, folded, list, notice, table } from "../document/document.ts";
 
 const EFFORTS = {
   quick: "quick: every program once on a small input",

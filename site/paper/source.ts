@@ -14,7 +14,8 @@ import {
   pair,
   paragraph,
   table,
-} from "../document/document.ts";
+} from "../../bench/report/document/document.ts";
+import { clusters } from "../live/page.ts";
 import { chartNamed, RUN_CHARTS, timelines } from "./charts.ts";
 import type { Facts } from "./facts.ts";
 import { linesListing } from "./listings.ts";
@@ -64,6 +65,7 @@ function paragraphOf(text: string, runs: Runs): Block | readonly Block[] {
       return {
         kind,
         invitation: argument,
+        html: clusters(),
         instead: charts(caption(), timelines(published.material)),
       };
     case "listing": {

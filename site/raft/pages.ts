@@ -1,8 +1,8 @@
 /** The two full Rafts on the site: their README, and their source files side by side. */
 
 import { join } from "node:path";
+import { highlighted } from "../../bench/report/document/highlight.ts";
 import { readText } from "../../src/tools/root.ts";
-import { highlighted } from "../document/highlight.ts";
 import type { Links } from "../guides/links.ts";
 import { renderMarkdown } from "../guides/markdown.ts";
 import { escapeHtml, type Page } from "../layout/layout.ts";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { savedReport } from "../../bench/cli/options.ts";
-import { writeRunPage } from "../../site/run-page.ts";
+import { writeRunPage } from "../../bench/report/run-page.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts";
 import { Findings } from "../../src/tools/benchmark/report/findings.ts";

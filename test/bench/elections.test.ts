@@ -1,12 +1,16 @@
 // The suite "elections": its trials, and the tables and charts of known downtimes.
 
 import { describe, expect, it } from "vitest";
-import { electionCharts, electionTables, medianTables } from "../../bench/figures/elections.ts";
+import { sweepChart } from "../../bench/report/charts/sweep.ts";
+import {
+  electionCharts,
+  electionTables,
+  medianTables,
+} from "../../bench/report/figures/elections.ts";
 import type { Conditions, Downtime } from "../../bench/suites/elections/conditions.ts";
 import { outcomeOf } from "../../bench/suites/elections/outcome.ts";
 import { electionsSuite } from "../../bench/suites/elections/suite.ts";
 import { runTrial } from "../../bench/suites/elections/trial.ts";
-import { sweepChart } from "../../site/charts/sweep.ts";
 import { newNode } from "../../src/raft/csp/index.ts";
 import { answeredRow } from "../../src/tools/benchmark/report/answers.ts";
 import type { RowPlan } from "../../src/tools/benchmark/row.ts";

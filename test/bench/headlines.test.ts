@@ -2,9 +2,9 @@
 
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { idiomsCaption, idiomsTable } from "../../bench/headlines/small-raft.ts";
-import { headlinesOf } from "../../bench/headlines.ts";
 import { START } from "../../bench/presets.ts";
+import { idiomsCaption, idiomsTable } from "../../bench/report/headlines/small-raft.ts";
+import { headlinesOf } from "../../bench/report/headlines.ts";
 import { renderAnswered, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { interleaved } from "../../bench/cli/baseline.ts";
-import type { Trial } from "../../bench/figures/scale.ts";
+import type { Trial } from "../../bench/report/figures/scale.ts";
 import { startDriver } from "../../bench/suites/small-raft/scale/driver-process.ts";
 import { findLimit } from "../../bench/suites/small-raft/scale/search.ts";
 import { scaleSuite } from "../../bench/suites/small-raft/scale/suite.ts";

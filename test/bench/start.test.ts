@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { start } from "../../bench/start.ts";
+import { start } from "../../scripts/start.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
 import { runCaptured } from "../run-captured.ts";
 import { folderWith } from "../temporary-folder.ts";

@@ -3,9 +3,9 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { savedReport } from "../../bench/cli/options.ts";
-import { chartsOf } from "../../site/document/document.ts";
-import { toHtml } from "../../site/document/html.ts";
-import { runDocument } from "../../site/run-page.ts";
+import { chartsOf } from "../../bench/report/document/document.ts";
+import { toHtml } from "../../bench/report/document/html.ts";
+import { runDocument } from "../../bench/report/run-page.ts";
 import { ofCommits, ofOpenLoop } from "../../src/tools/benchmark/raft/outcomes.ts";
 import { configIn } from "../../src/tools/benchmark/raft/rows.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";

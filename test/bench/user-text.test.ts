@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { parseHTML } from "linkedom";
 import { marked } from "marked";
 import { describe, expect, it } from "vitest";
-import { writeRunPage } from "../../site/run-page.ts";
+import { writeRunPage } from "../../bench/report/run-page.ts";
 import { toCsv } from "../../src/tools/benchmark/report/csv.ts";
 import { csvField, markdownLine } from "../../src/tools/benchmark/report/escape.ts";
 import { toLatex, toMarkdown } from "../../src/tools/benchmark/report/exports.ts";

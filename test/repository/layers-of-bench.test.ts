@@ -1,4 +1,4 @@
-// Imports in bench go one way: from the commands to the suites, the reporting, the harness and the site.
+// Imports in bench go one way: from the commands to the suites, the harness and the report. The site builds on the report.
 // @module-tag slow
 
 import { dirname, join } from "node:path/posix";
@@ -6,13 +6,11 @@ import { expect, it } from "vitest";
 import { folderWith } from "../temporary-folder.ts";
 import { imports, root, sourceFiles } from "./sources.ts";
 
-/** From the lowest layer up. Everything else is above them. */
+/** From the lowest layer up. Everything else in bench is above them. */
 const LAYERS = [
   /^(src|examples)\//,
-  /^bench\/figures\//,
-  /^site\//,
+  /^bench\/report\//,
   /^bench\/(harness\/|build\.ts)/,
-  /^bench\/(report\/|headlines)/,
   // The operations suite is above the others, since it reuses their programs.
   /^bench\/suites\/(?!operations\/)[\w-]+\//,
 ];
@@ -22,36 +20,38 @@ function layerOf(path: string): number {
   return index === -1 ? LAYERS.length : index;
 }
 
-function wrongImports(base: string): string[] {
+function isWrong(file: string, target: string): boolean {
+  if (file.startsWith("site/")) return /^bench\/(?!report\/)/.test(target);
+  // The NATS suite starts its server as the tests do.
+  if (target === "test/extras/nats/server.ts") return false;
+  if (target.startsWith("site/")) return true;
   const suiteOf = (path: string) => LAYERS.at(-1)?.exec(path)?.[0];
+  const rise = layerOf(target) - layerOf(file);
+  return rise > 0 || (rise === 0 && suiteOf(target) !== suiteOf(file));
+}
+
+function wrongImports(base: string): string[] {
   return sourceFiles(base, ["bench", "site"]).flatMap((file) =>
     imports(file)
       .filter((specifier) => specifier.startsWith("."))
       .map((specifier) => join(dirname(file.path), specifier))
-      // The NATS suite starts its server as the tests do.
-      .filter((target) => target !== "test/extras/nats/server.ts")
-      .filter((target) => !file.path.startsWith("site/") || target.startsWith("bench/"))
-      .filter((target) => {
-        const rise = layerOf(target) - layerOf(file.path);
-        if (suiteOf(file.path) && target.startsWith("site/")) return true;
-        return rise > 0 || (rise === 0 && suiteOf(target) !== suiteOf(file.path));
-      })
+      .filter((target) => isWrong(file.path, target))
       .map((target) => `${file.path} imports ${target}`),
   );
 }
 
-it("bench imports only downwards, and no suite imports another or the site", () => {
+it("bench imports only downwards and never the site, and no suite imports another", () => {
   expect(wrongImports(root)).toEqual([]);
   const base = folderWith({
+    "bench/bench.ts": `import "../site/paper.ts";`,
     "bench/harness/a.ts": `import "../suites/one/b.ts";`,
     "bench/suites/one/b.ts": `import "../two/c.ts"; import "../../harness/a.ts"; import "./d.ts";`,
-    "bench/suites/two/c.ts": `import "../../../site/paper.ts";`,
-    "site/paper.ts": `import "../bench/headlines.ts";`,
+    "site/paper.ts": `import "../bench/harness/a.ts"; import "../bench/report/tables.ts";`,
   });
-  expect(wrongImports(base)).toEqual([
+  expect(wrongImports(base).toSorted()).toEqual([
+    "bench/bench.ts imports site/paper.ts",
     "bench/harness/a.ts imports bench/suites/one/b.ts",
     "bench/suites/one/b.ts imports bench/suites/two/c.ts",
-    "bench/suites/two/c.ts imports site/paper.ts",
-    "site/paper.ts imports bench/headlines.ts",
+    "site/paper.ts imports bench/harness/a.ts",
   ]);
 });

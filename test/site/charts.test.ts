@@ -1,14 +1,14 @@
 // The content, descriptions and colours of the charts.
 
 import { describe, expect, it } from "vitest";
+import { curveChart } from "../../bench/report/charts/curve.ts";
+import { distributionsChart } from "../../bench/report/charts/distributions.ts";
+import type { Chart } from "../../bench/report/charts/draw.ts";
+import { standalone } from "../../bench/report/charts/draw.ts";
+import { PALETTE } from "../../bench/report/charts/palette.ts";
+import { ratioScale, ratiosChart } from "../../bench/report/charts/ratios.ts";
+import { chartsOf } from "../../bench/report/document/document.ts";
 import { complexityChart } from "../../site/charts/complexity.ts";
-import { curveChart } from "../../site/charts/curve.ts";
-import { distributionsChart } from "../../site/charts/distributions.ts";
-import type { Chart } from "../../site/charts/draw.ts";
-import { standalone } from "../../site/charts/draw.ts";
-import { PALETTE } from "../../site/charts/palette.ts";
-import { ratioScale, ratiosChart } from "../../site/charts/ratios.ts";
-import { chartsOf } from "../../site/document/document.ts";
 import { paperWithOwnRun } from "../../site/paper/paper.ts";
 import {
   materialOf,

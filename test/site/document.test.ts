@@ -11,9 +11,9 @@ import {
   pair,
   paragraph,
   table,
-} from "../../site/document/document.ts";
-import { toHtml } from "../../site/document/html.ts";
-import { toMarkdown } from "../../site/document/markdown.ts";
+} from "../../bench/report/document/document.ts";
+import { toHtml } from "../../bench/report/document/html.ts";
+import { toMarkdown } from "../../bench/report/document/markdown.ts";
 import { standalonePaper } from "../../site/paper/page.ts";
 
 const documentOf = (...blocks: readonly Block[]) => ({ title: "A title", byline: "by", blocks });

@@ -3,9 +3,9 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { publishSite } from "../../site/build/publish.ts";
 import { siteHeader } from "../../site/layout/layout.ts";
-import { readReferenceRun } from "../../site/reference-run.ts";
 import { reportFolder } from "../../site/report-folder.ts";
 import { openHistory, saveRun } from "../../src/tools/cli/run-history.ts";
 import { folderWith } from "../temporary-folder.ts";

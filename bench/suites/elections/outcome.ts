@@ -6,7 +6,7 @@
 
 import type { Outcome } from "../../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION, workOf } from "../../../src/tools/benchmark/work.ts";
-import { FIGURES } from "../../figures/elections.ts";
+import { FIGURES } from "../../report/figures/elections.ts";
 import { type Downtime, LIMIT_MS } from "./conditions.ts";
 
 /** A distribution is thinned to this many points, except in its two tails. */

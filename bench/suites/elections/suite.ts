@@ -17,8 +17,8 @@ import type {
 } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../../build.ts";
-import { electionCharts, electionTables } from "../../figures/elections.ts";
 import { nodeStart } from "../../harness/languages.ts";
+import { electionCharts, electionTables } from "../../report/figures/elections.ts";
 import { type Conditions, type Downtime, JITTER, LIMIT_MS } from "./conditions.ts";
 import { outcomeOf } from "./outcome.ts";
 

@@ -73,7 +73,7 @@ async function run(
 
 /** Returns `npm start`, which has the other suites, if this command runs from the sources of a clone. */
 async function startOfClone(): Promise<typeof compare | null> {
-  const file = join(ROOT, "bench", "start.ts");
+  const file = join(ROOT, "scripts", "start.ts");
   if (!import.meta.url.endsWith(".ts") || !existsSync(file)) return null;
   return ((await import(pathToFileURL(file).href)) as { start: typeof compare }).start;
 }

@@ -2,12 +2,12 @@
 // If new data fails a line, rewrite the sentence in site/paper/paper.md and its condition together.
 
 import { expect, it } from "vitest";
-import { TIE } from "../../../bench/figures/tie.ts";
+import { TIE } from "../../../bench/report/figures/tie.ts";
+import { readReferenceRun } from "../../../bench/report/reference-run.ts";
 import { gatherMaterial } from "../../../site/material.ts";
 import { filePairs } from "../../../site/paper/code.ts";
 import { Facts } from "../../../site/paper/facts.ts";
 import { PAPER_SOURCE } from "../../../site/paper/paper.ts";
-import { readReferenceRun } from "../../../site/reference-run.ts";
 
 const material = await gatherMaterial(readReferenceRun());
 const facts = new Facts(material);

@@ -2,11 +2,11 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { chartsOf, type Document } from "../../../site/document/document.ts";
-import { toHtml } from "../../../site/document/html.ts";
-import { toMarkdown } from "../../../site/document/markdown.ts";
+import { chartsOf, type Document } from "../../../bench/report/document/document.ts";
+import { toHtml } from "../../../bench/report/document/html.ts";
+import { toMarkdown } from "../../../bench/report/document/markdown.ts";
+import { readReferenceRun } from "../../../bench/report/reference-run.ts";
 import { paperOf, paperWithOwnRun } from "../../../site/paper/paper.ts";
-import { readReferenceRun } from "../../../site/reference-run.ts";
 import { markdownFiles } from "../../../site/report.ts";
 import { ROOT } from "../../../src/tools/root.ts";
 import {

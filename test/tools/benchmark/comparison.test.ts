@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { describe, expect, it } from "vitest";
-import { headlinesOf } from "../../../bench/headlines.ts";
+import { headlinesOf } from "../../../bench/report/headlines.ts";
 import { type ComparisonRequest } from "../../../src/tools/benchmark/comparison.ts";
 import { renderWarnings } from "../../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../../src/tools/benchmark/results.ts";

@@ -1,6 +1,6 @@
 // Benchmark results with given figures, and the paper's material with such results and the real sources and traces.
 
-import { headlinesOf } from "../../../bench/headlines.ts";
+import { headlinesOf } from "../../../bench/report/headlines.ts";
 import type { Material } from "../../../site/material.ts";
 import { gatherMaterial } from "../../../site/material.ts";
 import { type Machine, machine, type ResultSet } from "../../../src/tools/benchmark/results.ts";

@@ -1,6 +1,6 @@
 /** The search for the largest size that holds. Invariant: both reported sizes were tried. */
 
-import type { Trial } from "../../../figures/scale.ts";
+import type { Trial } from "../../../report/figures/scale.ts";
 
 export interface Tried {
   readonly size: number;

@@ -6,7 +6,7 @@ import { USUAL } from "../../../../src/tools/benchmark/raft/rows.ts";
 import { failureOf } from "../../../../src/tools/benchmark/rounds.ts";
 import type { Effort, Outcome, RowPlan, SubjectPlan } from "../../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
-import { besideOf, scaleTables } from "../../../figures/scale.ts";
+import { besideOf, scaleTables } from "../../../report/figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
 import { CELLS } from "../rows.ts";
 import { startDriver } from "./driver-process.ts";

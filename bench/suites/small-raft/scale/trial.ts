@@ -7,7 +7,7 @@
  * 4. commit: one cluster applies a command on all of its nodes, and still nobody campaigns.
  */
 
-import type { Obstacle, Trial } from "../../../figures/scale.ts";
+import type { Obstacle, Trial } from "../../../report/figures/scale.ts";
 import type { Usage } from "./usage.ts";
 
 /** The totals that a driver reports. */

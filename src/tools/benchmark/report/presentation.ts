@@ -65,7 +65,7 @@ export interface CsvFigure {
   readonly unit?: "ms" | "count";
 }
 
-/** The data of a chart, which site/charts/sweep.ts draws. */
+/** The data of a chart, which bench/report/charts/sweep.ts draws. */
 export interface LineChart {
   /** The file name, without its extension. */
   readonly name: string;

@@ -1,0 +1,122 @@
+/**
+ * Latency distributions: for each subject, a thin line over 90 % of all waits, a thick one over the middle half, a
+ * dot at the median, and a tick at the 99th percentile.
+ */
+
+import * as Plot from "@observablehq/plot";
+import { amount } from "../../../src/tools/benchmark/report/words.ts";
+import type {
+  RowResult as Row,
+  SubjectResult as Subject,
+} from "../../../src/tools/benchmark/results.ts";
+import type { Measured } from "../../../src/tools/benchmark/row.ts";
+import { type Chart, drawTwice } from "./draw.ts";
+import { rowChart } from "./rows.ts";
+import { colourOf } from "./subjects.ts";
+
+interface Box {
+  readonly label: string;
+  readonly value: string;
+  readonly colour: string;
+  readonly p5: number;
+  readonly p25: number;
+  readonly p50: number;
+  readonly p75: number;
+  readonly p95: number;
+  readonly p99: number;
+}
+
+/** The shortest wait shown, since a log scale has no zero. */
+const SHORTEST = 1e-3;
+
+type Distribution = NonNullable<Measured["distribution"]>;
+
+/** The quantiles of a subject; empty if it has none. */
+function distributionOf({ outcome }: Subject): Distribution {
+  return (outcome.kind === "measured" && outcome.distribution) || [];
+}
+
+/** Undefined if fewer than two subjects have a distribution. */
+export function distributionsChart(name: string, row: Row): Chart | undefined {
+  const boxes = row.subjects.flatMap((subject): Box[] => {
+    const distribution = distributionOf(subject);
+    if (distribution.length === 0) return [];
+    const at = (share: number) => Math.max(SHORTEST, quantileAt(distribution, share));
+    return [
+      {
+        label: subject.title,
+        value: amount(at(0.5), row.unit),
+        colour: colourOf(subject),
+        p5: at(0.05),
+        p25: at(0.25),
+        p50: at(0.5),
+        p75: at(0.75),
+        p95: at(0.95),
+        p99: at(0.99),
+      },
+    ];
+  });
+  if (boxes.length < 2) return undefined;
+  boxes.sort((a, b) => a.p99 - b.p99);
+  const description = `${row.title}, median and 99th percentile: ${boxes
+    .map(({ label, p50, p99 }) => `${label} ${amount(p50, row.unit)} and ${amount(p99, row.unit)}`)
+    .join(", ")}.`;
+  const plot: Plot.PlotOptions = {
+    x: {
+      ...powers(Math.min(...boxes.map(({ p5 }) => p5)), Math.max(...boxes.map(({ p99 }) => p99))),
+      grid: true,
+      label: null,
+      tickFormat: (value: number) => amount(value, row.unit),
+    },
+    marks: [
+      Plot.ruleY(boxes, {
+        y: "label",
+        x1: "p5",
+        x2: "p95",
+        stroke: "colour",
+        strokeWidth: 1.5,
+      }),
+      Plot.ruleY(boxes, {
+        y: "label",
+        x1: "p25",
+        x2: "p75",
+        stroke: "colour",
+        strokeWidth: 7,
+        strokeOpacity: 0.45,
+      }),
+      Plot.dot(boxes, { y: "label", x: "p50", fill: "colour", r: 3.5 }),
+      Plot.tickX(boxes, {
+        y: "label",
+        x: "p99",
+        stroke: "colour",
+        strokeWidth: 2,
+        inset: 7,
+      }),
+    ],
+  };
+  const drawn = drawTwice(description, (width) => rowChart(boxes, width, "Left is faster", plot));
+  return { name, title: `${row.title} (log scale)`, description, ...drawn };
+}
+
+/** Interpolates linearly between neighbouring quantiles. */
+function quantileAt(distribution: Distribution, share: number): number {
+  const sorted = [...distribution].sort((a, b) => a.share - b.share);
+  const above = sorted.find((each) => each.share >= share) ?? sorted.at(-1);
+  const below = sorted.findLast((each) => each.share <= share) ?? sorted[0];
+  if (above === undefined || below === undefined) return Number.NaN;
+  if (above.share === below.share) return below.value;
+  const part = (share - below.share) / (above.share - below.share);
+  return below.value + part * (above.value - below.value);
+}
+
+/** A log scale with a grid line at each power of ten. */
+function powers(least: number, most: number): Plot.ScaleOptions {
+  const [first, last] = [Math.floor(Math.log10(least)), Math.ceil(Math.log10(most))];
+  const all = Array.from({ length: last - first + 1 }, (_, i) => 10 ** (first + i));
+  const every = Math.ceil(all.length / 2);
+  return {
+    type: "log",
+    domain: [all[0], all.at(-1)],
+    ticks: all.filter((_, i) => i % every === 0),
+  };
+}

@@ -1,0 +1,92 @@
+/** Paired ratios: for each question, a dot at its ratio and a bar for its interval, against a line at 1. */
+
+import * as Plot from "@observablehq/plot";
+import { ratioText, times } from "../../../src/tools/benchmark/report/words.ts";
+import { type Ratio, verdictOf } from "../../../src/tools/benchmark/statistics.ts";
+import { type Chart, drawTwice } from "./draw.ts";
+import { type ColourName, colour } from "./palette.ts";
+import { rowChart } from "./rows.ts";
+
+export interface Line {
+  readonly label: string;
+  readonly colour: ColourName;
+  readonly ratio: Ratio;
+  /** Default: by the usual verdict on the interval. */
+  readonly isUndecided?: boolean;
+}
+
+/** `faster` completes "Right of 1:". Undefined if there are no lines. */
+export function ratiosChart(
+  name: string,
+  title: string,
+  faster: string,
+  lines: readonly Line[],
+): Chart | undefined {
+  if (lines.length === 0) return undefined;
+  const rows = lines.map(
+    ({ label, colour: own, ratio, isUndecided = verdictOf(ratio) === "noisy" }) => ({
+      ...ratio,
+      label,
+      colour: colour(own),
+      value: ratioText(ratio, isUndecided) || "undecided",
+      brief: isUndecided ? "undecided" : times(ratio.mean),
+    }),
+  );
+  const description = `${title}: ${rows.map(({ label, value, brief }) => `${label} ${value.startsWith(brief) ? value : `${brief} ${value}`}`).join(", ")}.`;
+  const scale = ratioScale(rows);
+  const marks = [
+    Plot.gridX(scale.ticks),
+    Plot.axisX(scale.ticks, { text: tickText, label: null }),
+    Plot.ruleX([1], { stroke: colour("ink") }),
+    Plot.ruleY(rows, {
+      y: "label",
+      x1: "low",
+      x2: "high",
+      stroke: "colour",
+      strokeWidth: 5,
+      strokeOpacity: 0.45,
+      strokeLinecap: "round",
+    }),
+    Plot.dot(rows, { y: "label", x: "mean", fill: "colour", r: 4 }),
+  ];
+  const drawn = drawTwice(description, (width, isNarrow) => {
+    const shown = isNarrow ? rows.map((row) => ({ ...row, value: row.brief })) : rows;
+    return rowChart(shown, width, `Right of 1: ${faster}`, { x: scale, marks });
+  });
+  return { name, title, description, ...drawn };
+}
+
+/** Round numbers for ticks, from fine to coarse. */
+const LADDERS: readonly (readonly number[])[] = [
+  [0.7, 0.8, 0.9, 1, 1.1, 1.2],
+  [0.4, 0.6, 0.8, 1, 1.2, 1.5, 2, 3],
+  [0.1, 0.2, 0.5, 1, 2, 5, 10, 20],
+  [0.0001, 0.001, 0.01, 0.1, 1, 10, 100, 1_000, 10_000],
+];
+const MAX_TICKS = 5;
+
+/** A log scale that contains 1 and all intervals, so that twice as fast and twice as slow are equally far from 1. */
+export function ratioScale(
+  ratios: readonly Ratio[],
+): Plot.ScaleOptions & { readonly ticks: number[] } {
+  const least = Math.min(1 / 1.01, ...ratios.map(({ low }) => low));
+  const most = Math.max(1.01, ...ratios.map(({ high }) => high));
+  const spans = LADDERS.flatMap((ladder) => {
+    const [first, last] = [
+      ladder.findLastIndex((at) => at <= least),
+      ladder.findIndex((at) => at >= most),
+    ];
+    return first === -1 || last === -1 ? [] : [ladder.slice(first, last + 1)];
+  });
+  const ticks = spans.find(({ length }) => length <= MAX_TICKS) ?? [
+    10 ** Math.floor(Math.log10(least)),
+    1,
+    10 ** Math.ceil(Math.log10(most)),
+  ];
+  return { type: "log", domain: [ticks[0], ticks.at(-1)], ticks };
+}
+
+/** The label of a tick. It is given as text, since a log scale would leave some of its formatted ticks blank. */
+export function tickText(value: number): string {
+  return value.toLocaleString("en-US", { maximumSignificantDigits: 4 });
+}

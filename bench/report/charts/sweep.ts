@@ -1,0 +1,277 @@
+/** A line chart: a line for each series, with an error bar for each confidence interval. */
+
+import * as Plot from "@observablehq/plot";
+import { printable } from "../../../src/tools/benchmark/report/escape.ts";
+import type {
+  ChartAxis,
+  LineChart,
+  Series,
+} from "../../../src/tools/benchmark/report/presentation.ts";
+import { amount } from "../../../src/tools/benchmark/report/words.ts";
+import type { Value } from "../../../src/tools/benchmark/row.ts";
+import { cellsOf } from "../../../src/tools/cells.ts";
+import { wrapLine } from "../../../src/tools/wrap.ts";
+import { CHARACTER_PX, type Chart, drawTwice } from "./draw.ts";
+import { colour } from "./palette.ts";
+import { colourOf } from "./subjects.ts";
+
+const LINE_PX = 17;
+const MARGIN_LEFT = 76;
+const MARGIN_RIGHT = 24;
+const INSET = 20;
+/** The room before the label of a legend entry. */
+const KEY_PX = 48;
+/** Figures that span more than this factor get a logarithmic scale. */
+const LINEAR_SPAN = 20;
+/** The scale reaches at most this factor beyond the figures, so that one very wide interval does not flatten all lines. */
+const MAX_REACH = 3;
+
+/** Dashes tell apart the lines of one colour, and symbols all lines, even in greyscale. */
+const DASHES = ["none", "6 4", "1.5 3.5", "9 3 1.5 3"];
+const SYMBOLS = ["circle", "square", "triangle", "diamond", "star", "cross", "wye"] as const;
+
+/** Marks a point that has a note. Labels beside the points would overlap. */
+const RING = { r: 7.5, stroke: colour("ink"), strokeWidth: 1 };
+
+interface Line extends Series {
+  readonly style: { readonly stroke: string; readonly strokeDasharray: string };
+  readonly marker: Plot.DotOptions;
+}
+
+interface Scale {
+  readonly type: "log" | "linear" | "point";
+  readonly domain: readonly Value[];
+  readonly ticks: readonly Value[];
+}
+
+/** The title and the legend are part of the drawing, so that its file is complete. Undefined if there are no points. */
+export function sweepChart(chart: LineChart): Chart | undefined {
+  const { name, title, x, isCumulative } = chart;
+  const y: ChartAxis = isCumulative
+    ? { text: (share) => `${Math.round(100 * Number(share))}%`, ...chart.y }
+    : chart.y;
+  const lines = styled(chart.series.filter(({ points }) => points.length > 0));
+  if (lines.length === 0) return undefined;
+  const described = lines.map(({ label, points }) => {
+    // A distribution is described by its median, or by its end if it stays below 50%.
+    const median = points.findIndex((point) => point.y >= 0.5);
+    const told = isCumulative ? points.slice(median).slice(0, 1) : points;
+    return `${label} ${told.map((point) => `${textOn(y, point.y)} at ${textOn(x, point.x)}`).join(", ")}`;
+  });
+  const description = `${title}, by ${x.label}: ${described.join("; ")}.`;
+  const points = lines.flatMap((line) => line.points);
+  const [across, up] = [
+    horizontalScale(x, [...new Set(points.map((point) => point.x))]),
+    scaleOf(isCumulative ? [{ y: 0 }, { y: 1 }] : points),
+  ];
+  const labelOf = ({ label }: ChartAxis, { type }: Scale): string =>
+    type === "log" ? `${label}, log scale` : label;
+  const drawn = drawTwice(description, (width) => {
+    const { marginTop, marks } = headingOf(
+      `${title} (${labelOf(y, up)})`,
+      lines,
+      width,
+      !isCumulative,
+    );
+    return {
+      height: marginTop + 240,
+      marginTop,
+      marginLeft: MARGIN_LEFT,
+      marginRight: MARGIN_RIGHT,
+      marginBottom: 42,
+      x: { type: across.type, domain: across.domain, inset: INSET },
+      y: { type: up.type, domain: up.domain },
+      marks: [
+        Plot.gridY(up.ticks),
+        Plot.axisY(up.ticks, { text: (tick: number) => textOn(y, tick), label: null }),
+        Plot.axisX(spacedTicks(x, across, width), {
+          text: (tick: Value) => textOn(x, tick),
+          label: labelOf(x, across),
+          labelAnchor: "center",
+          labelArrow: "none",
+          labelOffset: 36,
+        }),
+        ...marks,
+        ...lines.flatMap((line, i) => {
+          if (isCumulative)
+            return Plot.line(line.points, { x: "x", y: "y", curve: "step-after", ...line.style });
+          // Nothing lies between two categories, so their points stand side by side without a line.
+          if (across.type === "point")
+            return pointMarks(line, up, 10 * (i - (lines.length - 1) / 2));
+          return [
+            Plot.line(line.points, { x: "x", y: "y", ...line.style }),
+            ...pointMarks(line, up, 0),
+          ];
+        }),
+      ],
+    };
+  });
+  return { name, title, description, ...drawn };
+}
+
+function textOn({ text, unit = "" }: ChartAxis, value: Value): string {
+  return (
+    text?.(value) ?? (typeof value === "string" || value === 0 ? `${value}` : amount(value, unit))
+  );
+}
+
+function styled(series: readonly Series[]): readonly Line[] {
+  const strokes = series.map(({ colour: own }) =>
+    typeof own === "string" ? colour(own) : colourOf(own),
+  );
+  return series.map((each, i) => {
+    const stroke = strokes[i] as string;
+    const earlier = strokes.slice(0, i).filter((other) => other === stroke).length;
+    return {
+      ...each,
+      style: { stroke, strokeDasharray: DASHES[earlier % DASHES.length] as string },
+      marker: {
+        r: 3.5,
+        stroke,
+        fill: i % 2 === 0 ? stroke : "none",
+        symbol: SYMBOLS[i % SYMBOLS.length] ?? "circle",
+      },
+    };
+  });
+}
+
+function dashOf(halfPx: number): Plot.SymbolType {
+  return {
+    draw(path: CanvasPath) {
+      path.moveTo(-halfPx, 0);
+      path.lineTo(halfPx, 0);
+    },
+  };
+}
+
+/** Returns the marks of the title and the legend, and the margin that they need. */
+function headingOf(
+  title: string,
+  lines: readonly Line[],
+  width: number,
+  hasMarkers: boolean,
+): { marginTop: number; marks: Plot.Markish[] } {
+  const heading = wrapLine(title, Math.floor((width - 8) / CHARACTER_PX), "");
+  const notes = new Set(lines.flatMap(({ points }) => points.flatMap(({ note }) => note ?? [])));
+  const keys = [
+    ...lines,
+    ...[...notes].map((label) => ({ label, style: undefined, marker: RING })),
+  ];
+  const labels = keys.map(({ label }) =>
+    wrapLine(printable(label), Math.floor((width - KEY_PX) / CHARACTER_PX), ""),
+  );
+  const entryPx = KEY_PX + CHARACTER_PX * Math.max(...labels.flat().map(cellsOf));
+  const columns = 2 * entryPx <= width ? 2 : 1;
+  const entryRows = Math.max(...labels.map(({ length }) => length));
+  const marginTop = 22 + LINE_PX * (heading.length + entryRows * Math.ceil(keys.length / columns));
+  const place = (row: number, x: number) =>
+    ({ frameAnchor: "top-left", dx: x - MARGIN_LEFT, dy: 12 + LINE_PX * row - marginTop }) as const;
+  const text = (label: string, row: number, x: number) =>
+    Plot.text([label], { ...place(row, x), lineAnchor: "middle", fill: colour("ink") });
+  const entries = keys.flatMap(({ style, marker }, i) => {
+    const [row, x] = [
+      heading.length + entryRows * Math.floor(i / columns),
+      20 + entryPx * (i % columns),
+    ];
+    return [
+      style && Plot.dot([0], { ...place(row, x), ...style, symbol: dashOf(15) }),
+      hasMarkers ? Plot.dot([0], { ...place(row, x), ...marker }) : null,
+      ...(labels[i] ?? []).map((line, below) => text(line, row + below, x + 21)),
+    ];
+  });
+  return { marginTop, marks: [...heading.map((line, i) => text(line, i, 4)), ...entries] };
+}
+
+/** An error bar that leaves the chart has no cap at that end. */
+function pointMarks(
+  { points, style: { stroke }, marker }: Line,
+  { domain }: Scale,
+  dx: number,
+): Plot.Markish[] {
+  const [bottom, top] = domain as [number, number];
+  const common = { x: "x", dx, stroke };
+  const bars = points.map(({ x, y, low = y, high = y }) => ({
+    x,
+    low: Math.max(low, bottom),
+    high: Math.min(high, top),
+  }));
+  const caps = points.flatMap(({ x, low, high }) =>
+    [low, high].filter((y) => y !== undefined && y >= bottom && y <= top).map((y) => ({ x, y })),
+  );
+  return [
+    Plot.ruleX(bars, { ...common, y1: "low", y2: "high", strokeOpacity: 0.7 }),
+    Plot.dot(caps, { ...common, y: "y", symbol: dashOf(3.5) }),
+    Plot.dot(points, { ...common, y: "y", ...marker }),
+    Plot.dot(
+      points.filter(({ note }) => note),
+      { x: "x", y: "y", dx, ...RING },
+    ),
+  ];
+}
+
+function horizontalScale({ text }: ChartAxis, values: readonly Value[]): Scale {
+  if (!values.every((value) => typeof value === "number"))
+    return { type: "point", domain: values, ticks: values };
+  const scale = scaleOf(values.map((y) => ({ y })));
+  const ticks = values.toSorted((a, b) => a - b);
+  return text === undefined
+    ? scale
+    : { type: scale.type, domain: [ticks[0] ?? 0, ticks.at(-1) ?? 0], ticks };
+}
+
+/** Leaves out each tick whose label would touch the one before. */
+function spacedTicks(
+  axis: ChartAxis,
+  { type, domain, ticks }: Scale,
+  width: number,
+): readonly Value[] {
+  const scale = Plot.scale({
+    x: { type, domain, range: [MARGIN_LEFT + INSET, width - MARGIN_RIGHT - INSET] },
+  });
+  let freePx = 0;
+  return ticks.filter((tick) => {
+    const halfPx = 2 + (CHARACTER_PX * textOn(axis, tick).length) / 2;
+    if (scale.apply(tick) - halfPx < freePx) return false;
+    freePx = scale.apply(tick) + halfPx;
+    return true;
+  });
+}
+
+function scaleOf(points: readonly Omit<Series["points"][number], "x">[]): Scale {
+  const [least, most] = [
+    Math.min(...points.map(({ y }) => y)),
+    Math.max(...points.map(({ y }) => y)),
+  ];
+  const top =
+    Math.max(0, Math.min(MAX_REACH * most, Math.max(...points.map(({ y, high = y }) => high)))) ||
+    1;
+  const range = (first: number, last: number): number[] =>
+    Array.from({ length: last - first + 1 }, (_, i) => first + i);
+  const over = (type: Scale["type"], ticks: number[]): Scale => ({
+    type,
+    domain: [ticks[0] ?? 0, ticks.at(-1) ?? 1],
+    ticks,
+  });
+  if (least > 0 && most > LINEAR_SPAN * least) {
+    const bottom = Math.max(least / MAX_REACH, Math.min(...points.map(({ y, low = y }) => low)));
+    // A figure just beyond a power of ten does not get a decade of its own.
+    const { ticks, domain } = over(
+      "log",
+      range(Math.floor(Math.log10(bottom * 1.1)), Math.ceil(Math.log10(top / 1.1))).map(
+        (power) => 10 ** power,
+      ),
+    );
+    return {
+      type: "log",
+      ticks,
+      domain: [Math.min(bottom, Number(domain[0])), Math.max(top, Number(domain[1]))],
+    };
+  }
+  const span = top - Math.min(0, least);
+  const decade = 10 ** Math.floor(Math.log10(span / 6));
+  const step = decade * ([1, 2, 5].find((factor) => 6 * factor * decade >= span) ?? 10);
+  return over(
+    "linear",
+    range(Math.min(0, Math.floor(least / step)), Math.ceil(top / step)).map((i) => i * step),
+  );
+}

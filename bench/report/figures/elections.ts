@@ -1,0 +1,171 @@
+/** The tables and charts of the suite "elections", for `npm run bench` and for the paper. */
+
+import type { LineChart, Series } from "../../../src/tools/benchmark/report/presentation.ts";
+import type { Table } from "../../../src/tools/benchmark/report/table.ts";
+import type { RowResult, SubjectResult } from "../../../src/tools/benchmark/results.ts";
+
+/** The names of the figures beside each median. */
+export const FIGURES = {
+  p90: "p90",
+  paper: "paper median",
+  limit: "time limit",
+  trials: "trials",
+  noLeader: "trials with no leader",
+  unstable: "unstable trials",
+} as const;
+
+const NO_PRE_VOTE = "The paper's Raft has no pre-vote. Our pre-vote also breaks ties by node id.";
+
+const COLOURS = ["ink", "threads", "python", "leader", "keyword", "go"] as const;
+
+/** Returns a table for each timing: the paper's medians beside ours. */
+export function electionTables(rows: readonly RowResult[]): readonly Table[] {
+  return byTiming(rows).map(([timing, own]) => {
+    const subjects = own.flatMap((row) => row.subjects);
+    const limitMs = figureOf(subjects, "limit");
+    const isUnstable = subjects.some((subject) => figureOf([subject], "unstable"));
+    const notes = [
+      NO_PRE_VOTE,
+      limitMs &&
+        `No leader: trials that elected nobody within ${limitMs / 1_000} s; they count towards the median and p90.`,
+      isUnstable && "Unstable: trials left out because no leader lasted until the crash.",
+      ...new Set(
+        subjects.map(({ outcome }) => "reason" in outcome && `No figure: ${outcome.reason}.`),
+      ),
+    ];
+    return {
+      title: `Downtime in ms: ${timing}`,
+      head: ["election", "timeout", "paper's median", "median", "p90", "no leader", "unstable"],
+      rows: (own[0] as RowResult).subjects.flatMap(({ name }) =>
+        own.flatMap((row) =>
+          row.subjects
+            .filter((subject) => subject.name === name)
+            .map((subject) => cellsOf(row, subject)),
+        ),
+      ),
+      folds: [[0]],
+      note: notes.filter(Boolean).join(" "),
+    };
+  });
+}
+
+/** Returns only the medians, with a column for each kind of election. */
+export function medianTables(rows: readonly RowResult[]): readonly Table[] {
+  return byTiming(rows).map(([timing, own]) => ({
+    title: `Median downtime in ms: ${timing}`,
+    head: ["timeout", "Raft paper", ...(own[0] as RowResult).subjects.map(({ title }) => title)],
+    rows: own.map((row) => [
+      rangeOf(row),
+      whole(figureOf(row.subjects, "paper")),
+      ...row.subjects.map((subject) =>
+        subject.outcome.kind === "measured" ? timeOf(subject, subject.outcome.samples[0]) : "-",
+      ),
+    ]),
+    note: NO_PRE_VOTE,
+  }));
+}
+
+function whole(ms: number | undefined): string {
+  return ms?.toLocaleString("en-US", { maximumFractionDigits: 0 }) ?? "";
+}
+
+/** A time at the limit of a trial is a lower bound. */
+function timeOf(subject: SubjectResult, ms = 0): string {
+  return `${ms >= (figureOf([subject], "limit") ?? 0) ? "> " : ""}${whole(ms)}`;
+}
+
+function cellsOf(row: RowResult, subject: SubjectResult): readonly string[] {
+  const { title, outcome } = subject;
+  const labels = [title, rangeOf(row), whole(figureOf(row.subjects, "paper"))];
+  if (outcome.kind !== "measured") return [...labels, "-", "-", "-", ""];
+  const own = (name: keyof typeof FIGURES): number => figureOf([subject], name) ?? 0;
+  return [
+    ...labels,
+    timeOf(subject, outcome.samples[0]),
+    timeOf(subject, own("p90")),
+    `${own("noLeader")} of ${own("trials") - own("unstable")}`,
+    `${own("unstable") || ""}`,
+  ];
+}
+
+/** Returns the cumulative distributions of downtime: a chart for each timing, panel and subject. */
+export function electionCharts(rows: readonly RowResult[]): readonly LineChart[] {
+  return byTiming(rows).flatMap(([timing, own], i, timings) =>
+    panelsOf(own).flatMap(([panel, ranges]) =>
+      (ranges[0]?.subjects ?? []).map(
+        ({ name, title }): LineChart => ({
+          name: `elections-${panel}-${name}${timings.length > 1 ? `-${i + 1}` : ""}`,
+          title: `Downtime ${title} for each election timeout`,
+          caption: `Five servers, ${timing}. A curve that ends below 100% has trials that elected nobody.`,
+          isCumulative: true,
+          x: { label: "time without a leader", unit: "ms" },
+          y: { label: "cumulative share of trials" },
+          series: ranges.map((row, at) => ({
+            label: `${rangeOf(row)} ms`,
+            // Counted from the end, so that 150-300 ms has the same colour in both of the paper's panels.
+            colour: COLOURS.at((at - ranges.length) % COLOURS.length) ?? "ink",
+            points: row.subjects
+              .filter((subject) => subject.name === name)
+              .flatMap((subject) => curveOf(row, subject)),
+          })),
+        }),
+      ),
+    ),
+  );
+}
+
+/** Divides many ranges as the paper does: one panel varies the randomness, and the other the minimum timeout. */
+function panelsOf(
+  rows: readonly RowResult[],
+): readonly (readonly [string, readonly RowResult[]])[] {
+  const sorted = rows.toSorted((a, b) => endsOf(a).max - endsOf(b).max);
+  if (rows.length <= COLOURS.length) return [["downtime", sorted]];
+  const doubling = sorted.filter((row) => endsOf(row).max === 2 * endsOf(row).min);
+  const minimums = sorted.filter((row) => !doubling.includes(row)).map((row) => endsOf(row).min);
+  return [
+    ["randomness", sorted.filter((row) => minimums.includes(endsOf(row).min))],
+    ["minimum", doubling],
+  ];
+}
+
+/** A curve starts at 0%, and runs on to the time limit if some trials elected nobody. */
+function curveOf(row: RowResult, subject: SubjectResult): Series["points"] {
+  if (subject.outcome.kind !== "measured") return [];
+  const points = (subject.outcome.distribution ?? []).map(({ share, value }) => ({
+    x: value,
+    y: share,
+  }));
+  const reached = points.at(-1)?.y ?? 0;
+  const rest = reached < 1 ? [{ x: figureOf([subject], "limit") ?? 0, y: reached }] : [];
+  return [{ x: points[0]?.x ?? endsOf(row).min, y: 0 }, ...points, ...rest];
+}
+
+function byTiming(
+  rows: readonly RowResult[],
+): readonly (readonly [string, readonly RowResult[]])[] {
+  const timingOf = ({ parameters: { delayMs, syncMs, trials } = {} }: RowResult): string =>
+    `${delayMs} ms per message, ${syncMs} ms per disk write, ${trials === 1 ? "1 trial" : `up to ${trials} trials`}`;
+  return [...new Set(rows.map(timingOf))].map((timing) => [
+    timing,
+    rows.filter((row) => timingOf(row) === timing),
+  ]);
+}
+
+function rangeOf({ parameters }: RowResult): string {
+  return String(parameters?.["timeout"]);
+}
+
+function endsOf(row: RowResult): { min: number; max: number } {
+  const [min = 0, max = 0] = rangeOf(row).split("-").map(Number);
+  return { min, max };
+}
+
+/** Returns the figure of the first subject that has it. All rounds agree, since they run the same seeds. */
+function figureOf(
+  subjects: readonly SubjectResult[],
+  name: keyof typeof FIGURES,
+): number | undefined {
+  return subjects
+    .flatMap(({ outcome }) => (outcome.kind === "measured" && outcome.beside) || [])
+    .find(({ what }) => what === FIGURES[name])?.samples[0];
+}

@@ -1,0 +1,139 @@
+/**
+ * The sentences of the summary that `npm start` prints.
+ *
+ * Invariant: each claim follows from an answer of the run. Without that answer, the sentence is empty or says why.
+ */
+
+import { answerBetween, rowIn } from "../../../src/tools/benchmark/report/answers.ts";
+import type { Answer, Run, SuiteResult } from "../../../src/tools/benchmark/results.ts";
+import type { Ratio } from "../../../src/tools/benchmark/statistics.ts";
+import { ratiosByClients } from "../figures/clients.ts";
+import { type Case, relation, speedsInWords } from "./phrasing.ts";
+
+type Suites = readonly SuiteResult[];
+
+/** An answer that has a winner, or that shows there is none. */
+type Decided = Answer & { readonly ratio: Ratio };
+
+export const SMALL_RAFT = "small-raft/commit-throughput";
+
+/** Returns the answer about two subjects of `suite/row`, as seen from the first, if it is decided. */
+export function decided(
+  suites: Suites,
+  id: string,
+  one: string,
+  other: string,
+): Decided | undefined {
+  const row = rowIn(suites, id);
+  const answer = row && answerBetween(row, one, other);
+  return answer?.ratio === undefined || answer.verdict === "noisy"
+    ? undefined
+    : (answer as Decided);
+}
+
+/** Returns the paired ratio of two subjects of `suite/row`, as seen from the first. */
+export function ratioIn(suites: Suites, id: string, one: string, other: string): Ratio | undefined {
+  const row = rowIn(suites, id);
+  return row && answerBetween(row, one, other)?.ratio;
+}
+
+/** The small Raft's subjects: in each language, the one with channels and the one with a lock. */
+export const LANGUAGES = [
+  { language: "Go", channels: "go", lock: "go-mutex" },
+  { language: "TypeScript", channels: "csp", lock: "threads" },
+  { language: "Python", channels: "python-queue", lock: "python" },
+] as const;
+
+export function languagesInWords({ suites, machine }: Run): string {
+  const answer = decided(suites, SMALL_RAFT, "go", "python");
+  if (answer === undefined) {
+    const isUndecided = ratioIn(suites, SMALL_RAFT, "go", "python") !== undefined;
+    return isUndecided ? "This run does not decide between Go and Python." : "";
+  }
+  const where = machine.canPin ? "On one core" : "Without pinning, which slows Python";
+  return `${where}, a small Raft in Go with channels runs at ${relation(answer.ratio)} one in Python with a lock (16 clients).`;
+}
+
+/** The speed with channels relative to that with a lock, in each language that has both figures. */
+function idiomRatios(suites: Suites): readonly { language: string; ratio: Ratio }[] {
+  return LANGUAGES.flatMap(({ language, channels, lock }) => {
+    const ratio = ratioIn(suites, SMALL_RAFT, channels, lock);
+    return ratio === undefined ? [] : { language, ratio };
+  });
+}
+
+const CAUSES = {
+  runtime: "That comes from the runtime, not the idiom",
+  idiom: "The idiom makes most of the difference",
+} as const;
+
+/** Names what makes Go differ from Python; empty if the run does not tell. */
+export function causeInWords({ suites }: Run): string {
+  const cause = causeOf(suites);
+  return cause === "unknown" ? "" : `${CAUSES[cause]}.`;
+}
+
+/** The cause, and the effect of the idiom in all languages together. */
+export function idiomsInWords({ suites }: Run): string {
+  const idioms = idiomRatios(suites);
+  if (idioms.length === 0) return "";
+  const cases = idioms.map(({ language, ratio }) => ({ where: `in ${language}`, ratio }));
+  const cause = causeOf(suites);
+  const start = cause === "unknown" ? "With" : `${CAUSES[cause]}: with`;
+  return `${start} 16 clients, ${speedsInWords(["channels", "run"], "a lock", cases)}`;
+}
+
+/** Returns what explains more than half of the difference between Go and Python, in both and at both ends of their intervals. */
+function causeOf(suites: Suites): "runtime" | "idiom" | "unknown" {
+  const idioms = idiomRatios(suites).filter(({ language }) => language !== "TypeScript");
+  const lead = decided(suites, SMALL_RAFT, "go", "python");
+  if (idioms.length < 2 || lead === undefined || lead.verdict === "same") return "unknown";
+  const parts = idioms
+    .flatMap(({ ratio }) => [ratio.low, ratio.high])
+    .map((end) => Math.log(end) / Math.log(lead.ratio.mean));
+  if (parts.every((part) => part < 0.5)) return "runtime";
+  return parts.every((part) => part > 0.5) ? "idiom" : "unknown";
+}
+
+/** The programs that get a second core: their subject with one, and their title. */
+const ON_TWO_CORES = [
+  ["go", "Go"],
+  ["workers", "TypeScript"],
+  ["free-python", "free-threaded Python"],
+  ["python", "Python with the GIL"],
+] as const;
+
+/** Returns the gains from a second core in `suite/row`, as the end of a sentence; empty if it has none. */
+function gainsIn(suites: Suites, id: string): string {
+  const gains = ON_TWO_CORES.flatMap(([name, title]) => {
+    const ratio = ratioIn(suites, id, `${name}-2`, name);
+    return ratio === undefined ? [] : { where: `in ${title}`, ratio };
+  });
+  return speedsInWords(["two cores", "run"], "one", gains);
+}
+
+export function coresInWords({ suites }: Pick<Run, "suites">): string {
+  const gains = gainsIn(suites, "cores/computation");
+  return gains && `Counting primes, ${gains}`;
+}
+
+/** The full Rafts under their usual load, and at the ends of the curve. */
+export function twinsInBrief(run: Run): string {
+  const ratio = ratioIn(
+    run.suites,
+    "raft/commit-throughput",
+    "csp-event-loop",
+    "threads-event-loop",
+  );
+  if (ratio === undefined) return "";
+  const points = ratiosByClients(run);
+  const ends = points
+    .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))
+    .map(caseOf);
+  const cases = [caseOf({ at: 256, ratio }), ...ends];
+  return `On this machine, ${speedsInWords(["the goroutine Raft", "runs"], "the thread-style Raft", cases)}`;
+}
+
+function caseOf({ at, ratio }: { at: number; ratio: Ratio }): Case {
+  return { where: `with ${at.toLocaleString("en")} client${at === 1 ? "" : "s"}`, ratio };
+}

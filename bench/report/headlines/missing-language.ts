@@ -1,0 +1,55 @@
+/** The answer of a run that lacks Go or Python: that of the published run, and how to get one's own. */
+
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { rowIn } from "../../../src/tools/benchmark/report/answers.ts";
+import type { Run } from "../../../src/tools/benchmark/results.ts";
+import { readReferenceRun } from "../reference-run.ts";
+import { causeInWords, languagesInWords, SMALL_RAFT } from "./answer.ts";
+
+/** The download pages, by the subject of the small Raft. */
+const PAGES = {
+  go: "https://go.dev/dl/",
+  python: "https://www.python.org/downloads/",
+} as const;
+
+type Language = keyof typeof PAGES;
+
+/** The commands of each package manager, by the name of its program. A system's own comes before Homebrew. */
+const INSTALLERS: Readonly<Record<string, Readonly<Record<Language, string>>>> = {
+  apt: { go: "sudo apt install golang-go", python: "sudo apt install python3" },
+  dnf: { go: "sudo dnf install golang", python: "sudo dnf install python3" },
+  pacman: { go: "sudo pacman -S go", python: "sudo pacman -S python" },
+  zypper: { go: "sudo zypper install go", python: "sudo zypper install python3" },
+  apk: { go: "apk add go", python: "apk add python3" },
+  brew: { go: "brew install go", python: "brew install python" },
+};
+
+const WINDOWS = { go: "winget install GoLang.Go", python: "winget install Python.Python.3.13" };
+
+/** Returns the sentences that compare Go with Python: the run's own, or else the published one, marked as such. */
+export function languagesOrPublished(run: Run): readonly string[] {
+  const subjects = rowIn(run.suites, SMALL_RAFT)?.subjects ?? [];
+  const missing = (["go", "python"] as const).flatMap((language) => {
+    const outcome = subjects.find(({ name }) => name === language)?.outcome;
+    return outcome?.kind === "not installed" ? { language, what: outcome.what } : [];
+  });
+  if (missing.length === 0) return [languagesInWords(run)];
+  const published = readReferenceRun();
+  const answer = [languagesInWords(published), causeInWords(published)].filter(Boolean).join(" ");
+  const advice = missing.map(
+    ({ language, what }) => `For your own figure, install ${what}: ${howToInstall(language, run)}`,
+  );
+  return [`Published, not measured here: ${answer}`, ...advice];
+}
+
+/** A distribution's version may be too old, so the language's own page is always named. */
+function howToInstall(language: Language, { machine }: Run): string {
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
+  // macOS has had an unrelated program named apt.
+  const candidates = machine.platform === "darwin" ? ["brew"] : Object.keys(INSTALLERS);
+  const found = candidates.find((name) => folders.some((folder) => existsSync(join(folder, name))));
+  const command = (machine.platform === "win32" ? WINDOWS : INSTALLERS[found ?? ""])?.[language];
+  const page = PAGES[language];
+  return command === undefined ? page : `${command}, or ${page}`;
+}

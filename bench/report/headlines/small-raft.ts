@@ -1,0 +1,36 @@
+/** The small Raft by language and idiom, as a table for the terminal. */
+
+import { rowIn } from "../../../src/tools/benchmark/report/answers.ts";
+import { figureOf, times } from "../../../src/tools/benchmark/report/words.ts";
+import type { Run } from "../../../src/tools/benchmark/results.ts";
+import { verdictOf } from "../../../src/tools/benchmark/statistics.ts";
+import { LANGUAGES, ratioIn, SMALL_RAFT } from "./answer.ts";
+
+/** The caption of `idiomsTable`, which mentions only the languages that ran. */
+export function idiomsCaption({ suites }: Run): string {
+  const ran = (subject: string): boolean =>
+    rowIn(suites, SMALL_RAFT)?.subjects.some(
+      ({ name, summary }) => name === subject && summary !== undefined,
+    ) ?? false;
+  return [
+    "Small Raft throughput with 16 clients, in commits per second of CPU time.",
+    ...(ran("python-queue") ? ["Python uses a queue in place of channels."] : []),
+    ...(ran("csp") ? ["TypeScript runs both idioms as async functions on one event loop."] : []),
+  ].join(" ");
+}
+
+/** Returns the lines of a table of three languages by two idioms, its head first; none if the row has no answers. */
+export function idiomsTable({ suites }: Run): readonly (readonly string[])[] {
+  const row = rowIn(suites, SMALL_RAFT);
+  if (row === undefined || row.answers.length === 0) return [];
+  const cellOf = (subject: string): string => {
+    const found = row.subjects.find(({ name }) => name === subject);
+    return found?.summary === undefined ? (found?.outcome.kind ?? "") : figureOf(row, found);
+  };
+  const lines = LANGUAGES.map(({ language, channels, lock }) => {
+    const ratio = ratioIn(suites, SMALL_RAFT, channels, lock);
+    const speed = ratio && (verdictOf(ratio) === "noisy" ? "undecided" : times(ratio.mean));
+    return [language, cellOf(channels), cellOf(lock), speed ?? ""];
+  });
+  return [["", "Channels", "Lock", "Speed ratio"], ...lines];
+}

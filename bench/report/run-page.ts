@@ -1,0 +1,216 @@
+/** The page of one `npm run bench`: its result, its tables and its charts, each of which is also saved as an SVG file. */
+
+import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { settingText } from "../../src/tools/benchmark/parameters.ts";
+import { sweepCharts } from "../../src/tools/benchmark/report/charts.ts";
+import {
+  type Findings,
+  type Metric,
+  subjectsOf,
+} from "../../src/tools/benchmark/report/findings.ts";
+import { derivedSettings, originOf } from "../../src/tools/benchmark/report/origin.ts";
+import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
+import { resultInWords } from "../../src/tools/benchmark/report/result.ts";
+import { renderFailures, renderWarnings } from "../../src/tools/benchmark/report/summary.ts";
+import { layoutOf, type Table } from "../../src/tools/benchmark/report/table.ts";
+import { tablesOf } from "../../src/tools/benchmark/report/tables.ts";
+import {
+  capitalized,
+  clockInWords,
+  isSpeed,
+  slug,
+  withClock,
+} from "../../src/tools/benchmark/report/words.ts";
+import type { RowResult } from "../../src/tools/benchmark/results.ts";
+import { barsChart } from "./charts/bars.ts";
+import { type Chart, standalone } from "./charts/draw.ts";
+import { colour } from "./charts/palette.ts";
+import { type Line, ratiosChart } from "./charts/ratios.ts";
+import { distinctColours } from "./charts/subjects.ts";
+import { sweepChart } from "./charts/sweep.ts";
+import {
+  type Block,
+  charts,
+  chartsOf,
+  type Document,
+  escaped,
+  heading,
+  list,
+  notice,
+  paragraph,
+  table,
+} from "./document/document.ts";
+import { toHtml } from "./document/html.ts";
+import { framed, inlinedAssets } from "./document/page.ts";
+import { wholeStyle } from "./style.ts";
+
+/** Writes the page and its charts into a new folder named after the run's file, and returns the path of the page. */
+export async function writeRunPage(report: readonly Findings[], runFile: string): Promise<string> {
+  const document = runDocument(report);
+  const stem = runFile.replace(/\.json$/, "");
+  const folder = existsSync(stem) ? mkdtempSync(`${stem}-`) : stem;
+  mkdirSync(folder, { recursive: true });
+  for (const { name, svg, footnote } of chartsOf(document))
+    writeFileSync(join(folder, `${name}.svg`), standalone({ svg }, footnote));
+  const { title } = document;
+  const assets = inlinedAssets(await wholeStyle());
+  const page = join(folder, "index.html");
+  const body = toHtml(document);
+  writeFileSync(page, framed({ title, description: title, assets, kind: "paper run", body }));
+  return page;
+}
+
+export function runDocument(report: readonly Findings[]): Document {
+  const { suite, results } = report[0] as Findings;
+  const warnings = [
+    ...renderWarnings(results, (_suite, { title }) => `“${title}”`),
+    ...renderFailures(results),
+  ].map((text) => notice(escaped(text)));
+  if (report.length === 1) {
+    const [result, ...rest] = suiteBlocks(report[0] as Findings, 2);
+    return { title: capitalized(suite.title), byline: "", blocks: [result, ...warnings, ...rest] };
+  }
+  return {
+    title: "Benchmark results",
+    byline: escaped(`Measured on ${results.startedAt.slice(0, 10)}.`),
+    blocks: [
+      paragraph(escaped(results.headlines[0] ?? resultInWords(report[0] as Findings))),
+      ...warnings,
+      ...report.flatMap((findings) => [
+        heading(2, escaped(capitalized(findings.suite.title))),
+        ...suiteBlocks(findings, 3),
+      ]),
+    ],
+  };
+}
+
+/** Returns the sentence that states the result, followed by the tables, the charts and the details of the run. */
+function suiteBlocks(findings: Findings, level: 2 | 3): readonly [Block, ...Block[]] {
+  const { presentation, rows, swept, sideBySide, conditions, cores, legend, notes } = findings;
+  const section = (title: string, blocks: readonly Block[]): readonly Block[] =>
+    blocks.length === 0 ? [] : [heading(level, escaped(title)), ...blocks];
+  const paragraphs = (texts: readonly string[]): readonly Block[] =>
+    texts.filter(Boolean).map((text) => paragraph(escaped(text)));
+  const metrics = findings.hasUsualReport ? findings.metrics : [];
+  const hasOneRatioChart = sideBySide !== undefined && swept.length === 0;
+  const details = [conditions, ...derivedSettings(findings), ...originOf(findings)];
+  return [
+    paragraph(escaped(resultInWords(findings))),
+    ...section("Results", [
+      ...tablesOf(findings).flatMap((each) => [tableBlock(each), ...paragraphs([each.note ?? ""])]),
+      ...paragraphs([...notes, `${cores} ${legend}`.trim()]),
+      ...(hasOneRatioChart ? ratioChart(findings, metrics, "ratios") : []),
+    ]),
+    ...section(
+      "Overview",
+      (presentation.charts?.(rows) ?? []).flatMap((chart) => lineChart(findings, chart)),
+    ),
+    ...metrics.flatMap((metric) =>
+      section(metric.label, [
+        ...figureCharts(findings, metric),
+        ...(hasOneRatioChart ? [] : ratioChart(findings, [metric], `${slug(metric.name)}-ratios`)),
+      ]),
+    ),
+    ...section("Details of the run", [list(...details.filter(Boolean).map(escaped))]),
+  ];
+}
+
+/** The table has no caption, which would scroll out of sight with it. */
+function tableBlock(source: Table): Block {
+  const { head, rows } = layoutOf(source);
+  const cells = rows.map((row) => row.map(escaped));
+  return table("", "figures", head.map(escaped), cells, source.title && escaped(source.title));
+}
+
+function coloursOf(findings: Findings): ReturnType<typeof distinctColours> {
+  const subjects = findings.rows.flatMap((row) => row.subjects);
+  return distinctColours(subjects, (subject) => findings.nameOf(subject));
+}
+
+function withLink(
+  { results, suite, cores, programNotes }: Findings,
+  caption: string,
+  chart: Chart | undefined,
+): readonly Block[] {
+  const name = `${results.suites.length > 1 ? `${slug(suite.name)}-` : ""}${chart?.name}`;
+  return charts(`${escaped(caption)} [SVG file](${name}.svg)`, [
+    chart && { ...chart, name, footnote: [cores, ...programNotes].join(" ") },
+  ]);
+}
+
+function lineChart(findings: Findings, data: LineChart): readonly Block[] {
+  const colourOf = coloursOf(findings);
+  const series = data.series.map((each) =>
+    typeof each.colour === "string" ? each : { ...each, colour: colourOf(each.colour) },
+  );
+  const chart = sweepChart({ ...data, series });
+  // The drawing has its own title.
+  return withLink(findings, data.caption, chart && { ...chart, title: "" });
+}
+
+function figureCharts(findings: Findings, metric: Metric): readonly Block[] {
+  const first = metric.rows[0] as RowResult;
+  const what = metric.legend?.(first) ?? `${capitalized(first.operation || first.title)}.`;
+  if (metric.rows.length > 1)
+    return sweepCharts(findings, metric, what).flatMap((chart) => lineChart(findings, chart));
+  const subjects = first.subjects.map((subject) => ({
+    ...subject,
+    title: findings.nameOf(subject),
+  }));
+  const colourOf = coloursOf(findings);
+  const bars = barsChart(slug(metric.name), metric.title, { ...first, subjects }, (subject) =>
+    colour(colourOf(subject)),
+  );
+  // The heading of the section is its title.
+  return withLink(findings, what, bars && { ...bars, title: "" });
+}
+
+function ratioChart(
+  findings: Findings,
+  metrics: readonly Metric[],
+  name: string,
+): readonly Block[] {
+  const { matches, sides = ["the first program", "the second"] } = findings.sideBySide ?? {};
+  const colourOf = coloursOf(findings);
+  const lines = metrics.flatMap(({ rows, axes, label: title }) =>
+    rows
+      .filter(({ unit }) => isSpeed(unit))
+      .flatMap((row) =>
+        row.answers.flatMap((answer): Line[] => {
+          const [{ ratio, verdict }, [one, other]] = [answer, subjectsOf(row, answer)];
+          if (ratio === undefined || one === undefined || !findings.hasLine(answer)) return [];
+          const match = matches?.find(
+            ({ pair }) => pair.one === one.name && pair.other === answer.other,
+          );
+          const parts = [
+            axes.length > 0
+              ? withClock(settingText(row.parameters, axes), row)
+              : match
+                ? title
+                : clockInWords(row),
+            match?.label ?? `${one.title} against ${other?.title}`,
+          ];
+          return [
+            {
+              label: parts.filter(Boolean).join(", "),
+              colour: colourOf(one),
+              ratio,
+              isUndecided: verdict === "noisy",
+            },
+          ];
+        }),
+      ),
+  );
+  const chart = ratiosChart(
+    name,
+    `Speed of ${sides[0]} relative to ${sides[1]}`,
+    `faster than ${sides[1]}`,
+    lines,
+  );
+  return withLink(
+    findings,
+    "A dot is a speed ratio, and its bar is the confidence interval.",
+    chart,
+  );
+}

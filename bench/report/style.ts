@@ -1,0 +1,48 @@
+/** The style sheet and the fonts of a report. The site adds sheets of its own. */
+
+import { readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { PALETTE_CSS } from "./charts/palette.ts";
+
+const FONTS = {
+  "sans.woff2": "@fontsource-variable/source-sans-3/files/source-sans-3-latin-wght-normal.woff2",
+  "serif.woff2": "@fontsource-variable/source-serif-4/files/source-serif-4-latin-wght-normal.woff2",
+  "code.woff2":
+    "@fontsource-variable/source-code-pro/files/source-code-pro-latin-wght-normal.woff2",
+} as const;
+
+/** The font files by their names in `assets`. */
+export async function fonts(): Promise<ReadonlyMap<string, Buffer>> {
+  const read = Object.entries(FONTS).map(async ([name, path]) => {
+    const content = await readFile(fileURLToPath(import.meta.resolve(path)));
+    return [name, content] as const;
+  });
+  return new Map(await Promise.all(read));
+}
+
+/** Joins the report's sheets and those of `folders`, in the order of their names. It loads the fonts from its own folder. */
+export async function styleSheet(...folders: readonly string[]): Promise<string> {
+  const paths = new Map<string, string>();
+  for (const folder of [join(import.meta.dirname, "style"), ...folders]) {
+    for (const name of await readdir(folder)) paths.set(name, join(folder, name));
+  }
+  const names = [...paths.keys()].filter((name) => name.endsWith(".css")).sort();
+  const sheets = await Promise.all(
+    names.map((name) => readFile(paths.get(name) as string, "utf8")),
+  );
+  return [PALETTE_CSS, ...sheets].join("\n");
+}
+
+/** The style sheet with the fonts inlined. They need no download, so the text waits for them. */
+export async function wholeStyle(...folders: readonly string[]): Promise<string> {
+  const contents = await fonts();
+  const style = (await styleSheet(...folders)).replaceAll(
+    "font-display: optional",
+    "font-display: block",
+  );
+  return style.replace(/url\((\w+\.woff2)\)/g, (_, name: string) => {
+    const data = contents.get(name)?.toString("base64") ?? "";
+    return `url(data:font/woff2;base64,${data})`;
+  });
+}

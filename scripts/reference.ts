@@ -1,0 +1,115 @@
+/** `npm run reference`: replaces the published figures with those of new runs. */
+
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { readSavedRun } from "../bench/cli/saved-run.ts";
+import { REFERENCE } from "../bench/presets.ts";
+import { DEPLOYED_RUN, DEPLOYED_SECTIONS, hasDeployedRow } from "../bench/report/deployed.ts";
+import { headlinesOf } from "../bench/report/headlines.ts";
+import { MIN_RUNS, objectionsTo, objectionsToPooling, pooled } from "../bench/report/pool.ts";
+import { README_SECTIONS } from "../bench/report/readme.ts";
+import { REFERENCE_RUN } from "../bench/report/reference-run.ts";
+import { RESULTS_SECTIONS, resultCharts } from "../bench/report/results.ts";
+import { withSections } from "../bench/report/tables.ts";
+import { SUITES } from "../bench/suites.ts";
+import { gatherMaterial } from "../site/material.ts";
+import { paperOf } from "../site/paper/paper.ts";
+import { markdownFiles } from "../site/report.ts";
+import { reportPaths } from "../site/report-folder.ts";
+import type { Output } from "../src/tools/benchmark/display.ts";
+import type { ResultSet } from "../src/tools/benchmark/results.ts";
+import { runCommand, runIfMain } from "../src/tools/cli/command-line.ts";
+import { ROOT } from "../src/tools/root.ts";
+
+const HELP = `usage: npm run reference -- [--from FILE,...]
+
+Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes ${REFERENCE_RUN}, the paper in
+docs, and the figures in README.md, docs/raft.md and docs/results.md. It takes over an hour; use an idle machine.
+
+  --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring, or regenerate the pages
+          from ${REFERENCE_RUN}
+  --help  show this help
+`;
+
+/** Measures each run in a process of its own. Returns their files, or undefined if one did not end well. */
+async function measure(): Promise<readonly string[] | undefined> {
+  const files: string[] = [];
+  for (let run = 1; run <= MIN_RUNS; run++) {
+    const folder = join(ROOT, "report", `run-${run}`);
+    const args = ["--import", "tsx", "scripts/start.ts", "--reference", "--out", folder];
+    const [status] = await once(
+      spawn(process.execPath, args, { cwd: ROOT, stdio: "inherit" }),
+      "exit",
+    );
+    if (status !== 0) return undefined;
+    files.push(join(folder, "results.json"));
+  }
+  return files;
+}
+
+async function publish(from: string | undefined, output: Output): Promise<number> {
+  const files = from?.split(",") ?? (await measure());
+  if (files === undefined) {
+    output.err("Nothing was published.\n");
+    return 1;
+  }
+  const runs = files.map(readSavedRun).map(({ file: _file, ...run }): ResultSet => run);
+  const needed = Object.entries(REFERENCE).flatMap(([suite, rows]) =>
+    Object.keys(rows).map((row) => `${suite}/${row}`),
+  );
+  const exact = SUITES.filter(({ rounds }) => rounds !== undefined).map(({ name }) => name);
+  const given = runs.length === 1 && runs[0]?.runs !== undefined ? runs[0] : undefined;
+  // A published run may predate some of the rows.
+  const objections = new Set([
+    ...runs.flatMap((run) => objectionsTo(run, given === undefined ? needed : [], exact)),
+    ...(given === undefined ? objectionsToPooling(runs) : []),
+  ]);
+  if (objections.size > 0) {
+    output.err(`Nothing was published: ${[...objections].join("; ")}.\n`);
+    return 1;
+  }
+  await writePages(
+    given === undefined ? pooled(runs) : { ...given, headlines: headlinesOf(given) },
+  );
+  output.out(
+    `Wrote ${REFERENCE_RUN}, docs/paper.md, docs/charts, docs/raft.md, docs/results.md and README.md.\n`,
+  );
+  return 0;
+}
+
+async function writePages(results: ResultSet): Promise<void> {
+  const file = join(ROOT, REFERENCE_RUN);
+  await writeFile(file, `${JSON.stringify(results, null, 2)}\n`);
+  const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
+  execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
+  if (hasDeployedRow(results)) await rm(join(ROOT, DEPLOYED_RUN), { force: true });
+  for (const [path, sections] of [
+    ["docs/results.md", RESULTS_SECTIONS],
+    ["docs/raft.md", DEPLOYED_SECTIONS],
+    ["README.md", README_SECTIONS],
+  ] as const)
+    await writeFile(
+      join(ROOT, path),
+      withSections(await readFile(join(ROOT, path), "utf8"), sections, results),
+    );
+  const paper = paperOf(await gatherMaterial(results));
+  const docs = join(ROOT, "docs");
+  for (const name of await readdir(join(docs, "charts"))) {
+    const chart = join(docs, "charts", name);
+    if (reportPaths(SUITES).includes(`charts/${name}`)) await rm(chart);
+  }
+  for (const [path, content] of markdownFiles(docs, paper, resultCharts(results)))
+    await writeFile(join(docs, path), content);
+}
+
+await runIfMain(import.meta.url, (args, terminal) =>
+  runCommand(
+    { name: "reference", help: HELP, options: { from: "string" } },
+    args,
+    terminal,
+    ({ from }) => publish(from, terminal),
+  ),
+);

@@ -1,0 +1,135 @@
+/**
+ * `npm start`: compares the programs on this machine, prints the results, and writes the report with its charts and
+ * the paper. Exit status: 0, done; 1, a program failed; 2, invalid arguments; 130, interrupted, with the results so
+ * far written.
+ */
+
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { missingLanguages } from "../bench/harness/languages.ts";
+import { BUDGET_MS, LIMIT_MS, REFERENCE, START } from "../bench/presets.ts";
+import { idiomsCaption, idiomsTable } from "../bench/report/headlines/small-raft.ts";
+import { headlinesOf } from "../bench/report/headlines.ts";
+import { SUITES, suitesOf } from "../bench/suites.ts";
+import type { OutputFolder } from "../site/build/output-folder.ts";
+import { reportFolder, reportPaths } from "../site/report-folder.ts";
+import { Display, type Output } from "../src/tools/benchmark/display.ts";
+import { columns } from "../src/tools/benchmark/report/blocks.ts";
+import { coresInWords } from "../src/tools/benchmark/report/cores.ts";
+import type { ResultSet } from "../src/tools/benchmark/results.ts";
+import { runCommand, runIfMain, UsageError, type Values } from "../src/tools/cli/command-line.ts";
+import { execute } from "../src/tools/cli/compare/run.ts";
+import { selectPlan } from "../src/tools/cli/compare/selection.ts";
+import { npmCommand, openFolder, RUN_OPTIONS, readEffort } from "../src/tools/cli/run-options.ts";
+
+const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--only NAME,...] [--rounds N]
+                   [--out FOLDER] [--json]
+
+Compares Raft with goroutines and Raft with threads, then Go and Python, then goroutine-kit's channels.
+Prints each answer when it is measured, and writes a report: JSON, charts and the paper (paper.html, paper.md).
+The paper shows your figures beside the published ones.
+Takes at most four minutes. Ctrl-C keeps the results so far.
+For a quick comparison, a parameter sweep or the effect of an edit, use npm run bench.
+
+  --quick      run every program once on a small input to check its answer; compares nothing
+  --reference  one run of the published figures, with more rows and peers; takes about 20 minutes
+  --full       measure everything at full size; takes hours
+  --all        include every program and variant in each row, with no time limit
+  --only       measure only these suites or rows, for example channels,raft/commit-latency
+  --rounds     measure exactly this many rounds, with no time limit
+  --out        the report folder; "report" by default. Your own files in it are never overwritten,
+               and every run is kept in its "runs" subfolder
+  --json       print the results as JSON to standard output, and everything else to standard error
+  --help       show this help
+
+To include free-threaded Python, put a build such as python3.14t on the PATH, or set FREE_THREADED_PYTHON.
+`;
+
+const OPTIONS = { ...RUN_OPTIONS, all: "boolean", reference: "boolean" } as const;
+
+/** Runs the command and returns its exit status. Rejects only on an internal error. */
+export function start(args: readonly string[], output: Output): Promise<number> {
+  const command = { name: "compare", help: HELP, options: OPTIONS };
+  return runCommand(command, args, output, (values) =>
+    run(values, npmCommand("start", args), output),
+  );
+}
+
+async function run(
+  values: Values<typeof OPTIONS>,
+  command: string,
+  output: Output,
+): Promise<number> {
+  const { only, all, reference, json, out = "report" } = values;
+  const { effort, rounds } = readEffort(values);
+  if (reference && effort !== "brief")
+    throw new UsageError(`--reference and --${effort} cannot be combined`);
+  const isDefault = effort === "brief" && !reference && only === undefined;
+  const variants = all ? "all" : isDefault ? "main" : "usual";
+  const plan = selectPlan(suitesOf(isDefault ? START : REFERENCE), { effort, only, variants });
+  const time = effort === "brief" &&
+    !reference &&
+    !all && { budgetMs: BUDGET_MS, limitMs: rounds === null ? LIMIT_MS : undefined };
+  const folder = reportFolder(openFolder(out));
+  folder.check(reportPaths(SUITES));
+  const display = new Display(output, { effort, json });
+  const remarks = [
+    ...(effort === "full" && only === undefined
+      ? ["A --full run takes hours. Ctrl-C keeps the results so far."]
+      : []),
+    ...(await missingLanguages()).values(),
+  ];
+  return execute({
+    plan,
+    request: {
+      effort,
+      rounds,
+      isThorough: all,
+      ...time,
+      command,
+      signal: output.interrupted,
+      headlinesOf,
+    },
+    out: folder.path,
+    begin() {
+      display.lines(remarks);
+      return display;
+    },
+    report(results) {
+      const suites = results.suites.map(({ rows }, i) => ({
+        rows,
+        presentation: plan[i]?.suite ?? {},
+      }));
+      if (effort !== "quick") display.paragraph(coresInWords(results.machine, suites));
+      return writePaper(results, folder, display, output);
+    },
+  });
+}
+
+async function writePaper(
+  results: ResultSet,
+  report: OutputFolder,
+  display: Display,
+  output: Output,
+): Promise<number> {
+  // Loaded only now, since the first answer would wait for them.
+  const { gatherMaterial } = await import("../site/material.ts");
+  const { reportFiles } = await import("../site/report.ts");
+  const table = idiomsTable(results);
+  if (table.length > 0) {
+    display.paragraph("== Language and idiom");
+    display.block(columns(table));
+    display.paragraph(idiomsCaption(results));
+  }
+  const status = display.conclude(results);
+  const warn = (message: string): void => output.err(`Warning: ${message}\n`);
+  report.write(
+    await reportFiles(report.path, await gatherMaterial(results, warn)),
+    reportPaths(SUITES),
+    warn,
+  );
+  display.block(`Report: ${pathToFileURL(join(report.path, "paper.html")).href}`);
+  return status;
+}
+
+await runIfMain(import.meta.url, start);
