@@ -19,6 +19,22 @@ const CHUNKS: readonly (readonly [name: string, paths: RegExp])[] = [
   ["$1", /^(workers|observe|testing|threading)\//],
 ];
 
+/**
+ * Parts of the commands that are joined too, since each small file takes a whole block on the disk. None of them may read a
+ * file beside its own, be started as a program, or import a module that imports it.
+ */
+const COMMAND_CHUNKS: typeof CHUNKS = [
+  ["checker-judging", /^tools\/checker\/(?:faults|properties|report)\//],
+  ["checker-remote", /^tools\/checker\/remote\//],
+  ["metrics", /^tools\/metrics\//],
+  ["cli-$1", /^tools\/cli\/(compare|simulate)\//],
+];
+
+/** Reports whether a module of the commands is built as a file of its own. */
+export function hasOwnFile(path: string): boolean {
+  return chunkOf(path, COMMAND_CHUNKS) === null;
+}
+
 /** Every import names its file in full. Rollup's own resolver would list the folder for each one. */
 const exactPaths: Plugin = {
   name: "exact-paths",
@@ -36,7 +52,7 @@ const thisFile: Plugin = {
 
 /**
  * Writes `entries` and all that they import from the folder `from` to the folder `to`, and returns these modules.
- * `entries` maps the path of each module to that of its output. If `library` is given, only its modules go into chunks.
+ * `entries` maps the path of each module to that of its output. If `library` is given, any other module belongs to the commands.
  */
 export async function joinModules(
   from: string,
@@ -64,7 +80,8 @@ export async function joinModules(
     dir: to,
     format,
     chunkFileNames: "chunks/[name].js",
-    manualChunks: (id) => (library?.includes(pathOf(id)) === false ? null : chunkOf(pathOf(id))),
+    manualChunks: (id) =>
+      chunkOf(pathOf(id), library?.includes(pathOf(id)) === false ? COMMAND_CHUNKS : CHUNKS),
     onlyExplicitManualChunks: true,
     hoistTransitiveImports: false,
     minifyInternalExports: false,
@@ -76,8 +93,8 @@ export async function joinModules(
   return build.watchFiles.map(pathOf);
 }
 
-function chunkOf(path: string): string | null {
-  for (const [name, paths] of CHUNKS) {
+function chunkOf(path: string, chunks: typeof CHUNKS): string | null {
+  for (const [name, paths] of chunks) {
     const match = paths.exec(path);
     if (match !== null) return name.replace("$1", match[1] ?? "");
   }
