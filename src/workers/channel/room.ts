@@ -6,7 +6,11 @@
 import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
+import type { Agent } from "../agent.ts";
+import { isTemporary } from "../errors.ts";
 import { GIVE_UP_MS } from "../memory/pacer.ts";
+import type { BlockingOp } from "../sync/blocking-op.ts";
+import { isClosed } from "./channel.ts";
 
 // Other threads run in real time, whatever a test has faked.
 const setTimeout = realTimer("setTimeout");
@@ -14,14 +18,18 @@ const setTimeout = realTimer("setTimeout");
 /** Longer than for a call, since each try packs the value again. */
 const RETRY_MS = 20;
 
-/**
- * Calls `trySending` at intervals until it returns a promise, and settles as that does.
- *
- * @param trySending returns the send, or the error if there is still no room.
- */
-export async function sendWhenRoom(
-  trySending: () => Promise<void> | Error,
-  isClosed: () => boolean,
+/** The members of a shared channel that a send needs. */
+interface Sender<T> {
+  readonly agent: Agent;
+  readonly address: number;
+  readonly sending: BlockingOp<void>;
+  bring(value: T): number;
+}
+
+/** Tries at intervals to pack `value`, and then sends it. */
+export async function sendWhenRoom<T>(
+  channel: Sender<T>,
+  value: T,
   cancel: Cancel | undefined,
 ): Promise<void> {
   const giveUpAtMs = performance.now() + GIVE_UP_MS;
@@ -29,9 +37,11 @@ export async function sendWhenRoom(
     await new Promise<void>((resolve) => setTimeout(resolve, RETRY_MS));
     const refused = cancel && rejected(cancel);
     if (refused) return refused;
-    if (isClosed()) throw new SendOnClosedError();
-    const outcome = trySending();
-    if (!(outcome instanceof Error)) return outcome;
-    if (performance.now() >= giveUpAtMs) throw outcome;
+    if (isClosed(channel.agent.heap.words, channel.address)) throw new SendOnClosedError();
+    try {
+      return channel.sending.enter(channel.bring(value), cancel && { cancel });
+    } catch (error) {
+      if (!isTemporary(error) || performance.now() >= giveUpAtMs) throw error;
+    }
   }
 }

@@ -35,7 +35,6 @@ import {
   close,
   countOf,
   initChannel,
-  isClosed,
   receive,
   receiveIf,
   send,
@@ -363,23 +362,11 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
   send(value: T, cancel?: Cancel): Promise<void> {
     const refused = cancel && rejected(cancel);
     if (refused) return refused;
-    const outcome = this.#sendIfRoom(value, cancel);
-    return outcome instanceof Error ? this.#sendWhenRoom(value, cancel) : outcome;
-  }
-
-  // Apart from `send`, which would otherwise allocate for these closures in every call.
-  #sendWhenRoom(value: T, cancel: Cancel | undefined): Promise<void> {
-    const closed = () => isClosed(this.agent.heap.words, this.address);
-    return sendWhenRoom(() => this.#sendIfRoom(value, cancel), closed, cancel);
-  }
-
-  /** Returns the send, or the error if shared memory is full for now. */
-  #sendIfRoom(value: T, cancel: Cancel | undefined): Promise<void> | Error {
     let waiter: number;
     try {
       waiter = this.bring(value);
     } catch (error) {
-      return isTemporary(error) ? error : Promise.reject(error);
+      return isTemporary(error) ? sendWhenRoom(this, value, cancel) : Promise.reject(error);
     }
     return this.sending.enter(waiter, cancel && { cancel });
   }
