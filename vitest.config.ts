@@ -95,7 +95,6 @@ export default defineConfig(({ mode }) => ({
     // Some suites first build the site or the package, perhaps on a busy machine.
     hookTimeout: 120_000,
     coverage: { provider: "v8", include: ["src/**/*.ts"], reporter: ["text-summary", "html"] },
-    testTimeout: isLongPart(mode) ? 160_000 : 60_000,
     // The progress has a line for each file, and for each test that takes longer than this.
     slowTestThreshold: 20_000,
     globalSetup: ["test/compiled.ts"],
@@ -142,7 +141,12 @@ export default defineConfig(({ mode }) => ({
     ].map((project) => ({
       ...project,
       extends: true as const,
-      test: { ...project.test, exclude: [...(project.test.exclude ?? []), ...leftOut(mode)] },
+      test: {
+        // Set here, because a project that extends this file reads it again without the mode.
+        testTimeout: isLongPart(mode) ? 160_000 : 60_000,
+        ...project.test,
+        exclude: [...(project.test.exclude ?? []), ...leftOut(mode)],
+      },
     })),
   },
 }));
