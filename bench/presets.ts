@@ -70,6 +70,18 @@ export const REFERENCE: Preset<number> = {
   elections: { downtime: 1 },
   scale: { "one-cluster": 1, "many-clusters": 1 },
   load: { "commit-latency": 4, "commit-latency-p99": 4 },
+  micro: rounds(
+    4,
+    "synchronous/trysend-tryrecv-buffered",
+    "async/await-send-await-recv-ready",
+    "async/await-recv-that-parks-woken-by-trysend",
+    "async/trysend-await-select-over-2-one-ready",
+    "async/await-lock-unlock",
+    "generator/yield-send-yield-recv-ready",
+    "generator/yield-recv-that-parks-woken-by-trysend",
+    "generator/trysend-yield-select-over-2-one-ready",
+    "generator/yield-lock-unlock",
+  ),
 };
 
 /** Returns the `defaultRows` by which a brief run measures the rows of a preset. */

@@ -107,7 +107,7 @@ export const smallRaftSuite: Suite = {
   named: {
     ...builds,
     name: sweep.name,
-    title: "a small Raft, by language and idiom",
+    title: "a small Raft, by language and style",
     setting:
       "The programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
     plan: (_effort, variants) => namedRows(variants),

@@ -27,7 +27,9 @@ export function answeredRow(row: Row, pairs: readonly Pair[]): RowResult {
 
 /** Returns the row `suite/row` of a run. */
 export function rowIn(suites: readonly SuiteResult[], id: string): RowResult | undefined {
-  const [suite, row] = id.split("/");
+  // The name of a row may contain slashes itself, as in "micro/async/await-lock-unlock".
+  const [suite, ...rest] = id.split("/");
+  const row = rest.join("/");
   return suites.find(({ name }) => name === suite)?.rows.find(({ name }) => name === row);
 }
 
