@@ -138,7 +138,7 @@ class Node {
         if (message === null || this.#stopping) return;
         this.#onMessage(message);
       } finally {
-        this.#lock.release(); // `using` would cost more
+        this.#lock.release();
       }
     }
   }

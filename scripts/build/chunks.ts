@@ -27,7 +27,7 @@ const COMMAND_CHUNKS: typeof CHUNKS = [
   ["checker-judging", /^tools\/checker\/(?:faults|properties|report)\//],
   ["checker-remote", /^tools\/checker\/remote\//],
   ["metrics", /^tools\/metrics\//],
-  ["cli-$1", /^tools\/cli\/(compare|simulate)\//],
+  ["cli-$1", /^tools\/cli\/(compare|examples|simulate)\//],
 ];
 
 /** Reports whether a module of the commands is built as a file of its own. */

@@ -3,50 +3,32 @@
 import type { Example } from "../../src/tools/cli/examples/catalogue.ts";
 import { renderMarkdown } from "../guides/markdown.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
+import type { Citation } from "./citations.ts";
 
 const LEAD =
-  "Each example is written four times: in TypeScript with goroutines, in Go, in TypeScript with threads, and in Python. The four programs solve the same problem, each in its own idiom.";
+  "Each example solves one problem four times: in the channel style, in TypeScript and Go, and in the lock style, in TypeScript and Python.";
 
-/** The sections of the paper that have examples, in its order. An example's README names one of their topics. */
-const PAPER_SECTIONS = [
-  {
-    title: "A Raft node waits for many things at once",
-    anchor: "the-raft-cluster",
-    topics: ["Motivation", "The Raft cluster"],
-  },
-  {
-    title: "Both styles carry over to TypeScript",
-    anchor: "parallel-processing",
-    topics: ["Parallel processing, Goroutines", "Parallel processing, Threads"],
-  },
-  {
-    title: "The runtime decides what runs in parallel",
-    anchor: "several-cores",
-    topics: ["Parallel processing, Several cores"],
-  },
-  {
-    title: "Channels gather the waiting in one place",
-    anchor: "the-raft-cluster-implemented",
-    topics: ["The Raft cluster implemented"],
-  },
-  {
-    title: "Timers and votes in both styles",
-    anchor: "differences",
-    topics: ["The Raft cluster implemented, Differences"],
-  },
-];
+type Citations = ReadonlyMap<string, Citation>;
 
-/** The way from the paper to its examples, in Markdown. A link to an example is its folder followed by `ending`. */
-function paperTable(examples: readonly Example[], paper: string, ending: string): string {
-  const rows = PAPER_SECTIONS.map(({ title, anchor, topics }) => {
+/** The examples by section of the paper, in Markdown. A link to an example is its folder followed by `ending`. */
+function paperTable(
+  examples: readonly Example[],
+  citations: Citations,
+  paper: string,
+  ending: string,
+): string {
+  const sections = new Map([...citations.values()].map(({ anchor, title }) => [anchor, title]));
+  const rows = [...sections].map(([anchor, title]) => {
     const links = examples
-      .filter((each) => topics.includes(each.paper ?? ""))
+      .filter(({ folder }) => citations.get(folder)?.anchor === anchor)
       .map((each) => `[${each.title}](${each.folder}${ending})`);
     return `| [${title}](${paper}#${anchor}) | ${links.join(" · ")} |`;
   });
-  return `[The paper](${paper}) compares goroutines with threads, from a first goroutine to a Raft cluster. These examples go with it:
+  return `## The examples in the paper
 
-| In the paper | Examples |
+[Our paper](${paper}) compares the two styles, from a first goroutine to a Raft cluster. These examples go with it:
+
+| Section | Examples |
 |---|---|
 ${rows.join("\n")}`;
 }
@@ -63,7 +45,7 @@ function chaptersOf(examples: readonly Example[]): Chapter[] {
   }));
 }
 
-export function contentsPage(examples: readonly Example[]): Page {
+export function contentsPage(examples: readonly Example[], citations: Citations): Page {
   const chapters = chaptersOf(examples).map(
     ({ title, examples: own }) => `<section>
 <h2>${escapeHtml(title)}</h2>
@@ -76,12 +58,12 @@ export function contentsPage(examples: readonly Example[]): Page {
     description: LEAD,
     kind: "contents",
     body: `<div class="intro"><h1>Learn by example</h1><p class="lead">${LEAD}</p></div>
-${renderMarkdown(paperTable(examples, "../paper.html", ".html"), (href) => href)}
-${chapters.join("\n")}`,
+${chapters.join("\n")}
+${renderMarkdown(paperTable(examples, citations, "../paper.html", ".html"), (href) => href)}`,
   };
 }
 
-export function contentsReadme(examples: readonly Example[]): string {
+export function contentsReadme(examples: readonly Example[], citations: Citations): string {
   const chapters = chaptersOf(examples).map(
     ({ title, examples: own }) =>
       `## ${title}\n\n${own.map((each) => `- [${each.title}](${each.folder}): ${each.shows}`).join("\n")}`,
@@ -90,15 +72,18 @@ export function contentsReadme(examples: readonly Example[]): string {
 
 ${LEAD}
 
-${paperTable(examples, "../docs/paper.md", "")}
+\`\`\`sh
+npm run examples -- election               # run an example, and print both styles side by side
+npm run examples -- election --lang ts,go  # choose the columns: ts, threads, go or py
+npm run examples -- philosophers           # search by keyword
+\`\`\`
 
-\`npm run examples -- operation-done\` runs an example and prints its four programs side by side, and
-\`npm run examples -- philosophers\` searches by keyword. In a project that has installed the package, use
-\`npx goroutine-kit examples\` instead.
-
-The chapters below list all examples in reading order, which is not that of their numbers.
-There is also [a work queue on NATS](nats), in TypeScript and Go, which needs a server.
+In a project that has installed the package, use \`npx goroutine-kit examples\` instead. The chapters below are in reading
+order; the number of a folder only identifies it. There is also [a work queue on NATS](nats), in TypeScript and Go, which
+needs a server.
 
 ${chapters.join("\n\n")}
+
+${paperTable(examples, citations, "../docs/paper.md", "")}
 `;
 }

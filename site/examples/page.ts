@@ -2,13 +2,20 @@
 
 import { anchorOf, type Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
-import type { Example, Program } from "../../src/tools/cli/examples/catalogue.ts";
+import {
+  type Example,
+  mapLinks,
+  type Program,
+  titleWithStyle,
+} from "../../src/tools/cli/examples/catalogue.ts";
+import { introductionOf, type Step } from "../../src/tools/cli/examples/steps.ts";
+import type { Links } from "../guides/links.ts";
 import { escapeHtml, inline, type Page } from "../layout/layout.ts";
+import { type Neighbour, pager } from "../layout/pager.ts";
 import { TIMELINE_LEGEND } from "../playground/page.ts";
 import { EXAMPLE_SEED, playable, whyUnplayable } from "../playground/programs.ts";
 import type { Still } from "../playground/still.ts";
 import { MAX_DRAWN } from "../playground/timeline.ts";
-import { introductionOf, type Step } from "./steps.ts";
 
 const LANGUAGES: Readonly<Record<Program["language"]["name"], Language>> = {
   ts: "typescript",
@@ -19,19 +26,19 @@ const LANGUAGES: Readonly<Record<Program["language"]["name"], Language>> = {
 
 /** The choices of programs to show at once. */
 const VIEWS = [
-  { id: "typescript", title: "Goroutines and threads" },
-  { id: "goroutines", title: "Goroutines: TypeScript and Go" },
-  { id: "threads", title: "Threads: TypeScript and Python" },
+  { id: "typescript", title: "Both styles in TypeScript" },
+  { id: "goroutines", title: "Channel style: TypeScript and Go" },
+  { id: "threads", title: "Lock style: TypeScript and Python" },
   { id: "originals", title: "Go and Python" },
   { id: "all", title: "All four" },
 ] as const;
 
 /** The choices on a phone, which shows one program at a time. */
 const SINGLES = [
-  { id: "ts", title: "TypeScript <small>goroutines</small>" },
-  { id: "threads", title: "TypeScript <small>threads</small>" },
-  { id: "go", title: "Go <small>goroutines</small>" },
-  { id: "py", title: "Python <small>threads</small>" },
+  { id: "ts", title: "TypeScript <small>channels</small>" },
+  { id: "threads", title: "TypeScript <small>locks</small>" },
+  { id: "go", title: "Go <small>channels</small>" },
+  { id: "py", title: "Python <small>locks</small>" },
 ] as const;
 
 export interface ExamplePageOptions {
@@ -41,6 +48,8 @@ export interface ExamplePageOptions {
   readonly run: ExampleRun | undefined;
   readonly previous: Example | undefined;
   readonly next: Example | undefined;
+  /** Without it, the links of the notes to files of the repository become plain text. */
+  readonly links?: Links;
 }
 
 export interface ExampleRun extends Still {
@@ -48,11 +57,20 @@ export interface ExampleRun extends Still {
   readonly id: string;
 }
 
-export function examplePage({ example, steps, run, previous, next }: ExamplePageOptions): Page {
-  const { programs, title, shows, notes, chapter } = example;
+export function examplePage(options: ExamplePageOptions): Page {
+  const { example, steps, run, previous, next, links } = options;
+  const { programs, title, shows, chapter, folder } = example;
+  const notes = example.notes.map((note) =>
+    mapLinks(note, (text, href) => {
+      const target = href.startsWith("https:")
+        ? href
+        : links?.(`examples/${folder}/README.md`, href);
+      return target === undefined ? text : `[${text}](${target})`;
+    }),
+  );
   const rows = steps.filter(({ code }) => Object.keys(code).length > 0);
   const sections = rows.flatMap((step) => step.title ?? []);
-  // The first note says how the idioms differ. In a long example, the second says how to read it.
+  // The first note says how the styles differ. In a long example, the second says how to read it.
   const isLong = sections.length > 0;
   const leading = isLong ? 2 : 1;
   const [advice, others] = [notes.slice(0, leading), notes.slice(leading)];
@@ -71,6 +89,7 @@ ${advice.map(remarkOf).join("")}${isLong ? contentsOf(sections) : ""}
 <div class="programs">
 ${choiceOf("view", VIEWS, "typescript")}
 ${choiceOf("single", SINGLES, "ts")}
+<p class="key">Tinted lines differ between the two TypeScript programs.</p>
 <div class="row heads"><div></div>${programs.map(headOf).join("")}</div>
 <div class="row intros"><div></div>${programs.map((program) => introOf(example, program)).join("")}</div>
 ${rows.map((step) => rowOf(step, programs)).join("\n")}
@@ -78,9 +97,9 @@ ${rows.map((step) => rowOf(step, programs)).join("\n")}
 </div>
 <section class="notes"><h2 id="notes">Notes on the four programs</h2>
 ${others.map(remarkOf).join("\n")}
-<p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p>${obstacleOf(example)}</section>
+<p class="remark">To run all four: <code>npm run examples -- ${example.name}</code></p>${playgroundRemarkOf(example)}</section>
 ${runOf(run)}
-<nav class="turn" aria-label="Examples">${turn(previous, "previous")}${turn(next, "next")}</nav>`,
+${pager("Examples", neighbourOf(previous), neighbourOf(next))}`,
   };
 }
 
@@ -121,7 +140,7 @@ function runOf(run: ExampleRun | undefined): string {
 ${TIMELINE_LEGEND}</section>`;
 }
 
-function obstacleOf({ programs }: Example): string {
+function playgroundRemarkOf({ programs }: Example): string {
   const reason = whyUnplayable(
     programs.find(({ language }) => language.name === "ts")?.source ?? "",
   );
@@ -135,9 +154,8 @@ function playgroundLink(id: string): string {
   return `../playground.html#example=${id}&amp;seed=${EXAMPLE_SEED}`;
 }
 
-function headOf({ language: { name, title } }: Program): string {
-  const [language = "", idiom = ""] = title.split(", ");
-  return `<div class="${name}"><h2>${language}${idiom === "" ? "" : ` <small>${idiom}</small>`}</h2></div>`;
+function headOf({ language: { name, title, style } }: Program): string {
+  return `<div class="${name}"><h2>${title} <small>${style}</small></h2></div>`;
 }
 
 function introOf(example: Example, program: Program): string {
@@ -148,11 +166,14 @@ function introOf(example: Example, program: Program): string {
 }
 
 function rowOf({ text, title: section, code }: Step, programs: readonly Program[]): string {
-  const cells = programs.map(({ language: { name, title } }) => {
+  const cells = programs.map(({ language }) => {
+    const { name } = language;
     const part = code[name];
     if (part === undefined) return `<pre class="${name} none"></pre>`;
-    const label = `${title}: ${text || "imports"}`;
-    return `<pre class="${name}" aria-label="${escapeHtml(label.replaceAll("`", ""))}"><code>${highlighted(part, LANGUAGES[name])}</code></pre>`;
+    const label = `${titleWithStyle(language)}: ${text || "imports"}`;
+    const other = name === "ts" ? code.threads : name === "threads" ? code.ts : part;
+    const listing = highlighted(part, LANGUAGES[name], differingLines(part, other ?? ""));
+    return `<pre class="${name}" aria-label="${escapeHtml(label.replaceAll("`", ""))}"><code>${listing}</code></pre>`;
   });
   const kind = text === "" ? "row imports" : "row step";
   const heading =
@@ -160,12 +181,17 @@ function rowOf({ text, title: section, code }: Step, programs: readonly Program[
   return `${heading}<div class="${kind}"><p>${inline(text)}</p>${cells.join("")}</div>`;
 }
 
+/** Returns the numbers, from 0, of the lines of `code` that `other` lacks. Indentation and lone brackets do not count. */
+function differingLines(code: string, other: string): ReadonlySet<number> {
+  const known = new Set(other.split("\n").map((line) => line.trim()));
+  const differs = (line: string): boolean => /\w/.test(line) && !known.has(line.trim());
+  return new Set(code.split("\n").flatMap((line, i) => (differs(line) ? i : [])));
+}
+
 function outputOf({ language, recorded }: Program): string {
   return `<pre class="${language.name}"><samp>${escapeHtml(recorded.trimEnd())}</samp></pre>`;
 }
 
-function turn(example: Example | undefined, where: "previous" | "next"): string {
-  if (example === undefined) return "<span></span>";
-  const word = where === "previous" ? "Previous" : "Next";
-  return `<a rel="${where === "previous" ? "prev" : "next"}" href="${example.folder}.html"><small>${word}</small>${inline(example.title)}</a>`;
+function neighbourOf(example: Example | undefined): Neighbour | undefined {
+  return example && { href: `${example.folder}.html`, title: example.title };
 }

@@ -1,42 +1,84 @@
-/** Generates the code, output and run command in the README of an example, for readers on a git host. */
+/** Generates the code, the output and the link to the paper in the README of an example, for readers of a clone or a git host. */
 
 import {
   type Example,
   GENERATED_SECTION,
   type LanguageName,
   type Program,
+  titleWithStyle,
 } from "../../src/tools/cli/examples/catalogue.ts";
-import type { Step } from "./steps.ts";
+import type { Step } from "../../src/tools/cli/examples/steps.ts";
+import type { Citation } from "./citations.ts";
 
-const VIEWS: Readonly<Record<LanguageName, { readonly title: string; readonly fence: string }>> = {
-  ts: { title: "TypeScript with goroutines", fence: "ts" },
-  go: { title: "Go", fence: "go" },
-  threads: { title: "TypeScript with threads", fence: "ts" },
-  py: { title: "Python", fence: "python" },
+const FENCES: Readonly<Record<LanguageName, string>> = {
+  ts: "ts",
+  go: "go",
+  threads: "ts",
+  py: "python",
 };
 
-/** Returns `readme` with an up-to-date generated section, which is appended if there is none. */
-export function exampleReadme(readme: string, example: Example, steps: readonly Step[]): string {
+/** Returns `readme` with an up-to-date generated section, which is appended if there is none, and link to the paper. */
+export function exampleReadme(
+  readme: string,
+  example: Example,
+  steps: readonly Step[],
+  citation: Citation | undefined,
+): string {
   const section = [
     "<!-- generated: npx vitest run test/site/examples.test.ts -u -->",
-    ...example.programs.map((program) => listingOf(program, steps)),
+    ...differenceOf(example, steps),
+    "## The programs",
+    ...[...example.programs]
+      .sort((a, b) => Number(isTypeScript(b)) - Number(isTypeScript(a)))
+      .map((program) => listingOf(program, steps)),
     "## Output",
     ...outputsOf(example.programs),
     "## Run it",
+    "This runs all four programs and prints them side by side, step by step. Add `--lang ts,go`, for example, to choose the columns.",
     fenced("sh", `npm run examples -- ${example.name}`),
     "<!-- end of generated -->",
   ].join("\n\n");
-  return GENERATED_SECTION.test(readme)
-    ? readme.replace(GENERATED_SECTION, () => section)
-    : `${readme}\n${section}\n`;
+  const text = readme.replace(/^Paper: .*\n/m, "").trimEnd();
+  const parts = GENERATED_SECTION.test(text)
+    ? [text.replace(GENERATED_SECTION, () => section)]
+    : [text, section];
+  if (citation) parts.push(`Paper: [${citation.title}](../../docs/paper.md#${citation.anchor})`);
+  return `${parts.join("\n\n")}\n`;
+}
+
+function isTypeScript({ file }: Program): boolean {
+  return file.endsWith(".ts");
+}
+
+/** The step in which the styles differ most: its note, and its lines in both TypeScript programs. */
+function differenceOf({ programs }: Example, steps: readonly Step[]): string[] {
+  const step = steps.find(({ differsMost }) => differsMost);
+  if (step === undefined) return [];
+  const listings = programs
+    .filter(isTypeScript)
+    .flatMap(({ language }) => [
+      `In the ${language.style}:`,
+      fenced("ts", detached(step.code[language.name] ?? "")),
+    ]);
+  return ["## Where the styles differ most", step.text, ...listings];
+}
+
+/** Returns the lines of a step without the start or end of the class or `main` around them. */
+function detached(code: string): string {
+  const lines = code.replace(/^main\(async.*\n/, "").split("\n");
+  const indent = lines[0]?.search(/\S/) ?? 0;
+  const own = lines.filter((line) => line === "" || line.search(/\S/) >= indent);
+  const text = own.map((line) => line.slice(indent)).join("\n");
+  const isUnfinished = text.split("{").length > text.split("}").length;
+  return isUnfinished ? `${text}\n${/^ */.exec(own.at(-1)?.slice(indent) ?? "")?.[0]}// ...` : text;
 }
 
 function listingOf(program: Program, steps: readonly Step[]): string {
-  const { title, fence } = VIEWS[program.language.name];
-  const code = `From [${program.file}](${program.file}):\n\n${fenced(fence, excerptOf(program, steps))}`;
-  return fence === "ts"
-    ? `## ${title}\n\n${code}`
-    : `<details>\n<summary>The same in ${title}</summary>\n\n${code}\n\n</details>`;
+  const { file, language } = program;
+  const code = fenced(FENCES[language.name], excerptOf(program, steps));
+  return isTypeScript(program)
+    ? `${titleWithStyle(language)}, from [${file}](${file}):\n\n${code}`
+    : `<details>\n<summary>${titleWithStyle(language)}</summary>\n\nFrom [${file}](${file}):\n\n${code}\n\n</details>`;
 }
 
 /** The imports, then the source from the first key step to the last; without key steps, the whole program. */
@@ -64,13 +106,16 @@ function spanOf(source: string, parts: readonly string[]): string {
   return lines.map((line) => line.slice(indent)).join("\n");
 }
 
+const LIST = new Intl.ListFormat("en-GB");
+
 function outputsOf(programs: readonly Program[]): string[] {
   const outputs = [...new Set(programs.map(({ recorded }) => recorded))];
   return outputs.flatMap((output) => {
-    const titles = programs
+    const files = programs
       .filter(({ recorded }) => recorded === output)
-      .map(({ language }) => VIEWS[language.name].title);
-    const label = outputs.length === 1 ? "All four programs print" : titles.join(" and ");
+      .map(({ file }) => `\`${file}\``);
+    const subject = outputs.length === 1 ? "All four programs" : LIST.format(files);
+    const label = `${subject} ${files.length === 1 ? "prints" : "print"}`;
     return [`${label}:`, fenced("text", output.trimEnd())];
   });
 }

@@ -3,16 +3,22 @@
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { parseHTML } from "linkedom";
 import { describe, expect, it } from "vitest";
+import { citationsIn } from "../../site/examples/citations.ts";
 import { contentsReadme } from "../../site/examples/contents.ts";
 import { examplePage } from "../../site/examples/page.ts";
 import { exampleReadme } from "../../site/examples/readme.ts";
-import { introductionOf, StepError, stepsOf } from "../../site/examples/steps.ts";
+import { variantPages } from "../../site/examples/variants.ts";
+import { siteLinks } from "../../site/guides/links.ts";
+import { PAPER_SOURCE } from "../../site/paper/paper.ts";
 import { type Example, readExamples } from "../../src/tools/cli/examples/catalogue.ts";
+import { introductionOf, StepError, stepsOf } from "../../src/tools/cli/examples/steps.ts";
 import { ROOT, readText } from "../../src/tools/root.ts";
 import { folderWith } from "../temporary-folder.ts";
 
 const examples = readExamples();
+const citations = citationsIn(readText(join(ROOT, PAPER_SOURCE)));
 
 describe("the steps of an example", () => {
   it.each(examples.map((example) => [example.folder, example] as const))(
@@ -54,12 +60,18 @@ it("reads the same example and steps from a CRLF checkout", () => {
 describe("the README of an example", () => {
   it.each(examples)("shows its current code and output: $folder", async (example) => {
     const file = join(ROOT, "examples", example.folder, "README.md");
-    const readme = exampleReadme(readText(file), example, stepsOf(ROOT, example));
+    const steps = stepsOf(ROOT, example);
+    const readme = exampleReadme(readText(file), example, steps, citations.get(example.folder));
     await expect(readme).toMatchFileSnapshot(file);
-    const excerpts = [...readme.matchAll(/^```(?:ts|go|python)\n(.*?)\n```$/gms)].map(
-      ([, code = ""]) => code,
-    );
-    expect(excerpts).toHaveLength(4);
+    const [channels, lock, ts, threads, go, py, ...more] = [
+      ...readme.matchAll(/^```(?:ts|go|python)\n(.*?)\n```$/gms),
+    ].map(([, code = ""]) => code);
+    expect(more).toEqual([]);
+    const [most, ...others] = steps.filter(({ differsMost }) => differsMost);
+    expect(others).toEqual([]);
+    expect(readme.split("## The programs")[0]).toContain(`\n${most?.text}\n`);
+    expect(new Set([channels, lock, ""]).size).toBe(3);
+    const excerpts = [ts, go, threads, py].map((code = "") => code);
     for (const [i, { source }] of example.programs.entries()) {
       const imports = source.match(/^(import|from \S+ import|\} from) .*/gm);
       expect(excerpts[i]?.split("\n")).toEqual(expect.arrayContaining(imports as string[]));
@@ -109,9 +121,37 @@ describe("the page of an example", () => {
   });
 });
 
+it("the site has all six small Rafts in full, and the example links to them", () => {
+  const example = examples.find(({ name }) => name === "raft") as Example;
+  const options = { steps: [], run: undefined, previous: undefined, next: undefined };
+  const { body } = examplePage({ ...options, example, links: siteLinks(ROOT) });
+  const listings = variantPages(ROOT).flatMap((page) => {
+    expect(body).toContain(`href="../${page.file}"`);
+    const { document } = parseHTML(`<main>${page.body}</main>`);
+    return [...document.querySelectorAll("pre")].map(({ textContent }) => `${textContent}\n`);
+  });
+  const files = ["raft.go", "variants/raft_mutex.go", "variants/raft_queue.py", "raft.py"];
+  expect(listings).toEqual(files.map((file) => readText(join(ROOT, "examples/27-raft", file))));
+});
+
+it("a README follows the paper when a section gets a new title", () => {
+  const example = examples[0] as Example;
+  const link = `[it](../../examples/${example.folder})`;
+  const renamed = citationsIn(
+    `# Paper\n\n## Intro\n\n### A new title\n\n${link}\n\n## Later\n\n${link}`,
+  );
+  const old = "# One\n\nShows one.\n\nPaper: [Old](x)\n";
+  const paperLines = (cited: typeof renamed) =>
+    exampleReadme(old, example, stepsOf(ROOT, example), cited.get(example.folder)).match(
+      /^Paper: .*/gm,
+    );
+  expect(paperLines(renamed)).toEqual(["Paper: [A new title](../../docs/paper.md#a-new-title)"]);
+  expect(paperLines(new Map())).toBeNull();
+});
+
 describe("examples/README.md", () => {
   it("lists each example of the paper beside the section that its README links to", () => {
-    const rows = contentsReadme(examples).match(/^\|.*/gm) ?? [];
+    const rows = contentsReadme(examples, citations).match(/^\|.*/gm) ?? [];
     for (const { folder } of examples) {
       const readme = readText(join(ROOT, "examples", folder, "README.md"));
       const row = rows.find((each) => each.includes(`(${folder})`));
@@ -120,6 +160,8 @@ describe("examples/README.md", () => {
   });
 
   it("is up to date", async () => {
-    await expect(contentsReadme(examples)).toMatchFileSnapshot(join(ROOT, "examples/README.md"));
+    await expect(contentsReadme(examples, citations)).toMatchFileSnapshot(
+      join(ROOT, "examples/README.md"),
+    );
   });
 });

@@ -1,7 +1,7 @@
 /**
- * `examples`: lists the paired examples, or runs one and prints its four sources side by side, each with its
- * output. Exit status: 0, done; 1, a program's output differs from the recorded one, or it cannot be built;
- * 2, invalid command line.
+ * `examples`: lists the paired examples, or runs one and prints its programs side by side, step by step, with their
+ * output. Exit status: 0, done; 1, a program cannot be built, does not end, or prints something other than its recorded
+ * output; 2, invalid command line.
  */
 
 import { ROOT } from "../root.ts";
@@ -15,25 +15,31 @@ import {
   type Program,
   readExamples,
   searchExamples,
+  titleWithStyle,
+  type Warn,
+  withoutLinks,
 } from "./examples/catalogue.ts";
 import { type ProgramRun, renderExample, renderList } from "./examples/page.ts";
 import {
   fromBuild,
   fromSources,
   GoBuildError,
+  type Outcome,
   ProgramTimeoutError,
   Runner,
 } from "./examples/runner.ts";
+import { stepsOf } from "./examples/steps.ts";
 import type { Terminal } from "./terminal.ts";
 
 const HELP = `usage: goroutine-kit examples [--json] [WORD]
        goroutine-kit examples [--source | --output] [--lang LANG,...] [--json] EXAMPLE
 
 Lists the paired examples, or those that match a word. Given the number or name of an example, runs it and prints
-its sources side by side, each with its output. On a narrow terminal they are printed one below the other.
+the channel style beside the lock style, step by step: first in TypeScript, then Go beside Python. With fewer than
+91 columns, the two versions of each step stand one below the other. In a pipe, COLUMNS sets the width.
 
-  --lang    only these languages:
-${LANGUAGES.map(({ name, title }) => `              ${name.padEnd(7)} ${title}`).join("\n")}
+  --lang    show these programs side by side instead:
+${LANGUAGES.map((each) => `              ${each.name.padEnd(7)} ${titleWithStyle(each)}`).join("\n")}
   --source  print only the sources, and run nothing
   --output  print only the output
   --json    print JSON
@@ -48,16 +54,15 @@ const command = {
   help: HELP,
   options: { json: "boolean", source: "boolean", output: "boolean", lang: "string" },
   positionals: true,
-  isFailure: (error: Error) =>
-    error instanceof GoBuildError || error instanceof ProgramTimeoutError,
 } as const;
 
 /** Runs the command and returns its exit status. Rejects only because of a bug in this package. */
 export function examples(args: readonly string[], output: Output): Promise<number> {
   return runCommand(command, args, output, (values, positionals) => {
-    const all = readExamples(ROOT, (message) => output.err(`examples: warning: ${message}\n`));
+    const warn: Warn = (message) => output.err(`examples: warning: ${message}\n`);
+    const all = readExamples(ROOT, warn);
     const request = requestOf(values, positionals, all);
-    if (request.kind === "show") return show(request, output);
+    if (request.kind === "show") return show(request, output, warn);
     const listed = request.examples;
     output.out(request.json ? json(listed.map(summary)) : renderList(listed, output));
     return 0;
@@ -67,7 +72,8 @@ export function examples(args: readonly string[], output: Output): Promise<numbe
 interface Show {
   readonly kind: "show";
   readonly example: Example;
-  readonly languages: readonly LanguageName[];
+  /** The value of `--lang`, if it is given. */
+  readonly languages: readonly LanguageName[] | undefined;
   readonly part: "all" | "source" | "output";
   readonly json: boolean;
 }
@@ -103,16 +109,15 @@ function requestOf(
   return {
     kind: "show",
     example,
-    languages: languagesOf(lang),
+    languages: lang === undefined ? undefined : languagesOf(lang),
     part: source ? "source" : output ? "output" : "all",
     json,
   };
 }
 
 /** Parses a list of languages, and returns them in display order. */
-function languagesOf(list: string | undefined): LanguageName[] {
+function languagesOf(list: string): LanguageName[] {
   const known = LANGUAGES.map(({ name }) => name);
-  if (list === undefined) return known;
   const wanted = list.split(",").map((name) => name.trim());
   const unknown = wanted.find((name) => !known.some((one) => one === name));
   if (unknown !== undefined)
@@ -120,44 +125,57 @@ function languagesOf(list: string | undefined): LanguageName[] {
   return known.filter((name) => wanted.includes(name));
 }
 
-async function show(request: Show, output: Output): Promise<number> {
+async function show(request: Show, output: Output, warn: Warn): Promise<number> {
   const { example, languages, part } = request;
-  const programs = example.programs.filter(({ language }) => languages.includes(language.name));
-  const sources: ProgramRun[] = programs.map((program) => ({ program }));
-  const showSourcesAndThrow = (error: unknown): never => {
-    if (part === "all" && !request.json)
-      output.out(renderExample(example, sources, "source", output));
-    throw error;
-  };
-  const runs =
-    part === "source" ? sources : await runAll(example, programs).catch(showSourcesAndThrow);
+  const programs = example.programs.filter(
+    ({ language }) => languages?.includes(language.name) ?? true,
+  );
+  const runs: readonly ProgramRun[] =
+    part === "source" ? programs.map((program) => ({ program })) : await runAll(example, programs);
   if (request.json) {
     output.out(json({ ...summary(example), programs: runs.map((run) => detail(run, part)) }));
-  } else output.out(renderExample(example, runs, part, output));
-  const wrong = runs.filter(differs);
-  for (const { program } of wrong) {
-    output.err(
-      `examples: ${program.file} printed something else than the recorded output:\n${program.recorded}`,
-    );
+  } else {
+    const steps = part === "output" ? [] : stepsOf(ROOT, { ...example, programs }, warn);
+    const view = { runs, steps, part, isChosen: languages !== undefined };
+    output.out(renderExample(example, view, output));
   }
-  return wrong.length === 0 ? 0 : 1;
+  const problems = runs.flatMap((run) => problemOf(run) ?? []);
+  for (const problem of problems) output.err(`examples: ${problem.trimEnd()}\n`);
+  return problems.length === 0 ? 0 : 1;
 }
 
+/** A program that does not compile or does not end gets the outcome "failed", and the others still run. */
 async function runAll(example: Example, programs: readonly Program[]): Promise<ProgramRun[]> {
   const typescript = import.meta.url.endsWith(".ts") ? fromSources(ROOT) : fromBuild(ROOT);
   const languages = programs.map(({ language }) => language.name);
-  const runner = await Runner.open(ROOT, typescript, [example], languages);
+  let goFailure: Outcome | undefined;
+  const runner = await Runner.open(ROOT, typescript, [example], languages).catch((error) => {
+    goFailure = failureOf(error);
+    return Runner.open(ROOT, typescript, [example], []);
+  });
+  const outcomeOf = async (program: Program): Promise<Outcome> =>
+    goFailure !== undefined && program.language.name === "go"
+      ? goFailure
+      : runner.run(example, program).catch(failureOf);
   try {
     return await Promise.all(
-      programs.map(async (program) => ({ program, outcome: await runner.run(example, program) })),
+      programs.map(async (program) => ({ program, outcome: await outcomeOf(program) })),
     );
   } finally {
     await runner.close();
   }
 }
 
-function differs({ program, outcome }: ProgramRun): boolean {
-  return outcome?.kind === "ended" && !isRecorded(program, outcome.text);
+/** Rethrows any error that is not the fault of a program. */
+function failureOf(error: unknown): Outcome {
+  if (!(error instanceof GoBuildError || error instanceof ProgramTimeoutError)) throw error;
+  return { kind: "failed", reason: error.message };
+}
+
+function problemOf({ program, outcome }: ProgramRun): string | undefined {
+  if (outcome?.kind === "failed") return outcome.reason;
+  if (outcome?.kind !== "ended" || isRecorded(program, outcome.text)) return undefined;
+  return `${program.file} printed something other than the recorded output:\n${program.recorded}`;
 }
 
 function json(value: unknown): string {
@@ -165,7 +183,7 @@ function json(value: unknown): string {
 }
 
 function summary({ number, name, title, shows, paper, notes }: Example): object {
-  return { number, name, title, shows, paper, notes };
+  return { number, name, title, shows, paper, notes: notes.map(withoutLinks) };
 }
 
 function detail({ program, outcome }: ProgramRun, part: Show["part"]): object {
@@ -177,6 +195,7 @@ function detail({ program, outcome }: ProgramRun, part: Show["part"]): object {
     ...(part === "source" ? {} : { recorded }),
     ...(outcome?.kind === "ended" ? { output: outcome.text } : {}),
     ...(outcome?.kind === "not installed" ? { notInstalled: outcome.what } : {}),
+    ...(outcome?.kind === "failed" ? { failure: outcome.reason } : {}),
   };
 }
 

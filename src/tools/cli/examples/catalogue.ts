@@ -21,15 +21,21 @@ export interface Language {
   /** The file extension of its sources. */
   readonly ending: string;
   readonly title: string;
+  readonly style: "channel style" | "lock style";
 }
 
-/** In display order: each TypeScript idiom next to the language it comes from. */
+/** Each TypeScript program is followed by the language that its style comes from. */
 export const LANGUAGES: readonly Language[] = [
-  { name: "ts", ending: ".ts", title: "TypeScript, Go idiom" },
-  { name: "go", ending: ".go", title: "Go" },
-  { name: "threads", ending: ".threads.ts", title: "TypeScript, Thread idiom" },
-  { name: "py", ending: ".py", title: "Python" },
+  { name: "ts", ending: ".ts", title: "TypeScript", style: "channel style" },
+  { name: "go", ending: ".go", title: "Go", style: "channel style" },
+  { name: "threads", ending: ".threads.ts", title: "TypeScript", style: "lock style" },
+  { name: "py", ending: ".py", title: "Python", style: "lock style" },
 ];
+
+/** Names a language with its style: "Go, channel style". */
+export function titleWithStyle({ title, style }: Language): string {
+  return `${title}, ${style}`;
+}
 
 /** One of the four programs of an example. */
 export interface Program {
@@ -54,7 +60,7 @@ export interface Example {
   readonly shows: string;
   /** The section of the paper it belongs to, if any. */
   readonly paper: string | undefined;
-  /** Further notes, one paragraph each. */
+  /** Further notes in Markdown, one paragraph each. The first says how the styles differ. Links are relative to the folder. */
   readonly notes: readonly string[];
   /** In the order of LANGUAGES. */
   readonly programs: readonly Program[];
@@ -167,7 +173,7 @@ type Description = Pick<Example, "title" | "shows" | "paper" | "notes">;
 
 /**
  * Parses a README: a heading, what the example shows, `Paper: section` if it belongs to one, and any number
- * of notes. Its generated section, subheadings, tables and link targets serve only readers of the folder.
+ * of notes. Its generated section, subheadings and tables serve only readers of the folder.
  */
 function readReadme(text: string): Description | undefined {
   const [heading = "", shows, ...rest] = text
@@ -175,15 +181,28 @@ function readReadme(text: string): Description | undefined {
     .trim()
     .split(/\n{2,}/)
     .filter((paragraph) => !/^(\||## )/.test(paragraph))
-    .map((paragraph) => paragraph.replace(/\n */g, " ").replace(/\[([^\]]*)\]\([^)]*\)/g, "$1"));
+    .map((paragraph) => paragraph.replace(/\n */g, " "));
   if (!heading.startsWith("# ") || shows === undefined) return undefined;
   const isPaper = (paragraph: string) => paragraph.startsWith("Paper: ");
+  const paper = rest.find(isPaper)?.slice("Paper: ".length);
   return {
     title: heading.slice(2),
-    shows,
-    paper: rest.find(isPaper)?.slice("Paper: ".length),
+    shows: withoutLinks(shows),
+    paper: paper && withoutLinks(paper),
     notes: rest.filter((paragraph) => !isPaper(paragraph)),
   };
+}
+
+/** Replaces each link of a Markdown text with the result of `write`. */
+export function mapLinks(markdown: string, write: (text: string, href: string) => string): string {
+  return markdown.replace(/\[([^\]]*)\]\(([^)]*)\)/g, (_, text: string, href: string) =>
+    write(text, href),
+  );
+}
+
+/** Replaces each link of a Markdown text with its text. */
+export function withoutLinks(markdown: string): string {
+  return mapLinks(markdown, (text) => text);
 }
 
 /** Finds an example by its number (`2`, `02`), name or folder. */
@@ -203,7 +222,7 @@ export function searchExamples(examples: readonly Example[], word: string): read
   if (wanted === "") return [];
   const fields: readonly ((example: Example) => readonly string[])[] = [
     ({ folder, title }) => [folder, title],
-    ({ shows, notes, chapter }) => [shows, chapter, ...notes],
+    ({ shows, notes, chapter }) => [shows, chapter, ...notes.map(withoutLinks)],
     ({ programs }) => programs.map(({ source }) => source),
   ];
   for (const textsOf of fields) {

@@ -35,7 +35,7 @@ const GAP = 3;
 const TAB_STOP = 4;
 
 /** The number of columns in a row: all, half of them, or one, so that all rows have the same length. */
-function columnsFor(panels: number, width: number): number {
+export function columnsFor(panels: number, width: number): number {
   for (let rows = 1; rows < panels; rows++) {
     const columns = panels / rows;
     if (Number.isInteger(columns) && columns * (SMALLEST_COLUMN + GAP) - GAP <= width) {

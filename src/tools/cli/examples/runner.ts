@@ -21,7 +21,8 @@ import { type Example, type LanguageName, type Program } from "./catalogue.ts";
 /** The outcome of a program. */
 export type Outcome =
   | { readonly kind: "ended"; readonly text: string }
-  | { readonly kind: "not installed"; readonly what: string };
+  | { readonly kind: "not installed"; readonly what: string }
+  | { readonly kind: "failed"; readonly reason: string };
 
 /** The command that runs a TypeScript program of an example. */
 export type TypeScriptStart = (example: Example, program: Program) => readonly string[];
@@ -54,7 +55,8 @@ export class GoBuildError extends Error {
 export class ProgramTimeoutError extends Error {
   override readonly name = "ProgramTimeoutError";
   constructor(file: string, limitMs: number, output: string) {
-    super(`${file}: did not end within ${limitMs} ms; its output was:\n${output}`);
+    const printed = output === "" ? "it printed nothing" : `its output was:\n${output}`;
+    super(`${file}: did not end within ${limitMs} ms; ${printed}`);
   }
 }
 
@@ -88,8 +90,13 @@ export class Runner implements AsyncDisposable {
   ): Promise<Runner> {
     const binaries = await mkdtemp(join(tmpdir(), "goroutine-kit-examples-"));
     const wantsGo = languages.includes("go");
-    const hasGo = wantsGo && (await buildGo(root, examples, binaries));
-    return new Runner(root, typescript, binaries, hasGo);
+    try {
+      const hasGo = wantsGo && (await buildGo(root, examples, binaries));
+      return new Runner(root, typescript, binaries, hasGo);
+    } catch (error) {
+      await rm(binaries, { recursive: true, force: true });
+      throw error;
+    }
   }
 
   /**
@@ -97,7 +104,7 @@ export class Runner implements AsyncDisposable {
    *
    * @throws {ProgramTimeoutError} (as a rejection) if it has not ended within a minute.
    */
-  async run(example: Example, program: Program): Promise<Outcome> {
+  async run(example: Example, program: Program): Promise<Exclude<Outcome, { kind: "failed" }>> {
     const { language, file } = program;
     const command = await this.#commandOf(example, program);
     const ending = command && (await execute(command, this.#root));

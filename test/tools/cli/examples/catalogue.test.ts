@@ -56,11 +56,11 @@ describe("the catalogue", () => {
     );
   });
 
-  it("leaves out the table of files and the targets of links", () => {
+  it("leaves out the table of files, and keeps only the links of notes", () => {
     const table = "| Go |\n|---|\n| [one.go](one.go) |";
     const readme = `# One\n\nShows one.\n\n${table}\n\nPaper: [Speed](paper.md#speed)\n\nSee [two](../02).\n`;
     const [example] = readExamples(rootWith({ "README.md": readme }));
-    expect(example).toMatchObject({ paper: "Speed", notes: ["See two."] });
+    expect(example).toMatchObject({ paper: "Speed", notes: ["See [two](../02)."] });
   });
 
   it("accepts an example that is not in the paper", () => {

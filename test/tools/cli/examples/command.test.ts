@@ -3,16 +3,27 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { cellsOf } from "../../../../src/tools/cells.ts";
 import { readExamples } from "../../../../src/tools/cli/examples/catalogue.ts";
 import { PLAIN } from "../../../../src/tools/cli/examples/columns.ts";
+import { ProgramTimeoutError, Runner } from "../../../../src/tools/cli/examples/runner.ts";
+import { stepsOf } from "../../../../src/tools/cli/examples/steps.ts";
 import { examples } from "../../../../src/tools/cli/examples.ts";
 import { ROOT } from "../../../../src/tools/root.ts";
 import { runCaptured } from "../../../run-captured.ts";
 import { folderWith } from "../../../temporary-folder.ts";
 
-function run(...args: string[]) {
-  return runCaptured((output) => examples(args, { ...output, width: 80, paint: PLAIN }));
+function runIn(width: number, ...args: string[]) {
+  return runCaptured((output) => examples(args, { ...output, width, paint: PLAIN }));
+}
+
+const run = (...args: string[]) => runIn(80, ...args);
+
+/** The labels of the rules, each once, with those of one row joined by "|". */
+function labelsIn(out: string): string[] {
+  const rows = out.match(/^─ .*/gm) ?? [];
+  return [...new Set(rows.map((row) => row.match(/(?<=─ )[^─]+(?= ─)/g)?.join("|") ?? ""))];
 }
 
 /** Runs the command in its own process, with `path` as its PATH. */
@@ -40,7 +51,7 @@ describe("examples", () => {
         "02  operation-done",
         "    The goroutine signals on a channel that it is done, and main waits for the",
         "    signal: only one outcome is left.",
-        "    Paper: Parallel processing, Goroutines",
+        "    Paper: Both styles carry over to TypeScript",
         "03  server-thread",
       ].join("\n"),
     );
@@ -65,34 +76,77 @@ describe("examples", () => {
       number: "02",
       name: "operation-done",
       title: "Operation done",
-      paper: "Parallel processing, Goroutines",
+      paper: "Both styles carry over to TypeScript",
     });
   });
 
   it("prints the sources of an example, each with its output", async () => {
-    const { status, out, err } = await run("2", "--lang", "threads,ts");
+    const { status, out, err } = await runIn(120, "2", "--lang", "threads,ts");
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toMatch(/^02 Operation done\n/);
-    expect(out.match(/^─ \S+/gm)).toEqual([
-      "─ operation-done.ts",
-      "─ prints",
-      "─ operation-done.threads.ts",
-      "─ prints",
+    expect(labelsIn(out)).toEqual([
+      "operation-done.ts|operation-done.threads.ts",
+      "operation-done.ts prints|operation-done.threads.ts prints",
     ]);
-    expect(out).toContain("await operationDone.recv();");
-    expect(out.split("\n").filter((line) => line === outputOf02.trim())).toHaveLength(2);
+    expect(out).toMatch(/^a = 4, b = 2 +│ a = 4, b = 2$/m);
   });
 
-  it("prints only the sources with --source", async () => {
-    const { status, out } = await run("operation-done", "--source");
-    expect(status).toBe(0);
-    expect(out.match(/^─ .*?(?= ─)/gm)).toEqual([
-      "─ operation-done.ts",
-      "─ operation-done.go",
-      "─ operation-done.threads.ts",
-      "─ operation-done.py",
+  it.each([
+    [120, [], ["ts|threads.ts", "go|py"]],
+    [200, [], ["ts|threads.ts", "go|py"]],
+    [120, ["--lang=ts,go"], ["ts|go"]],
+    [120, ["--lang=py,go,threads,ts"], ["ts|threads.ts", "go|py"]],
+    [200, ["--lang=py,go,threads,ts"], ["ts|go|threads.ts|py"]],
+    [80, [], ["ts", "threads.ts", "ts and raft.threads.ts", "go", "py"]],
+  ])("in %i columns with %j, has the rows %j", async (width, args, rows) => {
+    const { out } = await runIn(width, "raft", "--source", ...args);
+    expect(labelsIn(out).map((row) => row.replace(/(?<=^|\|)raft\./g, ""))).toEqual(rows);
+    expect(out.includes("--lang")).toBe(args.length === 0);
+  });
+
+  it("puts the select loop beside the lock's loop, below their note", async () => {
+    const { out } = await runIn(120, "raft", "--source");
+    expect(out).toMatch(
+      /^One select waits .*\n─.*\n {2}async run\(\) \{ +│ {3}async #receive\(\)/m,
+    );
+  });
+
+  it.each([40, 80, 120])("shows all code and every note within %i columns", async (width) => {
+    const squeezed = (text: string) => text.replace(/\s|\/\/|#/g, "");
+    for (const example of readExamples().filter((_, i) => i % 10 === 0)) {
+      const { out } = await runIn(width, example.folder, "--source");
+      const lines = out.split("\n");
+      expect(lines.filter((line) => cellsOf(line) > width)).toEqual([]);
+      const columns = [0, 1].map((i) => squeezed(lines.map((line) => line.split("│")[i]).join("")));
+      for (const { text, code } of stepsOf(ROOT, example))
+        for (const part of [text, ...Object.values(code)])
+          expect(columns.join("\n")).toContain(squeezed(part));
+    }
+  });
+
+  it("prints a single program in one piece", async () => {
+    const { out } = await runIn(120, "2", "--source", "--lang", "py");
+    expect(out).toContain(readExamples()[1]?.programs[3]?.source);
+  });
+
+  it("gives the path of each file that a note links to", async () => {
+    const { out } = await runIn(1000, "raft", "--source", "--lang", "go");
+    expect(out).toContain("Go with a mutex (examples/27-raft/variants/raft_mutex.go)");
+  });
+
+  it("shows the output of the others if one program does not end", async () => {
+    const late = new ProgramTimeoutError("operation-done.ts", 60_000, "");
+    const spy = vi.spyOn(Runner.prototype, "run").mockRejectedValueOnce(late);
+    onTestFinished(() => spy.mockRestore());
+    const { status, out, err } = await run("2", "--json", "--lang", "ts,threads");
+    expect(status).toBe(1);
+    expect(JSON.parse(out).programs).toMatchObject([
+      { failure: late.message },
+      { output: outputOf02 },
     ]);
-    expect(out).not.toContain("prints");
+    expect(err).toBe(
+      "examples: operation-done.ts: did not end within 60000 ms; it printed nothing\n",
+    );
   });
 
   it("prints only the outputs with --output", async () => {
@@ -124,8 +178,9 @@ describe("examples", () => {
     ).toEqual(["language", "file", "source"]);
   });
 
-  it("prints the notes of the README below the programs", async () => {
+  it("prints the first note of the README above the programs, and the others below", async () => {
     const { out } = await run("18", "--source", "--lang", "py");
+    expect(out.split("\n\n")[1]).toMatch(/^Both styles deadlock /);
     expect(out.trimEnd().split("\n\n").at(-1)).toMatch(/^The outputs differ on purpose\. /);
   });
 
@@ -160,10 +215,12 @@ describe("examples, in its own process", () => {
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     expect(stdout.match(/^─ .*?(?= ─)/gm)).toEqual([
       "─ operation-done.ts prints",
-      "─ operation-done.go Go is not installed; recorded output:",
       "─ operation-done.threads.ts prints",
-      "─ operation-done.py Python is not installed; recorded output:",
+      "─ operation-done.go",
+      "─ operation-done.py",
     ]);
+    expect(stdout).toContain("(Go is not installed, so this is the recorded output.)");
+    expect(stdout).toContain("(Python is not installed, so this is the recorded output.)");
     expect(stdout.split("\n").filter((line) => line === outputOf02.trim())).toHaveLength(4);
   });
 
@@ -177,6 +234,17 @@ describe("examples, in its own process", () => {
     expect(JSON.parse(stdout)).toMatchObject({
       programs: [{ notInstalled: "Go" }, { notInstalled: "Python" }],
     });
+  });
+
+  it("shows the output of the others if Go does not compile", () => {
+    const path = folderWith({});
+    const go = '#!/bin/sh\n[ "$1" = version ] && echo go version && exit\necho oops >&2\nexit 1\n';
+    writeFileSync(join(path, "go"), go, { mode: 0o755 });
+    const { status, stdout, stderr } = runProgram(path, "02", "--lang", "ts,go", "--output");
+    expect(status).toBe(1);
+    expect(stdout).toMatch(/operation-done\.ts prints ─+\na = 4, b = 2\n/);
+    expect(stdout).toContain("(It failed, so this is the recorded output.)");
+    expect(stderr).toMatch(/^examples: go build .*:\noops\n$/);
   });
 
   it("prints no colours unless it writes to a terminal", () => {

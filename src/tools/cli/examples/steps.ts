@@ -1,22 +1,25 @@
 /**
- * The steps of an example, each with its lines in the four programs.
+ * Splits the four programs of an example into matching steps, so that the terminal, the README and the site can align them.
  *
- * `steps.txt` has a paragraph for each step: a sentence, and for each language the text at which its lines begin.
- * They end where the next step begins. In a long example, a line `title: …` makes the step begin a section.
- * The README shows only the imports and the steps that have a line `readme: yes`, if there are any.
+ * `steps.txt` has a paragraph for each step. Its first line is the note for the reader. Then comes, for each language, the
+ * text at which the step begins in that program. It ends where the next step begins:
+ *
+ *     Main waits for the signal.
+ *     ts: await operationDone.recv
+ *     go: <-operationDone
+ *
+ * A paragraph may have three more lines:
+ * - `title: …` begins a section of a long example.
+ * - `readme: yes` selects the step for the README's listings. If no step has it, they show the whole programs.
+ * - `differs: most` marks the step in which the two styles differ most, which the README shows first.
  *
  * Invariant: the imports and the lines of all steps, in order, are the whole program.
  */
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  type Example,
-  type LanguageName,
-  type Program,
-  type Warn,
-} from "../../src/tools/cli/examples/catalogue.ts";
-import { readText } from "../../src/tools/root.ts";
+import { readText } from "../../root.ts";
+import type { Example, LanguageName, Program, Warn } from "./catalogue.ts";
 
 export interface Step {
   /** A sentence; empty for the imports before the first step. */
@@ -25,6 +28,8 @@ export interface Step {
   readonly title: string | undefined;
   /** Whether it belongs to the excerpt in the README. */
   readonly isKey: boolean;
+  /** Whether it is the step in which the two styles differ most. */
+  readonly differsMost: boolean;
   /** The lines by language; a step may have none in some languages. */
   readonly code: Readonly<Partial<Record<LanguageName, string>>>;
 }
@@ -49,7 +54,7 @@ export function stepsOf(root: string, example: Example, warn?: Warn): readonly S
     return split(example, existsSync(file) ? readSteps(readText(file)) : []);
   } catch (error) {
     if (warn === undefined || !(error instanceof StepError)) throw error;
-    warn(`${error.message}; its page shows the whole file`);
+    warn(`${error.message}; the programs are shown whole, without steps`);
     return split(example, []);
   }
 }
@@ -64,6 +69,7 @@ function split(example: Example, written: readonly Written[]): readonly Step[] {
       text,
       title: starts.get("title"),
       isKey: starts.has("readme"),
+      differsMost: starts.has("differs"),
       code: Object.fromEntries(
         parts.flatMap(({ name, code }) => (code[i] ? [[name, code[i]] as const] : [])),
       ),
@@ -114,7 +120,8 @@ function withoutOpening(source: string): string {
   return source.slice(openingOf(source).length);
 }
 
-function openingOf(source: string): string {
+/** Returns the comment at the top of a program. */
+export function openingOf(source: string): string {
   return /^(?:\/\/[^\n]*\n)+|^"""[\s\S]*?"""\n/.exec(source)?.[0] ?? "";
 }
 
