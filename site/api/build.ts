@@ -14,7 +14,8 @@ export async function buildApi(root: string, folder: string): Promise<boolean> {
       "node_modules/typedoc/bin/typedoc",
       ...["--out", join(folder, "api"), "--cleanOutputDir", "false"],
       ...["--plugin", "./scripts/typedoc-plugin.mjs", "--plugin", "./site/api/frame.ts"],
-      ...["--readme", "none", "--hideGenerator", "--logLevel", "Warn"],
+      ...["--plugin", "./site/api/search.ts"],
+      ...["--readme", "site/api/README.md", "--hideGenerator", "--logLevel", "Warn"],
     ],
     { cwd: root, stdio: "inherit" },
   );

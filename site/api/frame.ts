@@ -1,11 +1,12 @@
-/** A typedoc plugin that adds the site's header and style to the API documentation. */
+/** A typedoc plugin that adds the site's header, footer and style to the API documentation. */
 
 import { type Application, JSX } from "typedoc";
-import { siteHeader, siteStyle } from "../layout/layout.ts";
+import { siteFooter, siteHeader, siteStyle } from "../layout/layout.ts";
 
 export function load({ renderer: { hooks } }: Application): void {
   hooks.on("head.end", ({ page }) => raw(siteStyle(`api/${page.url}`)));
   hooks.on("body.begin", ({ page }) => raw(siteHeader(`api/${page.url}`)));
+  hooks.on("body.end", ({ page }) => raw(siteFooter(`api/${page.url}`)));
   hooks.on("content.begin", () => raw('<main id="main-content">'));
   hooks.on("content.end", () => raw("</main>"));
 }

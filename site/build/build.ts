@@ -10,24 +10,42 @@ import { basename, dirname, join } from "node:path";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { fonts, styleSheet } from "../../bench/report/style.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
+import { stepsOf } from "../../src/tools/cli/examples/steps.ts";
+import { type Citation, citationsIn } from "../examples/citations.ts";
 import { contentsPage } from "../examples/contents.ts";
 import { examplePage } from "../examples/page.ts";
-import { stepsOf } from "../examples/steps.ts";
+import { variantPages } from "../examples/variants.ts";
 import { homePage } from "../front/page.ts";
-import { siteLinks } from "../guides/links.ts";
+import { type Links, siteLinks } from "../guides/links.ts";
 import { guidePages } from "../guides/pages.ts";
 import { layout, type Page } from "../layout/layout.ts";
 import { clustersPage } from "../live/page.ts";
 import { gatherMaterial } from "../material.ts";
 import { paperPage } from "../paper/page.ts";
-import { paperOf } from "../paper/paper.ts";
+import { PAPER_SOURCE, paperOf } from "../paper/paper.ts";
 import { playgroundPage } from "../playground/page.ts";
-import { playable, type ReadyProgram, starters, tutorialPrograms } from "../playground/programs.ts";
+import {
+  firstProgram,
+  playable,
+  type ReadyProgram,
+  starters,
+  tutorialPrograms,
+} from "../playground/programs.ts";
 import { drawStill } from "../playground/still.ts";
 import { raftPages } from "../raft/pages.ts";
+import { INDEX_FILES, indexScript } from "../search/entry.ts";
+import { searchPage } from "../search/page.ts";
+import { entriesOf } from "../search/sections.ts";
 import { clustersScript, siteSheets } from "./assets.ts";
 import { bundle } from "./bundle.ts";
 import { weightIn } from "./weight.ts";
+
+/** The scripts that need nothing from the build, by their names in `assets`. */
+const SCRIPTS = {
+  "examples.js": "site/examples/copying.ts",
+  "guides.js": "site/guides/script.ts",
+  "search.js": "site/search/search.ts",
+};
 
 /** Builds the site of the repository at `root` into `folder`, and returns its pages. */
 export async function buildSite(root: string, folder: string): Promise<readonly Page[]> {
@@ -38,12 +56,14 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   const links = siteLinks(root);
   const pages = [
     homePage(source, weightIn(results)),
-    ...(await examplePages(root)),
+    ...(await examplePages(root, links, citationsIn(source(PAPER_SOURCE)))),
+    ...variantPages(root),
     paperPage(paperOf(material), links),
     clustersPage(),
     playgroundPage(programs),
     ...raftPages(root, links),
     ...guidePages(root, links),
+    searchPage(),
   ];
   for (const page of pages) {
     await mkdir(dirname(join(folder, page.file)), { recursive: true });
@@ -59,12 +79,12 @@ export async function buildSite(root: string, folder: string): Promise<readonly 
   await copyFile(join(root, "site/style/icon.svg"), join(assets, "icon.svg"));
   await writeFile(join(assets, "style.css"), await styleSheet(siteSheets(root)));
   await writeFile(join(assets, "clusters.js"), await clustersScript(root, source));
-  for (const section of ["examples", "guides"]) {
-    const copying = await bundle(root, { entry: `site/${section}/copying.ts` });
-    await writeFile(join(assets, `${section}.js`), copying);
-  }
+  for (const [name, entry] of Object.entries(SCRIPTS))
+    await writeFile(join(assets, name), await bundle(root, { entry }));
+  await writeFile(join(folder, INDEX_FILES.pages), indexScript(pages.flatMap(entriesOf)));
   const playground = await playgroundScript(root, [
     ...programs,
+    firstProgram(source),
     ...tutorialPrograms(source),
     ...playableExamples(root),
   ]);
@@ -77,14 +97,18 @@ function isPictureOrFolder(path: string): boolean {
   return statSync(path).isDirectory() ? basename(path) !== "api" : /\.(png|svg)$/.test(path);
 }
 
-async function examplePages(root: string): Promise<Page[]> {
+async function examplePages(
+  root: string,
+  links: Links,
+  citations: ReadonlyMap<string, Citation>,
+): Promise<Page[]> {
   const examples = readExamples(root);
-  const pages = [contentsPage(examples)];
+  const pages = [contentsPage(examples, citations)];
   for (const [i, example] of examples.entries()) {
     const program = example.programs.flatMap((one) => playable(example, one) ?? [])[0];
     const run = program && { id: program.id, ...(await drawStill(program.source, program.seed)) };
     const [previous, next] = [examples[i - 1], examples[i + 1]];
-    pages.push(examplePage({ example, steps: stepsOf(root, example), run, previous, next }));
+    pages.push(examplePage({ example, steps: stepsOf(root, example), run, previous, next, links }));
   }
   return pages;
 }

@@ -34,7 +34,7 @@ ${tab("go", "Go", source("site/front/first.go"), "go", false)}
 <p>This program writes rows in batches of three, and flushes a partial batch after 200 ms. With <code>Promise.race</code>, the receive that lost to the timeout would swallow the next row. <code>select</code> performs only the operation that wins.</p>
 <p class="label">Output</p>
 <pre><code>${FIRST_OUTPUT}</code></pre>
-<p class="label">Run it from a clone of the repository</p>
+<p class="label"><a href="playground.html#example=first">Open it in the playground</a>, or run it from a clone of the repository</p>
 <pre tabindex="0"><code>npm install
 npx tsx site/front/first.ts</code></pre>
 <p class="note">The package is not on npm yet; <a href="guides/where-it-works.html#installing">pack it from a clone</a> to install it.</p>
@@ -44,13 +44,15 @@ npx tsx site/front/first.ts</code></pre>
 ${way("guides/tutorial.html", "Tutorial", "Goroutines, channels and select in thirteen short programs. You need only async and await.")}
 ${way("playground.html", "Playground", "Edit a program in your browser, and see its outcomes under many schedules.")}
 ${way("examples/index.html", "Learn by example", "From a first goroutine to a whole Raft cluster, in TypeScript, Go and Python side by side.")}
-${way("paper.html", "Channels or locks?", "One Raft cluster in three languages and both idioms, compared by length, complexity and speed.")}
+${way("paper.html", "Channels or locks?", "One Raft cluster in three languages and both styles, compared by length, complexity and speed.")}
 ${way("clusters.html", "Watch it work", "Two Raft clusters run in your browser, one with goroutines, one with threads. Kill a leader.")}
 ${way("raft/index.html", "Read the two Rafts", "One proposal through both nodes, and their source files side by side.")}
 ${way("guides/raft-exercises.html", "Break a Raft", "Remove a rule, predict what goes wrong, and let the checker find the failure.")}
 ${way("guides/benchmarks.html", "Benchmarks", "Results against Go, Python and other libraries, and how to run your own experiments.")}
-${way("api/index.html", "API", "Every export of the package, by import path, with search.")}
+${way("api/index.html", "API", "Every export of the package, by import path.")}
 </nav>
+<h2>The same Raft node, in both styles</h2>
+<p class="remark">With goroutines, a node waits for everything in one <code>select</code>. With threads, each kind of event has a thread of its own, and a lock guards the state. <a href="clusters.html">Watch both run in your browser</a>.</p>
 <a class="picture" href="clusters.html"><img src="guides/clusters.png" width="1462" height="1035" loading="lazy" alt="Two live Raft clusters. One leader waits in a single select, the other in several threads."></a>
 <div class="facts">
 <section>

@@ -1,6 +1,6 @@
 /** Renders a Markdown document of the repository as the HTML of a page. */
 
-import { Marked } from "marked";
+import { Marked, type Token, type Tokens } from "marked";
 import { anchorOf, type Language } from "../../bench/report/document/document.ts";
 import { highlighted } from "../../bench/report/document/highlight.ts";
 import { isWordy, labelOf } from "../../bench/report/document/tables.ts";
@@ -44,17 +44,8 @@ export function renderMarkdown(
         const target = /^(https?:|#)/.test(href) ? href : resolve(href);
         return target === undefined ? text : `<a href="${escapeHtml(target)}">${text}</a>`;
       },
-      // An empty corner is no heading. A wide table must be scrollable by keyboard.
-      table({ header, rows }) {
-        const heads = header.map(({ text, tokens }) =>
-          text === "" ? "<td></td>" : `<th>${this.parser.parseInline(tokens)}</th>`,
-        );
-        const cells = rows.map((row) => row.map(({ tokens }) => this.parser.parseInline(tokens)));
-        const body = cells.map(
-          (row) =>
-            `<tr>${row.map((cell, i) => `<td${labelOf(heads[i] ?? "")}>${cell}</td>`).join("")}</tr>`,
-        );
-        return `<table tabindex="0"${isWordy(cells) ? ' class="stacks"' : ""}><thead><tr>${heads.join("")}</tr></thead><tbody>${body.join("\n")}</tbody></table>\n`;
+      table(token) {
+        return tableOf(token, (tokens) => this.parser.parseInline(tokens));
       },
       paragraph: ({ text }) => ANCHORS.test(text) && `${text}\n`,
       html({ text }) {
@@ -66,11 +57,36 @@ export function renderMarkdown(
   return marked.parse(markdown, { async: false });
 }
 
-/** Output is styled apart from code. Programs get a row of actions, to which copying.ts adds its button. */
+/**
+ * A wide table must be scrollable by keyboard. On a phone, a table of words shows each row as a block. A table of figures,
+ * which has columns that are aligned right, keeps those columns and puts the label of each row on a line above them.
+ */
+function tableOf(
+  { header, rows, align }: Tokens.Table,
+  render: (tokens: Token[]) => string,
+): string {
+  const classOf = (i: number): string => (align[i] === "right" ? ' class="number"' : "");
+  // An empty corner is no heading.
+  const heads = header.map(({ text, tokens }, i) =>
+    text === "" ? "<td></td>" : `<th${classOf(i)}>${render(tokens)}</th>`,
+  );
+  const cells = rows.map((row) => row.map(({ tokens }) => render(tokens)));
+  const body = cells.map(
+    (row) =>
+      `<tr>${row.map((cell, i) => `<td${classOf(i)}${labelOf(heads[i] ?? "")}>${cell}</td>`).join("")}</tr>`,
+  );
+  const layout = align.includes("right")
+    ? ` class="numbers" style="--columns:${header.length - 1}"`
+    : ' class="stacks"';
+  return `<table tabindex="0"${isWordy(cells) ? layout : ""}><thead><tr>${heads.join("")}</tr></thead><tbody>${body.join("\n")}</tbody></table>\n`;
+}
+
+/** Output is styled apart from code. Programs and commands get a row of actions, to which script.ts adds its button. */
 function codeBlock(text: string, fence: string, playgroundId: string | undefined): string {
   const language = LANGUAGES[fence];
   const code = `<pre tabindex="0"${fence === "text" ? ' class="output"' : ""}><code>${highlighted(text, language ?? "text")}</code></pre>\n`;
-  if (language === undefined || !text.startsWith("import ")) return code;
+  const isProgram = language !== undefined && text.startsWith("import ");
+  if (!isProgram && fence !== "sh") return code;
   const link =
     playgroundId === undefined
       ? ""

@@ -1,24 +1,25 @@
-/** The guides: the documents of `docs` and `docs/extras`, and the benchmark method, as pages of the site. */
+/** The guides: the documents of `docs` and `docs/extras`, the benchmark method and the changelog, as pages of the site. */
 
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
+import { withoutLinks } from "../../src/tools/cli/examples/catalogue.ts";
 import { readText } from "../../src/tools/root.ts";
 import { inline, type Page } from "../layout/layout.ts";
+import { type Neighbour, pager } from "../layout/pager.ts";
 import { type ReadyProgram, tutorialPrograms } from "../playground/programs.ts";
 import type { Links } from "./links.ts";
 import { renderMarkdown } from "./markdown.ts";
 
 /** The guides by group, in order. Others follow at the end. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  "Core: first steps": [
+  "First steps": [
     "tutorial",
     "from-promises",
     "go-to-typescript",
     "python-to-typescript",
     "common-mistakes",
   ],
-  "Core: in your programs": [
-    "api",
+  "In your programs": [
     "cancellation",
     "services",
     "pipelines",
@@ -27,16 +28,18 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "testing-with-seeds",
     "observing",
     "worker-threads",
-    "where-it-works",
-    "commands",
   ],
-  "Core: the two Rafts": ["raft", "raft-exercises", "raft-checker", "raft-paper"],
-  "Core: benchmarks": ["benchmarks", "results", "benchmark-reference", "benchmark-method"],
-  "Core: inside": ["how-it-works"],
+  Raft: ["raft", "raft-reference", "raft-exercises", "raft-checker", "raft-paper"],
+  Benchmarks: ["benchmarks", "results", "benchmark-reference", "benchmark-method"],
+  Reference: ["api", "commands", "where-it-works", "how-it-works", "changelog"],
   Extras: ["store", "store-http", "store-operations", "nats", "code-metrics"],
 };
 
-const BENCHMARK_METHOD = "bench/README.md";
+/** The documents outside `docs`, with the names of their pages. */
+const OTHERS: Readonly<Record<string, string>> = {
+  "bench/README.md": "benchmark-method",
+  "CHANGELOG.md": "changelog",
+};
 
 const ORDER = Object.values(GROUPS).flat();
 
@@ -45,7 +48,7 @@ interface Guide {
   readonly path: string;
   readonly name: string;
   readonly title: string;
-  /** The first paragraph, as a line of Markdown. */
+  /** The first sentence, as a line of Markdown. */
   readonly opening: string;
   readonly text: string;
 }
@@ -55,13 +58,13 @@ export function guidePages(root: string, links: Links): Page[] {
     .filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) => readdirSync(join(root, folder)).map((name) => `${folder}/${name}`))
     .filter((path) => path.endsWith(".md") && path !== "docs/paper.md") // the paper has a page of its own
-    .concat(existsSync(join(root, BENCHMARK_METHOD)) ? BENCHMARK_METHOD : [])
+    .concat(Object.keys(OTHERS).filter((path) => existsSync(join(root, path))))
     .map((path) => guideOf(path, readText(join(root, path))))
     .sort((a, b) => placeOf(a) - placeOf(b));
   const programs = tutorialPrograms(
     (path) => guides.find((guide) => guide.path === path)?.text ?? "",
   );
-  return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, links, programs))];
+  return [contentsOf(guides), ...guides.map((guide) => pageOf(guide, guides, links, programs))];
 }
 
 function placeOf({ name }: Guide): number {
@@ -70,13 +73,12 @@ function placeOf({ name }: Guide): number {
 }
 
 function guideOf(path: string, text: string): Guide {
-  const name = path === BENCHMARK_METHOD ? "benchmark-method" : basename(path, ".md");
+  const name = OTHERS[path] ?? basename(path, ".md");
   const [heading = "", opening = ""] = text
     .split(/\n{2,}/)
     .map((part) => part.replaceAll("\n", " "));
-  // A last sentence with a colon introduces what follows.
-  const whole = opening.replace(/(?<=\.) [^.]*:$/, "");
-  return { path, name, title: heading.replace(/^# /, ""), opening: whole, text };
+  const [sentence = ""] = opening.split(/(?<=\.) /);
+  return { path, name, title: heading.replace(/^# /, ""), opening: sentence, text };
 }
 
 function groupOf({ name }: Guide): string {
@@ -100,8 +102,18 @@ function contentsOf(guides: readonly Guide[]): Page {
   };
 }
 
-function withoutLinks(markdown: string): string {
-  return markdown.replace(/\[([^\]]*)\]\([^)]*\)/g, "$1");
+function sidebarOf(current: Guide, guides: readonly Guide[]): string {
+  const items = guides.map((guide, i) => {
+    const previous = guides[i - 1];
+    const isFirst = previous === undefined || groupOf(previous) !== groupOf(guide);
+    const link = `<a href="${guide.name}.html"${guide === current ? ' aria-current="page"' : ""}>${inline(guide.title)}</a>`;
+    return isFirst ? `<b>${groupOf(guide)}</b>${link}` : link;
+  });
+  return `<nav class="guides" aria-label="Guides">${items.join("")}</nav>`;
+}
+
+function neighbourOf(guide: Guide | undefined): Neighbour | undefined {
+  return guide && { href: `${guide.name}.html`, title: guide.title };
 }
 
 /** The text without links, code marks and emphasis. */
@@ -110,10 +122,13 @@ function plain(markdown: string): string {
 }
 
 function pageOf(
-  { path, name, title, opening, text }: Guide,
+  guide: Guide,
+  guides: readonly Guide[],
   links: Links,
   programs: readonly ReadyProgram[],
 ): Page {
+  const { path, name, title, opening, text } = guide;
+  const at = guides.indexOf(guide);
   const file = `guides/${name}.html`;
   const body = renderMarkdown(text, (href) => links(path, href), programs);
   return {
@@ -122,7 +137,10 @@ function pageOf(
     description: plain(opening),
     kind: "guide",
     hasOutline: true,
+    sidebar: sidebarOf(guide, guides),
     scripts: ["guides.js"],
-    body,
+    body:
+      body +
+      pager("Previous and next guide", neighbourOf(guides[at - 1]), neighbourOf(guides[at + 1])),
   };
 }

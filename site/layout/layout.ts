@@ -1,10 +1,11 @@
 /**
- * The layout of all pages: head, navigation and scripts.
+ * The layout of all pages: head, navigation, footer and scripts.
  *
  * Invariant: every link is relative, so the site works in any folder of any server and from a file.
  */
 
 import { framed, inline, inlinedAssets } from "../../bench/report/document/page.ts";
+import manifest from "../../package.json" with { type: "json" };
 import { escapeHtml } from "../../src/tools/benchmark/report/escape.ts";
 
 export { escapeHtml, inline };
@@ -23,6 +24,8 @@ export interface Page {
   readonly inlined?: { readonly style: string; readonly script: string };
   /** Whether wide screens show its headings in a sidebar. */
   readonly hasOutline?: boolean;
+  /** The HTML of a second sidebar, with links to related pages. */
+  readonly sidebar?: string;
   /** Classes of `body`. */
   readonly kind?: string;
 }
@@ -38,6 +41,8 @@ const SECTIONS = [
   { file: "api/index.html", title: "API" },
 ] as const;
 
+export const SEARCH_PAGE = "search.html";
+
 /** The URL of the repository, for the navigation. Set it once the project has one. */
 const PUBLIC_ADDRESS: string | undefined = undefined;
 
@@ -47,7 +52,7 @@ const MAX_OUTLINE = 30;
 const FONTS = ["sans", "serif", "code"];
 
 export function layout(page: Page): string {
-  const { file, title, description, body, inlined, kind = "" } = page;
+  const { file, title, description, body, inlined, kind = "", sidebar = "" } = page;
   const header = inlined === undefined ? siteHeader(file) : "";
   return framed({
     title,
@@ -55,9 +60,11 @@ export function layout(page: Page): string {
     description,
     assets: inlined === undefined ? linkedAssets(page) : inlinedAssets(inlined.style),
     kind,
-    before: `${header}\n${page.hasOutline ? outlineOf(body) : ""}`,
+    before: `${header}\n${sidebar}${page.hasOutline ? outlineOf(body) : ""}`,
     body,
-    after: inlined ? `<script>${inlined.script.replaceAll("</script", "<\\/script")}</script>` : "",
+    after: inlined
+      ? `<script>${inlined.script.replaceAll("</script", "<\\/script")}</script>`
+      : siteFooter(file),
   });
 }
 
@@ -102,11 +109,26 @@ export function siteHeader(file: string): string {
     return `<a href="${up(file)}${target}"${isHere ? ' aria-current="page"' : ""}>${title}</a>`;
   });
   if (PUBLIC_ADDRESS !== undefined) links.push(`<a href="${PUBLIC_ADDRESS}">Source</a>`);
+  const search = `<form role="search" action="${up(file)}${SEARCH_PAGE}"><input type="search" name="q" aria-label="Search the site" placeholder="Search" autocapitalize="off"></form>`;
   return `<a class="skip" href="#main-content">Skip to content</a>
 <header class="site">
 <a class="home" href="${up(file)}index.html">goroutine-kit</a>
 <nav aria-label="Site">${links.join("")}</nav>
+${file === SEARCH_PAGE ? "" : search}
 </header>`;
+}
+
+/** The footer of the page `file`. */
+export function siteFooter(file: string): string {
+  const { name, version, license } = manifest;
+  const parts = [
+    `${name} ${version}`,
+    `${license} licence`,
+    `<a href="${up(file)}guides/changelog.html">Changelog</a>`,
+    `<a href="${up(file)}guides/where-it-works.html#installing">Install</a>`,
+    ...(PUBLIC_ADDRESS === undefined ? [] : [`<a href="${PUBLIC_ADDRESS}">Source</a>`]),
+  ];
+  return `<footer class="site">${parts.join(" · ")}</footer>`;
 }
 
 /** A section is a page, or a folder with all its pages. The guides about benchmarks form their own. */

@@ -75,10 +75,11 @@ export class Panel {
     const routines = isGo ? code.goroutines : code.threads;
     for (const { name, tip, code: lines } of routines)
       this.#addRow(list, name, name, tip, (waitsOn, leads) => codeOf(lines, waitsOn, leads));
-    const count = NUMBERS[routines.length + (isGo ? 1 : 0)] ?? "many";
+    // The list of goroutines lacks the owner, while that of the threads includes the main thread.
+    const count = NUMBERS[routines.length + (isGo ? 1 : -1)] ?? "many";
     this.#heading = isGo
       ? `${count} goroutines, and one of them owns the state`
-      : `${count} threads share the state behind one lock`;
+      : `a main thread and ${count} others share the state behind one lock`;
     this.#strips = new Strips(list.childElementCount);
     const body = html("div", { class: "body" }, list, this.#strips.element);
     const tips = html("details", {}, html("summary", {}, "What each row does"), this.#tips);

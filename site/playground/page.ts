@@ -32,7 +32,7 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
     scripts: ["playground.js"],
     body: `<div class="intro">
 <h1>Run a program under many schedules</h1>
-<p>Edit a concurrent program and see the different ways it can end. A seed decides which goroutine runs next, so each run can be repeated, and other seeds reveal outcomes that a single run hides.</p>
+<p>Edit a concurrent program and see the different ways it can end. A <em>seed</em> is a number that fixes the order in which the goroutines run, so the same seed repeats a run, and other seeds reveal outcomes that one run hides. The playground runs TypeScript without checking its types.</p>
 </div>
 <nav class="programs" aria-label="Programs">${links.join("")}<button type="button" id="share" class="quiet">Copy link</button></nav>
 <noscript><p class="notice">Programs run in your browser and need JavaScript.</p></noscript>
@@ -45,7 +45,7 @@ export function playgroundPage(programs: readonly ReadyProgram[]): Page {
 <p id="refused" role="alert" hidden></p>
 <p id="shared" class="notice" role="status" hidden>This program came with the link. Read it, then press Run. Programs can reach neither the network nor this site's storage.</p>
 <div id="results">
-<section aria-labelledby="sum"><h2 id="sum">Outcomes</h2><ol id="outcomes"></ol></section>
+<section aria-labelledby="sum"><h2 id="sum">Outcomes</h2><p class="hint">Each row is one output, with the number of seeds that produced it.</p><ol id="outcomes"></ol></section>
 <section aria-labelledby="run"><div class="head"><h2 id="run">Seed 0</h2><button type="button" id="next">Next seed</button></div>
 <pre id="output" role="log" tabindex="0" aria-label="Output"></pre>
 <div id="timeline" class="timeline" tabindex="0" role="region" aria-label="What each goroutine did"></div>

@@ -170,7 +170,7 @@ class Playground {
       { type: "button", class: failed ? "failed" : "", style: `--part:${(count / seeds) * 100}%` },
       html("b", {}, String(count)),
       html("code", {}, text.replaceAll("\n", " ⏎ ") || "prints nothing"),
-      html("small", {}, `${isReal ? "as in Node · " : ""}seed ${seed}`),
+      html("small", {}, `${isReal ? "the order of a real run · " : ""}show seed ${seed}`),
     );
     button.addEventListener("click", () => this.#show(seed));
     return html("li", {}, button);
@@ -199,7 +199,7 @@ class Playground {
     cut.hidden = hasSteps && steps <= MAX_DRAWN;
     cut.textContent = hasSteps
       ? `Showing the first ${MAX_DRAWN} of ${steps} steps.`
-      : "This seed runs on the real scheduler, as in Node, which records no timeline.";
+      : "This seed runs on the real scheduler, in the order that Node would use, and records no timeline.";
     place.replaceChildren(...(hasSteps ? [drawTimeline(recorded, place.clientWidth)] : []));
   }
 }

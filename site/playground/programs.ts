@@ -27,6 +27,12 @@ export function starters(source: (path: string) => string): ReadyProgram[] {
   }));
 }
 
+/** The program of the home page. */
+export function firstProgram(source: (path: string) => string): ReadyProgram {
+  const code = source("site/front/first.ts").replaceAll("\r\n", "\n");
+  return { id: "first", title: "Batches", source: code };
+}
+
 /** The programs of the tutorial that can run in the playground. `source` reads a file of the repository. */
 export function tutorialPrograms(source: (path: string) => string): ReadyProgram[] {
   const blocks = source("docs/tutorial.md").matchAll(/^```ts(?: leaks)?\n(.*?)^```$/gms);

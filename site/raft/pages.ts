@@ -1,10 +1,10 @@
 /** The two full Rafts on the site: their README, and their source files side by side. */
 
 import { join } from "node:path";
-import { highlighted } from "../../bench/report/document/highlight.ts";
 import { readText } from "../../src/tools/root.ts";
 import type { Links } from "../guides/links.ts";
 import { renderMarkdown } from "../guides/markdown.ts";
+import { type Column, sourceColumns } from "../layout/columns.ts";
 import { escapeHtml, type Page } from "../layout/layout.ts";
 import { CSP, README, type SourcePage, sourcePages, THREADS } from "./sources.ts";
 
@@ -46,14 +46,13 @@ function filesOf(sources: readonly SourcePage[], current?: SourcePage): string {
 
 function pageOf(root: string, source: SourcePage, sources: readonly SourcePage[]): Page {
   const { file, title, group, paths } = source;
-  const columns = paths.map((path) => {
-    const { kind, name } = idiomOf(path);
-    const code = highlighted(unwrapped(readText(join(root, path)).trimEnd()), "typescript");
-    return `<section class="${kind}"><h2>${name} <small>${escapeHtml(path)}</small></h2><pre><code>${code}</code></pre></section>`;
-  });
-  const tabs = paths.map(
-    (path, i) =>
-      `<input type="radio" name="side" id="side-${i}"${i === 0 ? " checked" : ""}><label for="side-${i}">${idiomOf(path).name}</label>`,
+  const columns = paths.map(
+    (path): Column => ({
+      ...headOf(path),
+      path,
+      source: unwrapped(readText(join(root, path))),
+      language: "typescript",
+    }),
   );
   return {
     file,
@@ -62,8 +61,7 @@ function pageOf(root: string, source: SourcePage, sources: readonly SourcePage[]
     kind: "source",
     body: `<p class="chapter"><a href="index.html">How to read the two Rafts</a> · ${group} · <a href="#files">All files</a></p>
 <h1>${escapeHtml(title)}</h1>
-${paths.length > 1 ? `<div class="choice">${tabs.join("")}</div>` : ""}
-<div class="columns">${columns.join("")}</div>
+${sourceColumns(columns)}
 ${filesOf(sources, source)}`,
   };
 }
@@ -77,8 +75,8 @@ function unwrapped(source: string): string {
   );
 }
 
-function idiomOf(path: string): { readonly kind: string; readonly name: string } {
-  if (path.startsWith(`${CSP}/`)) return { kind: "go", name: "Goroutines" };
-  if (path.startsWith(`${THREADS}/`)) return { kind: "threads", name: "Threads" };
-  return { kind: "shared", name: "Shared" };
+function headOf(path: string): Pick<Column, "kind" | "title"> {
+  if (path.startsWith(`${CSP}/`)) return { kind: "go", title: "Goroutines" };
+  if (path.startsWith(`${THREADS}/`)) return { kind: "threads", title: "Threads" };
+  return { kind: "shared", title: "Shared" };
 }

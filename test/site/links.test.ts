@@ -70,10 +70,10 @@ describe("a link", () => {
   });
 });
 
-it("the index of the guides has those of docs/extras as extras, and all others as core", () => {
+it("the index of the guides has those of docs/extras as extras, and every other in a group", () => {
   const [index] = guidePages(ROOT, siteLinks(ROOT));
   const [core = "", extras = ""] = index?.body.split("<h2>Extras</h2>") ?? [];
-  expect(core.match(/<h2>(?!Core).*?</g)).toBeNull();
+  expect(core + extras).not.toContain("<h2>More</h2>");
   expect(extras.match(/(?<=href=")[\w-]+(?=\.html)/g)?.sort()).toEqual(
     readdirSync(join(ROOT, "docs/extras"))
       .map((name) => name.replace(/\.md$/, ""))

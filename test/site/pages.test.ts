@@ -104,7 +104,10 @@ describe.runIf(hasBrowser)("the site", () => {
       viewport: { width: 1366, height: 768 },
     });
     await page.click("text=Go and Python");
-    expect(await page.locator(".heads h2:visible").allTextContents()).toEqual(["Go", "Python"]);
+    expect(await page.locator(".heads h2:visible").allTextContents()).toEqual([
+      "Go channel style",
+      "Python lock style",
+    ]);
     // These have the longest lines.
     for (const file of ["examples/25-crawler.html", "examples/27-raft.html"]) {
       await page.goto(site.address + file);
@@ -121,8 +124,8 @@ describe.runIf(hasBrowser)("the site", () => {
     const { page } = await site.open("examples/27-raft.html#election", SCREENS[0]);
     const headings = page.locator(".heads h2:visible");
     expect(await headings.allTextContents()).toEqual([
-      "TypeScript Go idiom",
-      "TypeScript Thread idiom",
+      "TypeScript channel style",
+      "TypeScript lock style",
     ]);
     await page.waitForFunction(() => scrollY > 2000);
     expect((await headings.first().boundingBox())?.y).toBeGreaterThanOrEqual(0);

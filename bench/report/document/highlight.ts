@@ -15,8 +15,14 @@ hljs.registerLanguage("plaintext", plaintext);
 /**
  * The source as escaped HTML. Each line of code is an element with its indentation as a CSS variable, so that wrapped
  * lines continue at the same indentation. Plain text does not wrap.
+ *
+ * @param differing the numbers, from 0, of the lines that get the class `differs`
  */
-export function highlighted(source: string, language: Language): string {
+export function highlighted(
+  source: string,
+  language: Language,
+  differing?: ReadonlySet<number>,
+): string {
   if (language === "text") return hljs.highlight(source, { language: "plaintext" }).value;
   const open: string[] = [];
   const lines = hljs.highlight(source, { language }).value.split("\n");
@@ -29,7 +35,7 @@ export function highlighted(source: string, language: Language): string {
         else open.push(tag);
       const columns = /^\s*/.exec(line)?.[0].replaceAll("\t", "    ").length ?? 0;
       const end = "</span>".repeat(open.length) + (i < lines.length - 1 ? "\n" : "");
-      return `<span class="line" style="--indent:${columns}">${reopened}${line}${end}</span>`;
+      return `<span class="line${differing?.has(i) ? " differs" : ""}" style="--indent:${columns}">${reopened}${line}${end}</span>`;
     })
     .join("");
 }

@@ -1,6 +1,7 @@
 // Two tellers share one account.
 // Each logs a payment before it
 // subtracts it from the balance.
+// The right result is 20.
 
 import { chan, go, main, WaitGroup } from "goroutine-kit";
 

@@ -1,4 +1,4 @@
-/** Adds a copy button to each program of a guide. */
+/** The script of a guide: adds a copy button to each program and command, and scrolls the sidebar to this guide. */
 
 import { copy, html } from "../browser/dom.ts";
 
@@ -11,3 +11,7 @@ for (const actions of document.querySelectorAll(".actions")) {
   });
   actions.prepend(button);
 }
+
+const sidebar = document.querySelector<HTMLElement>("nav.guides");
+const current = sidebar?.querySelector<HTMLElement>("[aria-current]");
+if (sidebar && current) sidebar.scrollTop = current.offsetTop - sidebar.clientHeight * 0.7;

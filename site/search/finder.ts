@@ -1,0 +1,81 @@
+/** Ranks the entries of the index for a query, and picks the passage to show with each. */
+
+import MiniSearch from "minisearch";
+import type { Entry } from "./entry.ts";
+
+export interface Found {
+  readonly entry: Entry;
+  /** The words of the entry that matched, in lower case. They differ from the query's after a typo or an unfinished word. */
+  readonly terms: readonly string[];
+}
+
+const PASSAGE_LENGTH = 200;
+
+function wordsOf(text: string): string[] {
+  return text.match(/[\p{Letter}\p{Number}]+/gu) ?? [];
+}
+
+/** Indexes `WaitGroup` as "waitgroup", "wait" and "group", so that "wait group" finds it too. */
+function termsOf(word: string): string[] {
+  const parts = word.split(/(?<=[a-z])(?=[A-Z])/);
+  return [...new Set([word, ...parts])].map((term) => term.toLowerCase());
+}
+
+/** A changelog entry or a minor member of a class mentions a word as often as the guide that explains it, but helps less. */
+function weightOf({ href, area, title }: Entry): number {
+  if (href.startsWith("guides/changelog.")) return 0.2;
+  if (area !== "API") return 1;
+  return title.includes(".") ? 0.4 : 0.8;
+}
+
+export class Finder {
+  readonly #entries: readonly Entry[];
+  readonly #index = new MiniSearch({
+    fields: ["title", "parent", "text"],
+    tokenize: wordsOf,
+    processTerm: termsOf,
+  });
+
+  constructor(entries: readonly Entry[]) {
+    this.#entries = entries;
+    this.#index.addAll(entries.map((entry, id) => ({ ...entry, id })));
+  }
+
+  /** Returns the entries that contain every word, best first. Only if there are none does it allow for typos. */
+  find(query: string): Found[] {
+    const exact = this.#search(query, false);
+    return exact.length > 0 ? exact : this.#search(query, 0.25);
+  }
+
+  #search(query: string, fuzzy: number | false): Found[] {
+    const entryOf = (id: number): Entry => this.#entries[id] as Entry;
+    const isNamed = ({ title }: Entry): boolean =>
+      title.toLowerCase() === query.trim().toLowerCase();
+    const results = this.#index.search(query, {
+      processTerm: (word) => word.toLowerCase(),
+      combineWith: "AND",
+      prefix: (word) => word.length > 2,
+      fuzzy,
+      boost: { title: 4, parent: 1.5 },
+      boostDocument: (id: number) => weightOf(entryOf(id)) * (isNamed(entryOf(id)) ? 4 : 1),
+    });
+    return results.map(({ id, terms }) => ({ entry: entryOf(id as number), terms }));
+  }
+}
+
+/** Splits `text` at the terms. The parts at odd positions are the matches. */
+export function splitAtTerms(text: string, terms: readonly string[]): string[] {
+  // A term has only letters and digits, so it needs no escaping.
+  const longestFirst = [...terms].sort((a, b) => b.length - a.length);
+  return text.split(new RegExp(`(${longestFirst.join("|")})`, "i"));
+}
+
+/** Returns the text around the first match, or the beginning if only the title matched. */
+export function passageOf({ entry: { text }, terms }: Found): string {
+  const [before = ""] = splitAtTerms(text, terms);
+  const match = before.length === text.length ? 0 : before.length;
+  const start = match < PASSAGE_LENGTH / 2 ? 0 : text.lastIndexOf(" ", match - 40) + 1;
+  const space = text.indexOf(" ", start + PASSAGE_LENGTH);
+  const end = space === -1 ? text.length : space;
+  return `${start > 0 ? "… " : ""}${text.slice(start, end)}${end < text.length ? " …" : ""}`;
+}

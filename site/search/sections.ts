@@ -1,0 +1,39 @@
+/** Splits the pages of the site at their headings, so that a search result can lead to the right place. */
+
+import { parseHTML } from "linkedom";
+import type { Page } from "../layout/layout.ts";
+import type { Area, Entry } from "./entry.ts";
+
+/** Navigation, drawings, and the Go and Python that repeat an example's TypeScript. */
+const NOT_SEARCHED =
+  "nav, svg, noscript, .chapter, .choice, .heads, .intros, .actions, .run, .clusters, .row > pre.go, .row > pre.py";
+
+/** Returns the entries of a page, or none if it only lists other pages, or has no text to find. */
+export function entriesOf(page: Page): Entry[] {
+  const area = areaOf(page);
+  if (area === undefined) return [];
+  const { document } = parseHTML(`<main>${page.body}</main>`);
+  for (const element of document.querySelectorAll(NOT_SEARCHED)) element.remove();
+  const html = document.querySelector("main")?.innerHTML ?? "";
+  return html.split(/(?=<h[23] id=")/).map((section) => {
+    const [heading = "", id, title = ""] =
+      /^<h[23] id="([^"]+)">(.*?)<\/h[23]>/.exec(section) ?? [];
+    const text = textOf(section.slice(heading.length).replace(/<h1.*?<\/h1>/, ""));
+    return id === undefined
+      ? { href: page.file, title: page.title, parent: "", area, text }
+      : { href: `${page.file}#${id}`, title: textOf(title), parent: page.title, area, text };
+  });
+}
+
+function areaOf({ file, kind = "" }: Page): Area | undefined {
+  if (file === "paper.html") return "Paper";
+  if (kind === "example") return "Examples";
+  return kind === "guide" ? "Guides" : undefined;
+}
+
+function textOf(html: string): string {
+  // Without a space, the end of one cell or paragraph would join the first word of the next.
+  const spaced = html.replace(/<\/(?:p|li|t[dh]|pre|h\d|summary|caption)>/g, "$& ");
+  const { document } = parseHTML(`<main>${spaced}</main>`);
+  return (document.querySelector("main")?.textContent ?? "").replace(/\s+/g, " ").trim();
+}

@@ -1,0 +1,114 @@
+// The site's search, sidebar and footer in a real browser: from a server, below a path prefix, and from disk.
+
+import { symlink } from "node:fs/promises";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
+import { buildApi } from "../../site/api/build.ts";
+import { serveFolder } from "../../site/build/static-server.ts";
+import { ROOT } from "../../src/tools/root.ts";
+import { folderWith } from "../temporary-folder.ts";
+import { hasBrowser, openSite, type Site } from "./open-site.ts";
+
+if (!hasBrowser) console.log("not run: the search in a browser, since there is no Chromium");
+
+const LAPTOP = { viewport: { width: 1280, height: 800 } };
+const PHONE = { viewport: { width: 390, height: 844 } };
+
+/** Types a query on the search page, and returns the addresses of the first results. */
+async function search(page: Page, query: string): Promise<(string | null)[]> {
+  await page.fill("#query", "");
+  await page.locator("#summary:empty").waitFor({ state: "attached" });
+  await page.fill("#query", query);
+  await page.locator("#summary:not(:empty)").waitFor();
+  return page.$$eval("#found a", (all) => all.slice(0, 5).map((a) => a.getAttribute("href")));
+}
+
+describe.runIf(hasBrowser)("the site", { timeout: 120_000 }, () => {
+  let site: Site;
+  beforeAll(async () => {
+    site = await openSite();
+    if (!(await buildApi(ROOT, site.folder))) throw new Error("typedoc failed");
+  }, 300_000);
+  afterAll(() => site.close());
+
+  it("finds guides, examples, the paper and the API, also after a typo", async () => {
+    const { page, faults } = await site.open("search.html", LAPTOP);
+    for (const [query, address] of [
+      ["program hangs", "guides/observing.html#my-program-hangs"],
+      ["prime sieve", "examples/21-prime-sieve.html"],
+      ["philosofers deadlock", "examples/18-dining-philosophers-deadlock.html"],
+      ["Kiederle conclusions", "paper.html#kiederles-conclusions-partly-hold"],
+      ["ThreadPoolExecutor", "api/classes/goroutine-kit_threading.ThreadPoolExecutor.html"],
+      ["rate limiter", "guides/pipelines.html#ratelimiter"],
+    ] as const)
+      expect.soft(await search(page, query), query).toContain(address);
+    expect(await search(page, "<b>zzyzx(")).toEqual([]);
+    expect(await page.textContent("#summary")).toContain("Nothing matches “<b>zzyzx(”");
+    expect(faults).toEqual([]);
+  });
+
+  it("limits the results to one area, and keeps that and the query in the address", async () => {
+    const { page } = await site.open("search.html", LAPTOP);
+    await page.getByText("Examples", { exact: true }).last().click();
+    await search(page, "select");
+    await page.reload();
+    await page.locator("#found a").first().waitFor();
+    const areas = await page.locator("#found small").allTextContents();
+    expect(new Set(areas.map((text) => text.split(" · ")[0]))).toEqual(new Set(["Examples"]));
+  });
+
+  it.each(["below a prefix", "from disk"])("can be searched on a phone, %s", async (where) => {
+    const host = folderWith({});
+    await symlink(site.folder, join(host, "prefix"), "junction");
+    const server = await serveFolder(host);
+    onTestFinished(server.stop);
+    const root =
+      where === "from disk" ? `${pathToFileURL(site.folder).href}/` : `${server.url}prefix/`;
+    for (const from of ["guides/tutorial.html", "api/index.html"]) {
+      const { page } = await site.open(root + from, PHONE);
+      await page.fill("header.site input", "sharedChan");
+      await page.press("header.site input", "Enter");
+      await page.locator("#found a[href^='api/']").first().click();
+      expect(page.url().startsWith(`${root}api/`), page.url()).toBe(true);
+      expect(await page.textContent("h1")).toMatch(/sharedChan/i);
+      expect(await page.textContent("footer.site")).toContain(manifest.version);
+      await page.close();
+    }
+  });
+
+  it("leads through all guides in the order of the sidebar, and back", async () => {
+    const { page } = await site.open("guides/tutorial.html", LAPTOP);
+    const listed = await page.$$eval("nav.guides a", (all) =>
+      all.map((a) => a.getAttribute("href")),
+    );
+    const guides = site.pages.filter((file) => /^guides\/(?!index)/.test(file));
+    expect(listed.map((href) => `guides/${href}`)).toEqual(guides);
+    for (const [i, href] of listed.entries()) {
+      await page.goto(`${site.address}guides/${href}`);
+      const links = await page.$$eval(".pager a", (all) => all.map((a) => a.getAttribute("href")));
+      expect(links).toEqual([listed[i - 1], listed[i + 1]].filter(Boolean));
+      expect(await page.getAttribute("nav.guides [aria-current]", "href")).toBe(href);
+    }
+    const current = await page.locator("nav.guides [aria-current]").boundingBox();
+    expect(current?.y).toBeLessThan(LAPTOP.viewport.height);
+  });
+
+  it.each([LAPTOP, PHONE])("aligns the numbers of the results in %j", async (screen) => {
+    const { page } = await site.open("guides/results.html", screen);
+    const tables = await page.$$eval("table:has(.number)", (all) =>
+      all.map((table) => {
+        const rights = [...table.querySelectorAll("td:nth-child(2)")].map((cell) => {
+          const range = document.createRange();
+          range.selectNodeContents(cell);
+          return Math.round(range.getBoundingClientRect().right);
+        });
+        return { edges: new Set(rights).size, excess: table.scrollWidth - table.clientWidth };
+      }),
+    );
+    expect(tables.length).toBeGreaterThan(15);
+    expect(tables).toEqual(tables.map(() => ({ edges: 1, excess: 0 })));
+  });
+});
