@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readSavedRun } from "../bench/cli/saved-run.ts";
 import { REFERENCE } from "../bench/presets.ts";
-import { DEPLOYED_RUN, DEPLOYED_SECTIONS, hasDeployedRow } from "../bench/report/deployed.ts";
 import { headlinesOf } from "../bench/report/headlines.ts";
 import { MIN_RUNS, objectionsTo, objectionsToPooling, pooled } from "../bench/report/pool.ts";
 import { README_SECTIONS } from "../bench/report/readme.ts";
@@ -27,7 +26,7 @@ import { ROOT } from "../src/tools/root.ts";
 const HELP = `usage: npm run reference -- [--from FILE,...]
 
 Runs npm start -- --reference ${MIN_RUNS} times and pools the rounds. Then writes ${REFERENCE_RUN}, the paper in
-docs, and the figures in README.md, docs/raft.md and docs/results.md. It takes over an hour; use an idle machine.
+docs, and the figures in README.md and docs/results.md. It takes over an hour; use an idle machine.
 
   --from  pool the results.json of ${MIN_RUNS} or more such runs instead of measuring, or regenerate the pages
           from ${REFERENCE_RUN}
@@ -75,7 +74,7 @@ async function publish(from: string | undefined, output: Output): Promise<number
     given === undefined ? pooled(runs) : { ...given, headlines: headlinesOf(given) },
   );
   output.out(
-    `Wrote ${REFERENCE_RUN}, docs/paper.md, docs/charts, docs/raft.md, docs/results.md and README.md.\n`,
+    `Wrote ${REFERENCE_RUN}, docs/paper.md, docs/charts, docs/results.md and README.md.\n`,
   );
   return 0;
 }
@@ -85,10 +84,8 @@ async function writePages(results: ResultSet): Promise<void> {
   await writeFile(file, `${JSON.stringify(results, null, 2)}\n`);
   const biome = fileURLToPath(import.meta.resolve("@biomejs/biome/bin/biome"));
   execFileSync(process.execPath, [biome, "format", "--write", file], { cwd: ROOT });
-  if (hasDeployedRow(results)) await rm(join(ROOT, DEPLOYED_RUN), { force: true });
   for (const [path, sections] of [
     ["docs/results.md", RESULTS_SECTIONS],
-    ["docs/raft.md", DEPLOYED_SECTIONS],
     ["README.md", README_SECTIONS],
   ] as const)
     await writeFile(

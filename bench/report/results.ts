@@ -6,12 +6,16 @@ import { subjectsOf } from "../../src/tools/benchmark/report/findings.ts";
 import type { LineChart } from "../../src/tools/benchmark/report/presentation.ts";
 import { renderMissing } from "../../src/tools/benchmark/report/summary.ts";
 import { markdownTable, type Table } from "../../src/tools/benchmark/report/table.ts";
-import { capitalized, digits, shortTitle } from "../../src/tools/benchmark/report/words.ts";
+import {
+  capitalized,
+  digits,
+  figureOf,
+  shortTitle,
+} from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
 import { barsChart } from "./charts/bars.ts";
 import type { Chart } from "./charts/draw.ts";
 import { sweepChart } from "./charts/sweep.ts";
-import { DEPLOYED_SECTIONS } from "./deployed.ts";
 import { electionCharts, medianTables } from "./figures/elections.ts";
 import { scaleTables } from "./figures/scale.ts";
 import { type Line, pairTable, type Sections } from "./tables.ts";
@@ -115,6 +119,43 @@ function titled(tables: readonly Table[]): string {
     .join("\n\n");
 }
 
+/** Single operations, by their rows in the suite `micro`: in an async function, and in a generator. */
+const OPERATIONS = [
+  [
+    "Send and receive through a buffer",
+    "async/await-send-await-recv-ready",
+    "generator/yield-send-yield-recv-ready",
+  ],
+  [
+    "The same with `trySend` and `tryRecv`",
+    "synchronous/trysend-tryrecv-buffered",
+    "synchronous/trysend-tryrecv-buffered",
+  ],
+  [
+    "A receive that blocks and is woken",
+    "async/await-recv-that-parks-woken-by-trysend",
+    "generator/yield-recv-that-parks-woken-by-trysend",
+  ],
+  [
+    "`trySend`, then `select` with two cases",
+    "async/trysend-await-select-over-2-one-ready",
+    "generator/trysend-yield-select-over-2-one-ready",
+  ],
+  ["Lock and unlock a free mutex", "async/await-lock-unlock", "generator/yield-lock-unlock"],
+] as const;
+
+function operationsTable({ suites }: ResultSet): string {
+  const figure = (name: string): string => {
+    const row = rowIn(suites, `micro/${name}`);
+    return (row && figureOf(row, row.subjects[0]).replace(" ", "\u00a0")) || "not measured";
+  };
+  return markdownTable({
+    head: ["Operation (wall time)", "Async function", "Generator"],
+    rows: OPERATIONS.map(([label, ...names]) => [label, ...names.map(figure)]),
+    holds: "figures",
+  });
+}
+
 const BY_CLIENTS = /^(commit-throughput(-few)?|throughput-\d+-clients|commit-latency)$/;
 const SMALL = { commits: "small-raft/commit-throughput" };
 const SMALL_LATENCY = { "latency of one client": "small-raft/commit-latency" };
@@ -145,7 +186,7 @@ export const RESULTS_SECTIONS: Sections = {
     between("raft", "csp-worker-threads", "threads-worker-threads"),
     between("raft", GOROUTINES, THREADS, /memory|failover/),
   ),
-  ...DEPLOYED_SECTIONS,
+  deployed: table("Goroutines", "Threads", between("raft", "csp-tcp", "threads-tcp")),
   load: table("Goroutines", "Threads", underLoad),
   etcd: table("Ours", "etcd", between("raft", GOROUTINES, "etcd-raft", /(?<!nodes|unbatched)$/)),
   store: table("Ours", "etcd", between("raft", "csp-processes", "etcd-server")),
@@ -208,6 +249,7 @@ export const RESULTS_SECTIONS: Sections = {
   parallel: table("Ours", "Theirs", againstEach("parallel")),
   threading: table("Our threads", "The other", againstEach("threading")),
   everyday: table("Ours", "Theirs", againstEach("everyday")),
+  operations: operationsTable,
   weight: table("Ours", "Theirs", againstEach("weight")),
 };
 

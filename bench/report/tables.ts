@@ -15,7 +15,7 @@ import {
   withClock,
 } from "../../src/tools/benchmark/report/words.ts";
 import type { Answer, ResultSet, RowResult } from "../../src/tools/benchmark/results.ts";
-import { TIE } from "./figures/tie.ts";
+import { isTie } from "./figures/tie.ts";
 
 /** The generated parts of a page, by the names in their markers. */
 export type Sections = Readonly<Record<string, (results: ResultSet) => string>>;
@@ -38,10 +38,10 @@ export function withSections(page: string, sections: Sections, results: ResultSe
 /** A line of a table: its label, its `suite/row`, and its two programs. */
 export type Line = readonly [label: string, row: string, one: string, other: string];
 
-function winnerOf(answer: Answer | undefined): string | undefined {
-  if (answer?.ratio === undefined) return undefined;
-  if (answer.verdict === "better" && answer.ratio.mean >= 1 + TIE) return answer.one;
-  return answer.verdict === "worse" && answer.ratio.mean <= 1 - TIE ? answer.other : undefined;
+function winnerOf(row: RowResult, answer: Answer | undefined): string | undefined {
+  if (answer?.ratio === undefined || isTie(shownRatio(row, answer.ratio).mean)) return undefined;
+  if (answer.verdict === "better") return answer.one;
+  return answer.verdict === "worse" ? answer.other : undefined;
 }
 
 /** Returns a table of both figures, with the winner in bold. A fourth heading adds their ratio. */
@@ -58,7 +58,7 @@ export function pairTable(
     const figures = subjects.map((subject) => {
       // A figure stays on one line with its unit.
       const text = figureOf(row, subject).replace(" ", "\u00a0") || "not measured";
-      return subject && subject.name === winnerOf(answer) ? `**${text}**` : text;
+      return subject && subject.name === winnerOf(row, answer) ? `**${text}**` : text;
     });
     const status = subjects.map((subject) => subject && caveatOf(subject)?.status).find(Boolean);
     const floor = floorOf(subjects);
@@ -80,5 +80,5 @@ function ratioCell(row: RowResult, answer: Answer | undefined): string {
   const text = times(shown.low) === times(shown.high) ? times(shown.mean) : ratioText(shown, false);
   // An answer states any difference in work after its interval.
   const work = /\)(, with [^,]* messages [^,]*)/.exec(answer.words)?.[1] ?? "";
-  return `${text}${isSpeed(row.unit) ? "" : " in size"}${work}`;
+  return `${text}${isSpeed(row.unit) ? "" : " the size"}${work}`;
 }

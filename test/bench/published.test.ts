@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { DEPLOYED_ROW, DEPLOYED_SECTIONS, deployedRun } from "../../bench/report/deployed.ts";
+import { REFERENCE } from "../../bench/presets.ts";
 import { objectionsTo } from "../../bench/report/pool.ts";
 import { README_SECTIONS } from "../../bench/report/readme.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
@@ -39,26 +39,26 @@ it("a published ratio can be recomputed from the figures beside it", () => {
     );
 });
 
-describe("the row of a deployed Raft", () => {
-  const run = deployedRun(reference);
-  const textOf = (results: typeof reference) => DEPLOYED_SECTIONS["deployed"]?.(results);
+it("the reference run is complete, and has every row of its preset", () => {
+  const rows = Object.entries(REFERENCE).flatMap(([suite, own]) =>
+    Object.keys(own).map((row) => `${suite}/${row}`),
+  );
+  expect(rows).toContain("raft/commit-throughput-deployed");
+  expect(objectionsTo(reference, rows, ["elections", "scale"])).toEqual([]);
+});
 
-  it("comes from a complete run without a failure", () => {
-    expect(objectionsTo(run, [DEPLOYED_ROW])).toEqual([]);
-  });
-
-  it("is shown in the guide too", () => {
-    const guide = read("docs/raft.md");
-    expect(guide).toBe(withSections(guide, DEPLOYED_SECTIONS, reference));
-  });
-
-  it("names its own command and processor, and says if it is not part of the reference run", () => {
-    const text = textOf(reference);
-    expect(text).toContain(run.command);
-    expect(text).toContain(run.machine.cpu);
-    expect(text?.includes("not part of the reference run")).toBe(run !== reference);
-    expect(textOf(run)).not.toContain("not part of the reference run");
-  });
+it("a figure is bold only if the ratio beside it is a win by more than 3%", () => {
+  const lines = read("docs/results.md").match(/^\|.*\| (0\.9|1\.0)\dx \(.*$/gm) ?? [];
+  const isBold = (low: number, ratio: number, high: number) =>
+    (ratio < 0.97 && high <= 1) || (ratio > 1.03 && low >= 1);
+  expect(lines.length).toBeGreaterThan(5);
+  for (const line of lines) {
+    const [ratio = 0, low = 0, high = 0] = (/([\d.]+)x \(([\d.]+) to ([\d.]+)/.exec(line) ?? [])
+      .slice(1)
+      .map(Number);
+    if (line.includes("**")) expect(isBold(low, ratio, high), line).toBe(true);
+    if (ratio >= 0.97 && ratio <= 1.03) expect(line).not.toContain("**");
+  }
 });
 
 describe("the paper in docs", () => {

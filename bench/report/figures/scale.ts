@@ -98,7 +98,7 @@ export const whole = (count: number): string => count.toLocaleString("en");
 const percent = (share: number): string => `${Math.round(100 * Math.min(share, 1))}%`;
 const roughly = (value: number, unit: Unit): string => amount(Number(value.toPrecision(2)), unit);
 
-/** Returns two tables for each row: the largest sizes that held, and the smallest that failed. */
+/** Returns two tables for each row: the largest sizes that passed, and the smallest that failed. */
 export function scaleTables(rows: readonly RowResult[]): readonly Table[] {
   return rows.flatMap(({ title, subjects }): Table[] => {
     const found = subjects.flatMap((subject) => {
@@ -106,8 +106,15 @@ export function scaleTables(rows: readonly RowResult[]): readonly Table[] {
       return limit === undefined ? [] : { program: subject.title, ...limit };
     });
     const held = {
-      title: `${capitalized(title)}: the largest size that held`,
-      head: ["program", "size", "core busy", "CPU/node", "memory/node", "sent/node"],
+      title: `${capitalized(title)}: the largest size that passed`,
+      head: [
+        "program",
+        "size",
+        "core busy",
+        "CPU per node",
+        "memory per node",
+        "messages per node",
+      ],
       rows: found.map((each) => [
         each.program,
         whole(each.held),
