@@ -117,7 +117,7 @@ async function writePaper(
   const { reportFiles } = await import("../site/report.ts");
   const table = idiomsTable(results);
   if (table.length > 0) {
-    display.paragraph("== Language and idiom");
+    display.paragraph("== Language and style");
     display.block(columns(table));
     display.paragraph(idiomsCaption(results));
   }

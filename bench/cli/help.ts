@@ -13,7 +13,7 @@ const RAFT_PARAMETERS = parameterHelp(SUITES[0]?.parameters ?? []);
 
 export const HELP = `usage: npm run bench -- [SUITE|FILE...] [parameters] [options]
 
-Without arguments, compares the goroutine Raft with the thread-style Raft within
+Without arguments, compares the two Rafts, with goroutines and with threads, within
 45 seconds. Saves each run and its charts in "report".
 
 ${helpLine("SUITE", `${SUITES.map(({ name }) => name).join(", ")}; see --list and SUITE --help`)}

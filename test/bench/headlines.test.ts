@@ -30,10 +30,10 @@ describe("the headlines", () => {
   it.each([
     [
       six(10, 7, 80, 80),
-      /8\.0x the speed.*not the idiom: with 16 clients, channels run at 0\.70x the speed of a lock in Go, 0\.91x in TypeScript and 1\.00x in Python/,
+      /8\.0x the speed.*not the style: with 16 clients, channels run at 0\.70x the speed of a lock in Go, 0\.91x in TypeScript and 1\.00x in Python/,
     ],
     [six(3, 3, 1, 1), /0\.33x the speed.*from the runtime/],
-    [six(1, 3, 1.3, 4), /4\.0x the speed.*The idiom makes most/],
+    [six(1, 3, 1.3, 4), /4\.0x the speed.*The style makes most/],
     [six(1, 3, 4, 4), /4\.0x the speed.*\. With 16/],
     [{ ...six(1, 1, 5, 5), go: [1, 5, 20] }, /not decide.*\. With 16/],
   ])("follow from the times %j", async (times, says) => {
@@ -96,7 +96,7 @@ describe("the headlines", () => {
     for (const suite of single.suites)
       suite.rows = suite.rows.filter((row: { name: string }) => START[suite.name]?.[row.name]);
     const summary = renderSummary({ ...single, headlines: headlinesOf(single) });
-    expect(summary[0]).toMatch(/^On this machine, the goroutine Raft/);
+    expect(summary[0]).toMatch(/^On this machine, the Raft with goroutines/);
     expect(summary[1]).toMatch(/Go .* Python/);
     expect(summary.at(-1)).toBe(renderAnswered(single));
     expect(

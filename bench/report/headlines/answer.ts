@@ -63,8 +63,8 @@ function idiomRatios(suites: Suites): readonly { language: string; ratio: Ratio 
 }
 
 const CAUSES = {
-  runtime: "That comes from the runtime, not the idiom",
-  idiom: "The idiom makes most of the difference",
+  runtime: "That comes from the runtime, not the style",
+  style: "The style makes most of the difference",
 } as const;
 
 /** Names what makes Go differ from Python; empty if the run does not tell. */
@@ -84,7 +84,7 @@ export function idiomsInWords({ suites }: Run): string {
 }
 
 /** Returns what explains more than half of the difference between Go and Python, in both and at both ends of their intervals. */
-function causeOf(suites: Suites): "runtime" | "idiom" | "unknown" {
+function causeOf(suites: Suites): "runtime" | "style" | "unknown" {
   const idioms = idiomRatios(suites).filter(({ language }) => language !== "TypeScript");
   const lead = decided(suites, SMALL_RAFT, "go", "python");
   if (idioms.length < 2 || lead === undefined || lead.verdict === "same") return "unknown";
@@ -92,7 +92,7 @@ function causeOf(suites: Suites): "runtime" | "idiom" | "unknown" {
     .flatMap(({ ratio }) => [ratio.low, ratio.high])
     .map((end) => Math.log(end) / Math.log(lead.ratio.mean));
   if (parts.every((part) => part < 0.5)) return "runtime";
-  return parts.every((part) => part > 0.5) ? "idiom" : "unknown";
+  return parts.every((part) => part > 0.5) ? "style" : "unknown";
 }
 
 /** The programs that get a second core: their subject with one, and their title. */
@@ -131,7 +131,7 @@ export function twinsInBrief(run: Run): string {
     .filter(({ at }, i) => at !== 256 && (i === 0 || i === points.length - 1))
     .map(caseOf);
   const cases = [caseOf({ at: 256, ratio }), ...ends];
-  return `On this machine, ${speedsInWords(["the goroutine Raft", "runs"], "the thread-style Raft", cases)}`;
+  return `On this machine, ${speedsInWords(["the Raft with goroutines", "runs"], "the one with threads", cases)}`;
 }
 
 function caseOf({ at, ratio }: { at: number; ratio: Ratio }): Case {

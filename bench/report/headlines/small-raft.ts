@@ -15,7 +15,7 @@ export function idiomsCaption({ suites }: Run): string {
   return [
     "Small Raft throughput with 16 clients, in commits per second of CPU time.",
     ...(ran("python-queue") ? ["Python uses a queue in place of channels."] : []),
-    ...(ran("csp") ? ["TypeScript runs both idioms as async functions on one event loop."] : []),
+    ...(ran("csp") ? ["TypeScript runs both styles as async functions on one event loop."] : []),
   ].join(" ");
 }
 

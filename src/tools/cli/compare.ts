@@ -29,7 +29,7 @@ const TIME = { budgetMs: 45_000, limitMs: 58_000 };
 
 const HELP = `usage: goroutine-kit compare [options]
 
-Compares the goroutine Raft with the thread-style Raft on this machine:
+Compares the two Rafts, with goroutines and with threads, on this machine:
 throughput, latency and failover. One setting takes less than a minute.
 
   goroutine-kit compare --nodes 3,5,9 --loss 0,5% --csv sweep.csv

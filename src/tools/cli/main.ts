@@ -21,7 +21,7 @@ interface Command {
 const COMMANDS: readonly Command[] = [
   {
     name: "compare",
-    summary: "benchmark the goroutine Raft against the thread-style Raft",
+    summary: "benchmark the Raft with goroutines against the one with threads",
     run: async (args, terminal) => (await import("./compare.ts")).compare(args, terminal),
   },
   {

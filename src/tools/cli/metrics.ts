@@ -69,8 +69,18 @@ function render(
   comparisons: readonly Comparison[],
   { json, functions }: Values<typeof command.options>,
 ): string {
-  if (json) return `${JSON.stringify({ comparisons }, null, 2)}\n`;
+  if (json) return `${JSON.stringify({ comparisons }, withJsonLabels, 2)}\n`;
   return functions ? renderFunctions(comparisons) : renderComparisons(comparisons);
+}
+
+/** Programs find a row by its label, so the JSON keeps the labels of the first release. */
+const JSON_LABELS: ReadonlyMap<unknown, string> = new Map([
+  ["TypeScript, channel style", "TypeScript, Go idiom"],
+  ["TypeScript, lock style", "TypeScript, Thread idiom"],
+]);
+
+function withJsonLabels(key: string, value: unknown): unknown {
+  return key === "label" ? (JSON_LABELS.get(value) ?? value) : value;
 }
 
 function isAboutSources(error: unknown): error is Error {

@@ -34,16 +34,16 @@ export interface SourceGroup {
 
 /** The idioms of an example by file extension, longer extensions first. */
 const IDIOMS: readonly { readonly ending: string; readonly label: string }[] = [
-  { ending: ".threads.ts", label: "TypeScript, Thread idiom" },
-  { ending: ".ts", label: "TypeScript, Go idiom" },
+  { ending: ".threads.ts", label: "TypeScript, lock style" },
+  { ending: ".ts", label: "TypeScript, channel style" },
   { ending: ".go", label: "Go" },
   { ending: ".py", label: "Python" },
 ];
 
 /** The labels of a complete example, in the order of its rows. */
 export const IDIOM_LABELS: readonly string[] = [
-  "TypeScript, Go idiom",
-  "TypeScript, Thread idiom",
+  "TypeScript, channel style",
+  "TypeScript, lock style",
   "Go",
   "Python",
 ];
