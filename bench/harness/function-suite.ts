@@ -1,4 +1,4 @@
-/** The simplest kind of suite: TypeScript functions that do the same job. bench/README.md has an example. */
+/** The simplest kind of suite: TypeScript functions that do the same job. CONTRIBUTING.md has an example. */
 
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import type { SubjectPlan } from "../../src/tools/benchmark/row.ts";

@@ -6,12 +6,30 @@ import ts from "typescript-6";
 import { anchorOf } from "../../bench/report/document/document.ts";
 import topics from "./topics.json" with { type: "json" };
 
-const OPENING = `# API reference
+const OPENING = `# Core API on one page
 
-Everything that you can import from \`goroutine-kit\`, by topic. [The tutorial](tutorial.md) introduces the main parts. The
-other entry points have guides of their own, and your editor shows the same comments for them.
+This page describes everything that you can import from \`goroutine-kit\`, by topic. [The tutorial](tutorial.md) introduces the
+main parts. For the other entry points, see their guides, the comments that your editor shows, or the full API reference on the
+project's site.
 
 In the examples, \`// =>\` gives the output. \`npm run docs:api\` writes this page from the comments in the source.`;
+
+/** The types that appear in signatures, but are not exported. */
+const HELPER_TYPES = `## Types in the signatures
+
+These names appear in the signatures above, but you never need to write or import them.
+
+| Name | Meaning |
+|---|---|
+| \`Nil\` | \`null\` or \`undefined\`, which stand for Go's nil channel |
+| \`Uninferred<T>\` | \`T\`, but the compiler takes it from the channel rather than from the value |
+| \`LastResort<T>\` | \`T\`, in an overload that the compiler chooses only if no other fits |
+| \`NumericEvent<C>\`, \`AnyEvent<C>\` | the event of a case whose key is a number, and that of any case |
+| \`Steps<T>\` | the generator of a goroutine that returns \`T\` |
+| \`Locked<T>\` | a plain, async or generator function that returns \`T\` |
+| \`Lockable\` | a \`Mutex\`, an \`RWMutex\` or its \`rLocker()\`, or a lock that worker threads share |
+| \`Acquirable\` | a \`Semaphore\`, or one that worker threads share |
+| \`{ valueOf?: unknown }\` | nothing to pass: it lets the compiler accept any object, even one without any of the options |`;
 
 /** Private members, those named by symbols, and those that only the scheduler calls. */
 const INTERNAL = /^(#|__@|(describe|perform|then)$)/;
@@ -58,6 +76,7 @@ export function referenceOf(root: string): string {
     ]),
     "## Errors",
     errorTable(errors),
+    HELPER_TYPES,
   ].join("\n\n")}\n`;
 }
 
@@ -117,11 +136,13 @@ function entryOf(entry: Export, checker: ts.TypeChecker): string[] {
         [member, ...inherited].find((each) => each.name === member.name && isDocumented(each)) ??
         [],
     );
-  const maker = symbol.members?.get(ts.InternalSymbolName.Constructor);
+  const constructorSymbol = symbol.members?.get(ts.InternalSymbolName.Constructor);
   return [
     heading,
     ...(declaration === undefined ? [] : [...basesOf(declaration), ...commentOf(declaration)]),
-    ...(maker !== undefined && isDocumented(maker) ? described(`new ${name}`, maker, checker) : []),
+    ...(constructorSymbol !== undefined && isDocumented(constructorSymbol)
+      ? described(`new ${name}`, constructorSymbol, checker)
+      : []),
     ...members.flatMap((member) => described(`${name}.${member.name}`, member, checker)),
   ];
 }

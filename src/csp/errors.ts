@@ -42,8 +42,8 @@ export class CaseError extends TypeError {
 }
 
 /**
- * A select mixes two kinds of remote channels. Each kind decides on its own which of its cases fires, so two
- * could.
+ * A `select` combines channels that are coordinated by different systems, such as shared memory and NATS. Neither system can stop
+ * a case of the other from firing, so the select could perform two.
  */
 export class MixedSelectError extends TypeError {
   override readonly name = "MixedSelectError";

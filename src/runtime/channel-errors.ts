@@ -21,7 +21,7 @@ export class CloseOfClosedError extends Error {
   }
 }
 
-/** The capacity is not an integer from 0 to `most`. */
+/** The capacity is not an integer from 0 to the maximum, which is `MAX_CAPACITY` for `chan`. */
 export class CapacityError extends RangeError {
   override readonly name = "CapacityError";
   constructor(capacity: unknown, most: number) {

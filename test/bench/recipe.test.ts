@@ -1,4 +1,4 @@
-// "Add a suite" of bench/README.md, followed in a copy of the clone.
+// "Add a suite" of CONTRIBUTING.md, followed in a copy of the clone.
 
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
@@ -19,7 +19,7 @@ it("one file and one line add a suite, which checks its answers", { timeout: 240
       symlinkSync(from, to, "junction");
   }
   const [, source, line] =
-    /## Add a suite.*?```ts\n(.*?)```.*?Add the line `(.*?)`/s.exec(readText("bench/README.md")) ??
+    /## Add a suite.*?```ts\n(.*?)```.*?Add the line `(.*?)`/s.exec(readText("CONTRIBUTING.md")) ??
     [];
   writeFileSync(
     join(cwd, "bench/suites/buffers.ts"),

@@ -3,9 +3,10 @@
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { runModule } from "../conformance/process.ts";
-import { programFolder, root, runNode } from "./programs.ts";
+import { programFolder, root, runNode, writeProgram } from "./programs.ts";
+import { portable } from "./snippets.ts";
 
 const HANG = `import { chan, go } from "goroutine-kit";
   async function worker() { await 0; await chan().recv(); }`;
@@ -16,6 +17,28 @@ function recipeWith(word: string): string {
   if (recipe === undefined) throw new Error(`docs/observing.md has no recipe with ${word}`);
   return recipe;
 }
+
+describe("the hang that the page follows", () => {
+  async function printedBy(source: string): Promise<string> {
+    const folder = programFolder();
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeProgram(join(folder, "service.ts"), source);
+    return (await runNode(["--enable-source-maps", join(folder, "service.js")])).stdout;
+  }
+
+  const service = recipeWith("reply.send").trimStart();
+
+  it("has the report and the line that the page shows", async () => {
+    const printed = await printedBy(service + recipeWith("console.log(await stacks())"));
+    expect(portable(printed)).toContain(portable(recipeWith("service.mts")).trim());
+    expect(service.split("\n")[7]).toContain('reply.send("done")');
+  });
+
+  it("is fixed by a buffer", async () => {
+    const printed = await printedBy(service.replace("chan<string>()", "chan<string>(1)"));
+    expect(printed).toBe("done\ntimed out\ndone\ndone\n");
+  });
+});
 
 it("the debug server shows the line of a hang", async () => {
   const { stdout } = await runModule(`${HANG}

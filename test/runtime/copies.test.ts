@@ -29,7 +29,7 @@ it("VERSION equals the version in package.json", () => {
   expect(VERSION).toBe(manifest.version);
 });
 
-// Earlier copies use these members, so they must stay. A class may gain others. See "Two promises" in CONTRIBUTING.md.
+// Earlier copies use these members, so they must stay. A class may gain others. See "Compatibility" in CONTRIBUTING.md.
 it.each<[string, object, string]>([
   ["a waiter", new Waiter(8, null), "later earlier queue value ok mode resume since"],
   ["Waiter", Waiter.prototype, "owner isCase claim"],

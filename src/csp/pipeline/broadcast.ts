@@ -36,10 +36,12 @@ export interface BroadcastOptions {
   /** The number of values by which each reader may fall behind; 0 by default. */
   readonly capacity?: number | undefined;
   /**
-   * The policy for a value that comes while a reader's buffer is full. It affects that reader only. By default the
-   * source waits for the reader. A reader that is waiting when a burst comes first gets to run, and receives all of
-   * it unless it stops for a timer or for I/O. The exception is "dropOldest" with a capacity of 1, where the source
-   * never waits.
+   * What to do with a value that arrives while a reader's buffer is full. It affects that reader only. By default the
+   * source waits for the reader.
+   *
+   * A burst of values does not overflow the buffer of a reader that keeps up. If the reader is waiting when the burst
+   * begins, the source lets it run between values, until it pauses for a timer or for I/O. A CPU-bound reader therefore
+   * slows the source down. The exception is "dropOldest" with a capacity of 1, where the source never waits.
    */
   readonly overflow?: Overflow | undefined;
   /**

@@ -39,10 +39,16 @@ const OPTIONS = ["limit", "stopOnError", "signal"];
  * or the result is no longer wanted: pass it to everything that waits, `fetch(url, ctx)` included. Success does not end it.
  * A Response that was received can be read even if a later call fails or the loop is left.
  *
- * After success, `ctx` still ends with the context that was given to `map`. That holds while the result is reachable,
- * or a stream or a Response that was in one of its fields when it was first returned. Beyond that, it holds for the latest
- * 1,000 finished calls whose signal has a listener, since many clients never remove theirs. Listeners on a worker thread
- * are not seen, nor, outside Node, those of `fetch` and `AbortSignal.any`.
+ * After success, cancelling the context that was given to `map` still cancels `ctx`, so that it can abort the body of a
+ * Response. To avoid keeping every finished call in memory, this lasts only while you hold on to the result, or to a stream
+ * or Response that was in one of its fields when it was returned. So if your function opens a stream, return it.
+ *
+ * If you discard the results, only the latest 1,000 finished calls whose signal has a listener stay cancellable. The limit
+ * exists because many clients never remove their listeners. Listeners on a worker thread do not count, and outside Node
+ * neither do those of `fetch` and `AbortSignal.any`.
+ *
+ * If you create a parent signal for each request with `AbortSignal.any`, abort it when the request finishes. Until then, Node
+ * keeps the signal and its calls in memory. All of this also applies to the attempts of `retry`.
  */
 export type Mapper<T, R> = (
   value: T,

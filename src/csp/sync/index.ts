@@ -1,5 +1,5 @@
 /**
- * Go's sync and golang.org/x/sync: locks, groups of goroutines, and functions that run only once.
+ * Locks, groups of goroutines, and functions that run only once, from Go's `sync` and `golang.org/x/sync`.
  *
  * Some of Go's types are missing, because goroutines that share one thread do not need them:
  * - sync.Map: use a `Map`.

@@ -55,7 +55,12 @@ export class Mutex extends Locker {
     return true;
   }
 
-  /** @throws {UnlockOfUnlockedMutexError} if the mutex is not locked. */
+  /**
+   * Releases the lock, so that a waiting goroutine can take it. As in Go, any goroutine may unlock a mutex, not only the one
+   * that locked it.
+   *
+   * @throws {UnlockOfUnlockedMutexError} if the mutex is not locked.
+   */
   unlock(): void {
     if (!this.#locked) throw new UnlockOfUnlockedMutexError();
     if (firstWanted(this.waiters) === null) this.#locked = false;

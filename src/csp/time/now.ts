@@ -44,18 +44,23 @@ export function currentTime(): number {
 }
 
 /**
- * Returns the milliseconds since the Unix epoch, with a fraction. It catches up with `Date.now()` after a sleep of the
- * machine, but never goes back: if the system's clock is set back, it stays ahead. Measure durations with `since`.
+ * Returns the milliseconds since the Unix epoch, with a fraction. It normally agrees with `Date.now()`, but it never goes
+ * backwards. To measure a duration, use `since`: `now() - start` also counts the time that the machine was suspended, and
+ * forward adjustments of the system clock.
  *
- * While it is ahead, `withDeadline(ctx, now() + ms)` and `until(ctx.deadline())` are off by as much, and print a
- * warning. `withTimeout(ctx, ms)` and `ctx.deadline() - Date.now()` are always right.
+ * If the system clock is set back, `now()` stays ahead of `Date.now()`. `withDeadline(ctx, now() + ms)` and
+ * `until(ctx.deadline())` then mix the two clocks, so they are off by that difference and print a warning.
+ * `withTimeout(ctx, ms)` and `ctx.deadline() - Date.now()` are always right.
  */
 export function now(): number {
   isUsed = true;
   return currentTime();
 }
 
-/** Returns the milliseconds since `timeMs`, a result of `now`, without sleeps of the machine and changes of its clock. */
+/**
+ * Returns the milliseconds that have elapsed since `timeMs`, which is an earlier result of `now`. It is monotonic: it ignores
+ * changes of the system clock, and the time that the machine was suspended.
+ */
 export function since(timeMs: number): number {
   let elapsedMs = currentTime() - timeMs;
   if (jumpedMs === 0 || !isTimeReal()) return elapsedMs;

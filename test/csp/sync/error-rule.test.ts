@@ -1,4 +1,4 @@
-// The rule for the errors of groups and sources (docs/cancellation.md), as one table. Each program runs in a process, on
+// The rule for the errors of groups and sources (`GroupOptions` in docs/api.md), as one table. Each program runs in a process, on
 // a worker thread and in a simulation, which must all agree.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
