@@ -66,18 +66,18 @@ async function run(
     output.out(`not run: the comparison with the plain client, because ${NO_SERVER}\n`);
     return 0;
   }
-  const effort = values.smoke || values.quick ? "quick" : values.brief ? "brief" : "full";
+  const runLength = values.smoke || values.quick ? "quick" : values.brief ? "brief" : "full";
   const {
     commit: ref = name === "against" ? "HEAD" : undefined,
     rounds = "5",
-    json: file = join(ROOT, "bench", "results", `${name}-${effort}.json`),
+    json: file = join(ROOT, "bench", "results", `${name}-${runLength}.json`),
   } = values;
   const commit = ref && hashOf(ref);
   if (ref !== undefined && !commit)
     throw new UsageError(`--commit is ${ref}, which git does not know`);
   const session = {
     suite: benchmark,
-    rows: selectRows(benchmark, { ...values, effort, variants: "all" }),
+    rows: selectRows(benchmark, { ...values, runLength, variants: "all" }),
   };
   let isTooSlow = false;
   const save = (results: ResultSet): string => {
@@ -93,7 +93,7 @@ async function run(
       save,
       hasTargets: true,
     },
-    { quick: effort === "quick", full: effort === "full", rounds },
+    { quick: runLength === "quick", full: runLength === "full", rounds },
     output,
   );
   return isTooSlow ? 1 : status;

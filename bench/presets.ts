@@ -86,7 +86,8 @@ export const REFERENCE: Preset<number> = {
 
 /** Returns the `defaultRows` by which a brief run measures the rows of a preset. */
 export function presetRows(preset: Preset, { name }: Suite): NonNullable<Suite["defaultRows"]> {
-  return (effort) => (effort === "brief" ? preset[name] && Object.keys(preset[name]) : undefined);
+  return (runLength) =>
+    runLength === "brief" ? preset[name] && Object.keys(preset[name]) : undefined;
 }
 
 /** Gives a suite's rows their cost and rounds, so that a published row is measured alike by every command. */

@@ -29,11 +29,11 @@ of the identical ones contains 1, and what the extra work reads as.
   --smoke   run one short round to check the answers
 `;
 
-const { rounds, effort } = await readArguments(
+const { rounds, runLength } = await readArguments(
   { name: "bench:validate", help: HELP, options: { rounds: "string", smoke: "boolean" } },
   ({ rounds = "60", smoke }) => ({
     rounds: smoke ? 1 : wholeNumber("--rounds", rounds, ROUNDS_A_RUN),
-    effort: smoke ? ("quick" as const) : ("brief" as const),
+    runLength: smoke ? ("quick" as const) : ("brief" as const),
   }),
 );
 
@@ -54,9 +54,9 @@ const suite: Suite = {
   title: "the method, on programs whose ratio is known",
   prepare: (_rows, signal) => buildPrograms(signal),
   plan: () => [row],
-  measure: (_effort, wanted) =>
+  measure: (_runLength, wanted) =>
     measureClusters(wanted, {
-      effort,
+      runLength,
       scratch: BENCH_DIST,
       startOf: ({ name }, flags) => ({
         ...withFlags(child, flags),
@@ -90,10 +90,10 @@ function coverageOf(original: readonly number[], copy: readonly number[]): reado
 }
 
 const terminal = terminalOf(process);
-const display = new Display(terminal, { effort, json: false });
+const display = new Display(terminal, { runLength, json: false });
 const results = await runComparison(
   {
-    effort,
+    runLength,
     rounds,
     signal: terminal.interrupted,
     headlinesOf({ suites: [found] }) {

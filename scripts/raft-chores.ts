@@ -6,7 +6,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { FULL_LOADS, measureChores, tenthOf } from "../bench/suites/operations/store-chores.ts";
+import {
+  FULL_LOADS,
+  measureMaintenance,
+  tenthOf,
+} from "../bench/suites/operations/store-chores.ts";
 import type { Load } from "../bench/suites/operations/store-node.ts";
 import { readArguments } from "../src/tools/cli/command-line.ts";
 import { readChoice } from "../src/tools/cli/run-options.ts";
@@ -36,12 +40,12 @@ async function print(load: Load): Promise<void> {
   row(`${load.count} values of ${load.bytes} bytes`, "longest delay", "time", "peak resident");
   const folder = await mkdtemp(join(tmpdir(), "goroutine-kit-chores-"));
   try {
-    for await (const chore of measureChores(folder, load, audience))
+    for await (const maintenance of measureMaintenance(folder, load, audience))
       row(
-        `  ${chore.name}`,
-        `${chore.longestDelayMs.toFixed(0)} ms`,
-        `${(chore.elapsedMs / 1e3).toFixed(1)} s`,
-        `${(chore.peakResidentBytes / 1e6).toFixed(0)} MB`,
+        `  ${maintenance.name}`,
+        `${maintenance.longestDelayMs.toFixed(0)} ms`,
+        `${(maintenance.elapsedMs / 1e3).toFixed(1)} s`,
+        `${(maintenance.peakResidentBytes / 1e6).toFixed(0)} MB`,
       );
   } finally {
     await rm(folder, { recursive: true });

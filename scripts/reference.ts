@@ -14,7 +14,7 @@ import { REFERENCE_RUN } from "../bench/report/reference-run.ts";
 import { RESULTS_SECTIONS, resultCharts } from "../bench/report/results.ts";
 import { withSections } from "../bench/report/tables.ts";
 import { SUITES } from "../bench/suites.ts";
-import { gatherMaterial } from "../site/material.ts";
+import { gatherPageData } from "../site/material.ts";
 import { paperOf } from "../site/paper/paper.ts";
 import { markdownFiles } from "../site/report.ts";
 import { reportPaths } from "../site/report-folder.ts";
@@ -92,7 +92,7 @@ async function writePages(results: ResultSet): Promise<void> {
       join(ROOT, path),
       withSections(await readFile(join(ROOT, path), "utf8"), sections, results),
     );
-  const paper = paperOf(await gatherMaterial(results));
+  const paper = paperOf(await gatherPageData(results));
   const docs = join(ROOT, "docs");
   for (const name of await readdir(join(docs, "charts"))) {
     const chart = join(docs, "charts", name);

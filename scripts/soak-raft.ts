@@ -39,14 +39,14 @@ const options = {
 } as const;
 
 function checked(values: Values<typeof options>) {
-  const twin = readStyle(values) ?? "csp";
+  const raftName = readStyle(values) ?? "csp";
   const numbers = {
     faults: wholeNumber("--faults", values.faults ?? values.kills ?? "100"),
     minutes: wholeNumber("--minutes", values.minutes ?? "60"),
     clients: wholeNumber("--clients", values.clients ?? "4"),
   };
-  if (twin !== "csp" && twin !== "threads")
-    throw new UsageError(`--twin is ${twin}; it must be csp or threads`);
+  if (raftName !== "csp" && raftName !== "threads")
+    throw new UsageError(`--twin is ${raftName}; it must be csp or threads`);
   const only = values.only ?? (values.kills === undefined ? allFaults.join() : "kill,kill all");
   const kinds = only
     .split(",")
@@ -56,18 +56,21 @@ function checked(values: Values<typeof options>) {
   const unknown = kinds.find((kind) => !allFaults.includes(kind));
   if (unknown !== undefined)
     throw new UsageError(`--only: unknown fault ${unknown}; choose from ${allFaults.join(", ")}`);
-  return { ...numbers, twin, kinds };
+  return { ...numbers, twin: raftName, kinds };
 }
 
-const { faults, kinds, clients, minutes, twin } = await readArguments(
-  { name: "soak:raft", help: usage, options },
-  checked,
-);
+const {
+  faults,
+  kinds,
+  clients,
+  minutes,
+  twin: raftName,
+} = await readArguments({ name: "soak:raft", help: usage, options }, checked);
 
 compile();
 const base = await mkdtemp(join(tmpdir(), "goroutine-kit-soak-"));
 const times = ["--election-timeout-ms", "500", "--heartbeat-ms", "50", "--snapshot-every", "500"];
-const cluster = await ProcessCluster.make(base, 3, ["--style", twin, ...times]);
+const cluster = await ProcessCluster.make(base, 3, ["--style", raftName, ...times]);
 process.once("exit", () => {
   for (const node of cluster.nodes) node.kill().catch(() => {});
 });

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { missingLanguages } from "../bench/harness/languages.ts";
 import { BUDGET_MS, LIMIT_MS, REFERENCE, START } from "../bench/presets.ts";
-import { idiomsCaption, idiomsTable } from "../bench/report/headlines/small-raft.ts";
+import { stylesCaption, stylesTable } from "../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../bench/report/headlines.ts";
 import { SUITES, suitesOf } from "../bench/suites.ts";
 import type { OutputFolder } from "../site/build/output-folder.ts";
@@ -20,7 +20,12 @@ import type { ResultSet } from "../src/tools/benchmark/results.ts";
 import { runCommand, runIfMain, UsageError, type Values } from "../src/tools/cli/command-line.ts";
 import { execute } from "../src/tools/cli/compare/run.ts";
 import { selectPlan } from "../src/tools/cli/compare/selection.ts";
-import { npmCommand, openFolder, RUN_OPTIONS, readEffort } from "../src/tools/cli/run-options.ts";
+import {
+  npmCommand,
+  openFolder,
+  RUN_OPTIONS,
+  readRunLength,
+} from "../src/tools/cli/run-options.ts";
 
 const HELP = `usage: npm start -- [--quick | --full | --reference] [--all] [--only NAME,...] [--rounds N]
                    [--out FOLDER] [--json]
@@ -61,20 +66,20 @@ async function run(
   output: Output,
 ): Promise<number> {
   const { only, all, reference, json, out = "report" } = values;
-  const { effort, rounds } = readEffort(values);
-  if (reference && effort !== "brief")
-    throw new UsageError(`--reference and --${effort} cannot be combined`);
-  const isDefault = effort === "brief" && !reference && only === undefined;
+  const { runLength, rounds } = readRunLength(values);
+  if (reference && runLength !== "brief")
+    throw new UsageError(`--reference and --${runLength} cannot be combined`);
+  const isDefault = runLength === "brief" && !reference && only === undefined;
   const variants = all ? "all" : isDefault ? "main" : "usual";
-  const plan = selectPlan(suitesOf(isDefault ? START : REFERENCE), { effort, only, variants });
-  const time = effort === "brief" &&
+  const plan = selectPlan(suitesOf(isDefault ? START : REFERENCE), { runLength, only, variants });
+  const time = runLength === "brief" &&
     !reference &&
     !all && { budgetMs: BUDGET_MS, limitMs: rounds === null ? LIMIT_MS : undefined };
   const folder = reportFolder(openFolder(out));
   folder.check(reportPaths(SUITES));
-  const display = new Display(output, { effort, json });
+  const display = new Display(output, { runLength, json });
   const remarks = [
-    ...(effort === "full" && only === undefined
+    ...(runLength === "full" && only === undefined
       ? ["A --full run takes hours. Ctrl-C keeps the results so far."]
       : []),
     ...(await missingLanguages()).values(),
@@ -82,7 +87,7 @@ async function run(
   return execute({
     plan,
     request: {
-      effort,
+      runLength,
       rounds,
       isThorough: all,
       ...time,
@@ -100,7 +105,7 @@ async function run(
         rows,
         presentation: plan[i]?.suite ?? {},
       }));
-      if (effort !== "quick") display.paragraph(coresInWords(results.machine, suites));
+      if (runLength !== "quick") display.paragraph(coresInWords(results.machine, suites));
       return writePaper(results, folder, display, output);
     },
   });
@@ -113,18 +118,18 @@ async function writePaper(
   output: Output,
 ): Promise<number> {
   // Loaded only now, since the first answer would wait for them.
-  const { gatherMaterial } = await import("../site/material.ts");
+  const { gatherPageData } = await import("../site/material.ts");
   const { reportFiles } = await import("../site/report.ts");
-  const table = idiomsTable(results);
+  const table = stylesTable(results);
   if (table.length > 0) {
     display.paragraph("== Language and style");
     display.block(columns(table));
-    display.paragraph(idiomsCaption(results));
+    display.paragraph(stylesCaption(results));
   }
   const status = display.conclude(results);
   const warn = (message: string): void => output.err(`Warning: ${message}\n`);
   report.write(
-    await reportFiles(report.path, await gatherMaterial(results, warn)),
+    await reportFiles(report.path, await gatherPageData(results, warn)),
     reportPaths(SUITES),
     warn,
   );

@@ -6,12 +6,12 @@ import type { Warn } from "../src/tools/cli/examples/catalogue.ts";
 import { allExamples, type Comparison, compare } from "../src/tools/metrics/comparison.ts";
 import { SourceSyntaxError } from "../src/tools/metrics/errors.ts";
 import { openMeasurer } from "../src/tools/metrics/measure.ts";
-import { groupsUnder, twinGroups } from "../src/tools/metrics/sources.ts";
+import { groupsUnder, pairedGroups } from "../src/tools/metrics/sources.ts";
 import { ROOT, readText } from "../src/tools/root.ts";
 import { recordTraces } from "./trace/record.ts";
 import type { Trace } from "./trace/trace.ts";
 
-export interface Material {
+export interface PageData {
   readonly results: ResultSet;
   /** Metrics of the examples and of the two Raft nodes. */
   readonly comparisons: readonly Comparison[];
@@ -28,14 +28,14 @@ export interface Material {
 }
 
 /** Collects the material for these results. */
-export async function gatherMaterial(
+export async function gatherPageData(
   results: ResultSet,
   warn?: Warn,
   root: string = ROOT,
-): Promise<Material> {
+): Promise<PageData> {
   const groups = [
     ...groupsUnder([join(root, "examples")]),
-    ...twinGroups(join(ROOT, "src/raft/csp"), join(ROOT, "src/raft/threads")),
+    ...pairedGroups(join(ROOT, "src/raft/csp"), join(ROOT, "src/raft/threads")),
   ];
   const measurer = await openMeasurer();
   const comparisons: Comparison[] = [];

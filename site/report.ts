@@ -13,20 +13,20 @@ import { clustersScript, siteSheets } from "./build/assets.ts";
 import type { Files } from "./build/output-folder.ts";
 import { examplePage } from "./examples/page.ts";
 import { layout } from "./layout/layout.ts";
-import type { Material } from "./material.ts";
+import type { PageData } from "./material.ts";
 import { standalonePaper } from "./paper/page.ts";
 import { paperWithOwnRun } from "./paper/paper.ts";
 
 /** Links to the sources are relative to `folder`. */
-export async function reportFiles(folder: string, material: Material): Promise<Files> {
-  const paper = paperWithOwnRun(material);
-  const script = await clustersScript(ROOT, material.source);
+export async function reportFiles(folder: string, pageData: PageData): Promise<Files> {
+  const paper = paperWithOwnRun(pageData);
+  const script = await clustersScript(ROOT, pageData.source);
   const style = await wholeStyle(siteSheets(ROOT));
   const html = standalonePaper(paper, style, script);
   return new Map([
     ...markdownFiles(folder, paper),
     ["paper.html", html],
-    ...linkedExamples(html, style, material),
+    ...linkedExamples(html, style, pageData),
   ]);
 }
 
@@ -46,7 +46,7 @@ export function markdownFiles(
 }
 
 /** Returns the page of each example that `html` links to. Its only link leads back to the paper. */
-function linkedExamples(html: string, style: string, { root, warn }: Material): Files {
+function linkedExamples(html: string, style: string, { root, warn }: PageData): Files {
   const pages = new Map<string, string>();
   for (const example of readExamples(root, warn)) {
     if (!html.includes(`href="examples/${example.folder}.html"`)) continue;

@@ -133,8 +133,8 @@ export function interleaved({ suite, rows }: Session, commit: string, version: s
         scratch.create();
         for (const tree of [work, base]) await suite.prepare(wanted, signal, tree);
       },
-      measure(effort, wanted) {
-        const measure = suite.measure(effort, wanted);
+      measure(runLength, wanted) {
+        const measure = suite.measure(runLength, wanted);
         return (row, subjects, ...rest) => measure(row, subjects.map(placed), ...rest);
       },
       async close() {

@@ -11,7 +11,7 @@ import { EXPORT_OPTIONS } from "../../src/tools/cli/compare/export-files.ts";
 import { selectRows, withoutSuite } from "../../src/tools/cli/compare/selection.ts";
 import { SESSION_OPTIONS, type Session } from "../../src/tools/cli/compare/session.ts";
 import { readSettings } from "../../src/tools/cli/compare/settings.ts";
-import { readEffort } from "../../src/tools/cli/run-options.ts";
+import { readRunLength } from "../../src/tools/cli/run-options.ts";
 import { type OwnFile, ownRafts } from "../suites/small-raft/own-file.ts";
 import { installedLanguages, smallRafts } from "../suites/small-raft/suite.ts";
 import { SUITES, suiteNamed } from "../suites.ts";
@@ -62,11 +62,11 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
     values,
     repeated.length > 0 ? repeated : undefined,
   );
-  const { effort } = readEffort(values);
+  const { runLength } = readRunLength(values);
   const rows = selectRows(suite, {
     ...values,
     only,
-    effort,
+    runLength,
     settings,
     variants: values.all ? "all" : "usual",
   });
@@ -80,7 +80,7 @@ export async function sessionOf(target: Target | undefined, values: Options): Pr
   };
   if (commit !== undefined) session = withCommit(session, against as string, commit);
   if (saved !== undefined) session = withSavedRun(session, saved, settings);
-  return values.profile ? withProfiles(session, effort, values.out ?? REPORT) : session;
+  return values.profile ? withProfiles(session, runLength, values.out ?? REPORT) : session;
 }
 
 /** Finds a file from the folder where the command was typed, or else from the clone's root, where npm runs it. */

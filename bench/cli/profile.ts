@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import type { Profiler } from "node:inspector";
 import { join, resolve } from "node:path";
 import { isSpeed, slug } from "../../src/tools/benchmark/report/words.ts";
-import type { Effort, Profile, RowPlan, SubjectPlan } from "../../src/tools/benchmark/row.ts";
+import type { Profile, RowPlan, RunLength, SubjectPlan } from "../../src/tools/benchmark/row.ts";
 import { sum } from "../../src/tools/benchmark/statistics.ts";
 import { UsageError } from "../../src/tools/cli/command-line.ts";
 import type { Session } from "../../src/tools/cli/compare/session.ts";
@@ -13,15 +13,16 @@ import type { Session } from "../../src/tools/cli/compare/session.ts";
 const HOTTEST = 8;
 
 /** @throws {UsageError} if no program of the session can be profiled. */
-export function withProfiles(session: Session, effort: Effort, out: string): Session {
+export function withProfiles(session: Session, runLength: RunLength, out: string): Session {
   const { suite, rows } = session;
   const subjectsOf = (row: RowPlan): readonly SubjectPlan[] =>
     isSpeed(row.unit) && suite.canProfile?.(row, rows)
       ? row.subjects.filter(
-          ({ side, substrate = "event loop" }) => side !== "language" && substrate === "event loop",
+          ({ side, substrate: deployment = "event loop" }) =>
+            side !== "language" && deployment === "event loop",
         )
       : [];
-  if (effort === "quick")
+  if (runLength === "quick")
     throw new UsageError(
       "--profile cannot be combined with --quick, which runs too briefly to be sampled",
     );
@@ -39,7 +40,7 @@ export function withProfiles(session: Session, effort: Effort, out: string): Ses
       try {
         mkdirSync(folder, { recursive: true });
         // Each runs alone, or most of its profile would be the wait for its turn.
-        const [outcome] = await suite.measure(effort, [row])(
+        const [outcome] = await suite.measure(runLength, [row])(
           row,
           [{ ...subject, profileTo: file }],
           signal,

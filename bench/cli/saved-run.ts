@@ -108,7 +108,7 @@ export function withSavedRun(
   const candidates = suite.sideBySide ? suite.plan("brief", "usual", settings) : rows;
   if (!candidates.some((row) => before.has(keyOf(row))))
     throw refusal(
-      "was measured with other parameters, rows or effort; omit your parameters, and repeat its --only and --full",
+      "was measured with other parameters, rows or run length; omit your parameters, and repeat its --only and --full",
     );
   return {
     ...session,

@@ -12,7 +12,7 @@ import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { printResult } from "../../src/tools/benchmark/processes/turn.ts";
-import type { Effort } from "../../src/tools/benchmark/row.ts";
+import type { RunLength } from "../../src/tools/benchmark/row.ts";
 import { readWorkloadSize } from "./workload-size.ts";
 
 /** Measures a program of a peer at the given size. */
@@ -20,7 +20,7 @@ export type MeasurePeer<Peer, Name> = (
   peer: Peer,
   name: Name,
   size: number,
-  effort: Effort,
+  runLength: RunLength,
 ) => Promise<object>;
 
 /** Measures the workloads on the command line, then exits. */
@@ -39,7 +39,7 @@ export async function runChild<Peer, Name extends string>(
   const { peer } = (await import(pathToFileURL(file).href)) as { peer: Peer };
   for (const argument of positionals) {
     const { name, size } = readWorkloadSize(argument, names);
-    const measured = await measure(peer, name, size, values.effort as Effort);
+    const measured = await measure(peer, name, size, values.effort as RunLength);
     await printResult({ workload: name, ...measured });
   }
   process.exit(0);

@@ -6,17 +6,17 @@ import { BRIEF_PHASES, FULL_PHASES, HERE, measureOnce, measureSpeed } from "./me
 import type { Program } from "./program.ts";
 import { oneEach, SIZE_STEP } from "./size.ts";
 
-const [suite, name = "", , effort] = process.argv.slice(2);
+const [suite, name = "", , runLength] = process.argv.slice(2);
 const { programs }: Functions = await import(`../suites/${suite}.js`);
 const program = programs[name] as Program;
 const workload = { size: { kind: "calibrated", quick: SIZE_STEP }, operations: oneEach } as const;
-const measured = await (effort === "quick"
+const measured = await (runLength === "quick"
   ? measureOnce(program, workload, SIZE_STEP, HERE.clock)
   : measureSpeed(
       program,
       workload,
       SIZE_STEP,
-      effort === "full" ? FULL_PHASES : BRIEF_PHASES,
+      runLength === "full" ? FULL_PHASES : BRIEF_PHASES,
       HERE,
     ));
 await printResult({ workload: "time", ...measured });

@@ -34,10 +34,10 @@ export async function functionSuite(name: string): Promise<Suite> {
     title,
     plan: () => [{ ...row, name: "time", better: "lower", subjects, pairs }],
     prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
-    measure: (effort) =>
+    measure: (runLength) =>
       measureBy(
         { workloads: { time }, startOf, takesPart: () => true, limitOf: () => undefined },
-        effort,
+        runLength,
       ),
     canProfile: () => true,
   };

@@ -11,9 +11,9 @@ import { count, sweep } from "../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
 import { packageVersion } from "../../src/tools/benchmark/results.ts";
 import type {
-  Effort,
   Pair,
   RowPlan,
+  RunLength,
   Setting,
   SubjectPlan,
   Unavailable,
@@ -45,7 +45,7 @@ export type Runtime =
   | { readonly kind: "go"; readonly maxProcs: number; readonly flags?: readonly string[] }
   | { readonly kind: "python"; readonly flags?: readonly string[] };
 
-export interface RosterEntry<Name extends string = string> {
+export interface ProgramEntry<Name extends string = string> {
   readonly subject: SubjectPlan;
   readonly runtime: Runtime;
   /** The largest sizes that it can run in reasonable time and memory. Larger workloads leave it out. */
@@ -61,21 +61,28 @@ export interface ProgramSuite<Name extends string>
     readonly most: number;
     readonly step?: number;
   };
-  readonly roster: readonly RosterEntry<NoInfer<Name>>[];
+  readonly programList: readonly ProgramEntry<NoInfer<Name>>[];
   /** False if the peer has no program for a workload, and so is not in its row. */
   takesPart(peer: string, name: Name): boolean;
   /** False if the peer is in a row only if all variants are asked for. By default, all are usual. */
-  isUsual?(peer: string, name: Name, effort: Effort, variants: VariantSet): boolean;
+  isUsual?(peer: string, name: Name, runLength: RunLength, variants: VariantSet): boolean;
   /** The questions of a row. Those about a subject that is not in it are dropped. */
   pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[];
 }
 
 export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Suite {
-  const { workloads, roster, takesPart, isUsual: _isUsual, pairsOf: _pairsOf, ...suite } = spec;
+  const {
+    workloads,
+    programList,
+    takesPart,
+    isUsual: _isUsual,
+    pairsOf: _pairsOf,
+    ...suite
+  } = spec;
   const names = Object.keys(workloads) as Name[];
   let languages: Languages = NO_LANGUAGES;
-  const entryOf = ({ name }: SubjectPlan): RosterEntry<Name> =>
-    roster.find(({ subject }) => subject.name === name) as RosterEntry<Name>;
+  const entryOf = ({ name }: SubjectPlan): ProgramEntry<Name> =>
+    programList.find(({ subject }) => subject.name === name) as ProgramEntry<Name>;
   const programs: Programs<Name> = {
     workloads,
     startOf: (subject) => startOf(suite.name, { ...entryOf(subject), subject }, languages),
@@ -112,51 +119,51 @@ export function programSuite<Name extends string>(spec: ProgramSuite<Name>): Sui
     async prepare(_rows, signal, tree) {
       languages = await prepareLanguages(suite.name, signal, tree);
     },
-    plan(effort, variants, settings) {
+    plan(runLength, variants, settings) {
       const rowsAt = (setting?: Setting): readonly RowPlan[] => {
         const own = { ...spec, workloads: workloadsAt(setting) };
         return names
           .filter((name) => name in own.workloads)
-          .map((name) => rowOf(own, name, effort, variants));
+          .map((name) => rowOf(own, name, runLength, variants));
       };
       return settings?.some(({ size }) => size) ? sweep(parameters, settings, rowsAt) : rowsAt();
     },
-    measure(effort) {
-      const usual = measureBy(programs, effort);
+    measure(runLength) {
+      const usual = measureBy(programs, runLength);
       return (row, ...rest) => {
         const name = plainName(row) as Name;
         const only = { [name]: workloadsAt(row.parameters)[name] } as typeof workloads;
-        return (row.parameters ? measureBy({ ...programs, workloads: only }, effort) : usual)(
+        return (row.parameters ? measureBy({ ...programs, workloads: only }, runLength) : usual)(
           { ...row, name },
           ...rest,
         );
       };
     },
     notices: () => languageNotices(languages),
-    versions: () => ({ ...languageVersions(languages), ...packageVersions(roster) }),
+    versions: () => ({ ...languageVersions(languages), ...packageVersions(programList) }),
   };
 }
 
 function rowOf<Name extends string>(
   spec: ProgramSuite<Name>,
   name: Name,
-  effort: Effort,
+  runLength: RunLength,
   variants: VariantSet,
 ): RowPlan {
   const workload = spec.workloads[name];
   const { title, unit, clock, scale } = workload;
-  const subjects = spec.roster
+  const subjects = spec.programList
     .map(({ subject }) => subject)
     .filter(({ name: peer }) => spec.takesPart(peer, name))
     .filter(
       ({ name: peer }) =>
-        variants === "all" || (spec.isUsual?.(peer, name, effort, variants) ?? true),
+        variants === "all" || (spec.isUsual?.(peer, name, runLength, variants) ?? true),
     );
   const has = (peer: string): boolean => subjects.some((subject) => subject.name === peer);
   return {
     name,
     title,
-    operation: operationOf(workload, effort),
+    operation: operationOf(workload, runLength),
     unit,
     better: "lower",
     ...(clock && { clock }),
@@ -169,7 +176,7 @@ function rowOf<Name extends string>(
 
 function startOf(
   suite: string,
-  { subject, runtime }: Pick<RosterEntry, "subject" | "runtime">,
+  { subject, runtime }: Pick<ProgramEntry, "subject" | "runtime">,
   languages: Languages,
 ): Command | Unavailable {
   if (runtime.kind === "node") {
@@ -190,8 +197,10 @@ function startOf(
   return { command: [...program.command, ...(runtime.flags ?? [])], env };
 }
 
-function packageVersions(roster: readonly Pick<RosterEntry, "runtime">[]): Record<string, string> {
-  const names = roster.flatMap(({ runtime }) =>
+function packageVersions(
+  programList: readonly Pick<ProgramEntry, "runtime">[],
+): Record<string, string> {
+  const names = programList.flatMap(({ runtime }) =>
     runtime.kind === "node" ? (runtime.packageName ?? []) : [],
   );
   return Object.fromEntries(names.map((name) => [name, packageVersion(name)]));

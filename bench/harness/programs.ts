@@ -7,12 +7,12 @@
  */
 
 import { type Command, onOneCore } from "../../src/tools/benchmark/processes/cores.ts";
-import { type Ended, runInTurn } from "../../src/tools/benchmark/processes/group.ts";
+import { type Ended, runInterleaved } from "../../src/tools/benchmark/processes/group.ts";
 import type {
-  Effort,
   Measured,
   MeasureRound,
   Outcome,
+  RunLength,
   SubjectPlan,
   Unavailable,
 } from "../../src/tools/benchmark/row.ts";
@@ -40,7 +40,7 @@ export interface Programs<Name extends string> {
 }
 
 /** Longer than any measurement that is not stuck. */
-const TIMEOUT_MS: Readonly<Record<Effort, number>> = {
+const TIMEOUT_MS: Readonly<Record<RunLength, number>> = {
   quick: 30_000,
   brief: 30_000,
   full: 180_000,
@@ -49,25 +49,25 @@ const TIMEOUT_MS: Readonly<Record<Effort, number>> = {
 /** Measures by running the subjects' programs. A quick run starts each program once for all workloads. */
 export function measureBy<Name extends string>(
   programs: Programs<Name>,
-  effort: Effort,
+  runLength: RunLength,
 ): MeasureRound {
-  if (effort === "quick") return measureAllAtOnce(programs);
+  if (runLength === "quick") return measureAllAtOnce(programs);
   return async ({ name }, subjects, signal, lane) => {
     const workload = name as Name;
     const plans = subjects.map(
       (subject) =>
-        refusalOf(programs, subject, workload, effort) ??
-        startFor(programs, subject, [workload], effort, lane),
+        refusalOf(programs, subject, workload, runLength) ??
+        startFor(programs, subject, [workload], runLength, lane),
     );
     const starts = plans.filter(isStart);
-    const ended = await runInTurn<Line<Name>>(starts, TIMEOUT_MS[effort], signal);
+    const ended = await runInterleaved<Line<Name>>(starts, TIMEOUT_MS[runLength], signal);
     return plans.map((plan, i) =>
       isStart(plan)
         ? judgeEnded(
             ended[starts.indexOf(plan)] as Ended<Line<Name>>,
             workload,
             programs,
-            effort,
+            runLength,
             subjects[i] as SubjectPlan,
           )
         : plan,
@@ -88,7 +88,7 @@ function measureAllAtOnce<Name extends string>(programs: Programs<Name>): Measur
     const key = `${subject.name} ${subject.tree?.folder}`;
     const process =
       processes.get(key) ??
-      runInTurn([startFor(programs, subject, asked, "quick", 0)], TIMEOUT_MS.quick, signal);
+      runInterleaved([startFor(programs, subject, asked, "quick", 0)], TIMEOUT_MS.quick, signal);
     processes.set(key, process);
     const [ended] = await process;
     return judgeEnded(ended as Ended<Line<Name>>, name, programs, "quick", subject);
@@ -110,10 +110,14 @@ export async function measureValues(
     samples: [value],
     work: ONE_OPERATION,
   });
-  const ended = await runInTurn<{ row: string; value: number }>(starts, TIMEOUT_MS.full, signal);
-  return ended.map(({ lines: [first, ...more], trouble }) =>
-    first === undefined || trouble !== ""
-      ? { kind: "failed", reason: trouble || "printed no result" }
+  const ended = await runInterleaved<{ row: string; value: number }>(
+    starts,
+    TIMEOUT_MS.full,
+    signal,
+  );
+  return ended.map(({ lines: [first, ...more], error }) =>
+    first === undefined || error !== ""
+      ? { kind: "failed", reason: error || "printed no result" }
       : {
           ...of(first.value),
           sharedResults: Object.fromEntries(more.map(({ row, value }) => [row, of(value)])),
@@ -130,16 +134,16 @@ function refusalOf<Name extends string>(
   programs: Programs<Name>,
   subject: SubjectPlan,
   name: Name,
-  effort: Effort,
+  runLength: RunLength,
 ): Outcome | null {
   const start = programs.startOf(subject);
   if ("kind" in start) return start;
   const { size } = programs.workloads[name];
   const limit = programs.limitOf(subject, name) ?? Number.POSITIVE_INFINITY;
-  if (size.kind === "calibrated" || size[effort] <= limit) return null;
+  if (size.kind === "calibrated" || size[runLength] <= limit) return null;
   return {
     kind: "cannot",
-    reason: `${count(size[effort])} ${size.of} would take too much time or memory`,
+    reason: `${count(size[runLength])} ${size.of} would take too much time or memory`,
   };
 }
 
@@ -148,39 +152,39 @@ function startFor<Name extends string>(
   programs: Programs<Name>,
   subject: SubjectPlan,
   names: readonly Name[],
-  effort: Effort,
+  runLength: RunLength,
   lane: number,
 ): Command {
   const { command, env } = programs.startOf(subject) as Command;
   const sizes = names.map((name) =>
-    argumentOf(workloadSizeOf(name, programs.workloads[name].size, effort)),
+    argumentOf(workloadSizeOf(name, programs.workloads[name].size, runLength)),
   );
-  const start = { command: [...command, "--effort", effort, ...sizes], env };
+  const start = { command: [...command, "--effort", runLength, ...sizes], env };
   return subject.hasManyCores ? start : onOneCore(start, lane);
 }
 
 function judgeEnded<Name extends string>(
-  { lines, trouble }: Ended<Line<Name>>,
+  { lines, error }: Ended<Line<Name>>,
   name: Name,
   programs: Programs<Name>,
-  effort: Effort,
+  runLength: RunLength,
   subject: SubjectPlan,
 ): Outcome {
   const line = lines.find(({ workload }) => workload === name);
-  if (line === undefined) return { kind: "failed", reason: trouble || "printed no result" };
-  return judge(line, programs.workloads[name], effort, subject);
+  if (line === undefined) return { kind: "failed", reason: error || "printed no result" };
+  return judge(line, programs.workloads[name], runLength, subject);
 }
 
 /** Checks the answer and the size of a printed line. */
 export function judge<Name extends string>(
   line: Line<Name>,
   workload: Workload,
-  effort: Effort,
+  runLength: RunLength,
   subject: Pick<SubjectPlan, "hasManyCores"> = {},
 ): Outcome {
   if ("cannot" in line) return { kind: "cannot", reason: line.cannot };
   const { workload: name, size, answer, value, processorValue = value, batches } = line;
-  const fault = sizeFault(workloadSizeOf(name, workload.size, effort), size);
+  const fault = sizeFault(workloadSizeOf(name, workload.size, runLength), size);
   if (fault !== null) return { kind: "failed", reason: fault };
   const expected = workload.expected(size);
   if (answer !== expected) {

@@ -1,6 +1,6 @@
 /** Workloads and their sizes. Invariant: a calibrated size is always a multiple of SIZE_STEP. */
 
-import type { Effort, Figure, RowPlan } from "../../src/tools/benchmark/row.ts";
+import type { Figure, RowPlan, RunLength } from "../../src/tools/benchmark/row.ts";
 import { ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
 import type { WorkloadSize } from "./workload-size.ts";
 
@@ -42,25 +42,27 @@ export function oneEach(size: number): number {
 }
 
 /** The initial size for this effort. */
-export function sizeFor(size: Size, effort: Effort): number {
-  return size.kind === "calibrated" ? size.quick : size[effort];
+export function sizeFor(size: Size, runLength: RunLength): number {
+  return size.kind === "calibrated" ? size.quick : size[runLength];
 }
 
 /** The operation, and how many there are if the size is fixed. */
 export function operationOf(
   { operation, size }: { readonly operation: string; readonly size: Size },
-  effort: Effort,
+  runLength: RunLength,
 ): string {
-  return size.kind === "calibrated" ? operation : `${operation}; ${count(size[effort])} ${size.of}`;
+  return size.kind === "calibrated"
+    ? operation
+    : `${operation}; ${count(size[runLength])} ${size.of}`;
 }
 
 /** The argument by which a process in any language is told its workload and size. */
 export function workloadSizeOf<Name extends string>(
   name: Name,
   size: Size,
-  effort: Effort,
+  runLength: RunLength,
 ): WorkloadSize<Name> {
-  return { name, size: sizeFor(size, effort), mayGrow: size.kind === "calibrated" };
+  return { name, size: sizeFor(size, runLength), mayGrow: size.kind === "calibrated" };
 }
 
 /** The work behind a sample of a program that ran this size. */

@@ -1,16 +1,16 @@
 /** The summary of `npm start`: the two Rafts, the paper's answer, and one line about channels. */
 
 import type { Run } from "../../src/tools/benchmark/results.ts";
-import { coresInWords, decided, idiomsInWords, twinsInBrief } from "./headlines/answer.ts";
+import { coresInWords, decided, fullRaftsInBrief, stylesInWords } from "./headlines/answer.ts";
 import { languagesOrPublished } from "./headlines/missing-language.ts";
 import { relation } from "./headlines/phrasing.ts";
 
 /** Returns a sentence or two for each main question that the run has an answer to. */
 export function headlinesOf(run: Run): readonly string[] {
   return [
-    twinsInBrief(run),
+    fullRaftsInBrief(run),
     ...languagesOrPublished(run),
-    idiomsInWords(run),
+    stylesInWords(run),
     coresInWords(run),
     channelsInWords(run),
   ].filter((sentence) => sentence !== "");

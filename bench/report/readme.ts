@@ -2,11 +2,11 @@
 
 import { type Line, pairTable, type Sections } from "./tables.ts";
 
-const TWINS = ["csp-event-loop", "threads-event-loop"] as const;
+const FULL_RAFTS = ["csp-event-loop", "threads-event-loop"] as const;
 
 const RAFTS: readonly Line[] = [
-  ["Commits, 1 client", "raft/throughput-1-clients", ...TWINS],
-  ["Commits, 256 clients", "raft/commit-throughput", ...TWINS],
+  ["Commits, 1 client", "raft/throughput-1-clients", ...FULL_RAFTS],
+  ["Commits, 256 clients", "raft/commit-throughput", ...FULL_RAFTS],
 ];
 
 const LIBRARIES: readonly Line[] = [

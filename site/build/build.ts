@@ -20,7 +20,7 @@ import { type Links, siteLinks } from "../guides/links.ts";
 import { guidePages } from "../guides/pages.ts";
 import { layout, type Page } from "../layout/layout.ts";
 import { clustersPage } from "../live/page.ts";
-import { gatherMaterial } from "../material.ts";
+import { gatherPageData } from "../material.ts";
 import { paperPage } from "../paper/page.ts";
 import { PAPER_SOURCE, paperOf } from "../paper/paper.ts";
 import { playgroundPage } from "../playground/page.ts";
@@ -50,15 +50,15 @@ const SCRIPTS = {
 /** Builds the site of the repository at `root` into `folder`, and returns its pages. */
 export async function buildSite(root: string, folder: string): Promise<readonly Page[]> {
   const results = readReferenceRun(root);
-  const material = await gatherMaterial(results);
-  const { source } = material;
+  const pageData = await gatherPageData(results);
+  const { source } = pageData;
   const programs = starters(source);
   const links = siteLinks(root);
   const pages = [
     homePage(source, weightIn(results)),
     ...(await examplePages(root, links, citationsIn(source(PAPER_SOURCE)))),
     ...variantPages(root),
-    paperPage(paperOf(material), links),
+    paperPage(paperOf(pageData), links),
     clustersPage(),
     playgroundPage(programs),
     ...raftPages(root, links),

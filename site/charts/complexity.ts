@@ -61,15 +61,15 @@ export function complexityChart(
     marks: [
       Plot.barX(sides, { y: "label", x: "shown", fill: "colour", insetTop: 3, insetBottom: 3 }),
       Plot.ruleX([0], { stroke: colour("ink") }),
-      ...(["go", "threads"] as const).map((idiom) =>
+      ...(["go", "threads"] as const).map((style) =>
         Plot.text(
-          sides.filter((side) => side.idiom === idiom),
+          sides.filter((side) => side.idiom === style),
           {
             y: "label",
             x: "shown",
             text: "value",
-            textAnchor: idiom === "go" ? "end" : "start",
-            dx: idiom === "go" ? -4 : 4,
+            textAnchor: style === "go" ? "end" : "start",
+            dx: style === "go" ? -4 : 4,
             fill: colour("faint"),
           },
         ),

@@ -40,7 +40,7 @@ export function timelineChart(name: string, trace: Trace): Chart {
     y2: y(span.toMs),
     role: span.role,
   }));
-  const description = `${trace.title}. ${storyOf(trace).join(" ")}`;
+  const description = `${trace.title}. ${eventLogOf(trace).join(" ")}`;
   const drawn = drawTwice(description, () => ({
     height: height + 60,
     marginTop: 34,
@@ -128,21 +128,21 @@ function momentsOf(trace: Trace, y: (ms: number) => number) {
 }
 
 /** The elections and crashes of a trace, in one sentence each. */
-export function storyOf(trace: Trace): string[] {
+export function eventLogOf(trace: Trace): string[] {
   const since = (ms: number) => `${Math.round(ms - trace.fromMs)} ms`;
   const events = [
     ...trace.roles
       .filter(({ role, fromMs }) => role !== "follower" && role !== "down" && fromMs > trace.fromMs)
       .map(({ node, role, term, fromMs }) => ({
         ms: fromMs,
-        text: deedOf(role, node, term),
+        text: labelOf(role, node, term),
       })),
     ...trace.marks.map(({ node, ms, text }) => ({ ms, text: `node ${node} ${text}` })),
   ].sort((a, b) => a.ms - b.ms);
   return events.map(({ ms, text }) => `After ${since(ms)}, ${text}.`);
 }
 
-function deedOf(role: TraceRole, node: number, term: number): string {
+function labelOf(role: TraceRole, node: number, term: number): string {
   if (role === "leader") return `node ${node} leads term ${term}`;
   if (role === "candidate") return `node ${node} starts an election in term ${term}`;
   return `node ${node} asks the others whether they would vote for it`;

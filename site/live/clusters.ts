@@ -22,17 +22,17 @@ import { missingMajority } from "./majority.ts";
 import type { NodeCode } from "./node-code.ts";
 import { Panel } from "./panel.ts";
 import { Playback } from "./playback.ts";
-import type { Moment, NodeRole, Twin } from "./recording.ts";
+import type { Moment, NodeRole, Style } from "./recording.ts";
 import { Ring } from "./ring.ts";
-import { type StoryEvent, storyOf } from "./story.ts";
+import { eventLogOf, type LoggedEvent } from "./story.ts";
 import { TimeLine } from "./time-line.ts";
 
 /** Defined by the build: the worker's code, and the source lines shown in the panels. */
 declare const CLUSTER_WORKER: string;
 declare const NODE_CODE: NodeCode;
 
-const TWINS: readonly Twin[] = ["go", "threads"];
-const NAMES: Readonly<Record<Twin, string>> = {
+const FULL_RAFTS: readonly Style[] = ["go", "threads"];
+const NAMES: Readonly<Record<Style, string>> = {
   go: "goroutines and channels",
   threads: "threads with a lock and conditions",
 };
@@ -62,7 +62,7 @@ class Clusters {
   /** The node whose panel is shown; 0 to follow the leader. */
   #chosen = 0;
   #followed = 1;
-  #story: readonly StoryEvent[] = [];
+  #events: readonly LoggedEvent[] = [];
   #sameUntilMs = 0;
   #isStale = true;
   #failure = "";
@@ -72,22 +72,22 @@ class Clusters {
   readonly #panels: readonly Panel[];
   readonly #playback: Playback;
   readonly #timeLine: TimeLine;
-  readonly #calm: MediaQueryList = matchMedia("(prefers-reduced-motion: reduce)");
+  readonly #reducedMotion: MediaQueryList = matchMedia("(prefers-reduced-motion: reduce)");
 
   constructor() {
     // From a blob, since browsers refuse to load workers from files.
     const program = URL.createObjectURL(new Blob([CLUSTER_WORKER], { type: "text/javascript" }));
-    this.#histories = TWINS.map(
-      (twin) =>
+    this.#histories = FULL_RAFTS.map(
+      (style) =>
         new History({
-          twin,
-          worker: new Worker(program, { name: `cluster in ${twin}` }),
+          style,
+          worker: new Worker(program, { name: `cluster in ${style}` }),
           nowMs: () => this.#playback.ms,
           changed: () => {
             this.#isStale = true;
           },
           failed: (message) => {
-            this.#failure = `The cluster with ${NAMES[twin]} failed: ${message}`;
+            this.#failure = `The cluster with ${NAMES[style]} failed: ${message}`;
           },
         }),
     );
@@ -96,17 +96,17 @@ class Clusters {
       (history) =>
         new Ring({
           history,
-          name: NAMES[history.twin],
+          name: NAMES[history.style],
           pick: (node) => this.pick(node),
           toggleLink: (one, other, slow) => this.#toggleLink(one, other, slow),
         }),
     );
-    this.#logs = this.#histories.map((history) => new Logs(history, NAMES[history.twin]));
+    this.#logs = this.#histories.map((history) => new Logs(history, NAMES[history.style]));
     this.#panels = this.#histories.map((history) => new Panel(history, NODE_CODE));
-    for (const [i, twin] of TWINS.entries()) {
-      byId(`${twin}-ring`).append(this.#rings[i]?.element ?? "");
-      byId(`${twin}-logs`).append(this.#logs[i]?.element ?? "");
-      byId(`${twin}-panel`).append(this.#panels[i]?.element ?? "");
+    for (const [i, style] of FULL_RAFTS.entries()) {
+      byId(`${style}-ring`).append(this.#rings[i]?.element ?? "");
+      byId(`${style}-logs`).append(this.#logs[i]?.element ?? "");
+      byId(`${style}-panel`).append(this.#panels[i]?.element ?? "");
     }
     this.#timeLine = new TimeLine(
       (ms) => this.#playback.moveTo(ms),
@@ -124,7 +124,7 @@ class Clusters {
     const { seed, actions, atMs } = fromHash(location.hash);
     [this.#seed, this.#actions, this.#chosen] = [seed, actions, 0];
     this.#playback.moveTo(atMs ?? 0);
-    if (atMs === null && !this.#calm.matches) this.#playback.play();
+    if (atMs === null && !this.#reducedMotion.matches) this.#playback.play();
     else this.#playback.pause();
     this.#restart();
   }
@@ -242,7 +242,7 @@ class Clusters {
     set(
       byId("story"),
       "text",
-      this.#failure || (this.#story.findLast(({ t }) => t <= ms)?.text ?? ""),
+      this.#failure || (this.#events.findLast(({ t }) => t <= ms)?.text ?? ""),
     );
     set(byId("majority"), "text", missingMajority(this.#moments(), members, links));
     set(byId("who"), "text", `Node ${node}`);
@@ -256,9 +256,9 @@ class Clusters {
     this.#isStale = false;
     const [one, other] = this.#histories;
     if (one === undefined || other === undefined) return;
-    this.#story = storyOf(one.moments(), this.#actions);
+    this.#events = eventLogOf(one.moments(), this.#actions);
     if (this.#playback.knownMs > 0) this.#sameUntilMs = sameUntilMs(one, other);
-    this.#timeLine.mark(this.#story, this.#playback.knownMs);
+    this.#timeLine.mark(this.#events, this.#playback.knownMs);
   }
 
   #sameSoFar(): string {
@@ -302,7 +302,7 @@ class Clusters {
       if (/^#?(\d|$)/.test(location.hash)) this.#open();
     });
     addEventListener("keydown", (event) => this.#pressed(event, commands));
-    for (const twin of TWINS) onClick(`show-${twin}`, () => this.#showSide(twin));
+    for (const style of FULL_RAFTS) onClick(`show-${style}`, () => this.#showSide(style));
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.#recolour());
   }
 
@@ -346,9 +346,10 @@ class Clusters {
   }
 
   /** Narrow screens show one side at a time. */
-  #showSide(shown: Twin): void {
+  #showSide(shown: Style): void {
     byId("clusters").dataset["shown"] = shown;
-    for (const twin of TWINS) set(byId(`show-${twin}`), "aria-pressed", String(twin === shown));
+    for (const style of FULL_RAFTS)
+      set(byId(`show-${style}`), "aria-pressed", String(style === shown));
   }
 
   /** Copies a link to the current moment. */

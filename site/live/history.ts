@@ -5,7 +5,7 @@
  */
 
 import type { Action } from "./actions.ts";
-import type { Beat, Chunk, Flight, Moment, Twin } from "./recording.ts";
+import type { Beat, Chunk, Flight, Moment, Style } from "./recording.ts";
 import type { Order, Report } from "./worker.ts";
 
 /** A beat with the number of steps and lock acquisitions of its node so far. */
@@ -51,7 +51,7 @@ function listOf<T>(lists: T[][], node: number): T[] {
 }
 
 export interface HistoryOptions {
-  readonly twin: Twin;
+  readonly style: Style;
   readonly worker: Worker;
   /** The time shown on the page. */
   readonly nowMs: () => number;
@@ -60,7 +60,7 @@ export interface HistoryOptions {
 }
 
 export class History {
-  readonly twin: Twin;
+  readonly style: Style;
   readonly #options: HistoryOptions;
   #shown = new Told();
   /** The new run, until it has caught up. */
@@ -69,7 +69,7 @@ export class History {
   #wantedMs = 0;
 
   constructor(options: HistoryOptions) {
-    this.twin = options.twin;
+    this.style = options.style;
     this.#options = options;
     options.worker.onmessage = ({ data }: MessageEvent<Report>) => {
       if (data.run !== this.#run) return;
@@ -99,7 +99,7 @@ export class History {
   start(seed: number, actions: readonly Action[], untilMs: number): void {
     this.#coming = new Told();
     this.#wantedMs = untilMs;
-    this.#order({ run: ++this.#run, twin: this.twin, seed, actions, untilMs });
+    this.#order({ run: ++this.#run, style: this.style, seed, actions, untilMs });
   }
 
   /** Continues the run at least until then. */

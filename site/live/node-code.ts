@@ -6,7 +6,7 @@
  * Invariant: every line exists in the source; only long arguments are shortened to `…`.
  */
 
-import type { Material } from "../material.ts";
+import type { PageData } from "../material.ts";
 
 export interface SelectCase {
   readonly name: string;
@@ -58,7 +58,7 @@ const CASES = {
   applied: "The state machine has applied a batch",
 } as const;
 
-type Source = Material["source"];
+type Source = PageData["source"];
 
 /** The goroutines and threads of a node: their names, which are also their markers, their files and their tips. */
 type Entry = readonly [name: string, file: string, tip: string];

@@ -1,7 +1,7 @@
 /** The page of the two live clusters as HTML; clusters.ts animates it. */
 
 import { escapeHtml, type Page } from "../layout/layout.ts";
-import { STORIES } from "./story.ts";
+import { SCENARIOS } from "./story.ts";
 
 export function clustersPage(): Page {
   return {
@@ -21,7 +21,7 @@ ${clusters()}`,
 
 /** The clusters with their controls. */
 export function clusters(): string {
-  const stories = STORIES.map(({ title, hash }) => `<a href="${hash}">${escapeHtml(title)}</a>`);
+  const stories = SCENARIOS.map(({ title, hash }) => `<a href="${hash}">${escapeHtml(title)}</a>`);
   return `<div id="clusters" data-shown="go">
 <nav class="stories" aria-label="Stories">${stories.join("")}</nav>
 <noscript><p class="notice">The clusters run in your browser and need JavaScript.</p></noscript>

@@ -69,7 +69,7 @@ export class Panel {
   constructor(history: History, code: NodeCode) {
     this.#history = history;
     const list = html("ul", { class: "rows" });
-    const isGo = history.twin === "go";
+    const isGo = history.style === "go";
     if (isGo) this.#addSelect(list, code);
     else this.#addRow(list, "lock", "lock", "One lock guards the whole state", () => "");
     const routines = isGo ? code.goroutines : code.threads;
@@ -152,7 +152,7 @@ export class Panel {
     const steps = times(latest?.runs ?? 0, "step");
     const step = stepping ? beats.slice(0, seen).findLast(({ ran }) => ran) : undefined;
     if (step !== undefined) return `${steps}. ${stepInWords(step)}`;
-    if (this.#history.twin === "go") return `${steps} so far, no lock`;
+    if (this.#history.style === "go") return `${steps} so far, no lock`;
     return `${steps} so far, the lock taken ${times(latest?.locks ?? 0, "time")}`;
   }
 }

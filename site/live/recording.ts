@@ -1,6 +1,6 @@
 /** The recording of a cluster, as plain data that the worker sends in chunks. */
 
-export type Twin = "go" | "threads";
+export type Style = "go" | "threads";
 
 export type NodeRole = "follower" | "preCandidate" | "candidate" | "leader" | "down";
 

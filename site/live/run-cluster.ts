@@ -26,7 +26,7 @@ import { external, simulate } from "../../src/testing/index.ts";
 import { Recorder } from "../trace/recorder.ts";
 import { type Action, linkOf, linksAt, linksOf, NODES } from "./actions.ts";
 import { BeatRecorder } from "./beats.ts";
-import type { Chunk, Flight, Landing, LogCell, Moment, Twin } from "./recording.ts";
+import type { Chunk, Flight, Landing, LogCell, Moment, Style } from "./recording.ts";
 
 const ELECTION_MS = 300;
 const HEARTBEAT_MS = 100;
@@ -45,7 +45,7 @@ const RETRY_MS = 40;
 const EVERYONE = Array.from({ length: NODES }, (_, i) => i + 1);
 
 export interface RunOptions {
-  readonly twin: Twin;
+  readonly style: Style;
   readonly seed: number;
   readonly actions: readonly Action[];
   /** The virtual time that a chunk covers. */
@@ -133,8 +133,8 @@ class ClusterRun {
   // ------------------------------------------------------------------------------------- the cluster
 
   #newCluster(): Cluster {
-    const { twin, seed } = this.#options;
-    const newNode = twin === "go" ? newGoroutineNode : newThreadsNode;
+    const { style, seed } = this.#options;
+    const newNode = style === "go" ? newGoroutineNode : newThreadsNode;
     const draws = Array.from({ length: NODES + 1 }, (_, id) => randomStream(seed * 31 + id * 7919));
     return new Cluster({
       voters: NODES,
@@ -286,10 +286,10 @@ class ClusterRun {
 
   /** Drops the messages on their way for which `isLost` is true. */
   #lose(isLost: (flight: Flight) => boolean): void {
-    const { underWay } = this.#recorder;
-    for (const [message, flight] of underWay) {
+    const { inFlight } = this.#recorder;
+    for (const [message, flight] of inFlight) {
       if (!isLost(flight)) continue;
-      underWay.delete(message);
+      inFlight.delete(message);
       this.#landings.push({ id: flight.id, ms: now(), arrived: false });
     }
   }

@@ -3,7 +3,7 @@
 import { type Action, type Links, linkOf, linksAt, NODES } from "./actions.ts";
 import type { Moment } from "./recording.ts";
 
-export interface StoryEvent {
+export interface LoggedEvent {
   readonly t: number;
   readonly node: number;
   readonly text: string;
@@ -12,12 +12,12 @@ export interface StoryEvent {
 }
 
 /** A prepared scene, as a URL hash. */
-export interface Story {
+export interface Scenario {
   readonly title: string;
   readonly hash: string;
 }
 
-export const STORIES: readonly Story[] = [
+export const SCENARIOS: readonly Scenario[] = [
   { title: "An election", hash: "#7" },
   { title: "The leader dies", hash: "#7/700w/900w/1060k3/1900w/2400s3" },
   {
@@ -33,31 +33,31 @@ export const STORIES: readonly Story[] = [
 
 const START = "Five nodes start without a leader. Each waits a random time to hear from one.";
 
-export function storyOf(moments: readonly Moment[], actions: readonly Action[]): StoryEvent[] {
-  const events: StoryEvent[] = [{ t: 0, node: 0, mark: null, text: START }];
-  const narrator = new Narrator(events);
-  for (const moment of moments.toSorted((a, b) => a.t - b.t)) narrator.add(moment);
+export function eventLogOf(moments: readonly Moment[], actions: readonly Action[]): LoggedEvent[] {
+  const events: LoggedEvent[] = [{ t: 0, node: 0, mark: null, text: START }];
+  const eventLog = new EventLog(events);
+  for (const moment of moments.toSorted((a, b) => a.t - b.t)) eventLog.add(moment);
   for (const [i, action] of actions.entries()) {
     // Cuts at the same instant are one event.
     const next = actions[i + 1];
     if (next?.atMs === action.atMs && next.kind === action.kind && action.kind !== "write")
       continue;
-    const text = partingOf(action, actions) ?? deedOf(action);
+    const text = partingOf(action, actions) ?? labelOf(action);
     events.push({ t: action.atMs, node: action.node, mark: "click", text });
   }
   return events.sort((one, other) => one.t - other.t);
 }
 
 /** Follows the cluster and reports what changes. */
-class Narrator {
-  readonly #events: StoryEvent[];
+class EventLog {
+  readonly #events: LoggedEvent[];
   readonly #before: Map<number, Moment> = new Map();
   /** The committed entries by index, as `term text`. */
   readonly #committed: string[] = [];
   #leader = 0;
   #members = nodesIn(Array.from({ length: NODES }, (_, i) => i + 1));
 
-  constructor(events: StoryEvent[]) {
+  constructor(events: LoggedEvent[]) {
     this.#events = events;
   }
 
@@ -70,7 +70,7 @@ class Narrator {
     this.#commits(moment);
   }
 
-  #say({ t, node }: Moment, text: string, mark: StoryEvent["mark"] = null): void {
+  #say({ t, node }: Moment, text: string, mark: LoggedEvent["mark"] = null): void {
     this.#events.push({ t, node, mark, text });
   }
 
@@ -173,7 +173,7 @@ function nodesIn(nodes: readonly number[]): string {
   return `nodes ${nodes.slice(0, -1).join(", ")} and ${nodes.at(-1)}`;
 }
 
-function deedOf({ kind, node, peer, text }: Action): string {
+function labelOf({ kind, node, peer, text }: Action): string {
   const link = `the link between nodes ${node} and ${peer}`;
   switch (kind) {
     case "kill":

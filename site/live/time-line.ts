@@ -3,7 +3,7 @@
 import { byId, html, set } from "../browser/dom.ts";
 import type { Action } from "./actions.ts";
 import type { Playback } from "./playback.ts";
-import type { StoryEvent } from "./story.ts";
+import type { LoggedEvent } from "./story.ts";
 
 const SHORTEST_MS = 3_000;
 /** The time shown beyond the current moment and the last action. */
@@ -14,7 +14,7 @@ export class TimeLine {
   readonly #marks: HTMLElement = byId("marks");
   readonly #clock: HTMLElement = byId("clock");
   #lengthMs = SHORTEST_MS;
-  #story: readonly StoryEvent[] = [];
+  #events: readonly LoggedEvent[] = [];
   #knownMs = 0;
 
   constructor(moveTo: (ms: number) => void, pause: () => void) {
@@ -38,14 +38,14 @@ export class TimeLine {
   }
 
   /** Marks the events of the story, as far as the run is computed. */
-  mark(story: readonly StoryEvent[], knownMs: number): void {
-    [this.#story, this.#knownMs] = [story, knownMs];
+  mark(story: readonly LoggedEvent[], knownMs: number): void {
+    [this.#events, this.#knownMs] = [story, knownMs];
     this.#drawMarks();
   }
 
   #drawMarks(): void {
     const lastMs = Math.min(this.#lengthMs, this.#knownMs);
-    const marks = this.#story
+    const marks = this.#events
       .filter(({ t, mark }) => mark !== null && t <= lastMs)
       .map(({ t, mark, node }) => {
         const left = `left:${((t / this.#lengthMs) * 100).toFixed(2)}%`;

@@ -5,14 +5,14 @@
  */
 
 import type { Action } from "./actions.ts";
-import type { Chunk, Twin } from "./recording.ts";
+import type { Chunk, Style } from "./recording.ts";
 import { runCluster } from "./run-cluster.ts";
 
 /** A request for a new run, or for more of the current one. */
 export type Order =
   | {
       readonly run: number;
-      readonly twin: Twin;
+      readonly style: Style;
       readonly seed: number;
       readonly actions: readonly Action[];
       readonly untilMs: number;

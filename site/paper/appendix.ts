@@ -23,9 +23,9 @@ import { LIBRARY_SUITES } from "../report-folder.ts";
 import { detailsOf } from "./run-details.ts";
 
 export function appendix(results: ResultSet): readonly Block[] {
-  const { headlines, effort } = results;
+  const { headlines, effort: runLength } = results;
   const title = heading(2, "Appendix: your run");
-  if (effort === "quick") return [title, ...detailsOf(results)];
+  if (runLength === "quick") return [title, ...detailsOf(results)];
   return [
     title,
     ...(headlines.length === 0 ? [] : [list(...headlines.map(escaped))]),

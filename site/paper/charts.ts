@@ -4,12 +4,12 @@ import { barsChart } from "../../bench/report/charts/bars.ts";
 import { curveChart } from "../../bench/report/charts/curve.ts";
 import type { Chart } from "../../bench/report/charts/draw.ts";
 import { ratiosChart } from "../../bench/report/charts/ratios.ts";
-import { idiomColourOf } from "../../bench/report/charts/subjects.ts";
+import { styleColourOf } from "../../bench/report/charts/subjects.ts";
 import { ratiosByClients } from "../../bench/report/figures/clients.ts";
 import { withClock } from "../../src/tools/benchmark/report/words.ts";
 import { complexityChart } from "../charts/complexity.ts";
 import { timelineChart } from "../charts/timeline.ts";
-import type { Material } from "../material.ts";
+import type { PageData } from "../material.ts";
 import { windowOf } from "../trace/trace.ts";
 import { filePairs } from "./code.ts";
 import type { Facts } from "./facts.ts";
@@ -20,20 +20,20 @@ type Draw = (name: string, facts: Facts) => Chart | undefined;
 /** The charts of benchmark results. */
 export const RUN_CHARTS: Readonly<Record<string, Draw>> = {
   "small-raft": smallRaft,
-  "raft-clients": (name, { material }) =>
+  "raft-clients": (name, { pageData }) =>
     curveChart(
       name,
       "The full Raft by clients (CPU time)",
       "clients",
-      ratiosByClients(material.results),
+      ratiosByClients(pageData.results),
     ),
   "cores-raft": secondCore("two-cores", "The small Raft, given a second core"),
   "cores-computation": secondCore("primes", "Counting primes, given a second core"),
 };
 
 const CODE_CHARTS: Readonly<Record<string, Draw>> = {
-  "complexity-cognitive": (name, { material }) =>
-    complexityChart(name, "Cognitive complexity", filePairs(material), (of) => of.cognitive),
+  "complexity-cognitive": (name, { pageData }) =>
+    complexityChart(name, "Cognitive complexity", filePairs(pageData), (of) => of.cognitive),
 };
 
 export function chartNamed(name: string, facts: Facts): Chart | undefined {
@@ -42,7 +42,7 @@ export function chartNamed(name: string, facts: Facts): Chart | undefined {
   return draw(name, facts);
 }
 
-export function timelines({ election, failover }: Material): readonly Chart[] {
+export function timelines({ election, failover }: PageData): readonly Chart[] {
   return Object.entries({ election, failover }).map(([name, trace]) => {
     const chart = timelineChart(`timeline-${name}`, windowOf(trace, trace.fromMs, trace.toMs));
     return { ...chart, title: `${chart.title} (virtual time)` };
@@ -59,7 +59,7 @@ function smallRaft(name: string, facts: Facts): Chart | undefined {
     name,
     withClock("Small Raft throughput", row),
     { ...row, subjects },
-    idiomColourOf,
+    styleColourOf,
   );
 }
 

@@ -3,7 +3,7 @@
 import { basename } from "node:path";
 import { type Totals, totalsOf } from "../../src/tools/metrics/measure.ts";
 import type { Pair } from "../charts/complexity.ts";
-import type { Material } from "../material.ts";
+import type { PageData } from "../material.ts";
 
 export const METRICS: Readonly<Record<string, (totals: Totals) => number>> = {
   lines: ({ lines }) => lines.source,
@@ -23,32 +23,32 @@ const SMALL_RAFTS: Readonly<Record<string, string>> = {
 const STATE_FILES = "owner, monitor";
 
 /** `program` is a small Raft, "full-csp", "full-threads", "owner" or, for lines, "shared". NaN if it was not counted. */
-export function countOf(material: Material, metric: string, program: string): number {
-  if (metric === "lines" && program === "shared") return material.sharedLines;
-  const totals = totalsFor(material, program);
+export function countOf(pageData: PageData, metric: string, program: string): number {
+  if (metric === "lines" && program === "shared") return pageData.sharedLines;
+  const totals = totalsFor(pageData, program);
   return (totals && METRICS[metric]?.(totals)) ?? Number.NaN;
 }
 
-function totalsFor(material: Material, program: string): Totals | undefined {
+function totalsFor(pageData: PageData, program: string): Totals | undefined {
   if (program === "owner")
-    return filePairs(material).find(({ label }) => label === STATE_FILES)?.go;
-  if (program.startsWith("full-")) return fullRaft(material, program.replace("full-", ""))?.totals;
-  return material.comparisons
+    return filePairs(pageData).find(({ label }) => label === STATE_FILES)?.go;
+  if (program.startsWith("full-")) return fullRaft(pageData, program.replace("full-", ""))?.totals;
+  return pageData.comparisons
     .filter(({ kind, title }) => kind !== "allExamples" && title.includes("27-raft"))
     .flatMap(({ rows }) => rows)
     .find(({ files }) => files.some(({ path }) => basename(path) === SMALL_RAFTS[program]))?.totals;
 }
 
-function fullRaft({ comparisons }: Material, folder: string) {
+function fullRaft({ comparisons }: PageData, folder: string) {
   return comparisons
     .find(({ kind, title }) => kind === "twins" && title.endsWith(": all files"))
     ?.rows.find(({ label }) => label === folder);
 }
 
 /** Returns the metrics of each file of the full Rafts, with zeros where one of them lacks it. */
-export function filePairs(material: Material): readonly Pair[] {
+export function filePairs(pageData: PageData): readonly Pair[] {
   const [goroutines = [], threads = []] = ["csp", "threads"].map(
-    (folder) => fullRaft(material, folder)?.files,
+    (folder) => fullRaft(pageData, folder)?.files,
   );
   const labelOf = ({ path }: { readonly path: string }): string =>
     basename(path, ".ts").replace(/^(owner|monitor)$/, STATE_FILES);

@@ -8,7 +8,7 @@ import { medianLimit } from "../../bench/report/figures/scale.ts";
 import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
 import type { RowResult, SubjectResult } from "../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
-import type { Material } from "../material.ts";
+import type { PageData } from "../material.ts";
 import { countOf, METRICS } from "./code.ts";
 
 const ROWS: Readonly<Record<string, string>> = {
@@ -36,17 +36,17 @@ const ROWS: Readonly<Record<string, string>> = {
 };
 
 export class Facts {
-  readonly material: Material;
+  readonly pageData: PageData;
 
-  constructor(material: Material) {
-    this.material = material;
+  constructor(pageData: PageData) {
+    this.pageData = pageData;
   }
 
   /** Undefined if the run lacks the row. Throws if the name is unknown. */
   row(name: string): RowResult | undefined {
     const id = ROWS[name];
     if (id === undefined) throw new Error(`site/paper/facts.ts has no row named "${name}"`);
-    return rowIn(this.material.results.suites, id);
+    return rowIn(this.pageData.results.suites, id);
   }
 
   /** The full Rafts on one event loop go by "csp" and "threads", like the small ones. */
@@ -58,7 +58,7 @@ export class Facts {
 
   /** A result in the unit of its row, or a code metric. */
   value(row: string, program: string): number {
-    if (row in METRICS) return countOf(this.material, row, program);
+    if (row in METRICS) return countOf(this.pageData, row, program);
     const subject = this.subject(row, program);
     const isSearch = ROWS[row]?.startsWith("scale/");
     return (isSearch ? medianLimit(subject)?.held : subject?.summary?.mean) ?? Number.NaN;

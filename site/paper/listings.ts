@@ -5,7 +5,7 @@
  */
 
 import type { Language, Listing } from "../../bench/report/document/document.ts";
-import type { Material } from "../material.ts";
+import type { PageData } from "../material.ts";
 
 class ExcerptError extends Error {
   override readonly name = "ExcerptError";
@@ -22,20 +22,20 @@ const LANGUAGES: Readonly<Record<string, Language>> = { ts: "typescript", go: "g
  * If an edit has removed either text and the material accepts warnings, the listing is the whole file.
  */
 export function linesListing(
-  material: Material,
+  pageData: PageData,
   path: string,
   title: string,
   from: string,
   until?: string,
 ): Listing {
   const language = LANGUAGES[path.replace(/^.*\./, "")] ?? "text";
-  const text = sourceOrEmpty(material, path);
+  const text = sourceOrEmpty(pageData, path);
   const start = text.indexOf(from);
   const end = until === undefined ? text.length : text.indexOf(until, start + from.length);
   if (start === -1 || end === -1) {
     const missing = start === -1 ? from : (until as string);
-    if (material.warn === undefined) throw new ExcerptError(path, missing);
-    material.warn(
+    if (pageData.warn === undefined) throw new ExcerptError(path, missing);
+    pageData.warn(
       `${path} no longer contains ${JSON.stringify(missing)}; the paper shows the whole file`,
     );
     return { title, language, source: text };
@@ -47,7 +47,7 @@ export function linesListing(
   return { title, language, source };
 }
 
-function sourceOrEmpty({ source }: Material, path: string): string {
+function sourceOrEmpty({ source }: PageData, path: string): string {
   try {
     return source(path);
   } catch (error) {

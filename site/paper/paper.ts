@@ -3,7 +3,7 @@
 import { type Document, escaped, notice } from "../../bench/report/document/document.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
-import type { Material } from "../material.ts";
+import type { PageData } from "../material.ts";
 import { appendix } from "./appendix.ts";
 import { Facts } from "./facts.ts";
 import { warningsAbout } from "./run-details.ts";
@@ -16,23 +16,23 @@ const TWO_RUNS = notice(
     "[the appendix](#appendix-your-run). Listings and code metrics come from your clone.",
 );
 
-/** The published paper, whose text describes the results in `material`. */
-export function paperOf(material: Material): Document {
+/** The published paper, whose text describes the results in `pageData`. */
+export function paperOf(pageData: PageData): Document {
   return {
-    ...textOf({ published: new Facts(material) }),
-    byline: `Measured on ${origin(material.results)}.`,
+    ...textOf({ published: new Facts(pageData) }),
+    byline: `Measured on ${origin(pageData.results)}.`,
   };
 }
 
-/** The paper that `npm start` writes. The results in `material` are the reader's. */
-export function paperWithOwnRun(material: Material): Document {
-  const { results } = material;
+/** The paper that `npm start` writes. The results in `pageData` are the reader's. */
+export function paperWithOwnRun(pageData: PageData): Document {
+  const { results } = pageData;
   const reference = readReferenceRun();
   // The figures of a quick run must not be compared with anything.
   const comparable = results.effort === "quick" ? { ...results, suites: [] } : results;
   const { title, blocks } = textOf({
-    published: new Facts({ ...material, results: reference }),
-    own: new Facts({ ...material, results: comparable }),
+    published: new Facts({ ...pageData, results: reference }),
+    own: new Facts({ ...pageData, results: comparable }),
   });
   return {
     title,
@@ -42,7 +42,7 @@ export function paperWithOwnRun(material: Material): Document {
 }
 
 function textOf(runs: Runs): Omit<Document, "byline"> {
-  const [title = "", ...lines] = runs.published.material.source(PAPER_SOURCE).split("\n");
+  const [title = "", ...lines] = runs.published.pageData.source(PAPER_SOURCE).split("\n");
   return { title: title.replace("# ", ""), blocks: blocksOf(lines.join("\n"), runs) };
 }
 

@@ -50,9 +50,9 @@ const FORMATS: Readonly<Record<string, Format>> = {
     rangeOf(
       facts.row(row)?.subjects.flatMap((subject) => medianLimit(subject)?.messages ?? []) ?? [],
     ),
-  version: ({ material }, name) => material.results.versions[name],
-  run({ material }, field) {
-    const { startedAt, machine, runs = 1 } = material.results;
+  version: ({ pageData }, name) => pageData.results.versions[name],
+  run({ pageData }, field) {
+    const { startedAt, machine, runs = 1 } = pageData.results;
     return {
       date: startedAt.slice(0, 10),
       cpu: machine.cpu,

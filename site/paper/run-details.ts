@@ -11,18 +11,23 @@ import {
 import { digits } from "../../src/tools/benchmark/report/words.ts";
 import type { ResultSet, SubjectResult as Subject } from "../../src/tools/benchmark/results.ts";
 
-const EFFORTS = {
+const RUN_LENGTHS = {
   quick: "quick: every program once on a small input",
   brief: "brief",
   full: "full",
 } as const;
 
-export function warningsAbout({ effort, ended, suites, notices }: ResultSet): readonly Block[] {
+export function warningsAbout({
+  effort: runLength,
+  ended,
+  suites,
+  notices,
+}: ResultSet): readonly Block[] {
   const failed = suites
     .flatMap(({ rows }) => rows.flatMap(({ subjects }) => subjects))
     .filter(({ outcome }) => outcome.kind === "failed").length;
   return [
-    effort === "quick" &&
+    runLength === "quick" &&
       "A quick run: every program ran once on a small input, to check its answer. Do not compare or quote its figures.",
     ...notices.map(escaped),
     ended === "early" && "The run was ended early. The results that it did not reach are missing.",
@@ -47,7 +52,7 @@ export function detailsOf(results: ResultSet): readonly Block[] {
           ["system", escaped(`${machine.platform} ${machine.arch}`)],
           ["started", results.startedAt],
           ["duration", `${Math.round(results.lastedMs / 1_000)} s`],
-          ["effort", EFFORTS[results.effort]],
+          ["run length", RUN_LENGTHS[results.effort]],
           ["commit", commit === null ? "unknown: not a repository" : commit.slice(0, 12)],
           ...Object.entries(versions).map(([name, version]) => [escaped(name), escaped(version)]),
         ],

@@ -66,11 +66,11 @@ function paragraphOf(text: string, runs: Runs): Block | readonly Block[] {
         kind,
         invitation: argument,
         html: clusters(),
-        instead: charts(caption(), timelines(published.material)),
+        instead: charts(caption(), timelines(published.pageData)),
       };
     case "listing": {
       const listings = placeholders.map(([, title = "", path = "", from = "", until]) =>
-        linesListing(published.material, path, title, from, until),
+        linesListing(published.pageData, path, title, from, until),
       );
       const [left, right] = listings;
       return left && right && listings.length === 2 ? pair(left, right) : listings.map(listing);

@@ -46,7 +46,7 @@ export function tutorialPrograms(source: (path: string) => string): ReadyProgram
 }
 
 /** What the playground lacks, by the code that needs it in our examples and tutorial. The first match counts. */
-const OBSTACLES: readonly (readonly [code: RegExp, reason: string])[] = [
+const UNSUPPORTED: readonly (readonly [code: RegExp, reason: string])[] = [
   [
     /from "goroutine-kit\/(parallel|threading\/os)"/,
     "it needs worker threads, and the playground simulates a single event loop",
@@ -60,7 +60,7 @@ const OBSTACLES: readonly (readonly [code: RegExp, reason: string])[] = [
 
 /** Why the playground cannot run one of our TypeScript programs; undefined if it can. */
 export function whyUnplayable(source: string): string | undefined {
-  return OBSTACLES.find(([code]) => code.test(source))?.[1];
+  return UNSUPPORTED.find(([code]) => code.test(source))?.[1];
 }
 
 /** Under seed 0, goroutines rarely overlap: one worker takes every job, and nobody waits for a lock. */

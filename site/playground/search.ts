@@ -24,12 +24,12 @@ export interface Search {
 }
 
 /** No further seeds are tried after this time. */
-const PATIENCE_MS = 2000;
+const TIMEOUT_MS = 2000;
 
 export async function search(
   program: Program,
   seeds: number,
-  patienceMs: number = PATIENCE_MS,
+  timeoutMs: number = TIMEOUT_MS,
 ): Promise<Search> {
   // Interleaved, so that a search that runs out of time has still tried each order.
   const all = Array.from({ length: seeds }, (_, seed) => [
@@ -40,7 +40,7 @@ export async function search(
   const begun = performance.now();
   let tried = 0;
   for (const seed of all) {
-    if (performance.now() - begun >= patienceMs) break;
+    if (performance.now() - begun >= timeoutMs) break;
     const { lines, failure } = await run(program, seed);
     const text = [...lines, failure.split("\n")[0] ?? ""].filter((line) => line !== "").join("\n");
     const known = outcomes.get(text);

@@ -119,7 +119,7 @@ class Timeline {
   /** Everything recorded up to `endMs`. */
   seen(endMs: number): Pick<Trace, "roles" | "messages" | "marks"> {
     const last = [...this.#present.values()].map((span) => ({ ...span, toMs: endMs }));
-    const lost = [...this.recorder.underWay].map(([message, sentMs]) =>
+    const lost = [...this.recorder.inFlight].map(([message, sentMs]) =>
       told(message, sentMs, null),
     );
     return {

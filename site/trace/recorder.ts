@@ -15,7 +15,7 @@ export interface Records<F> {
 
 export class Recorder<F> {
   /** The messages that were sent and have not arrived. */
-  readonly underWay: Map<Message, F> = new Map();
+  readonly inFlight: Map<Message, F> = new Map();
   readonly #records: Records<F>;
 
   constructor(records: Records<F>) {
@@ -41,8 +41,8 @@ export class Recorder<F> {
       open: (receiver) =>
         transport.open({
           deliver: (message) => {
-            const flight = this.underWay.get(message);
-            this.underWay.delete(message);
+            const flight = this.inFlight.get(message);
+            this.inFlight.delete(message);
             if (flight !== undefined) this.#records.arrived(message, flight);
             receiver.deliver(message);
           },
@@ -50,7 +50,7 @@ export class Recorder<F> {
         }),
       send: (message) => {
         const flight = this.#records.sent(message);
-        if (flight !== undefined) this.underWay.set(message, flight);
+        if (flight !== undefined) this.inFlight.set(message, flight);
         transport.send(message);
       },
       close: () => transport.close(),

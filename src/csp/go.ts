@@ -7,7 +7,7 @@
  */
 
 import { nameForCopies } from "../runtime/copies.ts";
-import { seeEpilogues, spawn } from "../runtime/goroutine.ts";
+import { markExitOrderObservable, spawn } from "../runtime/goroutine.ts";
 import { liveCount } from "../runtime/live.ts";
 import { type Operation, operation, type Parked } from "../runtime/operation.ts";
 import { GOEXIT } from "../runtime/panic.ts";
@@ -85,7 +85,7 @@ export function named<F extends GoroutineFunction>(name: string, fn: F): F {
 
 /** The number of goroutines that have started and not yet ended: Go's runtime.NumGoroutine. */
 export function NumGoroutine(): number {
-  seeEpilogues();
+  markExitOrderObservable();
   return liveCount();
 }
 

@@ -8,7 +8,7 @@
  */
 
 import { type CancelSignal, signalOf } from "../runtime/cancellation/cancel.ts";
-import { MAKER } from "../runtime/copies.ts";
+import { BRAND } from "../runtime/copies.ts";
 import { type Goroutine, isThenable } from "../runtime/goroutine.ts";
 import { fail, park, ready, withinSlice } from "../runtime/scheduler.ts";
 import { type WaitedOn, type Waiter, WaitQueue } from "../runtime/waiter.ts";
@@ -17,7 +17,7 @@ import { Case, type CaseResult } from "./case.ts";
 /** Returns the case that waits for `source`; null if that is neither a promise nor an AbortSignal. */
 export function oneShotCase<T>(source: unknown): Case<T> | null {
   // Operations have a `then` too, which throws.
-  if (typeof source !== "object" || source === null || MAKER in source) return null;
+  if (typeof source !== "object" || source === null || BRAND in source) return null;
   if (isThenable(source)) return promiseCase(source as PromiseLike<T>);
   const isSignal = "aborted" in source && "addEventListener" in source;
   return isSignal ? new SignalCase<T>(signalOf(source as AbortSignal)) : null;

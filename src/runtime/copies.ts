@@ -27,21 +27,21 @@ export function nameForCopies(of: string): string {
 }
 
 /** The property by which an object identifies the copy that created it. */
-export const MAKER: unique symbol = Symbol.for("goroutine-kit/maker");
+export const BRAND: unique symbol = Symbol.for("goroutine-kit/maker");
 
 /** Identifies a copy of this package. */
-export interface Maker {
+export interface Brand {
   readonly version: string;
   readonly protocol: number;
 }
 
-export const thisCopy: Maker = { version: VERSION, protocol: PROTOCOL };
+export const thisCopy: Brand = { version: VERSION, protocol: PROTOCOL };
 
 /** A note for error messages if `value` comes from an incompatible copy, else an empty string. */
 export function incompatibleCopyNote(value: object): string {
-  const maker = (value as { [MAKER]?: Maker })[MAKER];
-  if (maker === undefined || maker.protocol === PROTOCOL) return "";
-  return ` of goroutine-kit ${maker.version}, which goroutine-kit ${VERSION} cannot work with (protocols ${maker.protocol} and ${PROTOCOL}): install one version of both`;
+  const brand = (value as { [BRAND]?: Brand })[BRAND];
+  if (brand === undefined || brand.protocol === PROTOCOL) return "";
+  return ` of goroutine-kit ${brand.version}, which goroutine-kit ${VERSION} cannot work with (protocols ${brand.protocol} and ${PROTOCOL}): install one version of both`;
 }
 
 /** Returns a value shared by all copies with this protocol; the first caller creates it. */

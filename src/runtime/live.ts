@@ -29,11 +29,11 @@ import { type GoroutineFunction, runQueueLength } from "./runqueue.ts";
 import { type AnyGoroutine, recentQueues } from "./waiter.ts";
 
 /** The id of every Kind. */
-const AGED = -1;
+const WEAKLY_HELD = -1;
 
 /** Goroutines with the same name, start location and wait reason. */
 class Kind implements Live {
-  readonly id: number = AGED;
+  readonly id: number = WEAKLY_HELD;
   older = null;
   newer = null;
   readonly name: string;
@@ -51,7 +51,7 @@ class Kind implements Live {
 }
 
 /** The aged goroutines of a world. */
-class Aged {
+class WeaklyHeld {
   readonly #refs: WeakRef<Live>[] = [];
   readonly #kinds: Map<string, Kind> = new Map();
   #alive = 0;
@@ -139,7 +139,7 @@ class Aged {
 // non-null.
 let list: Live = emptyList();
 let count = 0;
-let aged = new Aged();
+let weaklyHeld = new WeaklyHeld();
 /** The length of the list at which goroutines start to age. */
 let ageAt = OLDEST_KEPT + 2 * BATCH;
 let lastId = 0;
@@ -164,7 +164,7 @@ export function nextNumber(kind: string): number {
 }
 
 /** Adds a goroutine that is starting to the list. */
-export function enlist(g: Live): void {
+export function registerGoroutine(g: Live): void {
   const { older } = list;
   g.older = older;
   g.newer = list;
@@ -178,8 +178,8 @@ export function enlist(g: Live): void {
 /** Replaces the record `g` with `next`, which represents the same goroutine. */
 export function replace(g: Live, next: Live): void {
   const { older, newer } = g;
-  if (newer?.id === AGED) {
-    aged.replace(g, next);
+  if (newer?.id === WEAKLY_HELD) {
+    weaklyHeld.replace(g, next);
     return;
   }
   next.older = older;
@@ -194,8 +194,8 @@ export function replace(g: Live, next: Live): void {
 export function delist(g: Live): boolean {
   const { older, newer } = g;
   if (newer === null) return false;
-  if (newer.id === AGED) {
-    aged.end(g);
+  if (newer.id === WEAKLY_HELD) {
+    weaklyHeld.end(g);
     publishEnd(g);
     return true;
   }
@@ -220,14 +220,14 @@ export function lives(goroutine: AnyGoroutine): boolean {
 
 /** The number of goroutines that have started and not ended. */
 export function liveCount(): number {
-  return count + aged.alive;
+  return count + weaklyHeld.alive;
 }
 
 /** All live goroutines, oldest first. */
 export function liveGoroutines(): AnyGoroutine[] {
   const all: AnyGoroutine[] = [];
   for (let g = list.older; g !== null; g = g.older) all.push(g);
-  const old = aged.list();
+  const old = weaklyHeld.list();
   return old.length === 0 ? all.reverse() : all.concat(old).sort((a, b) => a.id - b.id);
 }
 
@@ -248,7 +248,7 @@ function age(): void {
       if (older !== null) older.newer = newer;
       g.older = null;
       count--;
-      aged.add(g, reasons.get(g), startStack(g));
+      weaklyHeld.add(g, reasons.get(g), startStack(g));
     }
     g = older;
   }
@@ -271,23 +271,23 @@ function findWaitReasons(reasons: Map<AnyGoroutine, string>): number {
 
 afterCollection(() => {
   if (count >= OLDEST_KEPT + 2 * BATCH) age();
-  aged.count();
+  weaklyHeld.count();
 });
 
 /** Goroutines that were garbage-collected because nothing could wake them. */
 export function goroutineLeaks(): GoroutineLeak[] {
-  return aged.leaks();
+  return weaklyHeld.leaks();
 }
 
 /** A function that runs a goroutine on behalf of another function, whose name reports should show. */
-export interface StandIn {
+export interface Wrapper {
   (...args: never[]): unknown;
-  standsFor?: GoroutineFunction;
+  wraps?: GoroutineFunction;
 }
 
 /** The name of a goroutine's function, for reports. */
-export function nameOf(fn: StandIn): string {
-  const { name } = fn.standsFor ?? fn;
+export function nameOf(fn: Wrapper): string {
+  const { name } = fn.wraps ?? fn;
   return name === "" ? "anonymous" : name;
 }
 
@@ -297,21 +297,27 @@ export interface World {
   readonly count: number;
   readonly lastId: number;
   readonly numbers: Map<string, number>;
-  readonly aged: Aged;
+  readonly weaklyHeld: WeaklyHeld;
 }
 
 export function emptyWorld(): World {
-  return { list: emptyList(), count: 0, lastId: 0, numbers: new Map(), aged: new Aged() };
+  return {
+    list: emptyList(),
+    count: 0,
+    lastId: 0,
+    numbers: new Map(),
+    weaklyHeld: new WeaklyHeld(),
+  };
 }
 
 /** Installs another world and returns the previous one. */
 export function swapWorld(world: World): World {
-  const before: World = { list, count, lastId, numbers, aged };
+  const before: World = { list, count, lastId, numbers, weaklyHeld };
   list = world.list;
   count = world.count;
   lastId = world.lastId;
   numbers = world.numbers;
-  aged = world.aged;
+  weaklyHeld = world.weaklyHeld;
   ageAt = Math.max(OLDEST_KEPT + BATCH, count) + BATCH;
   return before;
 }

@@ -18,7 +18,7 @@
  *   thing, the waiter.
  */
 
-import { MAKER, type Maker, sharedByCopies, thisCopy } from "./copies.ts";
+import { BRAND, type Brand, sharedByCopies, thisCopy } from "./copies.ts";
 import type { Goroutine } from "./goroutine.ts";
 import * as state from "./running.ts";
 import { postpone } from "./scheduler.ts";
@@ -66,7 +66,7 @@ export abstract class Operation<T> implements Iterable<Parked> {
    */
   abstract perform(g: Goroutine): boolean;
 
-  get [MAKER](): Maker {
+  get [BRAND](): Brand {
     return thisCopy;
   }
 

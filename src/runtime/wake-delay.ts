@@ -84,7 +84,7 @@ function readyDelayed(w: Waiter, delay: WakeDelay): void {
 }
 
 /** Reports whether delayed waiters will resume, or have since the last call. A simulation must then await more jobs. */
-export function hasDelayedJobs(): boolean {
+export function hasDelayedWakeUps(): boolean {
   const has = watching || hasRunDry;
   hasRunDry = false;
   return has;

@@ -2,10 +2,10 @@
 
 import type { Chooser } from "../runtime/random.ts";
 import type { Origin } from "./errors.ts";
-import type { GapFinder } from "./gap-finder.ts";
+import type { OffsetFinder } from "./gap-finder.ts";
 import type { Caller, Order, Schedule } from "./schedule.ts";
 
-export interface Direction {
+export interface Strategy {
   readonly origin: Origin;
   readonly order: Order;
   readonly caller: Caller;
@@ -15,7 +15,7 @@ export interface Direction {
   schedule(): Schedule;
   /** Makes the program's choices if no seed does. */
   readonly chooser?: Chooser;
-  readonly gapFinder?: GapFinder | undefined;
+  readonly offsetFinder?: OffsetFinder | undefined;
   /** True if the goroutine of each step must be known, and a transcript has files and lines. */
   readonly explains?: boolean;
   /** True to look for real I/O only now and then, and at the end. A check at each jump doubles a short run's cost. */
@@ -23,6 +23,6 @@ export interface Direction {
 }
 
 /** The seed of a run's random numbers; 0 for all runs of `exploreAll`. */
-export function seedOf({ origin }: Direction): number {
+export function seedOf({ origin }: Strategy): number {
   return typeof origin === "number" ? origin : 0;
 }

@@ -6,7 +6,7 @@
  * - The work is limited by numbers of runs and steps, never by time, so the explanation is the same each time.
  */
 
-import type { Direction } from "./direction.ts";
+import type { Strategy } from "./direction.ts";
 import { NotRepeatableError, StepLimitError } from "./errors.ts";
 import { type Options, optionsText } from "./options.ts";
 import { kindOf, summaryOf } from "./repeat.ts";
@@ -61,16 +61,16 @@ export async function explainSeed(
 
 /** Replays a failed run, and returns its steps as the end of a message. */
 export async function explainSchedule(
-  direction: Direction,
+  strategy: Strategy,
   failed: Ended,
   fn: Program<unknown>,
   options: Options,
-  heading: string = headingOf(direction),
+  heading: string = headingOf(strategy),
 ): Promise<string> {
   if (failed.steps > LONGEST_RUN) return "";
   const lines: string[] = [];
   const transcript = (line: string) => void lines.push(line);
-  const again = await attempt({ ...direction, explains: true }, fn, { ...options, transcript });
+  const again = await attempt({ ...strategy, explains: true }, fn, { ...options, transcript });
   if (kindOf(again) !== kindOf(failed)) return notRepeated(again);
   const hidden = lines.length - SHOWN_STEPS;
   if (hidden > 0) lines.splice(0, hidden, `(the option transcript shows the first ${hidden} too)`);
@@ -100,7 +100,7 @@ async function shrink(
   return best;
 }
 
-function headingOf({ order, caller, pauses }: Direction): string {
+function headingOf({ order, caller, pauses }: Strategy): string {
   if (order !== "real") return "Steps";
   const machine = pauses === undefined ? "" : " on a busy machine";
   return `Steps, in the order of a real run${machine}, called from a ${caller}`;

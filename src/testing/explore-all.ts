@@ -13,7 +13,7 @@ import { warnOfExtra } from "../runtime/options.ts";
 import { DroppedTimers } from "./dropped-timers.ts";
 import { OptionError, ScheduleError } from "./errors.ts";
 import { explainSchedule } from "./explain.ts";
-import { GapFinder, type Traits } from "./gap-finder.ts";
+import { OffsetFinder, type Traits } from "./gap-finder.ts";
 import { checkOptions, type Options, type SimulateOptions, warnOfOthers } from "./options.ts";
 import { Outcomes } from "./outcomes.ts";
 import { Path, SEARCHES } from "./path.ts";
@@ -111,7 +111,7 @@ class Explorer<T> {
   readonly #from: readonly number[];
   readonly #dropped: DroppedTimers;
   #firstSummary = "";
-  #hasGaps = false;
+  #hasOffsets = false;
   readonly #traits: Traits = new Set();
   #wasCutOff = false;
 
@@ -132,11 +132,11 @@ class Explorer<T> {
   }
 
   async tryAllFrom(start: Path): Promise<void> {
-    this.#hasGaps = start.search.order !== "steps";
+    this.#hasOffsets = start.search.order !== "steps";
     await this.#tryAll(start);
     for (const search of SEARCHES.slice(SEARCHES.indexOf(start.search) + 1)) {
       const isIdleMachine = search.order === "real" && search.pauses === undefined;
-      if (isIdleMachine || (this.#hasGaps && !this.#wasCutOff))
+      if (isIdleMachine || (this.#hasOffsets && !this.#wasCutOff))
         await this.#tryAll(new Path(search));
     }
     if (!this.hasMissedTimer) await checkReplay(FIRST_RUN, this.#firstSummary, this.#replayFirst);
@@ -164,20 +164,20 @@ class Explorer<T> {
   }
 
   readonly #replay = (schedule: readonly number[]) =>
-    attempt(Path.from(schedule).direction(), this.#fn, { ...this.#options, transcript: null });
+    attempt(Path.from(schedule).strategy(), this.#fn, { ...this.#options, transcript: null });
 
   readonly #replayFirst = () => this.#replay(this.#from);
 
   async #tryOne(path: Path): Promise<void> {
     const { taken: schedule, search } = path;
     const { order } = search;
-    const found = (gap: number) => {
-      this.#hasGaps = true;
-      path.offerGap(gap);
+    const found = (offset: number) => {
+      this.#hasOffsets = true;
+      path.offerOffset(offset);
     };
-    const seeksGaps = order === "overlap" || (order === "steps" && !this.#hasGaps);
-    const gapFinder = seeksGaps ? new GapFinder(this.#traits, found) : undefined;
-    const ended = await attempt(path.direction(gapFinder), this.#fn, this.#options);
+    const seeksOffsets = order === "overlap" || (order === "steps" && !this.#hasOffsets);
+    const offsetFinder = seeksOffsets ? new OffsetFinder(this.#traits, found) : undefined;
+    const ended = await attempt(path.strategy(offsetFinder), this.#fn, this.#options);
     if (this.#dropped.hasMissed(ended)) {
       this.hasMissedTimer = true;
       return this.#dropped.fireMissed(ended);
@@ -185,15 +185,15 @@ class Explorer<T> {
     path.checkFollowed("error" in ended);
     if ("error" in ended) {
       if (this.#firstSummary !== "") await checkBlame(FIRST_RUN, ended, this.#replayFirst);
-      const direction = Path.from(schedule).direction();
-      const text = await explainSchedule(direction, ended, this.#fn, this.#options);
+      const strategy = Path.from(schedule).strategy();
+      const text = await explainSchedule(strategy, ended, this.#fn, this.#options);
       throw new ScheduleError(schedule, this.schedules, ended.error, text);
     }
     if (this.#dropped.hasNewKind(ended))
       await this.#dropped.check("exploreAll: a schedule", ended, () => this.#replay(schedule));
     this.#firstSummary ||= summaryOf(ended);
-    if (ended.isInexact || gapFinder?.hasMissed) this.complete = false;
-    this.#hasGaps ||= this.#traits.size > 0;
+    if (ended.isInexact || offsetFinder?.hasMissed) this.complete = false;
+    this.#hasOffsets ||= this.#traits.size > 0;
     const isCounted = order === "steps" || path.overlaps;
     this.outcomes.add(ended.texts, { count: 1, schedule }, isCounted);
     if (isCounted) this.schedules++;

@@ -51,7 +51,7 @@ export interface Occurrences {
 /** The number of given seeds for each further run in the other orders. */
 const SEEDS_PER_RUN = { overlap: 8, real: 50 } as const;
 /** The work between two turns of the event loop, about a millisecond, and the work of a run beside its steps. */
-const STEPS_PER_TURN = 2000;
+const STEPS_PER_LOOP_ITERATION = 2000;
 const STEPS_PER_RUN = 20;
 
 /**
@@ -100,7 +100,7 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
   const further: Record<"overlap" | "real", number[]> = { overlap: [], real: [] };
   let first: { readonly seed: number; readonly summary: string } | undefined;
   let [tried, steps, elapsedMs] = [0, 0, 0];
-  let stepsToTurn = 0;
+  let stepsUntilYield = 0;
   const dropped = new DroppedTimers(options);
   const replay = (seed: number) => () =>
     attempt(seeded(seed), fn, { ...options, transcript: null });
@@ -127,9 +127,9 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
       steps += ended.steps;
       elapsedMs += ended.elapsedMs;
     }
-    stepsToTurn -= STEPS_PER_RUN + ended.steps;
-    if (stepsToTurn > 0) return;
-    stepsToTurn = STEPS_PER_TURN;
+    stepsUntilYield -= STEPS_PER_RUN + ended.steps;
+    if (stepsUntilYield > 0) return;
+    stepsUntilYield = STEPS_PER_LOOP_ITERATION;
     await yieldBetweenRuns();
   }
 

@@ -12,10 +12,10 @@
  *   piece awaits an older promise, which the second resumption may settle, or if such a step may queue jobs behind it.
  */
 
-import { collectEpilogues, type Epilogues } from "../runtime/goroutine.ts";
+import { collectExitCallbacks, type ExitCallbacks } from "../runtime/goroutine.ts";
 import { postponedAt, postponedCount, READY } from "../runtime/scheduler.ts";
 import { START } from "../runtime/waiter.ts";
-import { queueJob, watchPromises } from "./host.ts";
+import { enqueueMicrotask, watchPromises } from "./host.ts";
 import { ROUNDS, TICKS } from "./schedule.ts";
 
 function isRunnablePostponed(): boolean {
@@ -32,12 +32,12 @@ export type Traits = Set<"sees epilogues" | "queues jobs at once">;
 /** The way in which a step begins: as a promise job, at once, or among the jobs of the step before. */
 export type Beginning = "job" | "at once" | "overlap";
 
-export class GapFinder {
+export class OffsetFinder {
   /** True if there may be gaps that were not found. */
   hasMissed = false;
   readonly #traits: Traits;
-  readonly #found: (gap: number) => void;
-  readonly #epilogues: Epilogues = { promises: new Set(), areSeen: false };
+  readonly #found: (offset: number) => void;
+  readonly #exitCallbacks: ExitCallbacks = { promises: new Set(), areSeen: false };
   /** The promises that the current step has created. */
   readonly #young = new Set<unknown>();
   #awaitsOlder = false;
@@ -45,14 +45,14 @@ export class GapFinder {
   #pieces = 0;
 
   /** Adds to `traits` what the run shows. */
-  constructor(traits: Traits, found: (gap: number) => void) {
+  constructor(traits: Traits, found: (offset: number) => void) {
     this.#traits = traits;
     this.#found = found;
   }
 
   /** Starts to count promise jobs. Returns a function that stops it. */
   start(): () => void {
-    const countsEpilogues = this.#traits.has("sees epilogues");
+    const countsExitCallbacks = this.#traits.has("sees epilogues");
     const stop = watchPromises({
       init: (promise, parent) => {
         this.#young.add(promise);
@@ -61,21 +61,21 @@ export class GapFinder {
       },
       before: (promise) => {
         this.#jobs++;
-        if (!this.#epilogues.promises.delete(promise) || countsEpilogues) this.#pieces++;
+        if (!this.#exitCallbacks.promises.delete(promise) || countsExitCallbacks) this.#pieces++;
       },
     });
     this.hasMissed = stop === undefined;
-    collectEpilogues(this.#epilogues);
+    collectExitCallbacks(this.#exitCallbacks);
     return () => {
-      if (this.#epilogues.areSeen) this.#traits.add("sees epilogues");
-      collectEpilogues(null);
+      if (this.#exitCallbacks.areSeen) this.#traits.add("sees epilogues");
+      collectExitCallbacks(null);
       stop?.();
     };
   }
 
   /** Notes that a step follows another with no gap at all, as those after a generator do in the order `"steps"`. */
-  skipGap(): void {
-    queueJob(() => {
+  skipOffset(): void {
+    enqueueMicrotask(() => {
       // This job is one itself.
       this.#jobs--;
       if (--this.#pieces > 0) this.#traits.add("queues jobs at once");
@@ -94,7 +94,7 @@ export class GapFinder {
     const startRound = (round: number) => {
       if (postponedCount() > 0) open.push(round);
       [this.#jobs, this.#pieces] = [0, 0];
-      queueJob(() => endRound(round + 1));
+      enqueueMicrotask(() => endRound(round + 1));
     };
     const endRound = (rounds: number) => {
       // This job is one itself.

@@ -27,7 +27,7 @@ export const nextTick: ((callback: () => void) => void) | undefined =
   hostProcess && unfaked(hostProcess, "nextTick").bind(hostProcess);
 
 /** Queues a promise job that does not throw. */
-export function queueJob(job: () => void): void {
+export function enqueueMicrotask(job: () => void): void {
   // oxlint-disable-next-line typescript/no-floating-promises
   READY.then(job);
 }

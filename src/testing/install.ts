@@ -16,11 +16,11 @@ import { node, timerPromises, timers } from "./host.ts";
 import {
   type Fn,
   notices,
-  standInFor,
   targets,
   timeOrigin,
   type Virtual,
   type Virtuals,
+  wrapperFor,
 } from "./stand-ins.ts";
 
 type Undo = () => void;
@@ -32,18 +32,18 @@ let installations = 0;
 let undoTargets: Undo[] = [];
 /** For each replaced property, a function that removes what the program has put in its place. */
 let repairs: Undo[] = [];
-let installationsInTurn = 0;
+let installationsInIteration = 0;
 let undoNotices: Undo[] | null = null;
 
 /** Installs the stand-ins, except on frozen objects. Returns a function that restores the originals. */
-export function installStandIns(): Undo {
+export function installWrappers(): Undo {
   if (node === undefined) return () => {};
   if (installations === 0) install();
   installations++;
   return () => {
     if (--installations > 0) return;
     for (const each of undoTargets.reverse()) each();
-    if (installationsInTurn < LONG_LOOP) restoreRest();
+    if (installationsInIteration < LONG_LOOP) restoreRest();
   };
 }
 
@@ -57,7 +57,7 @@ function install(): void {
   const real = performance.timeOrigin;
   undoTargets.push(redefine(performance, "timeOrigin", { get: () => timeOrigin() ?? real }));
   if (isFirst) syncImports();
-  if (installationsInTurn++ === 0) macrotask(endTurn);
+  if (installationsInIteration++ === 0) macrotask(endIteration);
 }
 
 /** Removes the fake timers and mocks that were installed over the stand-ins. */
@@ -65,8 +65,8 @@ export function removeFakes(): void {
   for (const each of repairs) each();
 }
 
-function endTurn(): void {
-  installationsInTurn = 0;
+function endIteration(): void {
+  installationsInIteration = 0;
   if (installations === 0) restoreRest();
 }
 
@@ -94,7 +94,7 @@ function replaceAll(all: readonly [object | undefined, Virtuals][], repairs?: Un
       const virtual = virtuals[name] as Virtual;
       if (typeof original !== "function") continue;
       if (name === "nextTick") undo.push(pinNextTick(on, original, virtual));
-      else undo.push(replace(on, name, standInFor(original, virtual)));
+      else undo.push(replace(on, name, wrapperFor(original, virtual)));
       repairs?.push(keep(on, name));
     }
   }
@@ -138,7 +138,7 @@ function redefine(on: object, name: string, next: PropertyDescriptor): Undo {
 function pinNextTick(on: object, original: Fn, virtual: Virtual): Undo {
   let assigned = original;
   const undo = redefine(on, "nextTick", {
-    get: () => standInFor(assigned, virtual),
+    get: () => wrapperFor(assigned, virtual),
     set: (next: Fn) => {
       assigned = (originals.get(next) as Fn | undefined) ?? next;
     },

@@ -9,7 +9,7 @@
  */
 
 import "../runtime/dispose.ts";
-import { pauseAging } from "../runtime/diagnostics/aging.ts";
+import { pauseWeakening } from "../runtime/diagnostics/aging.ts";
 import {
   dumpOf,
   type FoundWait,
@@ -29,18 +29,18 @@ import { current } from "./run.ts";
 
 // A goroutine that is not parked may await the platform, and end when that has finished. It is given this many turns of
 // the event loop.
-const TURNS_FOR_THE_PLATFORM = 1000;
+const ITERATIONS_FOR_THE_PLATFORM = 1000;
 
 // Turns during a file operation do not count, since a busy disk outlasts them. They are bounded too, because the
 // operation may be unrelated and never end.
-const TURNS_FOR_FILES = 100_000;
+const ITERATIONS_FOR_FILES = 100_000;
 
 /** A running check, made by `leakCheck`. */
 export class LeakCheck implements AsyncDisposable {
   readonly #before: ReadonlySet<number>;
   readonly #olderWaits = new WeakSet<Waiter>(parkedWaits().map(({ waiter }) => waiter));
   // Keeps leaked goroutines from being garbage-collected, since they would not be found then.
-  readonly #releaseAll: () => void = pauseAging();
+  readonly #releaseAll: () => void = pauseWeakening();
 
   constructor() {
     this.#before = new Set(liveGoroutines().map((g) => g.id));
@@ -68,12 +68,12 @@ export class LeakCheck implements AsyncDisposable {
   }
 
   async #settle(): Promise<void> {
-    let [turns, fileTurns] = [0, 0];
-    while (this.#started().length > 0 && turns < TURNS_FOR_THE_PLATFORM) {
-      await oneTurn();
+    let [turns, fileIterations] = [0, 0];
+    while (this.#started().length > 0 && turns < ITERATIONS_FOR_THE_PLATFORM) {
+      await nextLoopIteration();
       if (!isIdle()) continue;
-      if (fileTurns < TURNS_FOR_FILES && hasFileRequest()) {
-        fileTurns++;
+      if (fileIterations < ITERATIONS_FOR_FILES && hasFileRequest()) {
+        fileIterations++;
         continue;
       }
       turns++;
@@ -126,7 +126,7 @@ export function leakCheck(): LeakCheck {
 }
 
 // Waits for one turn of the event loop and all its promise jobs.
-function oneTurn(): Promise<void> {
+function nextLoopIteration(): Promise<void> {
   return new Promise((resolve) => macrotask(() => afterMicrotasks(resolve)));
 }
 

@@ -7,13 +7,13 @@
  * - A written schedule begins with the tag of its search: its index in SEARCHES, negated. The first search has none.
  */
 
-import type { Direction } from "./direction.ts";
+import type { Strategy } from "./direction.ts";
 import { NotRepeatableError, OptionError } from "./errors.ts";
-import type { GapFinder } from "./gap-finder.ts";
+import type { OffsetFinder } from "./gap-finder.ts";
 import { CALLERS, DRAINED } from "./schedule.ts";
 
 /** One tree of choices. */
-export type Search = Pick<Direction, "order" | "caller" | "pauses">;
+export type Search = Pick<Strategy, "order" | "caller" | "pauses">;
 
 /** The pauses (steps.ts) in one run. A real slice that follows one has a whole millisecond, so a third is rare. */
 const PAUSES = 2;
@@ -32,7 +32,7 @@ interface Choice {
   /** The number of alternatives; 0 until a run has come here, and for a gap. */
   count: number;
   /** For a gap: the alternatives that were not tried yet. */
-  gaps?: number[];
+  offsets?: number[];
 }
 
 /** The choices of a run: first those given, then the first alternative each time. */
@@ -41,7 +41,7 @@ export class Path {
   readonly #choices: Choice[];
   #at = 0;
   /** The alternatives of the latest gap, if this run is the first to come to it. */
-  #newGaps: number[] | null = null;
+  #newOffsets: number[] | null = null;
   #mismatch: NotRepeatableError | null = null;
 
   constructor(search: Search, given: readonly number[] = []) {
@@ -69,13 +69,13 @@ export class Path {
 
   /** True if a step begins before the jobs of the one before are done. */
   get overlaps(): boolean {
-    return this.#choices.some(({ chosen, gaps }) => gaps !== undefined && chosen !== DRAINED);
+    return this.#choices.some(({ chosen, offsets }) => offsets !== undefined && chosen !== DRAINED);
   }
 
-  direction(gapFinder?: GapFinder): Direction {
-    const schedule = { choose: this.#choose, gap: this.#gap };
+  strategy(offsetFinder?: OffsetFinder): Strategy {
+    const schedule = { choose: this.#choose, offset: this.#offset };
     return {
-      gapFinder,
+      offsetFinder,
       origin: this.taken,
       ...this.search,
       chooser: this.#choose,
@@ -94,10 +94,10 @@ export class Path {
     return 0;
   };
 
-  readonly #gap = (): number => {
+  readonly #offset = (): number => {
     const choice = this.#next();
-    this.#newGaps = choice.gaps === undefined ? [] : null;
-    if (this.#newGaps !== null) choice.gaps = this.#newGaps;
+    this.#newOffsets = choice.offsets === undefined ? [] : null;
+    if (this.#newOffsets !== null) choice.offsets = this.#newOffsets;
     return choice.chosen;
   };
 
@@ -107,8 +107,8 @@ export class Path {
   }
 
   /** Adds an alternative to the latest gap. */
-  offerGap(gap: number): void {
-    this.#newGaps?.push(gap);
+  offerOffset(offset: number): void {
+    this.#newOffsets?.push(offset);
   }
 
   /** @throws {NotRepeatableError} if the run did not come to the choices that it was given. */
@@ -123,9 +123,9 @@ export class Path {
   /** Moves to the next schedule. Returns false if there is none. */
   advance(): boolean {
     this.#at = 0;
-    this.#newGaps = null;
+    this.#newOffsets = null;
     for (let last = this.#choices.pop(); last !== undefined; last = this.#choices.pop()) {
-      const next = last.chosen + 1 < last.count ? last.chosen + 1 : last.gaps?.shift();
+      const next = last.chosen + 1 < last.count ? last.chosen + 1 : last.offsets?.shift();
       if (next === undefined) continue;
       last.chosen = next;
       this.#choices.push(last);

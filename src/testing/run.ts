@@ -3,7 +3,7 @@
 import { isGenerator } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
-import type { Direction } from "./direction.ts";
+import type { Strategy } from "./direction.ts";
 import { ConcurrentSimulationError, ProgramError, SeedError } from "./errors.ts";
 import type { Timeout } from "./event-loop.ts";
 import { removeFakes } from "./install.ts";
@@ -80,20 +80,20 @@ const NO_TEXTS: Texts = { short: "", exact: "" };
  * @throws the reason of the options' signal.
  */
 export async function attempt<T>(
-  direction: Direction,
+  strategy: Strategy,
   fn: Program<T>,
   options: Options,
 ): Promise<Attempt<T>> {
   const { signal } = options;
   if (signal?.aborted) throw signal.reason;
-  const simulation = new Simulation<T>(direction, options);
+  const simulation = new Simulation<T>(strategy, options);
   running = simulation as Simulation<unknown>;
   const outcome = await simulation.run((finish) => mainOf(fn, finish));
   running = null;
   // A program that fails does not come to the line that removes its fake timers.
   if ("error" in outcome) removeFakes();
   if (signal?.aborted) throw signal.reason;
-  if (simulation.needsRecheck) return attempt({ ...direction, defersIOCheck: false }, fn, options);
+  if (simulation.needsRecheck) return attempt({ ...strategy, defersIOCheck: false }, fn, options);
   const { steps, elapsedMs, isInexact, dropped } = simulation;
   const run = { steps, elapsedMs, isInexact, dropped };
   if ("error" in outcome) return { error: outcome.error(), ...run };

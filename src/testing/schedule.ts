@@ -68,7 +68,7 @@ export interface Schedule {
   /** Chooses one of `count` candidates. `goroutineAt` returns the goroutine id of each, 0 for a timer. */
   choose(count: number, goroutineAt: (index: number) => number): number;
   /** Chooses the gap after a step; only in the order `"overlap"`. */
-  gap?(usesTicks: boolean): number;
+  offset?(usesTicks: boolean): number;
 }
 
 /** Draws the schedule of a seed. Call it first after seeding the random numbers. */
@@ -77,21 +77,21 @@ export function drawSchedule(order: Order): Schedule {
   const drawn = randomBelow(2) === 0 ? even : new Priorities();
   if (order !== "overlap") return drawn;
   let limit: number | undefined;
-  const gap = (usesTicks: boolean) => {
-    limit ??= GAP_LIMITS[randomBelow(GAP_LIMITS.length)] as number;
-    return drawGap(limit, usesTicks);
+  const offset = (usesTicks: boolean) => {
+    limit ??= OFFSET_LIMITS[randomBelow(OFFSET_LIMITS.length)] as number;
+    return drawOffset(limit, usesTicks);
   };
   // Priorities would need the goroutines' ids, which are not always known if steps overlap.
-  return { choose: (count, at) => (count === 1 ? drawn : even).choose(count, at), gap };
+  return { choose: (count, at) => (count === 1 ? drawn : even).choose(count, at), offset };
 }
 
 /** All candidates are equally likely at every step. */
 export const even: Schedule = { choose: (count) => randomBelow(count) };
 
 /** Each run draws one. Most chains of plain awaits are short, and some races need several short gaps in a row. */
-const GAP_LIMITS = [2, 4, 8, 64];
+const OFFSET_LIMITS = [2, 4, 8, 64];
 
-function drawGap(limit: number, usesTicks: boolean): number {
+function drawOffset(limit: number, usesTicks: boolean): number {
   const kind = randomBelow(8);
   if (kind === 0) return DRAINED;
   const length = Math.floor(limit ** randomUnit());

@@ -6,7 +6,7 @@
 
 import { warnOfExtra } from "../runtime/options.ts";
 import { NoSimulationError } from "./errors.ts";
-import { installStandIns } from "./install.ts";
+import { installWrappers } from "./install.ts";
 import { checkOptions, type ReplayOptions, warnOfOthers } from "./options.ts";
 import {
   attempt,
@@ -99,9 +99,8 @@ export async function checkAndRun<T>(
   const checked = checkOptions(options);
   checkSeed(caller, seed);
   const { switches } = options;
-  const direction =
-    switches === undefined ? seeded(seed) : following(seed, parseSwitches(switches));
-  const ended = await exclusively(caller, seed, checked, () => attempt(direction, fn, checked));
+  const strategy = switches === undefined ? seeded(seed) : following(seed, parseSwitches(switches));
+  const ended = await exclusively(caller, seed, checked, () => attempt(strategy, fn, checked));
   if ("error" in ended) throw ended.error;
   return { value: ended.value, steps: ended.steps, elapsedMs: ended.elapsedMs };
 }
@@ -134,7 +133,7 @@ export function external<T>(what: () => PromiseLike<T>): PromiseLike<T> {
  */
 export async function preload<T>(load: () => PromiseLike<T> | T): Promise<T> {
   checkProgram("preload", load);
-  const restore = installStandIns();
+  const restore = installWrappers();
   try {
     return await external(async () => load());
   } finally {

@@ -10,7 +10,7 @@
 
 import { sharedByCopies } from "../runtime/copies.ts";
 import { macrotask } from "../runtime/platform/tasks.ts";
-import { installStandIns } from "./install.ts";
+import { installWrappers } from "./install.ts";
 
 let holder: LockRequest | null = null;
 
@@ -40,7 +40,7 @@ class LockRequest {
     // If this call gives up before it has the lock, the next one still has to wait for the previous one.
     this.#leave = () => end(previous);
     await (this.#signal === undefined ? previous : unlessAborted(previous, this.#signal));
-    const restore = installStandIns();
+    const restore = installWrappers();
     holder = this;
     this.#leave = () => {
       holder = null;

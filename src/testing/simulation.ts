@@ -33,8 +33,8 @@ import type { GoroutineFunction } from "../runtime/runqueue.ts";
 import { isIdle, parkAsync, postponedCount, ready, resumePostponed } from "../runtime/scheduler.ts";
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import { type AnyGoroutine, occupiedQueues, VALUE, WaitQueue } from "../runtime/waiter.ts";
-import { hasDelayedJobs } from "../runtime/wake-delay.ts";
-import { type Direction, seedOf } from "./direction.ts";
+import { hasDelayedWakeUps } from "../runtime/wake-delay.ts";
+import { type Strategy, seedOf } from "./direction.ts";
 import {
   DeadlockError,
   LeakError,
@@ -48,7 +48,7 @@ import {
 import type { Timeout } from "./event-loop.ts";
 import type { Beginning } from "./gap-finder.ts";
 import { takeHangWarning } from "./hang-warning.ts";
-import { flushRejections, queueJob, realRequests } from "./host.ts";
+import { enqueueMicrotask, flushRejections, realRequests } from "./host.ts";
 import type { Options } from "./options.ts";
 import { type Texts, textsOf } from "./outcomes.ts";
 import { DRAINED, ROUNDS, streamOf, TICKS } from "./schedule.ts";
@@ -64,7 +64,7 @@ type Outcome<T> = { readonly value: T; texts?: Texts } | { readonly error: () =>
 
 // The number of steps of generators and timers before the promise jobs that they caused run; the same as
 // in the real run queue.
-const STEPS_PER_JOB = 64;
+const STEPS_PER_MICROTASK = 64;
 /** The ticks that one step may cause however low `maxSteps` is. */
 const LEAST_TICKS = 100_000;
 /** The number of jumps in a row with only unreferenced timers, and no step of a goroutine, that is a deadlock. */
@@ -85,7 +85,7 @@ export class Simulation<T> {
   isInexact = false;
   /** True if a deferred check has found real I/O, so that the run must be repeated with all checks. */
   needsRecheck = false;
-  readonly #direction: Direction;
+  readonly #strategy: Strategy;
   readonly #options: Options;
   readonly #clock: VirtualClock;
   readonly #platform: VirtualPlatform;
@@ -95,7 +95,7 @@ export class Simulation<T> {
   #leave: () => void = () => {};
   #outcome: Outcome<T> | null = null;
   /** The gap after the latest step, and the batches of ticks since then. */
-  #gap = DRAINED;
+  #offset = DRAINED;
   #tickBatches = 0;
   #jumps = 0;
   #unreferencedJumps = 0;
@@ -109,10 +109,10 @@ export class Simulation<T> {
   readonly #external = new WaitQueue("external", NOTHING);
   readonly #awaitingRest = new WaitQueue("allBlocked", NOTHING);
 
-  constructor(direction: Direction, options: Options) {
-    const { order, explains = false } = direction;
-    this.seed = seedOf(direction);
-    this.#direction = direction;
+  constructor(strategy: Strategy, options: Options) {
+    const { order, explains = false } = strategy;
+    this.seed = seedOf(strategy);
+    this.#strategy = strategy;
     this.#options = options;
     this.#clock = new VirtualClock(order === "real");
     this.#platform = new VirtualPlatform(this.#clock, streamOf(this.seed), {
@@ -125,7 +125,7 @@ export class Simulation<T> {
         ? null
         : new Transcript((line) => this.#write(line, options.transcript), explains);
     if (explains && this.#transcript !== null) this.#clock.siteOfCaller = siteOfCaller;
-    this.#steps = new Steps(direction, options, this.#clock, this.#platform, this.#transcript);
+    this.#steps = new Steps(strategy, options, this.#clock, this.#platform, this.#transcript);
   }
 
   get steps(): number {
@@ -148,7 +148,7 @@ export class Simulation<T> {
         const main = mainOf((value) => {
           this.#outcome ??= { value };
         });
-        if (this.#direction.order === "real") this.#steps.beginSlices();
+        if (this.#strategy.order === "real") this.#steps.beginSlices();
         this.#start(main);
         this.#drain();
       });
@@ -156,20 +156,20 @@ export class Simulation<T> {
   }
 
   #start(main: GoroutineFunction): void {
-    const { caller } = this.#direction;
+    const { caller } = this.#strategy;
     if (caller === "goroutine") return spawn(main, []);
     // Postponed and resumed, it runs without the run queue, like a function that is called.
     sched.stepping = true;
     spawn(main, []);
     sched.stepping = false;
     if (caller === "callback") resumePostponed(0);
-    else queueJob(() => resumePostponed(0));
+    else enqueueMicrotask(() => resumePostponed(0));
   }
 
   // ------------------------------------------------------------------------------------ the world
 
   #enter(resolve: (outcome: Outcome<T>) => void): void {
-    const { order, chooser = null, gapFinder, explains } = this.#direction;
+    const { order, chooser = null, offsetFinder, explains } = this.#strategy;
     const leaveWorld = enterWorld({
       clock: this.#clock,
       seed: streamOf(this.seed),
@@ -177,9 +177,9 @@ export class Simulation<T> {
       takesSteps: order !== "real",
       panicked: (goroutine, cause) => this.#panicked(goroutine, cause),
     });
-    this.#steps.schedule = this.#direction.schedule();
+    this.#steps.schedule = this.#strategy.schedule();
     const random = randomState();
-    const stops = [this.#transcript?.start(), gapFinder?.start()];
+    const stops = [this.#transcript?.start(), offsetFinder?.start()];
     if (order !== "steps" && (explains || observed.watch !== null))
       stops.push(followGoroutinesForNow(asyncLocal()));
     this.#setActive(true);
@@ -220,7 +220,7 @@ export class Simulation<T> {
 
   /** Ends the run with an error, unless its outcome is final. */
   #fail(error: (origin: Origin) => unknown): void {
-    if (!this.#isFinal) this.#outcome = { error: () => error(this.#direction.origin) };
+    if (!this.#isFinal) this.#outcome = { error: () => error(this.#strategy.origin) };
   }
 
   #failWithDump(error: (origin: Origin, dump: string) => unknown): void {
@@ -252,10 +252,10 @@ export class Simulation<T> {
     if (this.#platform.hasTicked) {
       this.#platform.hasTicked = false;
       this.#tickBatches++;
-      if (this.#gap === DRAINED) this.#direction.gapFinder?.ticked(this.#tickBatches);
-      if (this.#gap === TICKS + this.#tickBatches) this.#overlap();
+      if (this.#offset === DRAINED) this.#strategy.offsetFinder?.ticked(this.#tickBatches);
+      if (this.#offset === TICKS + this.#tickBatches) this.#overlap();
       else this.#drain();
-    } else if (this.#direction.order === "real" && hasDelayedJobs()) this.#drain();
+    } else if (this.#strategy.order === "real" && hasDelayedWakeUps()) this.#drain();
     else {
       sched.running = null;
       this.#takeSteps();
@@ -268,42 +268,42 @@ export class Simulation<T> {
     if (isIdle()) flushRejections();
     if (!this.#external.empty) return this.#pause();
     const steps = this.#steps;
-    const isBatched = this.#direction.order === "steps";
+    const isBatched = this.#strategy.order === "steps";
     let last: Step | null = null;
-    for (let n = 0; n < STEPS_PER_JOB && this.#external.empty; n++) {
+    for (let n = 0; n < STEPS_PER_MICROTASK && this.#external.empty; n++) {
       const over = this.#over();
       if (last !== null && (over || steps.needsDrain)) break;
       if (over) return this.#finish();
       if (steps.isIdle) {
         if (this.#rest()) break;
       } else if (!this.#exceeds(steps.count + 1, this.#options.maxSteps, "steps")) {
-        if (last !== null) this.#direction.gapFinder?.skipGap();
+        if (last !== null) this.#strategy.offsetFinder?.skipOffset();
         last = steps.take(this.#outcome === null && this.#awaitingRest.empty);
         if (last !== "callback") this.#unreferencedJumps = 0;
         if (!isBatched || (last !== "generator" && last !== "timer")) break;
       }
     }
     if (last === null) this.#drain();
-    else this.#awaitGap(last === "resumption" ? "job" : "at once");
+    else this.#awaitOffset(last === "resumption" ? "job" : "at once");
   }
 
   /** Goes on after the gap that follows a step. */
-  #awaitGap(beginning: Beginning): void {
-    const { order, gapFinder } = this.#direction;
-    const gap =
+  #awaitOffset(beginning: Beginning): void {
+    const { order, offsetFinder } = this.#strategy;
+    const offset =
       order === "overlap"
-        ? (this.#steps.schedule.gap?.(this.#platform.usesTicks) ?? DRAINED)
+        ? (this.#steps.schedule.offset?.(this.#platform.usesTicks) ?? DRAINED)
         : DRAINED;
-    this.#gap = gap;
+    this.#offset = offset;
     this.#tickBatches = 0;
-    if (gap !== DRAINED && gap < TICKS) this.#overlapAfter(gap - ROUNDS);
-    else if (gap !== DRAINED || gapFinder === undefined) this.#drain();
-    else gapFinder.follow(beginning, () => this.#platform.hasTicked, this.#drain);
+    if (offset !== DRAINED && offset < TICKS) this.#overlapAfter(offset - ROUNDS);
+    else if (offset !== DRAINED || offsetFinder === undefined) this.#drain();
+    else offsetFinder.follow(beginning, () => this.#platform.hasTicked, this.#drain);
   }
 
   #overlapAfter(rounds: number): void {
     if (rounds === 0) this.#overlap();
-    else queueJob(() => this.#overlapAfter(rounds - 1));
+    else enqueueMicrotask(() => this.#overlapAfter(rounds - 1));
   }
 
   /** Runs a goroutine although jobs of the step before may be left. */
@@ -312,7 +312,7 @@ export class Simulation<T> {
     if (!mayStep || postponedCount() === 0) return this.#drain();
     this.#steps.takeOverlapping();
     this.#unreferencedJumps = 0;
-    this.#awaitGap("overlap");
+    this.#awaitOffset("overlap");
   }
 
   #over(): boolean {
@@ -333,7 +333,7 @@ export class Simulation<T> {
     // After a late wake-up, more timers may be overdue.
     const isAwaited = !this.#awaitingRest.empty && nextMs > this.#clock.now();
     this.#unreferencedJumps = loop?.isUnreferenced ? this.#unreferencedJumps + 1 : 0;
-    const isChecked = ++this.#jumps % JUMPS_PER_CHECK === 0 || !this.#direction.defersIOCheck;
+    const isChecked = ++this.#jumps % JUMPS_PER_CHECK === 0 || !this.#strategy.defersIOCheck;
     const requests = isChecked ? realRequests(this.#requestsOutside) : [];
     if (realWork.size > 0) for (const { kind } of realWork) requests.push(kind);
     if (
@@ -349,7 +349,7 @@ export class Simulation<T> {
     else if (nextMs > maxTimeMs) {
       this.#failWithDump((origin, text) => new TimeLimitError(origin, maxTimeMs, nextMs, text));
     } else {
-      const warning = loop && takeHangWarning(loop, this.#options, this.#direction.origin);
+      const warning = loop && takeHangWarning(loop, this.#options, this.#strategy.origin);
       if (warning !== null) this.#write(warning, writeReport);
       this.#steps.wake();
     }
@@ -363,13 +363,13 @@ export class Simulation<T> {
     if (this.#options.leaks === "fail" && liveCount() > 0) {
       this.#failWithDump((origin, text) => new LeakError(text, `\n(${replay(origin)})`));
     }
-    if (this.#direction.defersIOCheck && this.#jumps > 0) {
+    if (this.#strategy.defersIOCheck && this.#jumps > 0) {
       this.needsRecheck = realRequests(this.#requestsOutside).length > 0;
     }
     const outcome = this.#outcome as Outcome<T>;
     if (this.#options.comparesResults && "value" in outcome) outcome.texts = textsOf(outcome.value);
     if (this.#platform.loop === null) return this.#leave();
-    this.#gap = DRAINED;
+    this.#offset = DRAINED;
     this.#leftovers = this.#platform.loop.leftovers();
     this.#tidy(false);
   }

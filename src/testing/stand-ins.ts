@@ -204,13 +204,13 @@ export function targets(): [object | undefined, Virtuals][] {
 
 // ---------------------------------------------------------------------------------------- stand-ins
 
-const standIns = new WeakMap<Fn, Fn>();
+const wrappers = new WeakMap<Fn, Fn>();
 
 /** A proxy, so that it has the original's properties, such as that for `util.promisify`. */
-export function standInFor(original: Fn, virtual: Virtual): Fn {
-  const known = originals.has(original) ? original : standIns.get(original);
+export function wrapperFor(original: Fn, virtual: Virtual): Fn {
+  const known = originals.has(original) ? original : wrappers.get(original);
   if (known !== undefined) return known;
-  const standIn: Fn = new Proxy(original, {
+  const wrapper: Fn = new Proxy(original, {
     apply(_, self, args) {
       const platform = platformOfCaller();
       let result: unknown = PASS;
@@ -226,13 +226,13 @@ export function standInFor(original: Fn, virtual: Virtual): Fn {
       return Reflect.construct(
         original,
         platform === null ? args : [wallMs(platform)],
-        target === standIn ? original : target,
+        target === wrapper ? original : target,
       );
     },
   });
-  standIns.set(original, standIn);
-  originals.set(standIn, original);
-  return standIn;
+  wrappers.set(original, wrapper);
+  originals.set(wrapper, original);
+  return wrapper;
 }
 
 /** The virtual `performance.timeOrigin`; undefined if the caller has the real platform. */

@@ -19,7 +19,7 @@ import type { Runnable } from "../runtime/runqueue.ts";
 import { isIdle, postponedAt, postponedCount, resumePostponed } from "../runtime/scheduler.ts";
 import { nextSimulatedSlice, spend } from "../runtime/time-slice.ts";
 import { START, type Waiter } from "../runtime/waiter.ts";
-import { type Direction, seedOf } from "./direction.ts";
+import { type Strategy, seedOf } from "./direction.ts";
 import { IMMEDIATE, type Timeout } from "./event-loop.ts";
 import type { Options } from "./options.ts";
 import { SideStream } from "./random.ts";
@@ -61,16 +61,16 @@ export class Steps {
   #wakesLate: boolean | undefined;
 
   constructor(
-    direction: Direction,
+    strategy: Strategy,
     options: Options,
     clock: VirtualClock,
     platform: VirtualPlatform,
     transcript: Transcript | null,
   ) {
-    this.#order = direction.order;
-    this.#enumerates = direction.chooser !== undefined;
-    this.#pauses = direction.pauses;
-    this.#lateness = new SideStream(streamOf(seedOf(direction)), 0xc2b2ae35);
+    this.#order = strategy.order;
+    this.#enumerates = strategy.chooser !== undefined;
+    this.#pauses = strategy.pauses;
+    this.#lateness = new SideStream(streamOf(seedOf(strategy)), 0xc2b2ae35);
     this.#options = options;
     this.#clock = clock;
     this.#platform = platform;

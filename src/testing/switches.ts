@@ -10,7 +10,7 @@
  * Invariant: every subset of a schedule's switches is a schedule too, since one that does not apply is ignored.
  */
 
-import type { Direction } from "./direction.ts";
+import type { Strategy } from "./direction.ts";
 import { OptionError } from "./errors.ts";
 import { callerOf, DRAINED, drawSchedule, orderOf, type Schedule } from "./schedule.ts";
 
@@ -24,7 +24,7 @@ export function parseSwitches(text: unknown): string[] {
 }
 
 /** Directs a run by its seed alone. */
-export function seeded(seed: number, defersIOCheck = false): Direction {
+export function seeded(seed: number, defersIOCheck = false): Strategy {
   const order = orderOf(seed);
   return {
     origin: seed,
@@ -40,12 +40,12 @@ export function following(
   seed: number,
   switches: readonly string[] | null,
   taken: string[] = [],
-): Direction {
-  const direction = seeded(seed);
+): Strategy {
+  const strategy = seeded(seed);
   return {
-    ...direction,
+    ...strategy,
     explains: true,
-    schedule: () => new Switching(direction.schedule(), switches, taken),
+    schedule: () => new Switching(strategy.schedule(), switches, taken),
   };
 }
 
@@ -92,12 +92,12 @@ class Switching implements Schedule {
     return chosen;
   }
 
-  gap(usesTicks: boolean): number {
+  offset(usesTicks: boolean): number {
     const key = `${this.#place}+`;
-    const drawn = this.#seeded.gap?.(usesTicks) ?? DRAINED;
-    const gap = this.#given === null ? drawn : (this.#given.get(key)?.[0] ?? DRAINED);
-    if (gap !== DRAINED) this.#taken.push(`${key}${gap}`);
-    return gap;
+    const drawn = this.#seeded.offset?.(usesTicks) ?? DRAINED;
+    const offset = this.#given === null ? drawn : (this.#given.get(key)?.[0] ?? DRAINED);
+    if (offset !== DRAINED) this.#taken.push(`${key}${offset}`);
+    return offset;
   }
 
   #byRule(ids: readonly number[]): number {

@@ -10,7 +10,7 @@
 import { bindScope } from "../runtime/platform/async-context.ts";
 import { READY } from "../runtime/scheduler.ts";
 import { EventLoop } from "./event-loop.ts";
-import { nextTick, queueJob } from "./host.ts";
+import { enqueueMicrotask, nextTick } from "./host.ts";
 import { SideStream } from "./random.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
@@ -98,7 +98,7 @@ export class VirtualPlatform {
     // A real goroutine runs in a promise job, so its ticks come after all promise jobs. Later ticks stay behind them.
     if (!this.isInGoroutine && this.#deferred.length === 0) queue();
     else if (this.#deferred.push(bindScope(queue)) === 1) {
-      queueJob(() => {
+      enqueueMicrotask(() => {
         for (const each of this.#deferred.splice(0)) each();
       });
     }

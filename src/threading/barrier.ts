@@ -14,7 +14,7 @@ import { BrokenBarrierError, NotCallableError, ValueError } from "./errors.ts";
 import { mayWait, parkFor } from "./timeout.ts";
 
 /** The state of one round. */
-interface Round {
+interface Generation {
   /** The number of threads that have called `wait`. */
   count: number;
   broken: boolean;
@@ -24,7 +24,7 @@ interface Round {
   complete: boolean;
 }
 
-const newRound = (): Round => ({ count: 0, broken: false, full: false, complete: false });
+const newGeneration = (): Generation => ({ count: 0, broken: false, full: false, complete: false });
 
 /** Lets a fixed number of threads wait for each other. */
 export class Barrier implements WaitedOn {
@@ -35,7 +35,7 @@ export class Barrier implements WaitedOn {
   readonly #waiting: WaitQueue = new WaitQueue("Barrier.wait", this);
   /** Threads that called `wait` while the action was running. */
   readonly #entering: WaitQueue = new WaitQueue("Barrier.wait", this);
-  #round: Round = newRound();
+  #generation: Generation = newGeneration();
 
   /**
    * @param parties the number of threads that wait for each other.
@@ -66,12 +66,12 @@ export class Barrier implements WaitedOn {
    * @throws (as a rejection of the last thread) the error of the action, which also breaks the barrier.
    */
   async wait(timeoutMs: number | undefined = this.#timeoutMs): Promise<number> {
-    while (this.#round.full) await parkAsync<void>(this.#entering, VALUE);
-    const round = this.#round;
-    if (round.broken) throw new BrokenBarrierError();
-    const index = round.count++;
-    if (round.count === this.parties) {
-      await this.#finish(round);
+    while (this.#generation.full) await parkAsync<void>(this.#entering, VALUE);
+    const generation = this.#generation;
+    if (generation.broken) throw new BrokenBarrierError();
+    const index = generation.count++;
+    if (generation.count === this.parties) {
+      await this.#finish(generation);
       return index;
     }
     if (timeoutMs !== undefined && !mayWait(timeoutMs)) {
@@ -79,42 +79,42 @@ export class Barrier implements WaitedOn {
       throw new BrokenBarrierError();
     }
     const woken = await parkFor<number | null>(this.#waiting, index, timeoutMs, null);
-    return woken ?? (await this.#timedOut(round, index));
+    return woken ?? (await this.#timedOut(generation, index));
   }
 
   // As in Python, only time that runs out before all threads have arrived breaks the barrier.
-  #timedOut(round: Round, index: number): number | Promise<number> {
-    if (round.complete) return index;
-    if (round.broken) throw new BrokenBarrierError();
-    if (round.full) return parkAsync<number>(this.#waiting, VALUE, index);
+  #timedOut(generation: Generation, index: number): number | Promise<number> {
+    if (generation.complete) return index;
+    if (generation.broken) throw new BrokenBarrierError();
+    if (generation.full) return parkAsync<number>(this.#waiting, VALUE, index);
     this.abort();
     throw new BrokenBarrierError();
   }
 
-  async #finish(round: Round): Promise<void> {
+  async #finish(generation: Generation): Promise<void> {
     if (this.#action !== undefined) {
-      round.full = true;
+      generation.full = true;
       try {
         await this.#action();
       } catch (error) {
-        if (this.#round === round) this.abort();
+        if (this.#generation === generation) this.abort();
         throw error;
       } finally {
-        round.full = false;
+        generation.full = false;
         this.#entering.drain(ready);
       }
     }
     // The barrier may have been aborted or reset while the action ran.
-    if (round.broken || this.#round !== round) throw new BrokenBarrierError();
-    round.complete = true;
-    this.#round = newRound();
+    if (generation.broken || this.#generation !== generation) throw new BrokenBarrierError();
+    generation.complete = true;
+    this.#generation = newGeneration();
     this.#waiting.drain(ready);
   }
 
   /** Returns the barrier to its initial state. Waiting threads throw BrokenBarrierError. */
   reset(): void {
     this.#break();
-    this.#round = newRound();
+    this.#generation = newGeneration();
   }
 
   /**
@@ -126,18 +126,18 @@ export class Barrier implements WaitedOn {
   }
 
   #break(): void {
-    this.#round.broken = true;
+    this.#generation.broken = true;
     this.#waiting.drain((w) => fail(w, new BrokenBarrierError()));
   }
 
   /** The number of threads currently waiting. */
   get nWaiting(): number {
-    return this.#round.full || this.#round.broken ? 0 : this.#round.count;
+    return this.#generation.full || this.#generation.broken ? 0 : this.#generation.count;
   }
 
   /** True if the barrier is broken. */
   get broken(): boolean {
-    return this.#round.broken;
+    return this.#generation.broken;
   }
 
   toString(): string {

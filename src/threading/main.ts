@@ -18,7 +18,7 @@ import {
   whatTracingAdds,
 } from "../runtime/diagnostics/report.ts";
 import { tracing } from "../runtime/diagnostics/trace.ts";
-import { enlist } from "../runtime/live.ts";
+import { registerGoroutine } from "../runtime/live.ts";
 import { onEventLoopEmpty } from "../runtime/platform/event-loop.ts";
 import { exit, exitStatus } from "../runtime/platform/exit.ts";
 import { writeReport } from "../runtime/platform/output.ts";
@@ -50,7 +50,7 @@ export function main(fn: () => unknown): void {
     stopWatching();
     exitWithDeadlock(deadlockReport, isBlocked);
   });
-  enlist(mainActivity); // so that the report shows what it waits for
+  registerGoroutine(mainActivity); // so that the report shows what it waits for
   mainActivity.done = mainActivity
     .runAsThread(() => runToTheEnd(fn))
     .then(

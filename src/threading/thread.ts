@@ -9,7 +9,7 @@
  * - An error that escapes `run` goes to the excepthook, once.
  */
 
-import { enlist, nextId, nextNumber } from "../runtime/live.ts";
+import { nextId, nextNumber, registerGoroutine } from "../runtime/live.ts";
 import { warnOfUnknown } from "../runtime/options.ts";
 import { callerStack, recordingStarts, recordStart } from "../runtime/panic.ts";
 import { captureScope } from "../runtime/platform/async-context.ts";
@@ -102,7 +102,7 @@ export class Thread<A extends readonly unknown[] = readonly unknown[]> implement
     const activity = new Activity(this, nextId());
     activity.scope = captureScope();
     this.#activity = activity;
-    enlist(activity);
+    registerGoroutine(activity);
     if (recordingStarts()) recordStart(activity, callerStack());
     makeRunnable(activity);
   }
@@ -185,6 +185,6 @@ function defaultName(target: ((...args: never[]) => unknown) | undefined): strin
 }
 
 function madeByDaemon(): boolean {
-  const maker = currentGoroutine();
-  return maker instanceof Activity && maker.thread.daemon;
+  const creator = currentGoroutine();
+  return creator instanceof Activity && creator.thread.daemon;
 }

@@ -29,7 +29,7 @@ async function runAt(slowness: number) {
   );
   const { signal } = new AbortController();
   const request = {
-    effort: "brief",
+    runLength: "brief",
     variants: "main",
     lanes: 1,
     rounds: null,

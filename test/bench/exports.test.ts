@@ -166,7 +166,7 @@ describe("an open-loop load", () => {
       subjects.map((subject) => loaded(row, subject, 0));
     const { suites } = await runSuites(
       {
-        effort: "brief",
+        runLength: "brief",
         rounds: null,
         only: "load",
         signal: new AbortController().signal,

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { START } from "../../bench/presets.ts";
-import { idiomsCaption, idiomsTable } from "../../bench/report/headlines/small-raft.ts";
+import { stylesCaption, stylesTable } from "../../bench/report/headlines/small-raft.ts";
 import { headlinesOf } from "../../bench/report/headlines.ts";
 import { renderAnswered, renderSummary } from "../../src/tools/benchmark/report/summary.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
@@ -83,8 +83,8 @@ describe("the headlines", () => {
       "cores/computation": { "workers-2": noisy, workers: steady },
     });
     expect(results.headlines).toEqual(new Array(3).fill(expect.stringContaining("is undecided")));
-    expect([...results.headlines, ...idiomsTable(results).flat()].join()).not.toMatch(/\dx|%/);
-    expect(idiomsCaption(results)).not.toContain("Python");
+    expect([...results.headlines, ...stylesTable(results).flat()].join()).not.toMatch(/\dx|%/);
+    expect(stylesCaption(results)).not.toContain("Python");
   });
 
   it("fill at most twelve lines of a terminal, with their heading and the count of answers", () => {

@@ -43,11 +43,11 @@ export async function madeUp(
   const measure: MeasureRound = async (row, subjects) => {
     const round = rounds.get(row.name) ?? 0;
     rounds.set(row.name, round + 1);
-    const guests = session.rows.filter(({ sameAs }) => sameAs?.name === row.name);
+    const sharedRows = session.rows.filter(({ sameAs }) => sameAs?.name === row.name);
     return subjects.map((subject) => ({
       ...invent(row, subject, round),
       sharedResults: Object.fromEntries(
-        guests.map((guest) => [guest.name, invent(guest, subject, round)]),
+        sharedRows.map((guest) => [guest.name, invent(guest, subject, round)]),
       ),
     }));
   };

@@ -9,7 +9,7 @@ describe("--only", () => {
   const rows = ["await/ping-pong", "await/ping-pong-signal", "map", "parallel/await/call"];
   const plan = () => operationsSuite.plan("full", "all").filter(({ name }) => rows.includes(name));
   const select = (only: string) =>
-    selectRows({ ...operationsSuite, plan }, { effort: "full", only }).map(({ name }) => name);
+    selectRows({ ...operationsSuite, plan }, { runLength: "full", only }).map(({ name }) => name);
 
   it.each([
     ["await/ping-pong", ["await/ping-pong"]],

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { buildPrograms, findPython } from "../../bench/build.ts";
 import { nodeStart } from "../../bench/harness/languages.ts";
-import { buildLibraries, ROSTER } from "../../bench/suites/raft/roster.ts";
+import { buildLibraries, PROGRAM_LIST } from "../../bench/suites/raft/roster.ts";
 import { IN_TURN } from "../../src/tools/benchmark/processes/turn.ts";
 import { ROOT } from "../../src/tools/root.ts";
 import { natsServer } from "../extras/nats/server.ts";
@@ -57,7 +57,7 @@ async function orphansOf(
 
 describe.runIf(process.platform === "linux")("a load that is killed", { timeout: 300_000 }, () => {
   it.for(["csp-processes", "etcd-server"])("leaves no server of %s", async (name, { skip }) => {
-    const subjects = ROSTER.filter((subject) => subject.name === name);
+    const subjects = PROGRAM_LIST.filter((subject) => subject.name === name);
     await buildPrograms();
     await buildLibraries(subjects, new AbortController().signal);
     const start = subjects[0]?.start();

@@ -31,7 +31,7 @@ async function settingsFor(options: Options, only = "throughput"): Promise<Clust
   });
   const rows = selectRows(suite, {
     settings: readSettings(RAFT_PARAMETERS, options),
-    effort: "quick",
+    runLength: "quick",
     only,
   });
   for (const row of rows)
@@ -87,7 +87,7 @@ it("--disk gives each of the --nodes a folder", async () => {
 
 it("--bytes sets the size of the commands that clients retry", async () => {
   const cluster = await clusterFor({ bytes: "5kB", delay: "1ms" });
-  await cluster.weigh();
+  await cluster.startCountingBytes();
   await cluster.load({ isMeasured: false, clients: 1, each: 10 });
   expect((await cluster.traffic()).bytes).toBeGreaterThan(10 * 5_000);
 });

@@ -25,7 +25,7 @@ async function measured(id: string, peers: readonly string[], beside: readonly s
   const { signal } = new AbortController();
   const only = [id, ...beside].join();
   const { suites } = await runSuites(
-    { effort: "brief", rounds: 1, only, peers: peers.join(), signal },
+    { runLength: "brief", rounds: 1, only, peers: peers.join(), signal },
     SUITES,
   );
   const subjects = suites[0]?.rows.find(({ name }) => name === find(id).name)?.subjects ?? [];
@@ -69,7 +69,7 @@ describe("the reference run", { timeout: 300_000 }, () => {
     const { signal } = new AbortController();
     const results = await runSuites(
       {
-        effort: "brief",
+        runLength: "brief",
         rounds: null,
         signal,
         machine: { ...machine(), cores: 2 },

@@ -32,7 +32,7 @@ function planned(suite: Suite, lists: Record<string, string> = {}): Session {
   const settings = readSettings(suite.parameters ?? [], lists);
   return {
     suite,
-    rows: selectRows({ ...suite, refuse: () => undefined }, { settings, effort: "brief" }),
+    rows: selectRows({ ...suite, refuse: () => undefined }, { settings, runLength: "brief" }),
   };
 }
 

@@ -2,16 +2,16 @@
 
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { REFERENCE, ROSTER, VARIANTS } from "../../bench/suites/channels/roster.ts";
+import { PROGRAM_LIST, REFERENCE, VARIANTS } from "../../bench/suites/channels/roster.ts";
 import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
 
-const libraries = ROSTER.flatMap(({ subject: { name }, runtime }) =>
+const libraries = PROGRAM_LIST.flatMap(({ subject: { name }, runtime }) =>
   runtime.kind === "node" ? [{ name, file: `peers/${name}.ts` }] : [],
 );
 
 describe("the roster", () => {
   it("names each peer once", () => {
-    const names = ROSTER.map(({ subject }) => subject.name);
+    const names = PROGRAM_LIST.map(({ subject }) => subject.name);
     expect(new Set(names).size).toBe(names.length);
   });
 
@@ -22,11 +22,11 @@ describe("the roster", () => {
   });
 
   it("contains the reference of all ratios", () => {
-    expect(ROSTER.map(({ subject }) => subject.name)).toContain(REFERENCE);
+    expect(PROGRAM_LIST.map(({ subject }) => subject.name)).toContain(REFERENCE);
   });
 
   it("has limits only for workloads of a fixed size, and only below that of a full run", () => {
-    const limits = ROSTER.flatMap((entry) => Object.entries(entry.limits ?? {}));
+    const limits = PROGRAM_LIST.flatMap((entry) => Object.entries(entry.limits ?? {}));
     expect(limits.length).toBeGreaterThan(0);
     for (const [name, limit] of limits) {
       const { size } = WORKLOADS[name as keyof typeof WORKLOADS];
@@ -35,7 +35,7 @@ describe("the roster", () => {
   });
 
   it("contains our async and our generator programs in their usual style", () => {
-    const usual = ROSTER.filter(
+    const usual = PROGRAM_LIST.filter(
       ({ subject }) => subject.side === "ours" && !VARIANTS.includes(subject.name),
     );
     expect(usual.map(({ subject }) => subject.name)).toEqual(["ours-async", "ours-generator"]);

@@ -14,19 +14,19 @@ const SHAPE = { clusters: 10, nodes: 3 };
 
 /** Thirty healthy nodes on a quarter of a core. `fault` overrides their figures, or returns null for no answer. */
 function scripted(fault: (ms: number, isProposed: boolean) => object | false | null): Driver {
-  const orders = new Set<string>();
+  const instructions = new Set<string>();
   let ms = 0;
   return {
     async poll(order) {
-      orders.add(order);
+      instructions.add(order);
       ms += 100;
-      const started = orders.has("start") ? 30 : 0;
-      const changed = fault(ms, orders.has("propose"));
+      const started = instructions.has("start") ? 30 : 0;
+      const changed = fault(ms, instructions.has("propose"));
       const { residentBytes, ...counts } = {
         residentBytes: 1e6 + started * 5000,
         started,
         led: ms >= 500 ? started : 0,
-        applied: orders.has("propose") ? 3 : 0,
+        applied: instructions.has("propose") ? 3 : 0,
         voteRequests: ms >= 400 ? 20 : 0,
         messages: ms * 0.8,
         drops: 0,
@@ -47,7 +47,7 @@ describe("a trial", () => {
         SHAPE,
       ),
     ).toEqual({
-      obstacle: undefined,
+      failedPhase: undefined,
       coreShare: 0.25,
       bytesPerNode: 5000,
       messagesPerSecond: 800,
@@ -70,8 +70,8 @@ describe("a trial", () => {
     ],
     ["memory cap", "memory runs away", (ms) => ms > 300 && { residentBytes: MAX_BYTES + 1 }],
     ["thread cap", "the system refuses a thread", (ms) => ms > 100 && { threadsRefused: 1 }],
-  ])("fails at %s if %s", async (obstacle, _title, fault) => {
-    expect(await runTrial(scripted(fault), SHAPE)).toMatchObject({ obstacle });
+  ])("fails at %s if %s", async (failedPhase, _title, fault) => {
+    expect(await runTrial(scripted(fault), SHAPE)).toMatchObject({ failedPhase });
   });
 
   it("gives up on a process that never answers", async () => {
@@ -87,7 +87,7 @@ describe("a trial", () => {
 describe("the search", () => {
   const sizes = { least: 3, first: 100, most: 5000 };
   const trialOf = (holds: boolean, coreShare = 1) =>
-    ({ obstacle: holds ? undefined : "election", coreShare }) as Trial;
+    ({ failedPhase: holds ? undefined : "election", coreShare }) as Trial;
 
   it("brackets any limit within 20%, and stays within its bounds", () =>
     fc.assert(

@@ -9,7 +9,7 @@ import { WORKLOADS as PARALLEL } from "../../bench/suites/parallel/workload.ts";
 import { SUITES } from "../../bench/suites.ts";
 import { ofCommits } from "../../src/tools/benchmark/raft/outcomes.ts";
 import { differenceInWords } from "../../src/tools/benchmark/report/words.ts";
-import type { Effort } from "../../src/tools/benchmark/row.ts";
+import type { RunLength } from "../../src/tools/benchmark/row.ts";
 import { differencesInWork, ONE_OPERATION, workOf } from "../../src/tools/benchmark/work.ts";
 
 const messages = (each: number) => ({ work: [workOf("messages a commit", each)] });
@@ -81,14 +81,16 @@ describe("the size requested from a program", () => {
   });
 });
 
-const efforts = ["quick", "brief", "full"] as const satisfies readonly Effort[];
+const efforts = ["quick", "brief", "full"] as const satisfies readonly RunLength[];
 
 describe.each([
   { suite: "channels", workloads: CHANNELS },
   { suite: "parallel", workloads: PARALLEL },
 ])("a program of $suite", ({ workloads }) => {
   const fixed = Object.entries(workloads).flatMap(([name, { size }]) =>
-    size.kind === "fixed" ? efforts.map((effort) => ({ name, effort, size: size[effort] })) : [],
+    size.kind === "fixed"
+      ? efforts.map((runLength) => ({ name, runLength, size: size[runLength] }))
+      : [],
   );
 
   it.each(fixed)("fails for $name, $effort, if it ran another size", (asked) => {
@@ -97,11 +99,11 @@ describe.each([
       const answer = workload.expected(size);
       return { workload: asked.name, size, answer, value: 1, batches: [1] };
     };
-    expect(judge(line(asked.size), workload, asked.effort)).toMatchObject({
+    expect(judge(line(asked.size), workload, asked.runLength)).toMatchObject({
       kind: "measured",
       work: [{ samples: [asked.size] }],
     });
-    const less = judge(line(asked.size - 1), workload, asked.effort);
+    const less = judge(line(asked.size - 1), workload, asked.runLength);
     expect(less).toMatchObject({ kind: "failed" });
   });
 });
@@ -109,8 +111,8 @@ describe.each([
 describe.each(SUITES.map((suite) => suite.named ?? suite))(
   "the comparisons of $name",
   ({ plan }) => {
-    it.each(efforts)("are between subjects of the same row, %s", (effort) => {
-      for (const { subjects, pairs } of plan(effort, "all")) {
+    it.each(efforts)("are between subjects of the same row, %s", (runLength) => {
+      for (const { subjects, pairs } of plan(runLength, "all")) {
         const names = subjects.map(({ name }) => name);
         for (const { one, other } of pairs) {
           expect(one).not.toBe(other);

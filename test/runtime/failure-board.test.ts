@@ -2,27 +2,27 @@
 
 import { expect, it } from "vitest";
 import {
-  newBoard,
+  newErrorBuffer,
   post,
   postedTexts,
   withdrawPrinted,
 } from "../../src/runtime/platform/failure-board.ts";
 
 it("keeps a text that a worker has printed until the main thread has seen it", () => {
-  const board = newBoard();
-  post(board, "disk full").handOver();
-  withdrawPrinted(board, "other output\n");
-  expect(postedTexts(board)).toEqual(["disk full"]);
-  withdrawPrinted(board, Buffer.from("disk full\n"));
-  expect(postedTexts(board)).toEqual([]);
+  const errorBuffer = newErrorBuffer();
+  post(errorBuffer, "disk full").handOver();
+  withdrawPrinted(errorBuffer, "other output\n");
+  expect(postedTexts(errorBuffer)).toEqual(["disk full"]);
+  withdrawPrinted(errorBuffer, Buffer.from("disk full\n"));
+  expect(postedTexts(errorBuffer)).toEqual([]);
 });
 
 it("takes back one of several equal texts for each that is printed, and none that was not handed over", () => {
-  const board = newBoard();
-  post(board, "disk full");
-  for (let n = 0; n < 2; n++) post(board, "disk full").handOver();
-  withdrawPrinted(board, "disk full\n");
-  expect(postedTexts(board)).toHaveLength(2);
-  withdrawPrinted(board, "disk full\ndisk full\n");
-  expect(postedTexts(board)).toHaveLength(1);
+  const errorBuffer = newErrorBuffer();
+  post(errorBuffer, "disk full");
+  for (let n = 0; n < 2; n++) post(errorBuffer, "disk full").handOver();
+  withdrawPrinted(errorBuffer, "disk full\n");
+  expect(postedTexts(errorBuffer)).toHaveLength(2);
+  withdrawPrinted(errorBuffer, "disk full\ndisk full\n");
+  expect(postedTexts(errorBuffer)).toHaveLength(1);
 });

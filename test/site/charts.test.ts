@@ -97,7 +97,7 @@ describe("complexityChart", () => {
 
 describe("the paper's charts", async () => {
   const distribution = quantiles.map((share, i) => ({ share, value: i + 1 }));
-  const material = await materialOf(
+  const pageData = await materialOf(
     {
       "channels/ping-pong": { "ours-generator": [1, 2, 3], "go-1": [100, 200, 300] },
       "channels/timer-latency": { "ours-generator": [1, 2, 3], "go-1": [1, 2, 3] },
@@ -107,7 +107,7 @@ describe("the paper's charts", async () => {
     },
     { measured: { distribution } },
   );
-  const charts: readonly (readonly [string, Chart])[] = chartsOf(paperWithOwnRun(material)).map(
+  const charts: readonly (readonly [string, Chart])[] = chartsOf(paperWithOwnRun(pageData)).map(
     (chart) => [chart.name, chart] as const,
   );
 

@@ -7,7 +7,7 @@ import { afterAll, expect, it } from "vitest";
 import { PALETTE } from "../../bench/report/charts/palette.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { SUITES } from "../../bench/suites.ts";
-import { gatherMaterial } from "../../site/material.ts";
+import { gatherPageData } from "../../site/material.ts";
 import { reportFiles } from "../../site/report.ts";
 import { reportPaths } from "../../site/report-folder.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";
@@ -38,7 +38,7 @@ rmSync(join(root, "examples/07-election/election.py"));
 const warnings: string[] = [];
 const files = await reportFiles(
   root,
-  await gatherMaterial(readReferenceRun(), (text) => warnings.push(text), root),
+  await gatherPageData(readReferenceRun(), (text) => warnings.push(text), root),
 );
 
 it.each([

@@ -1,7 +1,7 @@
 // Traces of a real cluster are reproducible and follow the rules of Raft.
 
 import { describe, expect, it } from "vitest";
-import { storyOf } from "../../site/charts/timeline.ts";
+import { eventLogOf } from "../../site/charts/timeline.ts";
 import { recordTraces } from "../../site/trace/record.ts";
 import { type Trace, windowOf, withoutPauses } from "../../site/trace/trace.ts";
 
@@ -45,7 +45,7 @@ describe("recordTraces", () => {
   );
 
   it("records a failover in which another node replaces the leader", () => {
-    const story = storyOf(cut(traces.failover)).join(" ");
+    const story = eventLogOf(cut(traces.failover)).join(" ");
     expect(story).toMatch(/node (\d) loses power\..*node (?!\1)\d leads term/);
   });
 });

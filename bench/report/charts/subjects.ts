@@ -9,8 +9,8 @@ export function colourOf(subject: Subject): string {
 }
 
 /** The colour of its idiom, in any language. */
-export function idiomColourOf({ idiom }: Subject): string {
-  return colour(idiom ?? "go");
+export function styleColourOf({ idiom: style }: Subject): string {
+  return colour(style ?? "go");
 }
 
 /** The colours that tell programs apart, in the order in which they are handed out. */
@@ -45,9 +45,9 @@ export function distinctColours(
   return (subject) => given.get(nameOf(subject)) ?? colourNameOf(subject);
 }
 
-function colourNameOf({ name, side, idiom, title }: Subject): ColourName {
+function colourNameOf({ name, side, idiom: style, title }: Subject): ColourName {
   if (name.startsWith("yours")) return "leader";
   if (side === "language" && title.startsWith("Python")) return "python";
   if (side !== "ours") return side;
-  return idiom ?? "go";
+  return style ?? "go";
 }

@@ -10,7 +10,7 @@ import type { RowResult, SubjectResult } from "../../../src/tools/benchmark/resu
 import type { Figure, Unit } from "../../../src/tools/benchmark/row.ts";
 
 /** The phases of a trial, and the caps that can end one. Saved runs number them from 1, so only append. */
-const OBSTACLES = [
+const FAILED_PHASES = [
   "start-up",
   "election",
   "heartbeats",
@@ -19,11 +19,11 @@ const OBSTACLES = [
   "thread cap",
 ] as const;
 
-export type Obstacle = (typeof OBSTACLES)[number];
+export type FailedPhase = (typeof FAILED_PHASES)[number];
 
 /** The figures describe the phase that failed, or the heartbeats if the size held. */
 export interface Trial {
-  readonly obstacle: Obstacle | undefined;
+  readonly failedPhase: FailedPhase | undefined;
   /** CPU time over wall time. */
   readonly coreShare: number;
   readonly bytesPerNode: number;
@@ -38,7 +38,7 @@ const FIGURES = {
   coreShare: ["share of the core", ""],
   messages: ["messages per node", "1/s"],
   failed: ["smallest failed size", ""],
-  obstacle: ["failed phase", ""],
+  failedPhase: ["failed phase", ""],
   failedCoreShare: ["failed share of the core", ""],
   campaigns: ["failed campaigns", ""],
   drops: ["failed dropped messages", ""],
@@ -63,7 +63,7 @@ export function besideOf(
     coreShare: held.coreShare,
     messages: held.messagesPerSecond / nodes,
     failed: failed?.size ?? 0,
-    obstacle: OBSTACLES.findIndex((each) => each === failed?.trial.obstacle) + 1,
+    failedPhase: FAILED_PHASES.findIndex((each) => each === failed?.trial.failedPhase) + 1,
     failedCoreShare: failed?.trial.coreShare ?? 0,
     campaigns: failed?.trial.campaigns ?? 0,
     drops: failed?.trial.drops ?? 0,
@@ -133,7 +133,7 @@ export function scaleTables(rows: readonly RowResult[]): readonly Table[] {
         .map((each) => [
           each.program,
           whole(each.failed),
-          OBSTACLES[each.obstacle - 1] ?? "",
+          FAILED_PHASES[each.failedPhase - 1] ?? "",
           percent(each.failedCoreShare),
           whole(each.campaigns),
           whole(each.drops),

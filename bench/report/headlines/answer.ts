@@ -55,7 +55,7 @@ export function languagesInWords({ suites, machine }: Run): string {
 }
 
 /** The speed with channels relative to that with a lock, in each language that has both figures. */
-function idiomRatios(suites: Suites): readonly { language: string; ratio: Ratio }[] {
+function styleRatios(suites: Suites): readonly { language: string; ratio: Ratio }[] {
   return LANGUAGES.flatMap(({ language, channels, lock }) => {
     const ratio = ratioIn(suites, SMALL_RAFT, channels, lock);
     return ratio === undefined ? [] : { language, ratio };
@@ -74,10 +74,10 @@ export function causeInWords({ suites }: Run): string {
 }
 
 /** The cause, and the effect of the idiom in all languages together. */
-export function idiomsInWords({ suites }: Run): string {
-  const idioms = idiomRatios(suites);
-  if (idioms.length === 0) return "";
-  const cases = idioms.map(({ language, ratio }) => ({ where: `in ${language}`, ratio }));
+export function stylesInWords({ suites }: Run): string {
+  const styles = styleRatios(suites);
+  if (styles.length === 0) return "";
+  const cases = styles.map(({ language, ratio }) => ({ where: `in ${language}`, ratio }));
   const cause = causeOf(suites);
   const start = cause === "unknown" ? "With" : `${CAUSES[cause]}: with`;
   return `${start} 16 clients, ${speedsInWords(["channels", "run"], "a lock", cases)}`;
@@ -85,10 +85,10 @@ export function idiomsInWords({ suites }: Run): string {
 
 /** Returns what explains more than half of the difference between Go and Python, in both and at both ends of their intervals. */
 function causeOf(suites: Suites): "runtime" | "style" | "unknown" {
-  const idioms = idiomRatios(suites).filter(({ language }) => language !== "TypeScript");
+  const styles = styleRatios(suites).filter(({ language }) => language !== "TypeScript");
   const lead = decided(suites, SMALL_RAFT, "go", "python");
-  if (idioms.length < 2 || lead === undefined || lead.verdict === "same") return "unknown";
-  const parts = idioms
+  if (styles.length < 2 || lead === undefined || lead.verdict === "same") return "unknown";
+  const parts = styles
     .flatMap(({ ratio }) => [ratio.low, ratio.high])
     .map((end) => Math.log(end) / Math.log(lead.ratio.mean));
   if (parts.every((part) => part < 0.5)) return "runtime";
@@ -118,7 +118,7 @@ export function coresInWords({ suites }: Pick<Run, "suites">): string {
 }
 
 /** The full Rafts under their usual load, and at the ends of the curve. */
-export function twinsInBrief(run: Run): string {
+export function fullRaftsInBrief(run: Run): string {
   const ratio = ratioIn(
     run.suites,
     "raft/commit-throughput",

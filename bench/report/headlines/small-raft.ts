@@ -6,8 +6,8 @@ import type { Run } from "../../../src/tools/benchmark/results.ts";
 import { verdictOf } from "../../../src/tools/benchmark/statistics.ts";
 import { LANGUAGES, ratioIn, SMALL_RAFT } from "./answer.ts";
 
-/** The caption of `idiomsTable`, which mentions only the languages that ran. */
-export function idiomsCaption({ suites }: Run): string {
+/** The caption of `stylesTable`, which mentions only the languages that ran. */
+export function stylesCaption({ suites }: Run): string {
   const ran = (subject: string): boolean =>
     rowIn(suites, SMALL_RAFT)?.subjects.some(
       ({ name, summary }) => name === subject && summary !== undefined,
@@ -20,7 +20,7 @@ export function idiomsCaption({ suites }: Run): string {
 }
 
 /** Returns the lines of a table of three languages by two idioms, its head first; none if the row has no answers. */
-export function idiomsTable({ suites }: Run): readonly (readonly string[])[] {
+export function stylesTable({ suites }: Run): readonly (readonly string[])[] {
   const row = rowIn(suites, SMALL_RAFT);
   if (row === undefined || row.answers.length === 0) return [];
   const cellOf = (subject: string): string => {

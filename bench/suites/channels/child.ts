@@ -1,6 +1,6 @@
 /** The measured process for Node peers of the channel benchmark. */
 
-import type { Effort } from "../../../src/tools/benchmark/row.ts";
+import type { RunLength } from "../../../src/tools/benchmark/row.ts";
 import { runChild } from "../../harness/child.ts";
 import {
   BRIEF_PHASES,
@@ -22,10 +22,10 @@ async function measure(
   peer: Peer,
   name: WorkloadName,
   size: number,
-  effort: Effort,
+  runLength: RunLength,
 ): Promise<Measurement | Cannot> {
   const workload = WORKLOADS[name];
-  const phases = effort === "full" ? FULL_PHASES : BRIEF_PHASES;
+  const phases = runLength === "full" ? FULL_PHASES : BRIEF_PHASES;
   if (workload.kind === "latency") {
     if ("cannot" in peer.pingPongUntil) return peer.pingPongUntil;
     await HERE.turn();
@@ -36,12 +36,18 @@ async function measure(
     await HERE.turn();
     if (name === "memory")
       return measureMemory(peer.park, size, collector(), () => process.memoryUsage.rss());
-    return measureWake(peer.park, size, effort === "quick" ? "once" : "enough", HERE.clock, phases);
+    return measureWake(
+      peer.park,
+      size,
+      runLength === "quick" ? "once" : "enough",
+      HERE.clock,
+      phases,
+    );
   }
   const program = programOf(peer, name);
   if (program === undefined) throw new Error(`the peer has no program for ${name}`);
   if ("cannot" in program) return program;
-  if (effort === "quick") return measureOnce(program, workload, size, HERE.clock);
+  if (runLength === "quick") return measureOnce(program, workload, size, HERE.clock);
   return measureSpeed(program, workload, size, phases, HERE);
 }
 

@@ -13,7 +13,7 @@ import type { EndlessProgram } from "./peer.ts";
 import type { LatencyName } from "./workload.ts";
 
 /** The number of ping-pong rounds between two readings of the clock. */
-const ROUNDS_A_LOOK = 256;
+const ROUND_TRIPS_PER_CLOCK_READ = 256;
 const TIMER_MS = 1;
 
 /** Milliseconds, monotonic. */
@@ -29,7 +29,9 @@ export async function measureLatency(
   const watch = name === "timer-latency" ? watchTimers(clock) : watchStats(clock);
   const deadline = clock() + durationMs;
   let rounds = 0;
-  const answer = await pingPongUntil(() => ++rounds % ROUNDS_A_LOOK === 0 && clock() >= deadline);
+  const answer = await pingPongUntil(
+    () => ++rounds % ROUND_TRIPS_PER_CLOCK_READ === 0 && clock() >= deadline,
+  );
   const sample = watch.end();
   return {
     size: durationMs,

@@ -1,30 +1,30 @@
 /** The peers of the channel suite. */
 
 import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
-import type { RosterEntry as Entry } from "../../harness/program-suite.ts";
+import type { ProgramEntry as Entry } from "../../harness/program-suite.ts";
 import type { WorkloadName } from "./workload.ts";
 
-type RosterEntry = Entry<WorkloadName>;
+type ProgramEntry = Entry<WorkloadName>;
 
 /** The subject that all ratios refer to. */
 export const REFERENCE = "go-1";
 
-function node(subject: SubjectPlan, packageName: string): RosterEntry {
+function node(subject: SubjectPlan, packageName: string): ProgramEntry {
   return {
     subject: { ...subject, substrate: "event loop" },
     runtime: { kind: "node", packageName },
   };
 }
 
-function ours(name: string, title: string): RosterEntry {
+function ours(name: string, title: string): ProgramEntry {
   return node({ name, title: `goroutine-kit, ${title}`, side: "ours" }, "goroutine-kit");
 }
 
-function library(name: string, title: string, packageName: string): RosterEntry {
+function library(name: string, title: string, packageName: string): ProgramEntry {
   return node({ name, title, side: "library" }, packageName);
 }
 
-function go(maxProcs: number, title: string): RosterEntry {
+function go(maxProcs: number, title: string): ProgramEntry {
   return {
     subject: {
       name: `go-${maxProcs}`,
@@ -37,7 +37,7 @@ function go(maxProcs: number, title: string): RosterEntry {
   };
 }
 
-const python: RosterEntry = {
+const python: ProgramEntry = {
   subject: {
     name: "python",
     title: "Python, threading",
@@ -49,7 +49,7 @@ const python: RosterEntry = {
   limits: { sieve: 200, memory: 10_000 },
 };
 
-export const ROSTER: readonly RosterEntry[] = [
+export const PROGRAM_LIST: readonly ProgramEntry[] = [
   ours("ours-async", "await"),
   ours("ours-async-try", "try first"),
   ours("ours-generator", "generators"),
@@ -73,6 +73,6 @@ export const ROSTER: readonly RosterEntry[] = [
 ];
 
 /** The peers that few users would write this way. */
-export const VARIANTS: readonly string[] = ROSTER.map(({ subject }) => subject.name).filter(
+export const VARIANTS: readonly string[] = PROGRAM_LIST.map(({ subject }) => subject.name).filter(
   (name) => name.endsWith("-try") || name === "go-2" || name === "ts-chan",
 );

@@ -1,9 +1,9 @@
 /** The channel suite of the comparison: which programs take part in each row, and which are compared. */
 
-import type { Effort, Pair, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { Pair, RunLength, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
-import { REFERENCE, ROSTER, VARIANTS } from "./roster.ts";
+import { PROGRAM_LIST, REFERENCE, VARIANTS } from "./roster.ts";
 import { WORKLOADS, type WorkloadName } from "./workload.ts";
 
 /** The programs of the workloads of the kind "use". */
@@ -15,26 +15,26 @@ const MAIN = /^(ours-async|ours-generator|go-1|python|ts-chan-unsafe)$/;
 export const channelsSuite: Suite = programSuite({
   name: "channels",
   title: "channels, select, goroutines and locks",
-  defaultRows: (effort) =>
-    effort === "brief" ? ["ping-pong", "stream-128", "select-2"] : undefined,
+  defaultRows: (runLength) =>
+    runLength === "brief" ? ["ping-pong", "stream-128", "select-2"] : undefined,
   workloads: WORKLOADS,
   sized: { rows: ["spawn", "memory"], most: 1_000_000 },
-  roster: ROSTER,
+  programList: PROGRAM_LIST,
   takesPart(peer, name) {
     if (peer === "thi-ng-csp-try") return name === "stream-128";
     if (peer === "p-limit" && name === "spawn") return false;
     return WITH_USES.test(peer) || WORKLOADS[name].kind !== "use";
   },
-  isUsual: (peer, name, effort, variants) =>
-    isUsual(peer, name, effort) && (variants !== "main" || MAIN.test(peer)),
+  isUsual: (peer, name, runLength, variants) =>
+    isUsual(peer, name, runLength) && (variants !== "main" || MAIN.test(peer)),
   pairsOf,
 });
 
 /** A brief run has the slowest peers in few rows, and skips most that would only say that they have no program. */
-function isUsual(peer: string, name: WorkloadName, effort: Effort): boolean {
+function isUsual(peer: string, name: WorkloadName, runLength: RunLength): boolean {
   if (name === "stream-128" && ["ours-async-try", "thi-ng-csp-try"].includes(peer)) return true;
   if (VARIANTS.includes(peer)) return false;
-  if (effort !== "brief") return true;
+  if (runLength !== "brief") return true;
   if (peer === "async-mutex" || peer === "p-limit") return name.startsWith("mutex");
   if (["thi-ng-csp", "medium", "csp-ts"].includes(peer)) return name !== "spawn";
   if (peer === "effect") return name === "ping-pong" || name === "spawn";
@@ -43,9 +43,9 @@ function isUsual(peer: string, name: WorkloadName, effort: Effort): boolean {
 
 /** Compares goroutine-kit with Go, and the others with the program of ours that waits, or tries first, as they do. */
 function pairsOf(subjects: readonly SubjectPlan[]): readonly Pair[] {
-  return subjects.flatMap(({ name, side, substrate }): Pair[] => {
+  return subjects.flatMap(({ name, side, substrate: deployment }): Pair[] => {
     if (side === "ours") return [{ one: name, other: REFERENCE, isClose: true }];
-    if (substrate === "goroutines") return [];
+    if (deployment === "goroutines") return [];
     return [{ one: name, other: name.endsWith("-try") ? "ours-async-try" : "ours-async" }];
   });
 }

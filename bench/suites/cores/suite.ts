@@ -7,14 +7,14 @@ import { fileURLToPath } from "node:url";
 import { type Command, onTwoCores } from "../../../src/tools/benchmark/processes/cores.ts";
 import {
   type Ended,
-  runInTurn,
-  type Script,
+  runInterleaved,
+  type Schedule,
 } from "../../../src/tools/benchmark/processes/group.ts";
 import type {
-  Effort,
   MeasureRound,
   Outcome,
   RowPlan,
+  RunLength,
   SubjectPlan,
   Unavailable,
 } from "../../../src/tools/benchmark/row.ts";
@@ -54,9 +54,9 @@ function jobsOf(program: string): Jobs {
 const TIMEOUT_MS = 30_000;
 
 /** The first turns are the warm-up, with the short job. They start both workers, and let V8 compile on each. */
-const WARM_TURNS = 3;
+const WARM_SLICES = 3;
 /** The measured turns of each way. A turn is one job. */
-const TURNS: Readonly<Record<Effort, number>> = { quick: 1, brief: 2, full: 6 };
+const SLICES: Readonly<Record<RunLength, number>> = { quick: 1, brief: 2, full: 6 };
 
 /** A program, and the unit that it splits the work into. */
 const PROGRAMS = [
@@ -110,14 +110,14 @@ export const coresSuite: Suite = {
     );
     languages = { ...(await prepareLanguages("cores", signal, tree)), freePython };
   },
-  plan: (_effort, variants) => [variants === "main" ? MAIN_ROW : ROW],
+  plan: (_runLength, variants) => [variants === "main" ? MAIN_ROW : ROW],
   measure,
   coresOf: () => 2,
   notices: () => languageNotices(languages),
   versions: () => languageVersions(languages),
 };
 
-function measure(effort: Effort): MeasureRound {
+function measure(runLength: RunLength): MeasureRound {
   return async (_row, subjects, signal) => {
     const programOf = ({ name }: SubjectPlan): string => name.replace(/-2$/, "");
     const keyOf = (subject: SubjectPlan): string => `${programOf(subject)} ${subject.tree?.folder}`;
@@ -129,14 +129,19 @@ function measure(effort: Effort): MeasureRound {
     );
     const starts = [...plans.values()].filter((plan) => "command" in plan);
     const jobs = starts.map((start) => start.jobs);
-    const ended = await runInTurn<Line>(starts, TIMEOUT_MS, signal, ordersOf(jobs, effort));
+    const ended = await runInterleaved<Line>(
+      starts,
+      TIMEOUT_MS,
+      signal,
+      instructionsOf(jobs, runLength),
+    );
     return subjects.map((subject) => {
       const at = starts.findIndex((start) => start === plans.get(keyOf(subject)));
       if (at === -1) return startOf(programOf(subject), subject) as Unavailable;
       return judge(
         ended[at] as Ended<Line>,
         subject.name.endsWith("-2") ? 2 : 1,
-        turnsOf(jobsOf(programOf(subject)), effort),
+        slicesOfJobs(jobsOf(programOf(subject)), runLength),
       );
     });
   };
@@ -146,23 +151,23 @@ function measure(effort: Effort): MeasureRound {
 type Turn = Job & { readonly parts: number };
 
 /** The turns of a process. A quick run has only short jobs. */
-function turnsOf({ short, long }: Jobs, effort: Effort): readonly Turn[] {
-  const job = effort === "quick" ? short : long;
+function slicesOfJobs({ short, long }: Jobs, runLength: RunLength): readonly Turn[] {
+  const job = runLength === "quick" ? short : long;
   return [
-    ...Array.from({ length: WARM_TURNS }, () => ({ ...short, parts: 2 })),
+    ...Array.from({ length: WARM_SLICES }, () => ({ ...short, parts: 2 })),
     // 1 2 2 1, so that a drift favours neither.
-    ...Array.from({ length: 2 * TURNS[effort] }, (_, i) => ({
+    ...Array.from({ length: 2 * SLICES[runLength] }, (_, i) => ({
       ...job,
       parts: i % 4 === 0 || i % 4 === 3 ? 1 : 2,
     })),
   ];
 }
 
-function* ordersOf(jobs: readonly Jobs[], effort: Effort): Script {
-  const orders = jobs.map((each) =>
-    turnsOf(each, effort).map(({ limit, parts }) => `${limit} ${parts}`),
+function* instructionsOf(jobs: readonly Jobs[], runLength: RunLength): Schedule {
+  const instructions = jobs.map((each) =>
+    slicesOfJobs(each, runLength).map(({ limit, parts }) => `${limit} ${parts}`),
   );
-  for (const i of orders[0]?.keys() ?? []) yield orders.map((own) => own[i] ?? null);
+  for (const i of instructions[0]?.keys() ?? []) yield instructions.map((own) => own[i] ?? null);
 }
 
 function startOf(name: string, subject: SubjectPlan): Command | Unavailable {
@@ -175,14 +180,14 @@ function startOf(name: string, subject: SubjectPlan): Command | Unavailable {
   return onTwoCores({ command: program.command, env });
 }
 
-function judge({ lines, trouble }: Ended<Line>, parts: number, turns: readonly Turn[]): Outcome {
-  if (trouble !== "") return { kind: "failed", reason: trouble };
+function judge({ lines, error }: Ended<Line>, parts: number, turns: readonly Turn[]): Outcome {
+  if (error !== "") return { kind: "failed", reason: error };
   for (const [i, { primes }] of turns.entries()) {
     const answer = lines[i]?.answer;
     if (answer !== primes)
       return { kind: "failed", reason: `wrong answer: ${answer} instead of ${primes}` };
   }
-  const measured = lines.filter((_, i) => i >= WARM_TURNS && turns[i]?.parts === parts);
+  const measured = lines.filter((_, i) => i >= WARM_SLICES && turns[i]?.parts === parts);
   const ms = geometricMean(measured.map((line) => line.ms));
   return { kind: "measured", samples: [ms], work: ONE_OPERATION };
 }

@@ -7,11 +7,11 @@ import {
   productOf,
   sweep,
 } from "../../../src/tools/benchmark/parameters.ts";
-import { runInTurn } from "../../../src/tools/benchmark/processes/group.ts";
+import { runInterleaved } from "../../../src/tools/benchmark/processes/group.ts";
 import type {
-  Effort,
   Outcome,
   RowPlan,
+  RunLength,
   Setting,
   SubjectPlan,
 } from "../../../src/tools/benchmark/row.ts";
@@ -89,8 +89,8 @@ export const electionsSuite: Suite = {
     "Split votes depend strongly on them.",
   rounds: 1,
   parameters: PARAMETERS,
-  plan: (effort, _variants, settings = productOf(PARAMETERS)) => {
-    const ranges = effort === "quick" ? ["150-300"] : Object.keys(PAPER_MEDIANS);
+  plan: (runLength, _variants, settings = productOf(PARAMETERS)) => {
+    const ranges = runLength === "quick" ? ["150-300"] : Object.keys(PAPER_MEDIANS);
     const all = settings.flatMap<Setting>((setting) =>
       "timeout" in setting ? setting : ranges.map((timeout) => ({ ...setting, timeout })),
     );
@@ -99,9 +99,9 @@ export const electionsSuite: Suite = {
   prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
   // In virtual time the subjects cannot disturb each other, so they need not take turns.
   measure:
-    (effort) =>
+    (runLength) =>
     ({ parameters = {} }, subjects, signal) =>
-      Promise.all(subjects.map((subject) => measure(subject, parameters, effort, signal))),
+      Promise.all(subjects.map((subject) => measure(subject, parameters, runLength, signal))),
   roundMs: ({ parameters }) => 500 + 10 * Number(parameters?.["trials"]),
   caveatOf: ({ outcome }) =>
     outcome.kind === "measured" && outcome.samples.includes(LIMIT_MS)
@@ -115,7 +115,7 @@ export const electionsSuite: Suite = {
 async function measure(
   subject: SubjectPlan,
   setting: Setting,
-  effort: Effort,
+  runLength: RunLength,
   signal: AbortSignal,
 ): Promise<Outcome> {
   const range = String(setting["timeout"]);
@@ -128,17 +128,16 @@ async function measure(
     delayMs: Number(setting["delayMs"]),
     syncMs: Number(setting["syncMs"]),
   };
-  const asked = effort === "quick" ? 3 : Number(setting["trials"]);
+  const asked = runLength === "quick" ? 3 : Number(setting["trials"]);
   // Without randomness, nearly every trial runs to the limit. The paper also makes only a tenth as many of those.
   const trials = minMs === maxMs && !preVote ? Math.ceil(asked / 10) : asked;
   const start = nodeStart(subject, "elections/child.js", [`${trials}`, JSON.stringify(conditions)]);
-  const [ended] = await runInTurn<{ downtimes: Downtime[] }>(
+  const [ended] = await runInterleaved<{ downtimes: Downtime[] }>(
     [start],
     60_000 + 5_000 * trials,
     signal,
   );
   const line = ended?.lines[0];
-  if (line === undefined)
-    return { kind: "failed", reason: ended?.trouble || "it printed no result" };
+  if (line === undefined) return { kind: "failed", reason: ended?.error || "it printed no result" };
   return outcomeOf(line.downtimes, PAPER_MEDIANS[range]);
 }

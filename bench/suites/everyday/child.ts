@@ -13,15 +13,18 @@ import { oneEach } from "../../harness/size.ts";
 import type { Peer } from "./programs.ts";
 import { WORKLOADS, type WorkloadName } from "./workload.ts";
 
-await runChild(Object.keys(WORKLOADS) as WorkloadName[], async (peer: Peer, name, size, effort) => {
-  const workload = { size: WORKLOADS[name].size, operations: oneEach };
-  const program = peer[name] as Program;
-  if (effort === "quick") return measureOnce(program, workload, size, HERE.clock);
-  return measureSpeed(
-    program,
-    workload,
-    size,
-    effort === "full" ? FULL_PHASES : BRIEF_PHASES,
-    HERE,
-  );
-});
+await runChild(
+  Object.keys(WORKLOADS) as WorkloadName[],
+  async (peer: Peer, name, size, runLength) => {
+    const workload = { size: WORKLOADS[name].size, operations: oneEach };
+    const program = peer[name] as Program;
+    if (runLength === "quick") return measureOnce(program, workload, size, HERE.clock);
+    return measureSpeed(
+      program,
+      workload,
+      size,
+      runLength === "full" ? FULL_PHASES : BRIEF_PHASES,
+      HERE,
+    );
+  },
+);

@@ -2,10 +2,10 @@
 
 import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
-import { programSuite, type RosterEntry } from "../../harness/program-suite.ts";
+import { type ProgramEntry, programSuite } from "../../harness/program-suite.ts";
 import { subjectsOf, WORKLOADS } from "./workload.ts";
 
-function entry(name: string, packageName: string, more: Partial<SubjectPlan> = {}): RosterEntry {
+function entry(name: string, packageName: string, more: Partial<SubjectPlan> = {}): ProgramEntry {
   const side = packageName === "goroutine-kit" ? "ours" : "library";
   return {
     subject: { name, title: packageName, side, substrate: "event loop", ...more },
@@ -20,7 +20,7 @@ export const everydaySuite: Suite = programSuite({
   title: "common tasks, compared with popular libraries",
   workloads: WORKLOADS,
   sized: { rows: ["map-source", "limit", "priorities", "spawn"], most: 100_000 },
-  roster: [
+  programList: [
     entry("ours", "goroutine-kit"),
     entry("ours-worker", "goroutine-kit", { ...threads, hasManyCores: true }),
     entry("ours-sparse", "goroutine-kit", threads),

@@ -12,7 +12,7 @@ import { CASES } from "./cases.ts";
 
 const BATCH = 20_000;
 /** The minimum number of samples, and the seconds of each and of all. */
-const EFFORT = { minSamples: 10, minTime: 0.01, maxTime: 0.2 };
+const SAMPLING = { minSamples: 10, minTime: 0.01, maxTime: 0.2 };
 
 /** Checks the number of operations, since a case that does fewer would look faster. Returns the nanoseconds of one. */
 async function runChecked({ name, run }: Case, count: number): Promise<number> {
@@ -24,17 +24,17 @@ async function runChecked({ name, run }: Case, count: number): Promise<number> {
 
 async function measure(one: Case): Promise<number> {
   const batch = async (): Promise<void> => void (await runChecked(one, BATCH));
-  const { results } = await benny.suite(one.name, benny.add(one.name, batch, EFFORT));
+  const { results } = await benny.suite(one.name, benny.add(one.name, batch, SAMPLING));
   return ((results[0]?.details.median as number) * 1e9) / BATCH;
 }
 
-const [effort, ...rows] = process.argv.slice(2);
+const [runLength, ...rows] = process.argv.slice(2);
 for (const row of rows) {
   const one = CASES.get(row) as Case;
   await turn();
   await printResult({
     row,
-    value: await (effort === "quick" ? runChecked(one, 100) : measure(one)),
+    value: await (runLength === "quick" ? runChecked(one, 100) : measure(one)),
   });
 }
 process.exit(0);

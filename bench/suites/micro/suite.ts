@@ -1,7 +1,7 @@
 /** The micro suite: single operations of goroutine-kit, without other libraries. One process runs all cases of a round. */
 
 import { onOneCore } from "../../../src/tools/benchmark/processes/cores.ts";
-import { type RowPlan, withGuests } from "../../../src/tools/benchmark/row.ts";
+import { type RowPlan, withSharedRows } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
@@ -26,19 +26,19 @@ export const microSuite: Suite = {
   canProfile: () => true,
   prepare: (_rows, signal, tree) => buildPrograms(signal, tree),
   plan: () => ROWS.map((row, i) => (i === 0 ? row : { ...row, sameAs: ROWS[0] as RowPlan })),
-  measure: (effort, rows) => (row, subjects, signal, lane) =>
+  measure: (runLength, rows) => (row, subjects, signal, lane) =>
     measureValues(
       subjects.map((subject) =>
         onOneCore(
           nodeStart(subject, "micro/child.js", [
-            effort,
-            ...withGuests(row, rows).map(({ name }) => name),
+            runLength,
+            ...withSharedRows(row, rows).map(({ name }) => name),
           ]),
           lane,
         ),
       ),
       signal,
     ),
-  roundMs: (row, rows, effort) =>
-    row.subjects.length * withGuests(row, rows).length * (effort === "quick" ? 20 : 500),
+  roundMs: (row, rows, runLength) =>
+    row.subjects.length * withSharedRows(row, rows).length * (runLength === "quick" ? 20 : 500),
 };

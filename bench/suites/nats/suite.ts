@@ -19,7 +19,7 @@ import { natsServer, Server } from "../../../test/extras/nats/server.ts";
 import { buildPrograms } from "../../build.ts";
 import { builtFile } from "../../harness/languages.ts";
 
-const UNDER_WAY = 256;
+const IN_FLIGHT = 256;
 const LIMIT = 1.3;
 
 /** One side of the comparison, with its own queue. */
@@ -40,7 +40,7 @@ async function ours(connection: NatsConnection, tree: Tree | undefined): Promise
   return {
     send: (value) => queue.send(value),
     async receive(count, take) {
-      await using receiver = await queue.receiver({ window: UNDER_WAY });
+      await using receiver = await queue.receiver({ window: IN_FLIGHT });
       for (let left = count; left > 0; left--) {
         const job = await receiver.channel.recv();
         if (job === undefined) throw new Error("the receiver has ended");
@@ -65,7 +65,7 @@ async function plain(connection: NatsConnection): Promise<Side> {
     send: (value) => client.publish("plain", value, { msgID: crypto.randomUUID() }),
     async receive(count, take) {
       let left = count;
-      const messages = await consumer.consume({ max_messages: UNDER_WAY });
+      const messages = await consumer.consume({ max_messages: IN_FLIGHT });
       for await (const message of messages) {
         take(message.data);
         message.ack();
@@ -91,7 +91,7 @@ async function measure(side: Side, count: number): Promise<Times> {
   let next = 0;
   const senders = new WaitGroup();
   const begun = performance.now();
-  for (let i = 0; i < UNDER_WAY; i++) {
+  for (let i = 0; i < IN_FLIGHT; i++) {
     senders.go(async () => {
       while (next < count) {
         view.setUint32(0, next++);
@@ -122,7 +122,7 @@ async function measure(side: Side, count: number): Promise<Times> {
 }
 
 const TITLES: Readonly<Record<keyof Times, string>> = {
-  send: `send, ${UNDER_WAY} at a time`,
+  send: `send, ${IN_FLIGHT} at a time`,
   receive: "receive and acknowledge",
   one: "send one at a time",
 };
@@ -211,12 +211,12 @@ export const natsSuite: Suite = {
   },
   targets,
   plan: () => ROWS,
-  measure: (effort) => async (row, subjects) => {
+  measure: (runLength) => async (row, subjects) => {
     const outcomes: Measured[] = [];
     for (const { name, tree } of subjects) {
       const times = await measure(
         sides.get(`${name} ${tree?.commit}`) as Side,
-        effort === "quick" ? 500 : 20_000,
+        runLength === "quick" ? 500 : 20_000,
       );
       outcomes.push(outcomeOf(times, row.name));
     }

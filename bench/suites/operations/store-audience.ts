@@ -4,8 +4,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { KvClient } from "goroutine-kit/raft/kv";
 import { check, keyOf, type Load, startServer } from "./store-node.ts";
 
-export interface Order {
-  readonly chore: keyof typeof CHORES;
+export interface Instruction {
+  readonly maintenance: keyof typeof MAINTENANCE;
   readonly load: Load;
   /** The ports of the node. */
   readonly node: number;
@@ -17,7 +17,7 @@ export interface Order {
 const times = <T>(count: number, make: (at: number) => Promise<T>): Promise<T[]> =>
   Promise.all(Array.from({ length: count }, (_, at) => make(at)));
 
-async function ask({ http }: Order, path: string, init: RequestInit = {}): Promise<Response> {
+async function ask({ http }: Instruction, path: string, init: RequestInit = {}): Promise<Response> {
   const response = await fetch(`http://127.0.0.1:${http}${path}`, init);
   check(`the status of ${path}`, response.status, 200);
   return response;
@@ -34,23 +34,24 @@ async function read({ body, headers }: Response, least: number): Promise<void> {
   if (bytes < least) throw new Error(`a body has ${bytes} bytes instead of ${least} or more`);
 }
 
-const CHORES = {
+const MAINTENANCE = {
   /** Two at once. */
-  backups: (order: Order) =>
+  backups: (order: Instruction) =>
     times(2, async () => read(await ask(order, "/backup"), order.load.count * order.load.bytes)),
 
   /** 500 full pages at once, over HTTP. */
-  lists: (order: Order) => times(500, async () => read(await ask(order, "/kv?limit=1000"), 96_000)),
+  lists: (order: Instruction) =>
+    times(500, async () => read(await ask(order, "/kv?limit=1000"), 96_000)),
 
   /** 2,000 at once, by one client. */
-  gets: ({ load }: Order, client: KvClient) =>
+  gets: ({ load }: Instruction, client: KvClient) =>
     times(2_000, async (at) => {
       const entry = await client.get(keyOf(at % load.count));
       check("the size of a value", entry?.value.length, load.bytes);
     }),
 
   /** One change for 500 watches over HTTP and 1,000 of a client. */
-  async watches(order: Order, client: KvClient) {
+  async watches(order: Instruction, client: KvClient) {
     const streams = await times(500, () => ask(order, "/watch?key=news"));
     const watches = await times(1_000, () => client.openWatch({ key: "news" }));
     const version = await client.set("news", "x".repeat(order.load.bytes));
@@ -63,7 +64,7 @@ const CHORES = {
   },
 
   /** A learner that gets the snapshot. */
-  async "new member"(order: Order) {
+  async "new member"(order: Instruction) {
     const peers = new Map([[1, { host: "127.0.0.1", port: order.node }]]);
     const learner = await startServer(order.folder, { id: 2, membership: "joiner", peers });
     const body = JSON.stringify({ address: learner.transport.advertised, role: "learner" });
@@ -75,13 +76,13 @@ const CHORES = {
 };
 
 process.on("disconnect", () => process.exit(1));
-process.on("message", (order: Order) => {
+process.on("message", (order: Instruction) => {
   const client = new KvClient({ nodes: [`127.0.0.1:${order.node}`], timeoutMs: 120_000 });
   const answer = (failure: string): void => {
     client.close();
     process.send?.(failure);
   };
-  CHORES[order.chore](order, client).then(
+  MAINTENANCE[order.maintenance](order, client).then(
     () => answer(""),
     (error: unknown) => answer(String(error)),
   );

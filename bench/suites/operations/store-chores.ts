@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { KvServer } from "goroutine-kit/raft/kv";
 import { encodeCommand } from "../../../src/extras/kv/store/commands.ts";
-import type { Order } from "./store-audience.ts";
+import type { Instruction } from "./store-audience.ts";
 import { check, keyOf, type Load, startServer } from "./store-node.ts";
 
 /** Both nearly fill the default quota. */
@@ -20,14 +20,14 @@ export const FULL_LOADS = {
 
 export const tenthOf = ({ count, bytes }: Load): Load => ({ count: count / 10, bytes });
 
-export interface Chore {
+export interface Maintenance {
   readonly name: string;
   readonly longestDelayMs: number;
   readonly elapsedMs: number;
   readonly peakResidentBytes: number;
 }
 
-async function timeChore(name: string, work: () => Promise<unknown>): Promise<Chore> {
+async function timeMaintenance(name: string, work: () => Promise<unknown>): Promise<Maintenance> {
   const beganMs = performance.now();
   let [lastMs, longestDelayMs, peakResidentBytes] = [beganMs, 0, 0];
   const sample = (): void => {
@@ -89,11 +89,11 @@ async function startLeader(folder: string): Promise<KvServer> {
  *
  * @param program the file of store-audience.ts, or of its bundle.
  */
-export async function* measureChores(
+export async function* measureMaintenance(
   folder: string,
   load: Load,
   program: string | URL,
-): AsyncGenerator<Chore> {
+): AsyncGenerator<Maintenance> {
   const audience = fork(program);
   const exited = once(audience, "exit").then(([code]) => [`the audience ended with ${code}`]);
   const answer = async (): Promise<void> => {
@@ -105,16 +105,22 @@ export async function* measureChores(
   try {
     await server.service.foundCluster();
     preload(server, load);
-    yield await timeChore("writes", () => fill(server, load));
-    yield await timeChore("snapshot", () => snapshot(server));
-    for (const chore of ["backups", "lists", "gets", "watches", "new member"] as const)
-      yield await timeChore(chore, () => {
+    yield await timeMaintenance("writes", () => fill(server, load));
+    yield await timeMaintenance("snapshot", () => snapshot(server));
+    for (const maintenance of ["backups", "lists", "gets", "watches", "new member"] as const)
+      yield await timeMaintenance(maintenance, () => {
         const [node, http] = [server.transport.address.port, server.httpAddress?.port ?? 0];
-        audience.send({ chore, load, node, http, folder: join(folder, "2") } satisfies Order);
+        audience.send({
+          maintenance,
+          load,
+          node,
+          http,
+          folder: join(folder, "2"),
+        } satisfies Instruction);
         return answer();
       });
     await server.stop();
-    yield await timeChore("restart", async () => {
+    yield await timeMaintenance("restart", async () => {
       server = await startLeader(join(folder, "1"));
       check("the number of keys", server.store.size, load.count + 1);
     });

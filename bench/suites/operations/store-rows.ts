@@ -9,7 +9,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { KvClient, KvServer } from "goroutine-kit/raft/kv";
 import type { Row, Rows } from "./row.ts";
-import { FULL_LOADS, measureChores, tenthOf } from "./store-chores.ts";
+import { FULL_LOADS, measureMaintenance, tenthOf } from "./store-chores.ts";
 import { check, keyOf, type Load, startServer } from "./store-node.ts";
 
 interface Node {
@@ -121,7 +121,7 @@ const delaying = (load: Load): Row =>
     // trees.ts puts it beside the measured program.
     const audience = join(dirname(process.argv[1] ?? ""), "store-audience.mjs");
     let longestMs = 0;
-    for await (const { longestDelayMs } of measureChores(folder, load, audience))
+    for await (const { longestDelayMs } of measureMaintenance(folder, load, audience))
       longestMs = Math.max(longestMs, longestDelayMs);
     return longestMs;
   });

@@ -5,7 +5,7 @@
 
 import { join } from "node:path";
 import { type Command, onOneCore } from "../../../src/tools/benchmark/processes/cores.ts";
-import type { Effort, RowPlan, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
+import type { RowPlan, RunLength, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { Scratch } from "../../build.ts";
 import { profileEnvironment } from "../../harness/languages.ts";
@@ -50,7 +50,7 @@ function planOf(name: string): RowPlan {
   };
 }
 
-function startOf(row: string, subject: SubjectPlan, effort: Effort, lane: number): Command {
+function startOf(row: string, subject: SubjectPlan, runLength: RunLength, lane: number): Command {
   const { name, hasManyCores, tree } = subject;
   const format = name === "require" ? "require" : "import";
   const program = join((tree ?? scratch).folder, PROGRAMS[hasManyCores ? "parallel" : format]);
@@ -58,7 +58,7 @@ function startOf(row: string, subject: SubjectPlan, effort: Effort, lane: number
   // Otherwise the side that loads more modules grows V8's young generation, and looks faster.
   const node = [process.execPath, "--min-semi-space-size=16"];
   const start = {
-    command: [...node, program, measured, ...(effort === "quick" ? ["once"] : [])],
+    command: [...node, program, measured, ...(runLength === "quick" ? ["once"] : [])],
     env: profileEnvironment(subject),
   };
   return hasManyCores ? start : onOneCore(start, lane);
@@ -74,10 +74,11 @@ export const operationsSuite: Suite = {
     buildTree(tree ?? { folder: scratch.create(), commit: null }, signal),
   close: scratch.remove,
   plan: () => [...ALL.keys()].map(planOf),
-  measure: (effort) => (row, subjects, signal, lane) =>
+  measure: (runLength) => (row, subjects, signal, lane) =>
     measureValues(
-      subjects.map((subject) => startOf(row.name, subject, effort, lane)),
+      subjects.map((subject) => startOf(row.name, subject, runLength, lane)),
       signal,
     ),
-  roundMs: ({ subjects }, _rows, effort) => subjects.length * (effort === "quick" ? 300 : 1_500),
+  roundMs: ({ subjects }, _rows, runLength) =>
+    subjects.length * (runLength === "quick" ? 300 : 1_500),
 };

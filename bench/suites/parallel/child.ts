@@ -1,6 +1,6 @@
 /** The measured process for Node peers of the thread benchmark. */
 
-import type { Effort } from "../../../src/tools/benchmark/row.ts";
+import type { RunLength } from "../../../src/tools/benchmark/row.ts";
 import { runChild } from "../../harness/child.ts";
 import {
   HERE,
@@ -51,16 +51,16 @@ async function measure(
   peer: Peer,
   name: WorkloadName,
   size: number,
-  effort: Effort,
+  runLength: RunLength,
 ): Promise<Measurement | Cannot> {
   const workload = WORKLOADS[name];
   const program = peer.programs[name];
   if ("cannot" in program) return program;
   // A process has only one first call.
-  if (effort === "quick" || name === "start") {
+  if (runLength === "quick" || name === "start") {
     return measureOnce(program, measured(workload), size, HERE.clock);
   }
-  const phases = effort === "brief" ? BRIEF_PHASES : FULL_PHASES;
+  const phases = runLength === "brief" ? BRIEF_PHASES : FULL_PHASES;
   return measureSpeed(program, measured(workload), size, phases, HERE);
 }
 

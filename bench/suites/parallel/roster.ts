@@ -1,23 +1,23 @@
 /** The peers of the thread suite. All of them run on two cores. */
 
 import type { SubjectPlan } from "../../../src/tools/benchmark/row.ts";
-import type { RosterEntry, Runtime } from "../../harness/program-suite.ts";
+import type { ProgramEntry, Runtime } from "../../harness/program-suite.ts";
 
 /** The subject that the targets refer to. */
 export const REFERENCE = "message-port";
 
-function entry(subject: SubjectPlan, runtime: Runtime): RosterEntry {
+function entry(subject: SubjectPlan, runtime: Runtime): ProgramEntry {
   return { subject: { substrate: "worker threads", ...subject, hasManyCores: true }, runtime };
 }
 
-function ours(name: string, title: string): RosterEntry {
+function ours(name: string, title: string): ProgramEntry {
   return entry(
     { name, title: `goroutine-kit, ${title}`, side: "ours", idiom: "go" },
     { kind: "node", packageName: "goroutine-kit" },
   );
 }
 
-function library(name: string, preload?: string): RosterEntry {
+function library(name: string, preload?: string): ProgramEntry {
   return entry(
     { name, title: name, side: "library" },
     { kind: "node", packageName: name, ...(preload && { preload }) },
@@ -27,7 +27,7 @@ function library(name: string, preload?: string): RosterEntry {
 const go = { side: "language", idiom: "go" } as const;
 const python = { side: "language", idiom: "threads" } as const;
 
-export const ROSTER: readonly RosterEntry[] = [
+export const PROGRAM_LIST: readonly ProgramEntry[] = [
   ours("ours-async", "await"),
   ours("ours-blocking", "blocking"),
   entry(

@@ -5,7 +5,7 @@
 
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
-import { REFERENCE, ROSTER } from "./roster.ts";
+import { PROGRAM_LIST, REFERENCE } from "./roster.ts";
 import { WORKLOADS } from "./workload.ts";
 
 export const parallelSuite: Suite = programSuite({
@@ -13,15 +13,15 @@ export const parallelSuite: Suite = programSuite({
   title: "channels and calls between threads",
   workloads: WORKLOADS,
   sized: { rows: ["cpu-1", "cpu-2"], most: 10_000_000, step: 2_000 },
-  roster: ROSTER,
+  programList: PROGRAM_LIST,
   // Uneven calls test the scheduling of pools, and mixed shapes the encoding of JavaScript's objects.
   takesPart(peer, name) {
     if (name === "uneven") return ["ours-async", "piscina", "tinypool"].includes(peer);
     return !/^(go|python)-/.test(peer) || !name.endsWith("-mixed");
   },
   // A brief run has Node's own means, Go, and for calls the best-known pool.
-  isUsual(peer, name, effort) {
-    if (effort !== "brief") return true;
+  isUsual(peer, name, runLength) {
+    if (runLength !== "brief") return true;
     if (peer === "piscina") return /^(call|cpu|uneven|start)/.test(name);
     return ["ours-async", REFERENCE, "go-free"].includes(peer);
   },

@@ -1,25 +1,25 @@
 /** The measured process of the Raft suite: that of `goroutine-kit compare`, with more substrates and measurements. */
 
-import type { Substrate } from "../../../src/tools/benchmark/raft/cluster.ts";
+import type { Deployment } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { measureAndExit, type NewCluster } from "../../../src/tools/benchmark/raft/process.ts";
 import { heapBytes, measureMemory } from "./memory.ts";
 import { keepsLeader } from "./stable.ts";
 
 /** Returns a constructor for clusters on this substrate, and loads nothing of the others. */
-async function clusterOn(substrate: Substrate): Promise<NewCluster> {
-  if (substrate === "event-loop") {
+async function clusterOn(deployment: Deployment): Promise<NewCluster> {
+  if (deployment === "event-loop") {
     const { EventLoopCluster } = await import("../../../src/tools/benchmark/raft/event-loop.ts");
     const { FaultyCluster } = await import("../../../src/tools/benchmark/raft/faulty.ts");
     return (settings) =>
       new (settings.loss === undefined ? EventLoopCluster : FaultyCluster)(settings);
   }
-  if (substrate === "processes") {
+  if (deployment === "processes") {
     const { ProcessesCluster } = await import("./processes.ts");
     return (settings) => new ProcessesCluster(settings);
   }
   const { RemoteCluster } = await import("./remote-cluster.ts");
   const start =
-    substrate === "tcp"
+    deployment === "tcp"
       ? (await import("./tcp.ts")).startProcesses
       : (await import("./worker-threads.ts")).startWorkers;
   return (settings) => new RemoteCluster(settings, start);

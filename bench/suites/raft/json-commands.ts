@@ -1,6 +1,6 @@
 /** Commands as an application writes them: JSON, which its client encodes with TextEncoder and its state machine parses. */
 
-import { Ledger } from "../../../src/tools/benchmark/raft/ledger.ts";
+import { AppliedCommands } from "../../../src/tools/benchmark/raft/ledger.ts";
 
 const VALUE = "x".repeat(90);
 /** The approximate size of a command, which grows with the digits of its numbers. */
@@ -12,7 +12,7 @@ export function jsonCommandOf(client: number, sequence: number): Uint8Array {
   return encoder.encode(JSON.stringify({ op: "set", client, sequence, value: VALUE }));
 }
 
-export class JsonLedger extends Ledger {
+export class JsonAppliedCommands extends AppliedCommands {
   override apply(command: Uint8Array): number {
     const { client, sequence } = JSON.parse(decoder.decode(command));
     return this.enter(client, sequence);

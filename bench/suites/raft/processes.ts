@@ -14,10 +14,10 @@ import {
   type Cluster,
   type ClusterSettings,
   NO_TRAFFIC,
-  type WeighedTraffic,
+  type TrafficWithBytes,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { commandOf, sequenceOf, type Tally } from "../../../src/tools/benchmark/raft/ledger.ts";
-import { Clients, type Loaded, type Order } from "../../../src/tools/benchmark/raft/load.ts";
+import { commandOf, type Digest, sequenceOf } from "../../../src/tools/benchmark/raft/ledger.ts";
+import { Clients, type Instruction, type Loaded } from "../../../src/tools/benchmark/raft/load.ts";
 import { freePorts } from "./tcp.ts";
 
 const MANIFEST = fileURLToPath(import.meta.resolve("goroutine-kit/package.json"));
@@ -38,13 +38,13 @@ export class ProcessesCluster implements Cluster {
   }
 
   async start(): Promise<void> {
-    const { nodes, folder, idiom } = this.settings;
+    const { nodes, folder, idiom: style } = this.settings;
     const addresses = (await freePorts(nodes)).map((port) => `127.0.0.1:${port}`);
     const peers = addresses.map((address, i) => `${i + 1}=${address}`).join(",");
     const program = PROGRAMS.map((path) => join(MANIFEST, "..", path)).find(existsSync) as string;
     this.#processes = addresses.map((_, i) => {
       const id = `${i + 1}`;
-      const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--twin", idiom];
+      const args = ["--id", id, "--data", join(folder, id), "--peers", peers, "--twin", style];
       const command = ["--import", WITH_PARENT, program, "raft", "serve", ...args];
       return spawn(process.execPath, command, { stdio: ["pipe", "ignore", "ignore"] });
     });
@@ -64,7 +64,7 @@ export class ProcessesCluster implements Cluster {
     return this.#connected().set(`client-${low + high * 256}`, command);
   }
 
-  load(order: Order): Promise<Loaded> {
+  load(order: Instruction): Promise<Loaded> {
     return this.#clients.run(order, (client, sequence) =>
       this.propose(commandOf(client, sequence)),
     );
@@ -75,17 +75,17 @@ export class ProcessesCluster implements Cluster {
   }
 
   /** A ledger computed from all keys: each has the sequence number of its client's latest applied command. */
-  async tallies(): Promise<readonly Tally[]> {
+  async tallies(): Promise<readonly Digest[]> {
     const entries = await this.#connected().list("client-", { limit: 1_000 });
     const count = entries.reduce((sum, { value }) => sum + sequenceOf(value), 0);
     return [{ count, disorder: 0, sum: 0 }];
   }
 
-  async weigh(): Promise<void> {
+  async startCountingBytes(): Promise<void> {
     // The traffic between the processes is not measured.
   }
 
-  async traffic(): Promise<WeighedTraffic> {
+  async traffic(): Promise<TrafficWithBytes> {
     return NO_TRAFFIC;
   }
 

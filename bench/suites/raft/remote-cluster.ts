@@ -7,10 +7,10 @@ import {
   type ClusterSettings,
   LeaderLostError,
   NO_TRAFFIC,
-  type WeighedTraffic,
+  type TrafficWithBytes,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
-import type { Tally } from "../../../src/tools/benchmark/raft/ledger.ts";
-import type { Loaded, Order } from "../../../src/tools/benchmark/raft/load.ts";
+import type { Digest } from "../../../src/tools/benchmark/raft/ledger.ts";
+import type { Instruction, Loaded } from "../../../src/tools/benchmark/raft/load.ts";
 import type { Exchange, Request } from "./remote-node.ts";
 
 type StartNodes = (settings: ClusterSettings) => Promise<readonly Exchange[]>;
@@ -64,7 +64,7 @@ export class RemoteCluster implements Cluster {
     return this.#leading().ask<number>({ ask: "propose", command });
   }
 
-  load(order: Order): Promise<Loaded> {
+  load(order: Instruction): Promise<Loaded> {
     return this.#leading().ask<Loaded>({ ask: "load", order });
   }
 
@@ -75,16 +75,19 @@ export class RemoteCluster implements Cluster {
     go(() => leader.ask({ ask: "stop" }));
   }
 
-  tallies(): Promise<readonly Tally[]> {
-    return this.#askAll<Tally>({ ask: "tally" });
+  tallies(): Promise<readonly Digest[]> {
+    return this.#askAll<Digest>({ ask: "digest" });
   }
 
-  async weigh(): Promise<void> {
-    await this.#askAll({ ask: "weigh" });
+  async startCountingBytes(): Promise<void> {
+    await this.#askAll({ ask: "count bytes" });
   }
 
-  async traffic(): Promise<WeighedTraffic> {
-    return (await this.#askAll<WeighedTraffic>({ ask: "traffic" })).reduce(addTraffic, NO_TRAFFIC);
+  async traffic(): Promise<TrafficWithBytes> {
+    return (await this.#askAll<TrafficWithBytes>({ ask: "traffic" })).reduce(
+      addTraffic,
+      NO_TRAFFIC,
+    );
   }
 
   async stop(): Promise<void> {

@@ -7,14 +7,14 @@ import type { Transport } from "goroutine-kit/raft/transport";
 import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { LeaderLostError, leaderLost } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { commandOf } from "../../../src/tools/benchmark/raft/ledger.ts";
-import { Clients, type Order } from "../../../src/tools/benchmark/raft/load.ts";
+import { Clients, type Instruction } from "../../../src/tools/benchmark/raft/load.ts";
 import { newMember } from "../../../src/tools/benchmark/raft/member.ts";
-import { JsonLedger, jsonCommandOf } from "./json-commands.ts";
+import { JsonAppliedCommands, jsonCommandOf } from "./json-commands.ts";
 
 export type Request =
-  | { readonly ask: "start" | "status" | "tally" | "traffic" | "weigh" | "stop" }
+  | { readonly ask: "start" | "status" | "digest" | "traffic" | "count bytes" | "stop" }
   | { readonly ask: "propose"; readonly command: Uint8Array }
-  | { readonly ask: "load"; readonly order: Order };
+  | { readonly ask: "load"; readonly order: Instruction };
 
 /** The result, or the error. */
 export type Answer =
@@ -37,9 +37,9 @@ export async function newRemoteNode(
     settings,
     id,
     transport,
-    isJson ? new JsonLedger(settings.clients) : undefined,
+    isJson ? new JsonAppliedCommands(settings.clients) : undefined,
   );
-  const { node, ledger } = member;
+  const { node, appliedCommands } = member;
   const clients = new Clients(settings.clients);
   const carryOut = async (request: Request): Promise<unknown> => {
     switch (request.ask) {
@@ -55,12 +55,12 @@ export async function newRemoteNode(
         return clients.run(request.order, (client, sequence) =>
           node.propose(encode(client, sequence)),
         );
-      case "tally":
-        return ledger.tally;
+      case "digest":
+        return appliedCommands.digest;
       case "traffic":
         return member.transport.traffic;
-      case "weigh":
-        member.transport.isWeighing = true;
+      case "count bytes":
+        member.transport.isCountingBytes = true;
         return null;
       case "stop":
         return node.stop();

@@ -8,8 +8,8 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "../../../src/tools/benchmark/processes/cores.ts";
 import {
-  type Idiom,
-  type Substrate,
+  type Deployment,
+  type Style,
   snapshotIntervalOf,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { COMMAND_BYTES } from "../../../src/tools/benchmark/raft/ledger.ts";
@@ -19,12 +19,12 @@ import {
   withFlags,
 } from "../../../src/tools/benchmark/raft/round.ts";
 import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
-import { twin } from "../../../src/tools/benchmark/raft/twins.ts";
+import { fullRaftSubject } from "../../../src/tools/benchmark/raft/twins.ts";
 import type { Outcome, SubjectPlan, Unavailable } from "../../../src/tools/benchmark/row.ts";
 import { buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 
-export interface RosterEntry extends SubjectPlan {
+export interface ProgramEntry extends SubjectPlan {
   /** Returns why the subject does not support a measurement, or null if it does. */
   cannot(config: ClusterConfig): string | null;
   /** The library that must be built for it, if any. */
@@ -36,19 +36,19 @@ export interface RosterEntry extends SubjectPlan {
 const OTHER_PLACE = "measured in other rows";
 const NO_DELAY = "its network has no delay";
 
-function ours(idiom: Idiom, substrate: Substrate): RosterEntry {
-  const args = ["--idiom", idiom, "--substrate", substrate];
+function ours(style: Style, deployment: Deployment): ProgramEntry {
+  const args = ["--idiom", style, "--substrate", deployment];
   return {
-    ...twin(idiom, substrate),
+    ...fullRaftSubject(style, deployment),
     cannot({ measure, where, nodes, delayMs, commandBytes, allocation }) {
-      if (allocation === "json" || substrate === "tcp")
-        return allocation === "json" && substrate === "tcp" ? null : OTHER_PLACE;
-      if (commandBytes !== COMMAND_BYTES && substrate !== "event-loop") return OTHER_PLACE;
-      if ((where === "processes") !== (substrate === "processes")) return OTHER_PLACE;
-      if (delayMs > 0 && substrate !== "event-loop") return NO_DELAY;
+      if (allocation === "json" || deployment === "tcp")
+        return allocation === "json" && deployment === "tcp" ? null : OTHER_PLACE;
+      if (commandBytes !== COMMAND_BYTES && deployment !== "event-loop") return OTHER_PLACE;
+      if ((where === "processes") !== (deployment === "processes")) return OTHER_PLACE;
+      if (delayMs > 0 && deployment !== "event-loop") return NO_DELAY;
       // A worker thread takes megabytes, and a core to be of use.
       const manyNodes = measure === "memory" || measure === "stable" || nodes > 7;
-      return manyNodes && substrate === "worker-threads"
+      return manyNodes && deployment === "worker-threads"
         ? "needs a worker thread for each node"
         : null;
     },
@@ -84,7 +84,7 @@ const DEBIAN_GOPATH = "/usr/share/gocode";
 const found: Record<string, string> = {};
 const programs = new Map<GoLibrary, Toolchain | Unavailable>();
 
-function library(go: GoLibrary, threads: number): RosterEntry {
+function library(go: GoLibrary, threads: number): ProgramEntry {
   return {
     name: `${go.tag}-raft${threads === 1 ? "" : `-${threads}`}`,
     title: `${go.title}, ${threads === 1 ? "one core" : "two cores"}`,
@@ -118,7 +118,7 @@ const ETCD_SERVER: GoLibrary = {
   packageName: "golang-etcd-server-dev",
 };
 
-const etcdServer: RosterEntry = {
+const etcdServer: ProgramEntry = {
   name: "etcd-server",
   title: "etcd's server",
   side: "library",
@@ -138,7 +138,7 @@ function onPath(program: string): boolean {
   return folders.some((folder) => existsSync(join(folder, program)));
 }
 
-export const ROSTER: readonly RosterEntry[] = [
+export const PROGRAM_LIST: readonly ProgramEntry[] = [
   ours("csp", "event-loop"),
   ours("threads", "event-loop"),
   ours("csp", "worker-threads"),
@@ -160,7 +160,7 @@ export function startOf(
   flags: Flags,
   config: ClusterConfig,
 ): ClusterCommand | Outcome {
-  const entry = ROSTER.find((each) => each.name === subject.name) as RosterEntry;
+  const entry = PROGRAM_LIST.find((each) => each.name === subject.name) as ProgramEntry;
   const reason = entry.cannot(config);
   if (reason !== null) return { kind: "cannot", reason };
   const start = entry.start(subject);
@@ -178,7 +178,7 @@ export function startOf(
 }
 
 /** Lets a garbage collector run less often, at the price of more memory. */
-function withTunedCollector({ side }: RosterEntry, { command, env }: Command): Command {
+function withTunedCollector({ side }: ProgramEntry, { command, env }: Command): Command {
   if (side !== "ours") return { command, env: { ...env, GOGC: "400" } };
   const semiSpace = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
   return { command: command.toSpliced(1, 0, ...semiSpace), env };
@@ -189,7 +189,7 @@ export async function buildLibraries(
   subjects: readonly SubjectPlan[],
   signal: AbortSignal,
 ): Promise<void> {
-  const entries = ROSTER.filter((entry) => subjects.some(({ name }) => name === entry.name));
+  const entries = PROGRAM_LIST.filter((entry) => subjects.some(({ name }) => name === entry.name));
   for (const go of new Set(entries.flatMap(({ needs }) => needs ?? [])))
     programs.set(go, await build(go, signal));
 }

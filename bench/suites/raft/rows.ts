@@ -13,14 +13,14 @@ import {
   throughput,
   USUAL,
 } from "../../../src/tools/benchmark/raft/rows.ts";
-import { FAILOVER_NOTE, TWIN_PAIRS } from "../../../src/tools/benchmark/raft/twins.ts";
-import type { Effort, Pair, SubjectPlan, VariantSet } from "../../../src/tools/benchmark/row.ts";
+import { FAILOVER_NOTE, FULL_RAFT_PAIRS } from "../../../src/tools/benchmark/raft/twins.ts";
+import type { Pair, RunLength, SubjectPlan, VariantSet } from "../../../src/tools/benchmark/row.ts";
 import { JSON_COMMAND_BYTES } from "./json-commands.ts";
-import { ROSTER } from "./roster.ts";
+import { PROGRAM_LIST } from "./roster.ts";
 
 /** Compares the idioms on each substrate, and both with the best-known Raft in Go, which must send as many messages. */
 const PAIRS: readonly Pair[] = [
-  ...TWIN_PAIRS,
+  ...FULL_RAFT_PAIRS,
   { one: "etcd-raft", other: "csp-event-loop", hasOtherEncoding: true, isClose: true },
   { one: "etcd-raft", other: "threads-event-loop", hasOtherEncoding: true, isClose: true },
   { one: "etcd-server", other: "csp-processes", isSameJob: true },
@@ -161,15 +161,17 @@ const ROWS: readonly NamedRow[] = [
 const QUICK = [MAIN, "commit-throughput-disk", "failover"];
 
 /** A row that measures the same as an earlier one reuses its measurements. */
-export function namedRows(effort: Effort, variants: VariantSet): readonly RaftRow[] {
-  const isShort = effort === "brief" && variants !== "all";
+export function namedRows(runLength: RunLength, variants: VariantSet): readonly RaftRow[] {
+  const isShort = runLength === "brief" && variants !== "all";
   const rows: RaftRow[] = [];
   for (const { host, only, ...spec } of ROWS) {
-    if (effort === "quick" && !QUICK.includes(spec.name)) continue;
+    if (runLength === "quick" && !QUICK.includes(spec.name)) continue;
     const subjects = subjectsOf(spec.config)
       .filter(({ name }) => only?.includes(name) ?? true)
       .filter((subject) => !isShort || isUsual(subject, spec, variants));
-    const pairs = PAIRS.filter((pair) => spec.name !== "failover" || !TWIN_PAIRS.includes(pair));
+    const pairs = PAIRS.filter(
+      (pair) => spec.name !== "failover" || !FULL_RAFT_PAIRS.includes(pair),
+    );
     const row = rowOf(spec, subjects, pairs);
     const sameAs = rows.find((other) => other.name === host || isSame(other, row));
     rows.push(sameAs ? { ...row, sameAs } : row);
@@ -179,7 +181,7 @@ export function namedRows(effort: Effort, variants: VariantSet): readonly RaftRo
 
 /** All subjects that support a cluster. Rows without batching also list hashicorp's, since its reason is worth knowing. */
 function subjectsOf(config: ClusterConfig): readonly SubjectPlan[] {
-  return ROSTER.filter(
+  return PROGRAM_LIST.filter(
     ({ cannot, name }) =>
       cannot(config) === null || (config.batching === "off" && name === "hashicorp-raft"),
   ).map(({ cannot: _cannot, start: _start, needs: _needs, ...subject }) => subject);
@@ -189,11 +191,15 @@ function subjectsOf(config: ClusterConfig): readonly SubjectPlan[] {
  * A brief run has the twins on one substrate in each row, and only the one with goroutines against etcd's server. All but
  * the default run have etcd's raft on the curve of clients.
  */
-function isUsual({ name, substrate }: SubjectPlan, row: RowSpec, variants: VariantSet): boolean {
+function isUsual(
+  { name, substrate: deployment }: SubjectPlan,
+  row: RowSpec,
+  variants: VariantSet,
+): boolean {
   const isOnCurve = row.config.nodes === USUAL.nodes && row.name !== "failover";
-  if (substrate === "goroutines") return name === "etcd-raft" && isOnCurve && variants !== "main";
-  if (substrate === "processes") return name !== "threads-processes";
-  return substrate !== "worker threads" || row.name === "commit-throughput-workers";
+  if (deployment === "goroutines") return name === "etcd-raft" && isOnCurve && variants !== "main";
+  if (deployment === "processes") return name !== "threads-processes";
+  return deployment !== "worker threads" || row.name === "commit-throughput-workers";
 }
 
 function isSame(one: RaftRow, other: RaftRow): boolean {

@@ -9,12 +9,12 @@ import { RAFT_PARAMETERS } from "../../../src/tools/benchmark/raft/parameters.ts
 import { measureClusters } from "../../../src/tools/benchmark/raft/round.ts";
 import { configIn, USUAL } from "../../../src/tools/benchmark/raft/rows.ts";
 import { raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
-import { settingOf, twin } from "../../../src/tools/benchmark/raft/twins.ts";
+import { fullRaftSubject, settingOf } from "../../../src/tools/benchmark/raft/twins.ts";
 import type {
-  Effort,
   MeasureRound,
   Outcome,
   RowPlan,
+  RunLength,
   Setting,
 } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
@@ -54,7 +54,9 @@ const sweep: Suite = raftSweep({
   parameters: [...RAFT_PARAMETERS, ON],
   refuse,
   subjectsOf: (setting) =>
-    (["csp", "threads"] as const).map((idiom) => twin(idiom, placeOf(setting).substrate)),
+    (["csp", "threads"] as const).map((style) =>
+      fullRaftSubject(style, placeOf(setting).substrate),
+    ),
   caveats(settings) {
     const places = [...new Set(settings.map(placeOf))];
     return places.every((place) => place === PLACES.loop)
@@ -69,19 +71,19 @@ export const raftSuite: Suite = {
     ...common,
     setting: settingOf(USUAL),
     plan: namedRows,
-    defaultRows: (effort) =>
-      effort === "brief" ? ["commit-throughput", "commit-latency", "peak-memory"] : undefined,
+    defaultRows: (runLength) =>
+      runLength === "brief" ? ["commit-throughput", "commit-latency", "peak-memory"] : undefined,
     aliases: { "generators-event-loop": ["csp-event-loop"] },
     measure,
     versions,
     canProfile: ({ name }) => name !== "failover",
     // The throughputs that need the whole machine are those with a disk.
     coresOf: (row) => (row.needsWholeMachine && row.unit === "1/s" ? "all" : undefined),
-    roundMs: (row, _rows, effort) =>
+    roundMs: (row, _rows, runLength) =>
       row.subjects.length *
-      (configIn(row).where === "processes" && effort !== "quick"
+      (configIn(row).where === "processes" && runLength !== "quick"
         ? 40_000
-        : { quick: 700, brief: 3_000, full: 6_000 }[effort]),
+        : { quick: 700, brief: 3_000, full: 6_000 }[runLength]),
   },
 };
 
@@ -97,13 +99,15 @@ export function loadSuite(rates: readonly number[]): Suite {
     setting:
       "Three nodes share one event loop. Commands fall due at a fixed rate, and at most 256 are in flight.",
     rows,
-    plan: (effort, variants, settings = productOf(sweep.parameters ?? [])) =>
-      sweep.plan(effort, variants, settings.flatMap(atRates)).filter(({ unit }) => unit === "ms"),
+    plan: (runLength, variants, settings = productOf(sweep.parameters ?? [])) =>
+      sweep
+        .plan(runLength, variants, settings.flatMap(atRates))
+        .filter(({ unit }) => unit === "ms"),
   };
 }
 
-function measure(effort: Effort, wanted: readonly RowPlan[]): MeasureRound {
-  const round = measureClusters(wanted, { effort, scratch: BENCH_DIST, startOf });
+function measure(runLength: RunLength, wanted: readonly RowPlan[]): MeasureRound {
+  const round = measureClusters(wanted, { runLength, scratch: BENCH_DIST, startOf });
   return async (row, subjects, ...rest) => {
     const reason = IMPOSSIBLE.get(row.name);
     if (reason !== undefined) return subjects.map(() => ({ kind: "cannot", reason }));

@@ -9,7 +9,11 @@ import { isDeepStrictEqual, parseArgs } from "node:util";
 import { WaitGroup } from "../../../src/index.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
 import { divertOutput, printResult } from "../../../src/tools/benchmark/processes/turn.ts";
-import { Clients, followOrders, type RunAll } from "../../../src/tools/benchmark/raft/load.ts";
+import {
+  Clients,
+  followInstructions,
+  type RunAll,
+} from "../../../src/tools/benchmark/raft/load.ts";
 import { delayLine } from "./delay-line.ts";
 import { type ClusterClass, compileCluster, sourceOf } from "./program.ts";
 
@@ -26,8 +30,8 @@ const { values } = parseArgs({
     "run-ms": { type: "string", default: "500" },
   },
 });
-const { idiom, measure } = values;
-if (idiom !== "csp" && idiom !== "threads") throw new Error(`no idiom ${idiom}: csp or threads`);
+const { idiom: style, measure } = values;
+if (style !== "csp" && style !== "threads") throw new Error(`no idiom ${style}: csp or threads`);
 if (measure !== "commits" && measure !== "failover") {
   throw new Error(`no measure ${measure}: commits or failover`);
 }
@@ -38,7 +42,7 @@ globalThis.console = new Console(process.stderr);
 divertOutput();
 const program =
   values.bundle === undefined
-    ? { Cluster: compileCluster(sourceOf(idiom, values.root)) }
+    ? { Cluster: compileCluster(sourceOf(style, values.root)) }
     : await import(pathToFileURL(values.bundle).href);
 // The exports of a CommonJS program become the default export of its bundle.
 const Cluster: ClusterClass | undefined = program.Cluster ?? program.default?.Cluster;
@@ -79,7 +83,7 @@ const clients = new Clients(Number(values.clients));
 
 /** Runs the clients as goroutines or as threads. */
 const runAll: RunAll = async (count, client) => {
-  if (idiom === "csp") {
+  if (style === "csp") {
     const running = new WaitGroup();
     for (let id = 0; id < count; id++) running.go(() => client(id));
     return running.wait();
@@ -101,7 +105,7 @@ async function timeMs(work: () => Promise<unknown>): Promise<number> {
 async function measureCommits(): Promise<object[]> {
   const propose = (client: number, sequence: number): Promise<number> =>
     cluster.update(`${client} ${sequence}`);
-  const lines = await followOrders(
+  const lines = await followInstructions(
     {
       load(order) {
         isCompiling = order.isCompiling ?? false;

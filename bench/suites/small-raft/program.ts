@@ -18,13 +18,13 @@ const MODULES: Record<string, object> = {
   "goroutine-kit/threading": threading,
 };
 
-export type Idiom = keyof typeof FILES;
+export type Style = keyof typeof FILES;
 /** The class `Cluster`, which has the same members in both programs. */
 export type ClusterClass = typeof Example;
 
 /** Reads a program. A compiled copy of this file must be told the `root` of the clone. */
-export function sourceOf(idiom: Idiom, root: string = ROOT): string {
-  return readFileSync(join(root, "examples", "27-raft", FILES[idiom]), "utf8");
+export function sourceOf(style: Style, root: string = ROOT): string {
+  return readFileSync(join(root, "examples", "27-raft", FILES[style]), "utf8");
 }
 
 export function compileCluster(source: string): ClusterClass {

@@ -110,21 +110,21 @@ export const smallRaftSuite: Suite = {
     title: "a small Raft, by language and style",
     setting:
       "The programs of examples/27-raft: three nodes in one process, with no disk, network or batching.",
-    plan: (_effort, variants) => namedRows(variants),
+    plan: (_runLength, variants) => namedRows(variants),
     measure:
-      (effort, wanted) =>
+      (runLength, wanted) =>
       async (row, subjects, ...rest) =>
         row.name === "two-cores" && !canPin()
           ? subjects.map(() => ({ kind: "cannot", reason: "needs pinning, which takes Linux" }))
-          : measureClusters(wanted, { ...builds, effort, scratch: BENCH_DIST, phasesOf })(
+          : measureClusters(wanted, { ...builds, runLength, scratch: BENCH_DIST, phasesOf })(
               row,
               subjects,
               ...rest,
             ),
     canProfile: ({ name }) => name !== "failover",
     coresOf: (_row, { hasManyCores }) => (hasManyCores ? 2 : 1),
-    roundMs: ({ subjects }, _rows, effort) =>
-      subjects.length * { quick: 500, brief: 1_500, full: 3_000 }[effort],
+    roundMs: ({ subjects }, _rows, runLength) =>
+      subjects.length * { quick: 500, brief: 1_500, full: 3_000 }[runLength],
   },
 };
 

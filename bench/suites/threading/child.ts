@@ -14,19 +14,22 @@ import { oneEach } from "../../harness/size.ts";
 import { type Peer, parkThreads, startAndJoin } from "./subjects.ts";
 import { WORKLOADS, type WorkloadName } from "./workload.ts";
 
-await runChild(Object.keys(WORKLOADS) as WorkloadName[], async (peer: Peer, name, size, effort) => {
-  const workload = { size: WORKLOADS[name].size, operations: oneEach };
-  const program = peer[name]?.program;
-  if (program !== undefined && effort !== "quick")
-    return measureSpeed(
-      program,
-      workload,
-      size,
-      effort === "full" ? FULL_PHASES : BRIEF_PHASES,
-      HERE,
-    );
-  await HERE.turn();
-  if (name === "memory")
-    return measureMemory(parkThreads, size, collector(), () => process.memoryUsage.rss());
-  return measureOnce(program ?? startAndJoin, workload, size, HERE.clock);
-});
+await runChild(
+  Object.keys(WORKLOADS) as WorkloadName[],
+  async (peer: Peer, name, size, runLength) => {
+    const workload = { size: WORKLOADS[name].size, operations: oneEach };
+    const program = peer[name]?.program;
+    if (program !== undefined && runLength !== "quick")
+      return measureSpeed(
+        program,
+        workload,
+        size,
+        runLength === "full" ? FULL_PHASES : BRIEF_PHASES,
+        HERE,
+      );
+    await HERE.turn();
+    if (name === "memory")
+      return measureMemory(parkThreads, size, collector(), () => process.memoryUsage.rss());
+    return measureOnce(program ?? startAndJoin, workload, size, HERE.clock);
+  },
+);

@@ -14,7 +14,7 @@ export const threadingSuite: Suite = programSuite({
     "Our threads are cooperative and share an event loop; they are not OS threads. They use a Lock or a Queue where the goroutines use a Mutex or a channel.",
   workloads: WORKLOADS,
   sized: { rows: ["start", "memory"], most: 10_000 },
-  roster: [
+  programList: [
     {
       subject: { ...ours, name: "ours-thread", title: "goroutine-kit, threads", idiom: "threads" },
       runtime: node,

@@ -15,16 +15,16 @@
  *   private.
  */
 
-import { beginAnnouncing, endAnnouncing } from "../../runtime/cancellation/announcing.ts";
+import { beginCancelBatch, endCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import { CancelSignal, ownCancelSignal } from "../../runtime/cancellation/cancel.ts";
-import { beforeAging } from "../../runtime/diagnostics/wait-registry.ts";
+import { beforeWeakening } from "../../runtime/diagnostics/wait-registry.ts";
 import { allowManyListeners } from "../../runtime/platform/host.ts";
 import { Channel, chan } from "../chan.ts";
 import { type Chan, type RecvChan } from "../chan-types.ts";
 import type { Polled } from "../poll.ts";
 import { ChildRef, Children } from "./children.ts";
-import { faceOf, type Innermost } from "./compat/face.ts";
-import { type Context, DerivedContext, innermost } from "./context.ts";
+import { adapterOf, type CancellableView } from "./compat/face.ts";
+import { type Context, DerivedContext, nearestCancellableKey } from "./context.ts";
 import { removeStacksSoon, restore } from "./errors.ts";
 
 /**
@@ -42,7 +42,7 @@ closedDone.close();
 const contextOfDone = new WeakMap<object, CancelContext>();
 /** The contexts that are held because a wait for their done channel has aged. */
 const keptByDone = new WeakSet<CancelContext>();
-beforeAging(({ on }) => {
+beforeWeakening(({ on }) => {
   const ctx = contextOfDone.get(on);
   if (ctx === undefined || keptByDone.has(ctx)) return;
   keptByDone.add(ctx);
@@ -163,11 +163,11 @@ export class CancelContext extends DerivedContext {
   }
 
   protected override hasOwnValue(key: unknown): boolean {
-    return key === innermost;
+    return key === nearestCancellableKey;
   }
 
   protected override ownValue(): unknown {
-    return faceOf(this);
+    return adapterOf(this);
   }
 
   protected override kindName(): string {
@@ -255,11 +255,11 @@ export class CancelContext extends DerivedContext {
   /** Ends this context and all below it with `err`, which is also the cause if none is given. */
   cancelTree(err: Error, cause?: unknown): void {
     if (this.#err !== undefined) return;
-    beginAnnouncing();
+    beginCancelBatch();
     try {
       this.#endTree(err, cause);
     } finally {
-      endAnnouncing();
+      endCancelBatch();
     }
   }
 
@@ -341,19 +341,27 @@ class ContextSignal extends CancelSignal {
 }
 
 /** Returns the innermost context that can be cancelled, of any copy and version, that `ctx` is or is derived from. */
-export function anyInnermostOf(ctx: Context): Innermost<CancelContext> | undefined {
-  return (ctx.value(innermost) as Innermost<CancelContext> | null | undefined) ?? undefined;
+export function nearestCancellableOfAnyCopy(
+  ctx: Context,
+): CancellableView<CancelContext> | undefined {
+  return (
+    (ctx.value(nearestCancellableKey) as CancellableView<CancelContext> | null | undefined) ??
+    undefined
+  );
 }
 
-/** Returns the CancelContext behind `anyInnermostOf(ctx)`; undefined if there is none, or it is from before 0.3. */
-export function innermostOf(ctx: Context): CancelContext | undefined {
-  return ctx instanceof CancelContext ? ctx : anyInnermostOf(ctx)?.context;
+/** Returns the CancelContext behind `nearestCancellableOfAnyCopy(ctx)`; undefined if there is none, or it is from before 0.3. */
+export function nearestCancellable(ctx: Context): CancelContext | undefined {
+  return ctx instanceof CancelContext ? ctx : nearestCancellableOfAnyCopy(ctx)?.context;
 }
 
 /** The reason for which `ctx` has ended, or undefined until then. */
 export function causeOf(ctx: Context): unknown {
   const err = ctx.err();
-  return err && ((ctx instanceof CancelContext ? ctx.endCause : anyInnermostOf(ctx)?.cause) ?? err);
+  return (
+    err &&
+    ((ctx instanceof CancelContext ? ctx.endCause : nearestCancellableOfAnyCopy(ctx)?.cause) ?? err)
+  );
 }
 
 /** Makes `signal` call `poll` before it answers. Code that never pauses gives its abort event no chance to run. */

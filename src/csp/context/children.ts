@@ -38,15 +38,15 @@ export class ChildRef<C extends Child> {
   }
 }
 
-const FIRST_SWEEP = 64;
+const FIRST_PRUNE = 64;
 
 /** The children of a context, in the order in which they were made. */
 export class Children<C extends Child> {
   readonly #refs = new Set<ChildRef<C>>();
-  #sweepAt = FIRST_SWEEP;
+  #pruneAt = FIRST_PRUNE;
 
   add(ref: ChildRef<C>): void {
-    if (this.#refs.size >= this.#sweepAt) this.#sweep();
+    if (this.#refs.size >= this.#pruneAt) this.#prune();
     this.#refs.add(ref);
   }
 
@@ -63,12 +63,12 @@ export class Children<C extends Child> {
   }
 
   // Removes the references to collected contexts. Runs when the number has doubled: O(1) amortized.
-  #sweep(): void {
+  #prune(): void {
     for (const ref of this.#refs) {
       const { child } = ref;
       if (child === undefined) this.#refs.delete(ref);
       else if (ref.isStrong) child.releaseIdleDone();
     }
-    this.#sweepAt = Math.max(FIRST_SWEEP, this.#refs.size * 2);
+    this.#pruneAt = Math.max(FIRST_PRUNE, this.#refs.size * 2);
   }
 }

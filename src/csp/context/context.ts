@@ -141,8 +141,8 @@ export function todo(): Context {
   return theTodo;
 }
 
-/** The key under which a context returns the `Innermost` of the CancelContext that it is or is derived from. */
-export const innermost: unique symbol = Symbol.for(nameForCopies("CancelContext"));
+/** The key under which a context returns the `CancellableView` of the CancelContext that it is or is derived from. */
+export const nearestCancellableKey: unique symbol = Symbol.for(nameForCopies("CancelContext"));
 
 export abstract class DerivedContext implements Context {
   readonly #parent: Context;

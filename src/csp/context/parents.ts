@@ -20,7 +20,7 @@ import { listenUnwatched } from "../../runtime/platform/signal-listeners.ts";
 import { go } from "../go.ts";
 import { recv } from "../operations.ts";
 import { selectOperation } from "../select.ts";
-import { anyInnermostOf, CancelContext, causeOf } from "./cancel-context.ts";
+import { CancelContext, causeOf, nearestCancellableOfAnyCopy } from "./cancel-context.ts";
 import { background, type Context, NEVER } from "./context.ts";
 import { Canceled, DeadlineExceeded, NilParentError, NotAContextError } from "./errors.ts";
 import { ListenedContext, listenedContexts } from "./listened-context.ts";
@@ -55,7 +55,7 @@ export function propagate(child: CancelContext): void {
 }
 
 function follow(child: CancelContext, parent: Context): void {
-  const inner = anyInnermostOf(parent);
+  const inner = nearestCancellableOfAnyCopy(parent);
   const isOurs = inner?.done() === parent.done();
   if (isOurs && inner.context !== undefined) child.endWith(inner.context);
   else if (parent.err() !== undefined) endAs(child, parent);

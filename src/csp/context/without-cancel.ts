@@ -2,7 +2,13 @@
 
 import { type CancelSignal, ownCancelSignal } from "../../runtime/cancellation/cancel.ts";
 import type { RecvChan } from "../chan-types.ts";
-import { DerivedContext, innermost, NEVER, neverAborted, neverSignal } from "./context.ts";
+import {
+  DerivedContext,
+  NEVER,
+  nearestCancellableKey,
+  neverAborted,
+  neverSignal,
+} from "./context.ts";
 
 /** A context with the values of its parent and nothing else: no deadline, no end, no cause. */
 export class WithoutCancel extends DerivedContext {
@@ -36,7 +42,7 @@ export class WithoutCancel extends DerivedContext {
 
   // It has no CancelContext: those above it do not end it.
   protected override hasOwnValue(key: unknown): boolean {
-    return key === innermost;
+    return key === nearestCancellableKey;
   }
 
   protected override kindName(): string {

@@ -88,7 +88,7 @@ export class Calls<C extends object> {
 }
 
 const onWorker: WaitedOn = { describe: () => "" };
-const underWay: WaitQueue = new WaitQueue("parallel goroutine", onWorker);
+const inFlight: WaitQueue = new WaitQueue("parallel goroutine", onWorker);
 
 /** A goroutine of this thread that waits for a call. */
 export class WaitingCaller<R> implements Caller, CallEnd {
@@ -111,7 +111,7 @@ export class WaitingCaller<R> implements Caller, CallEnd {
 
   /** Parks the goroutine. Called once the call has been dispatched. */
   wait(): void {
-    park(this.#waiter, underWay);
+    park(this.#waiter, inFlight);
   }
 
   answered(answer: Message, where: string): void {

@@ -9,7 +9,7 @@
  */
 
 import { type Cancel, signalOf } from "../../runtime/cancellation/cancel.ts";
-import type { StandIn } from "../../runtime/live.ts";
+import type { Wrapper } from "../../runtime/live.ts";
 import type { Parked } from "../../runtime/operation.ts";
 import { sched } from "../../runtime/running.ts";
 import type { GoroutineFunction } from "../../runtime/runqueue.ts";
@@ -190,8 +190,8 @@ function onWorkers<A extends unknown[], R>(
   };
   call[START_REMOTE] = (args: unknown[]): GoroutineFunction => {
     const promise = start(args, false);
-    const waits: StandIn = () => promise;
-    waits.standsFor = call;
+    const waits: Wrapper = () => promise;
+    waits.wraps = call;
     return waits;
   };
   Object.defineProperty(call, "name", { value: name, configurable: true });

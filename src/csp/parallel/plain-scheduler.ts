@@ -85,7 +85,7 @@ export class PlainScheduler extends Scheduler {
   #costOf(worker: PoolWorker): number {
     if (this.#stallOf(worker) !== undefined) return STALLED_COST + worker.load;
     if (worker.load > 0) return 1 + worker.load;
-    return worker.isInhabited || worker.tickets.unseen > 0 ? 1 : 0;
+    return worker.hasLiveGoroutines || worker.tickets.unseen > 0 ? 1 : 0;
   }
 
   schedule(): void {
@@ -104,7 +104,7 @@ export class PlainScheduler extends Scheduler {
       stall !== undefined && this.workers.filter(isUsable).length < this.host.processors;
     if (worker.tickets.open === 0 || !(isOvertaken || mayStart || worker.isBlocked)) return;
     const takers = new Set<PoolWorker>();
-    for (const call of worker.unbegun()) {
+    for (const call of worker.notStarted()) {
       const to = this.choose();
       if (to === undefined || to === worker || this.#stallOf(to) !== undefined) break;
       this.move(call, to);
@@ -120,7 +120,7 @@ export class PlainScheduler extends Scheduler {
       if (thief.load > 0 && this.#stallOf(worker) === undefined) continue;
       if (worker.tickets.open > (victim?.tickets.open ?? 0)) victim = worker;
     }
-    const calls = victim?.unbegun() ?? [];
+    const calls = victim?.notStarted() ?? [];
     for (const call of calls.slice(0, Math.ceil(calls.length / 2))) this.move(call, thief);
   }
 }

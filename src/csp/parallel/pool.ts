@@ -22,8 +22,8 @@ import {
   CANCEL,
   cores,
   currentAgent,
+  HAS_LIVE_GOROUTINES,
   type HostEnd,
-  INHABITED,
   isCall,
   KeepAlive,
   laterIfAlive,
@@ -130,7 +130,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   async shutdown(): Promise<void> {
     const workers = [...this.#workers];
     for (const worker of workers) {
-      if (worker.load === 0 && !worker.isInhabited && worker.isUpToDate) worker.leave();
+      if (worker.load === 0 && !worker.hasLiveGoroutines && worker.isUpToDate) worker.leave();
       else worker.terminate();
     }
     this.#plain.clear();
@@ -170,7 +170,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     laterIfAlive(CHECK_MS, () => {
       this.#isCheckDue = false;
       this.#check();
-      if (this.#plain.hasUnbegun || this.#until.hasUnbegun) this.#checkLater();
+      if (this.#plain.hasNotStarted || this.#until.hasNotStarted) this.#checkLater();
     });
   }
 
@@ -189,7 +189,8 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     if (isCall(received)) this.#relay(worker, received);
     else if (kind === CANCEL) worker.cancels.get(number)?.(undefined);
     else if (kind === PANICKED) this.#panic(worker, body as Int32Array);
-    else if (kind === INHABITED || kind === VACANT) worker.isInhabited = kind === INHABITED;
+    else if (kind === HAS_LIVE_GOROUTINES || kind === VACANT)
+      worker.hasLiveGoroutines = kind === HAS_LIVE_GOROUTINES;
     else if (kind !== READY) this.#answer(worker, received);
     if (kind !== CANCEL) this.#schedulerOf(worker).schedule();
   }
@@ -231,11 +232,11 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
 
   ended(worker: PoolWorker, end: HostEnd, wasExpected: boolean): void {
     const { loading, seen } = worker.tickets;
-    const unbegun = worker.unbegun();
-    const suspects = unbegun.filter(({ fn }) => (loading === 0 ? seen === 0 : fn === loading));
+    const notStarted = worker.notStarted();
+    const suspects = notStarted.filter(({ fn }) => (loading === 0 ? seen === 0 : fn === loading));
     for (const call of suspects) call.falseStarts++;
     // If the worker never started, a new one would fail too.
-    const retried = unbegun.filter(
+    const retried = notStarted.filter(
       (call) => worker.isReady && call.falseStarts < MAX_FALSE_STARTS && worker.takeBack(call),
     );
     const lost =
@@ -251,7 +252,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     // An error in starting or importing comes again, to the calls that need it.
     const wasPreparing = loading !== 0 || seen === 0;
     if (end.error !== undefined && !wasPreparing) throwUncaught(error);
-    else if (!wasExpected && (worker.isInhabited || (end.error !== undefined && seen !== 0)))
+    else if (!wasExpected && (worker.hasLiveGoroutines || (end.error !== undefined && seen !== 0)))
       writeReport(String(error));
   }
 

@@ -44,7 +44,7 @@ export abstract class Scheduler {
   abstract schedule(): void;
 
   /** True if any call has not begun. */
-  get hasUnbegun(): boolean {
+  get hasNotStarted(): boolean {
     return this.#queue.length > 0 || this.workers.some(({ tickets }) => tickets.open > 0);
   }
 
@@ -55,10 +55,10 @@ export abstract class Scheduler {
     else worker.offer(call);
   }
 
-  /** Forgets a worker that has ended. Its `unbegun` calls are the next to run. */
-  remove(worker: PoolWorker, unbegun: readonly Call[]): void {
+  /** Forgets a worker that has ended. Its `notStarted` calls are the next to run. */
+  remove(worker: PoolWorker, notStarted: readonly Call[]): void {
     this.workers = this.workers.filter((each) => each !== worker);
-    for (const call of unbegun.toReversed()) this.#queue.unshift(call);
+    for (const call of notStarted.toReversed()) this.#queue.unshift(call);
   }
 
   /** Forgets all calls and workers. */
@@ -120,7 +120,7 @@ export abstract class Scheduler {
   protected retire(usable: (worker: PoolWorker) => boolean): void {
     if (this.workers.length <= this.host.processors) return;
     const counted = this.workers.filter((worker) => !worker.isLeaving && usable(worker));
-    const vacant = counted.filter((worker) => worker.load === 0 && !worker.isInhabited);
+    const vacant = counted.filter((worker) => worker.load === 0 && !worker.hasLiveGoroutines);
     for (let surplus = counted.length - this.host.processors; surplus > 0; surplus--)
       vacant.pop()?.leave();
   }

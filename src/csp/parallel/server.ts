@@ -21,7 +21,7 @@ import {
   currentAgent,
   endThread,
   find,
-  INHABITED,
+  HAS_LIVE_GOROUTINES,
   isRoleTaken,
   KeepAlive,
   laterIfAlive,
@@ -55,8 +55,8 @@ class Server implements Dispatcher, Runner {
   readonly #server: CallServer;
   /** The parallel calls made by goroutines on this worker. */
   readonly #calls: Calls<Caller> = new Calls();
-  readonly #tenants: Tenants = new Tenants((isInhabited) =>
-    this.#server.post(message(isInhabited ? INHABITED : VACANT, 0, null)),
+  readonly #liveGoroutines: LiveGoroutines = new LiveGoroutines((hasLiveGoroutines) =>
+    this.#server.post(message(hasLiveGoroutines ? HAS_LIVE_GOROUTINES : VACANT, 0, null)),
   );
 
   constructor(channels: CallChannels) {
@@ -105,18 +105,18 @@ class Server implements Dispatcher, Runner {
   }
 
   find(place: Place): Promise<PortableFunction> {
-    return find(place).finally(() => this.#tenants.imported());
+    return find(place).finally(() => this.#liveGoroutines.imported());
   }
 
   run(fn: PortableFunction, args: unknown[], { returned, threw }: CallEnd): void {
-    this.#tenants.callBegins();
+    this.#liveGoroutines.callBegins();
     goWithCompletion(fn, args, {
       returned: (value) => {
-        this.#tenants.callEnds();
+        this.#liveGoroutines.callEnds();
         returned(value);
       },
       threw: (error) => {
-        this.#tenants.callEnds();
+        this.#liveGoroutines.callEnds();
         if (error === GOEXIT) returned(undefined);
         else threw(error);
       },
@@ -157,15 +157,15 @@ export function thisServer(): Dispatcher | undefined {
 const CHECK_MS = 100;
 
 /** Tells the main thread whether goroutines live on this worker after their calls have returned. */
-class Tenants {
-  readonly #report: (isInhabited: boolean) => void;
+class LiveGoroutines {
+  readonly #report: (hasLiveGoroutines: boolean) => void;
   #ofModules: AnyGoroutine[] = [];
   /** The calls that are running, each of which is one goroutine. */
   #calls = 0;
-  #isInhabited = false;
+  #hasLiveGoroutines = false;
   #isCheckDue = false;
 
-  constructor(report: (isInhabited: boolean) => void) {
+  constructor(report: (hasLiveGoroutines: boolean) => void) {
     this.#report = report;
   }
 
@@ -174,12 +174,12 @@ class Tenants {
    * to tell them apart, so all of them keep the worker alive.
    */
   imported(): void {
-    if (this.#calls === 0 && !this.#isInhabited) this.#ofModules = liveGoroutines();
+    if (this.#calls === 0 && !this.#hasLiveGoroutines) this.#ofModules = liveGoroutines();
   }
 
   /** Called before the goroutine of a call is started. */
   callBegins(): void {
-    if (this.#isInhabited) this.#check();
+    if (this.#hasLiveGoroutines) this.#check();
     this.#calls++;
   }
 
@@ -191,14 +191,14 @@ class Tenants {
 
   #check(): void {
     const others = liveCount() - this.#calls;
-    const isInhabited = others > 0 && others > this.#ofModules.filter(lives).length;
-    if (isInhabited !== this.#isInhabited) this.#report(isInhabited);
-    this.#isInhabited = isInhabited;
-    if (!isInhabited || this.#isCheckDue) return;
+    const hasLiveGoroutines = others > 0 && others > this.#ofModules.filter(lives).length;
+    if (hasLiveGoroutines !== this.#hasLiveGoroutines) this.#report(hasLiveGoroutines);
+    this.#hasLiveGoroutines = hasLiveGoroutines;
+    if (!hasLiveGoroutines || this.#isCheckDue) return;
     this.#isCheckDue = true;
     laterIfAlive(CHECK_MS, () => {
       this.#isCheckDue = false;
-      if (this.#isInhabited) this.#check();
+      if (this.#hasLiveGoroutines) this.#check();
     });
   }
 }

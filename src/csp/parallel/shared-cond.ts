@@ -9,7 +9,7 @@
  * - A SharedCond refers to its locker and brings it along to other threads.
  */
 
-import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
+import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
@@ -79,7 +79,7 @@ export class SharedCond extends SharedObject implements Waitable {
    * @throws (as a rejection) what `L.unlock` throws if `L` is not locked.
    */
   async wait(cancel?: Cancel): Promise<void> {
-    const refused = cancel && rejected(cancel);
+    const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
     const unlock = this.#makeUnlock();
     try {

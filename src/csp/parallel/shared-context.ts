@@ -29,7 +29,7 @@ import {
   WAITS,
   withdraw,
 } from "../../workers/index.ts";
-import { CancelContext, innermostOf, polledSignal } from "../context/cancel-context.ts";
+import { CancelContext, nearestCancellable, polledSignal } from "../context/cancel-context.ts";
 import { NEVER } from "../context/context.ts";
 import {
   background,
@@ -102,7 +102,7 @@ function share(agent: Agent, value: Context | AbortSignal): number {
   const follower = new CancelContext(ctx);
   follower.atEnd(() => announce(agent, address, follower));
   propagate(follower);
-  if (innermostOf(ctx)?.isLoose === true) followers.set(value, follower);
+  if (nearestCancellable(ctx)?.isLoose === true) followers.set(value, follower);
   else follower.holdAlive();
   return address;
 }

@@ -8,7 +8,7 @@
  *   has ended: by returning, by an error or by Goexit.
  */
 
-import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
+import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import type { Operation, Parked } from "../../runtime/operation.ts";
 import { WaitQueue } from "../../runtime/waiter.ts";
 import {
@@ -74,7 +74,7 @@ export class SharedOnce
    */
   async do(fn: () => GoroutineBody, cancel?: Cancel): Promise<void> {
     if (typeof fn !== "function") throw new NotAFunctionError("sync.Once.do", fn);
-    const refused = cancel && rejected(cancel);
+    const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
     const isMine =
       this.#entering.tryNow(this.#request(), () => false) ||

@@ -18,7 +18,7 @@ import type { PoolWorker } from "./worker.ts";
 
 const HOG_MS = 5000;
 
-const isVacant = (worker: PoolWorker): boolean => !worker.isInhabited;
+const isVacant = (worker: PoolWorker): boolean => !worker.hasLiveGoroutines;
 
 export class UntilScheduler extends Scheduler {
   /** The workers that run an abandoned call, each with a token that identifies the occasion. */
@@ -26,7 +26,7 @@ export class UntilScheduler extends Scheduler {
 
   /** Stops the call that `worker` had begun and has released. */
   interrupt(worker: PoolWorker): void {
-    if (!worker.isInhabited) {
+    if (!worker.hasLiveGoroutines) {
       worker.terminate();
       return;
     }
@@ -76,8 +76,8 @@ export class UntilScheduler extends Scheduler {
     }
     this.offerQueued();
     for (const worker of this.workers) {
-      if (worker.load > 0 || worker.isInhabited || !worker.isUpToDate) continue;
-      const [call] = this.workers.find(({ tickets }) => tickets.open > 0)?.unbegun() ?? [];
+      if (worker.load > 0 || worker.hasLiveGoroutines || !worker.isUpToDate) continue;
+      const [call] = this.workers.find(({ tickets }) => tickets.open > 0)?.notStarted() ?? [];
       if (call !== undefined) this.move(call, worker);
     }
     this.retire(isVacant);

@@ -69,7 +69,7 @@ export class PoolWorker {
   /** True once the worker has sent a message. */
   isReady = false;
   /** True while goroutines live there whose calls have returned. */
-  isInhabited = false;
+  hasLiveGoroutines = false;
   /**
    * Functions that cancel the calls made by goroutines on this worker, by call number. Only calls made by
    * `until` have one.
@@ -150,7 +150,7 @@ export class PoolWorker {
   }
 
   /** The calls that it has not begun, in the order of their offers. */
-  unbegun(): Call[] {
+  notStarted(): Call[] {
     const calls: Call[] = [];
     for (let n = 1; n <= PLACES; n++) {
       const call = this.#offers[placeOfTicket(this.#lastTicket + n)];
@@ -168,7 +168,7 @@ export class PoolWorker {
 
   /** Makes its waiting calls begin oldest first, after it was offered older ones than it had. */
   sortOffers(): void {
-    const calls = this.unbegun();
+    const calls = this.notStarted();
     const sorted = calls.toSorted((a, b) => a.order - b.order);
     if (sorted.every((call, index) => call === calls[index])) return;
     for (const call of sorted.filter((each) => this.takeBack(each))) this.offer(call);

@@ -26,7 +26,7 @@ import type { Context } from "../context/index.ts";
 import { CapacityError, MAX_CAPACITY } from "../errors.ts";
 import { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";
 import { Cancellation } from "./cancelling.ts";
-import { Lull } from "./lull.ts";
+import { IdlePoint } from "./lull.ts";
 import { type Reader, readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 import { type Publisher, Subscription } from "./subscription.ts";
@@ -134,11 +134,11 @@ class Hub<T> implements Publisher<T> {
   /** The readers for which the source waits. */
   readonly #behind = new Set<Subscription<T>>();
   readonly #waiting = new WaitQueue("broadcast", this);
-  readonly #lull = new Lull(() => this.#stopWaiting());
+  readonly #idlePoint = new IdlePoint(() => this.#stopWaiting());
   /** Reads and releases the source. It emits nothing itself. */
   readonly #pump: Stream<never>;
   readonly #stopListening: () => void;
-  #lulls = 0;
+  #idlePoints = 0;
   #hasEnded = false;
   #failure: Failure | null = null;
 
@@ -183,7 +183,7 @@ class Hub<T> implements Publisher<T> {
   }
 
   advanced(subscription: Subscription<T>): void {
-    this.#lull.interrupt();
+    this.#idlePoint.interrupt();
     if (subscription.length > this.#capacity || !this.#behind.delete(subscription)) return;
     if (this.#behind.size === 0) this.#waiting.drain(ready);
   }
@@ -242,16 +242,16 @@ class Hub<T> implements Publisher<T> {
     const next = this.#reader.tryNext(ctx) ?? (yield* this.#reader.next(ctx));
     if (!next.ok || this.#hasEnded) return false;
     for (const subscription of this.#subscriptions) this.#offer(subscription, next.value);
-    if (this.#deliversBursts) this.#lull.expect();
+    if (this.#deliversBursts) this.#idlePoint.expect();
     return true;
   }
 
   #offer(subscription: Subscription<T>, value: T): void {
     if (this.#deliversBursts && subscription.stream?.hasReceiver)
-      subscription.waitedAt = this.#lulls;
+      subscription.waitedAt = this.#idlePoints;
     if (subscription.tryHand(value)) return;
     if (subscription.length < this.#capacity) subscription.push(value);
-    else if (this.#overflow === undefined || subscription.waitedAt === this.#lulls) {
+    else if (this.#overflow === undefined || subscription.waitedAt === this.#idlePoints) {
       this.#behind.add(subscription);
       subscription.push(value);
     } else this.#overflowWith(subscription, value);
@@ -259,7 +259,7 @@ class Hub<T> implements Publisher<T> {
 
   /** Applies the policy to the readers that have had a chance to run, and have made no room. */
   #stopWaiting(): void {
-    this.#lulls++;
+    this.#idlePoints++;
     if (this.#hasEnded) return;
     for (const subscription of this.#behind) {
       this.#overflowWith(subscription, subscription.takeBack());

@@ -16,23 +16,23 @@ import { isIdle } from "../../runtime/scheduler.ts";
 const MOST_SLICES = 8;
 const MOST_STEPS = 1000;
 
-export class Lull {
-  readonly #onLull: () => void;
+export class IdlePoint {
+  readonly #onIdle: () => void;
   #isAwaited = false;
   #wasIdle = false;
-  #rounds = 0;
+  #polls = 0;
 
-  constructor(onLull: () => void) {
-    this.#onLull = onLull;
+  constructor(onIdle: () => void) {
+    this.#onIdle = onIdle;
   }
 
-  /** Calls `onLull` at the next lull, once however often this is called before. */
+  /** Calls `onIdle` at the next lull, once however often this is called before. */
   expect(): void {
-    this.#rounds = 0;
+    this.#polls = 0;
     this.#wasIdle = false;
     if (this.#isAwaited) return;
     this.#isAwaited = true;
-    this.#nextRound(afterMicrotasks);
+    this.#nextPoll(afterMicrotasks);
   }
 
   /** Records progress that the scheduler does not show, so the current round is no lull. */
@@ -40,7 +40,7 @@ export class Lull {
     this.#wasIdle = false;
   }
 
-  #nextRound(outsideSimulation: (next: () => void) => void): void {
+  #nextPoll(outsideSimulation: (next: () => void) => void): void {
     if (sched.stepping) afterMicrotasks(this.#check);
     else if (sched.simulated) startTimer(0, this.#check);
     else outsideSimulation(this.#check);
@@ -50,9 +50,9 @@ export class Lull {
     // Idle twice in a row, since a wake-up may be put off until the promise jobs have run, as by `process.nextTick`.
     const isQuiet = isIdle() && (this.#wasIdle || sched.stepping);
     this.#wasIdle = isIdle();
-    if (isQuiet || ++this.#rounds > (sched.stepping ? MOST_STEPS : MOST_SLICES)) {
+    if (isQuiet || ++this.#polls > (sched.stepping ? MOST_STEPS : MOST_SLICES)) {
       this.#isAwaited = false;
-      this.#onLull();
-    } else this.#nextRound(this.#wasIdle ? afterMicrotasks : macrotask);
+      this.#onIdle();
+    } else this.#nextPoll(this.#wasIdle ? afterMicrotasks : macrotask);
   };
 }

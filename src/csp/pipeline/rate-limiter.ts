@@ -11,7 +11,7 @@
  * - Times are whole nanoseconds and tokens are computed as in Go, so that `allow` and `reserve` decide alike.
  */
 
-import { afterAnnouncing } from "../../runtime/cancellation/announcing.ts";
+import { afterCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import {
   type Cancel,
   cancelWith,
@@ -207,7 +207,7 @@ export class RateLimiter {
         other.reservedBefore -= n;
       }
     }
-    afterAnnouncing(() => this.#serve());
+    afterCancelBatch(() => this.#serve());
   }
 
   /** Wakes the waiters whose tokens are earned, and sets the timer for the next. */

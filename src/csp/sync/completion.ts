@@ -8,13 +8,13 @@
 
 import {
   AsyncGeneratorError,
-  asEpilogue,
+  asExitCallback,
   isAsyncGenerator,
   isGenerator,
   isThenable,
   spawn,
 } from "../../runtime/goroutine.ts";
-import { nameOf, type StandIn } from "../../runtime/live.ts";
+import { nameOf, type Wrapper } from "../../runtime/live.ts";
 import { type GoroutineFunction } from "../../runtime/runqueue.ts";
 
 /**
@@ -26,7 +26,7 @@ export interface Completion {
   /** The function threw `error`, which is GOEXIT if it called Goexit. */
   readonly threw: (error: unknown) => void;
   /** True if both are epilogues (goroutine.ts), which only count the end. */
-  readonly isEpilogue?: boolean;
+  readonly isExitCallback?: boolean;
 }
 
 /** Starts a goroutine that calls `fn(...args)` and reports the outcome to `completion`. */
@@ -35,8 +35,8 @@ export function goWithCompletion(
   args: unknown[],
   completion: Completion,
 ): void {
-  const body: StandIn = () => run(fn, args, completion);
-  body.standsFor = fn;
+  const body: Wrapper = () => run(fn, args, completion);
+  body.wraps = fn;
   spawn(body, []);
 }
 
@@ -52,7 +52,7 @@ function run(fn: GoroutineFunction, args: unknown[], completion: Completion): un
     // The promise calls exactly one of them, whatever a thenable does.
     if (isThenable(result)) {
       const end = Promise.resolve(result).then(completion.returned, completion.threw);
-      return completion.isEpilogue ? asEpilogue(end) : end;
+      return completion.isExitCallback ? asExitCallback(end) : end;
     }
     if (isGenerator(result) && "throw" in result) return new CompletingSteps(result, completion);
     if (isAsyncGenerator(result)) {

@@ -12,10 +12,10 @@ import {
   type Cancel,
   type CancelSignal,
   cancelWith,
-  rejected,
+  rejectionIfAborted,
   signalOf,
 } from "../../runtime/cancellation/cancel.ts";
-import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfExtra } from "../../runtime/options.ts";
@@ -74,7 +74,7 @@ export class Cond implements WaitedOn {
    * @throws (as a rejection) what `L.unlock` throws if `L` is not locked.
    */
   wait(cancel?: Cancel): Promise<void> {
-    const refused = cancel !== undefined && rejected(cancel);
+    const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     const { waiter, promise } = asyncWaiter<void>(VALUE);
     try {
@@ -85,7 +85,7 @@ export class Cond implements WaitedOn {
     return promise;
   }
 
-  get [MAKER](): Maker {
+  get [BRAND](): Brand {
     return thisCopy;
   }
 

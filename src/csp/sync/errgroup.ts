@@ -17,12 +17,12 @@ import {
   type Cancel,
   cancellable,
   parkCancellable,
-  rejected,
+  rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
-import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import {
   type Failure,
-  noteDoubt,
+  noteAmbiguousError,
   noteFailure,
   noteWait,
   reviseHeading,
@@ -140,10 +140,10 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   /** The error that `wait` throws. */
   #failure: GroupFailure | null = null;
   /** Like `#failure`, but only of the errors since `wait` last threw. The disposal throws it, or it is reported. */
-  #unthrown: GroupFailure | null = null;
+  #unhandled: GroupFailure | null = null;
   /** The first doubtful cancellation since `wait` last threw, unless there is a failure to throw. */
-  #doubt: Failure | null = null;
-  /** The heading under which `#unthrown` is reported. */
+  #ambiguous: Failure | null = null;
+  /** The heading under which `#unhandled` is reported. */
   #heading = UNAWAITED;
   #isDisposed = false;
 
@@ -173,7 +173,7 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   go(fn: MemberFunction<R>, cancel?: Cancel): Promise<void> {
     if (typeof fn !== "function") return Promise.reject(notAFunction("go", fn));
     if (this.#isDisposed) return Promise.reject(new GroupDisposedError());
-    const refused = cancel !== undefined && rejected(cancel);
+    const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     if (this.tryGo(fn)) return completed();
     const start = this.#starter(fn);
@@ -241,14 +241,14 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     while (this.#active > 0) await this.#members.wait();
     this.#isDisposed = true;
     this.#blocked.drain((w) => fail(w, new GroupDisposedError()));
-    const failure = this.#takeUnthrown();
+    const failure = this.#takeUnhandled();
     if (failure === null) return;
-    this.#endDoubt(failure.isCancellation);
+    this.#settleAmbiguous(failure.isCancellation);
     if (!failure.isCancellation) throw failure.error;
     this.#suppress(failure.error);
   }
 
-  get [MAKER](): Maker {
+  get [BRAND](): Brand {
     return thisCopy;
   }
 
@@ -323,17 +323,17 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     const verdict = this.#judge(error);
     const failure = { error, isCancellation: verdict !== "failure" };
     if (outranks(failure, this.#failure)) this.#failure = failure;
-    const previous = this.#unthrown;
+    const previous = this.#unhandled;
     const owed = previous === null || outranks(failure, previous) ? failure : previous;
-    this.#unthrown = owed;
+    this.#unhandled = owed;
     const displaced = owed === failure ? previous : failure;
     if (displaced !== null && displaced.error !== owed.error) this.#suppress(displaced.error);
     // Also for the same error again: a goroutine that throws `cause(ctx)` has not handled it.
     if (!owed.isCancellation && Object.is(owed.error, error))
       noteFailure(this, owed, this.#heading);
-    if (!owed.isCancellation) this.#endDoubt(false);
-    else if (verdict === "doubtful" && this.#doubt === null)
-      noteDoubt(this, (this.#doubt = failure));
+    if (!owed.isCancellation) this.#settleAmbiguous(false);
+    else if (verdict === "doubtful" && this.#ambiguous === null)
+      noteAmbiguousError(this, (this.#ambiguous = failure));
     this.#cancel?.(error);
   }
 
@@ -362,16 +362,16 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
       : byCause;
   }
 
-  #endDoubt(isDropped: boolean): void {
-    if (this.#doubt === null) return;
-    noteWait(this.#doubt);
-    if (isDropped) warnOfDropped(this.#doubt);
-    this.#doubt = null;
+  #settleAmbiguous(isDropped: boolean): void {
+    if (this.#ambiguous === null) return;
+    noteWait(this.#ambiguous);
+    if (isDropped) warnOfDropped(this.#ambiguous);
+    this.#ambiguous = null;
   }
 
-  #takeUnthrown(): GroupFailure | null {
-    const failure = this.#unthrown;
-    this.#unthrown = null;
+  #takeUnhandled(): GroupFailure | null {
+    const failure = this.#unhandled;
+    this.#unhandled = null;
     if (failure !== null) noteWait(failure);
     return failure;
   }
@@ -383,15 +383,15 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
   #beginWait(): void {
     if (this.#active === 0 || this.#heading === UNFINISHED) return;
     this.#heading = UNFINISHED;
-    if (this.#unthrown?.isCancellation === false) reviseHeading(this, this.#unthrown, UNFINISHED);
+    if (this.#unhandled?.isCancellation === false) reviseHeading(this, this.#unhandled, UNFINISHED);
   }
 
   #finish(): R {
     this.#heading = UNAWAITED;
     if (this.#failure !== null) {
-      const later = this.#takeUnthrown();
+      const later = this.#takeUnhandled();
       if (later !== null && later.error !== this.#failure.error) this.#suppress(later.error);
-      this.#endDoubt(this.#doubt?.error !== this.#failure.error);
+      this.#settleAmbiguous(this.#ambiguous?.error !== this.#failure.error);
       throw this.#failure.error;
     }
     this.#cancel?.();

@@ -14,9 +14,9 @@ import {
   type Cancel,
   cancellable,
   parkCancellable,
-  rejected,
+  rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
-import { MAKER, type Maker, nameForCopies, thisCopy } from "../../runtime/copies.ts";
+import { BRAND, type Brand, nameForCopies, thisCopy } from "../../runtime/copies.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { park, parkAsync, postponedPromise, proceed, ready } from "../../runtime/scheduler.ts";
 import { VALUE, type WaitedOn, type Waiter, WaitQueue } from "../../runtime/waiter.ts";
@@ -59,14 +59,14 @@ export abstract class Locker implements WaitedOn {
    * @param cancel ends the wait: the promise rejects with its reason, and the lock is not held.
    */
   lock(cancel?: Cancel): Promise<Guard> {
-    const refused = cancel !== undefined && rejected(cancel);
+    const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     if (this.tryLock()) return proceed() ? Guard.resolved(this) : postponedPromise(new Guard(this));
     if (cancel === undefined) return parkAsync(this.waiters, VALUE, new Guard(this));
     return parkCancellable(this.waiters, VALUE, new Guard(this), cancel, () => this.abandoned());
   }
 
-  get [MAKER](): Maker {
+  get [BRAND](): Brand {
     return thisCopy;
   }
 

@@ -13,9 +13,9 @@ import {
   type Cancel,
   cancellable,
   parkCancellable,
-  rejected,
+  rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
-import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { isGenerator } from "../../runtime/goroutine.ts";
 import { nameOf } from "../../runtime/live.ts";
@@ -65,7 +65,7 @@ export class Once implements WaitedOn {
    */
   do(fn: () => GoroutineBody, cancel?: Cancel): Promise<void> {
     if (typeof fn !== "function") return Promise.reject(new NotAFunctionError("sync.Once.do", fn));
-    const refused = cancel !== undefined && rejected(cancel);
+    const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     if (this.#stage === "done") return completed();
     if (this.#stage === "fresh") return this.#first(fn);
@@ -73,7 +73,7 @@ export class Once implements WaitedOn {
     return parkCancellable(this.#waiters, VALUE, undefined, cancel);
   }
 
-  get [MAKER](): Maker {
+  get [BRAND](): Brand {
     return thisCopy;
   }
 

@@ -10,7 +10,7 @@
  * - Writers wait only while a writer or a reader holds the lock.
  */
 
-import { afterAnnouncing } from "../../runtime/cancellation/announcing.ts";
+import { afterCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import { type Cancel, firstWanted } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
@@ -139,7 +139,7 @@ export class RWMutex extends Locker {
 
   // The cancelled writer may have been the last one that blocked readers.
   protected override abandoned(): void {
-    afterAnnouncing(() => {
+    afterCancelBatch(() => {
       if (!this.#blocksReaders()) this.#admitReaders();
     });
   }

@@ -9,15 +9,15 @@
  *   there when they are first in line; at a size of 0 the line stays as it is, so that a pause costs nothing.
  */
 
-import { afterAnnouncing } from "../../runtime/cancellation/announcing.ts";
+import { afterCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import {
   type Cancel,
   cancellable,
   firstWanted,
   parkCancellable,
-  rejected,
+  rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
-import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
@@ -113,7 +113,7 @@ export class Semaphore implements WaitedOn {
   acquire(weight = 1, cancel?: Cancel, third = 0): Promise<Permit> {
     const priority = third === 0 || this.#waiters.constructor === WaitQueue ? 0 : third;
     if (!isWeight(weight)) return Promise.reject(new WeightError("acquire", weight));
-    const refused = cancel !== undefined && rejected(cancel);
+    const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     const permit = new Permit(this, weight, priority, this.#arrivals++);
     if (this.#take(weight, priority)) return completedWith(permit);
@@ -123,7 +123,7 @@ export class Semaphore implements WaitedOn {
     return parkCancellable(queue, VALUE, permit, cancel, this.#abandoned);
   }
 
-  get [MAKER](): Maker {
+  get [BRAND](): Brand {
     return thisCopy;
   }
 
@@ -185,7 +185,7 @@ export class Semaphore implements WaitedOn {
 
   readonly #abandoned = (): void => {
     this.#waiting--;
-    afterAnnouncing(() => this.#serve());
+    afterCancelBatch(() => this.#serve());
   };
 
   #serve(): void {

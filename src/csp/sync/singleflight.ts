@@ -14,11 +14,11 @@ import {
   type Cancel,
   cancelWith,
   parkCancellable,
-  rejected,
+  rejectionIfAborted,
   signalOf,
 } from "../../runtime/cancellation/cancel.ts";
 import { endingOf } from "../../runtime/cancellation/cancel-errors.ts";
-import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { describe } from "../../runtime/describe.ts";
 import { suppress } from "../../runtime/diagnostics/unreported-errors.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
@@ -106,7 +106,7 @@ export class Group<K = string, V = unknown> {
     return this.#wait("doContext", key, fn, cancel);
   }
 
-  get [MAKER](): Maker {
+  get [BRAND](): Brand {
     return thisCopy;
   }
 
@@ -140,7 +140,7 @@ export class Group<K = string, V = unknown> {
 
   #wait(caller: string, key: K, fn: ContextFetch<V>, cancel?: Cancel): Promise<Flight<V>> {
     if (typeof fn !== "function") return Promise.reject(notAFunction(caller, fn));
-    const refused = cancel !== undefined && rejected(cancel);
+    const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     const call = this.#join(caller, key, fn, cancel);
     if (cancel === undefined) return parkAsync(call.waiters, VALUE);

@@ -11,12 +11,12 @@ import {
   type Cancel,
   cancellable,
   parkCancellable,
-  rejected,
+  rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
-import { MAKER, type Maker, thisCopy } from "../../runtime/copies.ts";
+import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
-import { seeEpilogues } from "../../runtime/goroutine.ts";
+import { markExitOrderObservable } from "../../runtime/goroutine.ts";
 import { type Operation, operation, type Parked } from "../../runtime/operation.ts";
 import { warnOfExtra } from "../../runtime/options.ts";
 import { GOEXIT } from "../../runtime/panic.ts";
@@ -94,7 +94,7 @@ export class WaitGroup implements WaitedOn {
     if (typeof fn !== "function") throw new NotAFunctionError("sync.WaitGroup.go", fn);
     this.add(1);
     this.#completion ??= {
-      isEpilogue: true,
+      isExitCallback: true,
       returned: () => this.done(),
       threw: (error) => {
         if (error === GOEXIT) this.done();
@@ -112,8 +112,8 @@ export class WaitGroup implements WaitedOn {
    *   this call returned.
    */
   wait(cancel?: Cancel): Promise<void> {
-    if (cancel !== undefined) seeEpilogues();
-    const refused = cancel !== undefined && rejected(cancel);
+    if (cancel !== undefined) markExitOrderObservable();
+    const refused = cancel !== undefined && rejectionIfAborted(cancel);
     if (refused) return refused;
     if (this.#counter === 0) return completed();
     const parked: Promise<void> =
@@ -123,7 +123,7 @@ export class WaitGroup implements WaitedOn {
     return parked.then(() => this.#checkNotReused());
   }
 
-  get [MAKER](): Maker {
+  get [BRAND](): Brand {
     return thisCopy;
   }
 
@@ -132,7 +132,7 @@ export class WaitGroup implements WaitedOn {
   }
 
   *#waitSteps(cancel?: Cancel): Generator<Parked, void, unknown> {
-    if (cancel !== undefined) seeEpilogues();
+    if (cancel !== undefined) markExitOrderObservable();
     const waits = this.#counter > 0;
     const perform = cancellable((g) => {
       if (waits) park(g, this.#waiters);

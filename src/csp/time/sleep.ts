@@ -6,7 +6,12 @@
  * - A sleeper wakes once: its timer removes it from the queue, and its cancellation stops the timer.
  */
 
-import { type Cancel, cancelWith, rejected, signalOf } from "../../runtime/cancellation/cancel.ts";
+import {
+  type Cancel,
+  cancelWith,
+  rejectionIfAborted,
+  signalOf,
+} from "../../runtime/cancellation/cancel.ts";
 import { startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfExtra } from "../../runtime/options.ts";
@@ -36,7 +41,7 @@ export function sleep(durationMs: number, cancel?: Cancel): Promise<void> {
   } catch (error) {
     return Promise.reject(error);
   }
-  const refused = cancel !== undefined && rejected(cancel);
+  const refused = cancel !== undefined && rejectionIfAborted(cancel);
   if (refused) return refused;
   if (durationMs <= 0) return completed();
   const { waiter, promise } = asyncWaiter<void>(VALUE);

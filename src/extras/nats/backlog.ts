@@ -32,7 +32,7 @@ export class Backlog {
   #lastSequence = 0;
   /** The number of values up to the last one that had been removed when the state was read. */
   #removed = 0;
-  #underWay = 0;
+  #inFlight = 0;
   #reading: Promise<void> | null = null;
   #pauseMs = 0;
   #created = "";
@@ -45,7 +45,7 @@ export class Backlog {
   }
 
   get #isFull(): boolean {
-    return this.#lastSequence - this.#removed + this.#underWay >= this.#capacity;
+    return this.#lastSequence - this.#removed + this.#inFlight >= this.#capacity;
   }
 
   /** Waits for room and reserves it. Each successful call must be followed by one of `settle`. */
@@ -59,14 +59,14 @@ export class Backlog {
       isStale = false;
     }
     this.#pauseMs = 0;
-    this.#underWay++;
+    this.#inFlight++;
   }
 
   /**
    * Called when a send has ended. `sequence` is the number that the server gave the value, or 0 if it was not stored.
    */
   settle(sequence: number): void {
-    this.#underWay--;
+    this.#inFlight--;
     if (sequence > this.#lastSequence) this.#heardMs = now();
     this.#lastSequence = Math.max(this.#lastSequence, sequence);
   }

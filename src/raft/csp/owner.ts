@@ -11,7 +11,7 @@
  */
 
 import { type Context, newTimer, recv, select, send, type Timer } from "../../index.ts";
-import { expectsMore, hasRoom, owesNotice } from "../node/batching.ts";
+import { expectsMore, hasRoom, needsCommitBroadcast } from "../node/batching.ts";
 import type { Proposal } from "../node/commands.ts";
 import { ElectionTiming } from "../node/election-timing.ts";
 import { statusOf } from "../node/node.ts";
@@ -20,7 +20,7 @@ import type { PendingWork } from "../node/pending-work.ts";
 import { broadcastCommit, type Raft } from "../rules/index.ts";
 import type { Channels, Request } from "./channels.ts";
 import { Heartbeat } from "./heartbeat.ts";
-import { proposeBatch, sweep } from "./proposals.ts";
+import { dropCancelled, proposeBatch } from "./proposals.ts";
 
 export class Owner<Answer> {
   readonly #raft: Raft;
@@ -63,7 +63,7 @@ export class Owner<Answer> {
   async #loop(ctx: Context): Promise<void> {
     const [raft, pending, ch] = [this.#raft, this.#pending, this.#channels];
     for (;;) {
-      const { batch, work, snapshot, requested } = pending;
+      const { diskBatch, applyBatch, snapshotToSave, chunkRequest } = pending;
       const event = await select({
         stopped: recv(ctx.done()),
         message: recv(ch.inbox),
@@ -73,12 +73,12 @@ export class Owner<Answer> {
         request: recv(ch.requests),
         election: recv(this.#election.c),
         heartbeat: raft.role === "leader" ? recv(this.#heartbeat.c) : null,
-        write: batch && send(ch.toWrite, batch),
+        write: diskBatch && send(ch.toWrite, diskBatch),
         persisted: pending.isWriting ? recv(ch.persisted) : null,
-        apply: work && send(ch.toApply, work),
+        apply: applyBatch && send(ch.toApply, applyBatch),
         applied: pending.isApplying ? recv(ch.applied) : null,
-        save: snapshot && send(ch.toSave, snapshot),
-        read: requested && send(ch.toRead, requested),
+        save: snapshotToSave && send(ch.toSave, snapshotToSave),
+        read: chunkRequest && send(ch.toRead, chunkRequest),
         report: recv(ch.reports),
       });
       switch (event.case) {
@@ -94,7 +94,7 @@ export class Owner<Answer> {
           this.#endBatch();
           break;
         case "cancelled":
-          sweep(ch.proposals);
+          dropCancelled(ch.proposals);
           break;
         case "request":
           this.#beginRequests(received(event));
@@ -107,13 +107,13 @@ export class Owner<Answer> {
           this.#heartbeat.fired(raft);
           break;
         case "write":
-          pending.batchTaken();
+          pending.diskBatchTaken();
           break;
         case "persisted":
           pending.notePersisted(received(event), this.#clock.now());
           break;
         case "apply":
-          pending.workTaken();
+          pending.applyBatchTaken();
           break;
         case "applied":
           pending.noteApplied(received(event));
@@ -122,7 +122,7 @@ export class Owner<Answer> {
           pending.snapshotTaken();
           break;
         case "read":
-          pending.requestTaken();
+          pending.chunkRequestTaken();
           break;
         case "report":
           pending.noteSnapshot(received(event), this.#clock.now());
@@ -141,7 +141,7 @@ export class Owner<Answer> {
   #yieldIfDue(): void {
     const [raft, ch] = [this.#raft, this.#channels];
     const hasBatch = this.#first !== null && hasRoom(raft);
-    if (this.#isYielding || !(hasBatch || owesNotice(raft))) return;
+    if (this.#isYielding || !(hasBatch || needsCommitBroadcast(raft))) return;
     this.#isYielding = true;
     ch.toYield.trySend(expectsMore(raft, 1 + ch.proposals.len, this.#maxTurnInputs));
   }
@@ -155,7 +155,7 @@ export class Owner<Answer> {
       this.#first = null;
       if (first !== undefined) proposeBatch(this.#pending, first, proposals, this.#maxTurnInputs);
     }
-    if (owesNotice(raft)) broadcastCommit(raft);
+    if (needsCommitBroadcast(raft)) broadcastCommit(raft);
   }
 
   /** Handles the input that has arrived meanwhile, so that it shares the effects of this turn. */

@@ -44,7 +44,7 @@ export function proposeBatch<Answer>(
 }
 
 /** Removes the cancelled commands. The others keep their order, since no caller runs meanwhile. */
-export function sweep<Answer>(proposals: Chan<Proposal<Answer>>): void {
+export function dropCancelled<Answer>(proposals: Chan<Proposal<Answer>>): void {
   for (let left = proposals.len; left > 0; left--) {
     const proposal = proposals.tryRecv();
     if (proposal?.reply.settled === false) proposals.trySend(proposal);

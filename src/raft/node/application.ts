@@ -15,7 +15,7 @@ import {
   SnapshotReplacedError,
   type StateBytes,
   type Storage,
-  statePieces,
+  stateChunks,
 } from "../storage/storage.ts";
 import { WorkSlice } from "../storage/work-slice.ts";
 import { explainThrow, warnIfAsync } from "./apply-mistakes.ts";
@@ -119,7 +119,7 @@ export class Application<Answer> {
 
   /** Restores the state machine from the snapshot in storage, unless it is already ahead of that. */
   async restore(): Promise<void> {
-    if (this.#stateMachine.restoreFrom !== undefined) return this.#restoreInPieces();
+    if (this.#stateMachine.restoreFrom !== undefined) return this.#restoreInChunks();
     const snapshot = await this.#storage.readSnapshot();
     if (snapshot === null || snapshot.description.index <= this.#index) return;
     await this.#stateMachine.restore(snapshot.state);
@@ -127,13 +127,13 @@ export class Application<Answer> {
     this.#capturedIndex = this.#index;
   }
 
-  async #restoreInPieces(): Promise<void> {
+  async #restoreInChunks(): Promise<void> {
     const first = await this.#storage.readChunk(0, 0);
     if (first === null || first.snapshot.index <= this.#index) return;
     try {
-      await this.#stateMachine.restoreFrom?.(statePieces(this.#storage, first.snapshot.index));
+      await this.#stateMachine.restoreFrom?.(stateChunks(this.#storage, first.snapshot.index));
     } catch (error) {
-      if (error instanceof SnapshotReplacedError) return this.#restoreInPieces();
+      if (error instanceof SnapshotReplacedError) return this.#restoreInChunks();
       throw error;
     }
     this.#index = first.snapshot.index;

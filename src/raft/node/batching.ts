@@ -31,7 +31,7 @@ export function expectsMore(raft: Raft, commands: number, maxTurnInputs: number)
  * Reports whether followers are to learn the commit index before the next heartbeat. The next append carries it for free,
  * so a leader first yields to the callers that it has just answered.
  */
-export function owesNotice({ commitUnsent, options }: Raft): boolean {
+export function needsCommitBroadcast({ commitUnsent, options }: Raft): boolean {
   return commitUnsent && options.commitNotice === "prompt";
 }
 

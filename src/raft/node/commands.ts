@@ -28,25 +28,25 @@ export interface Proposal<Answer> {
 }
 
 /** The parts of a node that carry its commands. */
-export interface Carriers {
+export interface CommandRoute {
   readonly transport: Transport;
   readonly storage: Storage;
   readonly sharesCommands?: boolean | undefined;
 }
 
 /** Reports whether the transport or the storage declares that it serializes commands. */
-export function serializes({ transport, storage }: Carriers): boolean {
+export function serializes({ transport, storage }: CommandRoute): boolean {
   return declaresLimit(transport) || declaresLimit(storage);
 }
 
-export function declaresLimit(carrier: Transport | Storage): boolean {
-  return declaredLimit(carrier) !== undefined;
+export function declaresLimit(part: Transport | Storage): boolean {
+  return declaredLimit(part) !== undefined;
 }
 
 // A Proxy that takes every property for a method returns a function here, or throws when it tries to bind one.
-function declaredLimit(carrier: Transport | Storage): number | undefined {
+function declaredLimit(part: Transport | Storage): number | undefined {
   try {
-    const limit = carrier.maxCommandBytes;
+    const limit = part.maxCommandBytes;
     return typeof limit === "function" ? undefined : limit;
   } catch {
     return undefined;
@@ -54,8 +54,8 @@ function declaredLimit(carrier: Transport | Storage): number | undefined {
 }
 
 /** Reports whether `apply` gets its own copy of each command. */
-export function copiesForApply(carriers: Carriers): boolean {
-  return serializes(carriers) && !carriers.sharesCommands;
+export function copiesForApply(route: CommandRoute): boolean {
+  return serializes(route) && !route.sharesCommands;
 }
 
 /** The commands in a log that are applied as Buffers. A transport may deliver Buffers too, so the class does not tell. */
@@ -66,8 +66,8 @@ function isBuffer(command: Uint8Array): boolean {
 }
 
 /** Makes `apply` get the command as a Buffer if the log holds it as one. Only for a leader without followers. */
-export function keepBuffer(command: Uint8Array, carriers: Carriers): void {
-  if (copiesForApply(carriers) && isBuffer(command)) keptBuffers.add(command);
+export function keepBuffer(command: Uint8Array, route: CommandRoute): void {
+  if (copiesForApply(route) && isBuffer(command)) keptBuffers.add(command);
 }
 
 /** Returns the state machine's own copy of a command in the log. */
@@ -77,17 +77,17 @@ export function copyForApply(command: Uint8Array): Uint8Array {
 }
 
 /** Returns the size limit that a transport or storage declares, in whole bytes, or Infinity. */
-export function sizeLimitOf(carrier: Transport | Storage): number {
-  return Math.floor(declaredLimit(carrier) ?? Number.POSITIVE_INFINITY);
+export function sizeLimitOf(part: Transport | Storage): number {
+  return Math.floor(declaredLimit(part) ?? Number.POSITIVE_INFINITY);
 }
 
 /** Returns the options with commands limited to what the storage can write, and messages to what the transport can send. */
-export function withCarrierLimits(options: RaftOptions, carriers: Carriers): RaftOptions {
+export function withSizeLimits(options: RaftOptions, route: CommandRoute): RaftOptions {
   const { maxCommandBytes, maxAppendBytes, maxChunkBytes } = checkOptions(options);
-  const sendable = sizeLimitOf(carriers.transport);
+  const sendable = sizeLimitOf(route.transport);
   return {
     ...options,
-    maxCommandBytes: Math.min(maxCommandBytes, sizeLimitOf(carriers.storage)),
+    maxCommandBytes: Math.min(maxCommandBytes, sizeLimitOf(route.storage)),
     maxAppendBytes: Math.min(maxAppendBytes, sendable),
     maxChunkBytes: Math.min(maxChunkBytes, sendable),
   };
@@ -95,12 +95,12 @@ export function withCarrierLimits(options: RaftOptions, carriers: Carriers): Raf
 
 /** Turns the commands of a node's callers into proposals. */
 export class Intake {
-  readonly #carriers: Carriers;
+  readonly #route: CommandRoute;
   readonly #acceptsViews: ViewCheck | null;
   readonly #slabs: Slabs = new Slabs();
 
-  constructor(options: Carriers & { readonly observer?: unknown }) {
-    this.#carriers = options;
+  constructor(options: CommandRoute & { readonly observer?: unknown }) {
+    this.#route = options;
     const [transport, storage] = [viewCheckOf(options.transport), viewCheckOf(options.storage)];
     // An observer sees the entries too.
     this.#acceptsViews =
@@ -119,12 +119,12 @@ export class Intake {
   }
 
   #protect<Answer>(command: Uint8Array, reply: Reply<Answer>): Proposal<Answer> {
-    const carriers = this.#carriers;
-    if (!serializes(carriers)) return { command, reply, isInSlab: false };
+    const route = this.#route;
+    if (!serializes(route)) return { command, reply, isInSlab: false };
     requireBytes(command);
-    if (carriers.sharesCommands) return { command, reply, isInSlab: false };
+    if (route.sharesCommands) return { command, reply, isInSlab: false };
     // Buffer's own `slice` does not copy.
-    if (!declaresLimit(carriers.storage) && isBuffer(command))
+    if (!declaresLimit(route.storage) && isBuffer(command))
       return { command: Uint8Array.prototype.slice.call(command), reply, isInSlab: false };
     if (fitsSlab(command) && this.#acceptsViews?.())
       return { command: this.#slabs.copy(command), reply, isInSlab: true };

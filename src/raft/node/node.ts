@@ -220,7 +220,7 @@ export interface StateMachine<Answer> {
 
   /**
    * If present, called instead of `restore`, with the state in pieces. So it can be larger than one array, which has
-   * at most 4 GiB on Node 20. If `pieces` throws, reject with that error and leave the state unchanged.
+   * at most 4 GiB on Node 20. If `chunks` throws, reject with that error and leave the state unchanged.
    */
-  restoreFrom?(pieces: AsyncIterable<Uint8Array>): Promise<void>;
+  restoreFrom?(chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }

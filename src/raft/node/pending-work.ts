@@ -47,8 +47,8 @@ import {
   isEmptyWork,
   type Work,
 } from "./application.ts";
-import { hasRoom, owesNotice } from "./batching.ts";
-import { copiesForApply, withCarrierLimits } from "./commands.ts";
+import { hasRoom, needsCommitBroadcast } from "./batching.ts";
+import { copiesForApply, withSizeLimits } from "./commands.ts";
 import type { CheckedNodeOptions } from "./options.ts";
 import { Proposals } from "./proposals.ts";
 import { AppliedWaits, MembershipChanges, Reads, Transfers } from "./requests.ts";
@@ -123,41 +123,41 @@ export class PendingWork<Answer> {
 
   // ------------------------------------------------------------------ pending work, null if there is none
 
-  get batch(): DiskBatch | null {
+  get diskBatch(): DiskBatch | null {
     return this.#isWriting || isEmptyBatch(this.#batch) ? null : this.#batch;
   }
 
-  get work(): Work<Answer> | null {
+  get applyBatch(): Work<Answer> | null {
     return this.#isApplying || isEmptyWork(this.#work) ? null : this.#work;
   }
 
-  get snapshot(): SnapshotToSave | null {
+  get snapshotToSave(): SnapshotToSave | null {
     const snapshot = this.#snapshot;
     return snapshot !== null && maySaveSnapshot(this.raft, snapshot.description) ? snapshot : null;
   }
 
-  get requested(): ChunkRequest | null {
+  get chunkRequest(): ChunkRequest | null {
     return this.#requested[0] ?? null;
   }
 
-  /** True from `batchTaken` to `notePersisted`. */
+  /** True from `diskBatchTaken` to `notePersisted`. */
   get isWriting(): boolean {
     return this.#isWriting;
   }
 
-  /** True from `workTaken` to `noteApplied`. */
+  /** True from `applyBatchTaken` to `noteApplied`. */
   get isApplying(): boolean {
     return this.#isApplying;
   }
 
   // ------------------------------------------------------------------------ called when work is taken
 
-  batchTaken(): void {
+  diskBatchTaken(): void {
     this.#isWriting = this.#batch.writes.length > 0;
     this.#batch = emptyBatch();
   }
 
-  workTaken(): void {
+  applyBatchTaken(): void {
     this.#isApplying = true;
     this.#work = emptyWork();
   }
@@ -166,7 +166,7 @@ export class PendingWork<Answer> {
     this.#snapshot = null;
   }
 
-  requestTaken(): void {
+  chunkRequestTaken(): void {
     this.#requested.shift();
   }
 
@@ -216,7 +216,7 @@ export class PendingWork<Answer> {
     const raft = this.raft;
     this.membership.advance(raft);
     // Without room, no append will come that could carry the commit index.
-    if (!hasRoom(raft) && owesNotice(raft)) broadcastCommit(raft);
+    if (!hasRoom(raft) && needsCommitBroadcast(raft)) broadcastCommit(raft);
     replicate(raft);
     const effects = takeEffects(raft);
     const { observer, transport } = this.#options;
@@ -301,7 +301,7 @@ export async function recover<Answer>(
   const reader = randomBelow(0x8000_0000);
   const recovered = await storage.load();
   await application.restore();
-  const raftOptions = withCarrierLimits(
+  const raftOptions = withSizeLimits(
     { ...limits, id, bootstrap, electionTimeoutMs, reader },
     options,
   );

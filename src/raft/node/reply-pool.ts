@@ -16,21 +16,21 @@ export function failure(error: unknown): Outcome<never> {
 const MAX_POOLED = 8_192;
 
 /** Like Go's sync.Pool. With many callers, a new carrier for each reply would keep the collector busy. */
-export class ReplyPool<Carrier> {
-  readonly #free: Carrier[] = [];
-  readonly #Carrier: new (
-    pool: ReplyPool<Carrier>,
-  ) => Carrier;
+export class ReplyPool<Slot> {
+  readonly #free: Slot[] = [];
+  readonly #Slot: new (
+    pool: ReplyPool<Slot>,
+  ) => Slot;
 
-  constructor(carrier: new (pool: ReplyPool<Carrier>) => Carrier) {
-    this.#Carrier = carrier;
+  constructor(slot: new (pool: ReplyPool<Slot>) => Slot) {
+    this.#Slot = slot;
   }
 
-  get(): Carrier {
-    return this.#free.pop() ?? new this.#Carrier(this);
+  get(): Slot {
+    return this.#free.pop() ?? new this.#Slot(this);
   }
 
-  put(carrier: Carrier): void {
-    if (this.#free.length < MAX_POOLED) this.#free.push(carrier);
+  put(slot: Slot): void {
+    if (this.#free.length < MAX_POOLED) this.#free.push(slot);
   }
 }

@@ -3,7 +3,7 @@
 import { warnOnce } from "../../runtime/options.ts";
 import { type Entry, isBytes, type Message, type Raft } from "../rules/index.ts";
 import { describeConfiguration, inForce } from "../rules/membership/configuration.ts";
-import { type Carriers, declaresLimit, serializes } from "./commands.ts";
+import { type CommandRoute, declaresLimit, serializes } from "./commands.ts";
 
 /** Warns if the node starts with its storage's founders, although `bootstrap` names other members. */
 export function warnIfBootstrapIgnored({ options, history, snapshot }: Raft): void {
@@ -21,8 +21,8 @@ export function warnIfBootstrapIgnored({ options, history, snapshot }: Raft): vo
 }
 
 /** Warns if the transport has turned the bytes in a message into something else. */
-export function warnIfBytesLost(message: Message, carriers: Carriers): void {
-  if (!hasLostBytes(message, carriers)) return;
+export function warnIfBytesLost(message: Message, route: CommandRoute): void {
+  if (!hasLostBytes(message, route)) return;
   warnOnce(
     "Raft: the transport delivered a command or snapshot that is no longer a Uint8Array, so this replica may diverge. " +
       "JSON does not preserve a Uint8Array: encode the bytes, for example as base64, and decode them on arrival.",
@@ -30,24 +30,24 @@ export function warnIfBytesLost(message: Message, carriers: Carriers): void {
   );
 }
 
-function hasLostBytes(message: Message, carriers: Carriers): boolean {
+function hasLostBytes(message: Message, route: CommandRoute): boolean {
   if (message.kind === "snapshotChunk") return isJsonOfBytes(message.data);
   if (message.kind !== "append") return false;
   // A transport encodes all commands alike, so an intact one stands for the whole batch.
   for (const entry of message.entries) {
     const isIntact = isBytes(entry.data);
     if (isIntact && entry.kind === "command") return false;
-    if (!isIntact && isUnusable(entry, carriers)) return true;
+    if (!isIntact && isUnusable(entry, route)) return true;
   }
   return false;
 }
 
 /** Reports whether an entry whose data is not a Uint8Array has lost something that the node needs. */
-function isUnusable({ kind, data }: Entry, carriers: Carriers): boolean {
+function isUnusable({ kind, data }: Entry, route: CommandRoute): boolean {
   // Only a storage that serializes looks at the data of a no-op, and only at its length.
-  if (kind === "noop") return declaresLimit(carriers.storage) && data?.length !== 0;
+  if (kind === "noop") return declaresLimit(route.storage) && data?.length !== 0;
   // Without a declared limit, any value may have been proposed.
-  if (!serializes(carriers)) return isJsonOfBytes(data);
+  if (!serializes(route)) return isJsonOfBytes(data);
   // The copy for `apply` turns a list of numbers or an ArrayBuffer back into bytes.
   return !Array.isArray(data) && data?.byteLength === undefined;
 }

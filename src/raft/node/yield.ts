@@ -5,7 +5,11 @@
  * Invariant: the wait lasts at most two rounds of the event loop, however busy that is.
  */
 
-import { type Cancel, parkCancellable, rejected } from "../../runtime/cancellation/cancel.ts";
+import {
+  type Cancel,
+  parkCancellable,
+  rejectionIfAborted,
+} from "../../runtime/cancellation/cancel.ts";
 import { startTimer } from "../../runtime/clock.ts";
 import { afterMicrotasks, macrotask } from "../../runtime/platform/tasks.ts";
 import { sched } from "../../runtime/running.ts";
@@ -13,7 +17,7 @@ import { isIdle, ready } from "../../runtime/scheduler.ts";
 import { VALUE, WaitQueue } from "../../runtime/waiter.ts";
 
 /** The duration of a round in a simulation. */
-const SIMULATED_ROUND_MS = 0.01;
+const SIMULATED_YIELD_MS = 0.01;
 
 /**
  * Lets all callers that are ready run first, so that their commands can join a batch.
@@ -22,7 +26,7 @@ const SIMULATED_ROUND_MS = 0.01;
  * @param stopped ends the wait in a simulation, so that a node stops without virtual time passing.
  */
 export function yieldToCallers(readSockets: boolean, stopped: Cancel): Promise<void> {
-  if (sched.simulated) return simulatedRound(stopped);
+  if (sched.simulated) return simulatedYield(stopped);
   return new Promise((resolve) => {
     const after = readSockets ? macrotask : afterMicrotasks;
     // If the time slice is over, some callers are ready but run only in the next round.
@@ -31,9 +35,10 @@ export function yieldToCallers(readSockets: boolean, stopped: Cancel): Promise<v
 }
 
 /** Sleeps for a moment, which lets all other goroutines run first: simulated time passes only once all of them wait. */
-function simulatedRound(stopped: Cancel): Promise<void> {
+function simulatedYield(stopped: Cancel): Promise<void> {
   const queue = new WaitQueue("yield", { describe: () => "" });
-  const timer = startTimer(SIMULATED_ROUND_MS, () => queue.drain(ready));
-  const round = rejected(stopped) ?? parkCancellable<void>(queue, VALUE, undefined, stopped);
+  const timer = startTimer(SIMULATED_YIELD_MS, () => queue.drain(ready));
+  const round =
+    rejectionIfAborted(stopped) ?? parkCancellable<void>(queue, VALUE, undefined, stopped);
   return round.catch(() => void timer.stop());
 }

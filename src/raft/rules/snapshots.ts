@@ -307,13 +307,13 @@ export function receiveChunk(raft: Raft, message: SnapshotChunk): void {
   }
   const installing = continueOrBegin(raft, message);
   if (installing.offset !== message.offset) {
-    acceptPieces(raft, message, installing);
+    acknowledgeChunks(raft, message, installing);
     return;
   }
   raft.durability.chunks.push(message);
   installing.offset += message.data.length;
   if (message.done) install(raft, message);
-  else acceptPieces(raft, message, installing);
+  else acknowledgeChunks(raft, message, installing);
 }
 
 /** Returns the progress of this snapshot from this leader, starting at 0 if it is new. */
@@ -339,7 +339,7 @@ function install(raft: Raft, message: SnapshotChunk): void {
 }
 
 /** Tells the leader the offset of the next chunk, whether or not this one was taken. */
-function acceptPieces(raft: Raft, message: SnapshotChunk, { offset }: Installing): void {
+function acknowledgeChunks(raft: Raft, message: SnapshotChunk, { offset }: Installing): void {
   send(raft, {
     kind: "chunkAccepted",
     from: raft.options.id,

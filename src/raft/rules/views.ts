@@ -12,15 +12,15 @@ export type ViewCheck = () => boolean;
 const builtIns = new WeakMap<object, ViewCheck>();
 
 /** Registers a built-in transport or storage. `isUnchanged` reports whether the methods that get entries are still its own. */
-export function registerBuiltIn(carrier: object, isUnchanged: ViewCheck): void {
-  builtIns.set(carrier, isUnchanged);
+export function registerBuiltIn(part: object, isUnchanged: ViewCheck): void {
+  builtIns.set(part, isUnchanged);
 }
 
 /** Returns the check for a transport or storage, or null if it never accepts views. */
-export function viewCheckOf(carrier: Declaring): ViewCheck | null {
-  const declared = declarationOf(carrier);
+export function viewCheckOf(part: Declaring): ViewCheck | null {
+  const declared = declarationOf(part);
   if (typeof declared === "boolean") return declared ? always : null;
-  return builtIns.get(carrier) ?? null;
+  return builtIns.get(part) ?? null;
 }
 
 interface Declaring {
@@ -30,9 +30,9 @@ interface Declaring {
 const always: ViewCheck = () => true;
 
 // A Proxy that takes every property for a method returns a function here, or throws when it tries to bind one.
-function declarationOf(carrier: Declaring): unknown {
+function declarationOf(part: Declaring): unknown {
   try {
-    return carrier.acceptsViews;
+    return part.acceptsViews;
   } catch {
     return undefined;
   }

@@ -17,17 +17,17 @@ export class StateNotBytesError extends TypeError {}
  * @throws {TypeError} if the state is not iterable.
  * @throws {StateNotBytesError} at the first piece that is not bytes.
  */
-export async function* copiedPieces(
+export async function* copiedChunks(
   state: Exclude<StateBytes, Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, void> {
   const iterable = Object(state);
   if (!iterable[Symbol.asyncIterator] && !iterable[Symbol.iterator])
     throw new TypeError(notBytes(typeOf(state)));
-  for await (const piece of state) {
-    if (holdsBytes(piece)) yield new Uint8Array(piece);
+  for await (const chunk of state) {
+    if (holdsBytes(chunk)) yield new Uint8Array(chunk);
     else if (typeof state === "string" || ArrayBuffer.isView(state))
       throw new StateNotBytesError(notBytes(typeOf(state)));
-    else throw new StateNotBytesError(notBytes(`a piece that is ${typeOf(piece)}`));
+    else throw new StateNotBytesError(notBytes(`a piece that is ${typeOf(chunk)}`));
   }
 }
 
@@ -43,9 +43,9 @@ export function copyOfState(state: Uint8Array, start = 0, end: number = state.le
 }
 
 /** Reports whether `new Uint8Array(piece)` loses nothing. */
-function holdsBytes(piece: unknown): boolean {
-  if (ArrayBuffer.isView(piece)) return Reflect.get(piece, "length") === piece.byteLength;
-  return piece === "" || (Array.isArray(piece) && piece.every(isByte));
+function holdsBytes(chunk: unknown): boolean {
+  if (ArrayBuffer.isView(chunk)) return Reflect.get(chunk, "length") === chunk.byteLength;
+  return chunk === "" || (Array.isArray(chunk) && chunk.every(isByte));
 }
 
 function isByte(value: unknown): boolean {

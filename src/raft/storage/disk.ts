@@ -24,7 +24,7 @@ import {
   type Write,
 } from "../rules/index.ts";
 import { registerBuiltIn } from "../rules/views.ts";
-import { copiedPieces } from "./captured-state.ts";
+import { copiedChunks } from "./captured-state.ts";
 import { CommitQueue, doNothing, type Step } from "./commit-queue.ts";
 import type { Directory, DiskFile } from "./directory.ts";
 import { type CheckedDiskOptions, checkDiskOptions, type DiskOptions } from "./disk-options.ts";
@@ -190,7 +190,7 @@ export class DiskStorage implements Storage, ClusterMemory {
 
   async #writeState(description: SnapshotDescription, state: StateBytes): Promise<SnapshotWriter> {
     // Copied, since bytes that change during the write would not match their checksum.
-    const pieces = isBytes(state) ? [new Uint8Array(state)] : copiedPieces(state);
+    const pieces = isBytes(state) ? [new Uint8Array(state)] : copiedChunks(state);
     const writer = await this.#orFail(() => this.#newWriter());
     try {
       // An error of `state` itself is not one of the disk.

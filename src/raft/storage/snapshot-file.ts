@@ -29,7 +29,7 @@ const VERSION = 2;
 /** The size of the blocks that have a checksum each. */
 const BLOCK_BYTES = 1 << 16;
 /** The maximum size that is read and verified at once, so that the event loop is not blocked for long. */
-const PIECE_BYTES = 64 * BLOCK_BYTES;
+const CHUNK_BYTES = 64 * BLOCK_BYTES;
 
 export const snapshotName = (number: number): string =>
   `snapshot-${String(number).padStart(16, "0")}`;
@@ -64,16 +64,16 @@ export class SnapshotWriter {
     return this.#stateBytes;
   }
 
-  async add(piece: Uint8Array): Promise<void> {
-    for (let at = 0; at < piece.length; ) {
+  async add(chunk: Uint8Array): Promise<void> {
+    for (let at = 0; at < chunk.length; ) {
       const block = Math.floor(this.#stateBytes / BLOCK_BYTES);
       const room = (block + 1) * BLOCK_BYTES - this.#stateBytes;
-      const part = piece.subarray(at, at + room);
+      const part = chunk.subarray(at, at + room);
       this.#crcs[block] = crc32c(part, this.#crcs[block] ?? 0);
       this.#stateBytes += part.length;
       at += part.length;
     }
-    await this.#orRelease(() => this.#file.append(piece));
+    await this.#orRelease(() => this.#file.append(chunk));
   }
 
   /** Completes and syncs the file, which keeps its temporary name. */
@@ -134,8 +134,8 @@ export interface SnapshotFile {
 export async function checkSnapshot(directory: Directory, number: number): Promise<SnapshotFile> {
   return reading(directory, number, async (snapshot) => {
     const { stateBytes, description } = snapshot;
-    for (let at = 0; at < stateBytes; at += PIECE_BYTES)
-      await readBlocks(snapshot, at, PIECE_BYTES);
+    for (let at = 0; at < stateBytes; at += CHUNK_BYTES)
+      await readBlocks(snapshot, at, CHUNK_BYTES);
     return { number, description, stateBytes };
   });
 }
@@ -152,11 +152,11 @@ export async function readState(
   maxBytes: number,
 ): Promise<Uint8Array> {
   return reading(directory, number, async (snapshot) => {
-    if (maxBytes <= PIECE_BYTES) return readBlocks(snapshot, offset, maxBytes);
+    if (maxBytes <= CHUNK_BYTES) return readBlocks(snapshot, offset, maxBytes);
     const length = Math.max(0, Math.min(maxBytes, snapshot.stateBytes - offset));
     const whole = new Uint8Array(length);
-    for (let at = 0; at < length; at += PIECE_BYTES)
-      whole.set(await readBlocks(snapshot, offset + at, Math.min(PIECE_BYTES, length - at)), at);
+    for (let at = 0; at < length; at += CHUNK_BYTES)
+      whole.set(await readBlocks(snapshot, offset + at, Math.min(CHUNK_BYTES, length - at)), at);
     return whole;
   });
 }

@@ -95,15 +95,15 @@ export class SnapshotReplacedError extends Error {
   override readonly name = "SnapshotReplacedError";
 }
 
-const PIECE_BYTES = 4 << 20;
+const CHUNK_BYTES = 4 << 20;
 
 /** Yields the state of the snapshot that ends at `index`. Throws SnapshotReplacedError once another is in force. */
-export async function* statePieces(
+export async function* stateChunks(
   storage: Storage,
   index: number,
 ): AsyncGenerator<Uint8Array, void, void> {
   for (let offset = 0; ; ) {
-    const chunk = await storage.readChunk(offset, PIECE_BYTES);
+    const chunk = await storage.readChunk(offset, CHUNK_BYTES);
     if (chunk?.snapshot.index !== index)
       throw new SnapshotReplacedError(
         `the snapshot at index ${index} was replaced while it was read`,

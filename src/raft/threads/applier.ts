@@ -14,9 +14,9 @@ export async function applyCommitted<Answer>(
   application: Application<Answer>,
 ): Promise<void> {
   for (;;) {
-    const work = await nextWork(monitor);
-    if (work === null) return;
-    const report = await application.carryOut(work);
+    const applyBatch = await nextWork(monitor);
+    if (applyBatch === null) return;
+    const report = await application.carryOut(applyBatch);
     await monitor.turn(() => monitor.pending.noteApplied(report));
   }
 }
@@ -24,9 +24,9 @@ export async function applyCommitted<Answer>(
 async function nextWork<Answer>(monitor: Monitor<Answer>): Promise<Work<Answer> | null> {
   using _ = await monitor.acquire();
   const { pending, toApply } = monitor;
-  await toApply.waitFor(() => monitor.stopping || pending.work !== null); // site: applier
+  await toApply.waitFor(() => monitor.stopping || pending.applyBatch !== null); // site: applier
   if (monitor.stopping) return null;
-  const { work } = pending;
-  pending.workTaken();
-  return work;
+  const { applyBatch } = pending;
+  pending.applyBatchTaken();
+  return applyBatch;
 }

@@ -13,7 +13,7 @@
  */
 
 import { Condition, type Held, Lock, Queue } from "../../threading/index.ts";
-import { hasRoom, owesNotice } from "../node/batching.ts";
+import { hasRoom, needsCommitBroadcast } from "../node/batching.ts";
 import type { Proposal } from "../node/commands.ts";
 import type { CheckedNodeOptions, NodeClock } from "../node/options.ts";
 import type { PendingWork } from "../node/pending-work.ts";
@@ -99,13 +99,13 @@ export class Monitor<Answer> {
   }
 
   #announce(): void {
-    const { batch, work, snapshot, requested } = this.pending;
-    if (batch !== null) this.toWrite.notify();
-    if (work !== null) this.toApply.notify();
-    if (snapshot !== null) this.toSave.notify();
-    if (requested !== null) this.toRead.notify();
+    const { diskBatch, applyBatch, snapshotToSave, chunkRequest } = this.pending;
+    if (diskBatch !== null) this.toWrite.notify();
+    if (applyBatch !== null) this.toApply.notify();
+    if (snapshotToSave !== null) this.toSave.notify();
+    if (chunkRequest !== null) this.toRead.notify();
     if (hasRoom(this.raft)) this.roomMade.notify();
-    if (owesNotice(this.raft) && this.proposals.empty()) this.proposals.putNowait(null);
+    if (needsCommitBroadcast(this.raft) && this.proposals.empty()) this.proposals.putNowait(null);
   }
 
   /** Waits until the node is stopping. */

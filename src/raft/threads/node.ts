@@ -26,7 +26,7 @@ import { timeElections } from "./election.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { Inbox } from "./inbox.ts";
 import { Monitor } from "./monitor.ts";
-import { appendProposals, sweep } from "./proposals.ts";
+import { appendProposals, dropCancelled } from "./proposals.ts";
 import { ReplyQueue } from "./reply.ts";
 import { readChunks, saveSnapshots } from "./snapshots.ts";
 import { writeToDisk } from "./writer.ts";
@@ -160,7 +160,7 @@ class Node<Answer> implements RaftNode<Answer> {
   #noteCancelled(): void {
     const monitor = this.#monitorIfRunning;
     if (monitor !== null && this.#cancellations.add(monitor.proposals.qsize()))
-      monitor.turn(() => sweep(monitor)).catch((error: unknown) => monitor.stop({ error }));
+      monitor.turn(() => dropCancelled(monitor)).catch((error: unknown) => monitor.stop({ error }));
   }
 
   read<T>(query: () => T, consistency: ReadConsistency = "quorum", cancel?: Cancel): Promise<T> {

@@ -8,7 +8,7 @@
  * - A null in the queue is no command. It only wakes the thread: to send the commit index, or to stop.
  */
 
-import { expectsMore, hasRoom, owesNotice } from "../node/batching.ts";
+import { expectsMore, hasRoom, needsCommitBroadcast } from "../node/batching.ts";
 import type { Proposal } from "../node/commands.ts";
 import { yieldToCallers } from "../node/yield.ts";
 import { broadcastCommit } from "../rules/index.ts";
@@ -30,7 +30,7 @@ export async function appendProposals<Answer>(
     while (!monitor.stopping && !hasRoom(raft)) await roomMade.wait(); // site: room
     if (monitor.stopping) return discard(monitor, first, notRunning);
     proposeBatch(monitor, first);
-    if (owesNotice(raft)) broadcastCommit(raft);
+    if (needsCommitBroadcast(raft)) broadcastCommit(raft);
     monitor.finishTurn();
   }
 }
@@ -49,7 +49,7 @@ function proposeBatch<Answer>(monitor: Monitor<Answer>, first: Proposal<Answer> 
 }
 
 /** Removes the cancelled commands. The others keep their order, since no caller runs meanwhile. */
-export function sweep<Answer>({ proposals }: Monitor<Answer>): void {
+export function dropCancelled<Answer>({ proposals }: Monitor<Answer>): void {
   for (let left = proposals.qsize(); left > 0; left--) {
     const proposal = proposals.getNowait();
     if (proposal?.reply.settled !== true) proposals.putNowait(proposal);

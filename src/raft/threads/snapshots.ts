@@ -18,10 +18,10 @@ export async function saveSnapshots<Answer>(
   storage: Storage,
 ): Promise<void> {
   for (;;) {
-    const snapshot = await nextSnapshot(monitor);
-    if (snapshot === null) return;
-    if (!(await saveSnapshot(storage, snapshot))) continue;
-    const { description } = snapshot;
+    const snapshotToSave = await nextSnapshot(monitor);
+    if (snapshotToSave === null) return;
+    if (!(await saveSnapshot(storage, snapshotToSave))) continue;
+    const { description } = snapshotToSave;
     await monitor.turn(() =>
       monitor.pending.noteSnapshot({ kind: "saved", description }, monitor.clock.now()),
     );
@@ -47,19 +47,19 @@ export async function readChunks<Answer>(
 async function nextSnapshot<Answer>(monitor: Monitor<Answer>): Promise<SnapshotToSave | null> {
   using _ = await monitor.acquire();
   const { pending, toSave } = monitor;
-  await toSave.waitFor(() => monitor.stopping || pending.snapshot !== null); // site: snapshots
+  await toSave.waitFor(() => monitor.stopping || pending.snapshotToSave !== null); // site: snapshots
   if (monitor.stopping) return null;
-  const { snapshot } = pending;
+  const { snapshotToSave } = pending;
   pending.snapshotTaken();
-  return snapshot;
+  return snapshotToSave;
 }
 
 async function nextRequest<Answer>(monitor: Monitor<Answer>): Promise<ChunkRequest | null> {
   using _ = await monitor.acquire();
   const { pending, toRead } = monitor;
-  await toRead.waitFor(() => monitor.stopping || pending.requested !== null); // site: pieces
+  await toRead.waitFor(() => monitor.stopping || pending.chunkRequest !== null); // site: pieces
   if (monitor.stopping) return null;
-  const { requested } = pending;
-  pending.requestTaken();
-  return requested;
+  const { chunkRequest } = pending;
+  pending.chunkRequestTaken();
+  return chunkRequest;
 }

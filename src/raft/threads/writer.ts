@@ -15,23 +15,23 @@ export async function writeToDisk<Answer>(
   storage: Storage,
 ): Promise<void> {
   for (;;) {
-    const batch = await nextBatch(monitor);
-    if (batch === null) return;
-    const last = batch.writes.at(-1);
+    const diskBatch = await nextBatch(monitor);
+    if (diskBatch === null) return;
+    const last = diskBatch.writes.at(-1);
     if (last !== undefined) {
-      await storage.write(batch.writes); // site: disk
+      await storage.write(diskBatch.writes); // site: disk
       await monitor.turn(() => monitor.pending.notePersisted(last.number, monitor.clock.now()));
     }
-    if (batch.purgeTo > 0) await storage.purge(batch.purgeTo);
+    if (diskBatch.purgeTo > 0) await storage.purge(diskBatch.purgeTo);
   }
 }
 
 async function nextBatch<Answer>(monitor: Monitor<Answer>): Promise<DiskBatch | null> {
   using _ = await monitor.acquire(); // site: lock
   const { pending, toWrite } = monitor;
-  await toWrite.waitFor(() => monitor.stopping || pending.batch !== null); // site: writer
+  await toWrite.waitFor(() => monitor.stopping || pending.diskBatch !== null); // site: writer
   if (monitor.stopping) return null;
-  const { batch } = pending;
-  pending.batchTaken();
-  return batch;
+  const { diskBatch } = pending;
+  pending.diskBatchTaken();
+  return diskBatch;
 }

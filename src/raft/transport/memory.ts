@@ -140,15 +140,15 @@ export class MemoryNetwork {
 
   // Timers that are due at the same time may fire in any order, so each delivers the oldest message.
   #scheduleInOrder(message: Message, link: Link, takesMs: number): void {
-    const { underWay } = link;
-    if (takesMs <= 0 && underWay.length === 0) {
+    const { inFlight } = link;
+    if (takesMs <= 0 && inFlight.length === 0) {
       this.#arrive(message, link);
       return;
     }
     const nowMs = now();
     link.lastDueMs = Math.max(nowMs + takesMs, link.lastDueMs);
-    underWay.push(message);
-    startTimer(link.lastDueMs - nowMs, () => this.#arrive(underWay.shift() as Message, link));
+    inFlight.push(message);
+    startTimer(link.lastDueMs - nowMs, () => this.#arrive(inFlight.shift() as Message, link));
   }
 
   #arrive(message: Message, link: Link): void {
@@ -163,7 +163,7 @@ export class MemoryNetwork {
     }
     let link = links.get(to);
     if (link === undefined) {
-      link = { cut: false, slowMs: 0, underWay: [], lastDueMs: 0 };
+      link = { cut: false, slowMs: 0, inFlight: [], lastDueMs: 0 };
       links.set(to, link);
     }
     return link;
@@ -175,7 +175,7 @@ interface Link {
   cut: boolean;
   slowMs: number;
   /** The messages in transit, oldest first, and the time at which the last one arrives. */
-  readonly underWay: Message[];
+  readonly inFlight: Message[];
   lastDueMs: number;
 }
 

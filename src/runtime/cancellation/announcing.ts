@@ -8,12 +8,12 @@
 let depth = 0;
 const steps: (() => void)[] = [];
 
-/** Begins an announcement. Call `endAnnouncing` in a `finally` block. */
-export function beginAnnouncing(): void {
+/** Begins an announcement. Call `endCancelBatch` in a `finally` block. */
+export function beginCancelBatch(): void {
   depth++;
 }
 
-export function endAnnouncing(): void {
+export function endCancelBatch(): void {
   try {
     // Still within the announcement, so that steps which cause further steps do not nest.
     while (depth === 1 && steps.length > 0) for (const step of steps.splice(0)) step();
@@ -23,7 +23,7 @@ export function endAnnouncing(): void {
 }
 
 /** Calls `step` once the current cancellation has reached all its waits; at once if there is none. */
-export function afterAnnouncing(step: () => void): void {
+export function afterCancelBatch(step: () => void): void {
   if (depth === 0) step();
   else steps.push(step);
 }

@@ -14,7 +14,7 @@ import { describe } from "../describe.ts";
 import { awaitTimeout, hasTimeout } from "../platform/event-loop.ts";
 import { isolatesRequests } from "../platform/host.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
-import { beginAnnouncing, endAnnouncing } from "./announcing.ts";
+import { beginCancelBatch, endCancelBatch } from "./announcing.ts";
 
 /** Something that can cancel a wait: an AbortSignal, or an object with a `signal`, such as a Context. */
 export type Cancel = AbortSignal | { readonly signal: AbortSignal };
@@ -94,14 +94,14 @@ export abstract class CancelSignal {
 
   /** Calls all listeners after the signal has aborted. */
   fire(): void {
-    beginAnnouncing();
+    beginCancelBatch();
     try {
       for (let listener = this.#first; listener !== null; listener = this.#first) {
         this.#unlink(listener);
         listener.abort();
       }
     } finally {
-      endAnnouncing();
+      endCancelBatch();
     }
     this.#byFunction = null;
   }

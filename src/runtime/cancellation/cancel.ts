@@ -13,7 +13,7 @@ import type { Goroutine } from "../goroutine.ts";
 import * as scheduler from "../scheduler.ts";
 import type { Interceptor, Waiter, WaitQueue, WakeMode, WakeUp } from "../waiter.ts";
 import * as waiters from "../waiter.ts";
-import { beginAnnouncing, endAnnouncing } from "./announcing.ts";
+import { beginCancelBatch, endCancelBatch } from "./announcing.ts";
 import type { Cancel, CancelSignal, Listener } from "./cancel-signal.ts";
 import * as signals from "./cancel-signal.ts";
 
@@ -117,11 +117,11 @@ export function firstWanted(queue: WaitQueue): Waiter | null {
 }
 
 function abortDue(queue: WaitQueue): void {
-  beginAnnouncing();
+  beginCancelBatch();
   try {
     while ((queue.first?.resume as Resumer | undefined)?.wait?.abortIfDue());
   } finally {
-    endAnnouncing();
+    endCancelBatch();
   }
 }
 
@@ -129,7 +129,7 @@ function abortDue(queue: WaitQueue): void {
  * Returns a rejected promise if `cancel` has already aborted or is invalid, and undefined if the wait may
  * begin.
  */
-export function rejected(cancel: Cancel): Promise<never> | undefined {
+export function rejectionIfAborted(cancel: Cancel): Promise<never> | undefined {
   try {
     const signal = signalOf(cancel);
     return signal.aborted ? Promise.reject(signal.reason) : undefined;

@@ -29,7 +29,7 @@ export function mayAge(): boolean {
 }
 
 /** Disables aging until the returned function is called. */
-export function pauseAging(): () => void {
+export function pauseWeakening(): () => void {
   let isPaused = true;
   pauses++;
   return () => {

@@ -87,7 +87,7 @@ export function warnOfDropped({ error }: Failure): void {
 }
 
 /** Like `noteFailure`, for an error that only deserves `warnOfDropped`. */
-export function noteDoubt(holder: object, failure: Failure): void {
+export function noteAmbiguousError(holder: object, failure: Failure): void {
   if (sched.simulated || typeof FinalizationRegistry !== "function") return;
   if (failure.error instanceof Error) void failure.error.stack; // see noteFailure
   watch(holder, failure, { print: () => warnOfDropped(failure), withdraw() {} });

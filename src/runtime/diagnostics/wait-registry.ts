@@ -20,9 +20,9 @@ export interface ListedQueue {
 
 /** The listed queues that have not aged. The identity of the array tells a queue whether it is listed in this world. */
 export let occupied: ListedQueue[] = [];
-let sweepAt = 64;
+let pruneAt = 64;
 /** Aged queues. Each stays here until it is collected, whether or not it holds a waiter. */
-let aged: WeakRef<ListedQueue>[] = [];
+let weaklyHeld: WeakRef<ListedQueue>[] = [];
 /**
  * The number of newest queues that do not age. It is larger than for goroutines, whose wait reasons must
  * still be known when they age.
@@ -32,7 +32,7 @@ let lastId = 0;
 
 /** Adds `queue` to the occupied ones, and returns them. */
 export function list(queue: ListedQueue): ListedQueue[] {
-  if (occupied.length >= sweepAt) sweep();
+  if (occupied.length >= pruneAt) prune();
   if (occupied.push(queue) === 1) countCollections();
   return occupied;
 }
@@ -40,7 +40,7 @@ export function list(queue: ListedQueue): ListedQueue[] {
 // A sweep takes time proportional to the length of the list and at least doubles the number of additions
 // before the next one. So listing a queue takes amortised constant time, and at most half of a long list is
 // stale.
-function sweep(): void {
+function prune(): void {
   let kept = 0;
   for (const queue of occupied) {
     if (queue.empty) queue.unlist();
@@ -48,11 +48,11 @@ function sweep(): void {
   }
   occupied.length = kept;
   if (kept >= OLDEST_KEPT + YOUNG + BATCH && mayAge()) age();
-  sweepAt = nextSweep();
+  pruneAt = nextPruneAt();
 }
 
 // Goroutines that alternate between a few queues each must not have them swept out and listed again all the time.
-function nextSweep(): number {
+function nextPruneAt(): number {
   return Math.max(64, occupied.length * 2, Math.min(occupied.length * 8, YOUNG));
 }
 
@@ -68,32 +68,32 @@ function age(): void {
     const id = queue.first?.owner?.id ?? Number.POSITIVE_INFINITY;
     if (i >= young || id <= OLDEST_KEPT) occupied[kept++] = queue;
     else {
-      for (const listener of agingListeners) listener(queue);
-      aged.push(new WeakRef(queue));
+      for (const listener of weakeningListeners) listener(queue);
+      weaklyHeld.push(new WeakRef(queue));
     }
   }
   occupied.length = kept;
 }
 
-const agingListeners: ((queue: ListedQueue) => void)[] = [];
+const weakeningListeners: ((queue: ListedQueue) => void)[] = [];
 
 /**
  * Calls `listener` before a queue ages. A listener that refers weakly to whoever can wake the waiters of that queue must
  * keep them alive from then on.
  */
-export function beforeAging(listener: (queue: ListedQueue) => void): void {
-  agingListeners.push(listener);
+export function beforeWeakening(listener: (queue: ListedQueue) => void): void {
+  weakeningListeners.push(listener);
 }
 
 afterCollection(() => {
   // Also in a quiet program, since an empty queue keeps its channel and the values in its buffer alive.
-  if (mayAge()) sweep();
-  aged = aged.filter((ref) => ref.deref() !== undefined);
+  if (mayAge()) prune();
+  weaklyHeld = weaklyHeld.filter((ref) => ref.deref() !== undefined);
 });
 
 /** All queues that hold a waiter. */
 export function allOccupied(): ListedQueue[] {
-  const old = aged.map((ref) => ref.deref()).filter((queue) => queue !== undefined);
+  const old = weaklyHeld.map((ref) => ref.deref()).filter((queue) => queue !== undefined);
   return old.concat(occupied).filter((queue) => !queue.empty);
 }
 
@@ -106,15 +106,15 @@ export function nextWaitedOnId(): number {
 export interface Waits {
   readonly occupied: ListedQueue[];
   readonly lastId: number;
-  readonly aged?: WeakRef<ListedQueue>[];
+  readonly weaklyHeld?: WeakRef<ListedQueue>[];
 }
 
 /** Installs the waits of another world and returns the previous ones. */
 export function swapWaits(waits: Waits): Waits {
-  const before: Waits = { occupied, lastId, aged };
+  const before: Waits = { occupied, lastId, weaklyHeld };
   occupied = waits.occupied;
-  aged = waits.aged ?? [];
+  weaklyHeld = waits.weaklyHeld ?? [];
   lastId = waits.lastId;
-  sweepAt = nextSweep();
+  pruneAt = nextPruneAt();
   return before;
 }

@@ -1,7 +1,7 @@
 /** The end of the process: its status, and the errors that must be raised before it. */
 
 import { hasOtherThreads, isMainThread, rawStartData } from "../threads.ts";
-import { FAILED, newBoard, post, postedTexts, withdrawPrinted } from "./failure-board.ts";
+import { FAILED, newErrorBuffer, post, postedTexts, withdrawPrinted } from "./failure-board.ts";
 import { node, realTimer } from "./host.ts";
 import { flushOutput, isOutputWritten, printsThroughMain, writeReport } from "./output.ts";
 import { afterMicrotasks, macrotask } from "./tasks.ts";
@@ -41,7 +41,7 @@ export function onExitFirst(listener: () => void): void {
 /** The longest time for which a slow reader of the output keeps a failed process alive. */
 const FLUSH_BEFORE_CRASH_MS = 5000;
 /** Errors that `throwUncaught` has yet to throw. */
-const unthrown = new Set<{ readonly error: unknown }>();
+const unhandled = new Set<{ readonly error: unknown }>();
 
 /**
  * Throws `error` outside every caller, so that it becomes an uncaught exception of the platform. If that will end the
@@ -49,12 +49,12 @@ const unthrown = new Set<{ readonly error: unknown }>();
  */
 export function throwUncaught(error: unknown): void {
   const entry = { error };
-  if (unthrown.size === 0) node?.on("exit", reportUnthrown);
-  unthrown.add(entry);
+  if (unhandled.size === 0) node?.on("exit", reportUnhandled);
+  unhandled.add(entry);
   const raise = () => {
-    if (!unthrown.delete(entry)) return;
-    if (isUncaughtFatal()) unthrown.clear(); // later errors would be printed above the first
-    if (unthrown.size === 0) node?.off("exit", reportUnthrown);
+    if (!unhandled.delete(entry)) return;
+    if (isUncaughtFatal()) unhandled.clear(); // later errors would be printed above the first
+    if (unhandled.size === 0) node?.off("exit", reportUnhandled);
     throw error;
   };
   macrotask(() => {
@@ -70,8 +70,8 @@ function isUncaughtFatal(): boolean {
   return node.hasUncaughtExceptionCaptureCallback?.() !== true;
 }
 
-function reportUnthrown(): void {
-  for (const { error } of unthrown) console.error(error);
+function reportUnhandled(): void {
+  for (const { error } of unhandled) console.error(error);
   failAtExit();
 }
 
@@ -86,7 +86,7 @@ let failureFlag: Int32Array | undefined;
 /** Makes sure that the exit status of the process will not be 0, and lets it run on. Works on any thread. */
 export function failLater(): void {
   if (!isMainThread) {
-    Atomics.store(workersBoard(), FAILED, 1);
+    Atomics.store(workersErrorBuffer(), FAILED, 1);
     return;
   }
   failAtExit();
@@ -104,7 +104,7 @@ export interface Report {
 
 /** On a worker thread: makes the main thread print `text` and fail when the process exits. */
 export function reportAtExitOfMain(text: string): Report {
-  const notice = post(workersBoard(), text);
+  const notice = post(workersErrorBuffer(), text);
   return {
     print() {
       failLater();
@@ -122,19 +122,19 @@ export function noteWorkerOutput(output: { toString(): string }): void {
   if (isMainThread && failureFlag !== undefined) withdrawPrinted(failureFlag, output);
 }
 
-function workersBoard(): Int32Array {
+function workersErrorBuffer(): Int32Array {
   return (rawStartData() as { failureFlag: Int32Array }).failureFlag;
 }
 
 /** The memory in which worker threads report failures (failure-board.ts). Each gets it in its start data. */
 export function sharedFailureFlag(): Int32Array {
-  if (!isMainThread) return workersBoard();
+  if (!isMainThread) return workersErrorBuffer();
   if (failureFlag !== undefined) return failureFlag;
-  const board = newBoard();
+  const errorBuffer = newErrorBuffer();
   onExit(() => {
-    const texts = postedTexts(board);
+    const texts = postedTexts(errorBuffer);
     for (const text of texts) writeReport(text);
-    if (texts.length > 0 || Atomics.load(board, FAILED) !== 0) failAtExit();
+    if (texts.length > 0 || Atomics.load(errorBuffer, FAILED) !== 0) failAtExit();
   });
-  return (failureFlag = board);
+  return (failureFlag = errorBuffer);
 }

@@ -18,66 +18,70 @@ const SLOTS = 16;
 const SLOT_WORDS = 2048;
 const WRITING = -1;
 const SENT = 1 << 31;
-const BOARD_WORDS = FIRST_SLOT + SLOTS * SLOT_WORDS;
+const BUFFER_WORDS = FIRST_SLOT + SLOTS * SLOT_WORDS;
 
-export function newBoard(): Int32Array {
-  return new Int32Array(new SharedArrayBuffer(4 * BOARD_WORDS));
+export function newErrorBuffer(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(4 * BUFFER_WORDS));
 }
 
 /** A text on the board. Call one of its methods, once. */
-export interface Notice {
+export interface SharedError {
   withdraw(): void;
   /** Leaves it to `withdrawPrinted` of the main thread. Call this before the text is printed. */
   handOver(): void;
 }
 
 /** Posts a text, which must not be empty. */
-export function post(board: Int32Array, text: string): Notice {
+export function post(errorBuffer: Int32Array, text: string): SharedError {
   // The main thread may run an earlier version.
-  if (board.length !== BOARD_WORDS) return { withdraw() {}, handOver() {} };
-  Atomics.add(board, POSTED, 1);
+  if (errorBuffer.length !== BUFFER_WORDS) return { withdraw() {}, handOver() {} };
+  Atomics.add(errorBuffer, POSTED, 1);
   let at = FIRST_SLOT;
-  while (at < BOARD_WORDS && Atomics.compareExchange(board, at, 0, WRITING) !== 0) at += SLOT_WORDS;
-  if (at >= BOARD_WORDS) {
-    const withdraw = () => void Atomics.sub(board, POSTED, 1);
+  while (at < BUFFER_WORDS && Atomics.compareExchange(errorBuffer, at, 0, WRITING) !== 0)
+    at += SLOT_WORDS;
+  if (at >= BUFFER_WORDS) {
+    const withdraw = () => void Atomics.sub(errorBuffer, POSTED, 1);
     return { withdraw, handOver: withdraw };
   }
   const length = Math.min(text.length, SLOT_WORDS - 1);
-  for (let i = 0; i < length; i++) board[at + 1 + i] = text.charCodeAt(i);
-  Atomics.store(board, at, length);
-  return { withdraw: () => free(board, at), handOver: () => void Atomics.or(board, at, SENT) };
+  for (let i = 0; i < length; i++) errorBuffer[at + 1 + i] = text.charCodeAt(i);
+  Atomics.store(errorBuffer, at, length);
+  return {
+    withdraw: () => free(errorBuffer, at),
+    handOver: () => void Atomics.or(errorBuffer, at, SENT),
+  };
 }
 
-function free(board: Int32Array, at: number): void {
-  Atomics.sub(board, POSTED, 1);
-  Atomics.store(board, at, 0);
+function free(errorBuffer: Int32Array, at: number): void {
+  Atomics.sub(errorBuffer, POSTED, 1);
+  Atomics.store(errorBuffer, at, 0);
 }
 
 /** Returns the slots that have a text. */
-function slotsOf(board: Int32Array): { at: number; text: string; isSent: boolean }[] {
+function slotsOf(errorBuffer: Int32Array): { at: number; text: string; isSent: boolean }[] {
   return Array.from({ length: SLOTS }, (_, n) => FIRST_SLOT + n * SLOT_WORDS).flatMap((at) => {
-    const word = Atomics.load(board, at);
+    const word = Atomics.load(errorBuffer, at);
     if (word === 0 || word === WRITING) return [];
-    const text = String.fromCharCode(...board.subarray(at + 1, at + 1 + (word & ~SENT)));
+    const text = String.fromCharCode(...errorBuffer.subarray(at + 1, at + 1 + (word & ~SENT)));
     return { at, text, isSent: (word & SENT) !== 0 };
   });
 }
 
 /** Takes back the texts that were handed over and are in `output`, which a worker has printed. */
-export function withdrawPrinted(board: Int32Array, output: { toString(): string }): void {
-  if (Atomics.load(board, POSTED) === 0) return;
+export function withdrawPrinted(errorBuffer: Int32Array, output: { toString(): string }): void {
+  if (Atomics.load(errorBuffer, POSTED) === 0) return;
   let rest = output.toString();
-  for (const { at, text, isSent } of slotsOf(board)) {
+  for (const { at, text, isSent } of slotsOf(errorBuffer)) {
     if (!isSent || !rest.includes(text)) continue;
     rest = rest.replace(text, "");
-    free(board, at);
+    free(errorBuffer, at);
   }
 }
 
 /** Returns the texts that are posted, and a line about those that had no room. */
-export function postedTexts(board: Int32Array): string[] {
-  const texts = slotsOf(board).map(({ text }) => text);
-  const more = Atomics.load(board, POSTED) - texts.length;
+export function postedTexts(errorBuffer: Int32Array): string[] {
+  const texts = slotsOf(errorBuffer).map(({ text }) => text);
+  const more = Atomics.load(errorBuffer, POSTED) - texts.length;
   if (more > 0) texts.push(`errors on worker threads that nobody received, not shown: ${more}`);
   return texts;
 }

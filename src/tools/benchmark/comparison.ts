@@ -22,7 +22,7 @@ import {
   machine as thisMachine,
 } from "./results.ts";
 import { MIN_ROUNDS, measureRow, type Outcomes, type Rounds, shareMs } from "./rounds.ts";
-import type { Cost, Effort, MeasureRound, Outcome, RowPlan } from "./row.ts";
+import type { Cost, MeasureRound, Outcome, RowPlan, RunLength } from "./row.ts";
 import { plainName } from "./row.ts";
 import { NOISE } from "./statistics.ts";
 import type { Suite } from "./suite.ts";
@@ -38,7 +38,7 @@ const RULE =
 const BASELINE_RULE = `Against a baseline, the interval is at 99%, and a winner needs all of it to be beyond a factor of ${NOISE}.`;
 
 export interface ComparisonRequest {
-  readonly effort: Effort;
+  readonly runLength: RunLength;
   /** Set to give a brief run the rounds of a full one. */
   readonly isThorough?: boolean;
   /** The number of rounds; null for as many as there is time for. */
@@ -88,13 +88,14 @@ function costOf({ cost = UNPLANNED, sameAs }: RowPlan, rows: readonly RowPlan[])
 
 /** Returns the rounds of a row. Large differences need few; close pairs get what the row's cost allows. */
 export function roundsFor(
-  { effort, isThorough, rounds: asked, budgetMs }: ComparisonRequest,
+  { runLength, isThorough, rounds: asked, budgetMs }: ComparisonRequest,
   suite: Suite,
   { cost = UNPLANNED, rounds = 4 }: RowPlan,
 ): Rounds {
-  const fixed = asked ?? (effort === "quick" ? 1 : suite.rounds);
+  const fixed = asked ?? (runLength === "quick" ? 1 : suite.rounds);
   if (fixed !== undefined) return { least: fixed, all: fixed, most: fixed };
-  if (effort === "full" || isThorough) return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
+  if (runLength === "full" || isThorough)
+    return { least: 6, all: 6, most: Math.max(6, cost.rounds) };
   if (budgetMs !== undefined) return { least: MIN_ROUNDS, all: 4, most: cost.rounds };
   // All subjects get every round, so that the quotient of two figures is their ratio.
   return { least: MIN_ROUNDS, all: rounds, most: rounds };
@@ -115,7 +116,7 @@ export async function runComparison(
 ): Promise<ResultSet> {
   const startedAt = new Date();
   const origin = { ...sources(), ...(request.command && { command: request.command }) };
-  const { effort, rounds, limitMs, baseline, machine = thisMachine() } = request;
+  const { runLength, rounds, limitMs, baseline, machine = thisMachine() } = request;
   const limit = limitMs === undefined ? new AbortController().signal : AbortSignal.timeout(limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
   const suites = await measureAll(plan, { ...request, signal, machine }, listener, clock).finally(
@@ -137,13 +138,13 @@ export async function runComparison(
   const { node, v8 } = process.versions;
   return {
     format: 2,
-    effort,
+    effort: runLength,
     ended: signal.aborted ? "early" : "complete",
     startedAt: startedAt.toISOString(),
     lastedMs: Date.now() - startedAt.getTime(),
     rule: baseline === undefined ? RULE : `${RULE} ${BASELINE_RULE}`,
     ...(baseline !== undefined && { baseline }),
-    notices: effort === "quick" ? [] : notices,
+    notices: runLength === "quick" ? [] : notices,
     headlines: request.headlinesOf?.({ suites, machine }) ?? [],
     machine,
     ...origin,
@@ -161,7 +162,7 @@ async function measureAll(
   listener: Listener,
   clock: () => number,
 ): Promise<readonly SuiteResult[]> {
-  const { effort, signal, budgetMs } = request;
+  const { runLength, signal, budgetMs } = request;
   const startedMs = clock();
   const order = plan.flatMap(({ rows }) => rows);
   const costs = plan.flatMap(({ rows }) => rows.map((row) => costOf(row, rows)));
@@ -169,7 +170,7 @@ async function measureAll(
     const index = order.indexOf(row);
     const rounds = roundsFor(request, suite, row);
     const timeMs =
-      effort === "brief" && budgetMs !== undefined
+      runLength === "brief" && budgetMs !== undefined
         ? shareMs(budgetMs, clock() - startedMs, costs, index)
         : Number.POSITIVE_INFINITY;
     const onRound = (round: number): void =>
@@ -183,7 +184,7 @@ async function measureAll(
     const planned = await prepared(suite, rows, request);
     // A quick run only checks answers, which one core can do.
     const measure =
-      request.machine.cores > 1 || effort === "quick" ? planned : onOneCoreOnly(planned);
+      request.machine.cores > 1 || runLength === "quick" ? planned : onOneCoreOnly(planned);
     const found = new Map<string, Outcomes>();
     const answered: RowResult[] = [];
     for (const row of rows) {
@@ -193,7 +194,7 @@ async function measureAll(
       const result = await profiled(
         suite,
         row,
-        withSoundAnswers(suite, rowWith(row, outcomes, effort)),
+        withSoundAnswers(suite, rowWith(row, outcomes, runLength)),
         signal,
       );
       answered.push(result);
@@ -232,12 +233,12 @@ async function profiled(
 async function prepared(
   suite: Suite,
   rows: readonly RowPlan[],
-  { effort, signal }: ComparisonRequest,
+  { runLength, signal }: ComparisonRequest,
 ): Promise<MeasureRound> {
   try {
     signal.throwIfAborted();
     await suite.prepare(rows, signal);
-    return suite.measure(effort, rows);
+    return suite.measure(runLength, rows);
   } catch (error) {
     return () => Promise.reject(error);
   }
@@ -260,11 +261,11 @@ function outcomeIn(row: RowPlan, found: Outcome = { kind: "not reached" }): Outc
   return sharedResults?.[row.name] ?? sharedResults?.[plainName(row)] ?? own;
 }
 
-function rowWith(plan: RowPlan, outcomes: Outcomes, effort: Effort): RowResult {
+function rowWith(plan: RowPlan, outcomes: Outcomes, runLength: RunLength): RowResult {
   const { pairs, sameAs: _sameAs, cost: _cost, rounds: _rounds, config: _config, ...row } = plan;
   const subjects = row.subjects.map((subject) => ({
     ...subject,
     outcome: outcomeIn(plan, outcomes.get(subject.name)),
   }));
-  return answeredRow({ ...row, subjects }, effort === "quick" ? [] : pairs);
+  return answeredRow({ ...row, subjects }, runLength === "quick" ? [] : pairs);
 }

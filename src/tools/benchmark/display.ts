@@ -7,7 +7,7 @@ import { printable } from "./report/escape.ts";
 import { renderFailures, renderSummary, renderWarnings } from "./report/summary.ts";
 import { capitalized } from "./report/words.ts";
 import type { ResultSet, RowResult } from "./results.ts";
-import type { Effort } from "./row.ts";
+import type { RunLength } from "./row.ts";
 import type { Suite } from "./suite.ts";
 
 /** The terminal, and the signal that ends the run early. */
@@ -21,7 +21,7 @@ export interface Output {
 }
 
 export interface DisplayOptions {
-  readonly effort: Effort;
+  readonly runLength: RunLength;
   /** True to print the results as JSON, and all text to standard error. */
   readonly json: boolean;
 }
@@ -44,10 +44,10 @@ export class Display implements Listener {
   }
 
   suite({ title, setting }: Suite): void {
-    if (!this.#hasBegun && this.#options.effort !== "quick") this.paragraph(LEGEND);
+    if (!this.#hasBegun && this.#options.runLength !== "quick") this.paragraph(LEGEND);
     this.#hasBegun = true;
     this.paragraph(`== ${capitalized(title)}`);
-    if (setting !== undefined && this.#options.effort !== "quick") this.paragraph(setting);
+    if (setting !== undefined && this.#options.runLength !== "quick") this.paragraph(setting);
     this.status("building");
   }
 
@@ -56,7 +56,7 @@ export class Display implements Listener {
   }
 
   row(row: RowResult): void {
-    if (this.#options.effort !== "quick") this.block(renderRow(row, this.#output.width));
+    if (this.#options.runLength !== "quick") this.block(renderRow(row, this.#output.width));
   }
 
   /** Prints text as it is, unless it is empty. */

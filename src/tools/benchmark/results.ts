@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { cores } from "../../workers/platform/cores.ts";
 import { ROOT } from "../root.ts";
 import { canPin } from "./processes/cores.ts";
-import type { Effort, Pair, Row, SideBySide, Subject } from "./row.ts";
+import type { Pair, Row, RunLength, SideBySide, Subject } from "./row.ts";
 import type { Ratio, Verdict } from "./statistics.ts";
 
 /** A summary of a subject's samples, in the row's unit. */
@@ -57,7 +57,8 @@ export interface SuiteResult {
 export interface ResultSet {
   /** The version of this format. */
   readonly format: 2;
-  readonly effort: Effort;
+  /** The length of the run. Saved runs have it under this key. */
+  readonly effort: RunLength;
   readonly ended: "complete" | "early";
   readonly startedAt: string;
   readonly lastedMs: number;

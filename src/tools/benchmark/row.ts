@@ -11,7 +11,7 @@
  */
 
 /** The effort of a run. A quick run only checks answers and compares nothing. */
-export type Effort = "quick" | "brief" | "full";
+export type RunLength = "quick" | "brief" | "full";
 
 /** `1/s` is operations per second; the empty unit is a plain number. */
 export type Unit = "ns" | "us" | "ms" | "s" | "B" | "1/s" | "";
@@ -228,6 +228,6 @@ export interface Cost {
 }
 
 /** Returns a row, followed by those of `rows` that its processes measure too. */
-export function withGuests(row: RowPlan, rows: readonly RowPlan[]): readonly RowPlan[] {
+export function withSharedRows(row: RowPlan, rows: readonly RowPlan[]): readonly RowPlan[] {
   return [row, ...rows.filter(({ sameAs }) => sameAs?.name === row.name)];
 }

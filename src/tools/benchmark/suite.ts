@@ -2,11 +2,11 @@
 
 import type { Presentation } from "./report/presentation.ts";
 import {
-  type Effort,
   type MeasureRound,
   type Profile,
   plainName,
   type RowPlan,
+  type RunLength,
   type Setting,
   type SubjectPlan,
   type Tree,
@@ -19,11 +19,15 @@ export interface Suite extends Presentation {
   readonly title: string;
 
   /** Returns the rows of all settings, by default of the default one; see `sweep`. */
-  plan(effort: Effort, variants: VariantSet, settings?: readonly Setting[]): readonly RowPlan[];
+  plan(
+    runLength: RunLength,
+    variants: VariantSet,
+    settings?: readonly Setting[],
+  ): readonly RowPlan[];
   /** The names of its rows, if the default setting does not have them all. */
   readonly rows?: readonly string[];
   /** Returns the rows to measure without `--only`. Default: all. */
-  readonly defaultRows?: (effort: Effort) => readonly string[] | undefined;
+  readonly defaultRows?: (runLength: RunLength) => readonly string[] | undefined;
   /** Further names for `--only` and `--peers`, and the rows or subjects that they stand for. */
   readonly aliases?: Readonly<Record<string, readonly string[]>>;
   /** Returns the reason why a selected row cannot be measured in its setting, which ends the command with status 2. */
@@ -34,13 +38,13 @@ export interface Suite extends Presentation {
   /** Builds the programs for these rows, and checks what is installed. `--against` calls it for each tree. */
   prepare(rows: readonly RowPlan[], signal: AbortSignal, tree?: Tree): Promise<void>;
   /** Measures each subject in its own process. `rows` are all those of the run. */
-  measure(effort: Effort, rows: readonly RowPlan[]): MeasureRound;
+  measure(runLength: RunLength, rows: readonly RowPlan[]): MeasureRound;
   /** Releases what `prepare` has acquired, even if that failed or was skipped. */
   close?(): void | Promise<void>;
   /** The rounds of every row unless `--rounds` is given, for a suite whose results need no repetition. */
   readonly rounds?: number;
   /** Returns the expected duration of one round of a row. */
-  readonly roundMs?: (row: RowPlan, rows: readonly RowPlan[], effort: Effort) => number;
+  readonly roundMs?: (row: RowPlan, rows: readonly RowPlan[], runLength: RunLength) => number;
   /** The versions of everything installed that takes part, by name. */
   versions?(): Readonly<Record<string, string>>;
   /** Warnings about what is installed. */

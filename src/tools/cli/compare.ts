@@ -20,7 +20,7 @@ import {
   SESSION_OPTIONS,
 } from "./compare/session.ts";
 import { optionsOf, parameterHelp, readSettings } from "./compare/settings.ts";
-import { readEffort, shellWords } from "./run-options.ts";
+import { readRunLength, shellWords } from "./run-options.ts";
 
 const OPTIONS = { ...optionsOf(RAFT_PARAMETERS), ...SESSION_OPTIONS };
 
@@ -58,7 +58,7 @@ async function run(
 ): Promise<number> {
   const [suite, settings] = [raftSweep(fullRafts()), readSettings(RAFT_PARAMETERS, values)];
   try {
-    const rows = selectRows(suite, { ...values, settings, ...readEffort(values) });
+    const rows = selectRows(suite, { ...values, settings, ...readRunLength(values) });
     return await runSession(
       { suite, rows, time: TIME, command: shellWords(["goroutine-kit", "compare", ...args]) },
       values,

@@ -13,7 +13,7 @@ import {
   UnknownLanguageError,
 } from "../metrics/errors.ts";
 import { openMeasurer } from "../metrics/measure.ts";
-import { groupsUnder, type SourceGroup, twinGroups } from "../metrics/sources.ts";
+import { groupsUnder, pairedGroups, type SourceGroup } from "../metrics/sources.ts";
 import { renderComparisons, renderFunctions } from "../metrics/table.ts";
 import { type Output, runCommand, runIfMain, UsageError, type Values } from "./command-line.ts";
 
@@ -59,10 +59,10 @@ async function measured(paths: readonly string[]): Promise<Comparison[]> {
 }
 
 function usualGroups(): SourceGroup[] {
-  const twins = twinGroups("src/raft/csp", "src/raft/threads");
+  const rafts = pairedGroups("src/raft/csp", "src/raft/threads");
   // Outside a clone there are no Rafts to measure, so a missing folder of examples is reported.
-  if (twins.length > 0 && !existsSync("examples")) return twins;
-  return [...groupsUnder(["examples"]), ...twins];
+  if (rafts.length > 0 && !existsSync("examples")) return rafts;
+  return [...groupsUnder(["examples"]), ...rafts];
 }
 
 function render(

@@ -53,8 +53,8 @@ function latestIn(folder: string): StoredRun | "none" | "foreign" {
     const text = readFileSync(file, "utf8");
     // A shell creates an empty file for `--json > results.json`.
     if (text === "") return "none";
-    const { suites, effort, startedAt } = JSON.parse(text) as ResultSet;
-    const isRun = Array.isArray(suites) && effort !== undefined && Date.parse(startedAt) > 0;
+    const { suites, effort: runLength, startedAt } = JSON.parse(text) as ResultSet;
+    const isRun = Array.isArray(suites) && runLength !== undefined && Date.parse(startedAt) > 0;
     return isRun ? { text, startedAt: new Date(startedAt) } : "foreign";
   } catch {
     return "foreign";

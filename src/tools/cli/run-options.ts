@@ -15,14 +15,14 @@ export const RUN_OPTIONS = {
 } as const;
 
 /** @throws {UsageError} if the options contradict each other. */
-export function readEffort(
+export function readRunLength(
   values: Partial<Values<typeof RUN_OPTIONS>>,
-): Pick<ComparisonRequest, "effort" | "rounds"> {
+): Pick<ComparisonRequest, "runLength" | "rounds"> {
   if (values.quick && values.full) throw new UsageError("--quick and --full cannot be combined");
   const rounds = values.rounds === undefined ? null : wholeNumber("--rounds", values.rounds);
   return values.quick
-    ? { effort: "quick", rounds: null }
-    : { effort: values.full ? "full" : "brief", rounds };
+    ? { runLength: "quick", rounds: null }
+    : { runLength: values.full ? "full" : "brief", rounds };
 }
 
 /**

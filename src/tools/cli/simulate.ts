@@ -8,7 +8,7 @@
 import { STAGES, type Stage } from "../checker/properties/stages.ts";
 import { runCommand, runIfMain, UsageError, type Values, wholeNumber } from "./command-line.ts";
 import { checkFile, DEFAULT_SEEDS, type FileRequest } from "./simulate/file.ts";
-import type { Request, TwinName } from "./simulate/full-raft.ts";
+import type { RaftName, Request } from "./simulate/full-raft.ts";
 import { initFile } from "./simulate/init.ts";
 import type { Output } from "./simulate/output.ts";
 import { readStyle, STYLE_OPTIONS } from "./style.ts";
@@ -80,7 +80,7 @@ export function simulate(args: readonly string[], output: Output): Promise<numbe
 function requestOf(values: Values<typeof OPTIONS>): Request {
   const { json, transcript, bugs, seeds, from, seed } = values;
   const style = styleOf(values);
-  const common = { json, twins: style === undefined ? (["csp", "threads"] as const) : [style] };
+  const common = { json, rafts: style === undefined ? (["csp", "threads"] as const) : [style] };
   const others = [seeds, from].some((value) => value !== undefined);
   if (bugs) {
     if (others || seed !== undefined || transcript)
@@ -148,7 +148,7 @@ function stageNamed(name = "restarts"): Stage {
   return stage;
 }
 
-function styleOf(values: Values<typeof OPTIONS>): TwinName | undefined {
+function styleOf(values: Values<typeof OPTIONS>): RaftName | undefined {
   const name = readStyle(values);
   if (name === undefined || name === "csp" || name === "threads") return name;
   throw new UsageError(`unknown style "${name}"; use --style channels or --style locks`);

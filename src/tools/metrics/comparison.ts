@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { type FileMetrics, type Measurer, type Totals, totalsOf } from "./measure.ts";
-import { IDIOM_LABELS, type SourceGroup } from "./sources.ts";
+import { type SourceGroup, STYLE_LABELS } from "./sources.ts";
 
 interface MeasuredRow {
   readonly label: string;
@@ -47,10 +47,10 @@ export async function compare(
 export function allExamples(comparisons: readonly Comparison[]): Comparison | undefined {
   const complete = comparisons.filter(
     ({ kind, rows, librariesDiffer }) =>
-      kind === "example" && rows.length === IDIOM_LABELS.length && !librariesDiffer,
+      kind === "example" && rows.length === STYLE_LABELS.length && !librariesDiffer,
   );
   if (complete.length < 2) return undefined;
-  const rows = IDIOM_LABELS.map((label) => {
+  const rows = STYLE_LABELS.map((label) => {
     const files = complete.flatMap(({ rows }) =>
       rows.filter((row) => row.label === label).flatMap((row) => row.files),
     );

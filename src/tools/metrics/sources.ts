@@ -33,7 +33,7 @@ export interface SourceGroup {
 }
 
 /** The idioms of an example by file extension, longer extensions first. */
-const IDIOMS: readonly { readonly ending: string; readonly label: string }[] = [
+const STYLES: readonly { readonly ending: string; readonly label: string }[] = [
   { ending: ".threads.ts", label: "TypeScript, lock style" },
   { ending: ".ts", label: "TypeScript, channel style" },
   { ending: ".go", label: "Go" },
@@ -41,7 +41,7 @@ const IDIOMS: readonly { readonly ending: string; readonly label: string }[] = [
 ];
 
 /** The labels of a complete example, in the order of its rows. */
-export const IDIOM_LABELS: readonly string[] = [
+export const STYLE_LABELS: readonly string[] = [
   "TypeScript, channel style",
   "TypeScript, lock style",
   "Go",
@@ -73,7 +73,7 @@ export function groupsUnder(paths: readonly string[]): SourceGroup[] {
  * Compares two folders with corresponding files: a group for each file name that both have, and a last group with all
  * files of both if their names differ. Empty if one of the folders does not exist.
  */
-export function twinGroups(left: string, right: string): SourceGroup[] {
+export function pairedGroups(left: string, right: string): SourceGroup[] {
   if (!existsSync(left) || !existsSync(right)) return [];
   const [leftPaths, rightPaths] = [sourcesDirectlyIn(left), sourcesDirectlyIn(right)];
   const shared = leftPaths
@@ -105,9 +105,9 @@ function groupsInFolder(folder: string): SourceGroup[] {
 }
 
 function exampleGroup(folder: string, paths: readonly string[]): SourceGroup {
-  const rows = IDIOM_LABELS.map((label) => ({
+  const rows = STYLE_LABELS.map((label) => ({
     label,
-    paths: paths.filter((path) => idiomOf(path) === label),
+    paths: paths.filter((path) => styleOf(path) === label),
   }));
   return {
     kind: "example",
@@ -129,8 +129,8 @@ function folderGroup(folder: string, paths: readonly string[]): SourceGroup {
   return { kind: "folder", title: folder, rows };
 }
 
-function idiomOf(path: string): string | undefined {
-  return IDIOMS.find(({ ending }) => path.endsWith(ending))?.label;
+function styleOf(path: string): string | undefined {
+  return STYLES.find(({ ending }) => path.endsWith(ending))?.label;
 }
 
 function sourcesDirectlyIn(folder: string): string[] {

@@ -34,7 +34,7 @@ export const RUN_DEDICATED = 9;
 /** From a worker: ends a call made by RUN_DEDICATED, even if it never pauses. No body. */
 export const CANCEL = 10;
 /** From a worker: goroutines live there whose calls have returned. No body. */
-export const INHABITED = 11;
+export const HAS_LIVE_GOROUTINES = 11;
 /** From a worker: those goroutines have ended. No body. */
 export const VACANT = 12;
 

@@ -7,7 +7,7 @@
  * - A batch is sent in parts. All values of a part are packed before the channel is touched, or none is sent.
  */
 
-import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
+import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { postponedPromise, proceed } from "../../runtime/scheduler.ts";
 import { BatchSizeError, diedError, MustNotBlockError } from "../errors.ts";
@@ -99,7 +99,7 @@ export async function sendBatch<T>(
   values: ArrayLike<T>,
   cancel: Cancel | undefined,
 ): Promise<void> {
-  const refused = cancel && rejected(cancel);
+  const refused = cancel && rejectionIfAborted(cancel);
   if (refused) return refused;
   for (const waiter of sendAll(channel, values)) await channel.sending.enter(waiter, { cancel });
   if (!proceed()) await postponedPromise(undefined);
@@ -135,7 +135,7 @@ export async function recvBatch<T>(
   cancel: Cancel | undefined,
 ): Promise<T[]> {
   checkMost("recvBatch", most);
-  const refused = cancel && rejected(cancel);
+  const refused = cancel && rejectionIfAborted(cancel);
   if (refused) return refused;
   const { slots } = channel.agent;
   const values: T[] = [];

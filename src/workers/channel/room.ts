@@ -3,7 +3,7 @@
  * some abandoned channels, which can take seconds with a large heap. So an awaited send waits, as a call does.
  */
 
-import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
+import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import { SendOnClosedError } from "../../runtime/channel-errors.ts";
 import { realTimer } from "../../runtime/platform/host.ts";
 import type { Agent } from "../agent.ts";
@@ -35,7 +35,7 @@ export async function sendWhenRoom<T>(
   const giveUpAtMs = performance.now() + GIVE_UP_MS;
   for (;;) {
     await new Promise<void>((resolve) => setTimeout(resolve, RETRY_MS));
-    const refused = cancel && rejected(cancel);
+    const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
     if (isClosed(channel.agent.heap.words, channel.address)) throw new SendOnClosedError();
     try {

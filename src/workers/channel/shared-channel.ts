@@ -8,7 +8,7 @@
  * - Operations refer to the handle, so the channel exists as long as anybody waits on it.
  */
 
-import { type Cancel, rejected } from "../../runtime/cancellation/cancel.ts";
+import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
 import {
   CapacityError,
   CloseOfClosedError,
@@ -360,7 +360,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
    * @throws {CannotCrossError, SharedMemoryError} if `value` cannot be sent to another thread.
    */
   send(value: T, cancel?: Cancel): Promise<void> {
-    const refused = cancel && rejected(cancel);
+    const refused = cancel && rejectionIfAborted(cancel);
     if (refused) return refused;
     let waiter: number;
     try {

@@ -22,11 +22,11 @@ import { Pacer } from "./pacer.ts";
 import { classOf, RESERVES, Segments, SMALLEST } from "./segments.ts";
 import {
   countThread,
+  FREE_LISTS,
   firstRecord,
   livingThreads,
   recordCount,
   recordOf,
-  STOCKS,
 } from "./thread-records.ts";
 
 const LOCK = 1;
@@ -36,12 +36,12 @@ const LARGEST_KEPT = 10;
 /**
  * The number of blocks in a full stock; smaller for blocks above 1 KiB. Half of a stock is moved at a time.
  */
-const STOCK = 32;
-const LARGE_STOCK = 8;
-const LARGEST_IN_FULL_STOCK = 8;
+const FREE_LIST_BLOCKS = 32;
+const LARGE_FREE_LIST_BLOCKS = 8;
+const LARGEST_IN_LONG_FREE_LIST = 8;
 /** The size of a stock: the number of blocks and their addresses, rounded up to whole cache lines. */
-const STOCK_WORDS = 48;
-const STOCKS_WORDS = (LARGEST_KEPT - SMALLEST + 1) * STOCK_WORDS;
+const FREE_LIST_WORDS = 48;
+const FREE_LISTS_WORDS = (LARGEST_KEPT - SMALLEST + 1) * FREE_LIST_WORDS;
 
 /** The sizes in bytes to try for the shared memory of a process, until the platform grants one. */
 const HEAP_BYTES: readonly number[] = [2 ** 30, 2 ** 28, 2 ** 26];
@@ -84,7 +84,7 @@ export class SharedHeap {
   readonly #segments: Segments;
   readonly #largestKept: number;
   // The address of this thread's stocks, which are ordered by the class of their blocks.
-  readonly #stocks: number;
+  readonly #freeLists: number;
 
   /**
    * Joins this thread to the memory. Called once per thread.
@@ -100,9 +100,9 @@ export class SharedHeap {
     this.#segments = new Segments(this.words, firstRecord(this.words));
     this.pacer = new Pacer(this.#segments.capacity * 4);
     this.#largestKept = Math.min(LARGEST_KEPT, this.#segments.largest);
-    this.#stocks = this.#takeOrThrow(STOCKS_WORDS, this.#segments.end - 1);
-    this.words.fill(0, this.#stocks, this.#stocks + STOCKS_WORDS);
-    this.words[recordOf(this.words, this.threadNumber) + STOCKS] = this.#stocks;
+    this.#freeLists = this.#takeOrThrow(FREE_LISTS_WORDS, this.#segments.end - 1);
+    this.words.fill(0, this.#freeLists, this.#freeLists + FREE_LISTS_WORDS);
+    this.words[recordOf(this.words, this.threadNumber) + FREE_LISTS] = this.#freeLists;
   }
 
   /**
@@ -150,27 +150,31 @@ export class SharedHeap {
       unlock(this.words, LOCK);
       return;
     }
-    const stock = this.#stockOf(size);
-    const count = (this.words[stock] as number) + 1;
-    this.words[stock + count] = at;
-    this.words[stock] = count;
-    if (count >= maxInStock(size)) this.#giveBack(stock, count >> 1);
+    const freeList = this.#freeListOf(size);
+    const count = (this.words[freeList] as number) + 1;
+    this.words[freeList + count] = at;
+    this.words[freeList] = count;
+    if (count >= maxInFreeList(size)) this.#giveBack(freeList, count >> 1);
   }
 
   /** Frees the stocks of a dead thread, whose record is at `record`. */
   reclaim(record: number): void {
     const { words } = this;
-    const stocks = words[record + STOCKS] as number;
-    if (stocks === 0) return;
-    words[record + STOCKS] = 0;
-    for (let stock = stocks; stock < stocks + STOCKS_WORDS; stock += STOCK_WORDS) {
-      this.#giveBack(stock, words[stock] as number);
+    const freeLists = words[record + FREE_LISTS] as number;
+    if (freeLists === 0) return;
+    words[record + FREE_LISTS] = 0;
+    for (
+      let freeList = freeLists;
+      freeList < freeLists + FREE_LISTS_WORDS;
+      freeList += FREE_LIST_WORDS
+    ) {
+      this.#giveBack(freeList, words[freeList] as number);
     }
-    this.free(stocks, STOCKS_WORDS);
+    this.free(freeLists, FREE_LISTS_WORDS);
   }
 
-  #stockOf(size: number): number {
-    return this.#stocks + (size - SMALLEST) * STOCK_WORDS;
+  #freeListOf(size: number): number {
+    return this.#freeLists + (size - SMALLEST) * FREE_LIST_WORDS;
   }
 
   #lock(): void {
@@ -185,12 +189,12 @@ export class SharedHeap {
       this.#pace(at !== 0);
       return at;
     }
-    const stock = this.#stockOf(size);
-    if (this.words[stock] === 0) this.#restock(size, stock);
-    const count = this.words[stock] as number;
+    const freeList = this.#freeListOf(size);
+    if (this.words[freeList] === 0) this.#restock(size, freeList);
+    const count = this.words[freeList] as number;
     if (count === 0) return 0;
-    this.words[stock] = count - 1;
-    return this.words[stock + count] as number;
+    this.words[freeList] = count - 1;
+    return this.words[freeList + count] as number;
   }
 
   #takeOrThrow(words: number, end: number): number {
@@ -216,17 +220,17 @@ export class SharedHeap {
     return at;
   }
 
-  #restock(size: number, stock: number): void {
+  #restock(size: number, freeList: number): void {
     const { words } = this;
     this.#lock();
-    for (let count = 1; count <= maxInStock(size) >> 1; count++) {
+    for (let count = 1; count <= maxInFreeList(size) >> 1; count++) {
       const at = this.#segments.takeBlock(size, this.#segments.end - RESERVES);
       if (at === 0) break;
-      words[stock + count] = at;
-      words[stock] = count;
+      words[freeList + count] = at;
+      words[freeList] = count;
     }
     unlock(words, LOCK);
-    this.#pace(words[stock] !== 0);
+    this.#pace(words[freeList] !== 0);
   }
 
   #pace(hadRoom: boolean): void {
@@ -234,13 +238,13 @@ export class SharedHeap {
     else this.pacer.noteFull();
   }
 
-  #giveBack(stock: number, amount: number): void {
+  #giveBack(freeList: number, amount: number): void {
     const { words } = this;
     this.#lock();
     for (let left = amount; left > 0; left--) {
-      const count = words[stock] as number;
-      words[stock] = count - 1; // first: a block in a stock counts as in use
-      this.#segments.giveBack(words[stock + count] as number);
+      const count = words[freeList] as number;
+      words[freeList] = count - 1; // first: a block in a stock counts as in use
+      this.#segments.giveBack(words[freeList + count] as number);
     }
     unlock(words, LOCK);
   }
@@ -253,8 +257,8 @@ export class SharedHeap {
   }
 }
 
-function maxInStock(size: number): number {
-  return size <= LARGEST_IN_FULL_STOCK ? STOCK : LARGE_STOCK;
+function maxInFreeList(size: number): number {
+  return size <= LARGEST_IN_LONG_FREE_LIST ? FREE_LIST_BLOCKS : LARGE_FREE_LIST_BLOCKS;
 }
 
 // ------------------------------------------------------------------------------- what fills memory

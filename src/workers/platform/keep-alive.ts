@@ -59,8 +59,8 @@ export class KeepAlive {
 }
 
 /** The number of turns of the event loop that include one with a look at the ports. */
-const OUTPUT_TURNS = 2;
-let turnsLeft = 0;
+const OUTPUT_ITERATIONS = 2;
+let iterationsLeft = 0;
 
 /**
  * Keeps the event loop alive until it has looked at its ports once more. A worker prints through a port that keeps nothing
@@ -68,12 +68,12 @@ let turnsLeft = 0;
  */
 function stayForOutput(): void {
   if (node === undefined) return;
-  if (turnsLeft === 0) macrotask(countTurn);
-  turnsLeft = OUTPUT_TURNS;
+  if (iterationsLeft === 0) macrotask(countIteration);
+  iterationsLeft = OUTPUT_ITERATIONS;
 }
 
-function countTurn(): void {
-  if (--turnsLeft > 0) macrotask(countTurn);
+function countIteration(): void {
+  if (--iterationsLeft > 0) macrotask(countIteration);
 }
 
 const LONGEST_INTERVAL_MS = 0x7fff_ffff;

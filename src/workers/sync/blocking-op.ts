@@ -11,8 +11,8 @@
  *   also refers to the handle, which keeps the shared object alive.
  */
 
-import { afterAnnouncing } from "../../runtime/cancellation/announcing.ts";
-import { type Cancel, rejected, signalOf } from "../../runtime/cancellation/cancel.ts";
+import { afterCancelBatch } from "../../runtime/cancellation/announcing.ts";
+import { type Cancel, rejectionIfAborted, signalOf } from "../../runtime/cancellation/cancel.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfObjectAsTimeout } from "../../runtime/options.ts";
@@ -139,7 +139,7 @@ export class BlockingOp<T> {
    * the promise.
    */
   enter(waiter: number, limits: Limits<T> = NO_LIMITS): Promise<T> {
-    const refused = limits.cancel && rejected(limits.cancel);
+    const refused = limits.cancel && rejectionIfAborted(limits.cancel);
     if (refused) {
       this.#discard(waiter);
       return refused;
@@ -301,7 +301,7 @@ export class BlockingOp<T> {
         // The same cancellation may be about to end the waits behind this one.
         const { withdrawn } = this.#rules;
         if (withdrawn !== undefined)
-          afterAnnouncing(() => attempt(this.#agent.thread, this.#monitor, withdrawn, 0));
+          afterCancelBatch(() => attempt(this.#agent.thread, this.#monitor, withdrawn, 0));
       };
       signal.addEventListener("abort", abort);
       return () => signal.removeEventListener("abort", abort);

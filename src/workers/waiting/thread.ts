@@ -48,7 +48,7 @@ export class Thread {
   // The waiter that was put back last. Most operations take one waiter and put it back.
   #spare = 0;
   // Other free waiters, by number of entries.
-  readonly #stock: number[][] = [[], []];
+  readonly #freeLists: number[][] = [[], []];
 
   /**
    * @param allocate allocates shared memory for a waiter.
@@ -76,7 +76,7 @@ export class Thread {
       this.#spare = 0;
       return spare;
     }
-    return this.#stock[entries]?.pop() ?? this.#allocate(waiterWords(entries));
+    return this.#freeLists[entries]?.pop() ?? this.#allocate(waiterWords(entries));
   }
 
   /**
@@ -88,8 +88,8 @@ export class Thread {
       this.#spare = waiter;
       return;
     }
-    while (this.#stock.length <= entries) this.#stock.push([]);
-    (this.#stock[entries] as number[]).push(waiter);
+    while (this.#freeLists.length <= entries) this.#freeLists.push([]);
+    (this.#freeLists[entries] as number[]).push(waiter);
   }
 
   /**

@@ -1,7 +1,7 @@
 // Edits that readers make to the small Raft: mistakes that the checker must catch, and variations that it must accept.
 // The mistakes of the exercises are in docs/raft-exercises.md.
 
-import type { Idiom } from "../../../bench/suites/small-raft/program.ts";
+import type { Style } from "../../../bench/suites/small-raft/program.ts";
 import type { Property } from "../../../src/tools/checker/properties/violation.ts";
 
 /** Replacements, by the text that they replace. */
@@ -40,7 +40,7 @@ const WITHOUT_PIPELINING = {
 };
 
 /** Each mistake with a property that it violates, and its idiom if it applies to only one. */
-export const MISTAKES: readonly (readonly [string, Property, Edits, Idiom?])[] = [
+export const MISTAKES: readonly (readonly [string, Property, Edits, Style?])[] = [
   [
     "stale vote requests granted",
     "Stale term",

@@ -13,7 +13,7 @@ import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
 import { buildGoDriver } from "../../../bench/suites/small-raft/go.ts";
-import { compileCluster, type Idiom, sourceOf } from "../../../bench/suites/small-raft/program.ts";
+import { compileCluster, type Style, sourceOf } from "../../../bench/suites/small-raft/program.ts";
 import { go, sleep } from "../../../src/index.ts";
 import { simulate } from "../../../src/testing/index.ts";
 import { findPython } from "../../../src/tools/python.ts";
@@ -95,7 +95,7 @@ const SCENARIOS: readonly (readonly [
 
 type Player = (size: number, steps: readonly string[]) => Promise<string[]>;
 
-function play(idiom: Idiom): Player {
+function play(idiom: Style): Player {
   const Cluster = compileCluster(sourceOf(idiom));
   return (size, steps) =>
     simulate(

@@ -73,16 +73,16 @@ describe("the pending work of a node", () => {
     follower.get(3);
     expect(follower.sent).toMatchObject([{ kind: "appendAccepted", matchIndex: 3 }]);
     expect(follower.applied).toBe(3);
-    expect([follower.pending.batch, follower.pending.work]).toEqual([null, null]);
+    expect([follower.pending.diskBatch, follower.pending.applyBatch]).toEqual([null, null]);
   });
 
   it("keeps a write for a storage that blocks, and acknowledges its entries once they are durable", () => {
     const follower = new Follower(async () => {});
     const { pending, sent } = follower;
     follower.get(1);
-    const write = pending.batch?.writes[0]?.number as number;
-    pending.batchTaken();
-    expect([pending.batch, sent]).toEqual([null, []]);
+    const write = pending.diskBatch?.writes[0]?.number as number;
+    pending.diskBatchTaken();
+    expect([pending.diskBatch, sent]).toEqual([null, []]);
     pending.notePersisted(write, 0);
     pending.finishTurn();
     expect(sent).toMatchObject([{ kind: "appendAccepted", matchIndex: 1 }]);
@@ -92,39 +92,39 @@ describe("the pending work of a node", () => {
     const follower = new Follower(async () => {});
     const { pending } = follower;
     follower.get(1);
-    const write = pending.batch?.writes[0]?.number as number;
-    pending.batchTaken();
+    const write = pending.diskBatch?.writes[0]?.number as number;
+    pending.diskBatchTaken();
     follower.get(1);
-    expect(pending.batch).toBeNull();
+    expect(pending.diskBatch).toBeNull();
     pending.notePersisted(write, 0);
     pending.finishTurn();
-    expect(pending.batch?.writes).toMatchObject([{ entries: [{ index: 2 }] }]);
+    expect(pending.diskBatch?.writes).toMatchObject([{ entries: [{ index: 2 }] }]);
   });
 
   it("leaves a large number of entries to the applier, and all later ones while it is busy", () => {
     const follower = new Follower(null);
     const { pending } = follower;
     follower.get(300);
-    expect([follower.applied, pending.work?.entries.length]).toEqual([0, 300]);
-    pending.workTaken();
+    expect([follower.applied, pending.applyBatch?.entries.length]).toEqual([0, 300]);
+    pending.applyBatchTaken();
     follower.get(1);
-    expect([follower.applied, pending.work]).toEqual([0, null]);
+    expect([follower.applied, pending.applyBatch]).toEqual([0, null]);
     pending.noteApplied({ index: 300, capture: null });
     pending.finishTurn();
-    expect([follower.applied, pending.work]).toEqual([1, null]);
+    expect([follower.applied, pending.applyBatch]).toEqual([1, null]);
   });
 
   it("holds a snapshot back until the log on disk reaches its index", () => {
     const follower = new Follower(async () => {});
     const { pending } = follower;
     follower.get(1);
-    const write = pending.batch?.writes[0]?.number as number;
-    pending.batchTaken();
+    const write = pending.diskBatch?.writes[0]?.number as number;
+    pending.diskBatchTaken();
     // The entry is applied because other nodes have it on disk. This one does not yet.
-    expect([follower.applied, pending.snapshot]).toEqual([1, null]);
+    expect([follower.applied, pending.snapshotToSave]).toEqual([1, null]);
     pending.notePersisted(write, 0);
-    expect(pending.snapshot?.description).toMatchObject({ index: 1, term: 1 });
+    expect(pending.snapshotToSave?.description).toMatchObject({ index: 1, term: 1 });
     pending.snapshotTaken();
-    expect(pending.snapshot).toBeNull();
+    expect(pending.snapshotToSave).toBeNull();
   });
 });

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { History } from "../../../site/live/history.ts";
 import { Playback } from "../../../site/live/playback.ts";
-import type { Beat, Twin } from "../../../site/live/recording.ts";
+import type { Beat, Style } from "../../../site/live/recording.ts";
 
 const NODE = 1;
 
@@ -25,10 +25,10 @@ function beat(t: number): Beat {
 
 /** Both sides; `compute` reports the steps that a side's worker has computed. */
 function twoSides() {
-  const sides = (["go", "threads"] satisfies Twin[]).map((twin) => {
+  const sides = (["go", "threads"] satisfies Style[]).map((style) => {
     const worker = { postMessage: () => {} } as unknown as Worker;
     const history = new History({
-      twin,
+      style,
       worker,
       nowMs: () => 0,
       changed: () => {},

@@ -3,17 +3,17 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Action, fromHash, NODES, toHash } from "../../../site/live/actions.ts";
-import type { Chunk, Twin } from "../../../site/live/recording.ts";
+import type { Chunk, Style } from "../../../site/live/recording.ts";
 import { runCluster } from "../../../site/live/run-cluster.ts";
-import { STORIES, storyOf } from "../../../site/live/story.ts";
+import { eventLogOf, SCENARIOS } from "../../../site/live/story.ts";
 
 const END_MS = 3_500;
 
-async function chunksOf(twin: Twin, hash: string, untilMs = END_MS): Promise<readonly Chunk[]> {
+async function chunksOf(style: Style, hash: string, untilMs = END_MS): Promise<readonly Chunk[]> {
   const chunks: Chunk[] = [];
   await runCluster({
     ...fromHash(hash),
-    twin,
+    style,
     chunkMs: 250,
     give: (chunk) => {
       chunks.push(chunk);
@@ -33,14 +33,14 @@ function messagesOf(chunks: readonly Chunk[]): string[] {
 
 async function storyText(hash: string): Promise<string> {
   const moments = (await chunksOf("go", hash)).flatMap((chunk) => chunk.moments);
-  return storyOf(moments, fromHash(hash).actions)
+  return eventLogOf(moments, fromHash(hash).actions)
     .map(({ text }) => text)
     .join("\n");
 }
 
 describe("the two clusters", () => {
   it.each([
-    ...STORIES.map(({ hash }) => hash),
+    ...SCENARIOS.map(({ hash }) => hash),
     "#3/600k1/900k2/1400s1/1500w/2000s2",
     "#12/500l3/800w/1100c2",
   ])("send the same messages at the same instants: %s", async (hash) => {
@@ -51,9 +51,9 @@ describe("the two clusters", () => {
 
   it.each(["go", "threads"] as const)(
     "show no power for a node that loses it at the instant of a write: %s",
-    async (twin) => {
+    async (style) => {
       for (let ms = 500; ms < 1000; ms += 25) {
-        const chunks = await chunksOf(twin, `#11/${ms}w/${ms}k1`, ms + 100);
+        const chunks = await chunksOf(style, `#11/${ms}w/${ms}k1`, ms + 100);
         const last = chunks.flatMap(({ moments }) => moments).findLast(({ node }) => node === 1);
         expect(last?.role, `at ${ms} ms`).toBe("down");
       }
@@ -62,9 +62,9 @@ describe("the two clusters", () => {
 
   it.each(["go", "threads"] as const)(
     "switch a node off and on at one instant in that order: %s",
-    async (twin) => {
+    async (style) => {
       for (let ms = 500; ms < 800; ms += 25) {
-        const chunks = await chunksOf(twin, `#11/${ms}w/${ms}k1/${ms}s1`, ms + 100);
+        const chunks = await chunksOf(style, `#11/${ms}w/${ms}k1/${ms}s1`, ms + 100);
         const own = chunks.flatMap(({ moments }) => moments).filter(({ node }) => node === 1);
         expect(own.at(-1)?.role, `at ${ms} ms`).toBe("follower");
       }
@@ -72,7 +72,9 @@ describe("the two clusters", () => {
   );
 
   it("produce the events that the stories announce", async () => {
-    const [, dies = "", twoLeaders = "", lost = "", member = ""] = STORIES.map(({ hash }) => hash);
+    const [, dies = "", twoLeaders = "", lost = "", member = ""] = SCENARIOS.map(
+      ({ hash }) => hash,
+    );
     expect(await storyText(dies)).toMatch(
       /Node 3 loses power[^]*voted for node \d: it leads term 2/,
     );

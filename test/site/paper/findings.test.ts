@@ -4,13 +4,13 @@
 import { expect, it } from "vitest";
 import { TIE } from "../../../bench/report/figures/tie.ts";
 import { readReferenceRun } from "../../../bench/report/reference-run.ts";
-import { gatherMaterial } from "../../../site/material.ts";
+import { gatherPageData } from "../../../site/material.ts";
 import { filePairs } from "../../../site/paper/code.ts";
 import { Facts } from "../../../site/paper/facts.ts";
 import { PAPER_SOURCE } from "../../../site/paper/paper.ts";
 
-const material = await gatherMaterial(readReferenceRun());
-const facts = new Facts(material);
+const pageData = await gatherPageData(readReferenceRun());
+const facts = new Facts(pageData);
 
 type Pair = readonly [string, string];
 const GO: Pair = ["go", "go-mutex"];
@@ -27,9 +27,9 @@ const each = (row: string, pairs: readonly Pair[]) => pairs.map((pair) => times(
 const extra = (row: string, pair: Pair) => facts.extraNs(row, ...pair);
 const gap = (row: string) => Math.abs(1 - times(row, TS));
 const matches = (file: string, pattern: RegExp) =>
-  material.source(file).match(pattern)?.length ?? 0;
+  pageData.source(file).match(pattern)?.length ?? 0;
 const largestShare = (side: "go" | "threads", all: string) =>
-  Math.max(...filePairs(material).map((file) => file[side].cognitive)) / value("complexity", all);
+  Math.max(...filePairs(pageData).map((file) => file[side].cognitive)) / value("complexity", all);
 
 // biome-ignore format: one finding on each line
 const FINDINGS: readonly (readonly [quote: string, values: number | number[], min: number, max: number])[] = [
@@ -83,7 +83,7 @@ const FINDINGS: readonly (readonly [quote: string, values: number | number[], mi
 ];
 
 it.each(FINDINGS)("“%s”", (quote, values, min, max) => {
-  expect(material.source(PAPER_SOURCE).includes(quote), "the paper says so").toBe(true);
+  expect(pageData.source(PAPER_SOURCE).includes(quote), "the paper says so").toBe(true);
   for (const found of [values].flat()) {
     expect(found).toBeGreaterThanOrEqual(min);
     expect(found).toBeLessThanOrEqual(max);

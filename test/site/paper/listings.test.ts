@@ -1,12 +1,12 @@
 // Listings extracted from source files.
 
 import { describe, expect, it } from "vitest";
-import type { Material } from "../../../site/material.ts";
+import type { PageData } from "../../../site/material.ts";
 import { linesListing } from "../../../site/paper/listings.ts";
 import { materialOf } from "../../tools/benchmark/results.ts";
 
 const real = await materialOf({});
-const materialWith = (source: string): Material => ({ ...real, source: () => source });
+const materialWith = (source: string): PageData => ({ ...real, source: () => source });
 
 describe("linesListing", () => {
   const text = "def a():\n    def b():\n        return 1\n\n    return b\n";

@@ -160,7 +160,7 @@ describe("the paper with a reader's run", async () => {
   });
 
   it("says at the top that the run was quick, and shows none of its figures", async () => {
-    const document = await paper(figures, { effort: "quick" });
+    const document = await paper(figures, { runLength: "quick" });
     expect(document.blocks[0]).toMatchObject({ text: expect.stringMatching(/^A quick run/) });
     expect(textOf(document)).not.toMatch(/\*\*Your run|\dx the speed|ping-pong/);
   });

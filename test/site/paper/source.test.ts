@@ -1,7 +1,7 @@
 // The placeholders and blocks of the paper's source.
 
 import { expect, it } from "vitest";
-import type { Material } from "../../../site/material.ts";
+import type { PageData } from "../../../site/material.ts";
 import { Facts } from "../../../site/paper/facts.ts";
 import { filled } from "../../../site/paper/placeholders.ts";
 import { blocksOf } from "../../../site/paper/source.ts";
@@ -16,7 +16,7 @@ async function factsWith(
     "small-raft/commit-throughput-delay-1ms": { go: [50] },
     "scale/one-cluster": { go },
   };
-  return new Facts({ results: await resultsOf(found, { unit: "1/s", better }) } as Material);
+  return new Facts({ results: await resultsOf(found, { unit: "1/s", better }) } as PageData);
 }
 
 it.each([

@@ -94,7 +94,7 @@ describe("the summary", () => {
   });
 
   it("reports only the number of correct answers for a quick run", async () => {
-    const quick = { effort: "quick" } as const;
+    const quick = { runLength: "quick" } as const;
     const right = await resultsOf({ "threading/lock": { ours: [10], other: [20] } }, quick);
     expect(renderRight(right)).toBe("All 2 programs gave the right answer.");
     const failed = { kind: "failed", reason: "wrong answer" } as const;

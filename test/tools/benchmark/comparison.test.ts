@@ -13,7 +13,7 @@ import { type Selection, selectPlan } from "../../../src/tools/cli/compare/selec
 import { type Outcomes, runSuites, suitesOf } from "./suites.ts";
 
 const request: ComparisonRequest = {
-  effort: "brief",
+  runLength: "brief",
   rounds: 3,
   lanes: 1,
   signal: new AbortController().signal,
@@ -25,7 +25,12 @@ async function resultsOf(found: Outcomes, changes: Partial<ComparisonRequest & S
 
 describe("a comparison", () => {
   it("contains the results of each suite, with medians, ranges and answers", async () => {
-    const { suites, versions, ended, effort } = await resultsOf({
+    const {
+      suites,
+      versions,
+      ended,
+      effort: runLength,
+    } = await resultsOf({
       "channels/ping-pong": { ours: [3, 1, 2], "go-1": [6, 2, 4] },
       "raft/failover": { ours: [7, 7, 7] },
     });
@@ -48,7 +53,7 @@ describe("a comparison", () => {
       },
     ]);
     expect(versions).toMatchObject({ channels: "1.0", raft: "1.0", Node: process.versions.node });
-    expect({ ended, effort }).toEqual({ ended: "complete", effort: "brief" });
+    expect({ ended, runLength }).toEqual({ ended: "complete", runLength: "brief" });
   });
 
   it("does not compare subjects that did different work, and says how it differed", async () => {
@@ -146,7 +151,7 @@ describe("a comparison", () => {
   it("draws no conclusions from a quick run", async () => {
     const { suites, headlines, notices } = await resultsOf(
       { "channels/ping-pong": { "ours-async": [1], "go-1": [1_000] } },
-      { effort: "quick" },
+      { runLength: "quick" },
     );
     expect(suites[0]?.rows[0]?.answers).toEqual([]);
     expect([...headlines, ...notices]).toEqual([]);
@@ -154,8 +159,12 @@ describe("a comparison", () => {
 
   it("lists the names of all suites and rows", () => {
     const suites = suitesOf({ "channels/ping-pong": {}, "raft/failover": {} });
-    expect(() => selectPlan(suites, { effort: "full", only: "x" })).toThrow(/from channels, raft$/);
-    expect(() => selectPlan(suites, { effort: "full", only: "raft/x" })).toThrow(/from failover$/);
+    expect(() => selectPlan(suites, { runLength: "full", only: "x" })).toThrow(
+      /from channels, raft$/,
+    );
+    expect(() => selectPlan(suites, { runLength: "full", only: "raft/x" })).toThrow(
+      /from failover$/,
+    );
   });
 });
 

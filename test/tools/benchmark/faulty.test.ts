@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from "vitest";
 import type { Transport } from "../../../src/raft/transport/index.ts";
 import { awaitLeader, type ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { drawOf, FaultyCluster } from "../../../src/tools/benchmark/raft/faulty.ts";
-import { commandOf, Ledger, settled } from "../../../src/tools/benchmark/raft/ledger.ts";
+import { AppliedCommands, commandOf, settled } from "../../../src/tools/benchmark/raft/ledger.ts";
 
 /** Counts the messages, and can make a node deaf. */
 class Observed extends FaultyCluster {
@@ -96,7 +96,7 @@ it("draws losses at the given rate, independently for each link", () => {
 });
 
 it("a ledger that skips retries still notices a lost command", () => {
-  const ledger = new Ledger(1, true);
-  for (const sequence of [1, 1, 3]) ledger.apply(commandOf(0, sequence));
-  expect(ledger.tally).toMatchObject({ count: 2, disorder: 1 });
+  const appliedCommands = new AppliedCommands(1, true);
+  for (const sequence of [1, 1, 3]) appliedCommands.apply(commandOf(0, sequence));
+  expect(appliedCommands.digest).toMatchObject({ count: 2, disorder: 1 });
 });

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { Command } from "../../../src/tools/benchmark/processes/cores.ts";
-import { runInTurn, type Script } from "../../../src/tools/benchmark/processes/group.ts";
+import { runInterleaved, type Schedule } from "../../../src/tools/benchmark/processes/group.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "goroutine-kit-turns-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -38,14 +38,14 @@ function measuring(name: string, batches: number, log: string): Command {
 }
 
 const run = (starts: readonly Command[], signal = new AbortController().signal) =>
-  runInTurn<{ name: string }>(starts, TIMEOUT_MS, signal);
+  runInterleaved<{ name: string }>(starts, TIMEOUT_MS, signal);
 
 describe("processes that are measured together", () => {
   it("run one at a time, in another order each round, after all have warmed up", async () => {
     const log = join(folder, "log");
     const starts = [measuring("a", 2, log), measuring("b", 3, log), measuring("c", 2, log)];
     const ended = await run(starts);
-    expect(ended).toEqual(["a", "b", "c"].map((name) => ({ lines: [{ name }], trouble: "" })));
+    expect(ended).toEqual(["a", "b", "c"].map((name) => ({ lines: [{ name }], error: "" })));
     const turns = ["a", "b", "c", "b", "c", "a", "b"];
     expect(readFileSync(log, "utf8").trim().split("\n")).toEqual([
       ...["a warm", "b warm", "c warm"],
@@ -65,19 +65,19 @@ describe("processes that are measured together", () => {
       console.log(JSON.stringify({ orders }));
     `);
     const durations: (readonly number[])[] = [];
-    function* script(): Script {
+    function* script(): Schedule {
       durations.push(yield ["a", "b"]);
       durations.push(yield [null, "c"]);
     }
-    const ended = await runInTurn(
+    const ended = await runInterleaved(
       [following, following],
       TIMEOUT_MS,
       new AbortController().signal,
       script(),
     );
     expect(ended.map(({ lines }) => lines)).toEqual([
-      [{ orders: ["a"] }],
-      [{ orders: ["b", "c"] }],
+      [{ instructions: ["a"] }],
+      [{ instructions: ["b", "c"] }],
     ]);
     expect(durations.flat().map(Math.sign)).toEqual([1, 1, 0, 1]);
   });
@@ -88,15 +88,15 @@ describe("processes that are measured together", () => {
       node("throw new TypeError('no such channel')"),
       { command: [join(folder, "absent")], env: {} },
     ]);
-    expect(right).toEqual({ lines: [{ name: "a" }], trouble: "" });
-    expect(dead?.trouble).toBe("exited with status 1: TypeError: no such channel");
-    expect(absent?.trouble).toContain("ENOENT");
+    expect(right).toEqual({ lines: [{ name: "a" }], error: "" });
+    expect(dead?.error).toBe("exited with status 1: TypeError: no such channel");
+    expect(absent?.error).toContain("ENOENT");
   });
 
   it("are killed if they print nothing within the timeout", async () => {
     const silent = node("setInterval(() => {}, 1_000)");
-    const [ended] = await runInTurn([silent], 100, new AbortController().signal);
-    expect(ended?.trouble).toBe("timed out after 100 ms");
+    const [ended] = await runInterleaved([silent], 100, new AbortController().signal);
+    expect(ended?.error).toBe("timed out after 100 ms");
   });
 
   it("are killed if the run is aborted, and remove their abort listeners", async () => {
@@ -105,7 +105,7 @@ describe("processes that are measured together", () => {
     controller.abort();
     const [ended] = await waiting;
     expect(ended?.lines).toEqual([]);
-    expect(ended?.trouble).not.toBe("");
+    expect(ended?.error).not.toBe("");
     expect(getEventListeners(controller.signal, "abort")).toEqual([]);
   });
 });

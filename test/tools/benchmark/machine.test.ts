@@ -24,9 +24,9 @@ it.each([
   [2, "brief", "measured"],
   [1, "brief", "cannot"],
   [1, "quick", "measured"],
-] as const)("with %d cores, a %s run has a program for two: %s", async (cores, effort, kind) => {
+] as const)("with %d cores, a %s run has a program for two: %s", async (cores, runLength, kind) => {
   const [plain] = suitesOf(found) as [Suite];
-  const rows = plain.plan(effort, "all").map((row) => ({
+  const rows = plain.plan(runLength, "all").map((row) => ({
     ...row,
     subjects: row.subjects.map((each) =>
       each.name === "go-2" ? { ...each, hasManyCores: true as const } : each,
@@ -34,7 +34,7 @@ it.each([
   }));
   const { signal } = new AbortController();
   const request = {
-    effort,
+    runLength,
     signal,
     rounds: 3,
   } as const;

@@ -1,15 +1,15 @@
 // Benchmark results with given figures, and the paper's material with such results and the real sources and traces.
 
 import { headlinesOf } from "../../../bench/report/headlines.ts";
-import type { Material } from "../../../site/material.ts";
-import { gatherMaterial } from "../../../site/material.ts";
+import type { PageData } from "../../../site/material.ts";
+import { gatherPageData } from "../../../site/material.ts";
 import { type Machine, machine, type ResultSet } from "../../../src/tools/benchmark/results.ts";
 import { type Outcomes, runSuites, type SuiteOptions, suitesOf } from "./suites.ts";
 
 export type { Outcomes };
 
 export interface RunOptions extends SuiteOptions {
-  readonly effort?: "quick" | "brief";
+  readonly runLength?: "quick" | "brief";
   readonly signal?: AbortSignal;
   /** Differences from two cores that can be pinned. */
   readonly machine?: Partial<Machine>;
@@ -17,9 +17,9 @@ export interface RunOptions extends SuiteOptions {
 
 /** Runs a comparison whose subjects report `outcomes`, and returns its results as read from their JSON. */
 export async function resultsOf(found: Outcomes, options: RunOptions = {}): Promise<ResultSet> {
-  const { effort = "brief", signal = new AbortController().signal } = options;
+  const { runLength = "brief", signal = new AbortController().signal } = options;
   const request = {
-    effort,
+    runLength,
     signal,
     rounds: 3,
   } as const;
@@ -34,6 +34,6 @@ export async function resultsOf(found: Outcomes, options: RunOptions = {}): Prom
   return JSON.parse(JSON.stringify(results)) as ResultSet;
 }
 
-export async function materialOf(found: Outcomes, options: RunOptions = {}): Promise<Material> {
-  return gatherMaterial(await resultsOf(found, options));
+export async function materialOf(found: Outcomes, options: RunOptions = {}): Promise<PageData> {
+  return gatherPageData(await resultsOf(found, options));
 }

@@ -117,7 +117,7 @@ it.each([
     return { ms: 0, event: { kind: "disk", id: 0, term: 2, kept: 1, added } } as const;
   });
   const [, ...steps] = narrate(events);
-  expect(steps.map(({ text }) => text)).toEqual(deeds.map((deed) => `node 0 ${deed}`));
+  expect(steps.map(({ text }) => text)).toEqual(deeds.map((label) => `node 0 ${label}`));
 });
 
 it("points at a Go message that shares a slice with the log", async (context) => {

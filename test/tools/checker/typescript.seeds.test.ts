@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type Idiom, sourceOf } from "../../../bench/suites/small-raft/program.ts";
+import { type Style, sourceOf } from "../../../bench/suites/small-raft/program.ts";
 import type { Runner } from "../../../src/tools/checker/faults/harness.ts";
 import { measureTimeout, runSeed } from "../../../src/tools/checker/faults/run.ts";
 import { SCENARIO_COUNT } from "../../../src/tools/checker/faults/scenarios.ts";
@@ -14,20 +14,20 @@ import { runnerOf } from "../../../src/tools/checker/typescript/runner.ts";
 import { type Edits, edited, MISTAKES, VARIATIONS } from "../../examples/raft/edits.ts";
 
 const root = join(import.meta.dirname, "../../..");
-const IDIOMS = ["csp", "threads"] as const;
+const STYLES = ["csp", "threads"] as const;
 /** Few enough that the command reaches them all on a slow machine. */
 const SEEDS = 240;
 
-function programOf(idiom: Idiom, edits: Edits = {}, leaks?: "fail"): Runner {
+function programOf(idiom: Style, edits: Edits = {}, leaks?: "fail"): Runner {
   return runnerOf(new Program(join(root, "my-raft.ts"), edited(sourceOf(idiom, root), edits)), {
     leaks,
   });
 }
 
 /** Both programs have the same rules, so the variations take turns. */
-const idiomOf = (row: number): Idiom => (row % 2 === 0 ? "csp" : "threads");
+const styleOf = (row: number): Style => (row % 2 === 0 ? "csp" : "threads");
 
-describe.each(IDIOMS)("the small Raft in the idiom %s", (idiom) => {
+describe.each(STYLES)("the small Raft in the idiom %s", (idiom) => {
   it.each([
     ["as it is", 1000, {}],
     ["with one entry per message", 250, { "peer.nextIndex + MAX_ENTRIES": "peer.nextIndex + 1" }],
@@ -63,13 +63,13 @@ describe("the checker", () => {
   for (const [row, [name, edits]] of VARIATIONS.entries()) {
     it(`accepts ${name}`, async () => {
       const range = { from: row * SCENARIO_COUNT, seeds: SCENARIO_COUNT };
-      const { shortest, passed } = await search(programOf(idiomOf(row), edits), range);
+      const { shortest, passed } = await search(programOf(styleOf(row), edits), range);
       expect([shortest?.violation, passed]).toEqual([undefined, SCENARIO_COUNT]);
     });
   }
 
   for (const [name, property, edits, only] of MISTAKES) {
-    it.each(only === undefined ? IDIOMS : [only])(
+    it.each(only === undefined ? STYLES : [only])(
       `catches ${name} in %s, and explains it on one screen`,
       async (idiom) => {
         const program = programOf(idiom, edits);

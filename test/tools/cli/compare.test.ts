@@ -1,7 +1,7 @@
 // `goroutine-kit compare`: its arguments, and the check of a cluster's answers.
 
 import { describe, expect, it } from "vitest";
-import { commandOf, Ledger, settled } from "../../../src/tools/benchmark/raft/ledger.ts";
+import { AppliedCommands, commandOf, settled } from "../../../src/tools/benchmark/raft/ledger.ts";
 import { compare } from "../../../src/tools/cli/compare.ts";
 import { runCaptured } from "../../run-captured.ts";
 
@@ -83,9 +83,9 @@ describe("the ledgers of a cluster", () => {
     settled(
       async () =>
         logs.map((log) => {
-          const ledger = new Ledger(2);
+          const ledger = new AppliedCommands(2);
           for (const command of log) ledger.apply(command);
-          return ledger.tally;
+          return ledger.digest;
         }),
       3,
     );

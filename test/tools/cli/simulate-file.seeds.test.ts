@@ -134,7 +134,7 @@ describe("the command", () => {
       command,
       signal,
       onLine: () => {},
-      patienceMs: 0,
+      timeoutMs: 0,
     });
     expect(exit.isStuck).toBe(true);
   });

@@ -4,9 +4,9 @@ import { describe, expect, it } from "vitest";
 import { nothingReached } from "../../../src/raft/simulation/rare-states.ts";
 import {
   addSeed,
-  newSweep,
+  newSeedRun,
   renderProgress,
-  renderSweep,
+  renderSeedRun,
 } from "../../../src/tools/cli/simulate/summary.ts";
 import { simulate } from "../../../src/tools/cli/simulate.ts";
 import { runCaptured } from "../../run-captured.ts";
@@ -32,10 +32,10 @@ describe("simulate", () => {
   it("runs one twin from a given seed, and prints JSON", async () => {
     const { status, out } = await run(["--seeds", "2", "--from", "7", "--twin", "csp", "--json"]);
     expect(status).toBe(0);
-    const [sweep, ...more] = JSON.parse(out) as [{ total: { answered: number } }];
+    const [seedRun, ...more] = JSON.parse(out) as [{ total: { answered: number } }];
     expect(more).toEqual([]);
-    expect(sweep).toMatchObject({ twin: "csp", asked: 2, passed: 2, failure: null });
-    expect(sweep.total.answered).toBeGreaterThan(0);
+    expect(seedRun).toMatchObject({ twin: "csp", asked: 2, passed: 2, failure: null });
+    expect(seedRun.total.answered).toBeGreaterThan(0);
   });
 
   it("takes a style in place of a twin", async () => {
@@ -90,7 +90,7 @@ describe("simulate", () => {
   });
 
   it("says how to replay a failed seed", () => {
-    const sweep = newSweep("csp", 10);
+    const seedRun = newSeedRun("csp", 10);
     const counts = { answered: 1, unknown: 2, refused: 3, term: 4, committed: 5 };
     const report = {
       ...counts,
@@ -101,10 +101,10 @@ describe("simulate", () => {
       removals: 10,
       reached: nothingReached(),
     };
-    addSeed(sweep, { seed: 1, report, steps: 10, virtualMs: 11 });
-    sweep.failure = { seed: 2, text: "SafetyViolation: two leaders", replay: "npm run x" };
-    expect(renderProgress(sweep)).toMatch(/^csp: 1 of 10 seeds \(10%\)/);
-    expect(renderSweep(sweep)).toMatch(
+    addSeed(seedRun, { seed: 1, report, steps: 10, virtualMs: 11 });
+    seedRun.failure = { seed: 2, text: "SafetyViolation: two leaders", replay: "npm run x" };
+    expect(renderProgress(seedRun)).toMatch(/^csp: 1 of 10 seeds \(10%\)/);
+    expect(renderSeedRun(seedRun)).toMatch(
       /FAILED: SafetyViolation: two leaders\n {2}replay: npm run x/,
     );
   });

@@ -9,7 +9,7 @@ import {
   UnknownLanguageError,
 } from "../../../src/tools/metrics/errors.ts";
 import { openMeasurer } from "../../../src/tools/metrics/measure.ts";
-import { groupsUnder, twinGroups } from "../../../src/tools/metrics/sources.ts";
+import { groupsUnder, pairedGroups } from "../../../src/tools/metrics/sources.ts";
 import { folderWith } from "../../temporary-folder.ts";
 
 const measurer = await openMeasurer();
@@ -173,7 +173,7 @@ describe("twin folders", () => {
       { label: "csp", paths: [join(csp, name)] },
       { label: "threads", paths: [join(threads, name)] },
     ];
-    expect(twinGroups(csp, threads)).toEqual([
+    expect(pairedGroups(csp, threads)).toEqual([
       { kind: "twins", title: `${csp} and ${threads}: election.ts`, rows: both("election.ts") },
       { kind: "twins", title: `${csp} and ${threads}: node.ts`, rows: both("node.ts") },
       {
@@ -195,6 +195,6 @@ describe("twin folders", () => {
 
   it("are not compared if one of them does not exist", () => {
     root = folderWith({ "csp/election.ts": "" });
-    expect(twinGroups(join(root, "csp"), join(root, "threads"))).toEqual([]);
+    expect(pairedGroups(join(root, "csp"), join(root, "threads"))).toEqual([]);
   });
 });

@@ -5,8 +5,8 @@ import * as threads from "goroutine-kit/raft/threads";
 import { printResult } from "../../../../src/tools/benchmark/processes/turn.ts";
 import { runWrites } from "./writes.ts";
 
-const [idiom, conditions = ""] = process.argv.slice(2);
+const [style, conditions = ""] = process.argv.slice(2);
 await printResult(
-  await runWrites((idiom === "go" ? csp : threads).newNode, JSON.parse(conditions)),
+  await runWrites((style === "go" ? csp : threads).newNode, JSON.parse(conditions)),
 );
 process.exit(0);

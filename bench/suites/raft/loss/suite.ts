@@ -5,13 +5,13 @@
 
 import { count, parameter, sweep, withUnits } from "../../../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../../../src/tools/benchmark/processes/cores.ts";
-import { runInTurn } from "../../../../src/tools/benchmark/processes/group.ts";
-import { twin } from "../../../../src/tools/benchmark/raft/twins.ts";
+import { runInterleaved } from "../../../../src/tools/benchmark/processes/group.ts";
+import { fullRaftSubject } from "../../../../src/tools/benchmark/raft/twins.ts";
 import type {
-  Effort,
   MeasureRound,
   Outcome,
   RowPlan,
+  RunLength,
   SubjectPlan,
   Unavailable,
 } from "../../../../src/tools/benchmark/row.ts";
@@ -19,7 +19,7 @@ import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { MESSAGES, workOf } from "../../../../src/tools/benchmark/work.ts";
 import { buildPrograms } from "../../../build.ts";
 import { nodeStart } from "../../../harness/languages.ts";
-import { buildLibraries, ROSTER, type RosterEntry, versions } from "../roster.ts";
+import { buildLibraries, PROGRAM_LIST, type ProgramEntry, versions } from "../roster.ts";
 import type { Conditions, Result } from "./conditions.ts";
 
 const WRITES_EACH = 1_000;
@@ -40,7 +40,7 @@ const PARAMETERS = [
   }),
 ];
 
-const TWINS = [twin("csp", "event-loop"), twin("threads", "event-loop")];
+const FULL_RAFTS = [fullRaftSubject("csp", "event-loop"), fullRaftSubject("threads", "event-loop")];
 const ETCD: SubjectPlan = { name: "etcd-raft", title: "etcd's raft", side: "library", idiom: "go" };
 
 const WRITE: RowPlan = {
@@ -50,8 +50,8 @@ const WRITE: RowPlan = {
   unit: "ms",
   better: "lower",
   clock: "virtual",
-  subjects: [...TWINS, ETCD],
-  pairs: TWINS.map(({ name }) => ({ one: name, other: ETCD.name, isSameJob: true })),
+  subjects: [...FULL_RAFTS, ETCD],
+  pairs: FULL_RAFTS.map(({ name }) => ({ one: name, other: ETCD.name, isSameJob: true })),
 };
 
 export const lossSuite: Suite = {
@@ -62,7 +62,7 @@ export const lossSuite: Suite = {
     "and disks take no time. The simulator charges our Rafts 0.01 ms for collecting a batch, and etcd's nothing.",
   rounds: 20,
   parameters: PARAMETERS,
-  plan: (_effort, _variants, settings) => sweep(PARAMETERS, settings, () => [WRITE]),
+  plan: (_runLength, _variants, settings) => sweep(PARAMETERS, settings, () => [WRITE]),
   async prepare(rows, signal, tree) {
     await buildPrograms(signal, tree);
     await buildLibraries(
@@ -76,7 +76,7 @@ export const lossSuite: Suite = {
 };
 
 /** The seed of a round is its number, so a run can be repeated exactly. */
-function measure(effort: Effort): MeasureRound {
+function measure(runLength: RunLength): MeasureRound {
   const rounds = new Map<string, number>();
   return async ({ name, parameters = {} }, subjects, signal) => {
     const seed = (rounds.get(name) ?? 0) + 1;
@@ -85,7 +85,7 @@ function measure(effort: Effort): MeasureRound {
       nodes: Number(parameters["nodes"]),
       clients: Number(parameters["clients"]),
       loss: Number(parameters["loss"]),
-      writesEach: effort === "quick" ? 50 : WRITES_EACH,
+      writesEach: runLength === "quick" ? 50 : WRITES_EACH,
       heartbeatMs: HEARTBEAT_MS,
       electionTimeoutMs: ELECTION_TIMEOUT_MS,
       seed,
@@ -103,10 +103,10 @@ async function outcomeOf(
 ): Promise<Outcome> {
   const start = startOf(subject, JSON.stringify(conditions));
   if ("kind" in start) return start;
-  const [ended] = await runInTurn<Result>([start], 120_000, signal);
+  const [ended] = await runInterleaved<Result>([start], 120_000, signal);
   const line = ended?.lines[0];
   if (line?.elapsedMs === undefined)
-    return { kind: "failed", reason: ended?.trouble || "it printed no result" };
+    return { kind: "failed", reason: ended?.error || "it printed no result" };
   const { clients, writesEach } = conditions;
   return {
     kind: "measured",
@@ -119,7 +119,7 @@ async function outcomeOf(
 function startOf(subject: SubjectPlan, conditions: string): Command | Unavailable {
   if (subject.side === "ours")
     return nodeStart(subject, "raft/loss/child.js", [`${subject.idiom}`, conditions]);
-  const start = (ROSTER.find(({ name }) => name === subject.name) as RosterEntry).start();
+  const start = (PROGRAM_LIST.find(({ name }) => name === subject.name) as ProgramEntry).start();
   if ("kind" in start) return start;
   return { ...start, command: [...start.command, "-measure", "loss", "-conditions", conditions] };
 }

@@ -15,30 +15,34 @@ import { MemoryNetwork, reliableNetwork, type Transport } from "goroutine-kit/ra
 import { simulate } from "goroutine-kit/testing";
 import { now } from "goroutine-kit/time";
 import { drawOf } from "../../../../src/tools/benchmark/raft/faulty.ts";
-import { commandOf, Ledger, settled } from "../../../../src/tools/benchmark/raft/ledger.ts";
+import {
+  AppliedCommands,
+  commandOf,
+  settled,
+} from "../../../../src/tools/benchmark/raft/ledger.ts";
 import type { Conditions, Result } from "./conditions.ts";
 
 export async function runWrites(makeNode: typeof newNode, conditions: Conditions): Promise<Result> {
   const { nodes, clients, writesEach, seed } = conditions;
-  const ledgers = Array.from({ length: nodes }, () => new Ledger(clients));
-  const result = await simulate(seed, () => measure(makeNode, conditions, ledgers), {
+  const appliedByNode = Array.from({ length: nodes }, () => new AppliedCommands(clients));
+  const result = await simulate(seed, () => measure(makeNode, conditions, appliedByNode), {
     maxSteps: 100_000_000,
   });
-  await settled(async () => ledgers.map(({ tally }) => tally), clients * writesEach);
+  await settled(async () => appliedByNode.map(({ digest }) => digest), clients * writesEach);
   return result;
 }
 
 async function measure(
   makeNode: typeof newNode,
   conditions: Conditions,
-  ledgers: readonly Ledger[],
+  appliedByNode: readonly AppliedCommands[],
 ): Promise<Result> {
   const { clients, writesEach, heartbeatMs, electionTimeoutMs } = conditions;
   const network = new LossyNetwork(conditions);
-  const nodes = ledgers.map((stateMachine, i) =>
+  const nodes = appliedByNode.map((stateMachine, i) =>
     makeNode({
       id: i + 1,
-      bootstrap: configurationOf(ledgers.map((_, at) => at + 1)),
+      bootstrap: configurationOf(appliedByNode.map((_, at) => at + 1)),
       storage: new MemoryStorage(new MemoryDisk()),
       transport: network.endpoint(i + 1),
       stateMachine,

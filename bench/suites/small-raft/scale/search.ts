@@ -32,8 +32,11 @@ export async function findLimit(
   let bracket: Bracket = { held: undefined, failed: undefined };
   for (let size = nextSize(bracket, sizes); size !== undefined; size = nextSize(bracket, sizes)) {
     let trial = await attempt(size);
-    if (trial.obstacle !== undefined && trial.coreShare < SATURATED) trial = await attempt(size);
-    bracket = { ...bracket, [trial.obstacle === undefined ? "held" : "failed"]: { size, trial } };
+    if (trial.failedPhase !== undefined && trial.coreShare < SATURATED) trial = await attempt(size);
+    bracket = {
+      ...bracket,
+      [trial.failedPhase === undefined ? "held" : "failed"]: { size, trial },
+    };
   }
   return bracket;
 }

@@ -4,7 +4,12 @@ import { choice, count, sweep } from "../../../../src/tools/benchmark/parameters
 import { onOneCore } from "../../../../src/tools/benchmark/processes/cores.ts";
 import { USUAL } from "../../../../src/tools/benchmark/raft/rows.ts";
 import { failureOf } from "../../../../src/tools/benchmark/rounds.ts";
-import type { Effort, Outcome, RowPlan, SubjectPlan } from "../../../../src/tools/benchmark/row.ts";
+import type {
+  Outcome,
+  RowPlan,
+  RunLength,
+  SubjectPlan,
+} from "../../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { besideOf, scaleTables } from "../../../report/figures/scale.ts";
 import { PROGRAMS, smallRaftBuilds } from "../build.ts";
@@ -75,13 +80,13 @@ export const scaleSuite: Suite = {
   parameters: PARAMETERS,
   rounds: 1,
   ...builds,
-  plan: (_effort, _variants, settings) => sweep(PARAMETERS, settings, () => ROWS),
-  roundMs: ({ subjects, parameters }, _rows, effort) =>
-    subjects.length * (effort === "quick" || parameters?.["size"] ? 4_000 : 25_000),
-  measure: (effort) => async (row, subjects, signal) => {
+  plan: (_runLength, _variants, settings) => sweep(PARAMETERS, settings, () => ROWS),
+  roundMs: ({ subjects, parameters }, _rows, runLength) =>
+    subjects.length * (runLength === "quick" || parameters?.["size"] ? 4_000 : 25_000),
+  measure: (runLength) => async (row, subjects, signal) => {
     const outcomes: Outcome[] = [];
     for (const subject of subjects)
-      outcomes.push(await measureLimit(row, subject, effort, signal).catch(failureOf));
+      outcomes.push(await measureLimit(row, subject, runLength, signal).catch(failureOf));
     return outcomes;
   },
   hasOwnReport: true,
@@ -93,14 +98,14 @@ function shapeOf({ metric }: RowPlan, size: number): Shape {
 }
 
 /** Returns the sizes to search, or the reason why the requested one is too large. */
-function sizesOf(row: RowPlan, { name }: SubjectPlan, effort: Effort): Sizes | string {
+function sizesOf(row: RowPlan, { name }: SubjectPlan, runLength: RunLength): Sizes | string {
   const nodes = Math.min(
     MAX_NODES[row.metric as keyof typeof MAX_NODES],
     MAX_THREADS / (THREADS_PER_NODE[name] ?? 0),
   );
   const most = Math.floor(nodes / shapeOf(row, 1).nodes);
   const only =
-    (row.parameters?.["size"] as number | undefined) ?? (effort === "quick" ? 3 : undefined);
+    (row.parameters?.["size"] as number | undefined) ?? (runLength === "quick" ? 3 : undefined);
   if (only === undefined) return { least: 3, first: 400, most };
   return only <= most
     ? { least: only, first: only, most: only }
@@ -110,14 +115,14 @@ function sizesOf(row: RowPlan, { name }: SubjectPlan, effort: Effort): Sizes | s
 async function measureLimit(
   row: RowPlan,
   subject: SubjectPlan,
-  effort: Effort,
+  runLength: RunLength,
   signal: AbortSignal,
 ): Promise<Outcome> {
   if (process.platform === "win32")
     return { kind: "cannot", reason: "a trial's memory cannot be capped on Windows; use WSL" };
   const start = startOf(subject, {}, USUAL);
   if ("kind" in start) return start;
-  const sizes = sizesOf(row, subject, effort);
+  const sizes = sizesOf(row, subject, runLength);
   if (typeof sizes === "string") return { kind: "cannot", reason: sizes };
   const { held, failed } = await findLimit(sizes, async (size) => {
     signal.throwIfAborted();
@@ -134,10 +139,10 @@ async function measureLimit(
   if (held === undefined) {
     const { size, trial } = failed as Tried;
     // A busy machine can cost even three nodes their leader, but they must be able to elect one.
-    const isBroken = size === 3 && trial.obstacle === "election";
+    const isBroken = size === 3 && trial.failedPhase === "election";
     return {
       kind: isBroken ? "failed" : "cannot",
-      reason: `size ${size} did not hold (${trial.obstacle})`,
+      reason: `size ${size} did not hold (${trial.failedPhase})`,
     };
   }
   const { clusters, nodes } = shapeOf(row, held.size);

@@ -7,7 +7,7 @@
  * 4. commit: one cluster applies a command on all of its nodes, and still nobody campaigns.
  */
 
-import type { Obstacle, Trial } from "../../../report/figures/scale.ts";
+import type { FailedPhase, Trial } from "../../../report/figures/scale.ts";
 import type { Usage } from "./usage.ts";
 
 /** The totals that a driver reports. */
@@ -24,11 +24,13 @@ export interface Counts {
   threadsRefused?: number;
 }
 
-export type Order = "start" | "propose" | "report";
+export type Instruction = "start" | "propose" | "report";
 
 export interface Driver {
   /** Gives an order, waits a moment and takes a sample. `counts` is undefined if the process was too busy to answer. */
-  poll(order: Order): Promise<Usage & { readonly ms: number; readonly counts: Counts | undefined }>;
+  poll(
+    order: Instruction,
+  ): Promise<Usage & { readonly ms: number; readonly counts: Counts | undefined }>;
 }
 
 export interface Shape {
@@ -51,15 +53,15 @@ export async function runTrial(driver: Driver, { clusters, nodes }: Shape): Prom
 
   /** Polls until `isDone`, and returns the figures of that time. */
   async function phase(
-    name: Obstacle,
-    order: Order,
+    name: FailedPhase,
+    order: Instruction,
     limitMs: number,
     isDone: (elapsedMs: number) => boolean,
   ): Promise<Trial> {
     const first = now;
-    const mustBeCalm = name === "heartbeats" || name === "commit";
-    const ended = (obstacle?: Obstacle): Trial => ({
-      obstacle,
+    const forbidsElections = name === "heartbeats" || name === "commit";
+    const ended = (failedPhase?: FailedPhase): Trial => ({
+      failedPhase,
       coreShare: (now.cpuMs - first.cpuMs) / (now.ms - first.ms),
       bytesPerNode: (now.residentBytes - empty.residentBytes) / total,
       messagesPerSecond: (1000 * (now.messages - first.messages)) / (now.ms - first.ms),
@@ -72,26 +74,26 @@ export async function runTrial(driver: Driver, { clusters, nodes }: Shape): Prom
       now = { ...now, ...counts, ...usage };
       if (now.residentBytes > MAX_BYTES) return ended("memory cap");
       if (now.threadsRefused) return ended("thread cap");
-      if (mustBeCalm && campaignedMs > first.ms) return ended(name);
+      if (forbidsElections && campaignedMs > first.ms) return ended(name);
       if (counts !== undefined && isDone(now.ms - first.ms)) return ended();
       if (now.ms - first.ms > limitMs) return ended(name);
     }
   }
 
   const startUp = await phase("start-up", "start", LIMITS_MS.startUp, () => now.started === total);
-  if (startUp.obstacle) return startUp;
+  if (startUp.failedPhase) return startUp;
   const isElected = (): boolean => now.led === total && now.ms - campaignedMs >= QUIET_MS;
   const election = await phase("election", "report", LIMITS_MS.election, isElected);
-  if (election.obstacle) return election;
+  if (election.failedPhase) return election;
   const heartbeats = await phase(
     "heartbeats",
     "report",
     2 * HEARTBEATS_MS,
     (ms) => ms >= HEARTBEATS_MS,
   );
-  if (heartbeats.obstacle) return heartbeats;
+  if (heartbeats.failedPhase) return heartbeats;
   const commit = await phase("commit", "propose", LIMITS_MS.commit, () => now.applied === nodes);
-  return commit.obstacle ? commit : heartbeats;
+  return commit.failedPhase ? commit : heartbeats;
 }
 
 async function firstSample(driver: Driver): Promise<Sample> {

@@ -11,14 +11,14 @@ import { type CancelSignal, ownCancelSignal } from "../../../runtime/cancellatio
 import type { RecvChan } from "../../chan-types.ts";
 
 /** The members that all versions have. */
-export interface Innermost<Own> {
+export interface CancellableView<Own> {
   /** Missing before 0.3, whose contexts present themselves. */
   readonly context?: Own;
   readonly cause: unknown;
   done(): RecvChan<never>;
 }
 
-interface Faced {
+interface Adapted {
   readonly endCause: unknown;
   readonly [ownCancelSignal]: CancelSignal;
   done(): RecvChan<never>;
@@ -32,20 +32,20 @@ interface OldReleaseChildren {
   list(): { cancel(err: Error | undefined, cause: unknown): void }[];
 }
 
-const faces = new WeakMap<Faced, Face>();
+const adapters = new WeakMap<Adapted, CrossVersionAdapter>();
 
 /** Returns the one face of `context`. */
-export function faceOf(context: Faced): Innermost<Faced> {
-  const face = faces.get(context) ?? new Face(context);
-  faces.set(context, face);
-  return face;
+export function adapterOf(context: Adapted): CancellableView<Adapted> {
+  const adapter = adapters.get(context) ?? new CrossVersionAdapter(context);
+  adapters.set(context, adapter);
+  return adapter;
 }
 
-class Face implements Innermost<Faced> {
-  readonly context: Faced;
+class CrossVersionAdapter implements CancellableView<Adapted> {
+  readonly context: Adapted;
   #children: OldReleaseChildren | null = null;
 
-  constructor(context: Faced) {
+  constructor(context: Adapted) {
     this.context = context;
   }
 

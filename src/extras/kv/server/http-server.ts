@@ -223,11 +223,11 @@ export class HttpServer {
     }
     const { status, headers, body: content } = result;
     if (content instanceof ChangeFeed) await this.#sendChanges(response, result, content);
-    else if (typeof content === "object" && "pieces" in content) {
+    else if (typeof content === "object" && "chunks" in content) {
       response.writeHead(status, headers);
-      for await (const piece of method === "HEAD" ? [] : content.pieces) {
+      for await (const chunk of method === "HEAD" ? [] : content.chunks) {
         if (response.destroyed) return;
-        response.write(piece);
+        response.write(chunk);
         await drained(response);
       }
       response.end();

@@ -41,7 +41,7 @@ export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   /** A feed is sent as server-sent events. */
-  readonly body: string | Uint8Array | ChangeFeed | Pieces;
+  readonly body: string | Uint8Array | ChangeFeed | Chunks;
   /** If present, the request is forwarded to this leader instead of sending the response. */
   readonly leader?: Leader;
 }
@@ -54,8 +54,8 @@ export interface Leader {
 }
 
 /** A body that is produced while it is sent. */
-export interface Pieces {
-  readonly pieces: AsyncIterable<Uint8Array>;
+export interface Chunks {
+  readonly chunks: AsyncIterable<Uint8Array>;
 }
 
 type Route = (service: KvService, request: HttpRequest, rest: string) => Promise<HttpResponse>;
@@ -290,7 +290,7 @@ async function backup(service: KvService, { query }: HttpRequest): Promise<HttpR
     "content-type": "application/octet-stream",
     "content-disposition": 'attachment; filename="raft-backup"',
   };
-  return { status: 200, headers, body: { pieces: await service.backup() } };
+  return { status: 200, headers, body: { chunks: await service.backup() } };
 }
 
 async function page(): Promise<HttpResponse> {

@@ -125,20 +125,20 @@ export interface DecodedImage extends Omit<KvImage, "entries"> {
 
 /** The receiver of an image's entries. */
 type Entries = Pick<OrderedMap, "load" | "size">;
-type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /**
  * Decodes an image, and puts its entries into `entries`. Nothing refers to its bytes afterwards. Yields to the event loop now and then.
  *
  * @throws {SnapshotFormatError} if the image is invalid or truncated.
  */
-export async function decodeImage(pieces: Pieces, entries: Entries): Promise<DecodedImage> {
+export async function decodeImage(chunks: Chunks, entries: Entries): Promise<DecodedImage> {
   const reader = new FrameReader(MAX_FRAME_BYTES);
   let length = 0;
   async function* frames(): AsyncGenerator<unknown, void, void> {
-    for await (const piece of pieces) {
-      length += piece.length;
-      yield* reader.read(piece);
+    for await (const chunk of chunks) {
+      length += chunk.length;
+      yield* reader.read(chunk);
     }
   }
   const decoded = await decodeFrames(frames(), entries).catch((cause: unknown) => {
@@ -152,14 +152,14 @@ export async function decodeImage(pieces: Pieces, entries: Entries): Promise<Dec
 }
 
 /** Like `decodeImage`, but keeps no entries, so that it needs little memory. */
-export async function checkImage(pieces: Pieces): Promise<void> {
+export async function checkImage(chunks: Chunks): Promise<void> {
   const counter = {
     size: 0,
     load: () => {
       counter.size++;
     },
   };
-  await decodeImage(pieces, counter);
+  await decodeImage(chunks, counter);
 }
 
 /** Returns null if frames are missing. */
@@ -278,9 +278,9 @@ export async function* encodeBackup(
   const head = frameOf([backupFormat, nonce, version]);
   let crc = crc32c(head);
   yield head;
-  for await (const piece of state) {
-    crc = crc32c(piece, crc);
-    yield piece;
+  for await (const chunk of state) {
+    crc = crc32c(chunk, crc);
+    yield chunk;
   }
   const end = new Uint8Array(CHECKSUM_BYTES);
   new DataView(end.buffer).setUint32(0, crc);
@@ -292,10 +292,10 @@ export async function* encodeBackup(
  * be used only once this has resolved. Throws SnapshotFormatError if the backup is damaged, or is not a backup.
  */
 export async function decodeBackup(
-  pieces: AsyncIterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array>,
   restore: (state: AsyncIterable<Uint8Array>) => Promise<void>,
 ): Promise<Backup> {
-  const content = checked(pieces);
+  const content = checked(chunks);
   try {
     let start: Uint8Array = new Uint8Array(0);
     while (start.length < 4 || start.length < Math.min(headEndOf(start), MAX_HEAD_BYTES)) {
@@ -322,11 +322,11 @@ export async function decodeBackup(
 }
 
 /** Yields all bytes before the checksum, and then throws if that does not match. */
-async function* checked(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+async function* checked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
   let crc = 0;
   let last: Uint8Array = new Uint8Array(0);
-  for await (const piece of pieces) {
-    const parts = piece.length < CHECKSUM_BYTES ? [joined(last, piece)] : [last, piece];
+  for await (const chunk of chunks) {
+    const parts = chunk.length < CHECKSUM_BYTES ? [joined(last, chunk)] : [last, chunk];
     const final = parts.pop() as Uint8Array;
     last = final.subarray(-CHECKSUM_BYTES);
     for (const part of [...parts, final.subarray(0, -CHECKSUM_BYTES)]) {

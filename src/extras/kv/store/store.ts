@@ -355,13 +355,13 @@ export class KvStore implements StateMachine<KvAnswer> {
    * Like `restore`, for a snapshot in pieces, which may be larger than any one array. A node calls this method. If a
    * subclass overrides only `restore`, the node's pieces are joined and passed to that.
    */
-  async restoreFrom(pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
+  async restoreFrom(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
     const base = KvStore.prototype;
     const overridesOnlyRestore =
       this.restore !== base.restore && this.restoreFrom === base.restoreFrom;
-    if (!overridesOnlyRestore || this.#isInSubclass || !(Symbol.asyncIterator in pieces))
-      return this.#load(pieces);
-    const state = await wholeState(pieces);
+    if (!overridesOnlyRestore || this.#isInSubclass || !(Symbol.asyncIterator in chunks))
+      return this.#load(chunks);
+    const state = await wholeState(chunks);
     this.#isInSubclass = true;
     try {
       await this.restore(state);
@@ -370,10 +370,10 @@ export class KvStore implements StateMachine<KvAnswer> {
     }
   }
 
-  async #load(pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
+  async #load(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
     const entries = new OrderedMap();
     const { version, bytes, members, sessions, history, undone } = await decodeImage(
-      pieces,
+      chunks,
       entries,
     );
     this.#sessions = await SessionTable.of(sessions);

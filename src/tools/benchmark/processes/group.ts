@@ -10,31 +10,31 @@ import { setMaxListeners } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { Command } from "./cores.ts";
-import { IN_TURN, TURN } from "./turn.ts";
+import { IN_TURN, SLICE_REQUEST } from "./turn.ts";
 
 /** The output of a finished process. */
 export interface Ended<Line> {
   readonly lines: readonly Line[];
   /** The reason for a failure, or an empty string. */
-  readonly trouble: string;
+  readonly error: string;
 }
 
 /**
  * The orders of a group. It yields a line for each process, or null for one that skips the turn, and is resumed with the
  * milliseconds that each took.
  */
-export type Script = Generator<readonly (string | null)[], void, readonly number[]>;
+export type Schedule = Generator<readonly (string | null)[], void, readonly number[]>;
 
 /**
  * Runs processes until they exit. They take turns, in a different order each time. With a script, they start together and
  * follow its orders. Without one, each warms up by itself, so the next starts only then. A process that exceeds
  * `timeoutMs` for a turn is killed. Aborting the signal kills all of them, and rejects if some had not started.
  */
-export async function runInTurn<Line>(
+export async function runInterleaved<Line>(
   starts: readonly Command[],
   timeoutMs: number,
   signal: AbortSignal,
-  script?: Script,
+  schedule?: Schedule,
 ): Promise<readonly Ended<Line>[]> {
   // Every process adds a listener, and there may be more than Node's warning limit.
   setMaxListeners(0, signal);
@@ -44,7 +44,7 @@ export async function runInTurn<Line>(
       signal.throwIfAborted();
       const process = new MeasuredProcess<Line>(start, timeoutMs, signal);
       processes.push(process);
-      if (script === undefined) await process.isWaiting;
+      if (schedule === undefined) await process.isWaiting;
     }
   } catch (error) {
     // The others would wait for their turn forever, and keep this process alive.
@@ -52,28 +52,28 @@ export async function runInTurn<Line>(
     throw error;
   }
   await Promise.all(processes.map(({ isWaiting }) => isWaiting));
-  await takeTurns(processes, script ?? emptyOrders(processes.length));
+  await interleave(processes, schedule ?? emptyInstructions(processes.length));
   return Promise.all(processes.map((process) => process.finish()));
 }
 
-function* emptyOrders(count: number): Script {
+function* emptyInstructions(count: number): Schedule {
   for (;;) yield new Array<string>(count).fill("");
 }
 
-async function takeTurns<Line>(
+async function interleave<Line>(
   processes: readonly MeasuredProcess<Line>[],
-  script: Script,
+  schedule: Schedule,
 ): Promise<void> {
   let tookMs: number[] = [];
   for (let first = 0; ; first++) {
     const waiting = await Promise.all(processes.map(({ isWaiting }) => isWaiting));
-    const orders = script.next(tookMs);
-    if (orders.done === true || !waiting.includes(true)) return;
+    const instructions = schedule.next(tookMs);
+    if (instructions.done === true || !waiting.includes(true)) return;
     tookMs = processes.map(() => 0);
     for (const offset of processes.keys()) {
       const i = (first + offset) % processes.length;
-      const order = orders.value[i] ?? null;
-      if (order !== null && waiting[i]) tookMs[i] = (await processes[i]?.giveTurn(order)) ?? 0;
+      const order = instructions.value[i] ?? null;
+      if (order !== null && waiting[i]) tookMs[i] = (await processes[i]?.giveSlice(order)) ?? 0;
     }
   }
 }
@@ -117,17 +117,17 @@ class MeasuredProcess<Line> {
     });
     this.#ended = new Promise((resolve) => {
       this.#child.on("close", (status) => {
-        resolve({ lines: this.#lines, trouble: this.#fault ?? explain(status, stderr) });
+        resolve({ lines: this.#lines, error: this.#fault ?? explain(status, stderr) });
       });
     });
-    this.isWaiting = this.#readUntilTurn();
+    this.isWaiting = this.#readUntilSliceRequest();
   }
 
   /** Resolves with the duration of the turn, in milliseconds. */
-  async giveTurn(order: string): Promise<number> {
+  async giveSlice(order: string): Promise<number> {
     const beganMs = performance.now();
     this.#child.stdin.write(`${order}\n`);
-    this.isWaiting = this.#readUntilTurn();
+    this.isWaiting = this.#readUntilSliceRequest();
     await this.isWaiting;
     return performance.now() - beganMs;
   }
@@ -135,7 +135,7 @@ class MeasuredProcess<Line> {
   /** Tells the process that there are no more turns, and waits for its end. */
   async finish(): Promise<Ended<Line>> {
     this.#child.stdin.end();
-    while (await this.isWaiting) this.isWaiting = this.#readUntilTurn();
+    while (await this.isWaiting) this.isWaiting = this.#readUntilSliceRequest();
     return this.#ended;
   }
 
@@ -145,7 +145,7 @@ class MeasuredProcess<Line> {
     return this.#ended;
   }
 
-  async #readUntilTurn(): Promise<boolean> {
+  async #readUntilSliceRequest(): Promise<boolean> {
     const timer = setTimeout(() => {
       this.#fault = `timed out after ${this.#timeoutMs} ms`;
       this.#child.kill("SIGKILL");
@@ -154,7 +154,7 @@ class MeasuredProcess<Line> {
       for (;;) {
         const { done, value: line } = await this.#output.next();
         if (done === true) return false;
-        if (line === TURN) return true;
+        if (line === SLICE_REQUEST) return true;
         if (line.endsWith("}")) this.#read(line);
       }
     } finally {

@@ -13,7 +13,7 @@ import { createInterface } from "node:readline";
 export const IN_TURN: Readonly<Record<string, string>> = { IN_TURN: "1" };
 
 /** The line by which a process asks for a turn. */
-export const TURN = "turn";
+export const SLICE_REQUEST = "turn";
 
 /** True if this process was started by hand, for example under a profiler. */
 export function isAlone(): boolean {
@@ -34,7 +34,7 @@ export function divertOutput(): void {
 export async function turn(): Promise<string | null> {
   if (isAlone()) return "";
   input ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
-  (diverted ?? process.stdout).write(`${TURN}\n`);
+  (diverted ?? process.stdout).write(`${SLICE_REQUEST}\n`);
   const { done, value } = await input.next();
   const order = done === true ? null : value;
   if (profileFile !== undefined)

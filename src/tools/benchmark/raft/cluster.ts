@@ -5,18 +5,18 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { NotLeaderError, NotRunningError, OutcomeUnknownError } from "../../../raft/node/index.ts";
-import type { Allocation, Tally } from "./ledger.ts";
-import type { Loadable, Loaded, Order, Traffic } from "./load.ts";
+import type { Allocation, Digest } from "./ledger.ts";
+import type { Instruction, Loadable, Loaded, Traffic } from "./load.ts";
 
-export type Idiom = "csp" | "threads";
+export type Style = "csp" | "threads";
 /** "tcp" has a bare node in each process, and "processes" a server of the key-value store. */
-export type Substrate = "event-loop" | "worker-threads" | "tcp" | "processes";
+export type Deployment = "event-loop" | "worker-threads" | "tcp" | "processes";
 export type StorageKind = "memory" | "disk";
 /** If off, a node processes one message and one command at a time, and an append carries one entry. */
 export type Batching = "on" | "off";
 
 export interface ClusterSettings {
-  readonly idiom: Idiom;
+  readonly idiom: Style;
   readonly storage: StorageKind;
   readonly nodes: number;
   readonly clients: number;
@@ -55,12 +55,12 @@ export const UNBATCHED = {
   limits: { maxAppendEntries: 1 },
 } as const;
 
-/** Traffic with its size over TCP, which counts only after `weigh`. */
-export type WeighedTraffic = Traffic & { readonly bytes: number };
+/** Traffic with its size over TCP, which counts only after `startCountingBytes`. */
+export type TrafficWithBytes = Traffic & { readonly bytes: number };
 
-export const NO_TRAFFIC: WeighedTraffic = { messages: 0, bytes: 0 };
+export const NO_TRAFFIC: TrafficWithBytes = { messages: 0, bytes: 0 };
 
-export function addTraffic(one: WeighedTraffic, other: WeighedTraffic): WeighedTraffic {
+export function addTraffic(one: TrafficWithBytes, other: TrafficWithBytes): TrafficWithBytes {
   return { messages: one.messages + other.messages, bytes: one.bytes + other.bytes };
 }
 
@@ -72,26 +72,26 @@ export interface Cluster extends Loadable {
   /** Proposes a command to the leader, and resolves once it is applied. */
   propose(command: Uint8Array): Promise<number>;
   /** Runs the clients on the leader's thread. */
-  load(order: Order): Promise<Loaded>;
+  load(order: Instruction): Promise<Loaded>;
   /** Stops the leader without waiting for it. */
   stopLeader(): void;
   /** The ledgers of the running nodes. */
-  tallies(): Promise<readonly Tally[]>;
+  tallies(): Promise<readonly Digest[]>;
   /** Starts the weighing of messages, which takes time. */
-  weigh(): Promise<void>;
-  traffic(): Promise<WeighedTraffic>;
+  startCountingBytes(): Promise<void>;
+  traffic(): Promise<TrafficWithBytes>;
   stop(): Promise<void>;
 }
 
-export const PATIENCE_MS = 20_000;
+export const TIMEOUT_MS = 20_000;
 
 /** Waits until there is a leader. Throws LeaderLostError if there is none in time. */
 export async function awaitLeader(cluster: Cluster): Promise<number> {
-  for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; await sleep(1)) {
+  for (const endMs = performance.now() + TIMEOUT_MS; performance.now() < endMs; await sleep(1)) {
     const id = await cluster.leader();
     if (id !== null) return id;
   }
-  throw new LeaderLostError(`no leader within ${PATIENCE_MS} ms`);
+  throw new LeaderLostError(`no leader within ${TIMEOUT_MS} ms`);
 }
 
 /** The cluster elected no leader, or lost it under load, so the measurement is void. */

@@ -6,10 +6,10 @@ import {
   type Cluster,
   type ClusterSettings,
   NO_TRAFFIC,
-  type WeighedTraffic,
+  type TrafficWithBytes,
 } from "./cluster.ts";
-import { commandOf, type Tally } from "./ledger.ts";
-import { Clients, type Loaded, type Order } from "./load.ts";
+import { commandOf, type Digest } from "./ledger.ts";
+import { Clients, type Instruction, type Loaded } from "./load.ts";
 import { type Member, newMember } from "./member.ts";
 
 export class EventLoopCluster implements Cluster {
@@ -64,7 +64,7 @@ export class EventLoopCluster implements Cluster {
     return this.#leading().node.propose(command);
   }
 
-  load(order: Order): Promise<Loaded> {
+  load(order: Instruction): Promise<Loaded> {
     const { node } = this.#leading();
     const { commandBytes, allocation } = this.settings;
     return this.#clients.run(order, (client, sequence) =>
@@ -79,15 +79,15 @@ export class EventLoopCluster implements Cluster {
     this.#stopping = leader.node.stop();
   }
 
-  async tallies(): Promise<readonly Tally[]> {
-    return this.#members.map(({ ledger }) => ledger.tally);
+  async tallies(): Promise<readonly Digest[]> {
+    return this.#members.map(({ appliedCommands }) => appliedCommands.digest);
   }
 
-  async weigh(): Promise<void> {
-    for (const { transport } of this.#members) transport.isWeighing = true;
+  async startCountingBytes(): Promise<void> {
+    for (const { transport } of this.#members) transport.isCountingBytes = true;
   }
 
-  async traffic(): Promise<WeighedTraffic> {
+  async traffic(): Promise<TrafficWithBytes> {
     return this.#members.map(({ transport }) => transport.traffic).reduce(addTraffic, NO_TRAFFIC);
   }
 

@@ -13,12 +13,12 @@ import {
   awaitLeader,
   LeaderLostError,
   leaderLost,
-  PATIENCE_MS,
-  type WeighedTraffic,
+  TIMEOUT_MS,
+  type TrafficWithBytes,
 } from "./cluster.ts";
 import { EventLoopCluster } from "./event-loop.ts";
-import { commandOf, type Tally } from "./ledger.ts";
-import type { Loaded, Order } from "./load.ts";
+import { commandOf, type Digest } from "./ledger.ts";
+import type { Instruction, Loaded } from "./load.ts";
 import { offerLoad } from "./open-loop.ts";
 
 /** Under heavy loss, the last commands of a turn might never commit. The network heals this long after the turn's end. */
@@ -51,7 +51,7 @@ export class FaultyCluster extends EventLoopCluster {
   }
 
   override async propose(command: Uint8Array): Promise<number> {
-    for (const endMs = performance.now() + PATIENCE_MS; ; ) {
+    for (const endMs = performance.now() + TIMEOUT_MS; ; ) {
       try {
         return await super.propose(command);
       } catch (error) {
@@ -61,7 +61,7 @@ export class FaultyCluster extends EventLoopCluster {
     }
   }
 
-  override async load(order: Order): Promise<Loaded> {
+  override async load(order: Instruction): Promise<Loaded> {
     const { isMeasured, forMs = 0, rate } = order;
     this.#setFaults(isMeasured);
     const healing = setTimeout(() => this.#setFaults(false), forMs + GRACE_MS);
@@ -81,7 +81,7 @@ export class FaultyCluster extends EventLoopCluster {
     return commandOf(client, ++(this.#sequences[client] as number), commandBytes, allocation);
   }
 
-  async #closedLoop({ clients, each, forMs = 0 }: Order): Promise<Loaded> {
+  async #closedLoop({ clients, each, forMs = 0 }: Instruction): Promise<Loaded> {
     const latenciesMs: number[] = [];
     const beganMs = performance.now();
     const runClient = async (client: number): Promise<void> => {
@@ -109,12 +109,12 @@ export class FaultyCluster extends EventLoopCluster {
     super.stopLeader();
   }
 
-  override tallies(): Promise<readonly Tally[]> {
+  override tallies(): Promise<readonly Digest[]> {
     this.#setFaults(false);
     return super.tallies();
   }
 
-  override async traffic(): Promise<WeighedTraffic> {
+  override async traffic(): Promise<TrafficWithBytes> {
     return { ...(await super.traffic()), elections: this.elections };
   }
 

@@ -6,7 +6,7 @@ import type { SubjectPlan } from "../row.ts";
 import { conflictIn, RAFT_PARAMETERS } from "./parameters.ts";
 import { withFlags } from "./round.ts";
 import type { RaftPrograms } from "./sweep.ts";
-import { TWIN_PAIRS, twin } from "./twins.ts";
+import { FULL_RAFT_PAIRS, fullRaftSubject } from "./twins.ts";
 
 /** The smallest cluster that has a majority without its leader. */
 const FAILOVER_NODES = 3;
@@ -19,11 +19,14 @@ export function fullRafts(childOf: (subject: SubjectPlan) => Command = ownChild)
     rows: ["commit-throughput", "commit-latency", "commit-latency-p99", "failover"],
     parameters: RAFT_PARAMETERS,
     refuse: ({ parameters }) => conflictIn(parameters),
-    subjectsOf: () => [twin("csp", "event-loop"), twin("threads", "event-loop")],
+    subjectsOf: () => [
+      fullRaftSubject("csp", "event-loop"),
+      fullRaftSubject("threads", "event-loop"),
+    ],
     sideBySide: {
       sides: ["goroutines", "threads"],
       verdicts: ["goroutines win", "threads win"],
-      matches: TWIN_PAIRS.map((pair) => ({ label: "", pair })),
+      matches: FULL_RAFT_PAIRS.map((pair) => ({ label: "", pair })),
     },
     caveats: () => ["Both are TypeScript on one event loop: the threads are cooperative."],
     prepare: async () => {},

@@ -1,7 +1,7 @@
 /**
  * The state machine of all measured clusters. It counts the commands, detects any that arrive out of their
  * client's order, and combines all of them into a checksum. Two ledgers with the same checksum have applied
- * the same commands in the same order. `ledger` in bench/suites/raft/go/load.go does the same.
+ * the same commands in the same order. `appliedCommands` in bench/suites/raft/go/load.go does the same.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,13 +12,13 @@ export const COMMAND_BYTES = 16;
 const FIXED_WORDS = 4;
 
 /** The contents of a ledger, for comparison. */
-export interface Tally {
+export interface Digest {
   readonly count: number;
   readonly disorder: number;
   readonly sum: number;
 }
 
-export class Ledger implements StateMachine<number> {
+export class AppliedCommands implements StateMachine<number> {
   #count = 0;
   #disorder = 0;
   #sum = 0;
@@ -31,7 +31,7 @@ export class Ledger implements StateMachine<number> {
     this.#last = new Uint32Array(clients);
   }
 
-  get tally(): Tally {
+  get digest(): Digest {
     return { count: this.#count, disorder: this.#disorder, sum: this.#sum >>> 0 };
   }
 
@@ -121,18 +121,18 @@ function putWord(bytes: Uint8Array, at: number, word: number): void {
 }
 
 /** A ledger does not contain the confirmed commands, or differs from the others. */
-class LedgerError extends Error {
+class AppliedCommandsError extends Error {
   override readonly name = "LedgerError";
 }
 
-const PATIENCE_MS = 20_000;
+const TIMEOUT_MS = 20_000;
 
-/** Waits until all ledgers have `expected` commands, and compares them. Throws LedgerError if they differ. */
+/** Waits until all ledgers have `expected` commands, and compares them. Throws AppliedCommandsError if they differ. */
 export async function settled(
-  tallies: () => Promise<readonly Tally[]>,
+  tallies: () => Promise<readonly Digest[]>,
   expected: number,
 ): Promise<void> {
-  const endMs = performance.now() + PATIENCE_MS;
+  const endMs = performance.now() + TIMEOUT_MS;
   let found = await tallies();
   while (found.some(({ count }) => count < expected) && performance.now() < endMs) {
     await sleep(1);
@@ -141,7 +141,7 @@ export async function settled(
   const [first] = found;
   for (const { count, disorder, sum } of found)
     if (count !== expected || disorder > 0 || sum !== first?.sum)
-      throw new LedgerError(
+      throw new AppliedCommandsError(
         `a ledger of ${count}, ${disorder} out of order, of sum ${sum}, ` +
           `where ${expected} and sum ${first?.sum} are right`,
       );

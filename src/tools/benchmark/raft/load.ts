@@ -11,7 +11,7 @@ import { quantile } from "../statistics.ts";
 import { offerLoad } from "./open-loop.ts";
 
 /** The load of a turn. As a line it is `warm 256 10` or `run 256 10`. */
-export interface Order {
+export interface Instruction {
   readonly isMeasured: boolean;
   /** Set for the warm-up of V8, which may leave out a delay. Its line starts with `compile`. */
   readonly isCompiling?: boolean;
@@ -27,7 +27,14 @@ export interface Order {
 /** The order that ends the measurement of a load. */
 export const REPORT = "report";
 
-export function lineOf({ isMeasured, isCompiling, clients, each, forMs, rate }: Order): string {
+export function lineOf({
+  isMeasured,
+  isCompiling,
+  clients,
+  each,
+  forMs,
+  rate,
+}: Instruction): string {
   return [isMeasured ? "run" : isCompiling ? "compile" : "warm", clients, each, forMs, rate]
     .join(" ")
     .trimEnd();
@@ -55,7 +62,7 @@ export interface Traffic {
 }
 
 export interface Loadable {
-  load(order: Order): Promise<Loaded>;
+  load(order: Instruction): Promise<Loaded>;
   traffic(): Promise<Traffic>;
 }
 
@@ -112,7 +119,7 @@ export class Clients {
     this.sequences = new Array<number>(count).fill(0);
   }
 
-  async run(order: Order, propose: Propose, runAll = asPromises): Promise<Loaded> {
+  async run(order: Instruction, propose: Propose, runAll = asPromises): Promise<Loaded> {
     const { sequences } = this;
     const { clients, each, rate } = order;
     if (rate) return offerLoad(order, (client) => propose(client, ++(sequences[client] as number)));
@@ -139,11 +146,14 @@ export interface LoadAlone {
 }
 
 /** Carries out the order of each turn until there are no more. Returns a line for each report. */
-export async function followOrders(cluster: Loadable, alone: LoadAlone): Promise<CommitsLine[]> {
+export async function followInstructions(
+  cluster: Loadable,
+  alone: LoadAlone,
+): Promise<CommitsLine[]> {
   const lines: CommitsLine[] = [];
   let window: Window | null = null;
-  let last: Order | undefined;
-  for await (const order of isAlone() ? ownOrders(alone) : parentsOrders()) {
+  let last: Instruction | undefined;
+  for await (const order of isAlone() ? ownInstructions(alone) : parentsInstructions()) {
     if (order === REPORT) {
       if (window !== null)
         lines.push({
@@ -162,7 +172,7 @@ export async function followOrders(cluster: Loadable, alone: LoadAlone): Promise
 }
 
 /** Offers a load to no cluster. This comes last, since V8 compiles the generator anew for the empty command. */
-async function measureFloor(order: Order): Promise<readonly number[]> {
+async function measureFloor(order: Instruction): Promise<readonly number[]> {
   const nothing = async (): Promise<void> => {};
   await offerLoad({ ...order, forMs: (order.forMs ?? 0) / 8 }, nothing);
   return quantilesUs((await offerLoad(order, nothing)).latenciesMs);
@@ -179,7 +189,7 @@ function quantilesUs(latenciesMs: readonly number[]): readonly number[] {
 class Window {
   readonly #before: Traffic;
   readonly #beganMs: number;
-  readonly #turns: Loaded[] = [];
+  readonly #slices: Loaded[] = [];
   #clients = 0;
   #commits = 0;
 
@@ -188,8 +198,8 @@ class Window {
     this.#beganMs = beganMs;
   }
 
-  add({ clients, each }: Order, loaded: Loaded): void {
-    this.#turns.push(loaded);
+  add({ clients, each }: Instruction, loaded: Loaded): void {
+    this.#slices.push(loaded);
     this.#clients = clients;
     this.#commits += loaded.commits ?? clients * each;
   }
@@ -197,8 +207,8 @@ class Window {
   close(endedMs: number, { messages, drops, elections }: Traffic): CommitsLine {
     // Read first, since sorting the latencies takes memory too.
     const peak = peakBytes();
-    const wallMs = this.#turns.reduce((sum, turn) => sum + turn.wallMs, 0);
-    const lateness = this.#turns.flatMap((turn) => turn.latenessMs ?? []);
+    const wallMs = this.#slices.reduce((sum, turn) => sum + turn.wallMs, 0);
+    const lateness = this.#slices.flatMap((turn) => turn.latenessMs ?? []);
     return {
       clients: this.#clients,
       commits: this.#commits,
@@ -207,15 +217,15 @@ class Window {
       messages: messages - this.#before.messages,
       ...(drops !== undefined && { drops: drops - (this.#before.drops ?? 0) }),
       ...(elections !== undefined && { elections: elections - (this.#before.elections ?? 0) }),
-      ...(this.#turns.some((turn) => turn.hasStalled) && { hasStalled: true }),
+      ...(this.#slices.some((turn) => turn.hasStalled) && { hasStalled: true }),
       peakBytes: peak,
       ...(lateness.length > 0 && { latenessUs: 1_000 * quantile(lateness, 0.99) }),
-      latencyUs: quantilesUs(this.#turns.flatMap((turn) => turn.latenciesMs)),
+      latencyUs: quantilesUs(this.#slices.flatMap((turn) => turn.latenciesMs)),
     };
   }
 }
 
-async function* parentsOrders(): AsyncGenerator<Order | typeof REPORT> {
+async function* parentsInstructions(): AsyncGenerator<Instruction | typeof REPORT> {
   for (let line = await turn(); line !== null; line = await turn()) {
     const [kind, clients, each, forMs = 0, rate = 0] = line.split(" ");
     yield kind === REPORT
@@ -231,7 +241,11 @@ async function* parentsOrders(): AsyncGenerator<Order | typeof REPORT> {
   }
 }
 
-function* ownOrders({ clients, warmMs, runMs }: LoadAlone): Generator<Order | typeof REPORT> {
+function* ownInstructions({
+  clients,
+  warmMs,
+  runMs,
+}: LoadAlone): Generator<Instruction | typeof REPORT> {
   const each = Math.ceil(1_000 / clients);
   for (const isMeasured of [false, true]) {
     const endMs = performance.now() + (isMeasured ? runMs : warmMs);

@@ -14,16 +14,16 @@ import { type Receiver, type Transport, weightOf } from "../../../raft/transport
 import {
   type ClusterSettings,
   heartbeatMsOf,
-  type Idiom,
+  type Style,
   snapshotIntervalOf,
+  type TrafficWithBytes,
   UNBATCHED,
-  type WeighedTraffic,
 } from "./cluster.ts";
-import { Ledger } from "./ledger.ts";
+import { AppliedCommands } from "./ledger.ts";
 
 export interface Member {
   readonly node: RaftNode<number>;
-  readonly ledger: Ledger;
+  readonly appliedCommands: AppliedCommands;
   readonly transport: CountedTransport;
 }
 
@@ -32,10 +32,13 @@ export async function newMember(
   settings: ClusterSettings,
   id: number,
   transport: Transport,
-  ledger: Ledger = new Ledger(settings.clients, settings.loss !== undefined),
+  appliedCommands: AppliedCommands = new AppliedCommands(
+    settings.clients,
+    settings.loss !== undefined,
+  ),
 ): Promise<Member> {
-  const { idiom, nodes, batching, electionTimeoutMs } = settings;
-  const newNode = await newNodeOf(idiom);
+  const { idiom: style, nodes, batching, electionTimeoutMs } = settings;
+  const newNode = await newNodeOf(style);
   const counted = new CountedTransport(transport);
   const node = newNode({
     id,
@@ -46,10 +49,10 @@ export async function newMember(
     snapshotEveryEntries: snapshotIntervalOf(settings.seed),
     storage: storageOf(settings, id),
     transport: counted,
-    stateMachine: ledger,
+    stateMachine: appliedCommands,
     ...(batching === "on" ? {} : UNBATCHED),
   });
-  return { node, ledger, transport: counted };
+  return { node, appliedCommands, transport: counted };
 }
 
 /** Returns the random numbers of a node, from 0 to 1, which depend only on the seed and the node. */
@@ -62,8 +65,8 @@ function drawsOf(seed: number, id: number): () => number {
 type NewNode = (options: NodeOptions<number>) => RaftNode<number>;
 
 /** Returns `newNode` of the idiom, and loads nothing of the other. */
-async function newNodeOf(idiom: Idiom): Promise<NewNode> {
-  if (idiom === "threads") return (await import("../../../raft/threads/index.ts")).newNode;
+async function newNodeOf(style: Style): Promise<NewNode> {
+  if (style === "threads") return (await import("../../../raft/threads/index.ts")).newNode;
   return (await import("../../../raft/csp/index.ts")).newNode;
 }
 
@@ -82,7 +85,7 @@ class CountedTransport implements Transport {
   #messages = 0;
   #bytes = 0;
   /** Whether to weigh the messages, which requires encoding each one. */
-  isWeighing = false;
+  isCountingBytes = false;
 
   constructor(transport: Transport) {
     this.#transport = transport;
@@ -91,7 +94,7 @@ class CountedTransport implements Transport {
     this.acceptsViews = transport.maxCommandBytes !== undefined;
   }
 
-  get traffic(): WeighedTraffic {
+  get traffic(): TrafficWithBytes {
     return { messages: this.#messages, bytes: this.#bytes };
   }
 
@@ -101,7 +104,7 @@ class CountedTransport implements Transport {
 
   send(message: Message): void {
     this.#messages++;
-    if (this.isWeighing) this.#bytes += weightOf(message);
+    if (this.isCountingBytes) this.#bytes += weightOf(message);
     this.#transport.send(message);
   }
 

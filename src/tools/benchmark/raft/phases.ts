@@ -1,6 +1,6 @@
 /** The lengths of a cluster's warm-up and measurement. */
 
-import type { Effort, SubjectPlan } from "../row.ts";
+import type { RunLength, SubjectPlan } from "../row.ts";
 import { type ClusterConfig, waits } from "./rows.ts";
 import type { PhaseLengths } from "./slices.ts";
 
@@ -8,7 +8,7 @@ import type { PhaseLengths } from "./slices.ts";
 const ONE_CLIENT_WARM_UP = Number.parseInt(process.versions.node, 10) >= 24 ? 140_000 : 10_000;
 
 /** Durations by effort. */
-export const PHASES: Readonly<Record<Effort, PhaseLengths>> = {
+export const PHASES: Readonly<Record<RunLength, PhaseLengths>> = {
   quick: { compileCommits: [0, 0], compileMs: 0, warmMs: 10, runMs: 30 },
   brief: {
     compileCommits: [12_000, ONE_CLIENT_WARM_UP],

@@ -14,14 +14,14 @@ import {
   type Batching,
   type Cluster,
   type ClusterSettings,
-  type Idiom,
+  type Deployment,
   LeaderLostError,
   leaderLost,
   type StorageKind,
-  type Substrate,
+  type Style,
 } from "./cluster.ts";
 import { type Allocation, COMMAND_BYTES, commandOf, settled } from "./ledger.ts";
-import { type CommitsLine, followOrders, type LoadAlone } from "./load.ts";
+import { type CommitsLine, followInstructions, type LoadAlone } from "./load.ts";
 
 export type NewCluster = (settings: ClusterSettings) => Cluster;
 
@@ -30,7 +30,7 @@ type Measures = Readonly<Record<string, (newCluster: () => Cluster) => Promise<o
 
 interface Task {
   readonly measure: string;
-  readonly substrate: Substrate;
+  readonly substrate: Deployment;
   readonly settings: ClusterSettings;
   readonly alone: LoadAlone;
 }
@@ -58,7 +58,7 @@ export function readFlags(args: readonly string[]): Task {
     },
   });
   const settings: ClusterSettings = {
-    idiom: values.idiom as Idiom,
+    idiom: values.idiom as Style,
     storage: values.storage as StorageKind,
     nodes: Number(values.nodes),
     clients: Number(values.clients),
@@ -73,15 +73,20 @@ export function readFlags(args: readonly string[]): Task {
   };
   const [warmMs, runMs] = [Number(values["warm-ms"]), Number(values["run-ms"])];
   const alone = { clients: settings.clients, warmMs, runMs };
-  return { measure: values.measure, substrate: values.substrate as Substrate, settings, alone };
+  return { measure: values.measure, substrate: values.substrate as Deployment, settings, alone };
 }
 
 export async function measureAndExit(
-  clusterOn: (substrate: Substrate) => Promise<NewCluster>,
+  clusterOn: (deployment: Deployment) => Promise<NewCluster>,
   more: Measures = {},
 ): Promise<void> {
-  const { measure: name, substrate, settings, alone } = readFlags(process.argv.slice(2));
-  const newCluster = await clusterOn(substrate);
+  const {
+    measure: name,
+    substrate: deployment,
+    settings,
+    alone,
+  } = readFlags(process.argv.slice(2));
+  const newCluster = await clusterOn(deployment);
   const measures: Measures = {
     commits: (cluster) => measureCommits(cluster(), alone),
     failover: (cluster) => measureFailover(cluster()),
@@ -107,14 +112,14 @@ async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<Commi
     proposed += loaded.commits ?? order.clients * order.each;
     return loaded;
   };
-  const lines = await followOrders({ load, traffic: () => cluster.traffic() }, alone);
+  const lines = await followInstructions({ load, traffic: () => cluster.traffic() }, alone);
   // Encoding the messages takes time, so they are weighed afterwards.
-  await cluster.weigh();
+  await cluster.startCountingBytes();
   const weighed: CommitsLine[] = [];
   for (const line of lines) {
     const { clients, commits } = line;
     const before = await cluster.traffic();
-    const each = Math.ceil(WEIGHED_COMMITS / clients);
+    const each = Math.ceil(BYTE_COUNTED_COMMITS / clients);
     await load({ isMeasured: false, clients, each });
     const bytes = (await cluster.traffic()).bytes - before.bytes;
     weighed.push({ ...line, bytes: Math.round((bytes * commits) / (clients * each)) });
@@ -125,7 +130,7 @@ async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<Commi
 }
 
 /** The least number of commands whose messages are weighed. A heartbeat among them hardly counts. */
-const WEIGHED_COMMITS = 200;
+const BYTE_COUNTED_COMMITS = 200;
 
 export interface MemoryLine {
   readonly bytesANode: number;

@@ -8,15 +8,15 @@ import { randomInt } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Command, onOneCore } from "../processes/cores.ts";
-import { type Ended, runInTurn } from "../processes/group.ts";
+import { type Ended, runInterleaved } from "../processes/group.ts";
 import {
-  type Effort,
   type Measured,
   type MeasureRound,
   type Outcome,
   type RowPlan,
+  type RunLength,
   type SubjectPlan,
-  withGuests,
+  withSharedRows,
 } from "../row.ts";
 import { sum } from "../statistics.ts";
 import { workOf } from "../work.ts";
@@ -61,7 +61,7 @@ export interface ClusterCommand extends Command, Partial<Part> {
 
 /** The programs of a suite. */
 export interface Clusters {
-  readonly effort: Effort;
+  readonly runLength: RunLength;
   /** The parent of the nodes' files. The folder for temporary files may be in memory, where a sync costs nothing. */
   readonly scratch: string;
   /** The time for one turn, after which a program counts as hanging. */
@@ -88,12 +88,12 @@ export function measureClusters(wanted: readonly RowPlan[], clusters: Clusters):
 function scheduleOf(
   row: RowPlan,
   wanted: readonly RowPlan[],
-  { effort, phasesOf: adapt = (usual) => usual }: Clusters,
+  { runLength, phasesOf: adapt = (usual) => usual }: Clusters,
 ): { readonly loads: readonly number[]; readonly phases: PhaseLengths } {
-  const clients = withGuests(row, wanted).map((each) => configIn(each).clients);
+  const clients = withSharedRows(row, wanted).map((each) => configIn(each).clients);
   return {
     loads: [...new Set(clients)].sort((a, b) => a - b),
-    phases: phasesOf(configIn(row), row.subjects, adapt(PHASES[effort], row)),
+    phases: phasesOf(configIn(row), row.subjects, adapt(PHASES[runLength], row)),
   };
 }
 
@@ -117,8 +117,13 @@ async function runRound(
       const plans = subjects.map((subject) => placed(subject, flags, config, lane, clusters));
       const starts = plans.filter((plan) => "command" in plan);
       const parts = starts.map((start) => ({ compiles: true, share: 1, planted: 0, ...start }));
-      const script = config.measure === "commits" ? slicesOf(parts, loads, phases) : undefined;
-      const ended = await runInTurn<Line>(starts, clusters.timeoutMs ?? TIMEOUT_MS, signal, script);
+      const schedule = config.measure === "commits" ? slicesOf(parts, loads, phases) : undefined;
+      const ended = await runInterleaved<Line>(
+        starts,
+        clusters.timeoutMs ?? TIMEOUT_MS,
+        signal,
+        schedule,
+      );
       const fallBacks = starts.flatMap(({ fallBack }, at) =>
         ended[at]?.lines.length === 0 ? (fallBack ?? []) : [],
       );
@@ -127,7 +132,7 @@ async function runRound(
         attempt--;
         continue;
       }
-      const failures = ended.map((each) => failureIn(each, clusters.effort));
+      const failures = ended.map((each) => failureIn(each, clusters.runLength));
       const isLossy = config.measure === "failover" && (config.loss ?? 0) > 0;
       if (!isLossy && failures.some((failure) => failure?.isVoid) && attempt < ATTEMPTS) continue;
       return plans.map((plan, i) => {
@@ -150,10 +155,10 @@ async function runRound(
             derived: [workOf("election timeout", Number(flags["election-ms"]), "ms")],
           }),
         });
-        const guests = withGuests(row, wanted)
+        const sharedRows = withSharedRows(row, wanted)
           .slice(1)
           .map((each) => [each.name, outcomeIn(each)]);
-        return { ...outcomeIn(row), sharedResults: Object.fromEntries(guests) };
+        return { ...outcomeIn(row), sharedResults: Object.fromEntries(sharedRows) };
       });
     }
   } finally {
@@ -210,13 +215,13 @@ export function estimateRoundMs(
 
 /** Returns why a process has no figures. A quick run only checks answers, so it takes them even after an election. */
 function failureIn(
-  { lines, trouble }: Ended<Line>,
-  effort: Effort,
+  { lines, error }: Ended<Line>,
+  runLength: RunLength,
 ): { readonly reason: string; readonly isVoid: boolean } | null {
   const last = lines.at(-1);
-  if (last === undefined || trouble !== "")
-    return { reason: trouble || "printed no result", isVoid: false };
-  if (!("interrupted" in last) || (effort === "quick" && lines.length > 1)) return null;
+  if (last === undefined || error !== "")
+    return { reason: error || "printed no result", isVoid: false };
+  if (!("interrupted" in last) || (runLength === "quick" && lines.length > 1)) return null;
   return {
     reason: `no leader lasted in any of ${ATTEMPTS} attempts: ${last.interrupted}`,
     isVoid: true,

@@ -6,8 +6,8 @@
  * programs whose speed is unknown, have equal time instead.
  */
 
-import type { Script } from "../processes/group.ts";
-import { lineOf, type Order, REPORT } from "./load.ts";
+import type { Schedule } from "../processes/group.ts";
+import { type Instruction, lineOf, REPORT } from "./load.ts";
 
 /** The lengths of the phases. Times are those of the slowest cluster. */
 export interface PhaseLengths {
@@ -57,14 +57,14 @@ const MAX_WARM_CLIENTS = 256;
 /** One client leaves little for the garbage collector, whose rare long runs are most of the noise. It needs less time. */
 const ONE_CLIENT_SHARE = 0.4;
 
-const OPEN_WARM_TURNS = 4;
+const OPEN_WARM_SLICES = 4;
 
 /** Returns the orders for these numbers of clients, one after the other. */
 export function* slicesOf(
   parts: readonly Part[],
   loads: readonly number[],
   phases: PhaseLengths,
-): Script {
+): Schedule {
   if (phases.commandsEach !== undefined)
     return yield* fixedLoad(parts, Math.max(...loads), phases.commandsEach);
   const teams: readonly Team[] = phases.hasEqualTime
@@ -83,9 +83,9 @@ export function* slicesOf(
     const speeds = yield* together(teams, (team) => warmUp(team, { clients }, warmMs));
     const whole = { isMeasured: true, clients, each: 1, forMs: phases.runMs, rate: phases.rate };
     // An open loop takes other paths through the code, and so does the end of its turn. V8 has to compile them all.
-    for (let i = 0; phases.rate && i < OPEN_WARM_TURNS; i++)
+    for (let i = 0; phases.rate && i < OPEN_WARM_SLICES; i++)
       yield parts.map(() =>
-        lineOf({ ...whole, isMeasured: false, forMs: phases.runMs / OPEN_WARM_TURNS }),
+        lineOf({ ...whole, isMeasured: false, forMs: phases.runMs / OPEN_WARM_SLICES }),
       );
     if (phases.isContinuous) yield parts.map(() => lineOf(whole));
     else
@@ -158,7 +158,7 @@ function measuredEach(speed: Speed | undefined, { hasEqualTime }: PhaseLengths):
 /** Ends after this time or so many commits. */
 function* warmUp(
   parts: Team,
-  load: Pick<Order, "clients" | "isCompiling">,
+  load: Pick<Instruction, "clients" | "isCompiling">,
   lengthMs: number,
   commits: number = Number.POSITIVE_INFINITY,
 ): Phase<Speed> {
@@ -176,7 +176,7 @@ function* warmUp(
   return { each: Math.round(each), commandMs };
 }
 
-function* measure(parts: Team, order: Order, runMs: number): Phase<void> {
+function* measure(parts: Team, order: Instruction, runMs: number): Phase<void> {
   let owed = parts.map(() => 0);
   for (let spentMs = 0; spentMs < runMs; ) {
     spentMs += Math.max(...(yield linesOf(parts, order)));
@@ -188,7 +188,7 @@ function* measure(parts: Team, order: Order, runMs: number): Phase<void> {
   }
 }
 
-function linesOf(parts: Team, order: Order): readonly (string | null)[] {
+function linesOf(parts: Team, order: Instruction): readonly (string | null)[] {
   return parts.map(
     (part) =>
       part && lineOf({ ...order, each: Math.max(MIN_EACH, Math.round(order.each * part.share)) }),

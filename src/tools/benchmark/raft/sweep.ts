@@ -28,7 +28,7 @@ import { FAILOVER_NOTE } from "./twins.ts";
 export interface RaftPrograms
   extends Omit<Suite, "plan" | "measure" | "rows" | "parameters" | "sideBySide">,
     Required<Pick<Suite, "rows" | "parameters" | "sideBySide">>,
-    Omit<Clusters, "effort" | "scratch"> {
+    Omit<Clusters, "runLength" | "scratch"> {
   subjectsOf(setting: Setting): readonly SubjectPlan[];
   /** Adapts the cluster of a metric to these programs. */
   adapt?(config: ClusterConfig, metric: string): ClusterConfig;
@@ -77,10 +77,10 @@ export function raftSweep(programs: RaftPrograms): Suite {
       metric === "latency-one-client" ||
       (metric !== "failover" && !rows.some(({ name }) => name === sameAs?.name)),
     leadingColumns: { nodes: "", clients: "", bytes: "", delay_ms: 0, loss: 0, storage: "memory" },
-    plan: (_effort, _variants, settings = productOf(programs.parameters)) =>
+    plan: (_runLength, _variants, settings = productOf(programs.parameters)) =>
       withoutRepeats(programs, rowsOf(programs, settings)),
-    measure: (effort, rows) => measureClusters(rows, { ...clusters, effort }),
-    roundMs: (row, rows, effort) => estimateRoundMs(row, rows, { ...clusters, effort }),
+    measure: (runLength, rows) => measureClusters(rows, { ...clusters, runLength }),
+    roundMs: (row, rows, runLength) => estimateRoundMs(row, rows, { ...clusters, runLength }),
     conditions: (settings) => [...programs.caveats(settings), conditionsOf(programs, settings)],
     ...programs,
   };
@@ -153,7 +153,7 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
     const host: RowPlan = isOpen ? of("latency") : { ...of("throughput"), clock };
     const other = clock === "wall" ? "cpu" : "wall";
     // A sweep asks how latency depends on the load, so it measures that of all its clients.
-    const guests: readonly RowPlan[] = [
+    const sharedRows: readonly RowPlan[] = [
       {
         ...host,
         name: `${host.name}-${other}`,
@@ -165,7 +165,7 @@ function rowsOf(programs: RaftPrograms, settings: readonly Setting[]): readonly 
     ];
     const rows = [
       host,
-      ...guests.map((row) => (configIn(row).commandsEach ? row : { ...row, sameAs: host })),
+      ...sharedRows.map((row) => (configIn(row).commandsEach ? row : { ...row, sameAs: host })),
       ...(isOpen ? [] : [of("idle-memory"), of("failover")]),
     ];
     return rows

@@ -2,29 +2,29 @@
 
 import type { RowResult } from "../results.ts";
 import type { Pair, SubjectPlan } from "../row.ts";
-import type { Idiom, Substrate } from "./cluster.ts";
+import type { Deployment, Style } from "./cluster.ts";
 import type { ClusterConfig } from "./rows.ts";
 
-const SUBSTRATES = {
+const DEPLOYMENTS = {
   "event-loop": "event loop",
   "worker-threads": "worker threads",
   tcp: "processes",
   processes: "processes",
-} as const satisfies Readonly<Record<Substrate, SubjectPlan["substrate"]>>;
+} as const satisfies Readonly<Record<Deployment, SubjectPlan["substrate"]>>;
 
-export function twin(idiom: Idiom, substrate: Substrate): SubjectPlan {
+export function fullRaftSubject(style: Style, deployment: Deployment): SubjectPlan {
   return {
-    name: `${idiom}-${substrate}`,
-    title: `${idiom === "csp" ? "goroutines" : "threads"}, ${SUBSTRATES[substrate]}`,
+    name: `${style}-${deployment}`,
+    title: `${style === "csp" ? "goroutines" : "threads"}, ${DEPLOYMENTS[deployment]}`,
     side: "ours",
-    idiom: idiom === "csp" ? "go" : "threads",
-    substrate: SUBSTRATES[substrate],
-    ...(substrate !== "event-loop" && { hasManyCores: true }),
+    idiom: style === "csp" ? "go" : "threads",
+    substrate: DEPLOYMENTS[deployment],
+    ...(deployment !== "event-loop" && { hasManyCores: true }),
   };
 }
 
 /** On one event loop and in memory, the twins must send the same messages. Elsewhere timing decides the size of a batch. */
-export const TWIN_PAIRS: readonly Pair[] = [
+export const FULL_RAFT_PAIRS: readonly Pair[] = [
   { one: "csp-event-loop", other: "threads-event-loop", isClose: true },
   { one: "csp-worker-threads", other: "threads-worker-threads", isSameJob: true, isClose: true },
   { one: "csp-tcp", other: "threads-tcp", isSameJob: true, isClose: true },
@@ -35,10 +35,10 @@ export const FAILOVER_NOTE =
   "Both Rafts draw the same election timeouts, so a difference between them is noise.";
 
 /** Returns a line for each answer about the twins: "Goroutines, commits, 256 clients: 0.96x the speed of threads". */
-export function twinsInWords(rows: readonly RowResult[]): readonly string[] {
+export function fullRaftsInWords(rows: readonly RowResult[]): readonly string[] {
   return rows.flatMap(({ title, answers }) =>
     answers
-      .filter(({ one }) => TWIN_PAIRS.some((pair) => pair.one === one))
+      .filter(({ one }) => FULL_RAFT_PAIRS.some((pair) => pair.one === one))
       .map(({ words }) => `Goroutines, ${title}: ${words}.`),
   );
 }

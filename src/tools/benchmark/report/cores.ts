@@ -11,7 +11,7 @@ interface Measurements {
 }
 
 /** Every suite sets GOMAXPROCS for Go, so that limit holds even where a process cannot be pinned. */
-const isGo = ({ substrate }: SubjectPlan): boolean => substrate === "goroutines";
+const isGo = ({ substrate: deployment }: SubjectPlan): boolean => deployment === "goroutines";
 
 /** Returns undefined for virtual time, which no core affects, and for a run from before 0.4.0, which does not tell. */
 export function coresOf(

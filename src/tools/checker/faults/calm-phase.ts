@@ -27,13 +27,13 @@ const EXTRA_MS = { virtual: 300_000, real: 30_000 };
 /** A commit that takes this many election timeouts, which is at least 25 round trips, has waited in a queue. */
 const SLOW_COMMIT_TIMEOUTS = 0.5;
 
-export async function calmPhase(trial: Trial): Promise<void> {
+export async function recoveryPhase(trial: Trial): Promise<void> {
   const { ids, safety, random } = trial;
   // In some runs, a bare majority has to recover first.
-  await trial.calm(random.chance(0.4) ? random.sample(ids, ids.length - safety.majority) : []);
+  await trial.endFaults(random.chance(0.4) ? random.sample(ids, ids.length - safety.majority) : []);
   const expectProgress = newGoal(trial);
   await expectProgress();
-  await trial.reunite();
+  await trial.healAll();
   await expectProgress();
   await expectStableLeader(trial);
 }

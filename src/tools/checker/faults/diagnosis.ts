@@ -10,7 +10,7 @@ const SAMPLES = 5;
 /** The time for nodes to start without any of them campaigning, in election timeouts. */
 const START_TIMEOUTS = 0.25;
 /** The time after which a wait counts as endless. The network is down by then, so even a slow node has become idle. */
-const patienceOf = ({ isVirtual }: Harness): number => (isVirtual ? 10_000 : 1_500);
+const timeoutOf = ({ isVirtual }: Harness): number => (isVirtual ? 10_000 : 1_500);
 
 /** May stop the `running` nodes, to find one that is blocked. `senders` collects the nodes that send meanwhile. */
 export async function examine(
@@ -26,7 +26,7 @@ export async function examine(
   if (isLifecycleStall(stall) || waits.some((wait) => kindOf(wait) === "lock"))
     return { stall, waits };
   for (const id of running) {
-    if (!(await stops(harness, cluster, id, patienceOf(harness))))
+    if (!(await stops(harness, cluster, id, timeoutOf(harness))))
       return { stall, waits: await lastingWaits(harness, cluster), unstoppable: id };
   }
   return { stall, waits };
@@ -58,7 +58,7 @@ export async function lastingWaits(harness: Harness, cluster: Cluster): Promise<
     ({ operation, frames }) => operation !== "sleep" && frames.length > 0,
   );
   for (let sample = 0; sample < SAMPLES && waits.length > 0; sample++) {
-    await harness.sleep(patienceOf(harness) / SAMPLES);
+    await harness.sleep(timeoutOf(harness) / SAMPLES);
     const keys = new Set((await cluster.inspect()).map(({ key }) => key));
     waits = waits.filter(({ key }) => keys.has(key));
   }

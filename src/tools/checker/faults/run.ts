@@ -11,7 +11,7 @@ import type { Event, Message } from "../properties/events.ts";
 import { History } from "../properties/history.ts";
 import type { Stage } from "../properties/stages.ts";
 import { Stall, Violation } from "../properties/violation.ts";
-import { calmPhase } from "./calm-phase.ts";
+import { recoveryPhase } from "./calm-phase.ts";
 import { idleWaits } from "./diagnosis.ts";
 import { Abandoned, type Execution, type Harness, type Runner } from "./harness.ts";
 import { latencyOf } from "./network.ts";
@@ -100,7 +100,7 @@ export async function runSeed(
       // Real time allows too few seeds to leave any without pauses at `apply`.
       if (pausesGoroutines(seed)) trial.pauseGoroutines(pausesApply(seed) || !harness.isVirtual);
       await scenario.play(trial);
-      await calmPhase(trial);
+      await recoveryPhase(trial);
       for (const id of trial.ids) await trial.stop(id);
     });
     if (stall === undefined) return;

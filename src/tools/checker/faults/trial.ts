@@ -173,7 +173,7 @@ export class Trial {
     this.#record({ kind: "partition", cutOff, only });
   }
 
-  /** Lets goroutines overtake each other at a lock or at `apply`, until `calm`. Does nothing if the runner has no such fault. */
+  /** Lets goroutines overtake each other at a lock or at `apply`, until `endFaults`. Does nothing if the runner has no such fault. */
   pauseGoroutines(atApply: boolean): void {
     if (this.#cluster.pauseGoroutines === undefined) return;
     const apply = atApply ? APPLY_PAUSE_TIMEOUTS : 0;
@@ -182,7 +182,7 @@ export class Trial {
   }
 
   /** Ends all faults, except that the nodes in `absent` stay down, or cut off in the stages without restarts. */
-  async calm(absent: readonly number[]): Promise<void> {
+  async endFaults(absent: readonly number[]): Promise<void> {
     this.triggers = {};
     if (this.#pauseTimeouts > 0) await this.#endPauses();
     await this.until(() => this.#restarting.size === 0);
@@ -192,8 +192,8 @@ export class Trial {
     this.#record({ kind: "calm", cutOff });
   }
 
-  /** Brings back the nodes that `calm` left out. */
-  async reunite(): Promise<void> {
+  /** Brings back the nodes that `endFaults` left out. */
+  async healAll(): Promise<void> {
     this.partition([]);
     for (const { id, isUp } of this.safety.nodes) if (!isUp) await this.start(id);
   }

@@ -16,8 +16,8 @@ const FIRST_WITH_VIRTUAL_TIME = 25;
 /** The text up to the first declaration outside a comment, which includes all imports. */
 const HEADER = /(?:\/\/[^\n]*|\/\*.*?\*\/|(?!^(?:const|var|type|func)\b).)*/ms;
 /** The standard packages that the checker replaces in virtual time. */
-const STAND_INS = ["context", "sync", "time"];
-const STAND_IN_IMPORT = new RegExp(`"(${STAND_INS.join("|")})"`, "g");
+const FAKED_PACKAGES = ["context", "sync", "time"];
+const FAKE_IMPORT = new RegExp(`"(${FAKED_PACKAGES.join("|")})"`, "g");
 /** Any use of the packages that reach files, except for common members that cannot. */
 const FILE_ACCESS =
   /\b(?:ioutil|syscall|os)\.(?!Std|Args|Exit|Getenv|LookupEnv|Getpid|Signal|Interrupt|SIG|Discard)[A-Z]/;
@@ -102,7 +102,7 @@ async function writeModule(
   const copy = async (source: string, name: string) => write(name, await read(source));
   const source = new TextDecoder().decode(await readFile(path));
   const program = isVirtual
-    ? source.replace(HEADER, (header) => header.replace(STAND_IN_IMPORT, '"raft/$1"'))
+    ? source.replace(HEADER, (header) => header.replace(FAKE_IMPORT, '"raft/$1"'))
     : source;
   await write("go.mod", `module raft\n\ngo 1.${minor}\n`);
   const files = packageFiles({
@@ -119,5 +119,5 @@ async function writeModule(
     await copy(`${name}.go`, `driver/goroutine-kit-${name}.go`);
   await copy("sync/pauses.go", "sync/goroutine-kit-pauses.go");
   if (!isVirtual) return;
-  for (const name of STAND_INS) await copy(`${name}/${name}.go`, `${name}/${name}.go`);
+  for (const name of FAKED_PACKAGES) await copy(`${name}/${name}.go`, `${name}/${name}.go`);
 }

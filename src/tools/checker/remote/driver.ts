@@ -13,7 +13,7 @@ import type { Action, Ending, Output, Request } from "./protocol.ts";
 
 /** Sets a report apart from the program's own output. */
 const MARKER = "@raft-event ";
-const PATIENCE_SECONDS = 120;
+const TIMEOUT_SECONDS = 120;
 const KEPT_CHARACTERS = 256_000;
 const SHOWN_LINES = 8;
 const ENDINGS: readonly string[] = [
@@ -52,7 +52,7 @@ export interface Launch {
   readonly explainCrash?: (stderr: string) => Violation | Ending | undefined;
 }
 
-export interface Turn {
+export interface Advance {
   readonly reports: (Action | Output)[];
   readonly ending: Ending | Violation;
 }
@@ -64,11 +64,11 @@ export class Driver {
   readonly #temporary: string;
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<void>;
-  readonly #reports: Turn["reports"] = [];
+  readonly #reports: Advance["reports"] = [];
   #rest = "";
   #silentSeconds = 0;
-  #finalEnding: Turn["ending"] | undefined;
-  #answer: ((turn: Turn) => void) | undefined;
+  #finalEnding: Advance["ending"] | undefined;
+  #answer: ((turn: Advance) => void) | undefined;
 
   constructor(
     { command: [executable = "", ...args], env, folder, isolation, explainCrash }: Launch,
@@ -100,8 +100,8 @@ export class Driver {
     });
     // Counts ticks instead of reading a clock, so that time spent suspended is not held against the program.
     const watchdog = setInterval(() => {
-      if (++this.#silentSeconds > PATIENCE_SECONDS)
-        this.#end(tooSlow(`The program did not respond for ${PATIENCE_SECONDS} s.`));
+      if (++this.#silentSeconds > TIMEOUT_SECONDS)
+        this.#end(tooSlow(`The program did not respond for ${TIMEOUT_SECONDS} s.`));
     }, 1000);
     const kill = () => void child.kill("SIGKILL");
     signal.addEventListener("abort", kill);
@@ -122,7 +122,7 @@ export class Driver {
     );
   }
 
-  exchange(request: Request): Promise<Turn> {
+  exchange(request: Request): Promise<Advance> {
     return new Promise((resolve) => {
       this.#answer = resolve;
       if (this.#finalEnding === undefined) this.#child.stdin.write(`${JSON.stringify(request)}\n`);
@@ -152,7 +152,7 @@ export class Driver {
     }
   }
 
-  #end(ending: Turn["ending"]): void {
+  #end(ending: Advance["ending"]): void {
     const isIdle = "kind" in ending && ending.kind === "idle";
     if (isIdle) this.cpuMs = ending.cpuMs;
     else this.#finalEnding ??= ending;

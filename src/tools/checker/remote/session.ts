@@ -9,12 +9,12 @@ import type { Cluster, Execution, Harness, Listener } from "../faults/harness.ts
 import { listFrames } from "../properties/deadlock.ts";
 import type { Message } from "../properties/events.ts";
 import { Violation } from "../properties/violation.ts";
-import type { Driver, Launch, Turn } from "./driver.ts";
+import type { Advance, Driver, Launch } from "./driver.ts";
 import { quote } from "./frames.ts";
 import type { Action, Begin, Call, Request, Wait } from "./protocol.ts";
 
 /** Keeps the work of a turn small, so that a driver can tell a busy program from an endless loop. */
-const LONGEST_TURN_MS = 250;
+const MAX_ADVANCE_MS = 250;
 /** Timers this close together fire in one turn. */
 const RESOLUTION_MS = 0.01;
 
@@ -82,7 +82,7 @@ export class Session implements Harness {
     for (;;) {
       await this.#settle();
       if (isDone) return;
-      if (this.#nextMs() > this.#nowMs + RESOLUTION_MS) await this.#takeTurn();
+      if (this.#nextMs() > this.#nowMs + RESOLUTION_MS) await this.#advance();
       while (this.#nextMs() <= this.#nowMs + RESOLUTION_MS) this.#timers.shift()?.fire();
     }
   }
@@ -155,9 +155,9 @@ export class Session implements Harness {
     if (this.#errors.length > 0) throw this.#errors[0];
   }
 
-  async #takeTurn(): Promise<void> {
+  async #advance(): Promise<void> {
     const fromMs = this.#nowMs;
-    const untilMs = Math.min(this.#nextMs(), fromMs + LONGEST_TURN_MS);
+    const untilMs = Math.min(this.#nextMs(), fromMs + MAX_ADVANCE_MS);
     const request = { begin: this.#begin, calls: this.#calls.splice(0), untilMs };
     this.#begin = undefined;
     const { reports, ending } = await this.#driver.exchange(request);
@@ -190,7 +190,7 @@ export class Session implements Harness {
 }
 
 /** Orders a node's simultaneous messages by receiver, so that the random order of a Go map does not change the faults. */
-function sortBroadcasts(reports: Turn["reports"]): Turn["reports"] {
+function sortBroadcasts(reports: Advance["reports"]): Advance["reports"] {
   const sorted = [...reports];
   let broadcast: { at: number; send: Action & { kind: "send" } }[] = [];
   const finish = () => {

@@ -96,7 +96,7 @@ export function formatStep({ ms, text }: Pick<Step, "ms" | "text">): string {
 
 type Draft = Omit<Step, "ms" | "at">;
 
-class Narrator {
+class EventLog {
   readonly steps: Step[] = [];
   /** The things that are told only once, such as a node's campaign in a term. */
   readonly #told = new Set<string>();
@@ -153,8 +153,8 @@ class Narrator {
   }
 
   #sent({ from: node, to, term, body }: Message): void {
-    const once = (kind: Step["kind"], deed: string) => {
-      const text = `node ${node} ${deed} term ${term}`;
+    const once = (kind: Step["kind"], label: string) => {
+      const text = `node ${node} ${label} term ${term}`;
       if (this.#isFirst(text)) this.#tell({ kind, node, term, text });
     };
     if (body.kind === "RequestVote") once("campaign", "starts an election for");
@@ -190,23 +190,23 @@ class Narrator {
     kind: Step["kind"],
     node: number,
     index: number,
-    deed: (entries: string) => string,
+    label: (entries: string) => string,
   ): void {
-    const key = `${node} ${deed("")}`;
+    const key = `${node} ${label("")}`;
     let step = this.#open.get(key);
     if (step?.range?.[1] !== index - 1 || this.#ms - step.ms > 1) {
       step = this.#push({ kind, node, text: "" });
       this.#open.set(key, step);
     }
     step.range = [step.range?.[0] ?? index, index];
-    step.text = `node ${node} ${deed(nameEntries(...step.range))}`;
+    step.text = `node ${node} ${label(nameEntries(...step.range))}`;
   }
 }
 
 export function narrate(events: readonly TimedEvent[]): Step[] {
-  const narrator = new Narrator();
-  for (const [at, event] of events.entries()) narrator.add(event, at);
-  return narrator.steps;
+  const eventLog = new EventLog();
+  for (const [at, event] of events.entries()) eventLog.add(event, at);
+  return eventLog.steps;
 }
 
 /** Selects the steps that explain a violation, in their original order. */

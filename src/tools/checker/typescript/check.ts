@@ -8,7 +8,7 @@ import { failureOf, NO_RUNS, type Verdict } from "../report/failure.ts";
 import { type Exit, supervise } from "./subprocess.ts";
 import { SPIN_LIMIT_MS, SPINNING } from "./watchdog.ts";
 
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const HEAP_MB = 1024;
 
 /** A line from the child. An empty one is a heartbeat. */
@@ -34,7 +34,7 @@ export async function checkTypeScript(
       JSON.stringify(job),
     ],
     signal,
-    patienceMs: PATIENCE_MS,
+    timeoutMs: TIMEOUT_MS,
     onLine(line) {
       const update = JSON.parse(line) as Update;
       state = { ...state, ...update };
@@ -52,7 +52,7 @@ function explainExit({ isStuck, cause, stderr }: Exit): Violation {
   const advice = "Look for a loop or a recursion that never ends.";
   if (isStuck)
     return tooSlow(
-      `The program made no progress for ${PATIENCE_MS / 1000} s, but used little CPU time.`,
+      `The program made no progress for ${TIMEOUT_MS / 1000} s, but used little CPU time.`,
     );
   if (stderr.includes(SPINNING))
     return new Violation(

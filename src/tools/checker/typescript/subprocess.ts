@@ -17,7 +17,7 @@ export interface Supervision {
   /** Receives the lines of the child's file descriptor 3. If it throws, the child is killed and `supervise` rejects. */
   readonly onLine: (line: string) => void;
   /** The time after which a silent child is killed. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
@@ -32,7 +32,7 @@ export interface Exit {
 export async function supervise({
   command,
   onLine,
-  patienceMs,
+  timeoutMs,
   signal,
 }: Supervision): Promise<Exit> {
   const [executable = "", ...args] = command;
@@ -47,7 +47,7 @@ export async function supervise({
   // Counts ticks instead of reading a clock, so that time spent suspended is not held against the program.
   const watchdog = setInterval(() => {
     idleMs += TICK_MS;
-    isStuck ||= idleMs > patienceMs;
+    isStuck ||= idleMs > timeoutMs;
     if (isStuck || signal.aborted) kill();
   }, TICK_MS);
   process.on("exit", kill);

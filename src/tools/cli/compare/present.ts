@@ -9,7 +9,7 @@ import { renderTable } from "../../benchmark/report/table.ts";
 import { tablesOf } from "../../benchmark/report/tables.ts";
 import { capitalized } from "../../benchmark/report/words.ts";
 import type { Values } from "../command-line.ts";
-import { type RUN_OPTIONS, readEffort } from "../run-options.ts";
+import { type RUN_OPTIONS, readRunLength } from "../run-options.ts";
 import {
   type EXPORT_OPTIONS,
   type ExportFile,
@@ -42,7 +42,10 @@ export function openOutlets(
   return {
     output,
     exports,
-    display: new Display(text, { effort: readEffort(values).effort, json: values.json ?? false }),
+    display: new Display(text, {
+      runLength: readRunLength(values).runLength,
+      json: values.json ?? false,
+    }),
   };
 }
 

@@ -3,9 +3,9 @@
 import type { SuitePlan } from "../../benchmark/comparison.ts";
 import { metricOf } from "../../benchmark/report/findings.ts";
 import {
-  type Effort,
   plainName,
   type RowPlan,
+  type RunLength,
   type Setting,
   type VariantSet,
 } from "../../benchmark/row.ts";
@@ -15,7 +15,7 @@ import { UsageError } from "../command-line.ts";
 export class UnknownRowError extends UsageError {}
 
 export interface Selection {
-  readonly effort: Effort;
+  readonly runLength: RunLength;
   readonly only?: string | undefined;
   readonly peers?: string | undefined;
   /** Default: "usual". `peers` chooses from all. */
@@ -40,15 +40,17 @@ export function selectPlan(suites: readonly Suite[], selection: Selection): read
 /** @throws {UsageError} if a name is unknown, or a selected row cannot be measured. */
 export function selectRows(
   suite: Suite,
-  { effort, only = suite.name, peers, variants = "usual", settings }: Selection,
+  { runLength, only = suite.name, peers, variants = "usual", settings }: Selection,
 ): readonly RowPlan[] {
   const names = only.split(",");
-  const planAt = (each: Effort): readonly RowPlan[] =>
+  const planAt = (each: RunLength): readonly RowPlan[] =>
     suite.plan(each, peers === undefined ? variants : "all", settings);
   const missingFrom = (rows: readonly RowPlan[]): string | undefined =>
-    names.find((name) => rowsNamed(suite, rows, name, effort).length === 0);
+    names.find((name) => rowsNamed(suite, rows, name, runLength).length === 0);
   // A quick run may plan only a few rows, but can check any other on request.
-  const planned = planAt(effort === "quick" && missingFrom(planAt(effort)) ? "brief" : effort);
+  const planned = planAt(
+    runLength === "quick" && missingFrom(planAt(runLength)) ? "brief" : runLength,
+  );
   const missing = missingFrom(planned);
   if (missing !== undefined) throw missingRowError(suite, planned, missing);
   const programs = peers?.split(",").flatMap((name) => suite.aliases?.[name] ?? name);
@@ -56,7 +58,7 @@ export function selectRows(
   const unknown = programs?.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new UsageError(`--peers: unknown name ${unknown}; choose from ${known.join(", ")}`);
-  const selected = new Set(names.flatMap((name) => rowsNamed(suite, planned, name, effort)));
+  const selected = new Set(names.flatMap((name) => rowsNamed(suite, planned, name, runLength)));
   const rows = planned.filter((row) => selected.has(row));
   const reason = rows.map((row) => suite.refuse?.(row)).find(Boolean);
   if (reason !== undefined) throw new UsageError(reason);
@@ -81,10 +83,10 @@ function rowsNamed(
   suite: Suite,
   rows: readonly RowPlan[],
   given: string,
-  effort: Effort,
+  runLength: RunLength,
 ): readonly RowPlan[] {
   if (given === suite.name) {
-    const usual = rows.filter((row) => suite.defaultRows?.(effort)?.includes(plainName(row)));
+    const usual = rows.filter((row) => suite.defaultRows?.(runLength)?.includes(plainName(row)));
     return usual.length > 0 ? usual : rows;
   }
   const name = withoutSuite(suite, given);

@@ -9,7 +9,7 @@ import {
 import type { Display, Output } from "../../benchmark/display.ts";
 import { settingsOf } from "../../benchmark/parameters.ts";
 import { LANES } from "../../benchmark/processes/cores.ts";
-import { twinsInWords } from "../../benchmark/raft/twins.ts";
+import { fullRaftsInWords } from "../../benchmark/raft/twins.ts";
 import { conditionsOf, Findings } from "../../benchmark/report/findings.ts";
 import { estimateText, ProgressBar } from "../../benchmark/report/progress.ts";
 import { capitalized } from "../../benchmark/report/words.ts";
@@ -18,7 +18,7 @@ import { sum } from "../../benchmark/statistics.ts";
 import { type Command, type Kinds, runCommand, UsageError, type Values } from "../command-line.ts";
 import { quotingHint } from "../quoting-hint.ts";
 import { openHistory, saveRun } from "../run-history.ts";
-import { RUN_OPTIONS, readEffort } from "../run-options.ts";
+import { RUN_OPTIONS, readRunLength } from "../run-options.ts";
 import { EXPORT_OPTIONS } from "./export-files.ts";
 import { type Outlets, openOutlets, present } from "./present.ts";
 import { execute, type Run } from "./run.ts";
@@ -94,14 +94,14 @@ export async function runSession(
 ): Promise<number> {
   const { suite, rows, remarks = [] } = session;
   const settings = new Set(settingsOf(rows).map((setting) => JSON.stringify(setting))).size;
-  const asked = readEffort(values);
+  const asked = readRunLength(values);
   const request: ComparisonRequest = {
     ...asked,
-    ...(settings === 1 && asked.effort === "brief" && asked.rounds === null && session.time),
+    ...(settings === 1 && asked.runLength === "brief" && asked.rounds === null && session.time),
     baseline: session.baseline,
     command: session.command,
     signal: output.interrupted,
-    headlinesOf: ({ suites }) => twinsInWords(suites.flatMap((each) => each.rows)),
+    headlinesOf: ({ suites }) => fullRaftsInWords(suites.flatMap((each) => each.rows)),
   };
   const outlets = openOutlets(values, output);
   const stepsMs = stepsOf(session, request);
@@ -146,10 +146,11 @@ const PROGRAM_MS = { quick: 100, brief: 700, full: 2_500 };
 
 /** Returns the expected durations of the build and of each row. */
 function stepsOf({ suite, rows }: Session, request: ComparisonRequest): readonly number[] {
-  const { effort, budgetMs = Number.POSITIVE_INFINITY } = request;
+  const { runLength, budgetMs = Number.POSITIVE_INFINITY } = request;
   const [firstMs = 0, ...laterMs] = rows.map((row) => {
     if (rows.some(({ name }) => name === row.sameAs?.name)) return 0;
-    const roundMs = suite.roundMs?.(row, rows, effort) ?? row.subjects.length * PROGRAM_MS[effort];
+    const roundMs =
+      suite.roundMs?.(row, rows, runLength) ?? row.subjects.length * PROGRAM_MS[runLength];
     const { most } = roundsFor(request, suite, row);
     return roundMs * Math.ceil(most / (needsAllCores(row) ? 1 : LANES));
   });

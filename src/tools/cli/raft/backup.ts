@@ -14,7 +14,7 @@ import { checkImage, decodeBackup, encodeBackup } from "../../../extras/kv/store
 import { KvStore } from "../../../extras/kv/store/store.ts";
 import { DiskStorage } from "../../../raft/storage/disk.ts";
 import { nodeDirectory } from "../../../raft/storage/node-directory.ts";
-import { statePieces } from "../../../raft/storage/storage.ts";
+import { stateChunks } from "../../../raft/storage/storage.ts";
 import { checkAuthority } from "../../../raft/transport/sockets.ts";
 import { type Output, UsageError } from "../command-line.ts";
 import { type Environment, fileOf, required, runRaftCommand, tokenOf } from "./options.ts";
@@ -63,14 +63,14 @@ export function backup(
     if ((from === undefined) === (data === undefined))
       throw new UsageError("either --from or --data is required");
     const ca = values["tls-ca"];
-    const pieces =
+    const chunks =
       from === undefined
         ? backupOfDirectory(data as string)
         : backupOfNode(from, warn, {
             token: tokenOf(values["token-file"], environment),
             ca: ca === undefined ? undefined : fileOf("tls-ca", ca),
           });
-    const { bytes, checked } = await writeAtomically(file, pieces, (path) =>
+    const { bytes, checked } = await writeAtomically(file, chunks, (path) =>
       decodeBackup(createReadStream(path, { highWaterMark: 4 << 20 }), checkImage),
     );
     output.out(`${file}: ${bytes} bytes, up to version ${checked.version}\n`);
@@ -121,14 +121,14 @@ async function* backupOfNode(
   });
   if (response.statusCode === 200) {
     try {
-      for await (const piece of response as AsyncIterable<Uint8Array>) yield piece;
+      for await (const chunk of response as AsyncIterable<Uint8Array>) yield chunk;
     } catch (cause) {
       throw new Error(`${shown} ended the connection before the backup was complete`, { cause });
     }
     return;
   }
   const body: Uint8Array[] = [];
-  for await (const piece of response as AsyncIterable<Uint8Array>) body.push(piece);
+  for await (const chunk of response as AsyncIterable<Uint8Array>) body.push(chunk);
   throw new Error(
     `${shown} responded with status ${response.statusCode}: ${Buffer.concat(body).toString().trim()}`,
   );
@@ -143,7 +143,7 @@ async function* backupOfDirectory(path: string): AsyncGenerator<Uint8Array, void
   const { snapshot, entries } = await storage.load();
   try {
     const store = new KvStore();
-    if (snapshot !== null) await store.restoreFrom(statePieces(storage, snapshot.index));
+    if (snapshot !== null) await store.restoreFrom(stateChunks(storage, snapshot.index));
     for (const { index, kind, data } of entries)
       if (kind === "command" && index > (snapshot?.index ?? 0)) store.apply(data, index);
     if (store.version === 0) throw noLog(path);

@@ -47,8 +47,8 @@ export function runRaftCommand<const K extends Kinds>(
     output,
     async (values) => {
       for (const [name, value] of Object.entries(values)) {
-        const doubt = typeof value === "string" ? doubtAbout(name, value) : null;
-        if (doubt !== null) warn(doubt);
+        const warning = typeof value === "string" ? warningAbout(name, value) : null;
+        if (warning !== null) warn(warning);
       }
       if ("token-file" in values && values["token-file"] === undefined && isQuoted(token ?? ""))
         warn("RAFT_TOKEN has quotes, which count as part of the token");
@@ -74,7 +74,7 @@ const MAX_SHOWN_PATH_LENGTH = 200;
 const isQuoted = (value: string): boolean => /^["'“‘]|["'”’]$/.test(value);
 
 /** Returns a warning if a value has something that a shell would have removed or expanded. */
-function doubtAbout(name: string, value: string): string | null {
+function warningAbout(name: string, value: string): string | null {
   const isPath = [dataOptions, certificateOptions, secretOptions].some((each) => each.has(name));
   const part = isQuoted(value) ? "quotes" : isPath ? literalPartOf(value) : null;
   if (part === null) return null;

@@ -17,7 +17,7 @@ import { nodeDirectory } from "../../../raft/storage/node-directory.ts";
 /** Writes the pieces durably. `check` gets the path of the complete file, and keeps the former one by throwing. */
 export async function writeAtomically<T>(
   path: string,
-  pieces: AsyncIterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array>,
   check: (path: string) => Promise<T>,
 ): Promise<{ readonly bytes: number; readonly checked: T }> {
   const file = placeOf(path);
@@ -28,9 +28,9 @@ export async function writeAtomically<T>(
   const handle = await open(temporary, "wx", 0o600);
   let bytes = 0;
   try {
-    for await (const piece of pieces) {
-      await handle.writeFile(piece);
-      bytes += piece.length;
+    for await (const chunk of chunks) {
+      await handle.writeFile(chunk);
+      bytes += chunk.length;
     }
     await handle.sync();
     const checked = await check(temporary);

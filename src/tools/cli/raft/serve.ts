@@ -62,7 +62,7 @@ Each option can also be set in the environment, for example --data as RAFT_DATA.
 `;
 
 /** The twins by name. */
-const twins: Readonly<Record<string, KvServerOptions["makeNode"]>> = {
+const rafts: Readonly<Record<string, KvServerOptions["makeNode"]>> = {
   csp: newCspNode,
   threads: newThreadsNode,
 };
@@ -106,7 +106,7 @@ export function serve(
   environment: Environment = process.env,
 ): Promise<number> {
   return runRaftCommand(command, args, environment, output, async (values) => {
-    const { id, data, twin, options } = served(values, environment);
+    const { id, data, twin: raftName, options } = served(values, environment);
     const log = loggerFor(id, output.out);
     try {
       const storage = new DiskStorage(nodeDirectory(data), {
@@ -120,7 +120,7 @@ export function serve(
           ),
       });
       const server = new KvServer({ ...options, id, storage, observer: observerWith(log) });
-      await run(server, stop, twin, log);
+      await run(server, stop, raftName, log);
     } catch (error) {
       if (error instanceof OptionError) throw new UsageError(error.message);
       if (error instanceof Error) error.message = `node ${id}: ${error.message}`;
@@ -133,13 +133,13 @@ export function serve(
 async function run(
   server: KvServer,
   stop: AbortSignal,
-  twin: string,
+  raftName: string,
   log: ReturnType<typeof loggerFor>,
 ): Promise<void> {
   await server.start();
   const { httpAddress, service } = server;
   const http = httpAddress === null ? "" : `, ${service.scheme}://${describeAddress(httpAddress)}`;
-  log("info", `ready (${twin}) at ${describeAddress(server.transport.address)}${http}`);
+  log("info", `ready (${raftName}) at ${describeAddress(server.transport.address)}${http}`);
   const stopped = new Promise<"stopped">((resolve) => {
     if (stop.aborted) resolve("stopped");
     stop.addEventListener("abort", () => resolve("stopped"), { once: true });
@@ -154,13 +154,15 @@ async function run(
 
 function served(values: Values<typeof optionKinds>, environment: Environment) {
   const { http, cluster } = values;
-  const twin = readStyle(values) ?? "csp";
-  const makeNode = Object.hasOwn(twins, twin) ? twins[twin] : undefined;
+  const raftName = readStyle(values) ?? "csp";
+  const makeNode = Object.hasOwn(rafts, raftName) ? rafts[raftName] : undefined;
   const id = wholeNumber("--id", required("id", values.id));
   const data = required("data", values.data);
   const peers = peersOf(required("peers", values.peers));
   if (makeNode === undefined)
-    throw new UsageError(`--twin is ${twin}; it must be one of ${Object.keys(twins).join(", ")}`);
+    throw new UsageError(
+      `--twin is ${raftName}; it must be one of ${Object.keys(rafts).join(", ")}`,
+    );
   const own = peers.get(id);
   if (own === undefined) throw new UsageError(`--peers has no address for node ${id}`);
   const tls = certificatesOf(values);
@@ -186,7 +188,7 @@ function served(values: Values<typeof optionKinds>, environment: Environment) {
     heartbeatMs: number("heartbeat-ms", durationOf),
     snapshotEveryEntries: number("snapshot-every", wholeNumber),
   };
-  return { id, data, twin, options };
+  return { id, data, twin: raftName, options };
 }
 
 function certificatesOf(

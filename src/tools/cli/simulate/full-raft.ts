@@ -13,14 +13,21 @@ import {
 import { newNode as newThreadNode } from "../../../raft/threads/node.ts";
 import { STYLES } from "../style.ts";
 import { COMMAND, type Output } from "./output.ts";
-import { addSeed, missed, newSweep, renderProgress, renderSweep, type Sweep } from "./summary.ts";
+import {
+  addSeed,
+  missed,
+  newSeedRun,
+  renderProgress,
+  renderSeedRun,
+  type SeedRun,
+} from "./summary.ts";
 
-const TWINS = {
+const FULL_RAFTS = {
   csp: newGoroutineNode,
   threads: newThreadNode,
 } as const satisfies Record<string, ClusterOptions["makeNode"]>;
 
-export type TwinName = keyof typeof TWINS;
+export type RaftName = keyof typeof FULL_RAFTS;
 
 const SUBJECT = `Testing the library's full Raft (goroutine-kit/raft), not the small Raft in examples/27-raft.
 To check that one or your own copy of it: ${COMMAND} FILE
@@ -28,7 +35,7 @@ To check that one or your own copy of it: ${COMMAND} FILE
 `;
 
 interface Common {
-  readonly twins: readonly TwinName[];
+  readonly rafts: readonly RaftName[];
   readonly json: boolean;
 }
 
@@ -58,69 +65,73 @@ export function testFullRaft(request: Request, output: Output): Promise<number> 
 }
 
 async function explore(request: Many, output: Output): Promise<number> {
-  const sweeps: Sweep[] = [];
+  const seedRuns: SeedRun[] = [];
   let failed = false;
-  for (const twin of request.twins) {
+  for (const raftName of request.rafts) {
     if (output.interrupted.aborted) break;
-    const sweep = await runSweep(twin, request, output);
-    sweeps.push(sweep);
-    failed ||= sweep.failure !== null || missed(sweep).length > 0;
-    if (!request.json) output.out(renderSweep(sweep));
+    const seedRun = await runAllSeeds(raftName, request, output);
+    seedRuns.push(seedRun);
+    failed ||= seedRun.failure !== null || missed(seedRun).length > 0;
+    if (!request.json) output.out(renderSeedRun(seedRun));
   }
-  if (request.json) output.out(json(sweeps));
+  if (request.json) output.out(json(seedRuns));
   if (failed) return 1;
   return output.interrupted.aborted ? 130 : 0;
 }
 
-async function runSweep(twin: TwinName, { from, seeds }: Many, output: Output): Promise<Sweep> {
-  const sweep = newSweep(twin, seeds);
+async function runAllSeeds(
+  raftName: RaftName,
+  { from, seeds }: Many,
+  output: Output,
+): Promise<SeedRun> {
+  const seedRun = newSeedRun(raftName, seeds);
   const showProgress = progressTo(output);
   const range = Array.from({ length: seeds }, (_, i) => from + i);
   try {
-    for await (const result of runSeeds(range, { makeNode: TWINS[twin] })) {
-      addSeed(sweep, result);
-      showProgress(sweep);
+    for await (const result of runSeeds(range, { makeNode: FULL_RAFTS[raftName] })) {
+      addSeed(seedRun, result);
+      showProgress(seedRun);
       if (output.interrupted.aborted) break;
     }
   } catch (error) {
     if (!(error instanceof SeedFailedError)) throw error;
-    sweep.failure = {
+    seedRun.failure = {
       seed: error.seed,
       text: textOf(error),
-      replay: replayOf(twin, error.seed),
+      replay: replayOf(raftName, error.seed),
     };
   }
   if (output.isTerminal) output.err("\r\u001B[K");
-  return sweep;
+  return seedRun;
 }
 
 /** Reports progress: once a second on a terminal, otherwise every ten seconds. */
-function progressTo(output: Output): (sweep: Sweep) => void {
+function progressTo(output: Output): (seedRun: SeedRun) => void {
   const everyMs = output.isTerminal ? 1_000 : 10_000;
   let reportedMs = performance.now();
-  return (sweep) => {
+  return (seedRun) => {
     if (performance.now() - reportedMs < everyMs) return;
     reportedMs = performance.now();
-    const line = renderProgress(sweep);
+    const line = renderProgress(seedRun);
     output.err(output.isTerminal ? `\r\u001B[K${line}` : `${line}\n`);
   };
 }
 
 async function replay(request: One, output: Output): Promise<number> {
-  const results: { twin: TwinName; result?: SeedResult; failure?: string }[] = [];
-  for (const twin of request.twins) {
-    if (request.transcript && !request.json) output.out(`seed ${request.seed}, ${twin}\n`);
+  const results: { twin: RaftName; result?: SeedResult; failure?: string }[] = [];
+  for (const raftName of request.rafts) {
+    if (request.transcript && !request.json) output.out(`seed ${request.seed}, ${raftName}\n`);
     const transcript = (line: string) => output.out(`${line}\n`);
-    const makeNode = TWINS[twin];
+    const makeNode = FULL_RAFTS[raftName];
     try {
       const options = request.transcript && !request.json ? { makeNode, transcript } : { makeNode };
       const result = await runSeed(request.seed, options);
-      results.push({ twin, result });
-      if (!request.json) output.out(`${twin}: ${describeResult(result)}\n`);
+      results.push({ twin: raftName, result });
+      if (!request.json) output.out(`${raftName}: ${describeResult(result)}\n`);
     } catch (error) {
       if (!(error instanceof SeedFailedError)) throw error;
-      results.push({ twin, failure: textOf(error) });
-      output.err(`simulate: ${twin}: ${textOf(error)}\n`);
+      results.push({ twin: raftName, failure: textOf(error) });
+      output.err(`simulate: ${raftName}: ${textOf(error)}\n`);
     }
   }
   if (request.json) output.out(json(results));
@@ -135,26 +146,26 @@ function describeResult({ seed, report, steps, virtualMs }: SeedResult): string 
   return `seed ${seed} kept every property: ${steps} steps, ${seconds} virtual s, ${counts.join(", ")}`;
 }
 
-async function plantBugs({ twins, json: asJson }: Bugs, output: Output): Promise<number> {
-  const found: { bug: string; twin: TwinName; seed: number | null; within: number }[] = [];
+async function plantBugs({ rafts, json: asJson }: Bugs, output: Output): Promise<number> {
+  const found: { bug: string; twin: RaftName; seed: number | null; within: number }[] = [];
   for (const bug of bugs)
-    for (const twin of twins) {
+    for (const raftName of rafts) {
       if (output.interrupted.aborted) break;
-      const seed = await findBug(bug, TWINS[twin]).catch((error: unknown) => {
+      const seed = await findBug(bug, FULL_RAFTS[raftName]).catch((error: unknown) => {
         if (!(error instanceof BugNotCaughtError)) throw error;
         return null;
       });
-      found.push({ bug: bug.name, twin, seed, within: bug.seeds });
+      found.push({ bug: bug.name, twin: raftName, seed, within: bug.seeds });
       const what = seed === null ? `not caught in ${bug.seeds} seeds` : `caught by seed ${seed}`;
-      if (!asJson) output.out(`${twin.padEnd(7)}  ${what.padEnd(26)}  ${bug.name}\n`);
+      if (!asJson) output.out(`${raftName.padEnd(7)}  ${what.padEnd(26)}  ${bug.name}\n`);
     }
   if (asJson) output.out(json(found));
   if (found.some(({ seed }) => seed === null)) return 1;
   return output.interrupted.aborted ? 130 : 0;
 }
 
-function replayOf(twin: TwinName, seed: number): string {
-  return `${COMMAND} --style ${STYLES[twin]} --seed ${seed} --transcript`;
+function replayOf(raftName: RaftName, seed: number): string {
+  return `${COMMAND} --style ${STYLES[raftName]} --seed ${seed} --transcript`;
 }
 
 /** The error with its chain of causes. */

@@ -9,13 +9,13 @@ import { dirname } from "node:path";
 import { extensionOf } from "../../checker/extension.ts";
 import { type Example, skeletonOf } from "../../checker/skeleton/generate.ts";
 import { UsageError } from "../command-line.ts";
-import type { TwinName } from "./full-raft.ts";
+import type { RaftName } from "./full-raft.ts";
 import { COMMAND, type Output } from "./output.ts";
 import { fromUserFolder, GUIDE, quoted } from "./paths.ts";
 
 const TYPESCRIPT = { csp: "raft.ts", threads: "raft.threads.ts" } as const;
 
-const EXAMPLES: Readonly<Record<string, Readonly<Record<TwinName, Example>>>> = {
+const EXAMPLES: Readonly<Record<string, Readonly<Record<RaftName, Example>>>> = {
   ".ts": TYPESCRIPT,
   ".mts": TYPESCRIPT,
   ".go": { csp: "raft.go", threads: "variants/raft_mutex.go" },
@@ -23,7 +23,7 @@ const EXAMPLES: Readonly<Record<string, Readonly<Record<TwinName, Example>>>> = 
 };
 
 /** Without a style, Python gets the lock style, and the other languages the channel style. Returns the exit status. */
-export function initFile(file: string, style: TwinName | undefined, { out }: Output): number {
+export function initFile(file: string, style: RaftName | undefined, { out }: Output): number {
   const extension = extensionOf(file);
   const examples = EXAMPLES[extension];
   if (examples === undefined)

@@ -10,7 +10,7 @@ import {
 import type { RunCounts } from "../../../raft/simulation/run.ts";
 import type { SeedResult } from "../../../raft/simulation/sweep.ts";
 
-export interface Sweep {
+export interface SeedRun {
   readonly twin: string;
   /** The number of seeds requested. */
   readonly asked: number;
@@ -25,9 +25,9 @@ export interface Sweep {
   readonly beganMs: number;
 }
 
-export function newSweep(twin: string, asked: number): Sweep {
+export function newSeedRun(raftName: string, asked: number): SeedRun {
   return {
-    twin,
+    twin: raftName,
     asked,
     passed: 0,
     steps: 0,
@@ -51,26 +51,26 @@ export function newSweep(twin: string, asked: number): Sweep {
   };
 }
 
-export function addSeed(sweep: Sweep, { report, steps, virtualMs }: SeedResult): void {
-  sweep.passed++;
-  sweep.steps += steps;
-  sweep.virtualMs += virtualMs;
-  sweep.realMs = performance.now() - sweep.beganMs;
-  for (const name of Object.keys(sweep.total) as (keyof RunCounts)[])
-    sweep.total[name] += report[name];
-  for (const name of stateNames) sweep.reached[name] += report.reached[name];
+export function addSeed(seedRun: SeedRun, { report, steps, virtualMs }: SeedResult): void {
+  seedRun.passed++;
+  seedRun.steps += steps;
+  seedRun.virtualMs += virtualMs;
+  seedRun.realMs = performance.now() - seedRun.beganMs;
+  for (const name of Object.keys(seedRun.total) as (keyof RunCounts)[])
+    seedRun.total[name] += report[name];
+  for (const name of stateNames) seedRun.reached[name] += report.reached[name];
 }
 
 /** One line, without the newline. */
-export function renderProgress({ twin, passed, asked, realMs }: Sweep): string {
+export function renderProgress({ twin: raftName, passed, asked, realMs }: SeedRun): string {
   const share = Math.floor((100 * passed) / asked);
-  return `${twin}: ${passed} of ${asked} seeds (${share}%), ${perSecond(passed, realMs)} a second`;
+  return `${raftName}: ${passed} of ${asked} seeds (${share}%), ${perSecond(passed, realMs)} a second`;
 }
 
-export function renderSweep(sweep: Sweep): string {
-  const { twin, asked, passed, steps, virtualMs, realMs, total, failure } = sweep;
+export function renderSeedRun(seedRun: SeedRun): string {
+  const { twin: raftName, asked, passed, steps, virtualMs, realMs, total, failure } = seedRun;
   const lines = [
-    `${twin}: ${passed} of ${asked} seeds kept every property`,
+    `${raftName}: ${passed} of ${asked} seeds kept every property`,
     `  in ${(realMs / 1000).toFixed(1)} s: ${perSecond(passed, realMs)} seeds, ` +
       `${perSecond(virtualMs / 1000, realMs)} virtual seconds and ${perSecond(steps, realMs)} steps a second`,
     `  clients: ${total.answered} answered, ${total.unknown} not answered, ${total.refused} refused`,
@@ -78,16 +78,16 @@ export function renderSweep(sweep: Sweep): string {
       `${total.term} terms, ${total.committed} entries committed`,
     `  on the way: ${total.changes} changes of membership, ${total.removals} removed nodes ended, ` +
       `${total.transfers} transfers of leadership`,
-    ...stateNames.map((name) => `  ${String(sweep.reached[name]).padStart(7)} times ${name}`),
+    ...stateNames.map((name) => `  ${String(seedRun.reached[name]).padStart(7)} times ${name}`),
   ];
-  for (const name of missed(sweep)) lines.push(`  NEVER REACHED: ${name}`);
+  for (const name of missed(seedRun)) lines.push(`  NEVER REACHED: ${name}`);
   if (failure !== null)
     lines.push(`  FAILED: ${failure.text.replace(/\n/g, "\n    ")}`, `  replay: ${failure.replay}`);
   return `${lines.join("\n")}\n`;
 }
 
 /** Rare states that this many seeds should have reached but did not: the run proves nothing about them. */
-export function missed({ passed, reached }: Sweep): readonly RareStateName[] {
+export function missed({ passed, reached }: SeedRun): readonly RareStateName[] {
   return missedIn(passed, reached);
 }
 

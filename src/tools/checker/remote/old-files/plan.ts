@@ -50,7 +50,7 @@ export interface Rerun extends FileUsingProgram {
 }
 
 /** Go does not replay a seed exactly, so one pass followed by a failure may be chance. */
-export const ROUNDS = 3;
+export const ATTEMPTS = 3;
 
 export function hasViolation({ violation }: Run): boolean {
   return violation !== undefined;

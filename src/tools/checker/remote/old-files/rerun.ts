@@ -15,12 +15,12 @@ import type { Isolation } from "../driver.ts";
 import { RemoteRunner, withRunner } from "../runner.ts";
 import { ClockStopped } from "../session.ts";
 import {
+  ATTEMPTS,
   emptyFolder,
   type FileUsingProgram,
   hasViolation,
   type IsolationPlan,
   type Rerun,
-  ROUNDS,
 } from "./plan.ts";
 import { addSubfolders } from "./subfolders.ts";
 
@@ -83,7 +83,7 @@ async function needsEmptyFolder(rerun: Rerun, isolation: Isolation): Promise<boo
   const timeoutMs = await measureTimeout(runner);
   const run = await runSeed(runner, timeoutMs, seed, { stage, maxEvents });
   if (recurs(run) || run.history.events.length >= maxEvents) return false;
-  for (let round = 0; round < ROUNDS; round++)
+  for (let round = 0; round < ATTEMPTS; round++)
     if (!(await failsOnceFilesExist(rerun, isolation, timeoutMs))) return false;
   return true;
 }

@@ -7,12 +7,12 @@ import { measureTimeout, runSeed } from "../../faults/run.ts";
 import type { Isolation } from "../driver.ts";
 import { withRunner } from "../runner.ts";
 import {
+  ATTEMPTS,
   emptyFolder,
   hasViolation,
   IN_PLACE,
   type IsolationPlan,
   type Rerun,
-  ROUNDS,
 } from "./plan.ts";
 
 /**
@@ -46,15 +46,15 @@ export async function addSubfolders(
   };
   const passesOnlyWith = async (names: readonly string[], isFailure = recurs) => {
     let failures = 0;
-    for (let round = 0; round < ROUNDS; round++) {
+    for (let round = 0; round < ATTEMPTS; round++) {
       if (await failsIn(adding(names), isFailure)) return false;
       if (await failsIn(current)) failures++;
     }
-    return failures > ROUNDS / 2;
+    return failures > ATTEMPTS / 2;
   };
   const failsWithContents = async (names: readonly string[]) => {
     const contents = rerun.contents.filter(({ name }) => names.includes(dirname(name)));
-    for (let round = 0; round < ROUNDS; round++) {
+    for (let round = 0; round < ATTEMPTS; round++) {
       const sharedFolder = newFolder();
       for (const { path, name } of contents)
         await copyReadable(path, join(sharedFolder, name), signal);
