@@ -10,7 +10,7 @@ import {
   FULL_LOADS,
   measureMaintenance,
   tenthOf,
-} from "../bench/suites/operations/store-chores.ts";
+} from "../bench/suites/operations/store-maintenance.ts";
 import type { Load } from "../bench/suites/operations/store-node.ts";
 import { readArguments } from "../src/tools/cli/command-line.ts";
 import { readChoice } from "../src/tools/cli/run-options.ts";

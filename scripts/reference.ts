@@ -14,7 +14,7 @@ import { REFERENCE_RUN } from "../bench/report/reference-run.ts";
 import { RESULTS_SECTIONS, resultCharts } from "../bench/report/results.ts";
 import { withSections } from "../bench/report/tables.ts";
 import { SUITES } from "../bench/suites.ts";
-import { gatherPageData } from "../site/material.ts";
+import { gatherPageData } from "../site/page-data.ts";
 import { paperOf } from "../site/paper/paper.ts";
 import { markdownFiles } from "../site/report.ts";
 import { reportPaths } from "../site/report-folder.ts";

@@ -118,7 +118,7 @@ async function writePaper(
   output: Output,
 ): Promise<number> {
   // Loaded only now, since the first answer would wait for them.
-  const { gatherPageData } = await import("../site/material.ts");
+  const { gatherPageData } = await import("../site/page-data.ts");
   const { reportFiles } = await import("../site/report.ts");
   const table = stylesTable(results);
   if (table.length > 0) {

@@ -13,7 +13,7 @@ import { clustersScript, siteSheets } from "./build/assets.ts";
 import type { Files } from "./build/output-folder.ts";
 import { examplePage } from "./examples/page.ts";
 import { layout } from "./layout/layout.ts";
-import type { PageData } from "./material.ts";
+import type { PageData } from "./page-data.ts";
 import { standalonePaper } from "./paper/page.ts";
 import { paperWithOwnRun } from "./paper/paper.ts";
 

@@ -11,7 +11,7 @@
 import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { printResult } from "../../src/tools/benchmark/processes/turn.ts";
+import { printResult } from "../../src/tools/benchmark/processes/slice.ts";
 import type { RunLength } from "../../src/tools/benchmark/row.ts";
 import { readWorkloadSize } from "./workload-size.ts";
 

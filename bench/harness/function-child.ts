@@ -1,6 +1,6 @@
 /** The measured process of a function suite: `node function-child.js SUITE PROGRAM --effort EFFORT`. */
 
-import { printResult } from "../../src/tools/benchmark/processes/turn.ts";
+import { printResult } from "../../src/tools/benchmark/processes/slice.ts";
 import type { Functions } from "./function-suite.ts";
 import { BRIEF_PHASES, FULL_PHASES, HERE, measureOnce, measureSpeed } from "./measure.ts";
 import type { Program } from "./program.ts";

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "../../src/tools/benchmark/processes/cores.ts";
-import { PROFILE_TO } from "../../src/tools/benchmark/processes/turn.ts";
+import { PROFILE_TO } from "../../src/tools/benchmark/processes/slice.ts";
 import type { SubjectPlan, Tree, Unavailable } from "../../src/tools/benchmark/row.ts";
 import {
   BENCH_DIST,

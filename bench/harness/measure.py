@@ -94,7 +94,7 @@ def is_alone() -> bool:
 
 
 def turn() -> str | None:
-    """Waits until the others are idle, as src/tools/benchmark/processes/turn.ts does. Returns the order for this turn, or None
+    """Waits until the others are idle, as src/tools/benchmark/processes/slice.ts does. Returns the order for this turn, or None
     if there are no more turns."""
     if is_alone():
         return ""

@@ -13,7 +13,7 @@ import {
   STEADY_PARTS,
   turn,
   warmUp,
-} from "../../src/tools/benchmark/processes/turn.ts";
+} from "../../src/tools/benchmark/processes/slice.ts";
 import { geometricMean, median } from "../../src/tools/benchmark/statistics.ts";
 import type { ParkProgram, Program } from "./program.ts";
 import { SIZE_STEP, type Size } from "./size.ts";

@@ -20,7 +20,7 @@ import { type Links, siteLinks } from "../guides/links.ts";
 import { guidePages } from "../guides/pages.ts";
 import { layout, type Page } from "../layout/layout.ts";
 import { clustersPage } from "../live/page.ts";
-import { gatherPageData } from "../material.ts";
+import { gatherPageData } from "../page-data.ts";
 import { paperPage } from "../paper/page.ts";
 import { PAPER_SOURCE, paperOf } from "../paper/paper.ts";
 import { playgroundPage } from "../playground/page.ts";

@@ -16,6 +16,7 @@ import {
   NODES,
   toHash,
 } from "./actions.ts";
+import { eventLogOf, type LoggedEvent } from "./event-log.ts";
 import { History, sameUntilMs, sentUntil } from "./history.ts";
 import { Logs } from "./logs.ts";
 import { missingMajority } from "./majority.ts";
@@ -24,7 +25,6 @@ import { Panel } from "./panel.ts";
 import { Playback } from "./playback.ts";
 import type { Moment, NodeRole, Style } from "./recording.ts";
 import { Ring } from "./ring.ts";
-import { eventLogOf, type LoggedEvent } from "./story.ts";
 import { TimeLine } from "./time-line.ts";
 
 /** Defined by the build: the worker's code, and the source lines shown in the panels. */

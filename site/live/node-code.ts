@@ -6,7 +6,7 @@
  * Invariant: every line exists in the source; only long arguments are shortened to `…`.
  */
 
-import type { PageData } from "../material.ts";
+import type { PageData } from "../page-data.ts";
 
 export interface SelectCase {
   readonly name: string;

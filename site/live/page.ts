@@ -1,7 +1,7 @@
 /** The page of the two live clusters as HTML; clusters.ts animates it. */
 
 import { escapeHtml, type Page } from "../layout/layout.ts";
-import { SCENARIOS } from "./story.ts";
+import { SCENARIOS } from "./event-log.ts";
 
 export function clustersPage(): Page {
   return {

@@ -2,8 +2,8 @@
 
 import { byId, html, set } from "../browser/dom.ts";
 import type { Action } from "./actions.ts";
+import type { LoggedEvent } from "./event-log.ts";
 import type { Playback } from "./playback.ts";
-import type { LoggedEvent } from "./story.ts";
 
 const SHORTEST_MS = 3_000;
 /** The time shown beyond the current moment and the last action. */

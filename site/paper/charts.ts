@@ -9,7 +9,7 @@ import { ratiosByClients } from "../../bench/report/figures/clients.ts";
 import { withClock } from "../../src/tools/benchmark/report/words.ts";
 import { complexityChart } from "../charts/complexity.ts";
 import { timelineChart } from "../charts/timeline.ts";
-import type { PageData } from "../material.ts";
+import type { PageData } from "../page-data.ts";
 import { windowOf } from "../trace/trace.ts";
 import { filePairs } from "./code.ts";
 import type { Facts } from "./facts.ts";

@@ -3,7 +3,7 @@
 import { basename } from "node:path";
 import { type Totals, totalsOf } from "../../src/tools/metrics/measure.ts";
 import type { Pair } from "../charts/complexity.ts";
-import type { PageData } from "../material.ts";
+import type { PageData } from "../page-data.ts";
 
 export const METRICS: Readonly<Record<string, (totals: Totals) => number>> = {
   lines: ({ lines }) => lines.source,

@@ -8,7 +8,7 @@ import { medianLimit } from "../../bench/report/figures/scale.ts";
 import { answerBetween, rowIn } from "../../src/tools/benchmark/report/answers.ts";
 import type { RowResult, SubjectResult } from "../../src/tools/benchmark/results.ts";
 import type { Ratio } from "../../src/tools/benchmark/statistics.ts";
-import type { PageData } from "../material.ts";
+import type { PageData } from "../page-data.ts";
 import { countOf, METRICS } from "./code.ts";
 
 const ROWS: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@
  */
 
 import type { Language, Listing } from "../../bench/report/document/document.ts";
-import type { PageData } from "../material.ts";
+import type { PageData } from "../page-data.ts";
 
 class ExcerptError extends Error {
   override readonly name = "ExcerptError";

@@ -3,7 +3,7 @@
 import { type Document, escaped, notice } from "../../bench/report/document/document.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import type { ResultSet } from "../../src/tools/benchmark/results.ts";
-import type { PageData } from "../material.ts";
+import type { PageData } from "../page-data.ts";
 import { appendix } from "./appendix.ts";
 import { Facts } from "./facts.ts";
 import { warningsAbout } from "./run-details.ts";

@@ -13,6 +13,8 @@
  *   Any that disappear without ending were collected.
  */
 
+import { ends, identityOf, leaks, starts } from "./diagnostics/diagnostics.ts";
+import { type GoroutineLeak, observed } from "./diagnostics/observer.ts";
 import {
   afterCollection,
   BATCH,
@@ -20,9 +22,7 @@ import {
   countCollections,
   mayAge,
   OLDEST_KEPT,
-} from "./diagnostics/aging.ts";
-import { ends, identityOf, leaks, starts } from "./diagnostics/diagnostics.ts";
-import { type GoroutineLeak, observed } from "./diagnostics/observer.ts";
+} from "./diagnostics/weak-references.ts";
 import { startStack } from "./panic.ts";
 import type { Live } from "./running.ts";
 import { type GoroutineFunction, runQueueLength } from "./runqueue.ts";

@@ -6,12 +6,12 @@
  * - The work is limited by numbers of runs and steps, never by time, so the explanation is the same each time.
  */
 
-import type { Strategy } from "./direction.ts";
 import { NotRepeatableError, StepLimitError } from "./errors.ts";
 import { type Options, optionsText } from "./options.ts";
 import { kindOf, summaryOf } from "./repeat.ts";
 import { type Attempt, attempt, type Program } from "./run.ts";
 import { yieldBetweenRuns } from "./simulation-lock.ts";
+import type { Strategy } from "./strategy.ts";
 import { following, seeded } from "./switches.ts";
 
 /** The steps of the longest run that is explained. Each step costs a stack trace. */

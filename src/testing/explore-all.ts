@@ -13,7 +13,7 @@ import { warnOfExtra } from "../runtime/options.ts";
 import { DroppedTimers } from "./dropped-timers.ts";
 import { OptionError, ScheduleError } from "./errors.ts";
 import { explainSchedule } from "./explain.ts";
-import { OffsetFinder, type Traits } from "./gap-finder.ts";
+import { OffsetFinder, type Traits } from "./offset-finder.ts";
 import { checkOptions, type Options, type SimulateOptions, warnOfOthers } from "./options.ts";
 import { Outcomes } from "./outcomes.ts";
 import { Path, SEARCHES } from "./path.ts";

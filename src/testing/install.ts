@@ -21,7 +21,7 @@ import {
   type Virtual,
   type Virtuals,
   wrapperFor,
-} from "./stand-ins.ts";
+} from "./wrappers.ts";
 
 type Undo = () => void;
 

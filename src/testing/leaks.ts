@@ -9,7 +9,6 @@
  */
 
 import "../runtime/dispose.ts";
-import { pauseWeakening } from "../runtime/diagnostics/aging.ts";
 import {
   dumpOf,
   type FoundWait,
@@ -19,6 +18,7 @@ import {
   snapshotOf,
 } from "../runtime/diagnostics/report.ts";
 import { locateWaits } from "../runtime/diagnostics/wait-stacks.ts";
+import { pauseWeakening } from "../runtime/diagnostics/weak-references.ts";
 import { liveGoroutines } from "../runtime/live.ts";
 import { afterMicrotasks, macrotask } from "../runtime/platform/tasks.ts";
 import { isIdle } from "../runtime/scheduler.ts";

@@ -7,10 +7,10 @@
  * - A written schedule begins with the tag of its search: its index in SEARCHES, negated. The first search has none.
  */
 
-import type { Strategy } from "./direction.ts";
 import { NotRepeatableError, OptionError } from "./errors.ts";
-import type { OffsetFinder } from "./gap-finder.ts";
+import type { OffsetFinder } from "./offset-finder.ts";
 import { CALLERS, DRAINED } from "./schedule.ts";
+import type { Strategy } from "./strategy.ts";
 
 /** One tree of choices. */
 export type Search = Pick<Strategy, "order" | "caller" | "pauses">;

@@ -3,7 +3,6 @@
 import { isGenerator } from "../runtime/goroutine.ts";
 import type { Parked } from "../runtime/operation.ts";
 import type { GoroutineFunction } from "../runtime/runqueue.ts";
-import type { Strategy } from "./direction.ts";
 import { ConcurrentSimulationError, ProgramError, SeedError } from "./errors.ts";
 import type { Timeout } from "./event-loop.ts";
 import { removeFakes } from "./install.ts";
@@ -12,7 +11,8 @@ import type { Texts } from "./outcomes.ts";
 import { streamOf } from "./schedule.ts";
 import { Simulation } from "./simulation.ts";
 import { withSimulationLock } from "./simulation-lock.ts";
-import { isExternal } from "./stand-ins.ts";
+import type { Strategy } from "./strategy.ts";
+import { isExternal } from "./wrappers.ts";
 
 /** A program to simulate: an async function, a generator function of operations or a plain one. */
 export type Program<T> = () => PromiseLike<T> | Generator<Parked, T, unknown> | T;

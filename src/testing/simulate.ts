@@ -17,8 +17,8 @@ import {
   type Program,
   type Run,
 } from "./run.ts";
-import { asExternal } from "./stand-ins.ts";
 import { following, parseSwitches, seeded } from "./switches.ts";
+import { asExternal } from "./wrappers.ts";
 
 /**
  * Runs `fn` as the main goroutine in virtual time, with all choices determined by `seed`: which ready goroutine runs

@@ -34,7 +34,6 @@ import { isIdle, parkAsync, postponedCount, ready, resumePostponed } from "../ru
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
 import { type AnyGoroutine, occupiedQueues, VALUE, WaitQueue } from "../runtime/waiter.ts";
 import { hasDelayedWakeUps } from "../runtime/wake-delay.ts";
-import { type Strategy, seedOf } from "./direction.ts";
 import {
   DeadlockError,
   LeakError,
@@ -46,18 +45,19 @@ import {
   UnhandledRejectionError,
 } from "./errors.ts";
 import type { Timeout } from "./event-loop.ts";
-import type { Beginning } from "./gap-finder.ts";
 import { takeHangWarning } from "./hang-warning.ts";
 import { enqueueMicrotask, flushRejections, realRequests } from "./host.ts";
+import type { Beginning } from "./offset-finder.ts";
 import type { Options } from "./options.ts";
 import { type Texts, textsOf } from "./outcomes.ts";
 import { DRAINED, ROUNDS, streamOf, TICKS } from "./schedule.ts";
-import { activate, forgetExternal } from "./stand-ins.ts";
 import { type Step, Steps } from "./steps.ts";
+import { type Strategy, seedOf } from "./strategy.ts";
 import { type LineWriter, siteOfCaller, Transcript } from "./transcript.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 import { VirtualPlatform } from "./virtual-platform.ts";
 import { enterWorld } from "./world.ts";
+import { activate, forgetExternal } from "./wrappers.ts";
 
 /** The outcome of a run. The error is created where the caller awaits it, so that the stack trace leads there. */
 type Outcome<T> = { readonly value: T; texts?: Texts } | { readonly error: () => unknown };

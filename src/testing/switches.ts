@@ -10,9 +10,9 @@
  * Invariant: every subset of a schedule's switches is a schedule too, since one that does not apply is ignored.
  */
 
-import type { Strategy } from "./direction.ts";
 import { OptionError } from "./errors.ts";
 import { callerOf, DRAINED, drawSchedule, orderOf, type Schedule } from "./schedule.ts";
+import type { Strategy } from "./strategy.ts";
 
 const SWITCH = /^(\d+\.\d+[>+])(\d+)(?::(\d+))?$/;
 

@@ -11,7 +11,7 @@
 //   runs in a browser.
 
 import { dirname, join } from "node:path/posix";
-import { shortcutsOf } from "./layers-of-twins.ts";
+import { shortcutsOf } from "./layers-of-rafts.ts";
 import { imports, type SourceFile, sourceFiles } from "./sources.ts";
 
 const goWing = ["csp", "csp/time", "csp/context", "csp/sync"];

@@ -6,7 +6,7 @@ import {
   post,
   postedTexts,
   withdrawPrinted,
-} from "../../src/runtime/platform/failure-board.ts";
+} from "../../src/runtime/platform/error-buffer.ts";
 
 it("keeps a text that a worker has printed until the main thread has seen it", () => {
   const errorBuffer = newErrorBuffer();

@@ -7,7 +7,7 @@ import { afterAll, expect, it } from "vitest";
 import { PALETTE } from "../../bench/report/charts/palette.ts";
 import { readReferenceRun } from "../../bench/report/reference-run.ts";
 import { SUITES } from "../../bench/suites.ts";
-import { gatherPageData } from "../../site/material.ts";
+import { gatherPageData } from "../../site/page-data.ts";
 import { reportFiles } from "../../site/report.ts";
 import { reportPaths } from "../../site/report-folder.ts";
 import { readExamples } from "../../src/tools/cli/examples/catalogue.ts";

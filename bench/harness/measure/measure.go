@@ -75,7 +75,7 @@ var input = bufio.NewReader(os.Stdin)
 // isAlone reports whether this process was started by hand.
 func isAlone() bool { return os.Getenv("IN_TURN") == "" }
 
-// Turn waits until the others are idle, as src/tools/benchmark/processes/turn.ts does. It returns the order for this turn, and
+// Turn waits until the others are idle, as src/tools/benchmark/processes/slice.ts does. It returns the order for this turn, and
 // false if there are no more turns.
 func Turn() (order string, more bool) {
 	if isAlone() {

@@ -3,7 +3,7 @@
 import type { Pair, RunLength, SubjectPlan } from "../../../src/tools/benchmark/row.ts";
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
-import { PROGRAM_LIST, REFERENCE, VARIANTS } from "./roster.ts";
+import { PROGRAM_LIST, REFERENCE, VARIANTS } from "./program-list.ts";
 import { WORKLOADS, type WorkloadName } from "./workload.ts";
 
 /** The programs of the workloads of the kind "use". */

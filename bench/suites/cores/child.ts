@@ -5,7 +5,7 @@
 
 import { WaitGroup } from "goroutine-kit";
 import { GOMAXPROCS } from "goroutine-kit/parallel";
-import { printResult, turn } from "../../../src/tools/benchmark/processes/turn.ts";
+import { printResult, turn } from "../../../src/tools/benchmark/processes/slice.ts";
 import { countOnWorker, countPrimes } from "./primes.ts";
 
 const count = process.argv[2] === "workers" ? countOnWorker : countPrimes;

@@ -1,7 +1,7 @@
 /** The measured process: `child.js TRIALS CONDITIONS`, with the conditions as JSON. It prints all downtimes on one line. */
 
 import { newNode } from "goroutine-kit/raft/csp";
-import { printResult } from "../../../src/tools/benchmark/processes/turn.ts";
+import { printResult } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Downtime } from "./conditions.ts";
 import { runTrial } from "./trial.ts";
 

@@ -6,7 +6,7 @@
  */
 
 import benny from "benny";
-import { printResult, turn } from "../../../src/tools/benchmark/processes/turn.ts";
+import { printResult, turn } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Case } from "./case.ts";
 import { CASES } from "./cases.ts";
 

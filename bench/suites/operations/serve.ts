@@ -1,6 +1,6 @@
 /** The measured process of the operations suite. It warms up, measures its row in turns, and prints the mean. */
 
-import { printResult, turn, warmUp } from "../../../src/tools/benchmark/processes/turn.ts";
+import { printResult, turn, warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Row, Rows } from "./row.ts";
 
 const WARM_UP_PART_MS = 200;

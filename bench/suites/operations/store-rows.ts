@@ -9,7 +9,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { KvClient, KvServer } from "goroutine-kit/raft/kv";
 import type { Row, Rows } from "./row.ts";
-import { FULL_LOADS, measureMaintenance, tenthOf } from "./store-chores.ts";
+import { FULL_LOADS, measureMaintenance, tenthOf } from "./store-maintenance.ts";
 import { check, keyOf, type Load, startServer } from "./store-node.ts";
 
 interface Node {

@@ -5,7 +5,7 @@
 
 import type { Suite } from "../../../src/tools/benchmark/suite.ts";
 import { programSuite } from "../../harness/program-suite.ts";
-import { PROGRAM_LIST, REFERENCE } from "./roster.ts";
+import { PROGRAM_LIST, REFERENCE } from "./program-list.ts";
 import { WORKLOADS } from "./workload.ts";
 
 export const parallelSuite: Suite = programSuite({

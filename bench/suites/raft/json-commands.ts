@@ -1,6 +1,6 @@
 /** Commands as an application writes them: JSON, which its client encodes with TextEncoder and its state machine parses. */
 
-import { AppliedCommands } from "../../../src/tools/benchmark/raft/ledger.ts";
+import { AppliedCommands } from "../../../src/tools/benchmark/raft/applied-commands.ts";
 
 const VALUE = "x".repeat(90);
 /** The approximate size of a command, which grows with the digits of its numbers. */

@@ -11,12 +11,16 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { KvClient } from "goroutine-kit/raft/kv";
 import {
+  commandOf,
+  type Digest,
+  sequenceOf,
+} from "../../../src/tools/benchmark/raft/applied-commands.ts";
+import {
   type Cluster,
   type ClusterSettings,
   NO_TRAFFIC,
   type TrafficWithBytes,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { commandOf, type Digest, sequenceOf } from "../../../src/tools/benchmark/raft/ledger.ts";
 import { Clients, type Instruction, type Loaded } from "../../../src/tools/benchmark/raft/load.ts";
 import { freePorts } from "./tcp.ts";
 

@@ -1,6 +1,7 @@
 /** A cluster whose nodes run elsewhere: on worker threads (worker-threads.ts) or in processes (tcp.ts). */
 
 import { go } from "goroutine-kit";
+import type { Digest } from "../../../src/tools/benchmark/raft/applied-commands.ts";
 import {
   addTraffic,
   type Cluster,
@@ -9,7 +10,6 @@ import {
   NO_TRAFFIC,
   type TrafficWithBytes,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
-import type { Digest } from "../../../src/tools/benchmark/raft/ledger.ts";
 import type { Instruction, Loaded } from "../../../src/tools/benchmark/raft/load.ts";
 import type { Exchange, Request } from "./remote-node.ts";
 

@@ -4,9 +4,9 @@
  */
 
 import type { Transport } from "goroutine-kit/raft/transport";
+import { commandOf } from "../../../src/tools/benchmark/raft/applied-commands.ts";
 import type { ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { LeaderLostError, leaderLost } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { commandOf } from "../../../src/tools/benchmark/raft/ledger.ts";
 import { Clients, type Instruction } from "../../../src/tools/benchmark/raft/load.ts";
 import { newMember } from "../../../src/tools/benchmark/raft/member.ts";
 import { JsonAppliedCommands, jsonCommandOf } from "./json-commands.ts";

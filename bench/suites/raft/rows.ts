@@ -1,7 +1,7 @@
 /** The named rows of the Raft suite: fixed settings of a cluster, and the programs that each compares. */
 
 import { isDeepStrictEqual } from "node:util";
-import { peakBytes } from "../../../src/tools/benchmark/processes/turn.ts";
+import { peakBytes } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Batching, StorageKind } from "../../../src/tools/benchmark/raft/cluster.ts";
 import {
   type ClusterConfig,
@@ -13,10 +13,10 @@ import {
   throughput,
   USUAL,
 } from "../../../src/tools/benchmark/raft/rows.ts";
-import { FAILOVER_NOTE, FULL_RAFT_PAIRS } from "../../../src/tools/benchmark/raft/twins.ts";
+import { FAILOVER_NOTE, FULL_RAFT_PAIRS } from "../../../src/tools/benchmark/raft/subjects.ts";
 import type { Pair, RunLength, SubjectPlan, VariantSet } from "../../../src/tools/benchmark/row.ts";
 import { JSON_COMMAND_BYTES } from "./json-commands.ts";
-import { PROGRAM_LIST } from "./roster.ts";
+import { PROGRAM_LIST } from "./program-list.ts";
 
 /** Compares the idioms on each substrate, and both with the best-known Raft in Go, which must send as many messages. */
 const PAIRS: readonly Pair[] = [

@@ -1,12 +1,12 @@
 /** The test of whether a cluster of some size works at all. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { commandOf, settled } from "../../../src/tools/benchmark/raft/applied-commands.ts";
 import {
   awaitLeader,
   type Cluster,
   heartbeatMsOf,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { commandOf, settled } from "../../../src/tools/benchmark/raft/ledger.ts";
 
 /** A leader counts as stable after this many heartbeats. */
 const STABLE_HEARTBEATS = 40;

@@ -8,8 +8,8 @@ import { fullRafts } from "../../../src/tools/benchmark/raft/full-rafts.ts";
 import { RAFT_PARAMETERS } from "../../../src/tools/benchmark/raft/parameters.ts";
 import { measureClusters } from "../../../src/tools/benchmark/raft/round.ts";
 import { configIn, USUAL } from "../../../src/tools/benchmark/raft/rows.ts";
+import { fullRaftSubject, settingOf } from "../../../src/tools/benchmark/raft/subjects.ts";
 import { raftSweep } from "../../../src/tools/benchmark/raft/sweep.ts";
-import { fullRaftSubject, settingOf } from "../../../src/tools/benchmark/raft/twins.ts";
 import type {
   MeasureRound,
   Outcome,
@@ -22,7 +22,7 @@ import { ONE_OPERATION } from "../../../src/tools/benchmark/work.ts";
 import { BENCH_DIST, buildPrograms } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";
 import { ON, PLACES, placeOf, refuse } from "./places.ts";
-import { buildLibraries, startOf, versions } from "./roster.ts";
+import { buildLibraries, startOf, versions } from "./program-list.ts";
 import { IMPOSSIBLE, namedRows } from "./rows.ts";
 
 const programs = fullRafts((subject) =>

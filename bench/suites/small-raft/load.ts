@@ -8,7 +8,7 @@ import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual, parseArgs } from "node:util";
 import { WaitGroup } from "../../../src/index.ts";
 import { sleep, Thread } from "../../../src/threading/index.ts";
-import { divertOutput, printResult } from "../../../src/tools/benchmark/processes/turn.ts";
+import { divertOutput, printResult } from "../../../src/tools/benchmark/processes/slice.ts";
 import {
   Clients,
   followInstructions,

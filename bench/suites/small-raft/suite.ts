@@ -2,7 +2,7 @@
 
 import { count, duration } from "../../../src/tools/benchmark/parameters.ts";
 import { canPin } from "../../../src/tools/benchmark/processes/cores.ts";
-import { peakBytes } from "../../../src/tools/benchmark/processes/turn.ts";
+import { peakBytes } from "../../../src/tools/benchmark/processes/slice.ts";
 import { METRICS } from "../../../src/tools/benchmark/raft/metrics.ts";
 import { configOf } from "../../../src/tools/benchmark/raft/parameters.ts";
 import { measureClusters } from "../../../src/tools/benchmark/raft/round.ts";

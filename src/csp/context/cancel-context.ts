@@ -15,15 +15,15 @@
  *   private.
  */
 
-import { beginCancelBatch, endCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import { CancelSignal, ownCancelSignal } from "../../runtime/cancellation/cancel.ts";
+import { beginCancelBatch, endCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { beforeWeakening } from "../../runtime/diagnostics/wait-registry.ts";
 import { allowManyListeners } from "../../runtime/platform/host.ts";
 import { Channel, chan } from "../chan.ts";
 import { type Chan, type RecvChan } from "../chan-types.ts";
 import type { Polled } from "../poll.ts";
 import { ChildRef, Children } from "./children.ts";
-import { adapterOf, type CancellableView } from "./compat/face.ts";
+import { adapterOf, type CancellableView } from "./compat/cross-version-adapter.ts";
 import { type Context, DerivedContext, nearestCancellableKey } from "./context.ts";
 import { removeStacksSoon, restore } from "./errors.ts";
 

@@ -26,7 +26,7 @@ import type { Context } from "../context/index.ts";
 import { CapacityError, MAX_CAPACITY } from "../errors.ts";
 import { type Overflow, OverflowError, OverflowPolicyError } from "../overflow.ts";
 import { Cancellation } from "./cancelling.ts";
-import { IdlePoint } from "./lull.ts";
+import { IdlePoint } from "./idle-point.ts";
 import { type Reader, readerOf, type Source } from "./source.ts";
 import { Stream } from "./stream.ts";
 import { type Publisher, Subscription } from "./subscription.ts";

@@ -11,13 +11,13 @@
  * - Times are whole nanoseconds and tokens are computed as in Go, so that `allow` and `reserve` decide alike.
  */
 
-import { afterCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import {
   type Cancel,
   cancelWith,
   firstWanted,
   signalOf,
 } from "../../runtime/cancellation/cancel.ts";
+import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { type ClockTimer, now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfExtra } from "../../runtime/options.ts";

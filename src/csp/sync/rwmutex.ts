@@ -10,8 +10,8 @@
  * - Writers wait only while a writer or a reader holds the lock.
  */
 
-import { afterCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import { type Cancel, firstWanted } from "../../runtime/cancellation/cancel.ts";
+import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import type { Operation } from "../../runtime/operation.ts";

@@ -9,7 +9,6 @@
  *   there when they are first in line; at a size of 0 the line stays as it is, so that a pause costs nothing.
  */
 
-import { afterCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import {
   type Cancel,
   cancellable,
@@ -17,6 +16,7 @@ import {
   parkCancellable,
   rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
+import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { BRAND, type Brand, thisCopy } from "../../runtime/copies.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";

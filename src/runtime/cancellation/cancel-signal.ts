@@ -14,7 +14,7 @@ import { describe } from "../describe.ts";
 import { awaitTimeout, hasTimeout } from "../platform/event-loop.ts";
 import { isolatesRequests } from "../platform/host.ts";
 import { afterMicrotasks } from "../platform/tasks.ts";
-import { beginCancelBatch, endCancelBatch } from "./announcing.ts";
+import { beginCancelBatch, endCancelBatch } from "./cancel-batch.ts";
 
 /** Something that can cancel a wait: an AbortSignal, or an object with a `signal`, such as a Context. */
 export type Cancel = AbortSignal | { readonly signal: AbortSignal };

@@ -13,7 +13,7 @@ import type { Goroutine } from "../goroutine.ts";
 import * as scheduler from "../scheduler.ts";
 import type { Interceptor, Waiter, WaitQueue, WakeMode, WakeUp } from "../waiter.ts";
 import * as waiters from "../waiter.ts";
-import { beginCancelBatch, endCancelBatch } from "./announcing.ts";
+import { beginCancelBatch, endCancelBatch } from "./cancel-batch.ts";
 import type { Cancel, CancelSignal, Listener } from "./cancel-signal.ts";
 import * as signals from "./cancel-signal.ts";
 

@@ -8,7 +8,13 @@
  */
 
 import type { AnyGoroutine } from "../running.ts";
-import { afterCollection, BATCH, countCollections, mayAge, OLDEST_KEPT } from "./aging.ts";
+import {
+  afterCollection,
+  BATCH,
+  countCollections,
+  mayAge,
+  OLDEST_KEPT,
+} from "./weak-references.ts";
 
 /** The part of a `WaitQueue` (waiter.ts) that the registry uses. */
 export interface ListedQueue {

@@ -10,8 +10,8 @@ import type { Run } from "./faults/run.ts";
 import { SCENARIO_COUNT } from "./faults/scenarios.ts";
 import type { Event } from "./properties/events.ts";
 import { type Stage, stageOf, stageResults, stagesBefore } from "./properties/stages.ts";
+import { describeEvent, formatStep } from "./report/event-log.ts";
 import { failureOf, NO_RUNS, type Verdict } from "./report/failure.ts";
-import { describeEvent, formatStep } from "./report/story.ts";
 import type { Search, SearchResult } from "./search.ts";
 
 /** The seeds with which an earlier stage repeats the scenario that failed. */

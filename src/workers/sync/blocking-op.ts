@@ -11,8 +11,8 @@
  *   also refers to the handle, which keeps the shared object alive.
  */
 
-import { afterCancelBatch } from "../../runtime/cancellation/announcing.ts";
 import { type Cancel, rejectionIfAborted, signalOf } from "../../runtime/cancellation/cancel.ts";
+import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { now, startTimer } from "../../runtime/clock.ts";
 import { type Operation, operation } from "../../runtime/operation.ts";
 import { warnOfObjectAsTimeout } from "../../runtime/options.ts";

@@ -3,9 +3,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Action, fromHash, NODES, toHash } from "../../../site/live/actions.ts";
+import { eventLogOf, SCENARIOS } from "../../../site/live/event-log.ts";
 import type { Chunk, Style } from "../../../site/live/recording.ts";
 import { runCluster } from "../../../site/live/run-cluster.ts";
-import { eventLogOf, SCENARIOS } from "../../../site/live/story.ts";
 
 const END_MS = 3_500;
 

@@ -4,7 +4,7 @@
 import { expect, it } from "vitest";
 import { TIE } from "../../../bench/report/figures/tie.ts";
 import { readReferenceRun } from "../../../bench/report/reference-run.ts";
-import { gatherPageData } from "../../../site/material.ts";
+import { gatherPageData } from "../../../site/page-data.ts";
 import { filePairs } from "../../../site/paper/code.ts";
 import { Facts } from "../../../site/paper/facts.ts";
 import { PAPER_SOURCE } from "../../../site/paper/paper.ts";

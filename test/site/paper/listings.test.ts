@@ -1,7 +1,7 @@
 // Listings extracted from source files.
 
 import { describe, expect, it } from "vitest";
-import type { PageData } from "../../../site/material.ts";
+import type { PageData } from "../../../site/page-data.ts";
 import { linesListing } from "../../../site/paper/listings.ts";
 import { materialOf } from "../../tools/benchmark/results.ts";
 

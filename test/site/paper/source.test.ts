@@ -1,7 +1,7 @@
 // The placeholders and blocks of the paper's source.
 
 import { expect, it } from "vitest";
-import type { PageData } from "../../../site/material.ts";
+import type { PageData } from "../../../site/page-data.ts";
 import { Facts } from "../../../site/paper/facts.ts";
 import { filled } from "../../../site/paper/placeholders.ts";
 import { blocksOf } from "../../../site/paper/source.ts";

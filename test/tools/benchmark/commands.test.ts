@@ -1,7 +1,7 @@
 /** The commands of a load. */
 
 import { expect, it } from "vitest";
-import { commandOf, sequenceOf } from "../../../src/tools/benchmark/raft/ledger.ts";
+import { commandOf, sequenceOf } from "../../../src/tools/benchmark/raft/applied-commands.ts";
 
 it.each([16, 128, 1_000, 10_000])("commands of %d bytes from slabs do not overlap", (bytes) => {
   const commands = Array.from({ length: 1_200 }, (_, i) => commandOf(7, i + 1, bytes));

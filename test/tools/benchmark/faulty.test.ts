@@ -2,9 +2,13 @@
 
 import { expect, it, onTestFinished } from "vitest";
 import type { Transport } from "../../../src/raft/transport/index.ts";
+import {
+  AppliedCommands,
+  commandOf,
+  settled,
+} from "../../../src/tools/benchmark/raft/applied-commands.ts";
 import { awaitLeader, type ClusterSettings } from "../../../src/tools/benchmark/raft/cluster.ts";
 import { drawOf, FaultyCluster } from "../../../src/tools/benchmark/raft/faulty.ts";
-import { AppliedCommands, commandOf, settled } from "../../../src/tools/benchmark/raft/ledger.ts";
 
 /** Counts the messages, and can make a node deaf. */
 class Observed extends FaultyCluster {

@@ -1,8 +1,8 @@
 // Benchmark results with given figures, and the paper's material with such results and the real sources and traces.
 
 import { headlinesOf } from "../../../bench/report/headlines.ts";
-import type { PageData } from "../../../site/material.ts";
-import { gatherPageData } from "../../../site/material.ts";
+import type { PageData } from "../../../site/page-data.ts";
+import { gatherPageData } from "../../../site/page-data.ts";
 import { type Machine, machine, type ResultSet } from "../../../src/tools/benchmark/results.ts";
 import { type Outcomes, runSuites, type SuiteOptions, suitesOf } from "./suites.ts";
 

@@ -1,7 +1,7 @@
 /** The end of a warm-up. */
 
 import { expect, it } from "vitest";
-import { warmUp } from "../../../src/tools/benchmark/processes/turn.ts";
+import { warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
 
 it.each([
   ["is steady at once", () => 100, 3],

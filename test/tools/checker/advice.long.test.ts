@@ -2,8 +2,8 @@
 
 import { expect, it } from "vitest";
 import { measureTimeout, runSeed } from "../../../src/tools/checker/faults/run.ts";
+import { narrate } from "../../../src/tools/checker/report/event-log.ts";
 import { failureOf, NO_RUNS } from "../../../src/tools/checker/report/failure.ts";
-import { narrate } from "../../../src/tools/checker/report/story.ts";
 import { Program } from "../../../src/tools/checker/typescript/program.ts";
 import { runnerOf } from "../../../src/tools/checker/typescript/runner.ts";
 import { renderPass } from "../../../src/tools/cli/simulate/file.ts";

@@ -1,7 +1,11 @@
 // `goroutine-kit compare`: its arguments, and the check of a cluster's answers.
 
 import { describe, expect, it } from "vitest";
-import { AppliedCommands, commandOf, settled } from "../../../src/tools/benchmark/raft/ledger.ts";
+import {
+  AppliedCommands,
+  commandOf,
+  settled,
+} from "../../../src/tools/benchmark/raft/applied-commands.ts";
 import { compare } from "../../../src/tools/cli/compare.ts";
 import { runCaptured } from "../../run-captured.ts";
 

@@ -12,7 +12,7 @@ import (
 
 // A ledger is the state machine. It counts the commands, detects any that arrive out of their client's
 // order, and combines all of them into a checksum. Two ledgers with the same checksum have applied the
-// same commands in the same order. The ledger in src/tools/benchmark/raft/ledger.ts does the same.
+// same commands in the same order. The ledger in src/tools/benchmark/raft/applied-commands.ts does the same.
 type ledger struct {
 	mutex    sync.Mutex
 	count    uint64
@@ -77,7 +77,7 @@ func (l *ledger) restore(state []byte) {
 // The length of a command. Its first eight bytes are the client and the sequence number.
 var commandBytes int
 
-// The memory of a command: "slab" or "plain", as in src/tools/benchmark/raft/ledger.ts.
+// The memory of a command: "slab" or "plain", as in src/tools/benchmark/raft/applied-commands.ts.
 var allocation string
 
 const slabBytes = 8_192

@@ -2,7 +2,7 @@
 
 import * as csp from "goroutine-kit/raft/csp";
 import * as threads from "goroutine-kit/raft/threads";
-import { printResult } from "../../../../src/tools/benchmark/processes/turn.ts";
+import { printResult } from "../../../../src/tools/benchmark/processes/slice.ts";
 import { runWrites } from "./writes.ts";
 
 const [style, conditions = ""] = process.argv.slice(2);

@@ -6,7 +6,7 @@
 import { count, parameter, sweep, withUnits } from "../../../../src/tools/benchmark/parameters.ts";
 import type { Command } from "../../../../src/tools/benchmark/processes/cores.ts";
 import { runInterleaved } from "../../../../src/tools/benchmark/processes/group.ts";
-import { fullRaftSubject } from "../../../../src/tools/benchmark/raft/twins.ts";
+import { fullRaftSubject } from "../../../../src/tools/benchmark/raft/subjects.ts";
 import type {
   MeasureRound,
   Outcome,
@@ -19,7 +19,7 @@ import type { Suite } from "../../../../src/tools/benchmark/suite.ts";
 import { MESSAGES, workOf } from "../../../../src/tools/benchmark/work.ts";
 import { buildPrograms } from "../../../build.ts";
 import { nodeStart } from "../../../harness/languages.ts";
-import { buildLibraries, PROGRAM_LIST, type ProgramEntry, versions } from "../roster.ts";
+import { buildLibraries, PROGRAM_LIST, type ProgramEntry, versions } from "../program-list.ts";
 import type { Conditions, Result } from "./conditions.ts";
 
 const WRITES_EACH = 1_000;

@@ -14,12 +14,12 @@ import { MemoryDisk, MemoryStorage } from "goroutine-kit/raft/storage";
 import { MemoryNetwork, reliableNetwork, type Transport } from "goroutine-kit/raft/transport";
 import { simulate } from "goroutine-kit/testing";
 import { now } from "goroutine-kit/time";
-import { drawOf } from "../../../../src/tools/benchmark/raft/faulty.ts";
 import {
   AppliedCommands,
   commandOf,
   settled,
-} from "../../../../src/tools/benchmark/raft/ledger.ts";
+} from "../../../../src/tools/benchmark/raft/applied-commands.ts";
+import { drawOf } from "../../../../src/tools/benchmark/raft/faulty.ts";
 import type { Conditions, Result } from "./conditions.ts";
 
 export async function runWrites(makeNode: typeof newNode, conditions: Conditions): Promise<Result> {

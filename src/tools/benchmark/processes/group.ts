@@ -10,7 +10,7 @@ import { setMaxListeners } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { Command } from "./cores.ts";
-import { IN_TURN, SLICE_REQUEST } from "./turn.ts";
+import { IN_TURN, SLICE_REQUEST } from "./slice.ts";
 
 /** The output of a finished process. */
 export interface Ended<Line> {

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { NotLeaderError, NotRunningError, OutcomeUnknownError } from "../../../raft/node/index.ts";
-import type { Allocation, Digest } from "./ledger.ts";
+import type { Allocation, Digest } from "./applied-commands.ts";
 import type { Instruction, Loadable, Loaded, Traffic } from "./load.ts";
 
 export type Style = "csp" | "threads";

@@ -1,6 +1,7 @@
 /** A cluster whose nodes share one event loop and communicate in memory. */
 
 import { MemoryNetwork, type Transport } from "../../../raft/transport/index.ts";
+import { commandOf, type Digest } from "./applied-commands.ts";
 import {
   addTraffic,
   type Cluster,
@@ -8,7 +9,6 @@ import {
   NO_TRAFFIC,
   type TrafficWithBytes,
 } from "./cluster.ts";
-import { commandOf, type Digest } from "./ledger.ts";
 import { Clients, type Instruction, type Loaded } from "./load.ts";
 import { type Member, newMember } from "./member.ts";
 

@@ -9,6 +9,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Transport } from "../../../raft/transport/index.ts";
+import { commandOf, type Digest } from "./applied-commands.ts";
 import {
   awaitLeader,
   LeaderLostError,
@@ -17,7 +18,6 @@ import {
   type TrafficWithBytes,
 } from "./cluster.ts";
 import { EventLoopCluster } from "./event-loop.ts";
-import { commandOf, type Digest } from "./ledger.ts";
 import type { Instruction, Loaded } from "./load.ts";
 import { offerLoad } from "./open-loop.ts";
 

@@ -5,8 +5,8 @@ import type { Command } from "../processes/cores.ts";
 import type { SubjectPlan } from "../row.ts";
 import { conflictIn, RAFT_PARAMETERS } from "./parameters.ts";
 import { withFlags } from "./round.ts";
+import { FULL_RAFT_PAIRS, fullRaftSubject } from "./subjects.ts";
 import type { RaftPrograms } from "./sweep.ts";
-import { FULL_RAFT_PAIRS, fullRaftSubject } from "./twins.ts";
 
 /** The smallest cluster that has a majority without its leader. */
 const FAILOVER_NODES = 3;

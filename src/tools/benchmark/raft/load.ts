@@ -6,7 +6,7 @@
  * and its garbage collector do between turns.
  */
 
-import { isAlone, peakBytes, processorMs, turn } from "../processes/turn.ts";
+import { isAlone, peakBytes, processorMs, turn } from "../processes/slice.ts";
 import { quantile } from "../statistics.ts";
 import { offerLoad } from "./open-loop.ts";
 

@@ -11,6 +11,7 @@ import {
   type Storage,
 } from "../../../raft/storage/index.ts";
 import { type Receiver, type Transport, weightOf } from "../../../raft/transport/index.ts";
+import { AppliedCommands } from "./applied-commands.ts";
 import {
   type ClusterSettings,
   heartbeatMsOf,
@@ -19,7 +20,6 @@ import {
   type TrafficWithBytes,
   UNBATCHED,
 } from "./cluster.ts";
-import { AppliedCommands } from "./ledger.ts";
 
 export interface Member {
   readonly node: RaftNode<number>;

@@ -8,7 +8,8 @@
 
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { printResult, turn } from "../processes/turn.ts";
+import { printResult, turn } from "../processes/slice.ts";
+import { type Allocation, COMMAND_BYTES, commandOf, settled } from "./applied-commands.ts";
 import {
   awaitLeader,
   type Batching,
@@ -20,7 +21,6 @@ import {
   type StorageKind,
   type Style,
 } from "./cluster.ts";
-import { type Allocation, COMMAND_BYTES, commandOf, settled } from "./ledger.ts";
 import { type CommitsLine, followInstructions, type LoadAlone } from "./load.ts";
 
 export type NewCluster = (settings: ClusterSettings) => Cluster;

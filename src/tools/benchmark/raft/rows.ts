@@ -1,8 +1,8 @@
 /** The kinds of rows that measure a Raft cluster. */
 
 import type { Pair, RowPlan, SubjectPlan } from "../row.ts";
+import { type Allocation, COMMAND_BYTES } from "./applied-commands.ts";
 import type { Batching, StorageKind } from "./cluster.ts";
-import { type Allocation, COMMAND_BYTES } from "./ledger.ts";
 
 /** The measurement of a row, for all its subjects. */
 export interface ClusterConfig {

@@ -23,7 +23,7 @@ import {
   throughput,
   waits,
 } from "./rows.ts";
-import { FAILOVER_NOTE } from "./twins.ts";
+import { FAILOVER_NOTE } from "./subjects.ts";
 
 export interface RaftPrograms
   extends Omit<Suite, "plan" | "measure" | "rows" | "parameters" | "sideBySide">,

@@ -11,10 +11,10 @@ import type { Event, Message } from "../properties/events.ts";
 import { History } from "../properties/history.ts";
 import type { Stage } from "../properties/stages.ts";
 import { Stall, Violation } from "../properties/violation.ts";
-import { recoveryPhase } from "./calm-phase.ts";
 import { idleWaits } from "./diagnosis.ts";
 import { Abandoned, type Execution, type Harness, type Runner } from "./harness.ts";
 import { latencyOf } from "./network.ts";
+import { recoveryPhase } from "./recovery-phase.ts";
 import { pausesApply, pausesGoroutines, scenarioOf } from "./scenarios.ts";
 import { Trial } from "./trial.ts";
 

@@ -3,9 +3,9 @@
 import type { History } from "../properties/history.ts";
 import { type Stage, type StageResults, stageResults } from "../properties/stages.ts";
 import { PROPERTIES, type Property, type Violation } from "../properties/violation.ts";
+import { narrate, selectSteps } from "./event-log.ts";
 import type { NodeSummary } from "./log-table.ts";
 import { noteOnReplies } from "./replies.ts";
-import { narrate, selectSteps } from "./story.ts";
 import { type Timeline, timelineOf } from "./timeline.ts";
 
 export interface Failure {

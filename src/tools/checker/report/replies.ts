@@ -3,7 +3,7 @@
 import { type Message, sameEntry } from "../properties/events.ts";
 import type { History } from "../properties/history.ts";
 import type { Violation } from "../properties/violation.ts";
-import { describeMessage } from "./story.ts";
+import { describeMessage } from "./event-log.ts";
 
 /** Enough replies to span several rounds of a livelock. */
 const LIVELOCK_REPLIES = 100;

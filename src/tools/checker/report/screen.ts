@@ -3,9 +3,9 @@
 import { wrapLine } from "../../wrap.ts";
 import { STAGES, type Stage } from "../properties/stages.ts";
 import { PROPERTIES } from "../properties/violation.ts";
+import { formatStep } from "./event-log.ts";
 import type { Failure, Verdict } from "./failure.ts";
 import { logTable } from "./log-table.ts";
-import { formatStep } from "./story.ts";
 
 const WIDTH = 100;
 

@@ -4,7 +4,7 @@
  */
 
 import type { TimedEvent } from "../properties/events.ts";
-import { describeEvent, type Step } from "./story.ts";
+import { describeEvent, type Step } from "./event-log.ts";
 
 /** The number of deliveries that are drawn before each step of the story. */
 const NEARBY = 3;

@@ -9,7 +9,7 @@ import {
 import type { Display, Output } from "../../benchmark/display.ts";
 import { settingsOf } from "../../benchmark/parameters.ts";
 import { LANES } from "../../benchmark/processes/cores.ts";
-import { fullRaftsInWords } from "../../benchmark/raft/twins.ts";
+import { fullRaftsInWords } from "../../benchmark/raft/subjects.ts";
 import { conditionsOf, Findings } from "../../benchmark/report/findings.ts";
 import { estimateText, ProgressBar } from "../../benchmark/report/progress.ts";
 import { capitalized } from "../../benchmark/report/words.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { PROGRAM_LIST, REFERENCE, VARIANTS } from "../../bench/suites/channels/roster.ts";
+import { PROGRAM_LIST, REFERENCE, VARIANTS } from "../../bench/suites/channels/program-list.ts";
 import { WORKLOADS } from "../../bench/suites/channels/workload.ts";
 
 const libraries = PROGRAM_LIST.flatMap(({ subject: { name }, runtime }) =>

@@ -7,19 +7,19 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "../../../src/tools/benchmark/processes/cores.ts";
+import { COMMAND_BYTES } from "../../../src/tools/benchmark/raft/applied-commands.ts";
 import {
   type Deployment,
   type Style,
   snapshotIntervalOf,
 } from "../../../src/tools/benchmark/raft/cluster.ts";
-import { COMMAND_BYTES } from "../../../src/tools/benchmark/raft/ledger.ts";
 import {
   type ClusterCommand,
   type Flags,
   withFlags,
 } from "../../../src/tools/benchmark/raft/round.ts";
 import type { ClusterConfig } from "../../../src/tools/benchmark/raft/rows.ts";
-import { fullRaftSubject } from "../../../src/tools/benchmark/raft/twins.ts";
+import { fullRaftSubject } from "../../../src/tools/benchmark/raft/subjects.ts";
 import type { Outcome, SubjectPlan, Unavailable } from "../../../src/tools/benchmark/row.ts";
 import { buildGo, NO_GO, outputOf, type Toolchain } from "../../build.ts";
 import { nodeStart } from "../../harness/languages.ts";

@@ -2,7 +2,7 @@
 
 import type { Chooser } from "../runtime/random.ts";
 import type { Origin } from "./errors.ts";
-import type { OffsetFinder } from "./gap-finder.ts";
+import type { OffsetFinder } from "./offset-finder.ts";
 import type { Caller, Order, Schedule } from "./schedule.ts";
 
 export interface Strategy {
