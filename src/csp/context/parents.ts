@@ -21,6 +21,7 @@ import { go } from "../go.ts";
 import { recv } from "../operations.ts";
 import { selectOperation } from "../select.ts";
 import { CancelContext, causeOf, nearestCancellableOfAnyCopy } from "./cancel-context.ts";
+import { type OldReleaseContext, proxyOf } from "./compat/proxy-context.ts";
 import { background, type Context, NEVER } from "./context.ts";
 import { Canceled, DeadlineExceeded, NilParentError, NotAContextError } from "./errors.ts";
 import { ListenedContext, listenedContexts } from "./listened-context.ts";
@@ -71,50 +72,6 @@ function follow(child: CancelContext, parent: Context): void {
       }
     });
   } else go(watch, child, parent);
-}
-
-/** A context from before 0.3. */
-interface OldReleaseContext extends Context {
-  atEnd(step: () => void): void;
-  hold(): void;
-  release(): void;
-}
-
-/** Stands between a context from before 0.3 and its children of this version, which that context cannot end itself. */
-class ProxyContext extends CancelContext {
-  readonly #old: OldReleaseContext;
-
-  constructor(old: OldReleaseContext) {
-    super(old);
-    this.#old = old;
-    // A listener on its signal would keep the old context alive for good. With `atEnd`, listeners below this context
-    // run while the old tree is still ending.
-    old.atEnd(() => endAs(this, old));
-  }
-
-  /** Passes the holds of its children on. It has no parents of this version to pass them to. */
-  override get childRef(): CancelContext["childRef"] {
-    const holds = {
-      hold: () => {
-        this.#old.hold();
-        return false;
-      },
-      release: () => {
-        this.#old.release();
-        return false;
-      },
-    };
-    // Only `holdAlive` and `releaseHold` read it.
-    return holds as unknown as CancelContext["childRef"];
-  }
-}
-
-const proxies = new WeakMap<OldReleaseContext, ProxyContext>();
-
-function proxyOf(old: OldReleaseContext): ProxyContext {
-  const proxy = proxies.get(old) ?? new ProxyContext(old);
-  proxies.set(old, proxy);
-  return proxy;
 }
 
 function hasAfterFunc(ctx: Context): ctx is AfterFuncContext {
