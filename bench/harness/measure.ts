@@ -9,9 +9,9 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import {
+  nextSlice,
   processorMs,
   STEADY_PARTS,
-  turn,
   warmUp,
 } from "../../src/tools/benchmark/processes/slice.ts";
 import { geometricMean, median } from "../../src/tools/benchmark/statistics.ts";
@@ -43,7 +43,7 @@ export interface Measurement {
 export type ClockNs = () => number;
 
 /** Resolves when this process may measure because the compared processes are idle. */
-export type Turn = () => Promise<unknown>;
+export type NextSlice = () => Promise<unknown>;
 
 /** The durations of a measurement. Go and Python warm up for less time. */
 export interface PhaseLengths {
@@ -108,14 +108,14 @@ export async function measureOnce(
 export interface Clocks {
   readonly clock: ClockNs;
   readonly processorClock: ClockNs;
-  readonly turn: Turn;
+  readonly nextSlice: NextSlice;
 }
 
 /** The clocks of this process. */
 export const HERE: Clocks = {
   clock: () => Number(process.hrtime.bigint()),
   processorClock: () => processorMs() * 1e6,
-  turn,
+  nextSlice,
 };
 
 /** Returns the garbage collector. Sets its flag here, so that only processes that measure memory have it. */
@@ -130,7 +130,7 @@ export async function measureSpeed(
   workload: Measured,
   firstSize: number,
   phases: PhaseLengths,
-  { clock, processorClock, turn }: Clocks,
+  { clock, processorClock, nextSlice }: Clocks,
 ): Promise<Measurement> {
   const run = (size: number) => timed(program, size, clock);
   const isFixed = workload.size.kind !== "calibrated";
@@ -146,7 +146,7 @@ export async function measureSpeed(
   let runs = 0;
   const beganNs = processorClock();
   for (let totalNs = 0; batches.length < phases.batches && totalNs < phases.enoughNs; ) {
-    await turn();
+    await nextSlice();
     const batch = await batchOf(run, size, phases.batchNs);
     answer ??= batch.answer;
     refuseChangedAnswer(answer, batch.answer, size);

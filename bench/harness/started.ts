@@ -1,12 +1,12 @@
 /** Waits until many goroutines have started and parked. */
 
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextIteration } from "node:timers/promises";
 
 /**
  * Resolves once `started()` returns `count`. A goroutine that counts itself just before it receives from an
  * empty channel is parked by the next turn of the event loop.
  */
 export async function allStarted(started: () => number, count: number): Promise<void> {
-  while (started() < count) await nextTurn();
-  await nextTurn();
+  while (started() < count) await nextIteration();
+  await nextIteration();
 }

@@ -28,7 +28,7 @@ function programTaking(nsPerOperation: number) {
 const surroundings = (clock: () => number): Clocks => ({
   clock,
   processorClock: () => clock() / 2,
-  turn: async () => {},
+  nextSlice: async () => {},
 });
 
 describe("a calibrated program", () => {

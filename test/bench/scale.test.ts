@@ -17,8 +17,8 @@ function scripted(fault: (ms: number, isProposed: boolean) => object | false | n
   const instructions = new Set<string>();
   let ms = 0;
   return {
-    async poll(order) {
-      instructions.add(order);
+    async poll(instruction) {
+      instructions.add(instruction);
       ms += 100;
       const started = instructions.has("start") ? 30 : 0;
       const changed = fault(ms, instructions.has("propose"));

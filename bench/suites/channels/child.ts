@@ -28,12 +28,12 @@ async function measure(
   const phases = runLength === "full" ? FULL_PHASES : BRIEF_PHASES;
   if (workload.kind === "latency") {
     if ("cannot" in peer.pingPongUntil) return peer.pingPongUntil;
-    await HERE.turn();
+    await HERE.nextSlice();
     return measureLatency(name as LatencyName, peer.pingPongUntil, size, () => performance.now());
   }
   if (workload.kind === "parked") {
     if ("cannot" in peer.park) return peer.park;
-    await HERE.turn();
+    await HERE.nextSlice();
     if (name === "memory")
       return measureMemory(peer.park, size, collector(), () => process.memoryUsage.rss());
     return measureWake(

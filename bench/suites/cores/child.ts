@@ -5,7 +5,7 @@
 
 import { WaitGroup } from "goroutine-kit";
 import { GOMAXPROCS } from "goroutine-kit/parallel";
-import { printResult, turn } from "../../../src/tools/benchmark/processes/slice.ts";
+import { nextSlice, printResult } from "../../../src/tools/benchmark/processes/slice.ts";
 import { countOnWorker, countPrimes } from "./primes.ts";
 
 const count = process.argv[2] === "workers" ? countOnWorker : countPrimes;
@@ -23,8 +23,8 @@ async function countInParts(limit: number, parts: number): Promise<number> {
   return total;
 }
 
-for (let order = await turn(); order; order = await turn()) {
-  const [limit = 0, parts = 0] = order.split(" ").map(Number);
+for (let instruction = await nextSlice(); instruction; instruction = await nextSlice()) {
+  const [limit = 0, parts = 0] = instruction.split(" ").map(Number);
   const beganMs = performance.now();
   const answer = await countInParts(limit, parts);
   await printResult({ ms: performance.now() - beganMs, answer });

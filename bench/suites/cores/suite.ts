@@ -148,10 +148,10 @@ function measure(runLength: RunLength): MeasureRound {
 }
 
 /** A job, and the number of parts to split it into. */
-type Turn = Job & { readonly parts: number };
+type Slice = Job & { readonly parts: number };
 
 /** The turns of a process. A quick run has only short jobs. */
-function slicesOfJobs({ short, long }: Jobs, runLength: RunLength): readonly Turn[] {
+function slicesOfJobs({ short, long }: Jobs, runLength: RunLength): readonly Slice[] {
   const job = runLength === "quick" ? short : long;
   return [
     ...Array.from({ length: WARM_SLICES }, () => ({ ...short, parts: 2 })),
@@ -180,14 +180,14 @@ function startOf(name: string, subject: SubjectPlan): Command | Unavailable {
   return onTwoCores({ command: program.command, env });
 }
 
-function judge({ lines, error }: Ended<Line>, parts: number, turns: readonly Turn[]): Outcome {
+function judge({ lines, error }: Ended<Line>, parts: number, slices: readonly Slice[]): Outcome {
   if (error !== "") return { kind: "failed", reason: error };
-  for (const [i, { primes }] of turns.entries()) {
+  for (const [i, { primes }] of slices.entries()) {
     const answer = lines[i]?.answer;
     if (answer !== primes)
       return { kind: "failed", reason: `wrong answer: ${answer} instead of ${primes}` };
   }
-  const measured = lines.filter((_, i) => i >= WARM_SLICES && turns[i]?.parts === parts);
+  const measured = lines.filter((_, i) => i >= WARM_SLICES && slices[i]?.parts === parts);
   const ms = geometricMean(measured.map((line) => line.ms));
   return { kind: "measured", samples: [ms], work: ONE_OPERATION };
 }

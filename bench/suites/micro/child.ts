@@ -6,7 +6,7 @@
  */
 
 import benny from "benny";
-import { printResult, turn } from "../../../src/tools/benchmark/processes/slice.ts";
+import { nextSlice, printResult } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Case } from "./case.ts";
 import { CASES } from "./cases.ts";
 
@@ -31,7 +31,7 @@ async function measure(one: Case): Promise<number> {
 const [runLength, ...rows] = process.argv.slice(2);
 for (const row of rows) {
   const one = CASES.get(row) as Case;
-  await turn();
+  await nextSlice();
   await printResult({
     row,
     value: await (runLength === "quick" ? runChecked(one, 100) : measure(one)),

@@ -1,6 +1,6 @@
 /** The measured process of the operations suite. It warms up, measures its row in turns, and prints the mean. */
 
-import { printResult, turn, warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
+import { nextSlice, printResult, warmUp } from "../../../src/tools/benchmark/processes/slice.ts";
 import type { Row, Rows } from "./row.ts";
 
 const WARM_UP_PART_MS = 200;
@@ -12,7 +12,7 @@ async function measure(row: Row, repeats: boolean): Promise<number> {
   const batches = repeats ? BATCHES : 1;
   let sum = 0;
   for (let i = 0; i < batches; i++) {
-    await turn();
+    await nextSlice();
     sum += await row.measure(repeats ? BATCH_MS : 0);
   }
   return sum / batches;

@@ -36,12 +36,14 @@ async function read({ body, headers }: Response, least: number): Promise<void> {
 
 const MAINTENANCE = {
   /** Two at once. */
-  backups: (order: Instruction) =>
-    times(2, async () => read(await ask(order, "/backup"), order.load.count * order.load.bytes)),
+  backups: (instruction: Instruction) =>
+    times(2, async () =>
+      read(await ask(instruction, "/backup"), instruction.load.count * instruction.load.bytes),
+    ),
 
   /** 500 full pages at once, over HTTP. */
-  lists: (order: Instruction) =>
-    times(500, async () => read(await ask(order, "/kv?limit=1000"), 96_000)),
+  lists: (instruction: Instruction) =>
+    times(500, async () => read(await ask(instruction, "/kv?limit=1000"), 96_000)),
 
   /** 2,000 at once, by one client. */
   gets: ({ load }: Instruction, client: KvClient) =>
@@ -51,12 +53,12 @@ const MAINTENANCE = {
     }),
 
   /** One change for 500 watches over HTTP and 1,000 of a client. */
-  async watches(order: Instruction, client: KvClient) {
-    const streams = await times(500, () => ask(order, "/watch?key=news"));
+  async watches(instruction: Instruction, client: KvClient) {
+    const streams = await times(500, () => ask(instruction, "/watch?key=news"));
     const watches = await times(1_000, () => client.openWatch({ key: "news" }));
-    const version = await client.set("news", "x".repeat(order.load.bytes));
+    const version = await client.set("news", "x".repeat(instruction.load.bytes));
     await Promise.all([
-      ...streams.map((stream) => read(stream, order.load.bytes + 50)),
+      ...streams.map((stream) => read(stream, instruction.load.bytes + 50)),
       ...watches.map(async (watch) =>
         check("the version of a change", (await watch.next()).value.version, version),
       ),
@@ -64,25 +66,25 @@ const MAINTENANCE = {
   },
 
   /** A learner that gets the snapshot. */
-  async "new member"(order: Instruction) {
-    const peers = new Map([[1, { host: "127.0.0.1", port: order.node }]]);
-    const learner = await startServer(order.folder, { id: 2, membership: "joiner", peers });
+  async "new member"(instruction: Instruction) {
+    const peers = new Map([[1, { host: "127.0.0.1", port: instruction.node }]]);
+    const learner = await startServer(instruction.folder, { id: 2, membership: "joiner", peers });
     const body = JSON.stringify({ address: learner.transport.advertised, role: "learner" });
-    await ask(order, "/members/2", { method: "PUT", body });
-    while (learner.store.size <= order.load.count) await pause(10);
-    await ask(order, "/members/2", { method: "DELETE" });
+    await ask(instruction, "/members/2", { method: "PUT", body });
+    while (learner.store.size <= instruction.load.count) await pause(10);
+    await ask(instruction, "/members/2", { method: "DELETE" });
     await learner.stop();
   },
 };
 
 process.on("disconnect", () => process.exit(1));
-process.on("message", (order: Instruction) => {
-  const client = new KvClient({ nodes: [`127.0.0.1:${order.node}`], timeoutMs: 120_000 });
+process.on("message", (instruction: Instruction) => {
+  const client = new KvClient({ nodes: [`127.0.0.1:${instruction.node}`], timeoutMs: 120_000 });
   const answer = (failure: string): void => {
     client.close();
     process.send?.(failure);
   };
-  MAINTENANCE[order.maintenance](order, client).then(
+  MAINTENANCE[instruction.maintenance](instruction, client).then(
     () => answer(""),
     (error: unknown) => answer(String(error)),
   );

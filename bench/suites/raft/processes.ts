@@ -68,8 +68,8 @@ export class ProcessesCluster implements Cluster {
     return this.#connected().set(`client-${low + high * 256}`, command);
   }
 
-  load(order: Instruction): Promise<Loaded> {
-    return this.#clients.run(order, (client, sequence) =>
+  load(instruction: Instruction): Promise<Loaded> {
+    return this.#clients.run(instruction, (client, sequence) =>
       this.propose(commandOf(client, sequence)),
     );
   }

@@ -64,8 +64,8 @@ export class RemoteCluster implements Cluster {
     return this.#leading().ask<number>({ ask: "propose", command });
   }
 
-  load(order: Instruction): Promise<Loaded> {
-    return this.#leading().ask<Loaded>({ ask: "load", order });
+  load(instruction: Instruction): Promise<Loaded> {
+    return this.#leading().ask<Loaded>({ ask: "load", instruction });
   }
 
   stopLeader(): void {

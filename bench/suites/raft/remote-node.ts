@@ -14,7 +14,7 @@ import { JsonAppliedCommands, jsonCommandOf } from "./json-commands.ts";
 export type Request =
   | { readonly ask: "start" | "status" | "digest" | "traffic" | "count bytes" | "stop" }
   | { readonly ask: "propose"; readonly command: Uint8Array }
-  | { readonly ask: "load"; readonly order: Instruction };
+  | { readonly ask: "load"; readonly instruction: Instruction };
 
 /** The result, or the error. */
 export type Answer =
@@ -52,7 +52,7 @@ export async function newRemoteNode(
       case "propose":
         return node.propose(request.command);
       case "load":
-        return clients.run(request.order, (client, sequence) =>
+        return clients.run(request.instruction, (client, sequence) =>
           node.propose(encode(client, sequence)),
         );
       case "digest":

@@ -107,9 +107,9 @@ async function measureCommits(): Promise<object[]> {
     cluster.update(`${client} ${sequence}`);
   const lines = await followInstructions(
     {
-      load(order) {
-        isCompiling = order.isCompiling ?? false;
-        return clients.run(order, propose, runAll);
+      load(instruction) {
+        isCompiling = instruction.isCompiling ?? false;
+        return clients.run(instruction, propose, runAll);
       },
       traffic: async () => ({ messages, drops }),
     },

@@ -27,7 +27,7 @@ await runChild(
         runLength === "full" ? FULL_PHASES : BRIEF_PHASES,
         HERE,
       );
-    await HERE.turn();
+    await HERE.nextSlice();
     if (name === "memory")
       return measureMemory(parkThreads, size, collector(), () => process.memoryUsage.rss());
     return measureOnce(program ?? startAndJoin, workload, size, HERE.clock);

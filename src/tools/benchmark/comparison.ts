@@ -164,17 +164,17 @@ async function measureAll(
 ): Promise<readonly SuiteResult[]> {
   const { runLength, signal, budgetMs } = request;
   const startedMs = clock();
-  const order = plan.flatMap(({ rows }) => rows);
+  const allRows = plan.flatMap(({ rows }) => rows);
   const costs = plan.flatMap(({ rows }) => rows.map((row) => costOf(row, rows)));
   const outcomesOf = (suite: Suite, row: RowPlan, measure: MeasureRound): Promise<Outcomes> => {
-    const index = order.indexOf(row);
+    const index = allRows.indexOf(row);
     const rounds = roundsFor(request, suite, row);
     const timeMs =
       runLength === "brief" && budgetMs !== undefined
         ? shareMs(budgetMs, clock() - startedMs, costs, index)
         : Number.POSITIVE_INFINITY;
     const onRound = (round: number): void =>
-      listener.round?.({ title: row.title, round, row: index + 1, rows: order.length });
+      listener.round?.({ title: row.title, round, row: index + 1, rows: allRows.length });
     const lanes = request.lanes ?? LANES;
     return measureRow(row, { rounds, timeMs, lanes, signal, onRound, clock }, measure);
   };

@@ -8,7 +8,7 @@ import { median, quantile } from "../../../src/tools/benchmark/statistics.ts";
 
 /** `doneAt` returns the time at which a command that is sent now commits. Each pause lasts at least `tickMs`. */
 async function offer(
-  order: { rate: number; clients: number },
+  instruction: { rate: number; clients: number },
   doneAt: (nowMs: number) => number,
   tickMs = 0,
 ) {
@@ -17,7 +17,7 @@ async function offer(
   const until = (atMs: number) => new Promise<void>((fire) => void events.push({ atMs, fire }));
   const busy = new Set<number>();
   const propose = async (client: number) => {
-    if (busy.has(client) || !(client < order.clients))
+    if (busy.has(client) || !(client < instruction.clients))
       throw new Error(`client ${client} is not idle`);
     busy.add(client);
     await until(doneAt(nowMs));
@@ -35,7 +35,7 @@ async function offer(
       next.fire();
     }
   };
-  const load = offerLoad({ ...order, forMs: 1_000 }, propose, time).finally(() => {
+  const load = offerLoad({ ...instruction, forMs: 1_000 }, propose, time).finally(() => {
     isOver = true;
   });
   const [loaded] = await Promise.all([load, run()]);

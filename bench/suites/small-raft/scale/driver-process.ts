@@ -40,9 +40,9 @@ export function startDriver(
     });
   });
   return {
-    async poll(order) {
+    async poll(instruction) {
       const before = answers;
-      child.stdin.write(`${order}\n`);
+      child.stdin.write(`${instruction}\n`);
       await sleep(POLL_MS, undefined, { signal });
       const usage = hasEnded ? undefined : usageOf(child.pid ?? 0);
       if (usage !== undefined)

@@ -76,9 +76,9 @@ async function start(): Promise<void> {
   }
 }
 
-for await (const order of createInterface({ input: process.stdin })) {
-  if (order === "start") go(start);
-  if (order === "propose") go(propose);
+for await (const instruction of createInterface({ input: process.stdin })) {
+  if (instruction === "start") go(start);
+  if (instruction === "propose") go(propose);
   console.log(JSON.stringify(counts));
 }
 process.exit(0);

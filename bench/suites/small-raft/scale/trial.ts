@@ -29,7 +29,7 @@ export type Instruction = "start" | "propose" | "report";
 export interface Driver {
   /** Gives an order, waits a moment and takes a sample. `counts` is undefined if the process was too busy to answer. */
   poll(
-    order: Instruction,
+    instruction: Instruction,
   ): Promise<Usage & { readonly ms: number; readonly counts: Counts | undefined }>;
 }
 
@@ -54,7 +54,7 @@ export async function runTrial(driver: Driver, { clusters, nodes }: Shape): Prom
   /** Polls until `isDone`, and returns the figures of that time. */
   async function phase(
     name: FailedPhase,
-    order: Instruction,
+    instruction: Instruction,
     limitMs: number,
     isDone: (elapsedMs: number) => boolean,
   ): Promise<Trial> {
@@ -68,7 +68,7 @@ export async function runTrial(driver: Driver, { clusters, nodes }: Shape): Prom
       campaigns: Math.ceil((now.voteRequests - first.voteRequests) / (nodes - 1)),
       drops: now.drops - first.drops,
     });
-    for (let next = order; ; next = "report") {
+    for (let next = instruction; ; next = "report") {
       const { counts, ...usage } = await driver.poll(next);
       if (counts !== undefined && counts.voteRequests > now.voteRequests) campaignedMs = usage.ms;
       now = { ...now, ...counts, ...usage };

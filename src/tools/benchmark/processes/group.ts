@@ -72,8 +72,9 @@ async function interleave<Line>(
     tookMs = processes.map(() => 0);
     for (const offset of processes.keys()) {
       const i = (first + offset) % processes.length;
-      const order = instructions.value[i] ?? null;
-      if (order !== null && waiting[i]) tookMs[i] = (await processes[i]?.giveSlice(order)) ?? 0;
+      const instruction = instructions.value[i] ?? null;
+      if (instruction !== null && waiting[i])
+        tookMs[i] = (await processes[i]?.giveSlice(instruction)) ?? 0;
     }
   }
 }
@@ -124,9 +125,9 @@ class MeasuredProcess<Line> {
   }
 
   /** Resolves with the duration of the turn, in milliseconds. */
-  async giveSlice(order: string): Promise<number> {
+  async giveSlice(instruction: string): Promise<number> {
     const beganMs = performance.now();
-    this.#child.stdin.write(`${order}\n`);
+    this.#child.stdin.write(`${instruction}\n`);
     this.isWaiting = this.#readUntilSliceRequest();
     await this.isWaiting;
     return performance.now() - beganMs;

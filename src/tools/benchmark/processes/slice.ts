@@ -1,7 +1,7 @@
 /**
  * The side of a measured process in its group (group.ts): turns, processor time and warm-up.
  *
- * If IN_TURN is set in its environment, a process asks for a turn by printing the line `turn`. The next line of its input
+ * If IN_TURN is set in its environment, a process asks for a turn by printing the line `nextSlice`. The next line of its input
  * gives it the turn, and may hold an order. The end of its input ends the measurement. Go and Python do the same.
  */
 
@@ -31,15 +31,15 @@ export function divertOutput(): void {
 }
 
 /** Waits for the turn of this process. Resolves with its order, or with null if there are no more turns. */
-export async function turn(): Promise<string | null> {
+export async function nextSlice(): Promise<string | null> {
   if (isAlone()) return "";
   input ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
   (diverted ?? process.stdout).write(`${SLICE_REQUEST}\n`);
   const { done, value } = await input.next();
-  const order = done === true ? null : value;
+  const instruction = done === true ? null : value;
   if (profileFile !== undefined)
-    await setProfiling(order === "" || order?.startsWith("run ") === true);
-  return order;
+    await setProfiling(instruction === "" || instruction?.startsWith("run ") === true);
+  return instruction;
 }
 
 /** The variable that names the file for a CPU profile of the measured turns. */

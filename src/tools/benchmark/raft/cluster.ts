@@ -72,7 +72,7 @@ export interface Cluster extends Loadable {
   /** Proposes a command to the leader, and resolves once it is applied. */
   propose(command: Uint8Array): Promise<number>;
   /** Runs the clients on the leader's thread. */
-  load(order: Instruction): Promise<Loaded>;
+  load(instruction: Instruction): Promise<Loaded>;
   /** Stops the leader without waiting for it. */
   stopLeader(): void;
   /** The ledgers of the running nodes. */

@@ -64,10 +64,10 @@ export class EventLoopCluster implements Cluster {
     return this.#leading().node.propose(command);
   }
 
-  load(order: Instruction): Promise<Loaded> {
+  load(instruction: Instruction): Promise<Loaded> {
     const { node } = this.#leading();
     const { commandBytes, allocation } = this.settings;
-    return this.#clients.run(order, (client, sequence) =>
+    return this.#clients.run(instruction, (client, sequence) =>
       node.propose(commandOf(client, sequence, commandBytes, allocation)),
     );
   }

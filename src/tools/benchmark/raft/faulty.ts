@@ -61,14 +61,14 @@ export class FaultyCluster extends EventLoopCluster {
     }
   }
 
-  override async load(order: Instruction): Promise<Loaded> {
-    const { isMeasured, forMs = 0, rate } = order;
+  override async load(instruction: Instruction): Promise<Loaded> {
+    const { isMeasured, forMs = 0, rate } = instruction;
     this.#setFaults(isMeasured);
     const healing = setTimeout(() => this.#setFaults(false), forMs + GRACE_MS);
     try {
       const loaded = await (rate
-        ? offerLoad(order, (client) => this.propose(this.#nextCommand(client)))
-        : this.#closedLoop(order));
+        ? offerLoad(instruction, (client) => this.propose(this.#nextCommand(client)))
+        : this.#closedLoop(instruction));
       return { ...loaded, hasStalled: isMeasured && this.#sent === null };
     } finally {
       clearTimeout(healing);

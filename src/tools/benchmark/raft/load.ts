@@ -6,7 +6,7 @@
  * and its garbage collector do between turns.
  */
 
-import { isAlone, peakBytes, processorMs, turn } from "../processes/slice.ts";
+import { isAlone, nextSlice, peakBytes, processorMs } from "../processes/slice.ts";
 import { quantile } from "../statistics.ts";
 import { offerLoad } from "./open-loop.ts";
 
@@ -62,7 +62,7 @@ export interface Traffic {
 }
 
 export interface Loadable {
-  load(order: Instruction): Promise<Loaded>;
+  load(instruction: Instruction): Promise<Loaded>;
   traffic(): Promise<Traffic>;
 }
 
@@ -119,10 +119,11 @@ export class Clients {
     this.sequences = new Array<number>(count).fill(0);
   }
 
-  async run(order: Instruction, propose: Propose, runAll = asPromises): Promise<Loaded> {
+  async run(instruction: Instruction, propose: Propose, runAll = asPromises): Promise<Loaded> {
     const { sequences } = this;
-    const { clients, each, rate } = order;
-    if (rate) return offerLoad(order, (client) => propose(client, ++(sequences[client] as number)));
+    const { clients, each, rate } = instruction;
+    if (rate)
+      return offerLoad(instruction, (client) => propose(client, ++(sequences[client] as number)));
     const latenciesMs: number[] = [];
     const isShort = clients * each < SAMPLED_EVERY;
     const runClient = async (client: number): Promise<void> => {
@@ -153,8 +154,8 @@ export async function followInstructions(
   const lines: CommitsLine[] = [];
   let window: Window | null = null;
   let last: Instruction | undefined;
-  for await (const order of isAlone() ? ownInstructions(alone) : parentsInstructions()) {
-    if (order === REPORT) {
+  for await (const instruction of isAlone() ? ownInstructions(alone) : parentsInstructions()) {
+    if (instruction === REPORT) {
       if (window !== null)
         lines.push({
           ...window.close(processorMs(), await cluster.traffic()),
@@ -163,19 +164,19 @@ export async function followInstructions(
       window = null;
       continue;
     }
-    if (order.isMeasured) window ??= new Window(await cluster.traffic(), processorMs());
-    last = order;
-    const loaded = await cluster.load(order);
-    if (order.isMeasured) window?.add(order, loaded);
+    if (instruction.isMeasured) window ??= new Window(await cluster.traffic(), processorMs());
+    last = instruction;
+    const loaded = await cluster.load(instruction);
+    if (instruction.isMeasured) window?.add(instruction, loaded);
   }
   return lines;
 }
 
 /** Offers a load to no cluster. This comes last, since V8 compiles the generator anew for the empty command. */
-async function measureFloor(order: Instruction): Promise<readonly number[]> {
+async function measureFloor(instruction: Instruction): Promise<readonly number[]> {
   const nothing = async (): Promise<void> => {};
-  await offerLoad({ ...order, forMs: (order.forMs ?? 0) / 8 }, nothing);
-  return quantilesUs((await offerLoad(order, nothing)).latenciesMs);
+  await offerLoad({ ...instruction, forMs: (instruction.forMs ?? 0) / 8 }, nothing);
+  return quantilesUs((await offerLoad(instruction, nothing)).latenciesMs);
 }
 
 function quantilesUs(latenciesMs: readonly number[]): readonly number[] {
@@ -207,8 +208,8 @@ class Window {
   close(endedMs: number, { messages, drops, elections }: Traffic): CommitsLine {
     // Read first, since sorting the latencies takes memory too.
     const peak = peakBytes();
-    const wallMs = this.#slices.reduce((sum, turn) => sum + turn.wallMs, 0);
-    const lateness = this.#slices.flatMap((turn) => turn.latenessMs ?? []);
+    const wallMs = this.#slices.reduce((sum, slice) => sum + slice.wallMs, 0);
+    const lateness = this.#slices.flatMap((slice) => slice.latenessMs ?? []);
     return {
       clients: this.#clients,
       commits: this.#commits,
@@ -217,16 +218,16 @@ class Window {
       messages: messages - this.#before.messages,
       ...(drops !== undefined && { drops: drops - (this.#before.drops ?? 0) }),
       ...(elections !== undefined && { elections: elections - (this.#before.elections ?? 0) }),
-      ...(this.#slices.some((turn) => turn.hasStalled) && { hasStalled: true }),
+      ...(this.#slices.some((slice) => slice.hasStalled) && { hasStalled: true }),
       peakBytes: peak,
       ...(lateness.length > 0 && { latenessUs: 1_000 * quantile(lateness, 0.99) }),
-      latencyUs: quantilesUs(this.#slices.flatMap((turn) => turn.latenciesMs)),
+      latencyUs: quantilesUs(this.#slices.flatMap((slice) => slice.latenciesMs)),
     };
   }
 }
 
 async function* parentsInstructions(): AsyncGenerator<Instruction | typeof REPORT> {
-  for (let line = await turn(); line !== null; line = await turn()) {
+  for (let line = await nextSlice(); line !== null; line = await nextSlice()) {
     const [kind, clients, each, forMs = 0, rate = 0] = line.split(" ");
     yield kind === REPORT
       ? REPORT

@@ -8,7 +8,7 @@
 
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { printResult, turn } from "../processes/slice.ts";
+import { nextSlice, printResult } from "../processes/slice.ts";
 import { type Allocation, COMMAND_BYTES, commandOf, settled } from "./applied-commands.ts";
 import {
   awaitLeader,
@@ -107,26 +107,26 @@ async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<Commi
   await cluster.start();
   await awaitLeader(cluster);
   let proposed = 0;
-  const load: Cluster["load"] = async (order) => {
-    const loaded = await cluster.load(order);
-    proposed += loaded.commits ?? order.clients * order.each;
+  const load: Cluster["load"] = async (instruction) => {
+    const loaded = await cluster.load(instruction);
+    proposed += loaded.commits ?? instruction.clients * instruction.each;
     return loaded;
   };
   const lines = await followInstructions({ load, traffic: () => cluster.traffic() }, alone);
   // Encoding the messages takes time, so they are weighed afterwards.
   await cluster.startCountingBytes();
-  const weighed: CommitsLine[] = [];
+  const withBytes: CommitsLine[] = [];
   for (const line of lines) {
     const { clients, commits } = line;
     const before = await cluster.traffic();
     const each = Math.ceil(BYTE_COUNTED_COMMITS / clients);
     await load({ isMeasured: false, clients, each });
     const bytes = (await cluster.traffic()).bytes - before.bytes;
-    weighed.push({ ...line, bytes: Math.round((bytes * commits) / (clients * each)) });
+    withBytes.push({ ...line, bytes: Math.round((bytes * commits) / (clients * each)) });
   }
   await settled(() => cluster.tallies(), proposed);
   await cluster.stop();
-  return weighed;
+  return withBytes;
 }
 
 /** The least number of commands whose messages are weighed. A heartbeat among them hardly counts. */
@@ -145,7 +145,7 @@ export interface FailoverLine {
 
 /** Starts the cluster, stops its leader, and waits until another has committed a command. */
 async function measureFailover(cluster: Cluster): Promise<FailoverLine> {
-  await turn();
+  await nextSlice();
   const begunMs = performance.now();
   await cluster.start();
   await awaitLeader(cluster);

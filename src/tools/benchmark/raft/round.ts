@@ -114,7 +114,7 @@ async function runRound(
         ...flagsOf({ ...config, clients: Math.max(...loads) }, attempt),
         ...(folder === null ? {} : { folder }),
       };
-      const plans = subjects.map((subject) => placed(subject, flags, config, lane, clusters));
+      const plans = subjects.map((subject) => pinnedStart(subject, flags, config, lane, clusters));
       const starts = plans.filter((plan) => "command" in plan);
       const parts = starts.map((start) => ({ compiles: true, share: 1, planted: 0, ...start }));
       const schedule = config.measure === "commits" ? slicesOf(parts, loads, phases) : undefined;
@@ -173,7 +173,7 @@ function withQueuesMarked(outcome: Measured, { isQueued }: ClusterCommand): Meas
 }
 
 /** Returns the start of a subject on its core. A cluster with a disk has threads that write, and keeps all cores. */
-function placed(
+function pinnedStart(
   subject: SubjectPlan,
   flags: Flags,
   config: ClusterConfig,
@@ -205,8 +205,8 @@ export function estimateRoundMs(
   const compileMs =
     Math.min(phases.compileMs, many * batchedMs) + Math.min(phases.compileMs, one * commitMs);
   // An open loop also runs as a warm-up, and without a Raft.
-  const turns = phases.rate ? 3 : 1;
-  const loadsMs = sum(loads.map((clients) => phases.warmMs + turns * runMsOf(phases, clients)));
+  const passes = phases.rate ? 3 : 1;
+  const loadsMs = sum(loads.map((clients) => phases.warmMs + passes * runMsOf(phases, clients)));
   // Go and Python compile nothing, and their turns are shorter.
   return sum(
     subjects.map(({ side }) => START_MS + (side === "ours" ? compileMs + loadsMs : loadsMs / 2)),

@@ -67,20 +67,20 @@ export function* slicesOf(
 ): Schedule {
   if (phases.commandsEach !== undefined)
     return yield* fixedLoad(parts, Math.max(...loads), phases.commandsEach);
-  const teams: readonly Team[] = phases.hasEqualTime
+  const cohorts: readonly Cohort[] = phases.hasEqualTime
     ? parts.map((own) => parts.map((part) => (part === own ? { ...part, share: 1 } : null)))
     : [parts];
   // Many clients soon reach the first snapshot, which makes V8 discard much of what it has compiled. One client then
   // makes the code for each message hot. With many it runs so rarely that V8 would compile it during the measurement.
-  const compiled = teams.map((team) => team.map((part) => (part?.compiles ? part : null)));
+  const compiled = cohorts.map((cohort) => cohort.map((part) => (part?.compiles ? part : null)));
   for (const [i, clients] of [Math.min(MAX_WARM_CLIENTS, Math.max(...loads)), 1].entries())
-    yield* together(compiled, (team) =>
-      warmUp(team, { clients, isCompiling: true }, phases.compileMs, phases.compileCommits[i]),
+    yield* together(compiled, (cohort) =>
+      warmUp(cohort, { clients, isCompiling: true }, phases.compileMs, phases.compileCommits[i]),
     );
   for (const clients of loads) {
     // Collections and snapshots come at fixed points of a run. A window of its own for each group averages them out.
     const warmMs = phases.warmMs * (0.5 + Math.random());
-    const speeds = yield* together(teams, (team) => warmUp(team, { clients }, warmMs));
+    const speeds = yield* together(cohorts, (cohort) => warmUp(cohort, { clients }, warmMs));
     const whole = { isMeasured: true, clients, each: 1, forMs: phases.runMs, rate: phases.rate };
     // An open loop takes other paths through the code, and so does the end of its turn. V8 has to compile them all.
     for (let i = 0; phases.rate && i < OPEN_WARM_SLICES; i++)
@@ -89,9 +89,9 @@ export function* slicesOf(
       );
     if (phases.isContinuous) yield parts.map(() => lineOf(whole));
     else
-      yield* together(teams, (team, i) =>
+      yield* together(cohorts, (cohort, i) =>
         measure(
-          team,
+          cohort,
           {
             isMeasured: true,
             clients,
@@ -112,25 +112,25 @@ export function runMsOf({ runMs, isContinuous }: PhaseLengths, clients: number):
 type Phase<Result> = Generator<readonly (string | null)[], Result, readonly number[]>;
 
 /** The clusters whose slices have one size. The others are null. */
-type Team = readonly (Part | null)[];
+type Cohort = readonly (Part | null)[];
 
 /** Runs a phase for all teams in the same turns. A team whose processes have all ended drops out, and has no result. */
 function* together<Result>(
-  teams: readonly Team[],
-  phaseOf: (team: Team, index: number) => Phase<Result>,
+  cohorts: readonly Cohort[],
+  phaseOf: (cohort: Cohort, index: number) => Phase<Result>,
 ): Phase<readonly (Result | undefined)[]> {
-  const running = new Map(teams.map((team, i) => [team, phaseOf(team, i)]));
-  const results = new Map<Team, Result>();
+  const running = new Map(cohorts.map((cohort, i) => [cohort, phaseOf(cohort, i)]));
+  const results = new Map<Cohort, Result>();
   for (let tookMs: readonly number[] | undefined; ; ) {
     const lines: (string | null)[] = [];
-    for (const [team, phase] of running) {
-      const ownMs = team.map((part, i) => (part ? (tookMs?.[i] ?? 1) : 0));
+    for (const [cohort, phase] of running) {
+      const ownMs = cohort.map((part, i) => (part ? (tookMs?.[i] ?? 1) : 0));
       const step = ownMs.some((ms) => ms > 0) ? phase.next(ownMs) : undefined;
-      if (step?.done) results.set(team, step.value);
-      if (step === undefined || step.done) running.delete(team);
+      if (step?.done) results.set(cohort, step.value);
+      if (step === undefined || step.done) running.delete(cohort);
       else for (const [i, line] of step.value.entries()) lines[i] ??= line;
     }
-    if (running.size === 0) return teams.map((team) => results.get(team));
+    if (running.size === 0) return cohorts.map((cohort) => results.get(cohort));
     tookMs = yield lines;
   }
 }
@@ -157,7 +157,7 @@ function measuredEach(speed: Speed | undefined, { hasEqualTime }: PhaseLengths):
 
 /** Ends after this time or so many commits. */
 function* warmUp(
-  parts: Team,
+  parts: Cohort,
   load: Pick<Instruction, "clients" | "isCompiling">,
   lengthMs: number,
   commits: number = Number.POSITIVE_INFINITY,
@@ -176,21 +176,27 @@ function* warmUp(
   return { each: Math.round(each), commandMs };
 }
 
-function* measure(parts: Team, order: Instruction, runMs: number): Phase<void> {
+function* measure(parts: Cohort, instruction: Instruction, runMs: number): Phase<void> {
   let owed = parts.map(() => 0);
   for (let spentMs = 0; spentMs < runMs; ) {
-    spentMs += Math.max(...(yield linesOf(parts, order)));
-    owed = parts.map((part, i) => (owed[i] as number) + (part?.planted ?? 0) * order.each);
-    if (Math.max(...owed) < order.each && spentMs < runMs) continue;
+    spentMs += Math.max(...(yield linesOf(parts, instruction)));
+    owed = parts.map((part, i) => (owed[i] as number) + (part?.planted ?? 0) * instruction.each);
+    if (Math.max(...owed) < instruction.each && spentMs < runMs) continue;
     const due = owed.map(Math.round);
-    yield due.map((each) => (each > 0 ? lineOf({ ...order, isMeasured: false, each }) : null));
+    yield due.map((each) =>
+      each > 0 ? lineOf({ ...instruction, isMeasured: false, each }) : null,
+    );
     owed = owed.map((amount, i) => amount - (due[i] as number));
   }
 }
 
-function linesOf(parts: Team, order: Instruction): readonly (string | null)[] {
+function linesOf(parts: Cohort, instruction: Instruction): readonly (string | null)[] {
   return parts.map(
     (part) =>
-      part && lineOf({ ...order, each: Math.max(MIN_EACH, Math.round(order.each * part.share)) }),
+      part &&
+      lineOf({
+        ...instruction,
+        each: Math.max(MIN_EACH, Math.round(instruction.each * part.share)),
+      }),
   );
 }
