@@ -56,13 +56,13 @@ describe("processes that are measured together", () => {
   it("follow the orders of a script, skip a turn without one, and report after the last", async () => {
     const following = node(`
       import { createInterface } from "node:readline";
-      const orders = [];
+      const instructions = [];
       console.log("turn");
-      for await (const order of createInterface({ input: process.stdin })) {
-        orders.push(order);
+      for await (const instruction of createInterface({ input: process.stdin })) {
+        instructions.push(instruction);
         console.log("turn");
       }
-      console.log(JSON.stringify({ orders }));
+      console.log(JSON.stringify({ instructions }));
     `);
     const durations: (readonly number[])[] = [];
     function* script(): Schedule {
