@@ -1,10 +1,11 @@
 /**
- * A run of suites, behind `goroutine-kit compare`, `npm start` and `npm run bench`. It finishes one row after
- * another, so each can be shown at once, and returns one result set.
+ * Runs benchmark suites and collects their results, for `goroutine-kit compare`, `npm start` and `npm run bench`. It
+ * measures one row after another, so that each can be shown as soon as it is done. row.ts defines rows and subjects,
+ * and rounds.ts defines rounds.
  *
  * Invariants:
  * - A run always has a result set. Every requested subject is in it, with a figure or the reason why it has none.
- * - A quick run answers no questions.
+ * - A quick run only checks that the programs are correct, and compares none of them.
  */
 
 import { LANES } from "./processes/cores.ts";
@@ -81,12 +82,18 @@ export interface Progress {
 /** The cost of a row that a brief run measures only on request. */
 const UNPLANNED: Cost = { ms: 20_000, rounds: 6 };
 
-/** A row that an earlier one measures costs nothing. Without that one, it takes its place. */
+/**
+ * Returns the planned cost of a row. It is zero if the processes of an earlier row (`sameAs`) measure this one too. If
+ * that row was not selected, this one needs processes of its own and has its full cost.
+ */
 function costOf({ cost = UNPLANNED, sameAs }: RowPlan, rows: readonly RowPlan[]): Cost {
   return rows.some(({ name }) => name === sameAs?.name) ? { ms: 0, rounds: 0 } : cost;
 }
 
-/** Returns the rounds of a row. Large differences need few; close pairs get what the row's cost allows. */
+/**
+ * Returns the rounds of a row. A large difference shows after a few rounds, so only pairs that are expected to be close
+ * get as many as the row's cost allows.
+ */
 export function roundsFor(
   { runLength, isThorough, rounds: asked, budgetMs }: ComparisonRequest,
   suite: Suite,
@@ -229,7 +236,10 @@ async function profiled(
   return { ...row, subjects };
 }
 
-/** Builds a suite and returns its measurement, which fails with the error of the build if there is one. */
+/**
+ * Builds a suite and returns the function that measures a round. If the build fails, that function rejects with the
+ * build's error, so the error is reported for each subject.
+ */
 async function prepared(
   suite: Suite,
   rows: readonly RowPlan[],
@@ -246,7 +256,7 @@ async function prepared(
 
 const NEEDS_CORES: Outcome = { kind: "cannot", reason: "needs two cores, and this run has one" };
 
-/** Leaves out the subjects whose figures would claim a second core. */
+/** For a machine with one core: skips the subjects that need several, since their figures would mislead. */
 function onOneCoreOnly(measure: MeasureRound): MeasureRound {
   return async (row, subjects, signal, lane) => {
     const able = subjects.filter(({ hasManyCores }) => !hasManyCores);

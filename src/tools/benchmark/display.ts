@@ -1,4 +1,7 @@
-/** A run in the terminal: each row as soon as it is decided, and below it a line of progress that is overwritten. */
+/**
+ * Shows a run in the terminal. Each row is printed as soon as it is measured, above a progress line that is
+ * overwritten.
+ */
 
 import { wrapText } from "../wrap.ts";
 import type { Listener, Progress } from "./comparison.ts";

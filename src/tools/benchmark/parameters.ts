@@ -1,4 +1,8 @@
-/** The parameters of a sweep: their declarations, their labels, and the rows of their combinations. */
+/**
+ * Lets a suite be measured under several conditions. A parameter is an option that takes a list, as in `--nodes 3,5`. A
+ * setting has one value for each parameter, and a sweep measures every setting that the lists give. For example,
+ * `--nodes 3,5 --loss 0,5%` is a sweep of four settings. This file declares, parses and labels parameters.
+ */
 
 import type { RowPlan, Setting, Value } from "./row.ts";
 
@@ -11,11 +15,11 @@ export interface Parameter {
   readonly label?: string;
   /** The meaning and the range, for `--help`. */
   readonly help: string;
-  /** Without one, a setting lacks the key unless the option is given. */
+  /** Without a default, a setting lacks the key unless the option is given. */
   readonly default?: Value;
   /** Makes the option a switch that selects this value. */
   readonly switchesTo?: Value;
-  /** Completes "it must be". */
+  /** The valid values, for error messages. It completes the sentence "it must be ...". */
   readonly expected: string;
   /** Parses one item of a list, or returns undefined. `lastUnit` is the unit that ends the list, as in 1,5,10ms. */
   readonly read: (text: string, lastUnit: string) => Value | undefined;
@@ -62,7 +66,9 @@ export function choice({
   });
 }
 
-/** Returns the `read` of a number with a unit. `units` has the factor of each, in lower case. Zero needs none. */
+/**
+ * Returns a parser for a number with a unit. `units` maps each unit, in lower case, to its factor. Zero needs no unit.
+ */
 export function withUnits(
   units: Readonly<Record<string, number>>,
   accepts: (value: number) => boolean,
@@ -92,7 +98,7 @@ export function duration({ least, most, ...own }: Declaration & Range): Paramete
   });
 }
 
-/** A run that was saved before a parameter existed has its default. */
+/** Returns a parameter's value in a setting, or else its default: a saved run may be older than the parameter. */
 export function valueIn(setting: Setting | undefined, parameter: Parameter): Value | undefined {
   return setting?.[parameter.key] ?? parameter.default;
 }
@@ -139,8 +145,9 @@ export function settingText(
 }
 
 /**
- * Returns the rows of each setting, by default of the default one. Each gets its setting as `parameters` and, unless it
- * has one, its plain name as `metric`. The swept values are appended to its name and title.
+ * Returns the rows for each setting. Without settings, it uses the parameters' defaults. Each row gets its setting as
+ * `parameters` and, unless it has a `metric`, its plain name as that. The values that differ between the settings are
+ * appended to its name and title, as in "failover@nodes=5".
  */
 export function sweep(
   parameters: readonly Parameter[],

@@ -1,4 +1,7 @@
-/** The JSON results of a run, from which `npm start` writes the charts and the paper, and their origin. */
+/**
+ * The format of a run's JSON results, from which `npm start` writes the charts and the paper. This file also finds the
+ * machine and the commit that the results record.
+ */
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";

@@ -1,11 +1,13 @@
 /**
- * The rounds of a row, and its share of a run's time. In a round, the subjects are measured together, each in a fresh
- * process (processes/group.ts). Where they need only one core, each core has a round of its own.
+ * Repeats the measurement of a row, because one sample says nothing about noise. A round measures each subject once, in
+ * a fresh process (processes/group.ts). If the subjects need only one core, several rounds run at once, each on a core
+ * of its own. This file also divides a run's time budget among its rows.
  *
  * Invariants:
- * - Time decides the number of rounds, and their results never do.
+ * - Time decides the number of rounds, and their results never do. Stopping as soon as a winner appears would
+ *   invalidate the confidence intervals.
  * - The samples of a pair come from the same rounds.
- * - A subject has the least number of rounds, or no figure.
+ * - A subject with fewer than `least` rounds gets no figure.
  * - A subject that is unsupported, not installed or failed is not measured again.
  * - Each round starts with a different subject.
  */
@@ -19,9 +21,9 @@ export const MIN_ROUNDS = 3;
 export interface Rounds {
   /** The rounds that are measured even if the time is up. */
   readonly least: number;
-  /** The rounds of every subject. */
+  /** The rounds that every subject gets if there is time. */
   readonly all: number;
-  /** The rounds of the subjects of close pairs. */
+  /** The limit for the subjects of pairs that are expected to be close (`isClose`), which get further rounds. */
   readonly most: number;
 }
 
@@ -151,7 +153,7 @@ export function measuredJoined(before: Measured | undefined, now: Measured): Mea
   };
 }
 
-/** A last figure that only some rounds have is kept. */
+/** Joins the samples of figures by position. Trailing figures that only some rounds have are kept. */
 function figuresJoined(before: readonly Figure[], now: readonly Figure[]): readonly Figure[] {
   const both = now.map((figure, i) => ({
     ...figure,

@@ -10,7 +10,7 @@
  * - A missing figure has a reason: unsupported, not installed, failed or not reached.
  */
 
-/** The effort of a run. A quick run only checks answers and compares nothing. */
+/** The length of a run. A quick run only checks answers and compares nothing. */
 export type RunLength = "quick" | "brief" | "full";
 
 /** `1/s` is operations per second; the empty unit is a plain number. */
@@ -37,11 +37,12 @@ export interface RowPlan {
   readonly metric?: string;
   readonly parameters?: Setting;
   readonly subjects: readonly SubjectPlan[];
-  /** The questions of this row. */
+  /** The pairs of subjects to compare. Reports call each a question. */
   readonly pairs: readonly Pair[];
   /**
-   * An earlier row whose processes measure this one too, since starting and warming them takes most of a round. Its
-   * outcomes are reused, or what they have for this row under `sharedResults`. If it is not in the run, this row has its own.
+   * An earlier row whose processes measure this one too, which saves starting and warming up new ones. For example, the
+   * processes that measure throughput also report their peak memory. This row takes its entry in that row's
+   * `sharedResults`, or else that row's outcomes. If that row was not selected, this one gets its own processes.
    */
   readonly sameAs?: RowPlan;
   /** Its share of a run that has a time budget. */
@@ -106,7 +107,10 @@ export interface Pair {
   readonly hasOtherEncoding?: true;
   /** Set if the two are expected to be close. They get more rounds than the other subjects of their row. */
   readonly isClose?: true;
-  /** Set if the other is an earlier version of the first, from the same rounds or from a saved run. See `verdictOnChange`. */
+  /**
+   * Set if the other is an earlier version of the first, from the same rounds or from a saved run. See
+   * `verdictOnChange`.
+   */
   readonly baseline?: "interleaved" | "saved";
 }
 
@@ -126,11 +130,10 @@ export interface SubjectPlan {
   readonly shortTitle?: string;
   /** "ours" is compared with the others. */
   readonly side: "ours" | "library" | "language";
-  /** The concurrency idiom; missing if it is irrelevant. */
+  /** The channel style ("go") or the lock style ("threads"); missing if it is irrelevant. */
   readonly idiom?: "go" | "threads";
   /**
-   * The substrate it runs on. Figures are comparable only if they differ in either idiom or substrate, not
-   * both.
+   * The deployment: what it runs on. Figures are comparable only if they differ in style or in deployment, not both.
    */
   readonly substrate?: "event loop" | "worker threads" | "goroutines" | "OS threads" | "processes";
   /** Set if it runs on more than one core. */
@@ -206,8 +209,8 @@ export type Row = Omit<RowPlan, "subjects" | "pairs" | "sameAs" | "cost" | "roun
 };
 
 /**
- * Measures subjects of a row once, taking turns if possible. Returns an outcome for each, with one sample.
- * May reject after the signal is aborted. Rounds that run at the same time have different lanes (processes/cores.ts).
+ * Measures subjects of a row once, in alternating slices if possible. Returns an outcome for each, with one sample. May
+ * reject after the signal is aborted. Rounds that run at the same time have different lanes (processes/cores.ts).
  */
 export type MeasureRound = (
   row: RowPlan,
@@ -219,7 +222,7 @@ export type MeasureRound = (
 /** The programs of a row: those of the default run, each library as most people use it, or every variant. */
 export type VariantSet = "main" | "usual" | "all";
 
-/** The place of a row in the time of a brief run (rounds.ts). */
+/** A row's claim on the time budget of a brief run (rounds.ts). */
 export interface Cost {
   /** The planned duration of all its rounds, on two idle cores. */
   readonly ms: number;

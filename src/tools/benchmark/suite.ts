@@ -18,7 +18,7 @@ export interface Suite extends Presentation {
   readonly name: string;
   readonly title: string;
 
-  /** Returns the rows of all settings, by default of the default one; see `sweep`. */
+  /** Returns the rows for each setting. Without settings, it uses the suite's default. See `sweep` in parameters.ts. */
   plan(
     runLength: RunLength,
     variants: VariantSet,
@@ -60,7 +60,7 @@ export interface Suite extends Presentation {
   readonly profile?: (row: RowPlan, signal: AbortSignal) => Promise<ReadonlyMap<string, Profile>>;
 }
 
-/** Returns the names of a suite's rows, at any effort and in any setting. */
+/** Returns the names of a suite's rows, at any run length and in any setting. */
 export function rowNames(suite: Suite): readonly string[] {
   return suite.rows ?? [...new Set(suite.plan("full", "all").map(plainName))];
 }

@@ -3,7 +3,7 @@
 import type { Figure, Measured } from "./row.ts";
 import { median } from "./statistics.ts";
 
-/** The work behind a sample that is the cost of one operation, whatever the number of operations. */
+/** The work of a sample that is already a cost per operation, so that the number of operations does not matter. */
 export const ONE_OPERATION: readonly Figure[] = [workOf("operation", 1)];
 
 export const MESSAGES = "messages a commit";
@@ -18,7 +18,7 @@ export const IN_FLIGHT = "clients in flight";
 
 /** The factor by which two amounts of the same work may differ. */
 const TOLERANCE = 1.05;
-/** The same for clients in flight, which pauses of the garbage collector make fewer. */
+/** The same for clients in flight, which is wider because pauses of the garbage collector lower that figure. */
 const IN_FLIGHT_TOLERANCE = 2;
 /** Drops count only if they are more than this share of the messages. */
 const FEW_DROPS = 0.001;
@@ -35,7 +35,10 @@ export interface WorkDifference {
   readonly other: number | undefined;
 }
 
-/** Returns the kinds of work in which two subjects differ. Work that nobody counted may differ too. */
+/**
+ * Returns the kinds of work in which two subjects differ. Work that was not counted is reported as a difference, since
+ * it is not known to be equal.
+ */
 export function differencesInWork(
   one: Pick<Measured, "work">,
   other: Pick<Measured, "work">,

@@ -1,9 +1,10 @@
 /**
- * The cores of measured processes. A lane is one core on which rounds follow each other. All programs of a round run on its
- * core, since one core of a shared machine may be half as fast as the next.
+ * Pins measured processes to cores. One core of a shared machine may be half as fast as the next, so all programs of a
+ * round must run on the same core. Several rounds can still run at once, each in its own lane: a lane is one core, on
+ * which rounds follow each other.
  *
- * Only Linux can pin a process. Elsewhere the system chooses the cores. That adds noise, and slows programs with several
- * threads, such as Python's, which then hand their lock from core to core.
+ * Only Linux can pin a process. Elsewhere the system chooses the cores. That adds noise, and slows programs with
+ * several threads, such as Python's, which then hand their lock from core to core.
  */
 
 import { execFileSync } from "node:child_process";
@@ -16,7 +17,7 @@ export interface Command {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** More rounds at once would compete for the caches and the memory. */
+/** The number of rounds that run at once. More than four would compete for the caches and the memory. */
 export const LANES: number = Math.min(usableCores(), 4);
 
 /** Runs a process on the core of a lane. */

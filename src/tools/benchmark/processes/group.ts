@@ -1,6 +1,8 @@
 /**
- * A group: one fresh process for each subject of a round. They take turns (turn.ts), so that a change in the machine's
- * speed affects all of them, and print their results as lines of JSON.
+ * Runs the programs of a round so that a change in the machine's speed affects them all alike. If A ran for a second
+ * and then B, a busy neighbour during the first second would make A look slower. So each program gets a fresh process,
+ * and the parent lets one of them run at a time, for a short slice: A B, B A, A B, and so on. These processes form a
+ * group. They print their results as lines of JSON. slice.ts has their side of the protocol.
  *
  * Invariants: a process that crashes or hangs gets a one-line reason; the lines it printed before still count.
  */
@@ -20,15 +22,19 @@ export interface Ended<Line> {
 }
 
 /**
- * The orders of a group. It yields a line for each process, or null for one that skips the turn, and is resumed with the
- * milliseconds that each took.
+ * Decides what the processes of a group do in each slice. It yields an instruction (a line of text) for each process,
+ * or null for one that skips the slice. It is resumed with the milliseconds that each process took.
  */
 export type Schedule = Generator<readonly (string | null)[], void, readonly number[]>;
 
 /**
- * Runs processes until they exit. They take turns, in a different order each time. With a script, they start together and
- * follow its orders. Without one, each warms up by itself, so the next starts only then. A process that exceeds
- * `timeoutMs` for a turn is killed. Aborting the signal kills all of them, and rejects if some had not started.
+ * Runs processes until they exit. They get their slices one at a time, and a different process goes first each time.
+ *
+ * With a schedule, all processes start together and follow its instructions. Without one, each warms up by itself, so
+ * the next is started only when the previous one asks for its first slice.
+ *
+ * A process that takes longer than `timeoutMs` for a slice is killed. Aborting the signal kills all of them, and
+ * rejects if some had not started.
  */
 export async function runInterleaved<Line>(
   starts: readonly Command[],
@@ -47,7 +53,7 @@ export async function runInterleaved<Line>(
       if (schedule === undefined) await process.isWaiting;
     }
   } catch (error) {
-    // The others would wait for their turn forever, and keep this process alive.
+    // The others would wait for a slice forever, and keep this process alive.
     await Promise.all(processes.map((process) => process.kill()));
     throw error;
   }
@@ -79,11 +85,11 @@ async function interleave<Line>(
   }
 }
 
-/** A reader's program may log without end. */
+/** Only the end of stderr is kept, because a user's program may log without limit. */
 const MAX_STDERR = 1 << 20;
 
 class MeasuredProcess<Line> {
-  /** Resolves with true when the process asks for a turn, and with false when it has ended. */
+  /** Resolves with true when the process asks for a slice, and with false when it has ended. */
   isWaiting: Promise<boolean>;
   readonly #ended: Promise<Ended<Line>>;
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
@@ -107,7 +113,7 @@ class MeasuredProcess<Line> {
       killSignal: "SIGKILL",
     });
     this.#output = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]();
-    // The process may exit without reading its turn.
+    // The process may exit without reading its instruction.
     this.#child.stdin.on("error", () => {});
     let stderr = "";
     this.#child.stderr.setEncoding("utf8").on("data", (text: string) => {
@@ -124,7 +130,7 @@ class MeasuredProcess<Line> {
     this.isWaiting = this.#readUntilSliceRequest();
   }
 
-  /** Resolves with the duration of the turn, in milliseconds. */
+  /** Lets the process run one slice. Resolves with its duration, in milliseconds. */
   async giveSlice(instruction: string): Promise<number> {
     const beganMs = performance.now();
     this.#child.stdin.write(`${instruction}\n`);
@@ -133,7 +139,7 @@ class MeasuredProcess<Line> {
     return performance.now() - beganMs;
   }
 
-  /** Tells the process that there are no more turns, and waits for its end. */
+  /** Tells the process that there are no more slices, and waits for its end. */
   async finish(): Promise<Ended<Line>> {
     this.#child.stdin.end();
     while (await this.isWaiting) this.isWaiting = this.#readUntilSliceRequest();

@@ -1,4 +1,4 @@
-/** The CPU profile of a measured process. It covers only the measured turns, not the start or the warm-up. */
+/** The CPU profile of a measured process. It covers only the measured slices, not the start or the warm-up. */
 
 import { writeFileSync } from "node:fs";
 import { Session } from "node:inspector/promises";

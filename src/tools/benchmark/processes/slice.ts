@@ -1,18 +1,20 @@
 /**
- * The side of a measured process in its group (group.ts): turns, processor time and warm-up.
+ * Helpers for a measured process: waiting for its slices, printing results, reading its processor time and memory, and
+ * warming up. The parent lets one process run at a time, for a short slice (group.ts explains why).
  *
- * If IN_TURN is set in its environment, a process asks for a turn by printing the line `nextSlice`. The next line of its input
- * gives it the turn, and may hold an order. The end of its input ends the measurement. Go and Python do the same.
+ * If IN_TURN is set in its environment, a process asks for a slice by printing the line "turn". The next line of its
+ * input starts the slice, and may hold an instruction. The end of its input ends the measurement. The Go and Python
+ * programs follow the same protocol.
  */
 
 import { existsSync, readFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { createInterface } from "node:readline";
 
-/** The environment of a process that takes turns with others. */
+/** The environment of a process that runs in slices. */
 export const IN_TURN: Readonly<Record<string, string>> = { IN_TURN: "1" };
 
-/** The line by which a process asks for a turn. */
+/** The line by which a process asks for a slice. */
 export const SLICE_REQUEST = "turn";
 
 /** True if this process was started by hand, for example under a profiler. */
@@ -23,14 +25,16 @@ export function isAlone(): boolean {
 let input: AsyncIterator<string> | undefined;
 let diverted: NodeJS.WriteStream | undefined;
 
-/** Keeps standard output for turns and results. Whatever else the process writes there goes to standard error. */
+/**
+ * Keeps standard output for slice requests and results. Whatever else the process writes there goes to standard error.
+ */
 export function divertOutput(): void {
   diverted ??= process.stdout;
   Object.defineProperty(process, "stdout", { value: process.stderr });
   syncBuiltinESMExports();
 }
 
-/** Waits for the turn of this process. Resolves with its order, or with null if there are no more turns. */
+/** Waits for this process's next slice. Resolves with its instruction, or with null if there are no more slices. */
 export async function nextSlice(): Promise<string | null> {
   if (isAlone()) return "";
   input ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
@@ -42,7 +46,7 @@ export async function nextSlice(): Promise<string | null> {
   return instruction;
 }
 
-/** The variable that names the file for a CPU profile of the measured turns. */
+/** The variable that names the file for a CPU profile of the measured slices. */
 export const PROFILE_TO = "GOROUTINE_KIT_PROFILE_TO";
 
 const profileFile = process.env[PROFILE_TO];

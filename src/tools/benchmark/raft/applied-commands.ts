@@ -1,7 +1,8 @@
 /**
- * The state machine of all measured clusters. It counts the commands, detects any that arrive out of their
- * client's order, and combines all of them into a checksum. Two ledgers with the same checksum have applied
- * the same commands in the same order. `appliedCommands` in bench/suites/raft/go/load.go does the same.
+ * The state machine of all measured clusters. It checks that a Raft is correct, so that a fast but wrong one cannot
+ * win. It counts the commands, detects any that arrive out of their client's order, and combines all of them into a
+ * checksum. Two nodes with the same checksum have applied the same commands in the same order.
+ * bench/suites/raft/go/load.go does the same in Go.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,7 +12,7 @@ import type { StateMachine } from "../../../raft/node/index.ts";
 export const COMMAND_BYTES = 16;
 const FIXED_WORDS = 4;
 
-/** The contents of a ledger, for comparison. */
+/** A summary of what a node has applied. `disorder` counts the commands that were out of order. */
 export interface Digest {
   readonly count: number;
   readonly disorder: number;
@@ -70,9 +71,10 @@ export class AppliedCommands implements StateMachine<number> {
 }
 
 /**
- * The memory of a command: a part of a slab, or an array of its own. `new Uint8Array` gives each command an ArrayBuffer,
- * and beyond 64 bytes a block outside the heap, which costs almost as much as the rest of its commit. "json" is a text from
- * TextEncoder, which only the clusters of bench/suites/raft/remote-node.ts use.
+ * How a command is allocated: as a part of a shared buffer ("slab"), or as an array of its own ("plain"). `new
+ * Uint8Array` gives each command an ArrayBuffer, and beyond 64 bytes a block outside the heap, which costs almost as
+ * much as the rest of its commit. "json" is a text from TextEncoder, which only the clusters of
+ * bench/suites/raft/remote-node.ts use.
  */
 export type Allocation = "slab" | "plain" | "json";
 
@@ -120,14 +122,14 @@ function putWord(bytes: Uint8Array, at: number, word: number): void {
   bytes[at + 3] = word >>> 24;
 }
 
-/** A ledger does not contain the confirmed commands, or differs from the others. */
+/** A node has not applied exactly the confirmed commands, or differs from the other nodes. */
 class AppliedCommandsError extends Error {
   override readonly name = "LedgerError";
 }
 
 const TIMEOUT_MS = 20_000;
 
-/** Waits until all ledgers have `expected` commands, and compares them. Throws AppliedCommandsError if they differ. */
+/** Waits until all nodes have applied `expected` commands. Throws AppliedCommandsError if their digests differ. */
 export async function settled(
   tallies: () => Promise<readonly Digest[]>,
   expected: number,

@@ -42,8 +42,9 @@ export function heartbeatMsOf({ electionTimeoutMs }: ClusterSettings): number {
 }
 
 /**
- * Returns the number of entries between two snapshots, around the default of 10,000. At a fixed interval, snapshots can
- * fall into step with V8's young collections, and the Raft that is collected just after its purges gains a tenth.
+ * Returns the number of entries between two snapshots, around the default of 10,000. It varies with the seed, because
+ * at a fixed interval snapshots can fall into step with V8's young-generation collections. A Raft whose collections
+ * come just after it has purged its log then looks a tenth faster.
  */
 export function snapshotIntervalOf(seed: number): number {
   return 8_000 + (seed % 4_001);
@@ -75,9 +76,9 @@ export interface Cluster extends Loadable {
   load(instruction: Instruction): Promise<Loaded>;
   /** Stops the leader without waiting for it. */
   stopLeader(): void;
-  /** The ledgers of the running nodes. */
+  /** Returns a digest of the commands that each running node has applied. */
   tallies(): Promise<readonly Digest[]>;
-  /** Starts the weighing of messages, which takes time. */
+  /** Starts to count the bytes of messages. This slows the cluster, since each message must be encoded. */
   startCountingBytes(): Promise<void>;
   traffic(): Promise<TrafficWithBytes>;
   stop(): Promise<void>;

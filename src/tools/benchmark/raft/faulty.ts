@@ -2,9 +2,10 @@
  * A cluster on one event loop whose network delays and loses messages, and whose clients retry after a leader change.
  *
  * Invariants:
- * - The faults apply only while something is measured. The warm-up and the final check of the replicas run at full speed.
+ * - The faults apply only while something is measured. The warm-up and the final check of the replicas run at full
+ *   speed.
  * - Clusters with the same seed lose the same messages of each link, counted from the start of a measurement.
- * - Each command is applied exactly once: a client retries until it is confirmed, and the ledger skips repeats.
+ * - Each command is applied exactly once: a client retries until it is confirmed, and the state machine skips repeats.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,7 +22,9 @@ import { EventLoopCluster } from "./event-loop.ts";
 import type { Instruction, Loaded } from "./load.ts";
 import { offerLoad } from "./open-loop.ts";
 
-/** Under heavy loss, the last commands of a turn might never commit. The network heals this long after the turn's end. */
+/**
+ * Under heavy loss, the last commands of a slice might never commit. The network heals this long after the slice's end.
+ */
 const GRACE_MS = 2_000;
 
 export class FaultyCluster extends EventLoopCluster {

@@ -1,16 +1,20 @@
 /**
- * The load on a cluster, in its own process: each client proposes a command, waits for its result and proposes the next.
- * The parent orders the load of each turn (slices.ts). bench/harness has the same for Go and Python.
+ * Generates the load on a cluster, within the measured process. By default the loop is closed: each client proposes a
+ * command, waits for its result and proposes the next. The parent sends an instruction with the load of each slice
+ * (slices.ts). bench/harness has the same for Go and Python.
  *
- * Invariant: the processor time of a load runs from its first measured turn to its report, so it includes what a cluster
- * and its garbage collector do between turns.
+ * Invariant: the processor time of a load runs from its first measured slice to its report, so it includes what a
+ * cluster and its garbage collector do between slices.
  */
 
 import { isAlone, nextSlice, peakBytes, processorMs } from "../processes/slice.ts";
 import { quantile } from "../statistics.ts";
 import { offerLoad } from "./open-loop.ts";
 
-/** The load of a turn. As a line it is `warm 256 10` or `run 256 10`. */
+/**
+ * The load of one slice. As a line, `run 256 10` means that 256 clients commit 10 commands each, and `warm 256 10` is
+ * the same without being measured.
+ */
 export interface Instruction {
   readonly isMeasured: boolean;
   /** Set for the warm-up of V8, which may leave out a delay. Its line starts with `compile`. */
@@ -24,7 +28,7 @@ export interface Instruction {
   readonly rate?: number | undefined;
 }
 
-/** The order that ends the measurement of a load. */
+/** The instruction that ends the measurement of a load. */
 export const REPORT = "report";
 
 export function lineOf({
@@ -55,7 +59,7 @@ export interface Loaded {
 /** The messages that the nodes of a cluster have sent to each other. */
 export interface Traffic {
   readonly messages: number;
-  /** Those that found an inbox full; missing if the cluster does not tell. */
+  /** The messages that found an inbox full; missing if the cluster does not tell. */
   readonly drops?: number;
   /** The elections that were won; missing if a leader change voids the measurement. */
   readonly elections?: number;
@@ -70,7 +74,7 @@ export interface Loadable {
 export interface CommitsLine extends Traffic {
   readonly clients: number;
   readonly commits: number;
-  /** By the wall time of the measured turns. */
+  /** The throughput, by the wall time of the measured slices. */
   readonly commitsASecond: number;
   readonly processorMs: number;
   readonly hasStalled?: true;
@@ -80,7 +84,7 @@ export interface CommitsLine extends Traffic {
   readonly peakBytes?: number | undefined;
   /** The p99 of an open loop's lateness. */
   readonly latenessUs?: number;
-  /** At each of LATENCY_SHARES. */
+  /** The latency at each quantile of LATENCY_SHARES. */
   readonly latencyUs: readonly number[];
   /** The same for an open loop whose commands do nothing. */
   readonly floorUs?: readonly number[];
@@ -91,7 +95,10 @@ export const LATENCY_SHARES: readonly number[] = [
   0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.95, 0.99, 0.999, 1,
 ];
 
-/** One command in this many has its latency measured, or all of a shorter turn. It is a prime, so that the sample favours no client. */
+/**
+ * The latency of one command in this many is measured, or of every command if a slice has fewer. The number is a prime,
+ * so that the sample favours no client.
+ */
 const SAMPLED_EVERY = 17;
 
 /** Proposes the command number `sequence` of a client, and resolves once it is applied. */
@@ -107,8 +114,8 @@ const asPromises: RunAll = (count, client) => {
 };
 
 /**
- * Clients that continue their sequence numbers from turn to turn. Unlike a goroutine in Go, an async function has no stack
- * to grow, so each turn calls it anew.
+ * Clients that continue their sequence numbers from slice to slice. Unlike a goroutine in Go, an async function has no
+ * stack to grow, so each slice calls it anew.
  */
 export class Clients {
   /** The number of commands that each client has proposed. */
@@ -146,7 +153,7 @@ export interface LoadAlone {
   readonly runMs: number;
 }
 
-/** Carries out the order of each turn until there are no more. Returns a line for each report. */
+/** Carries out the instruction of each slice until there are no more. Returns a line for each report. */
 export async function followInstructions(
   cluster: Loadable,
   alone: LoadAlone,
@@ -172,7 +179,10 @@ export async function followInstructions(
   return lines;
 }
 
-/** Offers a load to no cluster. This comes last, since V8 compiles the generator anew for the empty command. */
+/**
+ * Measures the floor: the latency that the load generator alone causes, with commands that do nothing. This comes after
+ * the real measurement, since V8 compiles the generator anew for the empty command.
+ */
 async function measureFloor(instruction: Instruction): Promise<readonly number[]> {
   const nothing = async (): Promise<void> => {};
   await offerLoad({ ...instruction, forMs: (instruction.forMs ?? 0) / 8 }, nothing);
@@ -186,7 +196,7 @@ function quantilesUs(latenciesMs: readonly number[]): readonly number[] {
   );
 }
 
-/** The measured turns of one load. */
+/** The measured slices of one load. */
 class Window {
   readonly #before: Traffic;
   readonly #beganMs: number;

@@ -1,4 +1,7 @@
-/** A node of a measured cluster with its ledger and its count of messages, on any thread. */
+/**
+ * Creates one node of a measured cluster, on any thread, with a state machine that checks the applied commands and a
+ * transport that counts messages.
+ */
 
 import { createHash } from "node:crypto";
 import { join } from "node:path";
@@ -64,7 +67,7 @@ function drawsOf(seed: number, id: number): () => number {
 
 type NewNode = (options: NodeOptions<number>) => RaftNode<number>;
 
-/** Returns `newNode` of the idiom, and loads nothing of the other. */
+/** Returns `newNode` of the chosen Raft, without loading the other Raft's code. */
 async function newNodeOf(style: Style): Promise<NewNode> {
   if (style === "threads") return (await import("../../../raft/threads/index.ts")).newNode;
   return (await import("../../../raft/csp/index.ts")).newNode;
@@ -84,13 +87,13 @@ class CountedTransport implements Transport {
   readonly #transport: Transport;
   #messages = 0;
   #bytes = 0;
-  /** Whether to weigh the messages, which requires encoding each one. */
+  /** Whether to count the bytes of the messages, which requires encoding each one. */
   isCountingBytes = false;
 
   constructor(transport: Transport) {
     this.#transport = transport;
     this.maxCommandBytes = transport.maxCommandBytes;
-    // Like the built-in transports that it wraps, of which those that serialize accept views.
+    // Of the built-in transports that this wraps, those that serialize have a size limit and accept views.
     this.acceptsViews = transport.maxCommandBytes !== undefined;
   }
 

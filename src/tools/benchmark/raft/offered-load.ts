@@ -1,4 +1,7 @@
-/** The results of `--rate`: which clusters were saturated, their achieved rates, and latency against throughput. */
+/**
+ * Reports the results of `--rate`, which offers commands at a fixed rate. A cluster that cannot keep up with that rate
+ * is saturated. The table shows the rates that were achieved, and the charts show latency against throughput.
+ */
 
 import { type Parameter, settingsOf, sweptIn } from "../parameters.ts";
 import { floorOf } from "../report/answers.ts";

@@ -1,10 +1,14 @@
 /**
  * An open-loop load, as in wrk2: commands fall due at a fixed rate, whether or not earlier ones have committed.
  *
+ * A client that waits for each result hides stalls: during a pause of one second it sends nothing, so only one command
+ * is slow. At a fixed rate of 1,000 a second, the same pause delays 1,000 commands, as it would for real users.
+ *
  * Invariants:
  * - Latency runs from the time a command was due, so a stall counts against every command that it delays.
  * - Memory is bounded: a client has one command in flight, the backlog is a counter, and latencies are sampled.
- * - Once the time is up, only the commands in flight are awaited. Those still in the backlog count with their wait so far.
+ * - Once the time is up, only the commands in flight are awaited. Those still in the backlog count with their wait so
+ *   far.
  */
 
 import { setImmediate as nextIteration, setTimeout as sleep } from "node:timers/promises";
@@ -86,7 +90,7 @@ export async function offerLoad(
   }
   while (done < sent && errors.length === 0) await nextCommit();
   if (errors.length > 0) throw errors[0];
-  // Even a cluster that keeps up commits its last command one latency after the end.
+  // Even a cluster that keeps up commits its last command one latency after the end, so that latency is not counted.
   const shortestMs = latenciesMs.reduce((least, ms) => Math.min(least, ms));
   const wallMs = Math.max(dueMs(total), lastMs - shortestMs) - beganMs;
   for (let command = stride * Math.ceil(sent / stride); command < total; command += stride)

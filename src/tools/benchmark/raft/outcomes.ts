@@ -98,7 +98,10 @@ export function ofOpenLoop(
   };
 }
 
-/** The loads of a process come in rising order, so the peak at the end of one has seen none with more clients. */
+/**
+ * The peak covers the whole life of the process so far. Loads run in rising order of clients, so a larger load cannot
+ * have raised the peak of a smaller one.
+ */
 function ofPeakMemory({ peakBytes }: CommitsLine): Measured {
   if (peakBytes === undefined) throw new Error("a process did not report its peak memory");
   return { kind: "measured", samples: [peakBytes], work: ONE_OPERATION };

@@ -94,7 +94,10 @@ export const RAFT_PARAMETERS: readonly Parameter[] = [
   RATE,
 ];
 
-/** A parameter sets the field of its key, which reaches the measured process as the flag of that name (round.ts). */
+/**
+ * Converts a setting to a cluster's configuration. Each parameter sets the field that its key names, and round.ts
+ * passes that field to the measured process as a flag.
+ */
 export function configOf({
   bytes = USUAL.commandBytes,
   loss = 0,

@@ -4,10 +4,13 @@ import type { RunLength, SubjectPlan } from "../row.ts";
 import { type ClusterConfig, waits } from "./rows.ts";
 import type { PhaseLengths } from "./slices.ts";
 
-/** The commits of one client until V8 has compiled a node. From Node 24 on, it compiles in two steps, the last much later. */
+/**
+ * The commits of one client until V8 has compiled a node. From Node 24 on, it compiles in two steps, the last much
+ * later.
+ */
 const ONE_CLIENT_WARM_UP = Number.parseInt(process.versions.node, 10) >= 24 ? 140_000 : 10_000;
 
-/** Durations by effort. */
+/** The usual durations for each run length. */
 export const PHASES: Readonly<Record<RunLength, PhaseLengths>> = {
   quick: { compileCommits: [0, 0], compileMs: 0, warmMs: 10, runMs: 30 },
   brief: {
@@ -24,7 +27,10 @@ export const PHASES: Readonly<Record<RunLength, PhaseLengths>> = {
   },
 };
 
-/** Many clients share each message, so a server's code for a message gets hot only after this many commits of one client. */
+/**
+ * Many clients share each message, so a server's code for a message gets hot only after this many commits of one
+ * client.
+ */
 const SERVER_ONE_CLIENT_WARM_UP = 20_000;
 /** The time limit of that warm-up, in which each commit waits for a disk. */
 const SERVER_WARM_UP_MS = 30_000;

@@ -1,6 +1,6 @@
 /**
- * The body of a measured process: takes one measurement of one cluster, prints its lines of JSON and exits. A measurement is
- * valid only if all state machines have applied all commands in the same order.
+ * The body of a measured process: takes one measurement of one cluster, prints its lines of JSON and exits. A
+ * measurement is valid only if all state machines have applied all commands in the same order.
  *
  *     node child.js --measure commits --idiom csp --nodes 3 --clients 256 --warm-ms 500 --run-ms 1000
  *     node child.js --measure failover --idiom threads --storage disk --folder scratch
@@ -113,7 +113,7 @@ async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<Commi
     return loaded;
   };
   const lines = await followInstructions({ load, traffic: () => cluster.traffic() }, alone);
-  // Encoding the messages takes time, so they are weighed afterwards.
+  // Encoding the messages takes time, so their bytes are counted in a separate load, after the timed ones.
   await cluster.startCountingBytes();
   const withBytes: CommitsLine[] = [];
   for (const line of lines) {
@@ -129,7 +129,7 @@ async function measureCommits(cluster: Cluster, alone: LoadAlone): Promise<Commi
   return withBytes;
 }
 
-/** The least number of commands whose messages are weighed. A heartbeat among them hardly counts. */
+/** Bytes are counted over at least this many commands, so that a heartbeat among them hardly affects the mean. */
 const BYTE_COUNTED_COMMITS = 200;
 
 export interface MemoryLine {

@@ -28,7 +28,7 @@ import { type Part, type PhaseLengths, runMsOf, slicesOf } from "./slices.ts";
 /** Long enough that the usual load causes no new elections. */
 const ELECTION_MS = 200;
 
-/** The same for all efforts, since it determines the duration of a failover. */
+/** The election timeout of a failover. It determines the result, so it is the same at every run length. */
 const FAILOVER_ELECTION_MS = 150;
 /** An election timeout is at least this many message delays. A pre-vote and a vote take four. */
 const ELECTION_DELAYS = 10;
@@ -51,7 +51,7 @@ type Line = object | { readonly interrupted: string };
 /** The flags of a process, without their dashes. */
 export type Flags = Readonly<Record<string, string | number>>;
 
-/** A process of a group. By default, it is Node, with whole slices and no planted work. */
+/** A process of a group. By default, it is Node, with slices of full size and no extra work (see `Part`). */
 export interface ClusterCommand extends Command, Partial<Part> {
   /** Called if the process hangs or crashes before it prints a line. The round is then repeated with a new command. */
   readonly fallBack?: () => void;
@@ -62,11 +62,14 @@ export interface ClusterCommand extends Command, Partial<Part> {
 /** The programs of a suite. */
 export interface Clusters {
   readonly runLength: RunLength;
-  /** The parent of the nodes' files. The folder for temporary files may be in memory, where a sync costs nothing. */
+  /**
+   * The folder for the nodes' files. The system's temporary folder would not do: it may be in memory, where a sync
+   * costs nothing.
+   */
   readonly scratch: string;
-  /** The time for one turn, after which a program counts as hanging. */
+  /** The time for one slice, after which a program counts as hanging. */
   readonly timeoutMs?: number;
-  /** The durations of the phases, if its programs need others than the twins. */
+  /** The durations of the phases, if its programs need different ones from the two full Rafts. */
   readonly phasesOf?: (usual: PhaseLengths, row: RowPlan) => PhaseLengths;
   /** Returns the command of a subject, with those of the flags that it takes, or the reason why it has none. */
   startOf(subject: SubjectPlan, flags: Flags, config: ClusterConfig): ClusterCommand | Outcome;
@@ -78,7 +81,7 @@ export function withFlags({ command, env }: Command, flags: Flags): Command {
   return { command: [...command, ...args], env };
 }
 
-/** Measures each row together with those of `wanted` that its processes measure too. */
+/** Returns the function that measures a round. A row's processes also measure the rows of `wanted` that share them. */
 export function measureClusters(wanted: readonly RowPlan[], clusters: Clusters): MeasureRound {
   return (row, subjects, signal, lane) =>
     runRound({ ...row, subjects }, wanted, clusters, { lane, signal });
@@ -97,7 +100,7 @@ function scheduleOf(
   };
 }
 
-/** Measures all subjects in turn. If one of them lost its leader, all are measured again. */
+/** Measures all subjects in alternating slices. If one of them lost its leader, all are measured again. */
 async function runRound(
   row: RowPlan,
   wanted: readonly RowPlan[],
@@ -172,7 +175,10 @@ function withQueuesMarked(outcome: Measured, { isQueued }: ClusterCommand): Meas
     : outcome;
 }
 
-/** Returns the start of a subject on its core. A cluster with a disk has threads that write, and keeps all cores. */
+/**
+ * Returns the command of a subject, pinned to the lane's core. A subject that uses several cores is not pinned, and
+ * neither is a cluster with a disk, whose writes run on other OS threads.
+ */
 function pinnedStart(
   subject: SubjectPlan,
   flags: Flags,
@@ -207,7 +213,7 @@ export function estimateRoundMs(
   // An open loop also runs as a warm-up, and without a Raft.
   const passes = phases.rate ? 3 : 1;
   const loadsMs = sum(loads.map((clients) => phases.warmMs + passes * runMsOf(phases, clients)));
-  // Go and Python compile nothing, and their turns are shorter.
+  // Go and Python compile nothing, and their slices are shorter.
   return sum(
     subjects.map(({ side }) => START_MS + (side === "ours" ? compileMs + loadsMs : loadsMs / 2)),
   );
@@ -239,7 +245,7 @@ function flagsOf(config: ClusterConfig, attempt: number): Flags {
     ...fields
   } = config;
   const { measure, nodes, clients } = config;
-  // A turn of a node takes longer with each command in it and each node to send it to.
+  // A node's turn takes longer with more commands and more peers, so a large cluster needs a longer timeout.
   const size = Math.max(1, (nodes * clients) / 6_000);
   const electionMs = Math.round(ELECTION_MS * size) * 2 ** (attempt - 1);
   return {
@@ -255,7 +261,7 @@ function flagsOf(config: ClusterConfig, attempt: number): Flags {
         measure === "failover" ? FAILOVER_ELECTION_MS : electionMs,
         Math.ceil(ELECTION_DELAYS * config.delayMs),
       ),
-    // A failover is mostly a random timeout, which would hide any difference unless both twins drew the same.
+    // A failover is mostly a random timeout, which would hide any difference unless both Rafts drew the same.
     seed: randomInt(2 ** 31),
   };
 }

@@ -95,7 +95,7 @@ export function failover(note: string, differs: Partial<ClusterConfig> = {}): Ro
   };
 }
 
-/** Returns the row of these subjects, with those of the pairs that are complete. */
+/** Returns a row for these subjects. It keeps only the pairs whose two subjects are both among them. */
 export function rowOf(
   spec: RowSpec,
   subjects: readonly SubjectPlan[],

@@ -1,9 +1,13 @@
 /**
- * The orders for a group of clusters: a warm-up, and then the measured slices of each load.
+ * Plans what each cluster of a round does in each of its slices (processes/group.ts). V8 is warmed up first. Then each
+ * load, which is a number of clients, gets a warm-up of its own, the measured slices and a report.
  *
- * Invariant: in each turn all clusters commit the same number of commands, so they are equally warm, and take their
- * snapshots in the same turns. Only a program with a `share` below 1 gets fewer. Continuous turns, and those of
- * programs whose speed is unknown, have equal time instead.
+ * The warm-up also finds the size of a slice. Suppose that the slowest cluster needs 2 ms for 4 commands of each
+ * client. The slices then grow until they take about 10 ms, at 20 commands each.
+ *
+ * Invariant: all clusters commit the same number of commands in corresponding slices, so they are equally warm and take
+ * their snapshots in the same slices. Only a program with a `share` below 1 gets fewer. With `isContinuous` or
+ * `hasEqualTime`, the clusters get equal time instead.
  */
 
 import type { Schedule } from "../processes/group.ts";
@@ -18,9 +22,12 @@ export interface PhaseLengths {
   /** The warm-up of each load, on average. */
   readonly warmMs: number;
   readonly runMs: number;
-  /** Set to measure each load in one turn. Between short turns, a cluster would recover from lost messages for free. */
+  /**
+   * Set to measure each load in one long slice. Between short slices, a cluster would recover from lost messages for
+   * free.
+   */
   readonly isContinuous?: true;
-  /** Makes the continuous turn an open loop with this many commands per second. */
+  /** Makes the continuous slice an open loop with this many commands per second. */
   readonly rate?: number;
   /** Set to size each cluster's slices by its own speed, so that a slow or stuck one does not cut the others' short. */
   readonly hasEqualTime?: true;
@@ -28,38 +35,50 @@ export interface PhaseLengths {
   readonly commandsEach?: number;
 }
 
-/** The place of a cluster in its group. */
+/** How the schedule treats one cluster of the group. */
 export interface Part {
   /** False for Go and Python, which compile nothing as they run. */
   readonly compiles: boolean;
   /** The size of its slices relative to the others. */
   readonly share: number;
-  /** Work that it does besides and gets no credit for, relative to its slices. It tests the method. */
+  /**
+   * Extra commands that cost it processor time but are not counted, as a share of its slices. This plants a known
+   * slowdown, to test that the benchmark finds it.
+   */
   readonly planted: number;
 }
 
-/** Short enough that the machine's speed hardly changes, and long enough that the switch between processes costs little. */
+/**
+ * Short enough that the machine's speed hardly changes, and long enough that the switch between processes costs little.
+ */
 const SLICE_MS = 10;
 
-/** The fewest commands of a client in a slice. At its start and end, not all clients are in flight. */
+/**
+ * The fewest commands of a client in a slice. With fewer, too much of a slice would be its start and end, when not all
+ * clients are in flight.
+ */
 const MIN_EACH = 4;
-/** The same for a cluster that may wait for a timer. Part of its first wait passes between the turns, for free. */
+/** The same for a cluster that may wait for a timer. Part of its first wait passes between the slices, for free. */
 const MIN_WAITING_EACH = 20;
-/** It gets fewer if they would take longer than this, so that it does not look stuck. */
+/** Such a cluster gets fewer commands if they would take longer than this, so that it does not look stuck. */
 const MAX_WAITING_SLICE_MS = 2_000;
 
 /**
- * With more clients, commands outlive V8's young generation. It then allocates all later ones in the old, which would
- * make every smaller load dearer. For the same reason, the loads come in rising order.
+ * The most clients in V8's warm-up. With more, commands outlive the young generation, and V8 then allocates all later
+ * commands in the old generation, which would slow every smaller load. For the same reason, the loads come in rising
+ * order.
  */
 const MAX_WARM_CLIENTS = 256;
 
-/** One client leaves little for the garbage collector, whose rare long runs are most of the noise. It needs less time. */
+/**
+ * The share of the usual time for which a single client is measured. It needs less, because it leaves little garbage,
+ * and the collector's rare long pauses are most of the noise.
+ */
 const ONE_CLIENT_SHARE = 0.4;
 
 const OPEN_WARM_SLICES = 4;
 
-/** Returns the orders for these numbers of clients, one after the other. */
+/** Returns the instructions for these numbers of clients, one after the other. */
 export function* slicesOf(
   parts: readonly Part[],
   loads: readonly number[],
@@ -70,19 +89,21 @@ export function* slicesOf(
   const cohorts: readonly Cohort[] = phases.hasEqualTime
     ? parts.map((own) => parts.map((part) => (part === own ? { ...part, share: 1 } : null)))
     : [parts];
-  // Many clients soon reach the first snapshot, which makes V8 discard much of what it has compiled. One client then
-  // makes the code for each message hot. With many it runs so rarely that V8 would compile it during the measurement.
+  // V8 needs two warm-ups. The first has many clients and soon reaches the first snapshot, which makes V8 discard much
+  // of what it has compiled. The second has one client, to make the code that runs once per message hot. With many
+  // clients, that code runs so rarely that V8 would compile it during the measurement.
   const compiled = cohorts.map((cohort) => cohort.map((part) => (part?.compiles ? part : null)));
   for (const [i, clients] of [Math.min(MAX_WARM_CLIENTS, Math.max(...loads)), 1].entries())
     yield* together(compiled, (cohort) =>
       warmUp(cohort, { clients, isCompiling: true }, phases.compileMs, phases.compileCommits[i]),
     );
   for (const clients of loads) {
-    // Collections and snapshots come at fixed points of a run. A window of its own for each group averages them out.
+    // Garbage collections and snapshots come at fixed points of a run. A warm-up of random length shifts the measured
+    // window in each round, which averages them out.
     const warmMs = phases.warmMs * (0.5 + Math.random());
     const speeds = yield* together(cohorts, (cohort) => warmUp(cohort, { clients }, warmMs));
     const whole = { isMeasured: true, clients, each: 1, forMs: phases.runMs, rate: phases.rate };
-    // An open loop takes other paths through the code, and so does the end of its turn. V8 has to compile them all.
+    // An open loop takes other paths through the code, and so does the end of its slice. V8 has to compile them all.
     for (let i = 0; phases.rate && i < OPEN_WARM_SLICES; i++)
       yield parts.map(() =>
         lineOf({ ...whole, isMeasured: false, forMs: phases.runMs / OPEN_WARM_SLICES }),
@@ -111,10 +132,13 @@ export function runMsOf({ runMs, isContinuous }: PhaseLengths, clients: number):
 
 type Phase<Result> = Generator<readonly (string | null)[], Result, readonly number[]>;
 
-/** The clusters whose slices have one size. The others are null. */
+/** The clusters that share one slice size, by their position in the group. The other positions are null. */
 type Cohort = readonly (Part | null)[];
 
-/** Runs a phase for all teams in the same turns. A team whose processes have all ended drops out, and has no result. */
+/**
+ * Runs a phase for all cohorts side by side, merging their instructions. A cohort whose processes have all ended drops
+ * out, and has no result.
+ */
 function* together<Result>(
   cohorts: readonly Cohort[],
   phaseOf: (cohort: Cohort, index: number) => Phase<Result>,
@@ -135,7 +159,7 @@ function* together<Result>(
   }
 }
 
-/** The turns are short, so that a slow cluster does not look stuck. */
+/** Commits a fixed number of commands. The slices are short, so that a slow cluster does not look stuck. */
 function* fixedLoad(parts: readonly Part[], clients: number, commandsEach: number): Phase<void> {
   for (let left = commandsEach; left > 0; left -= MIN_EACH)
     yield parts.map(() => lineOf({ isMeasured: true, clients, each: Math.min(left, MIN_EACH) }));
@@ -155,7 +179,7 @@ function measuredEach(speed: Speed | undefined, { hasEqualTime }: PhaseLengths):
     : each;
 }
 
-/** Ends after this time or so many commits. */
+/** Warms up for `lengthMs` or `commits` commits, whichever ends first, and adjusts the slice size towards SLICE_MS. */
 function* warmUp(
   parts: Cohort,
   load: Pick<Instruction, "clients" | "isCompiling">,

@@ -23,7 +23,10 @@ export function fullRaftSubject(style: Style, deployment: Deployment): SubjectPl
   };
 }
 
-/** On one event loop and in memory, the twins must send the same messages. Elsewhere timing decides the size of a batch. */
+/**
+ * On one event loop and in memory, the two Rafts must send the same messages. Elsewhere timing decides the size of a
+ * batch.
+ */
 export const FULL_RAFT_PAIRS: readonly Pair[] = [
   { one: "csp-event-loop", other: "threads-event-loop", isClose: true },
   { one: "csp-worker-threads", other: "threads-worker-threads", isSameJob: true, isClose: true },
@@ -34,7 +37,9 @@ export const FULL_RAFT_PAIRS: readonly Pair[] = [
 export const FAILOVER_NOTE =
   "Both Rafts draw the same election timeouts, so a difference between them is noise.";
 
-/** Returns a line for each answer about the twins: "Goroutines, commits, 256 clients: 0.96x the speed of threads". */
+/**
+ * Returns a line for each answer about the two Rafts: "Goroutines, commits, 256 clients: 0.96x the speed of threads".
+ */
 export function fullRaftsInWords(rows: readonly RowResult[]): readonly string[] {
   return rows.flatMap(({ title, answers }) =>
     answers
@@ -43,7 +48,7 @@ export function fullRaftsInWords(rows: readonly RowResult[]): readonly string[] 
   );
 }
 
-/** Returns the conditions that belong beside any verdict on the twins. */
+/** Returns the conditions that belong beside any verdict on the two Rafts. */
 export function settingOf({ nodes, storage }: Pick<ClusterConfig, "nodes" | "storage">): string {
   const cluster = nodes === 1 ? "1 node runs" : `${nodes} nodes run`;
   const disk = storage === "disk" ? "a log on disk for each and no network" : "no disk or network";

@@ -1,5 +1,6 @@
 /**
- * Raft clusters as a benchmark with parameters: the shape that the full and the small Rafts share.
+ * Builds a benchmark suite from a list of Raft programs, with rows for throughput, latency, memory and failover in each
+ * setting of the parameters. The suites of the full Rafts and of the small Rafts are both built this way.
  *
  * Invariants:
  * - With one setting, the rows have the names that `npm start` gives them.
@@ -48,7 +49,7 @@ const COSTS: Readonly<Record<string, Cost>> = {
   failover: { ms: 3_000, rounds: 4 },
 };
 
-/** The throughput by the clock that the row "commit-throughput" does not use. */
+/** The rows that report throughput by the other clock (wall or processor time) than "commit-throughput" uses. */
 export const OTHER_CLOCK_ROWS: readonly string[] = [
   "commit-throughput-wall",
   "commit-throughput-cpu",

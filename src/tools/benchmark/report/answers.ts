@@ -1,4 +1,7 @@
-/** The answers to the questions of a measured row. */
+/**
+ * Compares the programs of a measured row. Each pair of subjects is a question: is the first better than the other? Its
+ * answer is a ratio with a confidence interval and a verdict, or a statement that the two did different work.
+ */
 
 import type { Answer, RowResult, SubjectResult, SuiteResult } from "../results.ts";
 import type { Pair, Row, Subject } from "../row.ts";
@@ -54,7 +57,7 @@ export function pairOf({
   return pair;
 }
 
-/** Returns the highest floor of these subjects, or 0 if none has one. */
+/** Returns the highest floor of these subjects, or 0 if none has one. A floor is the result of the harness alone. */
 export function floorOf(subjects: readonly (Subject | undefined)[]): number {
   return Math.max(
     0,

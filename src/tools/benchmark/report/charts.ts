@@ -41,7 +41,10 @@ export function sweepCharts(
   }));
 }
 
-/** Returns a line for each program and each combination of `others`. `placeOf` names a figure's line and its place on it. */
+/**
+ * Returns a line for each program and each combination of `others`. `placeOf` names a figure's line and its place on
+ * it.
+ */
 export function lineCharts(
   chart: Omit<LineChart, "series">,
   rows: readonly RowResult[],

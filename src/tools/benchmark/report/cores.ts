@@ -1,4 +1,6 @@
-/** The cores that the programs of a run could use. Most get only one, however many the machine has. */
+/**
+ * Works out how many cores each program of a run could use, for reports. Most get one, however many the machine has.
+ */
 
 import type { Machine } from "../results.ts";
 import type { Row, SubjectPlan } from "../row.ts";
@@ -13,7 +15,9 @@ interface Measurements {
 /** Every suite sets GOMAXPROCS for Go, so that limit holds even where a process cannot be pinned. */
 const isGo = ({ substrate: deployment }: SubjectPlan): boolean => deployment === "goroutines";
 
-/** Returns undefined for virtual time, which no core affects, and for a run from before 0.4.0, which does not tell. */
+/**
+ * Returns undefined for virtual time, which no core affects, and for a run from before 0.4.0, which did not record it.
+ */
 export function coresOf(
   { cores, canPin }: Machine,
   presentation: Measurements["presentation"],
@@ -47,7 +51,7 @@ export function coresInWords(machine: Machine, suites: readonly Measurements[]):
   if (!machine.canPin && more.length > 0)
     return `The programs were not pinned and could use ${inWords(machine.cores)}, except where GOMAXPROCS limited Go to ${inWords(least)}.`;
   const exceptions = more.map((cores) => {
-    // A program that has other cores elsewhere is identified by the row.
+    // If a program has a different number of cores in other rows, name the row instead of the program.
     const elsewhere = all
       .filter((each) => each.cores !== cores)
       .map(({ subject }) => subject.title);

@@ -1,7 +1,8 @@
 /**
  * The results of a run as CSV.
  *
- * Invariants: a suite, setting, metric, program and profiled function have one value; new columns come after the released ones.
+ * Invariants: each combination of suite, setting, metric, program and profiled function has one value; a new column
+ * goes after those of earlier releases.
  */
 
 import { valueIn } from "../parameters.ts";
@@ -138,7 +139,10 @@ function recordsOf(
   ].map((record) => ({ ...common, ...record }));
 }
 
-/** `ofRecord` is a caveat on one figure alone. A quick run overrides it, and also a caveat on the program. */
+/**
+ * Returns the status column. `ofRecord` is a caveat on this one figure. The status "quick" overrides it, and also
+ * overrides a caveat on the whole program.
+ */
 function statusOf(
   { presentation, results }: Findings,
   subject: SubjectResult,

@@ -13,7 +13,9 @@ export function printable(text: string): string {
   return text.replace(/\r\n|[\t-\r\u2028\u2029]/g, " ").replace(UNPRINTABLE, "\ufffd");
 }
 
-/** A spreadsheet takes a cell that starts like this for a formula, even in quotes. Some accept the full-width signs too. */
+/**
+ * A spreadsheet takes a cell that starts like this for a formula, even in quotes. Some accept the full-width signs too.
+ */
 const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/;
 
 /** Returns a field of a CSV file. An apostrophe goes before text that looks like a formula, but not before a number. */

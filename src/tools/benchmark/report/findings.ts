@@ -26,7 +26,7 @@ export class Findings {
   readonly presentation: Presentation;
   readonly rows: readonly RowResult[];
   readonly swept: readonly Parameter[];
-  /** A median latency that misleads is followed by the mean, whose rows are not among `rows`. */
+  /** If a median latency misleads (uneven.ts), a metric for the mean follows it. Its rows are not among `rows`. */
   readonly metrics: readonly Metric[];
   readonly sideBySide: SideBySide | undefined;
 
@@ -125,7 +125,9 @@ export class Findings {
     return [...new Set(notes)];
   }
 
-  /** The comparisons that have no line, and the reasons for missing figures and ratios. */
+  /**
+   * The notes below the table: the comparisons that have no line in it, and the reasons for missing figures and ratios.
+   */
   get notes(): readonly string[] {
     const notes = this.metrics.flatMap(({ title, label, axes, rows }, index) =>
       rows.flatMap((row) => {
@@ -202,7 +204,10 @@ export function caveatsOf({ caveatOf }: Presentation, subject: SubjectResult): r
   return [caveatOf?.(subject) ?? [], subject.isUneven ? UNEVEN : []].flat();
 }
 
-/** Drops the comparisons that mean nothing, which a run of an older release may have too. */
+/**
+ * Drops the answers that would mislead: those of a metric that has no winner, and those with a caveat that forbids a
+ * ratio. A run saved by an older release may contain such answers too.
+ */
 export function withSoundAnswers(presentation: Presentation, measured: RowResult): RowResult {
   const row = withUnevenMarked(measured);
   const isSound = (answer: Answer): boolean =>

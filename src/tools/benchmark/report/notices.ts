@@ -13,7 +13,7 @@ const NOT_PINNED =
   "The programs were not pinned to a core, which takes Linux and taskset. The figures are noisier, and " +
   "programs with OS threads, such as Python's, are slower than on one core.";
 
-/** Returns none for an idle machine that can pin a process. */
+/** Returns the warnings. There are none for an idle machine that can pin a process. */
 export function machineNotices({ canPin }: Machine, rows: readonly Row[]): readonly string[] {
   const measured = measuredIn(rows);
   if (measured.length === 0) return [];

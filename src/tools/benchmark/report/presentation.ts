@@ -1,4 +1,7 @@
-/** The presentation of a suite's results. Every member is optional, so any suite can be printed, charted and exported. */
+/**
+ * The options with which a suite adapts its tables, charts and exports. All are optional, so any suite can be printed,
+ * charted and exported.
+ */
 
 import type { PALETTE } from "../../palette.ts";
 import type { Parameter } from "../parameters.ts";
@@ -11,7 +14,10 @@ export interface Presentation {
   readonly setting?: string;
   /** Puts two programs on each line of the table. By default, each has its own. */
   readonly sideBySide?: SideBySide;
-  /** The source of its options, help, labels and CSV columns. The first one changes slowest in a sweep. */
+  /**
+   * The suite's parameters, which determine its options, help, labels and CSV columns. The first one changes slowest in
+   * a sweep.
+   */
   readonly parameters?: readonly Parameter[];
   /** Returns the line to print if a subject has failed. */
   readonly adviceOn?: (subject: SubjectPlan) => string | undefined;
@@ -32,7 +38,7 @@ export interface Presentation {
   readonly targets?: (rows: readonly RowResult[]) => string;
 }
 
-/** A limit to the meaning of a figure. */
+/** A warning that a figure cannot be taken at face value. */
 export interface Caveat {
   /** One word, such as "stalled". */
   readonly status: string;

@@ -1,9 +1,12 @@
-/** A progress bar with the remaining time. It weights each step by its estimate, and corrects the estimates as steps end. */
+/**
+ * A progress bar with the remaining time. It weights each step by its estimate, and corrects the estimates as steps
+ * end.
+ */
 
 import { sum } from "../statistics.ts";
 
 const BAR_CELLS = 24;
-/** A step that overruns its estimate waits at this share. */
+/** If a step takes longer than its estimate, the bar stops at this share of the step. */
 const ALMOST = 0.95;
 
 export class ProgressBar {

@@ -9,7 +9,7 @@ import type { Answer, RowResult, SubjectResult } from "../results.ts";
 import { type Findings, type Metric, subjectsOf } from "./findings.ts";
 import { figureOf, isSpeed, shortTitle, shownRatio, times } from "./words.ts";
 
-/** The table has the comparisons beyond these. */
+/** The most comparisons in the sentence. It refers to the table for the rest. */
 const MAX_PAIRS = 3;
 
 /** Describes the first metric that has a comparison, or else the first that has a figure. */
@@ -96,7 +96,10 @@ function tallyInWords(
   return `${one} ${words.verb} ${first.word} than ${other} in ${share} settings${rest}`;
 }
 
-/** States the lowest and the highest figure. It leaves a median that misleads to its mean, which is the next metric. */
+/**
+ * States the lowest and the highest figure. Returns nothing for a misleading median, so that the next metric, its mean,
+ * is used.
+ */
 function figuresInWords(findings: Findings, { label, axes, rows }: Metric): string {
   const all = rows.flatMap((row) => row.subjects.map((subject) => ({ row, subject })));
   if (all.some(({ subject }) => subject.isUneven)) return "";

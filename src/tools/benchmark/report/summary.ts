@@ -21,7 +21,7 @@ export function renderSummary(results: ResultSet): readonly string[] {
   return [...results.headlines, tally].filter(Boolean);
 }
 
-/** The rows that a run ended without; empty if it is complete. */
+/** Names the rows that were not measured because the run ended early. Empty for a complete run. */
 function renderUnreached({ ended, suites }: ResultSet, nameOf: RowName): string {
   if (ended === "complete") return "";
   const rows = suites.flatMap((suite) =>
@@ -77,7 +77,7 @@ export function renderFailures({ suites }: ResultSet): string[] {
 
 /** The result of a quick run: how many programs gave the right answer. */
 export function renderRight({ suites }: ResultSet): string {
-  // The same commits by a second clock are not another answer.
+  // These rows report the same commits by a second clock, so they must not be counted again.
   const kinds = suites.flatMap(({ rows }) =>
     rows
       .filter(({ metric }) => !metric?.startsWith("throughput-"))

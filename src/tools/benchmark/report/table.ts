@@ -1,4 +1,7 @@
-/** A table of results, its layout, and its text for the terminal and for Markdown. A table that is too wide moves labels into section headings. */
+/**
+ * Lays out a table of results for the terminal and for Markdown. A table that is too wide is folded: columns of labels,
+ * such as "nodes", are removed and become section headings, such as "3 nodes".
+ */
 
 import { cellsOf } from "../../cells.ts";
 import { wrapLine } from "../../wrap.ts";
@@ -103,7 +106,10 @@ function render({ head, sections, rows, isText }: Layout, width: number): readon
   return [aligned(top), ...body];
 }
 
-/** Returns the table without its title and note, or nothing if it has no rows. By default, its cells are Markdown already. */
+/**
+ * Returns the table without its title and note, or nothing if it has no rows. By default, its cells are Markdown
+ * already.
+ */
 export function markdownTable(table: Table, escaped: (text: string) => string = String): string {
   const { head, rows, isText } = layoutOf(table);
   const lines = [head, isText.map((is) => (is ? ":---" : "---:")), ...rows];

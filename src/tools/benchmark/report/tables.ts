@@ -28,7 +28,10 @@ import {
   shownRatio,
 } from "./words.ts";
 
-/** Returns the table of all figures, unless `hasMain` is false, and then the suite's own and the profiles. None is empty. */
+/**
+ * Returns the table of all figures, unless `hasMain` is false, and then the suite's own and the profiles. None is
+ * empty.
+ */
 export function tablesOf(
   findings: Findings,
   hasMain: boolean = findings.hasUsualReport,

@@ -1,5 +1,6 @@
 /**
- * Holds the median latency of a closed loop against its mean.
+ * Detects a median latency that misleads, by comparing it with the mean. Such a median is called uneven. This applies
+ * to a closed loop, in which each client waits for a result before it sends its next command.
  *
  * A program can serve one client many times while the others wait. Most commands are then fast, so the median describes
  * a lone client. The mean cannot hide the wait: by Little's law, it is the number of clients divided by the throughput.
@@ -22,7 +23,9 @@ export const MEDIAN_LATENCY = "median latency";
 /** A program's skew is its mean over its median. On an idle machine, pauses of the collector alone raise it to about 3. */
 const MAX_SKEW = 5;
 
-/** If the skews of two programs differ by more than this factor, the verdict on their medians must hold for their means. */
+/**
+ * If the skews of two programs differ by more than this factor, the verdict on their medians must hold for their means.
+ */
 const MAX_RELATIVE_SKEW = 1.5;
 
 /** Marks the subjects whose median misleads, if the row's figure is the median latency of a closed loop. */
@@ -65,7 +68,10 @@ function besideOf({ beside }: Measured, name: string): readonly number[] | undef
   return beside?.find(({ what }) => what === name)?.samples;
 }
 
-/** Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's own in milliseconds. */
+/**
+ * Returns NaN without a mean. The median is an additional figure of a throughput, or else the row's own in
+ * milliseconds.
+ */
 function skewOf({ outcome }: SubjectResult): number {
   const means = outcome.kind === "measured" && besideOf(outcome, MEAN_LATENCY);
   if (!means) return Number.NaN;

@@ -1,8 +1,8 @@
 /**
  * Figures and answers in words: "173 ns", "1.90x the speed of Go (1.62 to 2.2)".
  *
- * Invariants: a figure without a ratio has no more digits than its interval supports; each verdict has one name; every ratio has the form "1.90x", and an
- * undecided one is shown only as its interval.
+ * Invariants: a figure without a ratio shows no more digits than its interval supports; each verdict has one name;
+ * every ratio has the form "1.90x", and an undecided one is shown only as its interval.
  */
 
 import type { RowResult, SubjectResult } from "../results.ts";
@@ -55,7 +55,10 @@ export function times(ratio: number): string {
   return `${figure(ratio)}x`;
 }
 
-/** For example "0.80x (0.79 to 0.82)". An undecided ratio has only its interval, or nothing if that is too wide to inform. */
+/**
+ * For example "0.80x (0.79 to 0.82)". An undecided ratio has only its interval, or nothing if that is too wide to
+ * inform.
+ */
 export function ratioText(
   ratio: Ratio,
   isUndecided: boolean = verdictOf(ratio) === "noisy",
@@ -170,7 +173,10 @@ export function estimateOf(samples: readonly number[], unit: Unit): string {
   );
 }
 
-/** Formats the figure of a subject; empty if it has none. A published or compared figure has three digits, so that its ratios can be recomputed. */
+/**
+ * Formats the figure of a subject; empty if it has none. A published or compared figure has three digits, so that its
+ * ratios can be recomputed.
+ */
 export function figureOf(
   { unit, roundsOfRuns, answers }: Pick<RowResult, "unit" | "roundsOfRuns" | "answers">,
   subject: SubjectResult | undefined,
@@ -189,7 +195,7 @@ export function digits(value: number): string {
   });
 }
 
-/** Names the clock of a row's figures; empty if they are no times. */
+/** Names the clock of a row's figures; empty if they are neither times nor rates. */
 export function clockInWords(row: RowResult): string {
   if (!isSpeed(row.unit)) return "";
   const clocks = new Set(row.subjects.map((subject) => clockOf(row, subject)));

@@ -21,7 +21,7 @@ import {
 export interface Outlets {
   /** Writes a page with charts next to the run's file, and returns its path. */
   readonly draw?: (report: readonly Findings[], runFile: string) => Promise<string>;
-  /** Set to print the suite's targets at any effort, not only in a full run. */
+  /** Set to print the suite's targets at any run length, not only in a full run. */
   readonly hasTargets?: boolean;
   readonly output: Output;
   readonly display: Display;
@@ -86,7 +86,7 @@ export async function present(report: readonly Findings[], outlets: Outlets): Pr
     page && `Charts:  ${shortPath(page)}`,
   ];
   display.block(paths.filter(Boolean).join("\n"));
-  // The failures of a saved run are not those of its export.
+  // When a saved run is exported, the status reports only on the export, not on failures within that run.
   if (outlets.isReplay) return written.length < exports.length ? 1 : 0;
   return status === 0 && written.length < due.length ? 1 : status;
 }
@@ -102,7 +102,8 @@ function print(
         Boolean,
       ),
     );
-  // A block has room for the long names of libraries, and states its own notes.
+  // Without a side-by-side table, each row is printed as a block (report/blocks.ts), which has room for the long names
+  // of libraries and includes its own notes.
   const hasBlocks = hasUsualReport && sideBySide === undefined;
   if (hasBlocks && !isStreamed) for (const row of rows) display.row(row);
   for (const table of tablesOf(findings, hasUsualReport && !hasBlocks))

@@ -1,4 +1,7 @@
-/** One suite from its options to its tables, shared by `goroutine-kit compare` and `npm run bench`. */
+/**
+ * Runs one suite from the command line: estimates the time, shows the progress, and prints and exports the results.
+ * `goroutine-kit compare` and `npm run bench` share it.
+ */
 
 import {
   type ComparisonRequest,
@@ -43,7 +46,10 @@ export interface Session
   extends SuitePlan,
     Pick<Run, "amend" | "save">,
     Pick<Outlets, "draw" | "hasTargets"> {
-  /** The time that a run of one setting fills with rounds, and at which it is stopped. Other runs have fixed rounds. */
+  /**
+   * For a brief run of one setting: the time to fill with rounds, and the time at which it is stopped. Other runs have
+   * a fixed number of rounds.
+   */
   readonly time?: { readonly budgetMs: number; readonly limitMs?: number } | undefined;
   /** The command line, for the results. */
   readonly command?: string;

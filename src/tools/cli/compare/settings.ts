@@ -1,4 +1,6 @@
-/** The options and the help that a suite's parameters give, and the settings that a command line asks for. */
+/**
+ * Turns a suite's parameters into command-line options and help text, and reads the lists that the user gives for them.
+ */
 
 import { type Parameter, productOf, valuesIn } from "../../benchmark/parameters.ts";
 import type { Setting, Value } from "../../benchmark/row.ts";
