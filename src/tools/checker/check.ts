@@ -1,4 +1,7 @@
-/** The entry to the checker: selects the language of a program by the extension of its file. */
+/**
+ * The entry to the checker, which tests a user's small Raft under simulated faults. It selects the language of the
+ * program by the extension of its file. README.md has an overview.
+ */
 
 import { extensionOf } from "./extension.ts";
 import type { Job, Progress } from "./judge.ts";

@@ -1,6 +1,10 @@
 /**
- * Reaches a verdict, stage by stage. The search starts with the last stage, which includes the others, so a correct
- * program needs only one. After a failure, it works back until a stage passes.
+ * Decides which stages a program passes: elections, replication and restarts. A student needs to know the earliest
+ * stage that is broken. The search starts with the last stage, which includes the others, so a correct program needs
+ * only one search. After a failure, it works back until a stage passes.
+ *
+ * Suppose that a run with restarts loses a commit. The judge then searches without restarts. If that fails too, it
+ * searches with elections alone. If that passes, it reports the failure under replication.
  *
  * Invariant: a stage counts as passed only after a search that includes it has found nothing.
  */
@@ -14,9 +18,9 @@ import { describeEvent, formatStep } from "./report/event-log.ts";
 import { failureOf, NO_RUNS, type Verdict } from "./report/failure.ts";
 import type { Search, SearchResult } from "./search.ts";
 
-/** The seeds with which an earlier stage repeats the scenario that failed. */
+/** The number of seeds with which an earlier stage repeats the scenario that failed. */
 const REPEATS = 12;
-/** The seeds with which it then tries all scenarios. */
+/** The number of seeds with which that stage then tries all scenarios. */
 const STAGE_SEEDS = 2 * SCENARIO_COUNT;
 
 export interface Job {
@@ -59,7 +63,8 @@ export async function judge(
 ): Promise<Verdict> {
   const { from, seeds, stage, budgetMs } = job;
   const beganMs = performance.now();
-  // CPU time makes a busy machine search more slowly rather than less deeply. With several threads it overstates.
+  // The budget is in CPU time, so that a busy machine searches as many seeds as an idle one. With several OS threads,
+  // CPU time can exceed wall time, so the smaller of the two counts.
   const hasTime = (seed: number) =>
     budgetMs === null ||
     seed < from + SCENARIO_COUNT ||

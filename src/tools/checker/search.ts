@@ -1,4 +1,7 @@
-/** Tries seed after seed. After a failure, it spends a bounded amount of work on finding a shorter one. */
+/**
+ * Searches for a seed under which a program fails. A short run is easier to understand, so after a failure the search
+ * goes on for a bounded amount of work, and abandons each run once it is as long as the shortest failure so far.
+ */
 
 import type { Runner } from "./faults/harness.ts";
 import { measureTimeout, type Run, type RunOptions, runSeed } from "./faults/run.ts";
@@ -44,7 +47,9 @@ export function addPass(result: SearchResult, { history: { safety } }: Run): voi
   result.commits += safety.committed.size;
 }
 
-/** A program that has sent nothing, such as a new skeleton, has no story to shorten either. */
+/**
+ * Reports whether a failure is not worth shortening. That includes a program that sent nothing, such as a new skeleton.
+ */
 function isFinal({ violation, history }: Run): boolean {
   if (violation === undefined) return false;
   return (

@@ -1,4 +1,7 @@
-/** Collects the waits of a cluster, from which properties/blame.ts decides whether a stall is a deadlock. */
+/**
+ * Gathers evidence after a stall, which is a missed deadline. It finds the waits that do not end, and tests whether the
+ * nodes can still stop. From that, properties/blame.ts decides whether the stall is a deadlock.
+ */
 
 import { type Evidence, isLifecycleStall } from "../properties/blame.ts";
 import { type Blocked, kindOf } from "../properties/deadlock.ts";
@@ -12,7 +15,10 @@ const START_TIMEOUTS = 0.25;
 /** The time after which a wait counts as endless. The network is down by then, so even a slow node has become idle. */
 const timeoutOf = ({ isVirtual }: Harness): number => (isVirtual ? 10_000 : 1_500);
 
-/** May stop the `running` nodes, to find one that is blocked. `senders` collects the nodes that send meanwhile. */
+/**
+ * Collects the evidence on a stall. It may stop the `running` nodes, since one that cannot stop is blocked. The caller
+ * adds to `senders` each node that sends a message meanwhile.
+ */
 export async function examine(
   harness: Harness,
   cluster: Cluster,
@@ -21,7 +27,8 @@ export async function examine(
   senders: ReadonlySet<number>,
 ): Promise<Evidence> {
   const waits = await lastingWaits(harness, cluster);
-  // A node that campaigns once the network is down is not blocked. Later sends prove nothing, since stopping frees a node.
+  // A node that starts an election after the network has gone down is not blocked. This is checked before the nodes are
+  // stopped, because a stop can unblock a node, so later sends would prove nothing.
   stall.unresponsive = stall.unresponsive.filter((id) => !senders.has(id));
   if (isLifecycleStall(stall) || waits.some((wait) => kindOf(wait) === "lock"))
     return { stall, waits };

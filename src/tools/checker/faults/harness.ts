@@ -1,9 +1,15 @@
-/** The boundary between the faults, which are the same for all languages, and a program in one language. */
+/**
+ * The interfaces that let one set of fault scenarios test programs in any language. A language supplies a `Runner`. For
+ * each run, the runner gives the scenario a `Harness`, which has a clock and creates the program's `Cluster`.
+ */
 
 import type { Blocked } from "../properties/deadlock.ts";
 import type { DiskChange, Message } from "../properties/events.ts";
 
-/** Receives the actions of a cluster. A change to a node's disk comes before the action that reveals it. */
+/**
+ * Receives the actions of a cluster. The checker reads a node's disk when the node acts, and reports any change to it
+ * before that action.
+ */
 export interface Listener {
   sent(message: Message): void;
   applied(id: number, index: number, command: string): void;
@@ -28,7 +34,7 @@ export interface Cluster {
   update(command: string): Promise<number>;
   /** Makes goroutines pause for up to these times before some locks and calls of `apply`. With 0, no more pauses begin. */
   readonly pauseGoroutines?: ((lockMs: number, applyMs: number) => void) | undefined;
-  /** Reports the changes to the disks that no action has revealed yet, and lists the program's waits. */
+  /** Reports the changes to the disks that have not been reported yet, and lists the program's waits. */
   inspect(): Promise<Blocked[]>;
 }
 
@@ -61,7 +67,7 @@ export interface Runner {
   readonly longestSilenceMs: number;
   /** The budget for finding a shorter failure. It counts events instead of time, so that the result is deterministic. */
   readonly shorteningEvents: number;
-  /** The part of that budget that it takes to replace a process that the last run has lost. */
+  /** The cost, within that budget, of starting a new process if the last run's cannot be reused. */
   readonly restartEvents?: number;
   /** Rejects with a Violation if the program fails, or with the first error of `script` or its callbacks. */
   execute(execution: Execution, script: (harness: Harness) => Promise<void>): Promise<void>;

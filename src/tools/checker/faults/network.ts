@@ -59,7 +59,8 @@ export class Network {
     if (this.loses?.(message)) return;
     this.#latest.set(`${from} ${to} ${body.kind}`, { message, sentMs: this.#clock.now() });
     if (this.faultRate === 0) {
-      // Timers that are due at the same instant would fire in random order.
+      // Each message arrives slightly after the previous one, since timers that are due at the same instant would fire
+      // in random order.
       this.#lastArrivalMs = Math.max(
         this.#clock.now() + this.#latencyMs,
         this.#lastArrivalMs + 1e-6,

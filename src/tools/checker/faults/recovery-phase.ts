@@ -1,6 +1,7 @@
 /**
- * The calm phase that ends every run. Once the faults stop, the cluster must elect a leader, commit a command, bring
- * every node up to date, and keep its leader. The deadlines are generous, because only a failing run waits for them.
+ * The recovery phase, which ends every run and checks liveness. A Raft need not make progress during faults. But once
+ * the faults stop, the cluster must elect a leader, commit a command, bring every node up to date, and keep its leader.
+ * The deadlines are generous, because only a failing run waits for them.
  */
 
 import {
@@ -16,7 +17,10 @@ import {
 import type { NodeState } from "../properties/safety.ts";
 import { type Client, GRACE_MS, type Trial } from "./trial.ts";
 
-/** The deadline in election timeouts. A correct leader may need a heartbeat to back up over an entry, and one to send it. */
+/**
+ * The deadline in election timeouts. A correct leader may need a heartbeat to back up over an entry, and one to send
+ * it.
+ */
 const BASE_TIMEOUTS = 40;
 const TIMEOUTS_PER_ENTRY = 2;
 /** Nodes that bounce messages back and forth to no effect get a shorter deadline, since they are slow to simulate. */
@@ -89,12 +93,13 @@ async function expectCommit(trial: Trial, client: Client): Promise<void> {
 
   const extraMs = EXTRA_MS[trial.harness.isVirtual ? "virtual" : "real"];
   const deadlineMs = wait().toMs + extraMs;
-  // A commit that is done long before the next retry is not late, even if it has waited for a heartbeat.
+  // A commit that finishes long before the client's next retry is not slow, even if it had to wait for a heartbeat.
   const slowMs = Math.max(
     SLOW_COMMIT_TIMEOUTS * trial.timeoutMs,
     retryInterval(trial.history, client.command) / 2,
   );
-  // A slow node commits every retry too late for the client, until it has worked off its backlog.
+  // A slow node may commit each attempt only after the client has given up on it. That is no bug if it works off its
+  // backlog in the end, so keep waiting while commits are slow.
   for (;;) {
     const latencyMs = commitLatency(trial.history, wait());
     if (latencyMs < slowMs) break;

@@ -1,5 +1,6 @@
 /**
- * Runs a program under one seed.
+ * Runs a program under one seed: starts the cluster, plays the seed's scenario and the recovery phase, and diagnoses
+ * any stall. It also measures the program's election timeout, to which all faults are scaled.
  *
  * Invariants:
  * - The faults depend only on the seed, the stage and the program's actions.
@@ -56,7 +57,7 @@ export async function measureTimeout(runner: Runner): Promise<number> {
     for (const id of nodes.keys()) {
       harness.go(async () => {
         await cluster.start(id);
-        // In Go and Python, the next node has been waiting for its turn.
+        // Go and Python start one node at a time, so the next node's silence begins only now.
         const next = nodes[id + 1];
         if (next?.sentMs === 0) next.sentMs = harness.now();
       });
@@ -97,7 +98,7 @@ export async function runSeed(
     const trial = new Trial(harness, { seed, stage, timeoutMs, history, onEvent });
     const stall = await trial.play(async () => {
       await Promise.all(trial.ids.map((id) => trial.start(id)));
-      // Real time allows too few seeds to leave any without pauses at `apply`.
+      // Real time allows only a few seeds, so there every seed with pauses also pauses at `apply`.
       if (pausesGoroutines(seed)) trial.pauseGoroutines(pausesApply(seed) || !harness.isVirtual);
       await scenario.play(trial);
       await recoveryPhase(trial);

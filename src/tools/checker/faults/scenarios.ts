@@ -170,7 +170,11 @@ async function oneWayPartitions(trial: Trial): Promise<void> {
   if (trial.stage !== "elections" && random.chance(0.5)) await lateDuplicates(trial);
 }
 
-/** A follower gets a leader's messages again after that leader's log, with which they may share memory, is overwritten. */
+/**
+ * Catches messages that share memory with the sender's log. A leader sends entries to a follower, and is then replaced,
+ * so its log is overwritten. The follower gets the same messages again. If they share memory with that log, they now
+ * hold the new leader's entries.
+ */
 async function lateDuplicates(trial: Trial): Promise<void> {
   const { ids, history, network, random } = trial;
   trial.partition([]);
@@ -197,7 +201,10 @@ async function lateDuplicates(trial: Trial): Promise<void> {
   await trial.pause(0.1);
 }
 
-/** A replaced leader gets nothing but replies, which must make it step down. It has no backlog, so even a slow node can. */
+/**
+ * A replaced leader receives nothing but replies, whose later term must make it step down. It is given no commands, so
+ * even a slow node can do so in time.
+ */
 async function deposedLeader(trial: Trial): Promise<void> {
   const { network, safety, history, harness, timeoutMs } = trial;
   const leader = await elect(trial);
@@ -255,7 +262,10 @@ export function scenarioOf(seed: number): Scenario {
   return ROTATION[seed % ROTATION.length] as Scenario;
 }
 
-/** One seed in this many has no pauses, since some bugs need quick nodes. Coprime with the number of scenarios. */
+/**
+ * One seed in this many does not pause goroutines, since some bugs need quick nodes. It is coprime with the number of
+ * scenarios, so that each scenario gets such seeds.
+ */
 const UNPAUSED_SEEDS = 3;
 
 /** Pauses at `apply` find their bug quickly and slow a node down, so only two seeds in five have them. */
@@ -263,7 +273,10 @@ export function pausesApply(seed: number): boolean {
   return [2, 3].includes(seed % 5);
 }
 
-/** A healthy network has no faults, and a deposed leader has a deadline that a pause must not make it miss. */
+/**
+ * Reports whether a seed pauses goroutines. Two scenarios never do: the healthy one must have no faults, and a pause
+ * could make the deposed leader miss its deadline.
+ */
 export function pausesGoroutines(seed: number): boolean {
   const { name } = scenarioOf(seed);
   return seed % UNPAUSED_SEEDS !== 0 && name !== HEALTHY.name && name !== DEPOSED.name;

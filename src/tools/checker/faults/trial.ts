@@ -2,7 +2,8 @@
  * A program's cluster during one run: the operations that scenarios perform on it, and the recording of what it does.
  * Durations are given in election timeouts, so the faults scale with the program's own timing.
  *
- * Invariant: an operation that belongs to a later stage does nothing, so every scenario serves every stage.
+ * Invariant: an operation that belongs to a later stage does nothing, so every scenario serves every stage. For
+ * example, `restart` does nothing while only elections are checked.
  */
 
 import type { Evidence } from "../properties/blame.ts";
@@ -173,7 +174,10 @@ export class Trial {
     this.#record({ kind: "partition", cutOff, only });
   }
 
-  /** Lets goroutines overtake each other at a lock or at `apply`, until `endFaults`. Does nothing if the runner has no such fault. */
+  /**
+   * Lets goroutines overtake each other at a lock or at `apply`, until `endFaults`. Does nothing if the runner has no
+   * such fault.
+   */
   pauseGoroutines(atApply: boolean): void {
     if (this.#cluster.pauseGoroutines === undefined) return;
     const apply = atApply ? APPLY_PAUSE_TIMEOUTS : 0;
@@ -221,7 +225,7 @@ export class Trial {
     return client;
   }
 
-  /** Records changes to the disks that no message has revealed yet. */
+  /** Records changes to the disks that have not been recorded yet. */
   async observeAll(): Promise<void> {
     await this.#cluster.inspect();
   }
@@ -242,7 +246,10 @@ export class Trial {
     if (position === 0) this.#timeOldestCall();
   }
 
-  /** The others may only be waiting their turn, since Go and Python start and stop one node at a time. */
+  /**
+   * Sets a deadline for the oldest call only. Go and Python start and stop one node at a time, so the other calls may
+   * just be queued behind it.
+   */
   #timeOldestCall(): void {
     this.#deadline?.stop();
     if (this.#calls[0] === undefined) return;

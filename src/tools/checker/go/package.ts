@@ -1,10 +1,11 @@
 /**
  * Joins a Go program to a driver, for the checker and for the benchmark.
  *
- * The members that a driver needs are unexported, so an adapter in the program's package hands them over. The driver is
- * a package of its own, and an external test file starts it in place of `main`.
+ * A driver is the Go code that runs the program for us. The members that it needs are unexported, so an adapter file is
+ * added to the program's package to hand them over. The driver is a package of its own, and an external test file
+ * starts it in place of `main`.
  *
- * Invariant: the program's package gains no name that occurs in the program.
+ * Invariant: the names that are added to the program's package never clash with the program's own.
  */
 
 import { basename } from "node:path";

@@ -1,5 +1,6 @@
 /**
- * Decides whether a stall is a deadlock, and which wait to blame.
+ * Decides whether a stall (a missed deadline) is a deadlock, and which wait to blame. "No commit" would not help a
+ * student whose node is stuck on a lock, but the line at which it waits does.
  *
  * Invariant: a long wait alone is no deadlock, since idle and leaked goroutines wait forever too. It must be a wait for
  * a lock, a wait of a node that does not answer or cannot stop, or a send of a node that has stalled.
@@ -44,7 +45,8 @@ export function blame(evidence: Evidence, idle: readonly Blocked[] = []): Violat
   if (!isLifecycleStall(stall)) return explainWaits(stall, waits);
 
   const [id = null] = stall.focus.nodes ?? [];
-  // A stop must end the idle waits, but a start need not, so it comes first.
+  // A waiting `start` is listed first. The node's idle waits can explain a stop that hangs, since a stop must end them,
+  // but they do not explain a start.
   const own = rank(waits.filter(({ node, call }) => node === id && call !== "propose")).toSorted(
     (a, b) => Number(b.call === "start") - Number(a.call === "start"),
   );
@@ -77,12 +79,12 @@ function explainWaits(stall: Stall, waits: readonly Blocked[]): Violation {
   );
   const [send] = rank([...clients, ...waitsOf(stall.silent)].filter(isSend));
   if (send !== undefined) return deadlock(send, []);
-  // Such as a select between a send and the stop signal.
+  // A wait that a stop can end may still block a node, such as a select between a send and the stop signal.
   const interruptible = rank(waitsOf(stall.unresponsive)).find(
     (wait) => isNotable(wait) || (wait.operation === "select" && !wait.isIdle),
   );
   if (interruptible !== undefined) return deadlock(interruptible, []);
-  // Such as an applier, beside a node that still answers.
+  // A helper goroutine, such as an applier, may be stuck in a send while its node still answers messages.
   const helper = waits.find((wait) => isSend(wait) && wait.node === stall.focus.nodes?.[0]);
   if (helper !== undefined) {
     const violation = deadlock(helper, []);

@@ -47,9 +47,9 @@ export function awaitsSignal({ operation }: Blocked): boolean {
 }
 
 /**
- * Ranks a wait as a cause. The goroutine at fault stops in the middle of a handler, while its victims and idle
- * goroutines wait at the top of their loops, so the depth of the stack decides unless a wait is known to be idle or to
- * hold a lock.
+ * Scores how likely a wait is to be the cause of a deadlock. Suppose that a node's loop blocks on a send inside a
+ * message handler. Its other goroutines then wait too, but at the top of their loops, with shallow stacks. So the
+ * deepest stack scores highest, unless a wait is known to be idle or to hold a lock.
  */
 function suspicionOf(wait: Blocked): number {
   const { call, frames } = wait;

@@ -1,4 +1,7 @@
-/** Explains why a cluster makes no progress. The calm phase decides how long to wait; this file names what is missing. */
+/**
+ * Explains why a cluster makes no progress. The recovery phase decides how long to wait; this file names what is
+ * missing.
+ */
 
 import { type Message, nameNodes, sameEntry } from "./events.ts";
 import type { History } from "./history.ts";
@@ -26,7 +29,10 @@ export function repeatedElections({ leaders }: Safety, wait: Wait): Stall {
   return new Stall("Repeated elections", text, { nodes: [id], term });
 }
 
-/** Explains why the `connected` nodes, a majority, have not committed and applied `command`, or without one have no leader. */
+/**
+ * Explains why the `connected` nodes, a majority, have not committed and applied `command`, or without one have no
+ * leader.
+ */
 export function explainStall(
   history: History,
   connected: readonly NodeState[],

@@ -129,7 +129,7 @@ export class Safety {
     }
   }
 
-  /** By induction, it is enough to compare the command and the term of the previous entry. */
+  /** Checks Log Matching. By induction, it is enough to compare the command and the term of the previous entry. */
   #checkMatching({ id, log }: NodeState, index: number): void {
     const { term, command } = log[index] as Entry;
     const prevTerm = log[index - 1]?.term ?? 0;

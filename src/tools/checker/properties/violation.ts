@@ -109,7 +109,7 @@ export class Stall extends Violation {
   silent: readonly number[] = [];
   /** Those of them that have also left a request unanswered. */
   unresponsive: readonly number[] = [];
-  /** The nodes that need no message to take the missing step, and so may have missed a wake-up. */
+  /** The nodes that could make progress without any message but do not, and so may have missed a wake-up. */
   dormant: readonly number[] = [];
   /** True if the cluster commits, but one client gets no answer. */
   lacksOnlyAnswer = false;

@@ -76,7 +76,8 @@ async function checkInVirtualTime(check: Check, launch: Launch): Promise<Verdict
   const cpuBeforeMs = ownCpuMs();
   await using runner = new RemoteRunner(launch, signal);
   const timeoutMs = await measureTimeout(runner);
-  // A replay must tell an endless loop from polling as the search did: by whether a healthy run gets through.
+  // A loop that never waits counts as endless only if a healthy run has completed; otherwise it may just poll the clock
+  // (runner.ts). So a replay of one seed needs a healthy run first, to reach the search's verdict.
   if (job.from !== HEALTHY_SEED)
     await runSeed(runner, timeoutMs, HEALTHY_SEED, { stage: job.stage });
   const searcher = {

@@ -1,5 +1,6 @@
 /**
- * The process of a driver, as seen from the checker.
+ * Starts a driver and exchanges requests and reports with it. A driver is the child process in which a Go or Python
+ * program runs (protocol.ts).
  *
  * Invariant: the process has exited by the time `close` resolves.
  */
@@ -74,7 +75,8 @@ export class Driver {
     { command: [executable = "", ...args], env, folder, isolation, explainCrash }: Launch,
     signal: AbortSignal,
   ) {
-    // File names made from the process id or the virtual time repeat between runs.
+    // Each driver gets an empty temporary folder. A program may name its files after the process id or the virtual
+    // time, which repeat between runs, and would otherwise load the files of an earlier run.
     const temporary = mkdtempSync(join(folder, "t"));
     this.#temporary = temporary;
     const cwd = isolation?.sharedFolder ?? temporary;

@@ -64,7 +64,10 @@ export function noRaceDetector(reason: string): string {
   return `Data races may be missed: Go's race detector did not run, because ${reason}.`;
 }
 
-/** Only an exception counts, since virtual time has judged the rest. This ends the process of `virtual`. */
+/**
+ * Runs a Python program once on real OS threads, whose classes raise exceptions that the fakes do not. Only an
+ * exception counts, since virtual time has judged the rest. This ends the process of `virtual`.
+ */
 export async function runOnRealThreads(
   { job, language, plan, signal }: Check,
   virtual: RemoteRunner,

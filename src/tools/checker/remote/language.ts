@@ -4,7 +4,7 @@ import type { Job, Progress } from "../judge.ts";
 import type { Launch } from "./driver.ts";
 import type { IsolationPlan } from "./old-files/index.ts";
 
-/** The ways to start a program. A string is the reason why one is not available, as a clause. */
+/** The ways to start a program. If one is not available, it returns the reason, which completes "... because". */
 export interface Language extends Pick<Launch, "mayUseFiles"> {
   /** Whether a deadlock on the program's own network is a failure, rather than a warning. */
   readonly needsNonBlockingDeliver?: boolean;

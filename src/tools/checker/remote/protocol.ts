@@ -2,8 +2,11 @@
  * The protocol between the checker and a driver, the process in which a Go or Python program runs. Each line is JSON.
  *
  * The two take turns. The checker sends a request; the driver starts its calls, lets time pass, and reports what the
- * program did, ending with "idle". A driver knows nothing about faults or Raft's rules, and only its clock tells
- * virtual from real time. Each report follows the marker in driver.ts.
+ * program did, ending with "idle". One such exchange is an advance. For example, the checker asks to start node 0 and
+ * run until 250 ms. The driver reports that the call returned, and then "idle" with the time that it has reached. The
+ * checker's network delays or drops each message that is reported, and delivers it with a call in a later request. A
+ * driver knows nothing about faults or Raft's rules, and only its clock differs between virtual and real time. Each
+ * report follows the marker in driver.ts.
  */
 
 import type { Blocked } from "../properties/deadlock.ts";
@@ -27,7 +30,10 @@ export type Call =
 export interface Begin {
   readonly seed: number;
   readonly size: number;
-  /** The time for which the program runs on after the first event of a turn. It saves turns. */
+  /**
+   * How long the program runs on after the first event of an advance. No message can arrive sooner, so this saves
+   * exchanges.
+   */
   readonly latencyMs: number;
   readonly showsOutput: boolean;
   readonly keepsNetwork: boolean;
@@ -38,7 +44,7 @@ export interface Request {
   readonly begin: Begin | undefined;
   /** The driver reports the return of each call that has a ticket. */
   readonly calls: readonly (Call & { readonly ticket?: number })[];
-  /** The latest end of the turn. */
+  /** The time at which the advance ends at the latest. */
   readonly untilMs: number;
 }
 
@@ -72,7 +78,7 @@ export interface Output {
   readonly text: string;
 }
 
-/** The last report of a turn. The driver is of no further use after any but "idle". */
+/** The last report of an advance. The driver is of no further use after any but "idle". */
 export type Ending =
   | {
       readonly kind: "idle";

@@ -1,4 +1,7 @@
-/** Runs a Go or Python program in drivers, and withdraws the verdicts that a busy machine could have caused. */
+/**
+ * Runs a Go or Python program in driver processes. In real time, a busy machine can make a correct program miss a
+ * deadline, so a failure that lag could explain becomes "Too slow to judge".
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Execution, Harness, Runner } from "../faults/harness.ts";
@@ -43,7 +46,8 @@ export class RemoteRunner implements Runner, AsyncDisposable {
       await session.run(script);
       this.#completed++;
     } catch (error) {
-      // A program that polls would not have got through a whole seed after the measurement of its timeout.
+      // A loop that polls the clock stops virtual time too, but would have stopped the earlier runs. After the
+      // measurement of the timeout and one whole seed have completed, the loop must be endless.
       if (error instanceof ClockStopped && error.isSpinning && this.#completed > 1)
         throw error.asEndlessLoop();
       throw error instanceof Violation
@@ -51,7 +55,8 @@ export class RemoteRunner implements Runner, AsyncDisposable {
         : error;
     } finally {
       this.cpuMs += driver.cpuMs - cpuBeforeMs;
-      // Restarts that only avoid saved files are free, so that such programs still get a short report.
+      // A restart that only avoids saved files is not charged to the search's budget, so that a program that saves
+      // files still gets a short failing run.
       this.restartEvents = driver.offersReuse ? 0 : (this.#launch.startEvents ?? 0);
       if (driver.isReusable) this.#spare = driver;
       else await driver.close();
@@ -81,7 +86,10 @@ export async function withRunner<T>(
   }
 }
 
-/** Safety does not depend on timing, but liveness does. */
+/**
+ * Replaces a violation with "Too slow to judge" if lag may have caused it. Safety violations always stand, since they
+ * do not depend on timing.
+ */
 export function allowForLag(
   violation: Violation,
   lagsMs: readonly number[],

@@ -1,7 +1,8 @@
 /**
  * One run of a program in a driver. The checker's timers follow the driver's clock.
  *
- * Invariant: a turn ends no later than the checker's next timer, so in virtual time neither side misses a deadline.
+ * Invariant: an advance (protocol.ts) ends no later than the checker's next timer, so in virtual time neither side
+ * misses a deadline.
  */
 
 import process from "node:process";
@@ -13,9 +14,9 @@ import type { Advance, Driver, Launch } from "./driver.ts";
 import { quote } from "./frames.ts";
 import type { Action, Begin, Call, Request, Wait } from "./protocol.ts";
 
-/** Keeps the work of a turn small, so that a driver can tell a busy program from an endless loop. */
+/** Keeps the work of an advance small, so that a driver can tell a busy program from an endless loop. */
 const MAX_ADVANCE_MS = 250;
-/** Timers this close together fire in one turn. */
+/** Timers this close together fire together, without an advance between them. */
 const RESOLUTION_MS = 0.01;
 
 /** The program has stopped virtual time. */
@@ -52,7 +53,7 @@ export class Session implements Harness {
   // Lowering either limit would fail programs that release 0.6.0 passes.
   readonly minDeadlineMs = 15_000;
   readonly busyEvents = 300_000;
-  /** The time that each turn lost to the machine, in real time. */
+  /** In real time: how late each advance began or ended, which shows how busy the machine is. */
   readonly lagsMs: number[] = [];
   readonly #driver: Driver;
   readonly #execution: Execution;
@@ -148,7 +149,10 @@ export class Session implements Harness {
     return this.#timers[0]?.dueMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Lets the script run until all of it waits. A tick that a promise job queues runs after all other such jobs. */
+  /**
+   * Lets the script run until all of it waits. A `nextTick` callback that is queued from a microtask runs only after
+   * the microtask queue is empty.
+   */
   async #settle(): Promise<void> {
     await Promise.resolve();
     await new Promise((resolve) => process.nextTick(resolve));
@@ -161,7 +165,8 @@ export class Session implements Harness {
     const request = { begin: this.#begin, calls: this.#calls.splice(0), untilMs };
     this.#begin = undefined;
     const { reports, ending } = await this.#driver.exchange(request);
-    // The flood of messages from an endless loop would hide its line behind a message storm.
+    // If an endless loop sent messages, they are ignored. They would be reported as a message storm, which lacks the
+    // line of the loop.
     const isFlood = "property" in ending && ending.property === "Endless loop";
     for (const report of isFlood ? [] : sortBroadcasts(reports)) {
       if (report.kind === "output") this.#execution.onOutput?.(report.text);

@@ -16,7 +16,7 @@ import type { Focus } from "../properties/violation.ts";
 /** The number of events that fit on the screen beside the logs. */
 const SHOWN = 11;
 
-/** One step of the story. Consecutive entries that a node stores or applies within 1 ms count as one step. */
+/** One line of the event log. Consecutive entries that a node stores or applies within 1 ms count as one step. */
 export interface Step {
   readonly kind:
     | "campaign"
@@ -33,7 +33,7 @@ export interface Step {
   readonly term?: number;
   readonly message?: Message;
   readonly ms: number;
-  /** The number of its event. Further steps of the same event have fractions. */
+  /** The index of its event in the history. Further steps of the same event add a fraction. */
   readonly at: number;
   text: string;
   /** The first and last log index that it affects. */
@@ -98,7 +98,7 @@ type Draft = Omit<Step, "ms" | "at">;
 
 class EventLog {
   readonly steps: Step[] = [];
-  /** The things that are told only once, such as a node's campaign in a term. */
+  /** The keys of steps that are logged only once, such as a node's campaign in a term. */
   readonly #told = new Set<string>();
   readonly #logs = new Map<number, Entry[]>();
   /** The steps that further entries can still extend. */
@@ -159,7 +159,8 @@ class EventLog {
     };
     if (body.kind === "RequestVote") once("campaign", "starts an election for");
     if (body.kind === "AppendEntries" && this.#isFirst(`lead ${node} ${term}`)) {
-      // A new leader stores its no-op entry before the message that reveals its role. Tell the cause first.
+      // A new leader stores its no-op entry before the message that reveals its role. List the election first, since it
+      // is the cause.
       const last = this.steps.at(-1);
       const noOp =
         last?.kind === "log" && last.node === node && this.#at - last.at <= 1

@@ -98,7 +98,7 @@ function untilSilent({ events }: History, id: number | undefined): History["even
 
 const KINDS = ["RequestVote", "VoteReply", "AppendEntries"];
 
-/** A program that renames its messages looks as if it broke the rules. */
+/** Returns a hint for a program that has renamed its message kinds, which makes it look as if it broke the rules. */
 function noteOnKinds({ events }: History): string {
   const seen = new Set(
     events.flatMap(({ event }) => (event.kind === "send" ? [event.message.body.kind] : [])),

@@ -1,11 +1,14 @@
-/** Points to the messages behind a failure that would otherwise look like another node's fault. */
+/**
+ * Adds a hint that names the message behind a failure. Without one, the report can point at the wrong node: if a
+ * follower acknowledges an entry that it lacks, it is the leader that is caught committing without a majority.
+ */
 
 import { type Message, sameEntry } from "../properties/events.ts";
 import type { History } from "../properties/history.ts";
 import type { Violation } from "../properties/violation.ts";
 import { describeMessage } from "./event-log.ts";
 
-/** Enough replies to span several rounds of a livelock. */
+/** Enough replies to span several cycles of a livelock. */
 const LIVELOCK_REPLIES = 100;
 
 /** Returns a further line for the message, or "" if no reply with the skeleton's fields explains it. */
@@ -72,7 +75,10 @@ function noteOnStaleSuccess({ events, safety }: History, id: number, index: numb
   return `\nAs the leader of term ${term}, it got ${describeMessage(reply)} from node ${reply.from}. Check that it ignores replies from earlier terms.`;
 }
 
-/** A former leader that acts in a term in which it never asked for votes has not miscounted them. */
+/**
+ * Recognises a former leader that failed to step down. It never asked for votes in this term, so it has not miscounted
+ * them.
+ */
 function noteOnFormerLeader({ safety }: History, id: number, term: number): string {
   const led = [...safety.leaders].findLast(([each, leader]) => leader === id && each < term);
   if (led === undefined || safety.node(id).votes.get(term) === id) return "";

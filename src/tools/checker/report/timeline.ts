@@ -6,7 +6,7 @@
 import type { TimedEvent } from "../properties/events.ts";
 import { describeEvent, type Step } from "./event-log.ts";
 
-/** The number of deliveries that are drawn before each step of the story. */
+/** The number of deliveries that are drawn before each key event. */
 const NEARBY = 3;
 
 export type Role = "follower" | "candidate" | "leader" | "down";

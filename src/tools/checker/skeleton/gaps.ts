@@ -1,6 +1,7 @@
 /**
- * The rules that a skeleton leaves to its reader. Names in backticks are those of raft.ts, and are translated for the
- * other languages. Sections refer to the extended Raft paper.
+ * The instructions in a skeleton, the starter file that `--init` writes. A gap is a method whose body the student must
+ * write. Names in backticks are those of raft.ts, and are translated for the other languages. Sections refer to the
+ * extended Raft paper.
  */
 
 export interface Gap {

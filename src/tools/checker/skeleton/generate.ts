@@ -20,7 +20,10 @@ interface Syntax {
   readonly header: (name: string) => string;
   /** The body of a method that has only its gap, by the type of its reply. */
   readonly placeholders: Readonly<Partial<Record<NonNullable<Gap["returns"]> | "none", string>>>;
-  /** Starts `onTimeout`, since a timer thread would spin on a deadline that has passed. */
+  /**
+   * The first statement of `onTimeout`. It resets the timer, since a timer thread would spin on a deadline that has
+   * passed.
+   */
   readonly rearm: string;
   /** Pitfalls of the language, by method. */
   readonly cautions?: Readonly<Record<string, string>>;

@@ -71,7 +71,9 @@ interface Bracket {
 export function compile(source: string): string {
   toCommonJs(source); // reports syntax errors at their original columns
   const rewritten = new Rewriter(source).rewrite().replace(/^#!/, "//");
-  // Sucrase emits these two names. Those of the program are spelt with an escape meanwhile, which tells them apart.
+  // Sucrase's output uses `require` and `exports`, and the program may have its own variables with these names. So the
+  // program's are first spelt with a Unicode escape, which means the same to JavaScript. Any plain ones that remain are
+  // Sucrase's, and are redirected to the helpers.
   const escaped = replaceNames(rewritten, (name, isImport) =>
     isImport ? name : name.replace("e", "\\u0065"),
   );

@@ -1,5 +1,5 @@
 /**
- * Loads a reader's TypeScript program from anywhere on disk.
+ * Loads a user's TypeScript program from anywhere on disk.
  *
  * Invariants:
  * - Imports of `goroutine-kit` get this copy of the library, with a `main` that does nothing.

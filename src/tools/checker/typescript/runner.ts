@@ -50,7 +50,7 @@ export function runnerOf(program: Program, { leaks, onProgress }: RunnerOptions 
           newCluster: (size, listener) => connect(exports, size, listener, guard, tracer),
         });
       };
-      // An error would otherwise be printed, and end only its own thread.
+      // Without this hook, an error in a Thread would only be printed and end that thread.
       setExcepthook(({ excValue }) => guard.fail(excValue));
       await simulate(seed, main, { maxSteps: MAX_STEPS, leaks }).catch((error: unknown) => {
         const isWrapped = error instanceof PanicError || error instanceof UnhandledRejectionError;

@@ -1,5 +1,5 @@
 /**
- * Runs a reader's program in a child process, so that no mistake in it can hang or crash the command.
+ * Runs a user's program in a child process, so that no mistake in it can hang or crash the command.
  *
  * Invariant: the child has exited by the time `supervise` settles.
  */

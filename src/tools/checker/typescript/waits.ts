@@ -1,4 +1,7 @@
-/** Records the stack and the node of every wait, and the holder of every lock. Only the replay of a stall pays for that. */
+/**
+ * Finds out where a stalled program is blocked, by recording the stack and the node of every wait, and the holder of
+ * every lock. Capturing stacks is slow, so a run is traced only after a stall, when its seed is replayed.
+ */
 
 import { Mutex } from "../../../csp/sync/index.ts";
 import { type GoroutineInfo, observe, type WaitInfo } from "../../../observe/index.ts";
@@ -102,7 +105,10 @@ export class WaitTracer implements Disposable {
     goroutine.isAcquiring = false;
   }
 
-  /** Wraps the method that takes a lock, since observers hear nothing of a lock that is free. Returns the undoing. */
+  /**
+   * Wraps the method that takes a lock, since observers hear nothing of a lock that is free. Returns a function that
+   * restores the method.
+   */
   #traceLocks(prototype: object, method: string): () => void {
     const original = Reflect.get(prototype, method) as () => unknown;
     const traced = new Proxy(original, {

@@ -6,7 +6,7 @@
 import { Worker } from "node:worker_threads";
 
 export const SPIN_LIMIT_MS = 10_000;
-/** The last words of the process, on its standard error. */
+/** What the process writes to standard error before it kills itself. */
 export const SPINNING = "@raft-checker spinning";
 
 const WATCH = `

@@ -1,6 +1,11 @@
 /**
  * Gives a clean start to each run of a program that saves files outside the temporary folder.
  *
+ * Suppose that a program saves its log as node-0.json in the working folder. In the second run, node 0 starts with the
+ * first run's log, and a correct Raft appears to break the rules. leftovers.ts looks for such programs before the
+ * search, and rerun.ts tests after a failure whether old files caused it. Either returns a plan: to run in real time,
+ * or in an empty working folder.
+ *
  * The manual tells programs to keep their state in the temporary folder. This folder only preserves the verdicts of
  * those that don't, so add no cases to it. The rest of the checker imports nothing but this file.
  */
@@ -26,8 +31,9 @@ interface Subject extends Pick<FileUsingProgram, "launch" | "signal" | "inRealTi
 }
 
 /**
- * Calls `check` with a plan that keeps old files away, and again with a better one if files may have caused its failure.
- * The plan is empty if the program needs none, and undefined if the program stopped the virtual clock before that was known.
+ * Calls `check` with a plan that keeps old files away, and again with a better one if files may have caused its
+ * failure. The plan is empty if the program needs none, and undefined if the program stopped the virtual clock before
+ * that was known.
  */
 export async function withCleanStarts(
   { job, report, launch, signal, inRealTime }: Subject,
@@ -37,12 +43,12 @@ export async function withCleanStarts(
   const program = { launch, signal, inRealTime, isolations, ...namedSubfolders(job.path) };
   let plan = await avoidLeftovers(program);
   if (plan === undefined) return check(undefined);
-  // Each round adds real time, an empty folder or at least one more subfolder, so the loop ends.
+  // Each pass adds real time, an empty folder or at least one more subfolder, so the loop ends.
   for (;;) {
     const verdict = withNote(await check(plan), plan);
     const { failure } = verdict;
     if (failure === null) return verdict;
-    report({ verdict: NO_RUNS }); // an interruption must not print a failure that is in doubt
+    report({ verdict: NO_RUNS }); // an interruption must not print an unconfirmed failure
     const used = verdict.clock === "real" ? await inRealTime() : launch;
     const failed: FileUsingProgram = { ...program, launch: { ...used, isolation: plan.isolation } };
     const better = await revisePlan(

@@ -55,7 +55,7 @@ export async function avoidLeftovers(
     const tryEmptyFolder = async ({ files: named, movesProgram }: Isolation) => {
       const loadsLess = ({ loaded, failure }: Probe) =>
         loaded < most && (failure === undefined || failure === second.failure);
-      // An unchanged file may be a stale lock, which the error is likely to name.
+      // A file that looks like a setting may be a stale lock file. If so, the error probably names it.
       const withoutLocks = named.filter(({ name }) => !crash?.failure?.includes(basename(name)));
       const choices = [named, withoutLocks, []];
       for (const files of choices.filter(({ length }, at) => length !== choices[at - 1]?.length)) {

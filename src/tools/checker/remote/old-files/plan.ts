@@ -1,6 +1,6 @@
 /**
- * Ways to keep a program from the files of its earlier runs. Virtual time repeats the clock, the random numbers and
- * Python's process id, so a file name that is unique in real time may not be.
+ * Ways to keep a program from loading the files of its earlier runs. Virtual time repeats the clock, the random numbers
+ * and Python's process id, so a file name that is unique in real time may repeat in virtual time.
  */
 
 import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
@@ -11,12 +11,15 @@ import type { Stage } from "../../properties/stages.ts";
 import type { Isolation, Launch } from "../driver.ts";
 
 export interface IsolationPlan extends Pick<Launch, "isolation"> {
-  /** A clause. */
+  /** Why the check falls back to real time. It completes the sentence "The program ran in real time, because ...". */
   readonly reasonForRealTime?: string;
   readonly note?: string;
 }
 
-/** The last resort. Old files may disturb it too, so only its pass replaces the earlier verdict. */
+/**
+ * The last resort: real time, in the program's own working folder. Old files may disturb that too, so its verdict
+ * replaces the earlier one only if it passes.
+ */
 export const IN_PLACE: IsolationPlan = {
   reasonForRealTime:
     "it finds old files in its working folder, but fails in an empty one (create each folder before you use it)",
@@ -96,7 +99,10 @@ export function namedSubfolders(path: string): Pick<FileUsingProgram, "subfolder
   return { subfolders: [...subfolders], contents };
 }
 
-/** Must be called before the program runs, since its settings are the files that it names but does not change. */
+/**
+ * Finds the program's settings files, which an empty working folder needs copies of. They are the files that its source
+ * names but that it does not change, so this must be called before the program runs.
+ */
 export function watchSettings(
   path: string,
   { canMoveProgram }: Launch,

@@ -1,7 +1,8 @@
 /**
- * Tests whether the files of earlier runs, or the empty folder that avoids them, caused a failure, by repeating its seed.
+ * Tests whether the files of earlier runs, or the empty folder that avoids them, caused a failure, by repeating its
+ * seed.
  *
- * Invariant: a rerun passes no program. It only chooses the conditions of a second search.
+ * Invariant: a rerun never makes a program pass. It only chooses the conditions of a second search.
  */
 
 import { mkdtempSync, readdirSync } from "node:fs";
@@ -70,13 +71,19 @@ function siteOf(message: string): string | undefined {
   return /\.(?:go|py):\d+/.exec(message)?.[0];
 }
 
-/** An unchanged file may be no setting, but a database that has refused a duplicate row. */
+/**
+ * Returns the isolations that each leave out one file. A file that did not change is not always a setting: it may be an
+ * old database that refused a duplicate row.
+ */
 function withoutOneFile(isolation: Isolation): Isolation[] {
   const { files } = isolation;
   return files.map((file) => ({ ...isolation, files: files.filter((other) => other !== file) }));
 }
 
-/** A pass in an empty folder is not enough, since missing settings may merely turn off the faulty code. */
+/**
+ * Reports whether old files caused the failure. A pass in an empty folder does not prove that, since missing settings
+ * may merely turn off the faulty code. The failure must also return once runs share a folder.
+ */
 async function needsEmptyFolder(rerun: Rerun, isolation: Isolation): Promise<boolean> {
   const { launch, signal, seed, stage, maxEvents, recurs } = rerun;
   await using runner = new RemoteRunner({ ...launch, isolation }, signal);

@@ -18,8 +18,9 @@ import {
 /**
  * Resolves to undefined if the failure in `current` stands.
  *
- * An empty copy of a folder that the program makes itself may turn off a bug, since the program then skips filling it.
- * So the sooner it makes a folder, the less a copy is trusted.
+ * Creating a subfolder for the program can hide a real bug: a program that would create and fill that folder itself may
+ * skip both if it exists. So this first adds only the subfolders that the program never creates, then also those that
+ * it creates late. If it needs even those that it creates early, the check runs in its own folder (IN_PLACE).
  */
 export async function addSubfolders(
   rerun: Rerun,
