@@ -1,7 +1,7 @@
 /**
  * The colours of pages and charts, in light and dark mode.
  *
- * Colours that must be told apart (the two idioms, ours and other libraries) also differ in lightness. Each has a
+ * Colours that must be told apart (the two styles, ours and other libraries) also differ in lightness. Each has a
  * contrast of at least 3:1 with the background, as WCAG requires of graphics.
  */
 

@@ -1,9 +1,10 @@
 /**
- * The command line of every command and script: its options, `--help`, and the exit status for a mistake.
+ * Parses the command line for every command and script, so that all treat options, `--help` and mistakes alike.
  *
  * Invariants:
  * - An invalid command line ends with status 2, the reason and the help, before anything else is done.
- * - A flag wins over the environment, also over the variables of options that it excludes.
+ * - A flag overrides the environment, including the variables of options that it excludes. For example, `raft backup
+ *   --from URL` ignores RAFT_DATA.
  */
 
 import { existsSync, realpathSync } from "node:fs";
@@ -45,8 +46,8 @@ export interface Command<K extends Kinds> {
   /** Called for an option that is given with different values, of which the last one counts. */
   readonly repeated?: (option: string) => void;
   /**
-   * Returns the message of an error as it may be printed. By default, it is printed as it is. A command that has this
-   * takes secrets, so a stray argument is named by its position.
+   * Removes secrets from an error message before it is printed. If a command sets this, an unexpected argument may be a
+   * secret too, so the error gives only its position.
    */
   readonly redact?: (message: string) => string;
 }
@@ -109,7 +110,7 @@ function parse<K extends Kinds>(
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     const code = "code" in error ? error.code : undefined;
-    // Node goes on to explain how to pass a file whose name starts with a dash.
+    // Drop the rest of Node's message, which explains how to pass a file whose name starts with a dash.
     if (code === "ERR_PARSE_ARGS_UNKNOWN_OPTION")
       throw new UsageError(error.message.replace(/\. To specify a positional .*/s, ""));
     const isStray = code === "ERR_PARSE_ARGS_UNEXPECTED_POSITIONAL";

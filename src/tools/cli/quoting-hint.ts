@@ -1,6 +1,6 @@
 /**
- * Advice for an invalid command line that PowerShell may have changed. When it calls npm's `.ps1` launcher, it drops `--`, so
- * that npm keeps the options for itself, and it turns the list `3,5` into `3 5`, as one argument or as two.
+ * Advice for an invalid command line that PowerShell may have changed. When it calls npm's `.ps1` launcher, it drops
+ * `--`, so that npm keeps the options for itself, and it turns the list `3,5` into `3 5`, as one argument or as two.
  */
 
 type Options = Readonly<Record<string, "string" | "boolean">>;

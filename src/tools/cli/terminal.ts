@@ -4,8 +4,8 @@ import { styleText } from "node:util";
 import { type Paint, PLAIN } from "./examples/columns.ts";
 
 /**
- * The environment of a command. When the reader of its output is gone, a command ends, unless it is a server
- * that only logs.
+ * The environment of a command. If its output is a pipe that has been closed, the process exits, unless it is a server
+ * that only logs there.
  */
 export interface Terminal {
   readonly out: (text: string) => void;

@@ -40,9 +40,9 @@ export async function compare(
 }
 
 /**
- * The sum of the examples, with a row for each idiom; undefined if fewer than two examples count. An example counts
- * only if it is written in every idiom, and if no language has its subject in a library, which would make that
- * program shorter.
+ * The sum of the examples, with a row for each language and style; undefined if fewer than two examples count. An
+ * example counts only if it is written in all of them, and if none uses a library that does the example's work, which
+ * would make that program shorter.
  */
 export function allExamples(comparisons: readonly Comparison[]): Comparison | undefined {
   const complete = comparisons.filter(

@@ -20,8 +20,8 @@ interface SourceRow {
 /**
  * Corresponding sources.
  *
- * - `example`: a row for each idiom of one example
- * - `twins`: a row for each of two folders that implement the same concept in two idioms
+ * - `example`: a row for each language and style of one example
+ * - `twins`: a row for each of two folders that implement the same concept in two styles
  * - `folder`: a row for each file of a folder
  */
 export interface SourceGroup {
@@ -32,7 +32,7 @@ export interface SourceGroup {
   readonly librariesDiffer?: true;
 }
 
-/** The idioms of an example by file extension, longer extensions first. */
+/** The languages and styles of an example by file extension, longer extensions first. */
 const STYLES: readonly { readonly ending: string; readonly label: string }[] = [
   { ending: ".threads.ts", label: "TypeScript, lock style" },
   { ending: ".ts", label: "TypeScript, channel style" },

@@ -1,9 +1,9 @@
 /**
- * Options of the `raft` commands. Each can also be set by an environment variable (--data by RAFT_DATA,
- * --tls-ca by RAFT_TLS_CA); the command line takes precedence.
+ * Options of the `raft` commands. Each can also be set by an environment variable (--data by RAFT_DATA, --tls-ca by
+ * RAFT_TLS_CA); the command line takes precedence.
  *
- * Invariant: a value is taken as it is given, since a node may already keep its data under a name with quotes or `~`.
- * One that was probably meant otherwise gets a warning.
+ * Invariant: quotes and `~` in a value are taken literally, since a node may already keep its data under such a name. A
+ * value that the user probably expected a shell to expand gets a warning.
  */
 
 import { existsSync, readFileSync } from "node:fs";
@@ -68,7 +68,7 @@ const certificateOptions = new Set(["tls-cert", "tls-ca"]);
 /** People also give the secret itself instead of the path of its file, so these values are not shown. */
 const secretOptions = new Set(["tls-key", "token-file"]);
 
-/** A longer value is rather the content of a file, which may include a key in any encoding. */
+/** A longer value is probably the content of a file instead of its path, and may include a key, so it is not shown. */
 const MAX_SHOWN_PATH_LENGTH = 200;
 
 const isQuoted = (value: string): boolean => /^["'“‘]|["'”’]$/.test(value);

@@ -1,9 +1,10 @@
 /**
- * The file that a command writes. It is written under a temporary name next to its place, and renamed when complete.
+ * Writes a command's output file so that a failure never leaves a partial file or damages an earlier one. The data goes
+ * to a temporary file in the same folder, which is renamed when complete.
  *
  * Invariants:
- * - Only a regular file is replaced, and none of a node's. A symbolic link stays, and the file that it leads to is
- *   written.
+ * - Only a regular file is replaced, and never one of a node's data files. A symbolic link stays, and the file that it
+ *   leads to is written.
  * - Each run has a temporary file of its own, so the result is that of one run, however many there are at once.
  */
 
@@ -14,7 +15,10 @@ import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import process from "node:process";
 import { nodeDirectory } from "../../../raft/storage/node-directory.ts";
 
-/** Writes the pieces durably. `check` gets the path of the complete file, and keeps the former one by throwing. */
+/**
+ * Writes the chunks durably. `check` gets the path of the complete temporary file. If it throws, any existing file at
+ * `path` stays as it is.
+ */
 export async function writeAtomically<T>(
   path: string,
   chunks: AsyncIterable<Uint8Array>,

@@ -2,7 +2,7 @@
 
 const hidden = "***";
 
-/** Shorter tokens are also parts of ordinary words, and hiding those would reveal them. */
+/** A shorter token is not hidden. It may occur within ordinary words, and masking it there would reveal it. */
 const MIN_TOKEN_LENGTH = 8;
 
 /** Returns a message without this token, and without keys in PEM, passwords of URLs and `token=` values. */

@@ -61,7 +61,7 @@ a token are required:
 Each option can also be set in the environment, for example --data as RAFT_DATA.
 `;
 
-/** The twins by name. */
+/** The two full Rafts, by name. */
 const rafts: Readonly<Record<string, KvServerOptions["makeNode"]>> = {
   csp: newCspNode,
   threads: newThreadsNode,

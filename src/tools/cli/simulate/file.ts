@@ -1,4 +1,4 @@
-/** `simulate FILE`: checks a reader's copy of the small Raft, and prints the verdict. */
+/** `simulate FILE`: checks a user's copy of the small Raft, and prints the verdict. */
 
 import { accessSync, constants, statSync } from "node:fs";
 import { parse } from "node:path";

@@ -1,4 +1,4 @@
-/** `simulate` without a file: runs the library's full Raft under faults, in either idiom or both. */
+/** `simulate` without a file: runs the library's full Raft under faults, with goroutines, with threads, or both. */
 
 import { newNode as newGoroutineNode } from "../../../raft/csp/node.ts";
 import { BugNotCaughtError, bugs, findBug } from "../../../raft/simulation/bugs.ts";

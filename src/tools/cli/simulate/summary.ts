@@ -1,4 +1,4 @@
-/** Counts the results of many seeds for one twin as they come in, and formats their summary. */
+/** Counts the results of many seeds for one of the two full Rafts as they come in, and formats their summary. */
 
 import {
   missedIn,
