@@ -43,7 +43,7 @@ const files = await reportFiles(
 
 it.each([
   /goroutine\.go no longer contains .* whole file/,
-  /goroutine\.go has no .* whole file/,
+  /goroutine\.go has no .* shown whole/,
   /raft\.ts:1:\d+: invalid/,
   /07-election: README\.md needs a heading/,
   /07-election: has no election\.py/,

@@ -14,7 +14,8 @@ export const FIGURES = {
   unstable: "unstable trials",
 } as const;
 
-const NO_PRE_VOTE = "The paper's Raft has no pre-vote. Our pre-vote also breaks ties by node id.";
+const NO_PRE_VOTE =
+  "The Raft paper's version has no pre-vote. Our pre-vote also breaks ties by node id.";
 
 const COLOURS = ["ink", "threads", "python", "leader", "keyword", "go"] as const;
 

@@ -53,7 +53,7 @@ describe("the published paper", () => {
   it("has every figure, from at least three runs", () => {
     expect(readReferenceRun().runs).toBeGreaterThanOrEqual(3);
     expect(text.match(/.*(not measured|undefined|NaN|\{\{|Your run).*/g)).toBeNull();
-    expect(chartsOf(published)).toHaveLength(7);
+    expect(chartsOf(published)).toHaveLength(6);
   });
 
   it("keeps the anchors of its former headings", () => {
@@ -74,9 +74,15 @@ describe("the published paper", () => {
         : [],
     );
     const drawn = chartsOf(published).filter(({ name }) => name !== "complexity-cognitive");
-    expect(tables.length).toBeGreaterThan(5);
+    expect(tables).toHaveLength(5);
     for (const label of [...tables, ...drawn.map(({ title }) => title)])
       expect(label).toMatch(/\((CPU|wall|virtual) time/);
+  });
+
+  it("has at most one table or chart in each section of its measurements", () => {
+    const sections = text.slice(text.indexOf("\n## The runtime and batching")).split(/^#+ /m);
+    const counts = sections.map((section) => section.match(/^(\| :?-|!\[)/gm)?.length ?? 0);
+    expect(Math.max(...counts)).toBe(1);
   });
 
   it("quotes at most 18 lines of source at a time", () => {
