@@ -93,10 +93,11 @@ function prepareProcess(
   parent: Pick<Port, "postMessage">,
 ): void {
   const { process } = root;
-  // The script's own name stays for now; see `asImport` in workers/platform/modules.ts.
+  // Leave `argv[1]`, the script's name, alone for now; `asImport` in workers/platform/modules.ts sets it.
   process.argv.splice(2, Number.POSITIVE_INFINITY, ...argv.slice(2));
   if (isWebWorker !== true) return;
-  // The starter gets an event for an uncaught error, but none for `process.exit`.
+  // The parent of a Web Worker gets an event for an uncaught error, but none for `process.exit`, so send it a
+  // message.
   let hasCrashed = false;
   process.on("uncaughtExceptionMonitor", () => {
     hasCrashed = process.listenerCount("uncaughtException") === 0;

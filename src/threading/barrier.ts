@@ -1,10 +1,12 @@
 /**
  * Python's `threading.Barrier`.
  *
+ * A barrier can be reused. Each use, from the first arrival until all threads pass, is one *generation*.
+ *
  * Invariants:
- * - A round ends when all parties have arrived, or when the barrier breaks. All its waiters then resume, with
- *   their index or with BrokenBarrierError, and the next round can begin.
- * - While the action runs, the round is full: threads that arrive wait for the next round.
+ * - A generation ends when all parties have arrived, or when the barrier breaks. All its waiters then resume, with
+ *   their index or with BrokenBarrierError, and the next generation can begin.
+ * - While the action runs, the generation is full: threads that arrive wait for the next one.
  * - A broken barrier stays broken until it is reset.
  */
 
@@ -13,7 +15,7 @@ import { VALUE, type WaitedOn, WaitQueue } from "../runtime/waiter.ts";
 import { BrokenBarrierError, NotCallableError, ValueError } from "./errors.ts";
 import { mayWait, parkFor } from "./timeout.ts";
 
-/** The state of one round. */
+/** The state of one generation. */
 interface Generation {
   /** The number of threads that have called `wait`. */
   count: number;

@@ -1,19 +1,19 @@
 /**
- * Tells which thread is calling.
+ * Tells which thread is calling, which an RLock, a `local` and `currentThread()` need to know.
  *
- * After an `await`, JavaScript itself does not know. AsyncLocalStorage does, at no cost on Node 24 and later,
- * where tracking begins with the first thread. On Node 20 and 22 it makes every await in the process take
- * twice as long (measured: 47 to 106 ns). There, tracking begins when something needs it: the first RLock,
- * `Condition` with a lock of its own, `local`, or call of `currentThread()` or `getIdent()`. Lock,
- * `Condition(new Lock())`, Semaphore, Event, Barrier, Queue, Thread and executors never need it.
+ * After an `await`, JavaScript itself does not know. So threads are *tracked*: each stores its record in an
+ * AsyncLocalStorage. That is free on Node 24 and later, where tracking begins with the first thread. On Node 20 and
+ * 22 it makes every await in the process take twice as long (measured: 47 to 106 ns). There, tracking begins when
+ * something needs it: the first RLock, `Condition` with a lock of its own, `local`, or call of `currentThread()` or
+ * `getIdent()`. Lock, `Condition(new Lock())`, Semaphore, Event, Barrier, Queue, Thread and executors never need it.
  *
  * Terms:
- * - A thread or async goroutine is untracked if it was past its first await when tracking began. The platform
- *   knows no owner for its code, nor for the main thread's.
+ * - A thread or async goroutine is untracked if it was past its first await when tracking began. The
+ *   AsyncLocalStorage is empty for its code, just as for the main thread's, so the two cannot be told apart.
  *
  * Invariants:
- * - The answer is never wrong. A caller without an owner is the main thread, unless an untracked thread is
- *   alive: then an error is thrown.
+ * - The answer is never wrong. A caller with an empty AsyncLocalStorage is the main thread, unless an untracked
+ *   thread is alive: then an error is thrown.
  * - A thread that has not reached its first await when tracking begins is tracked from there on.
  */
 

@@ -73,9 +73,7 @@ export function parkOrThrow<T>(
   return promise;
 }
 
-/**
- * Turns the next wake-up of `w` into a failure. Only then is the error made, since most waits end in time.
- */
+/** Makes the next wake-up of `w` a failure. The error is created only then, since most waits end in time. */
 function failNext(w: Waiter, timeoutError: () => Error): void {
   const { mode, resume } = w;
   w.mode = CALL;

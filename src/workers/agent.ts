@@ -1,6 +1,6 @@
 /**
- * An agent: a thread that has joined the shared memory of its process, with everything it needs there.
- * (ECMA-262 calls a thread that runs JavaScript an agent.)
+ * An *agent* bundles everything that one thread needs in order to use shared memory: its allocator, its waiters, its
+ * serializer and its handles. (ECMA-262 calls a thread that runs JavaScript an agent.)
  *
  * Invariant: there is one agent per thread and memory.
  */

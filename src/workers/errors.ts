@@ -1,6 +1,4 @@
-/**
- * The errors of shared memory and of sending values through it. Each is thrown before anything has changed.
- */
+/** The errors of shared memory and of sending values through it. */
 
 import { describe } from "../runtime/describe.ts";
 

@@ -141,7 +141,8 @@ function duringImport(thrown: unknown, module: string): unknown {
 
 async function findById(place: Place): Promise<PortableFunction> {
   const loaded = workerScriptValue("loaded") as Promise<unknown> | undefined;
-  // If loading fails, this thread ends with the error, which fails all waiting calls. So never settle.
+  // If loading fails, `serve` ends this thread with the error, which fails all waiting calls. So this need never
+  // settle.
   await asImport(() => loaded?.catch(() => new Promise(() => {})));
   const fn = foundAlready(place);
   if (fn === undefined) throw new NotLoadedError(place.module);

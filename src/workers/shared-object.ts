@@ -1,7 +1,9 @@
 /**
- * The base class of shared locks and similar objects. Its constructor either makes a new object in the memory
- * of the process or, on a thread that receives one, a handle of an existing object; see handles.ts. Also their
- * operations that never wait: unlock, release, add, notify and the like.
+ * The base class of shared locks and similar objects. Its constructor either makes a new object in shared memory or,
+ * on a thread that receives one, makes a handle of the existing object; see wire/handles.ts.
+ *
+ * This file also has ImmediateOp, for the operations that never wait, such as unlock, release, add and notify. Those
+ * that may wait use sync/blocking-op.ts.
  */
 
 import { SPANS_THREADS } from "../runtime/spans-threads.ts";
@@ -115,7 +117,7 @@ export class ImmediateOp {
   }
 
   /**
-   * Takes the step. Returns DONE or a refusal.
+   * Runs the step. Returns DONE, or a negative outcome that the step defines, such as NOT_LOCKED.
    *
    * @throws {WorkerDiedError} if the death of a thread has broken the monitor.
    */

@@ -1,5 +1,6 @@
 /**
- * Calls of parallel functions, as seen by the thread that makes them.
+ * Calls of parallel functions, as seen by the thread that makes them. An answer arrives later, as a message, and has
+ * to be matched with the goroutine that waits for it. So each call in flight has a number, which its answer repeats.
  *
  * Invariants:
  * - A call ends once: its function returns or throws, or its worker dies.

@@ -1,6 +1,7 @@
 /**
- * The Go values that can cross between threads; see workers/crossable.ts. Values that types cannot rule out are
- * rejected at run time by a CannotCrossError, which names the value and its path.
+ * Tells the workers folder which values of the Go API can cross between threads, and which cannot; see
+ * workers/crossable.ts. Values that types cannot rule out are rejected at run time by a CannotCrossError, which names
+ * the value and its path.
  */
 
 import type { CheckedWith } from "../../workers/crossable.ts";

@@ -1,5 +1,10 @@
 /**
- * `parallel`, which makes a function of a module run on worker threads.
+ * `parallel`, which makes a function run on worker threads.
+ *
+ * A function cannot be sent to another thread. So `parallel` records which module declares it (workers/portable.ts),
+ * and a worker imports that module to find its own copy. A call packs the arguments, passes them to a dispatcher
+ * (call.ts), and parks until the answer arrives. The dispatcher is the pool on the main thread (pool.ts), and the
+ * server on a worker (server.ts).
  *
  * Invariants:
  * - Arguments are copied when the goroutine is started, so later changes do not reach it. An argument that
@@ -42,10 +47,10 @@ export type ParallelResult<R> =
 export interface ParallelFunction<A extends unknown[], R> {
   (...args: A): Promise<R>;
   /**
-   * Calls the function on a worker of its own, which is terminated when `cancel` ends. This stops even a
-   * function that never pauses, and affects no other goroutine. At most GOMAXPROCS such calls run at a time;
-   * others wait their turn. If earlier such calls have left goroutines on that worker, it is terminated only once
-   * these have ended or cannot run.
+   * Calls the function on a worker of its own, which is terminated when `cancel` ends. This stops even a function
+   * that never pauses, and affects no other goroutine. At most GOMAXPROCS such calls run at a time; the others wait.
+   * If earlier such calls have left goroutines on that worker, it is terminated only once these have ended or cannot
+   * run.
    *
    * Cancelling a call that has not begun only removes it. Otherwise the goroutines that it has started end with its
    * worker. Workers are reused, and a process can start 65,535 in all. Workers can call `until` too.
@@ -80,9 +85,9 @@ export interface ParallelFunction<A extends unknown[], R> {
  * `ctx.done()` and `ctx.signal.aborted`. It also sees a timeout that it has set itself. The deadline of a received
  * context is kept by the thread that made it, so it is late while that thread is blocked.
  *
- * The main thread hands over transferred ports, and transferred buffers of more than 64 KiB in all. So such a call
- * cannot begin while the main thread computes. A SharedMemoryError for a result that did not fit means that the
- * function has run.
+ * The main thread hands over transferred ports, and transferred buffers of more than 64 KiB in all. So a call with
+ * such arguments cannot begin while the main thread computes. A SharedMemoryError for a result that did not fit means
+ * that the function has run.
  *
  * A goroutine that a call starts lives on after the call, and keeps a surplus worker from being ended. Timers, sockets
  * and promises outside goroutines do not. When a worker dies, calls that had not begun run on another one. If three
@@ -128,7 +133,7 @@ export function parallel(module: string, fn: (...args: unknown[]) => unknown): u
   return streaming(fn, (serve) => onWorkers(module, serve, true));
 }
 
-/** @param isBackground whether its calls leave the process free to end. */
+/** Returns the parallel form of `fn`. If `isBackground`, its calls do not keep the process alive. */
 function onWorkers<A extends unknown[], R>(
   module: string,
   fn: (...args: A) => R,

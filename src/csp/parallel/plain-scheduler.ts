@@ -1,17 +1,22 @@
 /**
- * The scheduler of plain calls, of which any number share a worker.
+ * The scheduler of plain calls, which are those made without `until`. Any number of them can share a worker.
  *
- * The main thread cannot see whether the calls on a worker compute or wait. It offers each call to the least loaded
- * worker, and corrects that choice as long as the call has not begun.
+ * The main thread cannot see whether the calls on a worker are computing or waiting. So it offers each call to the
+ * least loaded worker, and corrects that choice as long as the call has not begun.
+ *
+ * Suppose that workers A and B have one call each. A's computes for a minute, while B's waits on a channel. A third
+ * call is offered to A, whose event loop does not run, so A never sees it. Two checks later A counts as stalled, and
+ * B takes the call.
  *
  * Terms:
  * - A worker is stalled if it has not looked at its offers between two checks, because something computes there.
- * - It is stuck if it is blocked, or has been stalled while the others have answered many calls.
+ * - It is stuck if it is blocked in a call such as `lockSync`, or has been stalled while the others have answered
+ *   many calls.
  *
  * Invariants:
- * - An idle worker takes half of the calls that wait at another. One whose own calls have all begun takes them only
+ * - An idle worker steals half of the calls that wait at another. A worker whose own calls have all begun steals only
  *   from a stalled worker, so that long-lived goroutines stay spread over workers that are still starting.
- * - A stuck worker loses its waiting calls to any worker that is not stalled, where they go before younger ones.
+ * - A stuck worker loses its waiting calls to any worker that is not stalled, where they run before any newer calls.
  * - Blocked workers do not count towards GOMAXPROCS, just as Go starts another thread when a system call blocks one.
  * - Calls move from worker to worker, never back to the queue, where they would depend on the main thread.
  */
@@ -19,14 +24,17 @@
 import { MAX_SPARE_WORKERS, Scheduler } from "./scheduler.ts";
 import type { PoolWorker } from "./worker.ts";
 
-/** The number of answers per worker after which a stalled worker is stuck. */
+/** A stalled worker is stuck once the pool has received this many answers per worker since it fell behind. */
 const OVERTAKEN = 8;
-/** More than the cost of any load. */
+/** Added to the cost of a stalled worker, so that it costs more than any other, however loaded. */
 const STALLED_COST = 2 ** 28;
 
-/** A worker that had unseen offers at a check. */
+/**
+ * A record of a worker that had unseen offers at a check. It becomes a stall if the worker has seen no more by the
+ * next.
+ */
 interface Lag {
-  /** The tickets that it had seen, and the answers of all workers, at that time. */
+  /** The number of tickets that the worker had seen at that check, and the number of answers from all workers. */
   readonly seen: number;
   readonly answers: number;
   isStall: boolean;
@@ -95,7 +103,9 @@ export class PlainScheduler extends Scheduler {
     this.retire(isUsable);
   }
 
-  /** Moves the waiting calls of a stuck worker, or of a stalled one if another may be started. */
+  /**
+   * Moves the waiting calls away from a worker that is stuck, or that is stalled while a new worker may be started.
+   */
   #moveStalledCalls(worker: PoolWorker): void {
     const stall = this.#stallOf(worker);
     const { length } = this.workers;

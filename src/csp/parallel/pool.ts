@@ -4,8 +4,8 @@
  * control it.
  *
  * Invariants:
- * - Every call ends once: with its worker's answer, or with an error if it is cancelled, its worker dies or the pool is
- *   shut down. Nothing refers to its result afterwards.
+ * - Every call ends once: with its worker's answer, or with an error if it is cancelled, its worker dies or the pool
+ *   is shut down. The pool keeps no reference to its result afterwards.
  * - A call begins at most once. When a worker dies, the calls that it had begun fail, and the others run elsewhere.
  * - Cancelling a call that has not begun frees its arguments, and neither starts nor ends a thread.
  * - The process stays alive exactly as long as a shutdown, or a call that is not in the background, is in progress.
@@ -95,7 +95,8 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
       const hasBegun = this.#withdraw(call, reason);
       if (worker === null) this.#until.dropCancelled();
       else if (hasBegun) this.#until.interrupt(worker);
-      // Not at once: the same signal may be about to cancel the calls behind this one.
+      // Schedule in a microtask, because the same signal may be about to cancel the calls that are queued behind this
+      // one. Scheduling now would start them in vain.
       if (worker !== null)
         Promise.resolve()
           .then(() => this.#until.schedule())
@@ -174,7 +175,7 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     });
   }
 
-  // Returns whether a call has got another worker.
+  // Looks for stalled workers and reschedules. Returns whether any call was offered to a worker as a result.
   #check(): boolean {
     const offers = this.#plain.offers + this.#until.offers;
     this.#plain.check();
@@ -198,14 +199,14 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
   #answer(worker: PoolWorker, answer: Message): void {
     this.#schedulerOf(worker).answered(worker);
     const call = this.#calls.get(answer.call);
-    // If the call was cancelled, another may have its number now.
+    // If the call was cancelled, its number may have been reused for a call on another worker.
     if (call?.worker === worker) {
       this.#remove(call);
       call.caller.answered(answer, worker.where);
     } else if (answer.body !== null) this.agent.slots.discard(answer.body, 0);
   }
 
-  // A goroutine on `worker` calls a parallel function.
+  // Dispatches a call that a goroutine on `worker` has made. The answer is passed back to that worker.
   #relay(worker: PoolWorker, { kind, call, fn, body }: Message): void {
     const caller = new RelayedCaller(this.agent, worker, call, kind !== RUN_NO_RESULT);
     const args = body as Int32Array;
@@ -235,7 +236,8 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     const notStarted = worker.notStarted();
     const suspects = notStarted.filter(({ fn }) => (loading === 0 ? seen === 0 : fn === loading));
     for (const call of suspects) call.falseStarts++;
-    // If the worker never started, a new one would fail too.
+    // Retry the calls that had not begun, unless the worker never got as far as sending a message: then a new worker
+    // would fail in the same way.
     const retried = notStarted.filter(
       (call) => worker.isReady && call.falseStarts < MAX_FALSE_STARTS && worker.takeBack(call),
     );
@@ -244,12 +246,13 @@ class Pool implements Dispatcher, WorkerListener, SchedulerHost {
     this.#workers.delete(worker);
     this.#schedulerOf(worker).remove(worker, retried);
     for (const call of lost) this.#withdraw(call, died(worker, call, end, loading));
-    // Nobody else can cancel the calls that it has made by `until`.
+    // Cancel the `until` calls that the dead worker had made, since nobody else can.
     for (const cancel of [...worker.cancels.values()]) cancel(undefined);
     this.hasRoom();
     if (lost.length > 0) return;
     const error = new WorkerDiedError(`worker ${worker.number} died`, reasonOf(end), end.error);
-    // An error in starting or importing comes again, to the calls that need it.
+    // No call has reported this death, so report it here. An error during startup or an import is not thrown, because
+    // it will happen again and fail the calls that need that module.
     const wasPreparing = loading !== 0 || seen === 0;
     if (end.error !== undefined && !wasPreparing) throwUncaught(error);
     else if (!wasExpected && (worker.hasLiveGoroutines || (end.error !== undefined && seen !== 0)))
@@ -330,9 +333,9 @@ export function thePool(): Pool {
 }
 
 /**
- * Sets the maximum number of workers that run parallel goroutines and returns the previous setting, which is
- * NumCPU() at first. If `n` is less than 1, the setting does not change. Workers are started on demand;
- * surplus workers end once nothing runs on them. Calls by `until` have as many workers again.
+ * Sets the maximum number of workers that run parallel goroutines and returns the previous setting, which is NumCPU()
+ * at first. If `n` is less than 1, the setting does not change. Workers are started on demand; surplus workers end
+ * once nothing runs on them. Calls made with `until` have a separate set of workers, with the same limit.
  *
  * @throws {ProcessorsError} if `n` is not an integer.
  * @throws {OnMainThreadOnlyError} on a worker.

@@ -10,7 +10,7 @@
 import { Fifo } from "../../runtime/fifo.ts";
 import type { Call, PoolWorker } from "./worker.ts";
 
-/** The largest number of workers that a scheduler has beyond GOMAXPROCS, in place of those that it cannot use. */
+/** The maximum number of workers beyond GOMAXPROCS, which a scheduler starts to replace those that it cannot use. */
 export const MAX_SPARE_WORKERS = 256;
 
 /** The pool, as its schedulers see it. */
@@ -18,7 +18,7 @@ export interface SchedulerHost {
   /** GOMAXPROCS. */
   readonly processors: number;
   startWorker(isDedicated: boolean): PoolWorker;
-  /** Reports whether the call has not ended. */
+  /** Reports whether the call is still in flight, that is, it has not been answered, failed or cancelled. */
   isWanted(call: Call): boolean;
   /** Fails a call that has not begun and is on offer to no worker. */
   refuse(call: Call, error: unknown): void;
@@ -37,7 +37,7 @@ export abstract class Scheduler {
     this.host = host;
   }
 
-  /** Returns the worker for the next call, perhaps by `start`; undefined if the call must wait. */
+  /** Returns the worker for the next call, starting one if necessary. Returns undefined if the call must wait. */
   protected abstract choose(): PoolWorker | undefined;
 
   /** Gives waiting calls to the workers that can take them, and retires those that are not needed. */
@@ -68,14 +68,20 @@ export abstract class Scheduler {
     this.workers = [];
   }
 
-  /** Called after a call in the queue was cancelled. Takes amortised constant time. */
+  /**
+   * Called after a queued call was cancelled. Cancelled calls stay in the queue until they make up more than half of
+   * it, and are then pruned together, which takes amortised constant time.
+   */
   dropCancelled(): void {
     if (2 * ++this.#cancelled <= this.#queue.length) return;
     for (const call of this.#queue.takeAll()) if (this.host.isWanted(call)) this.#queue.push(call);
     this.#cancelled = 0;
   }
 
-  /** Starts a worker. Returns undefined if the platform grants no more threads, so that the others run all calls. */
+  /**
+   * Starts a worker. If the platform refuses another thread, this returns undefined, and the existing workers run all
+   * calls. It throws only if there are none.
+   */
   protected start(isDedicated: boolean): PoolWorker | undefined {
     try {
       this.workers.push(this.host.startWorker(isDedicated));
@@ -116,7 +122,7 @@ export abstract class Scheduler {
     this.offers++;
   }
 
-  /** Ends workers on which nothing lives, while more than GOMAXPROCS of them are `usable`. */
+  /** Ends workers that have no calls and no goroutines, as long as more than GOMAXPROCS workers are `usable`. */
   protected retire(usable: (worker: PoolWorker) => boolean): void {
     if (this.workers.length <= this.host.processors) return;
     const counted = this.workers.filter((worker) => !worker.isLeaving && usable(worker));

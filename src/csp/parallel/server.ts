@@ -5,9 +5,9 @@
  *
  * Invariants:
  * - An error that escapes a goroutine on the worker is sent to the main thread, where it is an uncaught exception.
- * - The pool must not end a worker on which goroutines have outlived their calls. So the main thread learns of them before
- *   it gets the answer that leaves the worker without calls. Goroutines that a module starts while it is imported do not
- *   count: each worker has its own.
+ * - The pool must not end a worker on which goroutines have outlived their calls. So the server reports them before
+ *   it answers its last running call, after which the worker would look unused. Goroutines that a module starts while
+ *   it is imported do not count: each worker has its own.
  */
 
 import { liveCount, liveGoroutines, lives } from "../../runtime/live.ts";
@@ -95,7 +95,8 @@ class Server implements Dispatcher, Runner {
   }
 
   #dispatch(kind: number, fn: number, args: Int32Array, caller: Caller): number {
-    // While a module is imported, goroutines that are already running may still call parallel functions.
+    // A call from the top level of a module that is being imported is an error. But if any goroutine is alive, the
+    // call may come from that goroutine, so it is allowed.
     if (this.#server.isSearching && liveCount() === 0) {
       throw new StartedWhileImportedError(caller.name);
     }

@@ -2,8 +2,9 @@
  * `recv(ch)` and `send(ch, v)` on channels shared between threads, as select cases and as operations of
  * generator goroutines.
  *
- * Invariant: such a case never reports that it is ready, because another thread could act before it
- * completes. It is attempted instead, and waits by the shared waiter of its select.
+ * Invariant: `isReady` is always false for such a case. A select on local channels first asks which cases are ready
+ * and then completes one, but here another thread could take the value in between. So the select calls `attempt`,
+ * which checks and completes under the channel's lock. If it has to wait, shared-select.ts takes over.
  */
 
 import type { Cancel } from "../../runtime/cancellation/cancel.ts";

@@ -6,7 +6,7 @@
  * - A waiter joins the queue before it unlocks the locker, so it misses no later signal.
  * - `signal` wakes the goroutine that has waited longest; one that begins to wait later never takes its
  *   place.
- * - A SharedCond refers to its locker and brings it along to other threads.
+ * - A SharedCond holds a reference to its locker, so a thread that receives the SharedCond gets the locker too.
  */
 
 import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
@@ -144,7 +144,7 @@ export class SharedCond extends SharedObject implements Waitable {
   }
 }
 
-/** A locker as the shared object that it belongs to, and which side of it. */
+/** A locker, described by the shared lock that it belongs to and by whether it is that lock's read side. */
 interface Part {
   readonly whole: SharedMutex | SharedRWMutex;
   readonly isReadSide: boolean;

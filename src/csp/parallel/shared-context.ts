@@ -3,14 +3,18 @@
  * received it, with the same error and the same cause. The shared part is a counter (workers/sync/counter.ts)
  * that drops from 1 to 0 at the end.
  *
+ * The sending thread registers a child of the context, its *follower*. When the follower ends, it writes the cause
+ * and sets the counter to 0. Each receiving thread makes a local context, and cancels it when it sees the 0.
+ *
  * Invariants:
  * - On the thread where it was made, a context arrives as itself; on any other thread, always as the same
  *   object.
  * - The cause is written before the counter becomes 0 and does not change after that.
  * - The deadline crosses with the context; values do not, since they may be anything and belong to their
  *   thread.
- * - A context ends on other threads only once its own thread has ended it, which is late if that thread is
- *   blocked. A goroutine that never pauses sees the end when it asks, in any way and through any derived context.
+ * - A context ends on other threads only once its own thread has ended it, which is late if that thread is blocked. A
+ *   goroutine that never pauses gets no wake-up, so every query of the received context, or of one derived from it,
+ *   reads the counter.
  */
 
 import {
@@ -84,7 +88,10 @@ function isContext(value: object): value is Context {
   return [deadline, done, err, valueOf].every((method) => typeof method === "function");
 }
 
-/** The followers of contexts that may never end, which their parents must not keep. */
+/**
+ * The followers of contexts that may never end. Each is kept alive by its context, since the parents would keep it
+ * forever.
+ */
 const followers = new WeakMap<object, CancelContext>();
 
 function share(agent: Agent, value: Context | AbortSignal): number {
@@ -195,8 +202,8 @@ function revive(agent: Agent, address: number): object {
   const isSignal = (flags & IS_SIGNAL) !== 0;
   const neverEnds = (flags & NEVER_ENDS) !== 0;
   if (neverEnds && !isSignal) return background();
-  // Everything that stands for the original on this thread ends with `source`, which refers to it weakly,
-  // like any parent.
+  // `source` represents the original on this thread, and cancelling it ends everything derived from the original
+  // here. Like any parent, it refers to its children weakly.
   const source = new CancelContext(background());
   const controller = isSignal ? new AbortController() : null;
   const end = () => {

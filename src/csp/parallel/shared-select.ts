@@ -1,9 +1,12 @@
 /**
  * The part of a select whose cases are on shared channels, where other threads can complete them.
  *
- * All these cases wait by one shared waiter. Before this thread completes another case of the select, it must
- * end the wait of that waiter by `claim`. Other threads end the wait by the same compare-and-swap, so exactly
- * one case fires in the whole process.
+ * Exactly one case of a select may fire. Suppose that a select waits on a timer and on a shared channel, and the
+ * timer fires just as another thread sends. Both threads would complete a case, and the value would be lost.
+ *
+ * To prevent this, all shared cases use one shared waiter. Before this thread completes any other case, it must end
+ * that waiter's wait by calling `claim`. A sender ends the wait by the same compare-and-swap, so only one of the two
+ * succeeds.
  *
  * Invariants:
  * - After `begin`, the wait ends once: either a thread commits an entry of the waiter, which is then
@@ -80,7 +83,7 @@ export class SelectAttempt {
     return entryOf(this.#waiter, index) + VALUE;
   }
 
-  // Frees the values of those sends for which `isOurs` is true.
+  // Frees the packed value of each send case for which `isOurs` is true.
   #discard(isOurs: (index: number) => boolean): void {
     const { slots, thread } = this.#agent;
     this.#cases.forEach(({ step }, index) => {
@@ -93,8 +96,8 @@ export class SelectAttempt {
   }
 
   /**
-   * Completes a case that is ready. If there is none and `waits` is true, waits for one; `onEnd` is called
-   * then.
+   * Completes a case that is ready. If there is none and `waits` is true, it joins the queues of all cases, and calls
+   * `onEnd` when that wait ends.
    */
   begin(waits: boolean, onEnd: (selected: Selected) => void = () => {}): Selected {
     const { loop, thread } = this.#agent;
@@ -106,7 +109,7 @@ export class SelectAttempt {
     return selected;
   }
 
-  /** Ends the wait for this thread. Returns false if another thread has ended it. */
+  /** Ends the wait, so that no shared case can fire. Returns false if another thread has ended it first. */
   claim(): boolean {
     return claimSelect(this.#agent.thread, this.#waiter);
   }
@@ -140,7 +143,8 @@ export class SelectAttempt {
   conclude({ winner, outcome }: Selected, into: CaseResult): void {
     const { slots, thread } = this.#agent;
     const isSend = this.#cases[winner]?.step === send;
-    // First, because the winner would not move a buffer that another case still lists.
+    // Discard the other cases' values first. While one of them lists the same buffer for transfer, the winner would
+    // copy that buffer instead of moving it.
     this.#discard((index) => index !== winner || outcome === CLOSED);
     try {
       if (outcome === DIED) throw diedError();

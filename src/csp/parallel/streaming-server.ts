@@ -25,7 +25,9 @@ export const RETHROWN = "goroutine-kit: the generator threw the error that it wa
 
 export type Source = (...args: unknown[]) => AsyncGenerator<unknown, unknown, unknown>;
 
-/** Runs a generator to its end. The link comes after its arguments, so that these keep their positions in messages. */
+/**
+ * Runs a generator to its end. The link is the last argument, so the others keep their positions in error messages.
+ */
 export type Serve = (...args: unknown[]) => Promise<unknown>;
 
 /** Returns the function that workers run for `fn`. It has the same name. */

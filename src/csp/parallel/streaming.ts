@@ -76,7 +76,8 @@ export function streaming(
   onWorkers: (serve: Serve) => RemoteServe,
 ): ParallelGeneratorFunction<unknown[], unknown, unknown> {
   const call = onWorkers(serverOf(fn));
-  // A real generator queues overlapping steps, answers those before its start and after its end, and delegates the rest.
+  // Wrapping the remote generator in a real one gives the standard behaviour for free: overlapping calls of `next`
+  // are queued, and calls before the start or after the end are answered locally.
   async function* generate(args: unknown[], until?: { readonly cancel: Cancel }) {
     if (sched.simulated) throw new SimulatedWorldError(call.name);
     const signal = until && signalOf(until.cancel);
@@ -174,7 +175,8 @@ class RemoteGenerator implements AsyncIterator<unknown, unknown, unknown> {
     return this.#link.channel.send(request);
   }
 
-  // Packs apart from sending, because `send` reports a refusal too late for `packThrown` to try again.
+  // Packs and sends in two steps. `packThrown` retries with a simpler error if packing throws, but `send` would
+  // report that failure only later, as a rejection.
   #sendThrown(error: unknown): Promise<void> {
     const { channel } = this.#link;
     let waiter = 0;

@@ -1,14 +1,16 @@
 /**
- * The scheduler of calls by `until`. Cancelling one ends its thread, so they have workers of their own, on which no
- * plain call ever runs.
+ * The scheduler of calls made with `until`. The only way to stop a function that never pauses is to terminate its
+ * thread, which also ends everything else there. So these calls have workers of their own, on which no plain call
+ * ever runs.
  *
  * Invariants:
- * - A worker has one call at a time, and at most GOMAXPROCS have one. A worker that is ending counts until it has, or
- *   until it is overdue because it is stuck in native code.
- * - An inhabited worker, on which an earlier call has left goroutines, gets a call only if there are already
- *   2 * GOMAXPROCS workers.
- * - If that call is cancelled, it is abandoned: it runs on until it or those goroutines have ended. Only if it keeps
- *   them from running for HOG_MS is the worker ended with them.
+ * - A worker has one call at a time, and at most GOMAXPROCS workers have one. A terminated worker counts towards that
+ *   limit until it has ended, or until it is overdue because it is stuck in native code.
+ * - A worker that is still busy with goroutines left by an earlier call gets a call only if there are already 2 *
+ *   GOMAXPROCS workers.
+ * - If such a call is cancelled, terminating the worker would kill those goroutines. So the call is *abandoned*
+ *   instead: it keeps running until it ends or they do. The worker is terminated anyway if it does not answer a ping
+ *   for HOG_MS, since the goroutines cannot run then either.
  */
 
 import { writeReport } from "../../runtime/platform/output.ts";
@@ -21,10 +23,13 @@ const HOG_MS = 5000;
 const isVacant = (worker: PoolWorker): boolean => !worker.hasLiveGoroutines;
 
 export class UntilScheduler extends Scheduler {
-  /** The workers that run an abandoned call, each with a token that identifies the occasion. */
+  /**
+   * The workers that run an abandoned call. Each has a token, by which the timer of an earlier call knows that it is
+   * stale.
+   */
   readonly #abandoned = new WeakMap<PoolWorker, object>();
 
-  /** Stops the call that `worker` had begun and has released. */
+  /** Stops a cancelled call that `worker` has begun. The call must already have been released from the worker. */
   interrupt(worker: PoolWorker): void {
     if (!worker.hasLiveGoroutines) {
       worker.terminate();

@@ -1,6 +1,10 @@
 /**
  * A pool worker, as seen by the main thread. The other side is server.ts.
  *
+ * The pool sends calls to a worker before the worker is ready for them, and may later find a better place for one. So
+ * a call is only *offered*: it carries a ticket (workers/calls/tickets.ts), and the pool can take it back until the
+ * worker begins it. A worker has *seen* an offer once it has tried to claim the ticket.
+ *
  * Invariants:
  * - `load` is the number of calls that were offered to the worker and have neither ended nor been taken back.
  * - A worker that is leaving gets no more calls.
@@ -27,16 +31,16 @@ import { startServer } from "./server.ts";
 /** A call in progress. */
 export interface Call {
   number: number;
-  /** Its place in the order of all calls. */
+  /** A sequence number: a call that was made earlier has a lower one. */
   readonly order: number;
   readonly caller: Caller;
   readonly fn: number;
-  /** The slot of the arguments, which belongs to the worker once that has begun the call. */
+  /** The slot that holds the packed arguments. It belongs to the worker once the worker has begun the call. */
   readonly args: Int32Array;
   /** Null while the call is in a queue. */
   worker: PoolWorker | null;
   ticket: number;
-  /** The number of workers that have died while they got ready for this call. */
+  /** The number of workers that have died while starting up for this call, or while importing its module. */
   falseStarts: number;
 }
 
@@ -68,7 +72,7 @@ export class PoolWorker {
   load = 0;
   /** True once the worker has sent a message. */
   isReady = false;
-  /** True while goroutines live there whose calls have returned. */
+  /** True while the worker runs goroutines that have outlived the calls which started them. */
   hasLiveGoroutines = false;
   /**
    * Functions that cancel the calls made by goroutines on this worker, by call number. Only calls made by
@@ -79,7 +83,7 @@ export class PoolWorker {
   isOverdue = false;
   #isLeaving = false;
   readonly #thread: CallThread;
-  /** The calls that may not have begun, at the places of their tickets. */
+  /** The calls that may not have begun, indexed by `placeOfTicket`. */
   readonly #offers: (Call | null)[] = new Array(PLACES).fill(null);
   #lastTicket = 0;
 
@@ -111,7 +115,10 @@ export class PoolWorker {
     );
   }
 
-  /** True if a goroutine has blocked the worker for long. No other goroutine runs there meanwhile. */
+  /**
+   * True if a blocking call, such as `lockSync`, has held up the worker for a long time. No other goroutine runs
+   * there meanwhile.
+   */
   get isBlocked(): boolean {
     return !this.#isLeaving && this.#thread.isBlocked;
   }
@@ -121,7 +128,7 @@ export class PoolWorker {
     return !this.#isLeaving && !this.#thread.isFull && this.tickets.unseen < PLACES;
   }
 
-  /** True if it has room, and has seen all that it was offered. */
+  /** True if the worker has room, and has seen every offer. */
   get isUpToDate(): boolean {
     return this.tickets.unseen === 0 && this.hasRoom;
   }
@@ -159,14 +166,17 @@ export class PoolWorker {
     return calls;
   }
 
-  /** Takes one of its calls back. Returns false if that has begun. */
+  /** Takes a call back from the worker. Returns false if the worker has already begun it. */
   takeBack(call: Call): boolean {
     if (!this.tickets.revoke(call.ticket)) return false;
     this.release(call);
     return true;
   }
 
-  /** Makes its waiting calls begin oldest first, after it was offered older ones than it had. */
+  /**
+   * Makes the waiting calls begin oldest first, by taking them back and offering them again. This is needed after
+   * older calls were moved here from another worker.
+   */
   sortOffers(): void {
     const calls = this.notStarted();
     const sorted = calls.toSorted((a, b) => a.order - b.order);
@@ -182,7 +192,10 @@ export class PoolWorker {
     this.load--;
   }
 
-  /** Sends a ticket without a call: the worker is up to date again once its event loop has run. */
+  /**
+   * Tests whether the worker responds, by sending a ticket without a call. `tickets.unseen` stays above 0 until the
+   * worker's event loop has run.
+   */
   ping(): void {
     const ticket = this.tickets.issue();
     this.tickets.revoke(ticket);
@@ -204,7 +217,7 @@ export class PoolWorker {
   terminate(): void {
     this.#isLeaving = true;
     this.#thread.terminate().catch(throwUncaught);
-    // The pool checks its workers for as long as any call waits, so this need not tell it.
+    // The pool need not be told: it checks its workers periodically for as long as any call waits.
     laterIfAlive(ENDING_MS, () => {
       this.isOverdue = true;
     });

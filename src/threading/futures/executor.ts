@@ -136,7 +136,10 @@ class Results<R> implements AsyncIterableIterator<R> {
   readonly #futures = new Fifo<Future<R>>();
   readonly #rest: Generator<Future<R>, void>;
   readonly #endMs: number | undefined;
-  /** The error in submitting a later call, which comes after the results before it. */
+  /**
+   * An error from submitting a later call. It is thrown only after the results of the earlier calls have been
+   * returned.
+   */
   #failure: Failure | null = null;
 
   /** Submits the next call, in the async context of `map`. Returns false if there is none. */

@@ -27,7 +27,7 @@ import { traceback } from "../traceback.ts";
 /** The state of a Future; `cancelled and notified` if its executor has noticed the cancellation. */
 type State = "pending" | "running" | "cancelled" | "cancelled and notified" | "finished";
 
-/** The mark of a waiter that is handed the result or the error when it is woken, which saves it a promise. */
+/** Marks a waiter that is handed the result or the error directly when it is woken, which saves a promise. */
 const WANTS_OUTCOME: unique symbol = Symbol("wants outcome");
 
 /** Called when a Future is completed. */

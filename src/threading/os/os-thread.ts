@@ -3,9 +3,9 @@
  * and may block.
  *
  * Invariants:
- * - An OsThread is also a Thread of this thread, whose `run` waits for the worker. So it is counted, listed,
- *   joined and reported like the others; `main` waits for it unless it is a daemon; and an error that escapes
- *   its target reaches the excepthook exactly once.
+ * - An OsThread is also an ordinary Thread on the OS thread that started it, whose `run` waits for the worker. So it
+ *   is counted, listed, joined and reported like the others; `main` waits for it unless it is a daemon; and an error
+ *   that escapes its target reaches the excepthook exactly once.
  * - It is alive from `start` until its target has ended or its worker has died. Shared memory records the
  *   end, so that a blocked thread can wait for it.
  * - `start` rejects arguments that cannot be sent to another thread, before it starts anything.

@@ -68,7 +68,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
   readonly #idle: PoolProcess[] = [];
   /** The calls that have not begun, by their futures. */
   readonly #waiting: Map<Future<unknown>, Call> = new Map();
-  /** Their order. It may also have futures that were cancelled. */
+  /** The futures of the waiting calls, in order of submission. It may still contain futures that were cancelled. */
   readonly #line: Fifo<Future<unknown>> = new Fifo();
   readonly #gone: Event = new Event();
   #manager: Thread | null = null;
@@ -160,7 +160,7 @@ export class ProcessPoolExecutor<I extends readonly unknown[] = readonly []>
     return [...this.#workers].some((worker) => worker.call !== null);
   }
 
-  /** True if an answer or the end of a worker is due. */
+  /** True while the executor waits for an answer or for a worker to end, and so must keep the process alive. */
   get #isAwaited(): boolean {
     return this.#isBusy || (this.#state !== "open" && this.#workers.size > 0);
   }

@@ -2,8 +2,8 @@
  * Python's `threading.Barrier`, shared between OS threads. Its steps are in workers/sync/barrier.ts.
  *
  * Invariants:
- * - A round ends when all parties have arrived, or when the barrier breaks. All its waiters then resume, with
- *   their index or with BrokenBarrierError, and the next round can begin.
+ * - A generation (one use of the barrier) ends when all parties have arrived, or when the barrier breaks. All its
+ *   waiters then resume, with their index or with BrokenBarrierError, and the next generation can begin.
  * - A broken barrier stays broken until it is reset. If a thread dies while it waits, the barrier breaks.
  */
 

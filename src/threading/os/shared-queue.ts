@@ -135,7 +135,8 @@ export class SharedQueue<T> extends SharedObject {
       throw error;
     }
     const waiter = this.#putting.request(0, cell);
-    // Copied now: once the cell is put, another thread may own it.
+    // Keep a copy of the slot for `slots.sent`. Once the cell is in the queue, another thread may take it and free
+    // it.
     copySlot(heap.words, cell, heap.words, entryOf(waiter) + SECOND_VALUE);
     return waiter;
   }
@@ -281,7 +282,7 @@ registerShared(
   (at) => new SharedQueue(at),
   (agent, address) => {
     const next = () => attempt(agent.thread, address, queue.discard, 0);
-    // The values of a queue that a death has broken cannot be freed.
+    // If a thread died while it held the queue's lock, the remaining values cannot be freed.
     for (let cell = next(); cell !== DONE && cell !== DIED; cell = next()) freeCell(agent, -cell);
   },
 );

@@ -60,8 +60,9 @@ export interface Runner {
 }
 
 /**
- * The time for which the thread blocks for the transferred arguments of a claimed call. No other goroutine runs meanwhile,
- * which could delay the call or end the thread. It takes longer only if the main thread, which has them, is busy.
+ * The longest time for which the thread blocks while the transferred arguments of a claimed call arrive. It blocks so
+ * that no other goroutine can run in between, and delay the call or end the thread. The arguments come from the main
+ * thread, so they take longer only if that thread is busy; the server then waits without blocking.
  */
 const ARRIVAL_BLOCK_MS = 100;
 
@@ -177,7 +178,8 @@ export class CallServer {
     this.#beginLater();
   };
 
-  // Calls `next` once the call that has just begun waits or has ended. If it has, one promise job is enough.
+  // Calls `next` once the call that has just begun is waiting or has ended. If nothing is left running after one
+  // microtask, `next` runs then. Otherwise it runs after the goroutines that are ready.
   readonly #afterCall = (next: () => void): void => {
     const check = (): void => {
       if (this.#inProgress === 0 && liveCount() === 0) next();

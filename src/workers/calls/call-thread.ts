@@ -1,5 +1,8 @@
 /**
- * A thread that runs calls, as seen by the thread that started it. The other side is call-server.ts.
+ * A worker thread that runs calls, as seen by the thread that started it. The other side is call-server.ts.
+ *
+ * The two communicate over a pair of shared channels, one for calls and one for answers. The platform may report the
+ * thread's end while answers are still in the channel, so that report is held back until they have been read.
  *
  * Invariants:
  * - All answers of the thread are delivered before its end is reported.
@@ -36,7 +39,7 @@ export interface CallThreadListener {
 export class CallThread {
   readonly #agent: Agent;
   readonly #channels: CallChannels;
-  // Keep the channels alive.
+  // Never read: holding these handles keeps the two channels from being freed.
   readonly handles: readonly object[];
   readonly #outbox: Outbox;
   readonly #thread: StartedThread;

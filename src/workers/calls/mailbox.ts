@@ -4,7 +4,8 @@
  *
  * Invariants:
  * - Messages arrive in the order in which they were posted. They are handled one at a time.
- * - The body of a message with a ticket is never discarded here: it belongs to the winner of the ticket.
+ * - The body of a message with a ticket is never discarded here: it belongs to whichever side claims or revokes the
+ *   ticket first (tickets.ts).
  * - If shared memory stays full, a message is sent without its body, and the receiver gets a SharedMemoryError in
  *   its place. So the failure is reported even if there is no room for an error.
  * - Neither end keeps the process alive while it waits for the other.
@@ -142,7 +143,7 @@ export class Outbox {
     while (!this.#waits && this.#waiting.length > 0)
       this.#send(this.#withoutRevokedBody(this.#waiting.shift() as Message));
     if (!this.#waits) this.#onRoom();
-    // Messages that had queued up share one time limit. Later ones get a new one.
+    // The messages that were waiting together share one time limit for shared memory. Later ones get a new limit.
     if (!this.#waits) this.#waitsForMemorySinceMs = 0;
   }
 

@@ -27,13 +27,13 @@ export const THREW = 5;
 export const PANICKED = 6;
 /** From a worker: it has started. No body. */
 export const READY = 7;
-/** To a worker: nothing but a ticket, which shows when the worker has seen it. No body. */
+/** To a worker: carries only a ticket, so the caller can tell when the worker has read the message. No body. */
 export const PING = 8;
 /** From a worker: like RUN, on a worker that the call has to itself. */
 export const RUN_DEDICATED = 9;
 /** From a worker: ends a call made by RUN_DEDICATED, even if it never pauses. No body. */
 export const CANCEL = 10;
-/** From a worker: goroutines live there whose calls have returned. No body. */
+/** From a worker: it runs goroutines that have outlived their calls. No body. */
 export const HAS_LIVE_GOROUTINES = 11;
 /** From a worker: those goroutines have ended. No body. */
 export const VACANT = 12;
@@ -104,7 +104,10 @@ export function messageAt(words: Int32Array, at: number): Message {
 
 // ------------------------------------------------------------------------------------------ bodies
 
-/** The value of a body for arguments or a result. A single number or string is packed faster without its array. */
+/**
+ * Returns the value to pack for a list of arguments, or for a result in a list of one. A single number or string is
+ * packed without the array, which is faster.
+ */
 export function bodyOf(values: unknown[]): unknown {
   const isBare =
     values.length === 1 && (typeof values[0] === "number" || typeof values[0] === "string");

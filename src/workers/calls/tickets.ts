@@ -2,6 +2,12 @@
  * Tickets let a caller take back a call that it has sent, until the moment when the thread begins it. So calls can be
  * sent ahead, which is fast, without being tied to a thread that turns out to be busy, blocked or dead.
  *
+ * A ticket is a number in a small shared table. Suppose that the caller wants to move a call to another thread just
+ * as this one is about to begin it. The caller tries to `revoke` the ticket, and the thread tries to `claim` it. Both
+ * replace the number with 0 by compare-and-swap, so only one wins, and the call never runs twice.
+ *
+ * Below, "the thread" is the one that runs the calls.
+ *
  * Invariants:
  * - A ticket is open from `issue` until one `claim` or `revoke` wins it, by compare-and-swap.
  * - The winner owns the body of the message. The loser does not touch it.
@@ -9,10 +15,13 @@
  * - There is no lock, so the thread may die at any point.
  */
 
-/** The number of tickets that can be open: a power of two, above the capacity of its channel. */
+/**
+ * The size of the table, which limits the number of open tickets: a power of two above the capacity of the call
+ * channel.
+ */
 export const PLACES = 128;
 
-// The words after the places. Only the thread writes them.
+// The words after the table. Only the thread writes them.
 const SEEN = PLACES;
 const CLAIMED = PLACES + 1;
 const LOADING = PLACES + 2;
@@ -90,7 +99,7 @@ export class Tickets {
   }
 }
 
-/** A number below PLACES that no two open tickets share. */
+/** Returns a ticket's index in the table. No two open tickets have the same index. */
 export function placeOfTicket(ticket: number): number {
   return ticket & (PLACES - 1);
 }

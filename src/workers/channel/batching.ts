@@ -1,6 +1,7 @@
 /**
- * Batches: sends and receives of many values, with one lock for many. A batch is not a message; it is
- * equivalent to single sends or receives in a row, and values of other threads may come in between.
+ * Batches: sending or receiving many values while locking the channel only once, instead of once per value. A batch
+ * is not a message; it is equivalent to single sends or receives in a row, and values of other threads may come in
+ * between.
  *
  * Invariants:
  * - The values of a batch are sent in order. A batch receives values in the order of the channel.

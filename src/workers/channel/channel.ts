@@ -1,9 +1,14 @@
 /**
- * The algorithm of channels shared between threads: that of Go's `runtime/chan.go`, as steps of a shared
- * monitor.
+ * The algorithm of channels shared between threads, after Go's `runtime/chan.go`. A channel is a ring buffer with a
+ * queue of waiting senders and one of waiting receivers.
+ *
+ * Each operation is a step (sync/monitor.ts): it runs under the channel's lock, and returns either an outcome or the
+ * address of the queue in which the caller must wait. Values are already packed into slots, so a step only copies a
+ * few words.
  *
  * Invariants, the same as in Go:
- * - At least one of the queues is empty, unless a select waits in both or has ended and not left them yet.
+ * - At least one of the queues is empty, unless a select waits in both, or a finished select has not yet removed its
+ *   entries.
  * - If the buffer holds a value, no receiver waits. If it has room, no sender waits.
  * - A closed channel has no waiters. Once it is drained too, it has no buffer.
  */
@@ -86,13 +91,15 @@ export function receive(words: Int32Array, ch: number, entry: number): number {
 }
 
 /**
- * Returns a step like `receive` that takes a value only if `accepts` is true for its slot. Otherwise it leaves the value
- * in the channel, as if there were none. It is for attempts only: a receiver must not wait while there is a value.
+ * Returns a step like `receive` that takes a value only if `accepts` is true for its slot. Otherwise it leaves the
+ * value in the channel, as if there were none. Use it only for receives that never wait, because a receiver must not
+ * join the queue while there is a value.
  */
 export function receiveIf(accepts: (words: Int32Array, slot: number) => boolean): Step {
   return (words, ch, entry) => {
     const oldest = (words[ch + BUFFER] as number) + (words[ch + OLDEST] as number) * SLOT_WORDS;
-    // The value of any waiting sender may be next, since those before it can give up at any time.
+    // Without a buffered value, check every waiting sender. Any of them may be next, since those before it can be
+    // cancelled at any time.
     const next =
       (words[ch + COUNT] as number) > 0
         ? [oldest]

@@ -5,13 +5,15 @@ import { type ChannelIterator, END } from "../../runtime/iterators.ts";
 type Step<T> = IteratorResult<T, undefined>;
 type End<T> = (result: () => Step<T>) => void;
 
-/** The option of a receive that keeps the function that can end its wait. */
+/**
+ * An option for a receive (see `Limits.parked`), through which the iterator gets a function that ends the wait early.
+ */
 interface Endable<T> {
   /** Returns a function to call once the wait has ended in another way. */
   readonly parked: (end: End<T>) => () => void;
 }
 
-/** An iterator that calls `next` for each value until the loop is left. That ends the waits of `next`. */
+/** Returns an iterator that calls `next` for each value. Its `return` ends any receives that are still waiting. */
 export function channelIterator<T>(
   next: (endable: Endable<T>) => Promise<Step<T>>,
 ): ChannelIterator<T> {

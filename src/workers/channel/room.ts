@@ -15,7 +15,10 @@ import { isClosed } from "./channel.ts";
 // Other threads run in real time, whatever a test has faked.
 const setTimeout = realTimer("setTimeout");
 
-/** Longer than for a call, since each try packs the value again. */
+/**
+ * The interval between tries. It is longer than that of a call (calls/mailbox.ts), since each try packs the value
+ * again.
+ */
 const RETRY_MS = 20;
 
 /** The members of a shared channel that a send needs. */

@@ -1,10 +1,12 @@
 /**
- * Select between threads: takes exactly one of several steps at several monitors. It has the three passes of
- * Go's `runtime/select.go`: look for a ready case in random order; enqueue on all; dequeue the losers.
+ * Select between threads: of several cases, each a step at a monitor (sync/monitor.ts), exactly one is performed.
+ *
+ * It has the three passes of Go's `runtime/select.go`. With all monitors locked, it tries the cases in random order.
+ * If none is ready, it joins the queue of every case. Once one has won, it leaves the other queues.
  *
  * Invariants:
  * - Locks are acquired in the order of their addresses, which prevents deadlocks.
- * - A select looks before it joins any queue, so it never meets itself.
+ * - A select tries all its cases before it joins any queue, so it cannot match its own send with its own receive.
  * - Its waiter has one entry per case. The entry holds the request and, for the case that won, the received
  *   value.
  */

@@ -1,11 +1,15 @@
 /**
- * One thread's handle of a shared channel. It turns the steps of channel.ts into operations on values, for
- * async functions, for generator goroutines and for threads that block. It implements the interfaces of
+ * One thread's handle of a shared channel, with the methods that programs call. It implements the interfaces of
  * csp/chan-types.ts.
+ *
+ * The algorithm in channel.ts only moves slots of shared memory. This file turns its steps into operations on
+ * JavaScript values. A send packs the value into the slot of a shared waiter, and then runs the step `send`. A
+ * receive runs the step `receive` and unpacks the slot. If the step cannot complete, a BlockingOp
+ * (sync/blocking-op.ts) does the waiting, for async functions, generator goroutines and threads that block.
  *
  * Invariants:
  * - A value is packed into the waiter, or rejected, before the channel is touched.
- * - Operations refer to the handle, so the channel exists as long as anybody waits on it.
+ * - A waiting operation refers to the handle, so the channel exists as long as anybody waits on it.
  */
 
 import { type Cancel, rejectionIfAborted } from "../../runtime/cancellation/cancel.ts";
@@ -48,7 +52,7 @@ export type SharedReceived<T> = { value: T; ok: true } | { value: undefined; ok:
 /** The largest capacity of a shared channel. */
 const MAX_SHARED_CAPACITY: number = 1 << 20;
 
-/** The smallest capacity at which a thread lingers; see `lingers`. */
+/** The smallest capacity at which a blocking call retries before it joins a queue; see `lingers`. */
 const LARGE_BUFFER = 16;
 
 /**
@@ -96,9 +100,10 @@ export function freeBuffer({ heap }: Agent, outcome: number): void {
   if (outcome < CLOSED && outcome !== DIED) heap.free(-outcome, heap.words[-outcome] as number);
 }
 
-// Decides whether to wait a moment for several values, or for several free places, before joining the queue for one.
-// If both sides queued for each single value, they would run at the speed at which a cache line moves between
-// cores. This pays only if recent waits were short, that is, if the other side is active.
+// Decides whether a blocking call should *linger*: pause and retry a few times before it joins the queue. During the
+// pause, the other side can add or take several values. If both sides queued for every single value, they would run
+// at the speed at which a cache line moves between cores. Lingering pays only if recent waits were short, which means
+// that the other side is active.
 const lingers = ({ thread }: Agent, ch: number): boolean =>
   thread.readySpins > 0 && thread.spin.isDue && capacityOf(thread.words, ch) >= LARGE_BUFFER;
 
@@ -136,17 +141,18 @@ const iterating = receiving((value, ok) => ({ value, done: !ok }));
 const nothing = () => undefined;
 
 /**
- * Returns the step of a receive that does not wait. If the value has a transfer, Node blocks the thread for the moment
- * that this takes to arrive. A browser cannot, so there the value stays in the channel for a receive that may wait.
+ * Returns the step for a receive that must not wait. A value may have transferred parts, which arrive separately
+ * through a port. Node can block the thread for the moment that this takes. A browser cannot, so there the value
+ * stays in the channel for a receive that may wait.
  */
 export function immediateReceive({ slots }: Agent): Step {
   return canTakeMessages ? receive : receiveIf((words, slot) => slots.hasArrived(words, slot));
 }
 
-// Fast paths for when nobody needs to wait and the channel is open. They call the step directly; through the
-// rules of a BlockingOp it takes 1.5 times as long. They return false, with nothing changed, if the slow path
-// is needed. On an unbuffered channel that is so for every second operation, so blocking calls join the queue at
-// once there instead of locking the channel twice.
+// Fast paths for an open channel on which the operation need not wait. They call the step directly, because going
+// through a BlockingOp takes 1.5 times as long. If the slow path is needed, they return false and change nothing. On
+// an unbuffered channel every second operation has to wait, so blocking calls skip these paths there, rather than
+// lock the channel twice.
 
 function sendNow(agent: Agent, ch: number, waiter: number): boolean {
   const { thread } = agent;
@@ -239,7 +245,7 @@ export class SharedChannel<T> implements WaitedOn, Handle, AsyncIterable<T> {
     return this.#receivingOk;
   }
 
-  /** Returns a waiter that holds `value`, for `sending`. @internal */
+  /** Packs `value` into a waiter, and returns the waiter for use with `sending`. @internal */
   bring(value: T): number {
     const { slots, thread } = this.agent;
     const waiter = thread.waiter();

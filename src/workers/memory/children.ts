@@ -1,8 +1,9 @@
 /**
- * The worker threads that this thread has started and that have not ended. The platform reports an end as an event. A
- * thread that blocks gets no events, so it checks for itself.
+ * Tracks the *children* of this thread: the worker threads that it has started and that have not ended. It must clean
+ * up after a child that dies. The platform reports an end as an event, but a blocked thread gets no events, so it
+ * polls.
  *
- * Invariant: the children of a thread have ended before it has.
+ * Invariant: a thread's children have all ended by the time that it has ended.
  */
 
 import { isDead, markDead, parentOf } from "./thread-records.ts";

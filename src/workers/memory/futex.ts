@@ -71,8 +71,8 @@ export function lockOrTakeOver(
 }
 
 /**
- * Decides what becomes of a lock whose owner has died. `held` is its value. Returns whether the caller holds
- * it now.
+ * Decides what becomes of a lock whose owner has died. `lockWord` is its value. Returns whether the caller holds it
+ * now.
  */
 type OnOwnerDeath = (words: Int32Array, at: number, lockWord: number, mine: number) => boolean;
 
@@ -119,7 +119,8 @@ function lockContended(
       // A thread that must not block can only check again.
       const changed = mayBlock && Atomics.wait(words, at, lockWord | 1, PROBE_MS) !== "timed-out";
       if (changed) continue;
-      // The owner may itself wait for the lock of a child of this thread.
+      // A deadlock is possible here: the owner may be waiting for a lock held by a dead child of this thread. So mark
+      // such children as dead.
       markEndedChildren(words);
       if (!hasDied(words, lockWord >> 1)) continue;
       if (onOwnerDeath(words, at, lockWord | 1, mine)) return TAKEN_OVER;

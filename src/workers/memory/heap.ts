@@ -2,15 +2,19 @@
  * The memory that all threads of a process share: one SharedArrayBuffer. An address is the index of a 32-bit
  * word and means the same on every thread.
  *
+ * This file is its allocator. Taking a global lock for every message would be slow, so each thread keeps a *free
+ * list* for each size of small block, and refills or empties it in batches.
+ *
  * Invariants:
  * - Address 0 means "none". Every block begins at a multiple of 16 words, a cache line, so two threads'
  *   blocks never share one.
  * - The size never changes, so one view reaches every address for good. The platform assigns pages when they
  *   are first written, so unused memory costs only address space.
- * - A free block is either in the stock of a thread or free in its segment (segments.ts), which is protected
- *   by LOCK. Stocks are consistent after each step. If a thread dies, its stocks are returned, and at most
- *   the one block that it was moving is lost.
- * - A published string is in a block that is never freed, so only a few small ones are published.
+ * - A free block is either in the free list of a thread or free in its segment (segments.ts), which is protected by
+ *   LOCK. Free lists are consistent after every write. If a thread dies, its free lists are returned, and at most the
+ *   one block that it was moving is lost.
+ * - `publish` stores a string for all threads to read. Its block is never freed, so it is only for a few small
+ *   strings.
  * - The last two segments are reserves: one for waits, and one for notices. So a thread can still wait when
  *   memory is full, and learns of a death however many goroutines wait.
  */
@@ -31,15 +35,13 @@ import {
 
 const LOCK = 1;
 
-/** The class of the largest blocks that are kept in stocks. */
+/** The class of the largest blocks that are kept in free lists. */
 const LARGEST_KEPT = 10;
-/**
- * The number of blocks in a full stock; smaller for blocks above 1 KiB. Half of a stock is moved at a time.
- */
+/** The number of blocks in a full free list; fewer for blocks above 1 KiB. Half of a list is moved at a time. */
 const FREE_LIST_BLOCKS = 32;
 const LARGE_FREE_LIST_BLOCKS = 8;
 const LARGEST_IN_LONG_FREE_LIST = 8;
-/** The size of a stock: the number of blocks and their addresses, rounded up to whole cache lines. */
+/** The size of a free list, which holds a count and the addresses of its blocks, rounded up to whole cache lines. */
 const FREE_LIST_WORDS = 48;
 const FREE_LISTS_WORDS = (LARGEST_KEPT - SMALLEST + 1) * FREE_LIST_WORDS;
 
@@ -83,7 +85,7 @@ export class SharedHeap {
   readonly pacer: Pacer;
   readonly #segments: Segments;
   readonly #largestKept: number;
-  // The address of this thread's stocks, which are ordered by the class of their blocks.
+  // The address of this thread's free lists, which are ordered by the class of their blocks.
   readonly #freeLists: number;
 
   /**
@@ -133,7 +135,7 @@ export class SharedHeap {
     return this.#takeOrThrow(words, this.#segments.end);
   }
 
-  /** Frees a notice that any thread has allocated. It may be from a reserve, so it does not go into the stock. */
+  /** Frees a notice that any thread has allocated. It may be from a reserve, so it does not go into a free list. */
   freeNotice(at: number): void {
     this.#lock();
     this.#segments.giveBack(at);
@@ -157,7 +159,7 @@ export class SharedHeap {
     if (count >= maxInFreeList(size)) this.#giveBack(freeList, count >> 1);
   }
 
-  /** Frees the stocks of a dead thread, whose record is at `record`. */
+  /** Frees the blocks in the free lists of a dead thread, whose record is at `record`. */
   reclaim(record: number): void {
     const { words } = this;
     const freeLists = words[record + FREE_LISTS] as number;
@@ -243,7 +245,7 @@ export class SharedHeap {
     this.#lock();
     for (let left = amount; left > 0; left--) {
       const count = words[freeList] as number;
-      words[freeList] = count - 1; // first: a block in a stock counts as in use
+      words[freeList] = count - 1; // first: a block in a free list counts as in use
       this.#segments.giveBack(words[freeList + count] as number);
     }
     unlock(words, LOCK);

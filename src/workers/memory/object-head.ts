@@ -35,8 +35,8 @@ export const REFERENCES_WORD: number = -2;
 export const KIND_WORD: number = -1;
 
 /**
- * The size of one part of a thread's list: the address of the next part, then places that contain an address
- * or 0.
+ * A thread's list of handles is a chain of parts of this size. The first word of a part is the address of the next
+ * part. Each other word is the address of an object, or 0.
  */
 export const HANDLES_PART_WORDS = 64;
 

@@ -20,7 +20,7 @@ export class Pacer {
   /** Called when a collection is due. */
   onDue: () => void = () => {};
   readonly #capacity: number;
-  /** The least use since the last collection was due. */
+  /** The lowest number of bytes in use since the last collection was due. */
   #low = 0;
   #fullSinceMs = Number.NEGATIVE_INFINITY;
 
@@ -38,7 +38,10 @@ export class Pacer {
     this.onDue();
   }
 
-  /** Records that an allocation has failed. The use cannot grow then, but the garbage still can. */
+  /**
+   * Records that an allocation has failed. Full memory cannot grow, so `note` would never ask for a collection,
+   * although more of the memory may have become garbage.
+   */
   noteFull(): void {
     const nowMs = performance.now();
     if (nowMs - this.#fullSinceMs < FULL_INTERVAL_MS) return;

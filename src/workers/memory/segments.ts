@@ -1,6 +1,9 @@
 /**
- * The segment table, which records the use of shared memory. Memory is divided into segments of equal size. A
- * segment is free, contains blocks of one size, or is part of a run of segments that forms one large block.
+ * The lower layer of the allocator (heap.ts), which records which parts of shared memory are in use.
+ *
+ * Memory is divided into *segments* of equal size. A segment is free, or contains blocks of one size, or is part of a
+ * *run*: consecutive segments that form one large block. The size of a block within a segment is a power of two, and
+ * its *class* is the log2 of that size in words.
  *
  * Invariants:
  * - All methods are called under the lock of the heap. The getters need no lock.
@@ -24,9 +27,7 @@ const FIRST_WITH_ROOM = 16;
 /** The start of the table, which has one entry per segment. */
 const TABLE = 64;
 
-/**
- * The words of an entry. First FREE, RUN, IN_RUN, or the class of the blocks: log2 of their size in words.
- */
+/** The words of an entry. CLASS is FREE, RUN, IN_RUN, or the class of the segment's blocks. */
 const CLASS = 0;
 /** The number of blocks in use. For a run, the number of its segments. */
 const COUNT = 1;

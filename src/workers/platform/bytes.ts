@@ -1,6 +1,7 @@
 /**
- * Conversions between strings and bytes, by the fastest way that the platform has, and the Buffer of Node, Bun and Deno.
- * That arrives as a Buffer if the receiving platform has one, else as a Uint8Array.
+ * Converts between strings and bytes, and copies bytes, in the fastest way that the platform has. It also handles the
+ * Buffer of Node, Bun and Deno: a Buffer that is sent arrives as a Buffer if the receiver has that class, and
+ * otherwise as a Uint8Array.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";

@@ -1,6 +1,6 @@
 /**
- * Questions to the platform's structured clone. Which objects it can copy or transfer differs between platforms and
- * their versions, so we ask it instead of keeping a list of classes.
+ * Finds out whether structured clone can copy or transfer an object. That differs between platforms and their
+ * versions, so we ask it instead of keeping a list of classes.
  *
  * Structured clone checks the transfer list, then reads the value, and only then moves anything (HTML, 2.7.7,
  * "StructuredSerializeWithTransfer"). A value whose last part throws when it is read therefore makes a dry run.
@@ -47,7 +47,7 @@ export function tryCloning(object: object): { readonly isPlain: boolean } | stri
   }
 }
 
-/** Returns the message of an error of structured clone, as a clause. */
+/** Returns the message of a structured clone error without its final period, for use inside another sentence. */
 export function reasonOf(error: unknown): string {
   return String(Object(error).message).replace(/\.$/, "");
 }

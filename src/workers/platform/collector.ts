@@ -1,7 +1,8 @@
 /**
- * Brings about a full garbage collection on this thread. JavaScript has no standard function for that, but every engine counts the
- * bytes of ArrayBuffers, and collects when they grow. So this allocates large buffers, the ballast, until a marker object
- * has been collected. The buffers are never written, so they cost address space but no physical memory.
+ * Forces a full garbage collection on this thread, so that unused handles release their shared memory
+ * (memory/pacer.ts). JavaScript has no standard function for that, but every engine counts the bytes of ArrayBuffers,
+ * and collects when they grow. So this allocates large buffers, the ballast, until a marker object has been
+ * collected. The buffers are never written, so they cost address space but no physical memory.
  */
 
 import { attempt } from "../../runtime/platform/host.ts";

@@ -1,4 +1,7 @@
-/** The start and end of threads: in Node, in a browser, or by the program's own worker script. */
+/**
+ * Starts worker threads and reports their end. Node, browsers and a bundled program's own worker script
+ * (src/worker.ts) each do this differently, and this file gives them one interface.
+ */
 
 import { workerEnds, workerStarts } from "../../runtime/diagnostics/diagnostics.ts";
 import { noteWorkerOutput } from "../../runtime/platform/exit.ts";
@@ -80,7 +83,7 @@ function watchNodeWorker(worker: NodeWorker, onEnd: (end: HostEnd) => void): Hos
     failure = error;
   });
   worker.on("exit", (status) => onEnd({ error: failure, status }));
-  // Unless the program has started the worker to read that itself.
+  // Watch the worker's standard error, unless the program started the worker in order to read that stream itself.
   if (attempt(() => worker.stderr.readableFlowing) === true)
     worker.stderr.on("data", noteWorkerOutput);
   worker.unref?.();
@@ -96,7 +99,7 @@ const EXIT_STATUS = "goroutine-kit/exit-status";
 
 /**
  * Sends a Web Worker its initial data, and watches it. An error does not end such a worker, and its end causes no
- * event, so the worker announces that in a message.
+ * event, so the worker reports its end in a message.
  *
  * @param unloaded the reason to give for an error without a message, which means that the script did not load.
  */
@@ -135,7 +138,8 @@ function beginWebWorker(
 function unref(worker: WebWorker): void {
   if (worker.unref !== undefined) return worker.unref();
   if (!("Deno" in globalThis)) return;
-  // Deno has the ability only as a method under a symbol without a name, which takes whether to keep the process alive.
+  // Deno's Worker has no `unref`, only a method keyed by a symbol without a description. Its argument says whether to
+  // keep the process alive.
   const symbols = Object.getOwnPropertySymbols(Object.getPrototypeOf(worker));
   const setRef = symbols.find(({ description }) => description === undefined);
   if (setRef !== undefined) attempt(() => Reflect.get(worker, setRef).call(worker, false));

@@ -1,4 +1,7 @@
-/** The lifetime of this thread's event loop. */
+/**
+ * Keeps this thread's event loop alive while it waits for another thread. Node ends a thread whose loop has nothing
+ * pending, and `Atomics.waitAsync` does not count as pending. So a wait switches on a timer that does nothing.
+ */
 
 import { realTimer } from "../../runtime/platform/host.ts";
 import { macrotask } from "../../runtime/platform/tasks.ts";
@@ -9,7 +12,7 @@ import { node } from "./node.ts";
 const setInterval = realTimer("setInterval");
 const setTimeout = realTimer("setTimeout");
 
-/** Keeps the process alive while it is on, until the platform has delivered something. */
+/** Keeps the process alive while it is on. It is for waits on the platform, such as for a message on a port. */
 export class Hold {
   #handle: { ref?: () => void; unref?: () => void } | null = null;
   #isOn = false;
@@ -58,13 +61,13 @@ export class KeepAlive {
   }
 }
 
-/** The number of turns of the event loop that include one with a look at the ports. */
+/** The number of event loop iterations after which the loop has polled its ports at least once. */
 const OUTPUT_ITERATIONS = 2;
 let iterationsLeft = 0;
 
 /**
- * Keeps the event loop alive until it has looked at its ports once more. A worker prints through a port that keeps nothing
- * alive, and an answer in shared memory can overtake what it has printed.
+ * Keeps the event loop alive until it has polled its ports once more. A worker prints through a port that keeps
+ * nothing alive, and an answer in shared memory can overtake what it has printed.
  */
 function stayForOutput(): void {
   if (node === undefined) return;

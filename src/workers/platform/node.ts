@@ -1,5 +1,6 @@
 /**
- * Node's objects, which Bun and Deno have too and browsers lack, and its extras for MessagePorts.
+ * Access to Node's built-in modules, which Bun and Deno have too and browsers lack. This includes Node's extra
+ * functions for MessagePorts, which let a blocked thread read its messages.
  *
  * Invariant: in src/workers, only the files of this folder depend on the platform. No public type refers to this
  * file, whose declarations need the types of Node.

@@ -1,4 +1,4 @@
-/** Shared memory, and waits on it, where the platform has only a part of them. */
+/** Feature tests for shared memory, and a fallback for platforms that lack `Atomics.waitAsync`. */
 
 import { attempt, realTimer } from "../../runtime/platform/host.ts";
 

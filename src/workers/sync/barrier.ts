@@ -2,8 +2,8 @@
  * The algorithm of shared barriers: Python's threading.Barrier, as steps of a shared monitor.
  *
  * Invariants:
- * - COUNT threads have arrived in this round, and all of them wait. The last one to arrive ends the round and
- *   all waits in one step.
+ * - COUNT threads have arrived in this generation, and all of them wait. The last one to arrive ends the generation
+ *   and all waits in one step.
  * - A broken barrier has no waiters and stays broken until it is reset.
  */
 
@@ -56,7 +56,7 @@ export function reset(words: Int32Array, barrier: number): number {
 }
 
 /**
- * Breaks the barrier if a thread died while it waited there, since the next round could never be complete.
+ * Breaks the barrier if a thread died while it waited there, since the next generation could never be complete.
  */
 export function recoverBarrier(
   words: Int32Array,

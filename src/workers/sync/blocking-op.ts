@@ -1,14 +1,20 @@
 /**
- * Operations that may have to wait at a monitor. Async functions, generators and blocking calls all take
- * their steps through here.
+ * Operations on shared objects that may have to wait, such as a send or a lock.
+ *
+ * A step (monitor.ts) only says whether the caller must wait. How to wait depends on the caller: an async function
+ * needs a promise (`enter`), a generator goroutine must be parked (`perform`), and a `Sync` method blocks its thread
+ * (`block`). BlockingOp implements all three, with cancellation and timeouts, for any step.
+ *
+ * Two kinds of waiter appear here. `waiter` is the address of a shared waiter, which other threads see. `w` and `g`
+ * are the runtime's waiters, which resume a goroutine on this thread.
  *
  * Invariants:
  * - The request is in a shared waiter (shared-waiter.ts). The operation owns it and puts it back at its end.
  * - An operation ends once: with the outcome of its step, or cancelled. If another thread has completed it
  *   first, cancelling has no effect.
  * - If the death of a thread has broken the monitor, the operation fails with WorkerDiedError.
- * - A waiting goroutine is also in a queue of its own thread. Reports use that queue to name the wait. It
- *   also refers to the handle, which keeps the shared object alive.
+ * - A waiting goroutine is also in a queue of its own thread. Reports use that queue to name the wait. The queue also
+ *   refers to the handle, which keeps the shared object alive.
  */
 
 import { type Cancel, rejectionIfAborted, signalOf } from "../../runtime/cancellation/cancel.ts";
@@ -96,8 +102,8 @@ export class BlockingOp<T> {
   readonly #monitor: number;
   readonly #queue: WaitQueue;
   readonly #rules: OpRules<T>;
-  // The last result and its promise. A lock has the same result each time, and making a promise takes as long
-  // as a step.
+  // The last result and its promise, which is reused if the next result is the same, as `undefined` is for every
+  // send. Making a promise takes as long as a step.
   #result: T | undefined = undefined;
   #promise: Promise<T> = READY as Promise<T>;
 
@@ -152,7 +158,8 @@ export class BlockingOp<T> {
     }
     try {
       const result = this.#end(waiter, outcome, limits);
-      // A promise waits anyway. If it were postponed, its rejection would have no handler meanwhile.
+      // When the time slice is over, postpone the result. A result that is a promise is not postponed: the caller
+      // waits for it anyway, and its rejection would have no handler meanwhile.
       if (!proceed() && !(result instanceof Promise)) return postponedPromise(result);
       if (this.#rules.arrival !== undefined) return Promise.resolve(result);
       if (result !== this.#result) {
@@ -298,7 +305,7 @@ export class BlockingOp<T> {
         leave(() => {
           throw signal.reason;
         }, nobodyElse);
-        // The same cancellation may be about to end the waits behind this one.
+        // Serve the waiters behind this one only after the cancellation batch, which may be about to cancel them too.
         const { withdrawn } = this.#rules;
         if (withdrawn !== undefined)
           afterCancelBatch(() => attempt(this.#agent.thread, this.#monitor, withdrawn, 0));

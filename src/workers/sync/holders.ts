@@ -1,6 +1,6 @@
 /**
- * Holders record how much of a shared lock or semaphore each thread holds, so that it can be released if the
- * thread dies.
+ * A *holder* is a small record of how much of a shared lock or semaphore one thread holds, so that this amount can be
+ * released if the thread dies.
  *
  * Invariants:
  * - A monitor has a list of holders, one per thread that uses it, protected by the lock of the monitor. They

@@ -7,12 +7,17 @@
  * entry (shared-waiter.ts). It completes the request, refuses it, or returns the queue to wait in. A waiting
  * request is completed later by the step of another thread. A step can end waits by `wake`.
  *
+ * For example, thread B runs the step `lockMutex` on a locked mutex. The step returns the address of the mutex's
+ * queue, so `begin` adds B's waiter to it. Later, thread A runs `unlockMutex`, which makes B the owner and calls
+ * `wake`. After releasing the monitor's lock, A delivers the waiter to B (waiting/parker.ts).
+ *
  * Invariants:
  * - The lock is held for a few dozen instructions, and never while waiting for a goroutine.
  * - A woken waiter already has what it waited for. It was handed over under the lock, so no other thread can
  *   take it.
  * - Waiters are delivered after the lock was released, so that they do not contend for it.
- * - All words except LOCK are accessed only under the lock, so they need not be atomic.
+ * - All words except LOCK are changed only under the lock, so steps need no atomic operations. A getter such as a
+ *   channel's `len` reads without the lock, and may be out of date.
  * - If a thread dies while it holds the lock, the monitor is broken: all later operations on it end with
  *   DIED.
  */
@@ -114,7 +119,7 @@ export function leave(words: Int32Array, monitor: number): void {
 }
 
 /**
- * Takes a step if that is possible without waiting. Returns its outcome, or WAITS if it would have to wait.
+ * Runs a step if that is possible without waiting. Returns its outcome, or WAITS if it would have to wait.
  */
 export function attempt(t: Thread, monitor: number, step: Step, entry: number): number {
   if (!enter(t, monitor)) return DIED;
@@ -124,8 +129,8 @@ export function attempt(t: Thread, monitor: number, step: Step, entry: number): 
 }
 
 /**
- * Takes a step for the request in the first entry of `waiter`. Returns its outcome, or WAITS if the waiter is
- * now in a queue. It will be delivered once the wait has ended; `outcomeOf` then returns the outcome.
+ * Runs a step for the request in the first entry of `waiter`. Returns its outcome, or WAITS if the waiter is now in a
+ * queue. It will be delivered once the wait has ended; `outcomeOf` then returns the outcome.
  */
 export function begin(t: Thread, monitor: number, step: Step, waiter: number): number {
   const { words } = t;
@@ -148,8 +153,8 @@ export function outcomeOf(words: Int32Array, waiter: number): number {
 }
 
 /**
- * Cancels a wait. Returns false if it has ended already and will be delivered. The step `withdrawn` wakes
- * those that waited only because of this waiter.
+ * Cancels a wait. Returns false if it has ended already and will be delivered. The step `withdrawn` wakes any waiters
+ * that this one was holding up, such as readers behind a cancelled writer.
  */
 export function withdraw(
   t: Thread,

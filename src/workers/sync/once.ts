@@ -42,7 +42,7 @@ export function leaveOnce(words: Int32Array, once: number): number {
   return DONE;
 }
 
-/** Passes the turn to the next waiter if the thread `dead`, which has died, was running its function. */
+/** If the thread `dead` died while running its function, lets the next waiter run its own. */
 export function recoverOnce(words: Int32Array, once: number, dead: number): void {
   if (words[once + STAGE] !== RUNNING || words[once + RUNNER] !== dead) return;
   const next = dequeue(words, once + WAITING);

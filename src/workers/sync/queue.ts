@@ -41,7 +41,7 @@ export const SHUT = -1;
 /** The outcome of a `taskDone` without a `put`. */
 export const TOO_MANY_DONE = -2;
 
-/** Puts a cell, whose address is the requested amount. */
+/** Adds a cell to the queue. The request carries the cell's address in its amount. */
 export function put(words: Int32Array, queue: number, entry: number): number {
   if (words[queue + IS_SHUT] !== 0) return SHUT;
   const cell = amountOf(words, entry);

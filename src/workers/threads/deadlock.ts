@@ -1,14 +1,17 @@
 /**
- * Detects deadlocks among the threads of a process, that is, that all of them wait for each other (waiting/idle.ts).
+ * Detects a deadlock of the whole process, in which every thread waits for another (waiting/idle.ts).
  *
- * When all threads have slept for a while, each one finds out whether it is idle. A thread that blocks is
- * idle. A thread with an event loop stops keeping the loop alive on behalf of other threads. If the loop has
- * anything else to wait for, such as a timer or a socket, it goes on. Otherwise it runs empty, so the thread is
- * idle, and keeps the loop alive again. A thread that has become idle asks the next one.
+ * On one thread, a deadlock shows as an event loop that runs empty. With several, a goroutine that waits for another
+ * thread keeps its loop alive, so no loop ever runs empty and the process would hang.
  *
- * The main thread comes last: the process ends only with it, and its program may listen for an empty loop. If
- * all others are idle, the main thread lets its loop stay empty or, if it blocks, reports a deadlock as if its
- * loop had run empty.
+ * So when all threads have slept for a while, each one finds out whether it is idle. A blocked thread is idle. A
+ * thread with an event loop *probes*: it stops keeping the loop alive on behalf of other threads. If the loop has
+ * anything else to wait for, such as a timer or a socket, it goes on. Otherwise it runs empty, so the thread marks
+ * itself as idle and keeps the loop alive again. It then asks the next thread to do the same.
+ *
+ * The main thread comes last, because the process ends with it, and its program may listen for an empty loop. If all
+ * others are idle, the main thread lets its loop stay empty or, if it is blocked, reports a deadlock as if its loop
+ * had run empty.
  *
  * Invariants:
  * - A loop stays empty only if all threads are idle for good.
@@ -169,7 +172,7 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     else this.#probe();
   }
 
-  // Tries whether the loop runs empty.
+  // Stops keeping the loop alive for other threads, to see whether it runs empty.
   #probe(): void {
     if (!hasEmptyLoopEvent) return; // this thread would end
     if (!this.#listensForEmpty) onLoopEmpty(() => this.#ranEmpty());
@@ -178,8 +181,8 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     KeepAlive.areIdle = true;
   }
 
-  // Ignores the event if this thread was not trying, or if nothing here waits for another thread. A thread that waits
-  // for the timeout of an AbortSignal is not idle, although Node does not keep the loop alive for it.
+  // Ignores the event if this thread was not probing, or if nothing here waits for another thread. A thread that
+  // waits for the timeout of an AbortSignal is not idle, although Node does not keep the loop alive for it.
   #ranEmpty(): void {
     if (this.#isProbing && KeepAlive.isAnyOn && !staysForTimeout()) this.#staysAlive();
   }
@@ -241,7 +244,8 @@ class DeadlockDetector implements Sleeper, LoopSleeper {
     if (ask(this.#words, record, question)) notify(this.#agent, record);
   }
 
-  // Answers a pending question. Returns whether the question was if this thread is idle.
+  // Answers a pending question. Returns true if it was IDLE_QUERY, which is left to the caller. `how` says where this
+  // thread is blocked, and is empty if it is not.
   #answer(how: string): boolean {
     const question = takeQuestion(this.#words, this.#own);
     if (question === REPORT_QUERY) this.#reportStacks(how);

@@ -62,7 +62,9 @@ export function disposeParcel({ transferList }: Parcel): void {
   if (resources.length > 0) dispose(resources);
 }
 
-/** The weight of a port or a file, at which about a hundred abandoned ones cause a garbage collection. */
+/**
+ * The size that a port or a file counts as, chosen so that about a hundred abandoned ones cause a garbage collection.
+ */
 const RESOURCE_BYTES = 2 ** 21;
 
 /** The size of the objects that a parcel moves. */

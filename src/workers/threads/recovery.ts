@@ -1,5 +1,7 @@
 /**
- * Cleans up after a thread that has died. This is done by the thread that started it; see waiting/death.ts.
+ * Cleans up after a thread that has died. It may have held mutexes, waited in queues and owned memory, and other
+ * threads would wait for those forever. The thread that started it releases them on its behalf; see also
+ * waiting/death.ts.
  *
  * Invariants:
  * - Afterwards, the dead thread is in no queue and has no locks and no references. Whatever it held has
@@ -40,7 +42,7 @@ interface Rule {
    * there were.
    */
   readonly recover?: (words: Int32Array, monitor: number, dead: number, waits: number) => void;
-  /** The queue whose requests are values. They are freed with their waits. */
+  /** The queue whose entries hold values to send. These values are freed when the dead thread's waits are removed. */
   readonly values?: number;
 }
 

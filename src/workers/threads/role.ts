@@ -1,7 +1,10 @@
 /**
- * Roles of worker threads. A role consists of a name, a function that runs on every thread started in that
- * role, and the module that declares them. A new thread imports that module, which finds the role in the
- * thread's initial data and runs the function.
+ * Starts worker threads, and tells a new thread what to run. A pool worker, an OsThread and a worker of a
+ * ProcessPoolExecutor each need different code, and a function cannot be sent to a thread.
+ *
+ * So each kind is declared as a *role*: a name, a function, and the module that declares them. A new thread imports
+ * that module. When the declaration runs there, it finds its name in the thread's initial data, and runs the
+ * function.
  *
  * Invariants:
  * - A module declares its role while it is evaluated, on every thread.

@@ -3,19 +3,25 @@
  * `terminate` or because it runs out of memory. At that moment it may hold the lock of a monitor, or have
  * ended a wait without having delivered the waiter.
  *
+ * Suppose that B waits to receive. A sender on thread A ends B's wait by compare-and-swap, and is terminated before
+ * it can wake B. Nobody else can end that wait now, so B would sleep forever. Instead, every thread is told of A's
+ * death. B finds A's number in its waiter, and finishes the wait itself.
+ *
  * Terms:
  * - A lock is broken if its owner died while holding it. The guarded state may be half changed, so nobody can
  *   lock it again.
  * - A wait is lost if nobody will ever end it or deliver its waiter. Either the waiter is in a queue whose
  *   lock is broken, or it was committed by a thread that died before delivering it.
- * - An ended wait has an outcome if the thread that ended it has released the lock since.
+ * - A lost wait still has a valid outcome if the thread that ended it released the lock before dying, because its
+ *   step was complete by then.
+ * - A notice is a message to a thread, delivered in the same way as a waiter.
  *
  * Invariants:
  * - The thread that started the dead one cleans up after it (../threads/recovery.ts) and delivers a notice to every
  *   thread. Each thread then ends its own lost waits, with their outcome or else with DIED. So no wait stays
  *   lost, and no thread touches the waits of another living thread.
- * - A notice names the dead thread, and arrives after everything that this thread has delivered. Whatever is
- *   missing by then will never be delivered. The notice of another death says nothing about that.
+ * - A notice names the dead thread, and arrives after everything that the dead thread delivered. Whatever is missing
+ *   by then will never be delivered. The notice of another death says nothing about that.
  * - A thread that waits for a lock regularly checks whether the owner has died.
  * - A lost wait is ended by the same compare-and-swap as any other, so it ends once.
  */
@@ -46,7 +52,8 @@ export function endIfLost(words: Int32Array, waiter: number, dead: number): bool
   return isLost;
 }
 
-// The waiter may own a lock by now, which nobody else would release.
+// Reports whether the dead thread completed its step. If so, the outcome must be kept: it may have handed the waiter
+// a mutex, which nobody would release if the wait failed with DIED.
 function hasOutcome(words: Int32Array, waiter: number, state: number): boolean {
   return state !== ARMED && !breakIfDead(words, lockOf(queueOfWinner(words, waiter, state)));
 }

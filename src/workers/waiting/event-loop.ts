@@ -2,6 +2,10 @@
 /**
  * Lets the goroutines of a thread wait for deliveries from other threads while its event loop goes on.
  *
+ * `Atomics.waitAsync` alone would do, but waking a sleeping thread is slow (adaptive-spin.ts). So the loop first
+ * checks for deliveries (parker.ts) after the current microtasks, and spins briefly. If recent waits were short, it
+ * goes on checking between macrotasks, which is called a long spin. Only then does it fall asleep in `waitAsync`.
+ *
  * Invariants:
  * - While a goroutine waits, no delivery is missed. Either a check is due, after the current microtasks or,
  *   during a long spin, in the next macrotask; or the loop has marked itself as asleep and a `waitAsync` on its
@@ -28,10 +32,10 @@ import type { Thread } from "./thread.ts";
 /** The time for which an idle thread blocks before its event loop sleeps. */
 const IDLE_BLOCK_MS = 5;
 
-/** The maximum delay of timers and I/O before it blocks again. */
+/** An idle thread that keeps blocking lets timers and I/O run once this much time has passed. */
 const SLICE_MS = 5;
 
-/** Receives the sleeps of an event loop. */
+/** Is told when the event loop falls asleep and wakes. The deadlock detector implements it. */
 export interface LoopSleeper {
   /** The loop has nothing to do until another thread delivers something or the platform has an event. */
   loopFellAsleep(): void;
@@ -39,7 +43,7 @@ export interface LoopSleeper {
   loopWoke(): void;
 }
 
-/** A wait: the function to call at its end, and whether it leaves the process free to end. */
+/** A wait in progress: the function to call at its end, and `isUnref` if it does not keep the process alive. */
 interface Waiting {
   readonly onDelivered: () => void;
   readonly isUnref: boolean;

@@ -4,6 +4,10 @@
  *
  * A thread is idle while it sleeps and only a delivery by another thread can wake it.
  *
+ * Reading each thread's idle mark once is not enough. Suppose that the checker sees A idle. Then B wakes A and
+ * becomes idle itself, and the checker sees B idle. Both looked idle, but A is running. So each sleep has a new
+ * number, and the checker reads all marks twice.
+ *
  * Invariants:
  * - Only the thread itself marks itself as idle, before it sleeps, with a number that it has never used
  *   before. When it wakes, it removes the mark before it takes what was delivered. An idle thread delivers
@@ -17,7 +21,13 @@
 import { ANSWER, BLOCKED, IDLE, QUESTION } from "../memory/thread-records.ts";
 import { hasReady } from "./parker.ts";
 
-/** No question; "are you idle?"; "what are your goroutines doing?", before the process ends; the same after a deadlock. */
+/**
+ * What one thread can ask another:
+ * - 0: nothing.
+ * - IDLE_QUERY: check whether you are idle.
+ * - REPORT_QUERY: report what your goroutines are doing, before the process ends.
+ * - DEADLOCK_QUERY: the same, after a deadlock.
+ */
 export type Question = 0 | 1 | 2 | 3;
 const NONE = 0;
 export const IDLE_QUERY = 1;
@@ -64,8 +74,8 @@ function idleSleep(words: Int32Array, record: number): number {
 }
 
 /**
- * Asks a thread a question. Returns false if the same or a later one (see Question) is pending already, which is
- * answered instead. Otherwise the caller must deliver something to the thread.
+ * Asks a thread a question. Returns false if a question with the same or a higher number is already pending; that one
+ * is answered instead. Otherwise the caller must deliver something to the thread.
  */
 export function ask(words: Int32Array, record: number, question: Question): boolean {
   for (;;) {

@@ -1,7 +1,10 @@
 /**
- * Parks and wakes threads. The record of each thread (thread-records.ts) has a word READY, the stack of the
- * waiters that were delivered to it. The thread sleeps on that word as its futex. (One futex per channel
- * would not work: `Atomics.waitAsync` cannot be cancelled.)
+ * Puts threads to sleep and wakes them.
+ *
+ * A thread may have goroutines waiting on many shared objects at once. One futex per object would not work, because
+ * `Atomics.waitAsync` cannot be cancelled. So each thread sleeps on a single word of its record (thread-records.ts),
+ * READY, which is the head of a stack of waiters. To *deliver* a waiter is to push it onto that stack, and to wake
+ * the thread if it sleeps.
  *
  * Invariants:
  * - A thread sleeps only while READY is 0. It sets ASLEEP before it checks READY for the last time, and the

@@ -4,6 +4,11 @@
  * of a head and an entry for each queue that it is in. An entry holds the request: a value to send, or an
  * amount and its requester. A received value replaces the request.
  *
+ * A waiter is *armed* while it waits. To *commit* an entry is to end the wait in favour of that entry. Suppose that a
+ * select waits on two channels, and two threads send on them at the same moment. Each holds a different lock, and
+ * each tries to change STATE from ARMED. One succeeds and hands over its value. The other drops the entry and looks
+ * for another receiver.
+ *
  * Invariants:
  * - The first thread that moves STATE from ARMED ends the wait; nobody changes it after that. So one
  *   compare-and-swap decides among all entries in all queues. The waiter's own thread cancels by the same
@@ -31,7 +36,7 @@ export const OUTCOME = 3;
 
 const HEAD_WORDS = 4;
 
-/** The words of an entry. First its neighbours in the queue. */
+/** The words of an entry. LATER and EARLIER link it to its neighbours in the queue. */
 export const LATER = 0;
 export const EARLIER = 1;
 /** The queue that contains the entry. Negative once it has left that queue. */

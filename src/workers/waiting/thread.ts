@@ -1,8 +1,12 @@
 /**
- * A thread's own view of itself in shared memory: its number, its record and its waiters.
+ * The waiting state of one OS thread: its number, its record in shared memory, and its waiters.
+ *
+ * When another thread ends one of this thread's waits, it *delivers* the waiter (parker.ts). This class collects
+ * those deliveries. It also implements blocking calls such as `recvSync`, which spin for a moment and then sleep
+ * until their waiter is delivered. Waits that do not block are in event-loop.ts.
  *
  * Invariants:
- * - A thread has its own stock of waiters. Taking one and putting it back does not touch shared words.
+ * - A thread has its own free list of waiters. Taking one and putting it back does not touch shared words.
  * - A delivered waiter goes to the goroutine that blocks for it or else to `onReady`, once.
  */
 
@@ -13,7 +17,7 @@ import { endIfLost } from "./death.ts";
 import { hasReady, sleep, takeReady } from "./parker.ts";
 import { NEXT, OUTCOME, waiterWords } from "./shared-waiter.ts";
 
-/** Receives the long sleeps of a thread that blocks. */
+/** Is told when a blocked thread has slept for a long time. The deadlock detector implements it. */
 export interface Sleeper {
   /** The length of a long sleep, in milliseconds. */
   readonly longMs: number;
@@ -69,7 +73,7 @@ export class Thread {
     this.readySpins = spins.ready;
   }
 
-  /** Takes a waiter with that many entries from the stock, or makes one. */
+  /** Takes a waiter with that many entries from the free list, or makes one. */
   waiter(entries = 1): number {
     const spare = this.#spare;
     if (entries === 1 && spare !== 0) {
@@ -80,8 +84,8 @@ export class Thread {
   }
 
   /**
-   * Returns a waiter to the stock. It must not be in any queue, and must have been delivered, cancelled or
-   * never armed.
+   * Returns a waiter to the free list. It must not be in any queue, and must have been delivered, cancelled or never
+   * armed.
    */
   putBack(waiter: number, entries = 1): void {
     if (entries === 1 && this.#spare === 0) {
@@ -148,7 +152,7 @@ export class Thread {
     return false;
   }
 
-  // Spins for long if that is due. Returns whether anything was delivered.
+  // Spins for LONG_SPIN_MS if adaptive-spin.ts advises it. Returns whether anything was delivered.
   #spinLong(): boolean {
     if (this.readySpins === 0 || !this.spin.isDue) return false;
     // Uses the real clock even in a simulation, since a wake-up takes real time.

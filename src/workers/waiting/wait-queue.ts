@@ -5,8 +5,8 @@
  * Invariants:
  * - A queue and its entries are accessed only under the lock of the object that the queue belongs to.
  * - The order is FIFO. Adding, taking the first and removing are O(1).
- * - A queue may contain entries whose waits have ended elsewhere, or whose threads have died. Whoever comes
- *   across one removes it.
+ * - A queue may contain entries whose waits have ended elsewhere, or whose threads have died. Any thread that finds
+ *   such an entry removes it.
  */
 
 import {

@@ -1,7 +1,8 @@
 /**
- * Attachments: the parts of a value that cross beside its packed bytes. These are shared objects, which cross
- * as their addresses, and objects that only the platform can carry. This file also declares what carries
- * them.
+ * Attachments: the parts of a value that cannot be packed into bytes, and so cross beside them. There are two kinds.
+ * Shared objects cross as their addresses. Objects that only `postMessage` can carry, such as a MessagePort, cross
+ * together as one *transfer*. This file also declares the interfaces that move each kind, which handles.ts and
+ * threads/transfers.ts implement.
  *
  * Invariants:
  * - An address from `depart` comes with one reference to the object, which is given up once, by `arrive` or
@@ -13,7 +14,10 @@
 
 /** Carries shared objects. */
 export interface SharedObjects {
-  /** Returns the address of `value` with a reference for the journey; 0 if `value` is not a shared object. */
+  /**
+   * Returns the address of `value`, and adds a reference for the time in transit. Returns 0 if it is not a shared
+   * object.
+   */
   depart(value: object): number;
   /** Reports whether `value` is a shared object. */
   has(value: object): boolean;

@@ -32,7 +32,7 @@ const tagOf = (value: object): string => Object.prototype.toString.call(value).s
 /** Returns the kind of a built-in object; undefined for any other. */
 export function builtInKind(value: object): BuiltIn | undefined {
   if (ArrayBuffer.isView(value)) return "view";
-  // An instance of this realm is asked through its own members, so that a subclass or a proxy may replace them.
+  // For an instance of this realm, use the object's own member, so that a subclass or a proxy may override it.
   for (const [Class, member, kind] of CLASSES) {
     if (value instanceof Class) return works(value, member, value) ? kind : undefined;
   }

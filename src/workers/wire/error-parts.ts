@@ -1,8 +1,10 @@
 /**
- * Errors between threads, thrown or sent. Structured clone would keep only the message, stack and cause.
+ * Takes errors apart so that they can cross between threads, whether they are thrown or sent as values. Structured
+ * clone would keep only the message, stack and cause, and lose properties such as `code`.
  *
  * Invariants:
- * - Errors that programs compare by identity (`err === Canceled`) are the same on every thread that has them.
+ * - Sentinels, the errors that programs compare by identity (`err === Canceled`), are the same on every thread that
+ *   has them.
  * - Any other error, of any realm, arrives as an instance of its standard class, with its name, its code and its own properties.
  * - A property that cannot cross is left out. It never hides the error.
  */
@@ -13,7 +15,10 @@ import { isError } from "./built-ins.ts";
 import { ERRORS } from "./tags.ts";
 import { transfer, transferOf } from "./transfer-list.ts";
 
-/** A thrown value. No sender could handle its refusal, so the parts of it that cannot cross are left out. */
+/**
+ * Wraps a thrown value. Unlike a send, a throw has no caller who could handle a CannotCrossError, so the parts that
+ * cannot cross are left out instead.
+ */
 export class Thrown {
   readonly thrown: unknown;
   readonly #usesPlatform: boolean;
@@ -34,7 +39,8 @@ const registered = new Map<string, unknown>();
 let restoreSentinel: ((error: Error) => void) | undefined;
 
 /**
- * Registers one of the sentinels. Otherwise they are found only if the global object is not frozen.
+ * Registers one of the sentinels. Without this, `sentinelOf` looks on the global object, where it is missing if that
+ * object is frozen.
  *
  * @param restore removes what earlier receivers have written on it.
  */

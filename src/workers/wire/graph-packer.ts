@@ -25,11 +25,17 @@ export class GraphPacker extends Writer {
   readonly #visited: Map<object, number> = new Map();
   readonly #attachments: Attachments;
   #whole: readonly object[] | null = null;
-  /** True within a thrown value or the properties of an error, which a cause must not keep from crossing. */
+  /**
+   * True while packing a thrown value or the properties of an error. A `cause` that cannot cross is then replaced by
+   * its copyable properties or a description, instead of failing the whole value.
+   */
   #describesCauses = false;
   /** True within a thrown value whose properties may be objects that only the platform can carry. */
   #usesPlatform = false;
-  /** The prototype of the last instance that was packed as its properties. To find that out takes longer than packing. */
+  /**
+   * The prototype of the last instance that was packed as its properties. Cached, since classifying takes longer than
+   * packing.
+   */
   #ordinary: unknown = undefined;
 
   constructor(attachments: Attachments) {
@@ -130,7 +136,10 @@ export class GraphPacker extends Writer {
     return categoryOf(value, given) !== "platform";
   }
 
-  /** Reports whether a part of an error or of a thrown value can cross. Errors can, since they leave out what cannot. */
+  /**
+   * Reports whether a part of an error or of a thrown value can cross. An error always can, since its bad parts are
+   * left out.
+   */
   #canCross(part: unknown, isShared: (inner: object) => boolean = () => false): boolean {
     const given = this.#usesPlatform ? this.#attachments.given : [];
     try {

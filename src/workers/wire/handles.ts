@@ -45,7 +45,7 @@ export interface Handle {
   [ADDRESS](): number;
 }
 
-/** The part of an agent that is needed here. (Agents contain handles, so this file cannot import them.) */
+/** The part of an Agent that this file needs. It cannot import the class, because agent.ts imports this file. */
 export interface Joined {
   readonly heap: SharedHeap;
   readonly thread: { readonly record: number };
@@ -78,7 +78,9 @@ export function registerConversion<A extends Joined>(
   conversions.push(conversion as Conversion);
 }
 
-/** The registry's record of a handle that was garbage-collected. */
+/**
+ * What the FinalizationRegistry remembers of a handle, to release its reference once it has been garbage-collected.
+ */
 interface Gone {
   readonly address: number;
   readonly place: number;

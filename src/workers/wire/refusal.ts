@@ -119,7 +119,8 @@ class Search {
   #properties(path: string, value: object): void {
     const category = categoryOf(value, this.#given);
     if (category === "platform") return;
-    // The properties of a port, a file or a Blob are the platform's business, and would only hide the real cause.
+    // For a port, a file or a Blob, report the object itself. An error about one of its internal properties would
+    // hide the real cause.
     if (category === "refused" && (isTransferable(value) || dryRun(value) === null))
       throw uncopyableError(path, value);
     for (const [key, inner] of Object.entries(value)) this.walk(step(path, value, key), inner);
@@ -146,7 +147,8 @@ export function categoryOf(value: object, given: readonly object[]): Category {
   }
   if (dataPrototypes.has(prototype)) return "data";
   if (value instanceof SharedArrayBuffer || isShared(value)) return "platform";
-  // Other verdicts do not hold for the whole class. Node copies one Blob, and refuses the next if that is backed by a file.
+  // Cache only "data" by prototype, since the other categories can differ within a class. Node copies one Blob, and
+  // refuses the next if that is backed by a file.
   const category = isOrdinary(value) ? "data" : classifyByCloning(value, given);
   if (category === "data") dataPrototypes.add(prototype);
   return category;

@@ -1,6 +1,7 @@
 /**
- * Shapes: the lists of keys that a value has written. Large values are mostly records with the same keys, which are then
- * written and read only once.
+ * Avoids repeating property keys in a packed value. Large values are mostly records with the same keys, such as a
+ * thousand `{ x, y }` points. So a list of keys, called a *shape*, is written once, and later objects refer to it by
+ * number.
  *
  * Invariant: shapes are numbered in the order in which they are written, and last for one value.
  */
@@ -10,7 +11,7 @@ interface Shape {
   readonly number: number;
 }
 
-/** The number of objects in a value from which shapes pay. */
+/** Shapes are used only after this many objects, because they do not pay off in a small value. */
 const OBJECTS_BEFORE_SHAPES = 8;
 
 export class Shapes {

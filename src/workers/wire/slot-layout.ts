@@ -1,7 +1,9 @@
 /**
- * Slots: four words that hold one value while it crosses. The first word is the type, which only the wire
- * folder understands; other code just copies slots. A slot is given as an array and the index of its first
- * word, since it may be in shared memory or in an array of one thread.
+ * Slots. Channels and queues need elements of a fixed size, whatever value is sent. So every value crosses in a
+ * *slot* of four words, which holds either the value itself or the address of a block with its bytes.
+ *
+ * The first word is the type, which only the wire folder understands; other code just copies slots. A slot is given
+ * as an array and the index of its first word, since it may be in shared memory or in an array of one thread.
  *
  * Invariant: after copying a slot out of shared memory, a thread owns the memory that the slot refers to.
  */

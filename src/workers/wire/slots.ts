@@ -2,6 +2,9 @@
  * Puts values into slots and takes them out. Scalars (scalars.ts) and shared objects are stored in the slot
  * itself. Other data is in a block of shared memory; the slot holds the address and the length.
  *
+ * Shared memory may be full when a value is packed. A sender that can wait, such as a call, then uses `putOrKeep`,
+ * and the packed bytes are *kept* on its own thread until there is room.
+ *
  * Invariants:
  * - A block belongs to the slot that refers to it. Whoever takes the value out frees the block, on any
  *   thread.
@@ -29,7 +32,7 @@ const PACKED = 16;
 const SHARED = 17;
 /** Like PACKED, with attachments before the bytes. The last word is the number of their transfer. */
 const WITH_ATTACHMENTS = 18;
-/** A block of raw bytes. The next two words are the same. */
+/** A Uint8Array, as a block of raw bytes. The next two words are as for PACKED. */
 const BYTES = 19;
 /** The same, for a Buffer. */
 const NODE_BUFFER = 20;
@@ -248,7 +251,8 @@ export class Slots {
     try {
       const marked = transferOf(value);
       const listed = marked && movable(marked);
-      // A sender that can wait for room copies small buffers, so that their receiver needs no other thread's help.
+      // For a sender that can wait for room, copy small buffers instead of transferring them. The receiver then need
+      // not fetch them from the main thread.
       const copied = keeps && listed !== null && areSmallBuffers(listed) ? listed : null;
       const given = copied === null ? listed : null;
       let length = given === null ? this.#packer.pack(value, copied) : NOT_PLAIN;

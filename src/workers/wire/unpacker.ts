@@ -53,7 +53,10 @@ const input: { bytes: Uint8Array; next: number; end: number } = {
 let shared: readonly object[] = none;
 let platform: readonly object[] = none;
 
-/** The keys of a `newShape`, and an object that has them, whose copies need not grow. */
+/**
+ * The keys of a `newShape` (see shapes.ts), and a template object with those keys. Copying it is faster than adding
+ * them.
+ */
 interface Shape {
   readonly keys: readonly string[];
   template: Record<string, unknown> | null;
@@ -362,7 +365,7 @@ class Graph {
     }
   }
 
-  /** Numbers `value` and returns it. */
+  /** Gives `value` the next object number, by which a later `visited` tag can refer to it. Returns `value`. */
   is<V>(value: V): V {
     this.#visited.push(value);
     return value;

@@ -19,7 +19,10 @@ const TAG = tags.TAG;
 const SHORT = 16;
 const BEYOND_LATIN1 = /[\u0100-\uffff]/;
 
-/** The minimum length of byte arrays that are aligned, and of those and of strings that are not copied to the buffer. */
+/**
+ * Byte arrays of at least ALIGNED bytes are aligned. Arrays and strings of at least LONG are not copied to the
+ * buffer.
+ */
 export const ALIGNED = 32;
 const LONG = 1024;
 /** The length up to which a loop copies faster than `set`. */
