@@ -107,14 +107,14 @@ function share(agent: Agent, value: Context | AbortSignal): number {
   if (neverEnds) return address;
   // The shared memory lives as long as `value`. `holdAlive` makes the parents of `ctx` keep it alive until it ends.
   const follower = new CancelContext(ctx);
-  follower.atEnd(() => announce(agent, address, follower));
+  follower.atEnd(() => publishEnd(agent, address, follower));
   propagate(follower);
   if (nearestCancellable(ctx)?.isLoose === true) followers.set(value, follower);
   else follower.holdAlive();
   return address;
 }
 
-function announce(agent: Agent, address: number, ended: CancelContext): void {
+function publishEnd(agent: Agent, address: number, ended: CancelContext): void {
   const { words } = agent.heap;
   putCause(agent, ended.endCause, address + CAUSE);
   if (ended.err() === DeadlineExceeded) {

@@ -35,10 +35,10 @@ export class UntilScheduler extends Scheduler {
       worker.terminate();
       return;
     }
-    const occasion = {};
-    this.#abandoned.set(worker, occasion);
+    const token = {};
+    this.#abandoned.set(worker, token);
     const watch = (): void => {
-      if (worker.isLeaving || this.#abandoned.get(worker) !== occasion) return;
+      if (worker.isLeaving || this.#abandoned.get(worker) !== token) return;
       if (worker.tickets.unseen === 0) {
         worker.ping();
         laterIfAlive(HOG_MS, watch);

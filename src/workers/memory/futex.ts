@@ -102,8 +102,8 @@ function lockContended(
   spins: number,
   onOwnerDeath: OnOwnerDeath,
 ): number {
-  for (let round = 1; round <= spins; round++) {
-    pause(Math.min(round * SHORTEST_PAUSE_MS, LONGEST_PAUSE_MS));
+  for (let spin = 1; spin <= spins; spin++) {
+    pause(Math.min(spin * SHORTEST_PAUSE_MS, LONGEST_PAUSE_MS));
     if (Atomics.load(words, at) !== 0) continue;
     if (Atomics.compareExchange(words, at, 0, mine) === 0) return LOCKED;
   }

@@ -192,7 +192,7 @@ export class SharedHeap {
       return at;
     }
     const freeList = this.#freeListOf(size);
-    if (this.words[freeList] === 0) this.#restock(size, freeList);
+    if (this.words[freeList] === 0) this.#refill(size, freeList);
     const count = this.words[freeList] as number;
     if (count === 0) return 0;
     this.words[freeList] = count - 1;
@@ -222,7 +222,7 @@ export class SharedHeap {
     return at;
   }
 
-  #restock(size: number, freeList: number): void {
+  #refill(size: number, freeList: number): void {
     const { words } = this;
     this.#lock();
     for (let count = 1; count <= maxInFreeList(size) >> 1; count++) {

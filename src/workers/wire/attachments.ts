@@ -30,10 +30,10 @@ export interface SharedObjects {
 /** Carries objects that only the platform can carry. */
 export interface Transport {
   /**
-   * Packs `objects` and returns the number of the transfer. Those in `given`, which may include others, are
+   * Packs `objects` and returns the number of the transfer. Those in `transferList`, which may include others, are
    * transferred rather than copied.
    */
-  pack(objects: readonly object[], given: readonly object[]): number;
+  pack(objects: readonly object[], transferList: readonly object[]): number;
   /** Sends a transfer, after its value was sent. Returns an error for the sender if the platform refuses it. */
   send(transfer: number): Error | null;
   /**
@@ -58,7 +58,7 @@ export class Attachments {
   /** Objects that only the platform can carry. */
   readonly platform: object[] = [];
   /** Objects to transfer rather than copy: some of `platform`, or buffers of packed values. */
-  given: readonly object[] = [];
+  transferList: readonly object[] = [];
   readonly #objects: SharedObjects;
 
   constructor(objects: SharedObjects) {
@@ -67,7 +67,7 @@ export class Attachments {
 
   /** True if the platform must carry any of them. */
   get needTransport(): boolean {
-    return this.platform.length > 0 || this.given.length > 0;
+    return this.platform.length > 0 || this.transferList.length > 0;
   }
 
   get isEmpty(): boolean {
@@ -95,7 +95,7 @@ export class Attachments {
     const other = new Attachments(this.#objects);
     other.addresses.push(...this.addresses);
     other.platform.push(...this.platform);
-    other.given = this.given;
+    other.transferList = this.transferList;
     this.clear();
     return other;
   }
@@ -104,7 +104,7 @@ export class Attachments {
   clear(): void {
     this.addresses.length = 0;
     this.platform.length = 0;
-    this.given = [];
+    this.transferList = [];
   }
 
   /** Drops all attachments, whose value will not be sent. */

@@ -44,17 +44,21 @@ export class GraphPacker extends Writer {
   }
 
   /**
-   * Packs `value` and returns its size in bytes. The objects in `given` are transferred. The buffers in `whole` are
-   * copied in place of a transfer, so they must arrive in full.
+   * Packs `value` and returns its size in bytes. The objects in `transferList` are transferred. The buffers in
+   * `whole` are copied in place of a transfer, so they must arrive in full.
    *
    * @throws {CannotCrossError} with the path of the first part that cannot cross.
    */
-  pack(value: unknown, given: readonly object[], whole: readonly object[] | null = null): number {
+  pack(
+    value: unknown,
+    transferList: readonly object[],
+    whole: readonly object[] | null = null,
+  ): number {
     this.#whole = whole;
     this.clear();
     this.#describesCauses = false;
     this.#usesPlatform = false;
-    this.#attachments.given = given;
+    this.#attachments.transferList = transferList;
     try {
       this.byte(TAG.graph);
       this.#value(value);
@@ -62,7 +66,7 @@ export class GraphPacker extends Writer {
     } catch (error) {
       this.#attachments.discard();
       if (error !== refused) throw error;
-      refuse(value, given, (inner) => this.#attachments.isShared(inner));
+      refuse(value, transferList, (inner) => this.#attachments.isShared(inner));
       throw new CannotCrossError("value", value); // it has changed since
     } finally {
       this.#visited.clear();
@@ -80,8 +84,8 @@ export class GraphPacker extends Writer {
     const visited = this.#visited.get(value);
     if (visited !== undefined) return this.tagged(TAG.visited, visited);
     this.#visited.set(value, this.#visited.size);
-    const { given } = this.#attachments;
-    if (given.length > 0 && given.includes(value)) return this.#platform(value);
+    const { transferList } = this.#attachments;
+    if (transferList.length > 0 && transferList.includes(value)) return this.#platform(value);
     if (Array.isArray(value)) return this.#array(value);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === Object.prototype) return this.#properties(value);
@@ -112,7 +116,7 @@ export class GraphPacker extends Writer {
   #instance(value: object): void {
     if (value instanceof Thrown) return this.#thrown(value);
     if (isThreadLocal(value)) throw refused;
-    const category = categoryOf(value, this.#attachments.given);
+    const category = categoryOf(value, this.#attachments.transferList);
     if (category === "refused") throw refused;
     if (category === "platform") return this.#platform(value);
     this.#ordinary = Object.getPrototypeOf(value);
@@ -131,9 +135,9 @@ export class GraphPacker extends Writer {
   #isRecord(value: unknown): value is object {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
     if (builtInKind(value) !== undefined || isThreadLocal(value)) return false;
-    const { given } = this.#attachments;
-    if (given.includes(value) || this.#attachments.isShared(value)) return false;
-    return categoryOf(value, given) !== "platform";
+    const { transferList } = this.#attachments;
+    if (transferList.includes(value) || this.#attachments.isShared(value)) return false;
+    return categoryOf(value, transferList) !== "platform";
   }
 
   /**
@@ -141,12 +145,12 @@ export class GraphPacker extends Writer {
    * left out.
    */
   #canCross(part: unknown, isShared: (inner: object) => boolean = () => false): boolean {
-    const given = this.#usesPlatform ? this.#attachments.given : [];
+    const transferList = this.#usesPlatform ? this.#attachments.transferList : [];
     try {
-      refuse(part, given, (inner) => {
+      refuse(part, transferList, (inner) => {
         if (isError(inner) || isShared(inner)) return true;
         if (this.#usesPlatform || builtInKind(inner) !== undefined) return false;
-        if (categoryOf(inner, given) === "platform") throw refused;
+        if (categoryOf(inner, transferList) === "platform") throw refused;
         return false;
       });
       return true;
@@ -248,7 +252,7 @@ export class GraphPacker extends Writer {
   // others.
   #nodeBuffer(value: Uint8Array): void {
     if (
-      this.#attachments.given.includes(value.buffer) ||
+      this.#attachments.transferList.includes(value.buffer) ||
       this.#whole?.includes(value.buffer) ||
       isSharedBuffer(value.buffer)
     ) {

@@ -81,7 +81,7 @@ export function registerConversion<A extends Joined>(
 /**
  * What the FinalizationRegistry remembers of a handle, to release its reference once it has been garbage-collected.
  */
-interface Gone {
+interface CollectedHandle {
   readonly address: number;
   readonly place: number;
   readonly handle: WeakRef<object>;
@@ -92,7 +92,7 @@ interface Gone {
 export class Handles implements SharedObjects {
   readonly #agent: Joined;
   readonly #handles: Map<number, WeakRef<object>> = new Map();
-  readonly #registry: FinalizationRegistry<Gone>;
+  readonly #registry: FinalizationRegistry<CollectedHandle>;
   // Free places in the shared list of this thread's handles.
   readonly #places: number[] = [];
   // Objects without references that remain to be disposed of.
@@ -101,7 +101,7 @@ export class Handles implements SharedObjects {
 
   constructor(agent: Joined) {
     this.#agent = agent;
-    this.#registry = new FinalizationRegistry((gone) => this.#release(gone));
+    this.#registry = new FinalizationRegistry((collected) => this.#release(collected));
   }
 
   /**
@@ -210,7 +210,7 @@ export class Handles implements SharedObjects {
     return null;
   }
 
-  #release({ address, place, handle, onCollected }: Gone): void {
+  #release({ address, place, handle, onCollected }: CollectedHandle): void {
     onCollected?.();
     // A new handle may have taken the place of the collected one.
     if (this.#handles.get(address) === handle) this.#handles.delete(address);

@@ -40,15 +40,15 @@ export function isThreadLocal(value: object): boolean {
  * Searches `value` for a part that cannot cross and throws its error. Skips objects for which `crosses` is
  * true.
  *
- * @param given the objects that are transferred with the value.
+ * @param transferList the objects that are transferred with the value.
  * @throws {CannotCrossError} with the path of the first such part.
  */
 export function refuse(
   value: unknown,
-  given: readonly object[],
+  transferList: readonly object[],
   crosses: (value: object) => boolean,
 ): void {
-  new Search(given, crosses).walk("value", value);
+  new Search(transferList, crosses).walk("value", value);
 }
 
 /** Returns the error for a buffer that no longer has its bytes. */
@@ -80,8 +80,8 @@ class Search {
   readonly #crosses: (value: object) => boolean;
   readonly #visited: Set<object> = new Set();
 
-  constructor(given: readonly object[], crosses: (value: object) => boolean) {
-    this.#given = given;
+  constructor(transferList: readonly object[], crosses: (value: object) => boolean) {
+    this.#given = transferList;
     this.#crosses = crosses;
   }
 
@@ -138,8 +138,8 @@ export type Category = "data" | "platform" | "refused";
 /** The prototypes of the objects that count as data. */
 const dataPrototypes = new WeakSet<object>();
 
-/** Classifies an object that has no tag of its own in tags.ts. `given` are the objects that are transferred with it. */
-export function categoryOf(value: object, given: readonly object[]): Category {
+/** Classifies an object that has no tag of its own in tags.ts. `transferList` is that of the whole value. */
+export function categoryOf(value: object, transferList: readonly object[]): Category {
   if (Array.isArray(value)) return "data";
   const prototype: unknown = Object.getPrototypeOf(value);
   if (typeof prototype !== "object" || prototype === null || prototype === Object.prototype) {
@@ -149,7 +149,7 @@ export function categoryOf(value: object, given: readonly object[]): Category {
   if (value instanceof SharedArrayBuffer || isShared(value)) return "platform";
   // Cache only "data" by prototype, since the other categories can differ within a class. Node copies one Blob, and
   // refuses the next if that is backed by a file.
-  const category = isOrdinary(value) ? "data" : classifyByCloning(value, given);
+  const category = isOrdinary(value) ? "data" : classifyByCloning(value, transferList);
   if (category === "data") dataPrototypes.add(prototype);
   return category;
 }
@@ -168,10 +168,10 @@ function isOrdinary(value: object): boolean {
 
 // Classifies an object by cloning it. Structured clone refuses objects that must be transferred or cannot
 // cross.
-function classifyByCloning(value: object, given: readonly object[]): Category {
+function classifyByCloning(value: object, transferList: readonly object[]): Category {
   const outcome = tryCloning(value);
   if (typeof outcome !== "string") return outcome.isPlain ? "data" : "platform";
   // It may contain an object that is transferred.
-  const moved = given.filter((each) => !isBuffer(each));
+  const moved = transferList.filter((each) => !isBuffer(each));
   return dryRun(value) !== null && dryRun(value, moved) === null ? "platform" : "refused";
 }

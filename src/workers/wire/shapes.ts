@@ -21,7 +21,7 @@ export class Shapes {
   #objects = 0;
 
   /** Counts an object, and reports whether it gets a shape. */
-  arePaying(): boolean {
+  countObject(): boolean {
     return ++this.#objects > OBJECTS_BEFORE_SHAPES;
   }
 

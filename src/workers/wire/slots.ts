@@ -254,11 +254,11 @@ export class Slots {
       // For a sender that can wait for room, copy small buffers instead of transferring them. The receiver then need
       // not fetch them from the main thread.
       const copied = keeps && listed !== null && areSmallBuffers(listed) ? listed : null;
-      const given = copied === null ? listed : null;
-      let length = given === null ? this.#packer.pack(value, copied) : NOT_PLAIN;
+      const transferList = copied === null ? listed : null;
+      let length = transferList === null ? this.#packer.pack(value, copied) : NOT_PLAIN;
       if (length === NOT_PLAIN) {
         writer = this.#graphPacker;
-        length = this.#graphPacker.pack(value, given ?? [], copied);
+        length = this.#graphPacker.pack(value, transferList ?? [], copied);
       }
       if (length === 2 && attachments.isOneObject) {
         slots[at] = SHARED;
@@ -303,10 +303,10 @@ export class Slots {
       slots[at] = PACKED;
       return;
     }
-    const { addresses, platform, given } = attachments;
+    const { addresses, platform, transferList } = attachments;
     let transfer = 0;
     try {
-      if (attachments.needTransport) transfer = this.#transport.pack([...platform], given);
+      if (attachments.needTransport) transfer = this.#transport.pack([...platform], transferList);
     } catch (error) {
       this.#heap.free(block, wordsFor(packed.size, attachments));
       throw error;

@@ -131,7 +131,7 @@ export class Writer {
 
   /** Begins an object. Returns true if that has written its keys; otherwise each must come before its value. */
   protected beginObject(keys: readonly string[]): boolean {
-    if (!this.#shapes.arePaying()) {
+    if (!this.#shapes.countObject()) {
       this.tagged(TAG.object, keys.length);
       return false;
     }
