@@ -25,7 +25,7 @@ const BATCHES_PER_MS = 1000;
 const BATCHES_PER_DOUBLING = 20_000;
 const MOST_DOUBLINGS = 20;
 /** A prime, so that the checks do not keep meeting the same phase of a periodic program. */
-const BEATS_PER_CHECK = 1009;
+const FIRINGS_PER_CHECK = 1009;
 /** The generations of immediates that run after the end of a run. A loop that polls would have no last one. */
 const LAST_GENERATIONS = 8;
 /** The number of a run's first timeout, far from those of real ones. */
@@ -52,13 +52,13 @@ export class EventLoop {
   /** The timeouts whose number the program has taken. */
   readonly numbered: Map<number, Timeout> = new Map();
   /** The number of times that an interval has fired. */
-  beats = 0;
+  intervalFirings = 0;
   /** The number of timeouts that were started. */
   starts = 0;
   /** By the kind of timer. */
   readonly firings: Map<string, Firings> = new Map();
-  #checkedBeats = 0;
-  #idleBeats = 0;
+  #checkedFirings = 0;
+  #idleFirings = 0;
   /** The serial that follows the immediates of the current batch. */
   #batchEnd = 0;
   #batches = 0;
@@ -91,13 +91,14 @@ export class EventLoop {
   }
 
   /** Returns about how many of the beats so far came while only intervals would have kept a process alive. */
-  countIdleBeats(): number {
-    const beats = this.beats - this.#checkedBeats;
-    if (beats >= BEATS_PER_CHECK) {
-      this.#checkedBeats = this.beats;
-      if (this.#hasOnly((each) => each.repeats || !each.hasRef())) this.#idleBeats += beats;
+  countIdleFirings(): number {
+    const intervalFirings = this.intervalFirings - this.#checkedFirings;
+    if (intervalFirings >= FIRINGS_PER_CHECK) {
+      this.#checkedFirings = this.intervalFirings;
+      if (this.#hasOnly((each) => each.repeats || !each.hasRef()))
+        this.#idleFirings += intervalFirings;
     }
-    return this.#idleBeats;
+    return this.#idleFirings;
   }
 
   #hasOnly(test: (timeout: Timeout) => boolean): boolean {
@@ -259,7 +260,7 @@ export class Timeout implements Due {
     loop.remove(this);
     this.#callback();
     if (this.repeats) {
-      loop.beats++;
+      loop.intervalFirings++;
       this.refresh();
     }
     loop.fired(this, loop.starts !== starts);

@@ -150,8 +150,8 @@ async function trySeeds<T>(seeds: Seeds, fn: Program<T>, options: Options): Prom
 export function furtherSeeds(seed: number, index: number): number[] {
   const seeds = index % SEEDS_PER_RUN.overlap === 0 ? [seedIn("overlap", seed)] : [];
   if (index % SEEDS_PER_RUN.real !== 0) return seeds;
-  const turn = index / SEEDS_PER_RUN.real - 1;
-  const callers = index === 0 ? CALLERS : [CALLERS[turn % CALLERS.length]];
+  const rotation = index / SEEDS_PER_RUN.real - 1;
+  const callers = index === 0 ? CALLERS : [CALLERS[rotation % CALLERS.length]];
   return [...seeds, ...callers.map((caller) => seedIn("real", seed, caller))];
 }
 

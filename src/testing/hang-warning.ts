@@ -9,11 +9,11 @@ import type { EventLoop } from "./event-loop.ts";
 import type { Options } from "./options.ts";
 
 /** The number of times that intervals fire with no other timer to wait for, after which a hang is likely. */
-const IDLE_BEATS = 250_000;
+const IDLE_FIRINGS = 250_000;
 
 /** Returns the warning if it is due now, and otherwise null. */
 export function takeHangWarning(loop: EventLoop, options: Options, origin: Origin): string | null {
-  if (!options.hangWarning.isDue || loop.countIdleBeats() <= IDLE_BEATS) return null;
+  if (!options.hangWarning.isDue || loop.countIdleFirings() <= IDLE_FIRINGS) return null;
   options.hangWarning.isDue = false;
-  return `simulate: the program may hang: setInterval has fired ${IDLE_BEATS} times with no other timer to wait for. The run goes on for up to ${options.maxSteps} steps. The option maxSteps or maxTimeMs turns this warning off.\n\n${dump()}\n(${replay(origin)})`;
+  return `simulate: the program may hang: setInterval has fired ${IDLE_FIRINGS} times with no other timer to wait for. The run goes on for up to ${options.maxSteps} steps. The option maxSteps or maxTimeMs turns this warning off.\n\n${dump()}\n(${replay(origin)})`;
 }

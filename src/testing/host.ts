@@ -27,9 +27,9 @@ export const nextTick: ((callback: () => void) => void) | undefined =
   hostProcess && unfaked(hostProcess, "nextTick").bind(hostProcess);
 
 /** Queues a promise job that does not throw. */
-export function enqueueMicrotask(job: () => void): void {
+export function enqueueMicrotask(microtask: () => void): void {
   // oxlint-disable-next-line typescript/no-floating-promises
-  READY.then(job);
+  READY.then(microtask);
 }
 
 /**

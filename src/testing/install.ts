@@ -15,7 +15,7 @@ import { macrotask } from "../runtime/platform/tasks.ts";
 import { node, timerPromises, timers } from "./host.ts";
 import {
   type Fn,
-  notices,
+  realWorkDetectors,
   targets,
   timeOrigin,
   type Virtual,
@@ -33,7 +33,7 @@ let undoTargets: Undo[] = [];
 /** For each replaced property, a function that removes what the program has put in its place. */
 let repairs: Undo[] = [];
 let installationsInIteration = 0;
-let undoNotices: Undo[] | null = null;
+let undoDetectors: Undo[] | null = null;
 
 /** Installs the stand-ins, except on frozen objects. Returns a function that restores the originals. */
 export function installWrappers(): Undo {
@@ -49,8 +49,8 @@ export function installWrappers(): Undo {
 
 function install(): void {
   // First, since it loads modules, which may save the timer functions.
-  const isFirst = undoNotices === null;
-  undoNotices ??= replaceAll(notices());
+  const isFirst = undoDetectors === null;
+  undoDetectors ??= replaceAll(realWorkDetectors());
   // Fake timers replace these as a whole.
   repairs = [keep(globalThis, "performance"), keep(globalThis, "Intl")];
   undoTargets = replaceAll(targets(), repairs);
@@ -76,9 +76,9 @@ const imported = [timers, timerPromises].flatMap((on = {}) =>
 );
 
 function restoreRest(): void {
-  if (undoNotices === null) return;
-  for (const each of undoNotices) each();
-  undoNotices = null;
+  if (undoDetectors === null) return;
+  for (const each of undoDetectors) each();
+  undoDetectors = null;
   // Named imports must not get a test's fake timers, since removing those would not restore the imports.
   const faked = imported.filter(({ on, name, value }) => Reflect.get(on, name) !== value);
   const undo = faked.map(({ on, name, value }) => replace(on, name, value));

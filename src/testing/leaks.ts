@@ -68,17 +68,18 @@ export class LeakCheck implements AsyncDisposable {
   }
 
   async #settle(): Promise<void> {
-    let [turns, fileIterations] = [0, 0];
-    while (this.#started().length > 0 && turns < ITERATIONS_FOR_THE_PLATFORM) {
+    let [iterations, fileIterations] = [0, 0];
+    while (this.#started().length > 0 && iterations < ITERATIONS_FOR_THE_PLATFORM) {
       await nextLoopIteration();
       if (!isIdle()) continue;
       if (fileIterations < ITERATIONS_FOR_FILES && hasFileRequest()) {
         fileIterations++;
         continue;
       }
-      turns++;
+      iterations++;
       // Probing is too slow for every turn.
-      if (this.#mayAllBeParked() && isPowerOfTwo(turns) && (await this.#areAllParked())) return;
+      if (this.#mayAllBeParked() && isPowerOfTwo(iterations) && (await this.#areAllParked()))
+        return;
     }
   }
 

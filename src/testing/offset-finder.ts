@@ -16,7 +16,7 @@ import { collectExitCallbacks, type ExitCallbacks } from "../runtime/goroutine.t
 import { postponedAt, postponedCount, READY } from "../runtime/scheduler.ts";
 import { START } from "../runtime/waiter.ts";
 import { enqueueMicrotask, watchPromises } from "./host.ts";
-import { ROUNDS, TICKS } from "./schedule.ts";
+import { MICROTASKS, TICKS } from "./schedule.ts";
 
 function isRunnablePostponed(): boolean {
   for (let i = postponedCount() - 1; i >= 0; i--) if (postponedAt(i).mode <= START) return true;
@@ -39,10 +39,10 @@ export class OffsetFinder {
   readonly #found: (offset: number) => void;
   readonly #exitCallbacks: ExitCallbacks = { promises: new Set(), areSeen: false };
   /** The promises that the current step has created. */
-  readonly #young = new Set<unknown>();
+  readonly #createdInStep = new Set<unknown>();
   #awaitsOlder = false;
-  #jobs = 0;
-  #pieces = 0;
+  #microtasks = 0;
+  #visible = 0;
 
   /** Adds to `traits` what the run shows. */
   constructor(traits: Traits, found: (offset: number) => void) {
@@ -55,13 +55,13 @@ export class OffsetFinder {
     const countsExitCallbacks = this.#traits.has("sees epilogues");
     const stop = watchPromises({
       init: (promise, parent) => {
-        this.#young.add(promise);
-        if (parent !== undefined && parent !== READY && !this.#young.has(parent))
+        this.#createdInStep.add(promise);
+        if (parent !== undefined && parent !== READY && !this.#createdInStep.has(parent))
           this.#awaitsOlder = true;
       },
       before: (promise) => {
-        this.#jobs++;
-        if (!this.#exitCallbacks.promises.delete(promise) || countsExitCallbacks) this.#pieces++;
+        this.#microtasks++;
+        if (!this.#exitCallbacks.promises.delete(promise) || countsExitCallbacks) this.#visible++;
       },
     });
     this.hasMissed = stop === undefined;
@@ -77,8 +77,8 @@ export class OffsetFinder {
   skipOffset(): void {
     enqueueMicrotask(() => {
       // This job is one itself.
-      this.#jobs--;
-      if (--this.#pieces > 0) this.#traits.add("queues jobs at once");
+      this.#microtasks--;
+      if (--this.#visible > 0) this.#traits.add("queues jobs at once");
     });
   }
 
@@ -86,31 +86,31 @@ export class OffsetFinder {
   follow(beginning: Beginning, hasTicks: () => boolean, done: () => void): void {
     const open: number[] = [];
     const isOvertaken = this.#traits.has("queues jobs at once") && isRunnablePostponed();
-    let pieces = beginning === "job" ? 0 : 1;
+    let visible = beginning === "job" ? 0 : 1;
     /** The number of rounds up to the last piece that another step may precede. */
     let lastBusy = 0;
-    this.#young.clear();
+    this.#createdInStep.clear();
     this.#awaitsOlder = false;
-    const startRound = (round: number) => {
-      if (postponedCount() > 0) open.push(round);
-      [this.#jobs, this.#pieces] = [0, 0];
-      enqueueMicrotask(() => endRound(round + 1));
+    const startBatch = (batch: number) => {
+      if (postponedCount() > 0) open.push(batch);
+      [this.#microtasks, this.#visible] = [0, 0];
+      enqueueMicrotask(() => endBatch(batch + 1));
     };
-    const endRound = (rounds: number) => {
+    const endBatch = (batches: number) => {
       // This job is one itself.
-      const [jobs, newPieces] = [this.#jobs - 1, this.#pieces - 1];
-      pieces += newPieces;
-      if (newPieces > 0 && (pieces > 1 || isOvertaken || this.#awaitsOlder)) lastBusy = rounds;
-      if (jobs > 0) return startRound(rounds);
-      for (const round of open) {
-        if (round >= lastBusy && !hasTicks()) break;
+      const [microtasks, newVisible] = [this.#microtasks - 1, this.#visible - 1];
+      visible += newVisible;
+      if (newVisible > 0 && (visible > 1 || isOvertaken || this.#awaitsOlder)) lastBusy = batches;
+      if (microtasks > 0) return startBatch(batches);
+      for (const batch of open) {
+        if (batch >= lastBusy && !hasTicks()) break;
         if (beginning === "at once") this.#traits.add("queues jobs at once");
-        if (ROUNDS + round < TICKS) this.#found(ROUNDS + round);
+        if (MICROTASKS + batch < TICKS) this.#found(MICROTASKS + batch);
         else this.hasMissed = true;
       }
       done();
     };
-    startRound(0);
+    startBatch(0);
   }
 
   /** Notes that `batches` batches of ticks have run since the step, and that their jobs have not. */

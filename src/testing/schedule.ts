@@ -60,7 +60,7 @@ export function seedIn(order: Order, seed: number, caller: Caller = "goroutine")
 /** The gap that lasts until all jobs are done. */
 export const DRAINED = 0;
 /** The gap of `n` rounds is `ROUNDS + n`, for `n` from 0. */
-export const ROUNDS = 1;
+export const MICROTASKS = 1;
 /** The gap of `n` batches of ticks is `TICKS + n`, for `n` from 1. */
 export const TICKS = 1000;
 
@@ -95,11 +95,11 @@ function drawOffset(limit: number, usesTicks: boolean): number {
   const kind = randomBelow(8);
   if (kind === 0) return DRAINED;
   const length = Math.floor(limit ** randomUnit());
-  return usesTicks && kind <= 4 ? TICKS + length : ROUNDS + length - 1;
+  return usesTicks && kind <= 4 ? TICKS + length : MICROTASKS + length - 1;
 }
 
 // The number of candidates that are compared, so that a step costs the same however many goroutines are ready.
-const LARGEST_FIELD = 32;
+const MAX_COMPARED = 32;
 
 /**
  * Each goroutine has a random priority, and the highest one runs. Now and then the running goroutine draws a new
@@ -115,10 +115,10 @@ class Priorities implements Schedule {
 
   choose(count: number, goroutineAt: (index: number) => number): number {
     if (count === 1) return 0;
-    const first = count > LARGEST_FIELD ? randomBelow(count) : 0;
+    const first = count > MAX_COMPARED ? randomBelow(count) : 0;
     let chosen = first;
     let highest = -1;
-    for (let n = Math.min(count, LARGEST_FIELD), i = first; n > 0; n--) {
+    for (let n = Math.min(count, MAX_COMPARED), i = first; n > 0; n--) {
       const priority = this.#of(goroutineAt(i));
       if (priority > highest) {
         highest = priority;

@@ -50,7 +50,7 @@ import { enqueueMicrotask, flushRejections, realRequests } from "./host.ts";
 import type { Beginning } from "./offset-finder.ts";
 import type { Options } from "./options.ts";
 import { type Texts, textsOf } from "./outcomes.ts";
-import { DRAINED, ROUNDS, streamOf, TICKS } from "./schedule.ts";
+import { DRAINED, MICROTASKS, streamOf, TICKS } from "./schedule.ts";
 import { type Step, Steps } from "./steps.ts";
 import { type Strategy, seedOf } from "./strategy.ts";
 import { type LineWriter, siteOfCaller, Transcript } from "./transcript.ts";
@@ -264,7 +264,7 @@ export class Simulation<T> {
 
   /** Takes steps until promise jobs must run. Those that were due have run. */
   #takeSteps(): void {
-    if (this.#leftovers !== null) return this.#tidy(true);
+    if (this.#leftovers !== null) return this.#runLeftover(true);
     if (isIdle()) flushRejections();
     if (!this.#external.empty) return this.#pause();
     const steps = this.#steps;
@@ -296,14 +296,14 @@ export class Simulation<T> {
         : DRAINED;
     this.#offset = offset;
     this.#tickBatches = 0;
-    if (offset !== DRAINED && offset < TICKS) this.#overlapAfter(offset - ROUNDS);
+    if (offset !== DRAINED && offset < TICKS) this.#overlapAfter(offset - MICROTASKS);
     else if (offset !== DRAINED || offsetFinder === undefined) this.#drain();
     else offsetFinder.follow(beginning, () => this.#platform.hasTicked, this.#drain);
   }
 
-  #overlapAfter(rounds: number): void {
-    if (rounds === 0) this.#overlap();
-    else enqueueMicrotask(() => this.#overlapAfter(rounds - 1));
+  #overlapAfter(batches: number): void {
+    if (batches === 0) this.#overlap();
+    else enqueueMicrotask(() => this.#overlapAfter(batches - 1));
   }
 
   /** Runs a goroutine although jobs of the step before may be left. */
@@ -371,11 +371,11 @@ export class Simulation<T> {
     if (this.#platform.loop === null) return this.#leave();
     this.#offset = DRAINED;
     this.#leftovers = this.#platform.loop.leftovers();
-    this.#tidy(false);
+    this.#runLeftover(false);
   }
 
   /** Runs the next leftover and its promise jobs, or leaves. */
-  #tidy(hasRunAny: boolean): void {
+  #runLeftover(hasRunAny: boolean): void {
     const next = this.#leftovers?.next().value;
     if (next === undefined) {
       if (hasRunAny) flushRejections();

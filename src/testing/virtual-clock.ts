@@ -208,13 +208,13 @@ export class VirtualClock implements Clock {
 
   // Fills the gap of `timer` with the last timer of the heap.
   #cut(timer: VirtualTimer): void {
-    const offset = timer.at;
+    const hole = timer.at;
     const end = this.#heap.pop() as VirtualTimer;
     timer.at = NOWHERE;
     if (end === timer) return;
-    const parent = this.#heap[(offset - 1) >> 1];
-    if (offset > 0 && parent !== undefined && parent.dueMs > end.dueMs) this.#rise(end, offset);
-    else this.#sink(end, offset);
+    const parent = this.#heap[(hole - 1) >> 1];
+    if (hole > 0 && parent !== undefined && parent.dueMs > end.dueMs) this.#rise(end, hole);
+    else this.#sink(end, hole);
   }
 
   #put(timer: VirtualTimer, at: number): void {

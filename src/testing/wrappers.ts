@@ -145,17 +145,17 @@ const PROCESS: Virtuals = {
 
 const date: Virtual = (p) => new Date(wallMs(p)).toString();
 
-let knownNotices: [object | undefined, Virtuals][] | undefined;
+let knownDetectors: [object | undefined, Virtuals][] | undefined;
 
 /** The objects with functions that only note their call. */
-export function notices(): [object | undefined, Virtuals][] {
-  knownNotices ??= unlistedWork().map((unlisted) => {
-    function notice(this: never, _: VirtualPlatform, ...args: unknown[]): unknown {
+export function realWorkDetectors(): [object | undefined, Virtuals][] {
+  knownDetectors ??= unlistedWork().map((unlisted) => {
+    function detect(this: never, _: VirtualPlatform, ...args: unknown[]): unknown {
       return unlisted.counts?.(this, args) === false ? PASS : new RealWork(unlisted.kind);
     }
-    return [unlisted.on, Object.fromEntries(unlisted.names.map((name) => [name, notice]))];
+    return [unlisted.on, Object.fromEntries(unlisted.names.map((name) => [name, detect]))];
   });
-  return knownNotices;
+  return knownDetectors;
 }
 
 /** A notice's result: the call goes to the original, and starts real work. */

@@ -226,13 +226,13 @@ class Change {
   }
 
   #haveCaughtUp(raft: Raft): boolean {
-    for (const [node, round] of this.#learning) {
+    for (const [node, catchUp] of this.#learning) {
       const follower = raft.progress.get(node);
       if (follower === undefined)
         throw new CatchUpError(node, "was removed before it caught up with the log");
       const { electionTimeoutMs } = raft.options;
       const last = lastIndex(raft.log);
-      const next = advanceCatchUp(round, follower, last, raft.nowMs, electionTimeoutMs);
+      const next = advanceCatchUp(catchUp, follower, last, raft.nowMs, electionTimeoutMs);
       if (next === "stuck")
         throw new CatchUpError(
           node,

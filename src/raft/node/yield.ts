@@ -38,7 +38,7 @@ export function yieldToCallers(readSockets: boolean, stopped: Cancel): Promise<v
 function simulatedYield(stopped: Cancel): Promise<void> {
   const queue = new WaitQueue("yield", { describe: () => "" });
   const timer = startTimer(SIMULATED_YIELD_MS, () => queue.drain(ready));
-  const round =
+  const wait =
     rejectionIfAborted(stopped) ?? parkCancellable<void>(queue, VALUE, undefined, stopped);
-  return round.catch(() => void timer.stop());
+  return wait.catch(() => void timer.stop());
 }

@@ -111,7 +111,7 @@ async function rebootOne(cluster: Cluster): Promise<void> {
 /** Isolates or crashes several leaders in a row, each soon after its election (figure 8). */
 async function deposeLeaders(cluster: Cluster): Promise<void> {
   let deposedTerm = 0;
-  for (let rounds = 2 + randomBelow(5); rounds > 0; rounds--) {
+  for (let leaders = 2 + randomBelow(5); leaders > 0; leaders--) {
     for (let n = 0; n < 200 && cluster.leadingTerm() <= deposedTerm; n++) await pause(5);
     const leader = cluster.leaderNow();
     if (leader === null) return;

@@ -190,11 +190,11 @@ export class DiskStorage implements Storage, ClusterMemory {
 
   async #writeState(description: SnapshotDescription, state: StateBytes): Promise<SnapshotWriter> {
     // Copied, since bytes that change during the write would not match their checksum.
-    const pieces = isBytes(state) ? [new Uint8Array(state)] : copiedChunks(state);
+    const chunks = isBytes(state) ? [new Uint8Array(state)] : copiedChunks(state);
     const writer = await this.#orFail(() => this.#newWriter());
     try {
       // An error of `state` itself is not one of the disk.
-      for await (const piece of pieces) await this.#orFail(() => writer.add(piece));
+      for await (const chunk of chunks) await this.#orFail(() => writer.add(chunk));
       await this.#orFail(() => writer.finish(description));
       return writer;
     } catch (error) {

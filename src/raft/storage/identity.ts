@@ -63,8 +63,9 @@ export async function claimFounders(
   if (isNew && identity.founders === null && identity.clusterId !== null)
     throw new UnfinishedRestoreError(directory.path);
   if (identity.founders !== null && !isNew) {
-    const vote = snapshot === null && !entries.some(({ kind }) => kind === "configuration");
-    if (vote) throw new FoundersError(directory.path, identity.founders, sorted);
+    const areFoundersVoters =
+      snapshot === null && !entries.some(({ kind }) => kind === "configuration");
+    if (areFoundersVoters) throw new FoundersError(directory.path, identity.founders, sorted);
     return identity;
   }
   const changed = { ...identity, founders: sorted };

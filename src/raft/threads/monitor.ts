@@ -95,10 +95,10 @@ export class Monitor<Answer> {
       this.#stop({ error });
       return;
     }
-    this.#announce();
+    this.#notifyWaiters();
   }
 
-  #announce(): void {
+  #notifyWaiters(): void {
     const { diskBatch, applyBatch, snapshotToSave, chunkRequest } = this.pending;
     if (diskBatch !== null) this.toWrite.notify();
     if (applyBatch !== null) this.toApply.notify();

@@ -27,7 +27,7 @@ import type { CheckedTcpOptions } from "./tcp-options.ts";
 const OVERHEAD_BYTES = 32;
 
 /** The transport that has accepted the stream. */
-export interface HelloReply {
+export interface Acceptor {
   /** Accepts the stream of a node and returns null, or returns the reason for a refusal. */
   admit(incoming: Incoming, hello: NodeHello): string | null;
   /** Likewise for the stream of a client. */
@@ -41,7 +41,7 @@ export class Incoming {
   /** True while its node could have named the id of its cluster, but has shown no sign of belonging to this one. */
   isUnproven = false;
   readonly #options: CheckedTcpOptions;
-  readonly #reception: HelloReply;
+  readonly #acceptor: Acceptor;
   readonly #remote: string;
   readonly #isAuthenticated: boolean;
   #hello: NodeHello | null = null;
@@ -49,9 +49,9 @@ export class Incoming {
   #silentPings = 0;
   #isWelcome = false;
 
-  constructor(options: CheckedTcpOptions, bytes: ByteStream, reply: HelloReply) {
+  constructor(options: CheckedTcpOptions, bytes: ByteStream, acceptor: Acceptor) {
     this.#options = options;
-    this.#reception = reply;
+    this.#acceptor = acceptor;
     this.#remote = bytes.remote;
     this.#isAuthenticated = bytes.isAuthenticated;
     this.stream = new FramedStream(bytes, MAX_HELLO_BYTES, {
@@ -91,7 +91,7 @@ export class Incoming {
 
   #welcomeNode(hello: NodeHello): void {
     const { maxEntries, maxMessageBytes } = this.#options;
-    const reason = this.#denialOf(hello) ?? this.#reception.admit(this, hello);
+    const reason = this.#denialOf(hello) ?? this.#acceptor.admit(this, hello);
     if (reason !== null) {
       this.#refuse(reason);
       return;
@@ -122,7 +122,7 @@ export class Incoming {
       this.#refuse("the client did not send the cluster's token");
       return;
     }
-    const lack = descriptors().refusalFor("client") ?? this.#reception.admitClient(this);
+    const lack = descriptors().refusalFor("client") ?? this.#acceptor.admitClient(this);
     if (lack !== null) {
       this.#refuse(lack);
       return;
@@ -152,7 +152,7 @@ export class Incoming {
     const { maxEntries, maxMessageBytes } = this.#options;
     const limits = { maxEntries, maxBytes: maxMessageBytes };
     const message = messageOf(value, this.node as NodeId, limits);
-    this.#reception.deliver(this, message);
+    this.#acceptor.deliver(this, message);
   }
 
   #welcome(): void {
@@ -187,7 +187,7 @@ export class Incoming {
 
   #ended(reason: string): void {
     this.#silence.stop();
-    this.#reception.left(this);
+    this.#acceptor.left(this);
     this.#options.observer?.left?.(this.#remote, this.node, reason);
   }
 }

@@ -53,7 +53,7 @@ export class TcpTransport implements Transport {
   readonly #advertised: Map<NodeId, Address> = new Map();
   readonly #incoming: Set<Incoming> = new Set();
   /** The incoming streams that were not admitted, the oldest first, and those of clients. */
-  readonly #strangers: Set<Incoming> = new Set();
+  readonly #unidentified: Set<Incoming> = new Set();
   readonly #clients: Set<Incoming> = new Set();
   /** The members of the cluster; null while they are unknown. */
   #members: ReadonlySet<NodeId> | null = null;
@@ -100,16 +100,16 @@ export class TcpTransport implements Transport {
     const isFull = () => this.#incoming.size - this.#clients.size >= maxStreams;
     const reason = `there are already ${maxStreams} connections of nodes and unknown callers, which is the limit`;
     // A node sends its hello at once, so the oldest stranger is the least likely to be one.
-    const [oldest] = isFull() ? this.#strangers : [];
+    const [oldest] = isFull() ? this.#unidentified : [];
     oldest?.stream.destroy(reason);
     if (isFull()) {
       this.#options.observer?.left?.(stream.remote, null, reason);
       stream.destroy(reason);
       return;
     }
-    const incoming = new Incoming(this.#options, stream, this.#reception);
+    const incoming = new Incoming(this.#options, stream, this.#acceptor);
     this.#incoming.add(incoming);
-    this.#strangers.add(incoming);
+    this.#unidentified.add(incoming);
   }
 
   send(message: Message): void {
@@ -243,14 +243,15 @@ export class TcpTransport implements Transport {
     }
   }
 
-  readonly #reception = {
+  readonly #acceptor = {
     admit: (incoming: Incoming, hello: NodeHello): string | null => {
       const { from, address, service } = hello;
       if (from === this.#options.id) return `this is node ${from} itself`;
       if (this.#receiver === null) return `node ${this.#options.id} is closing`;
       const other = this.#streamFrom(from);
-      const isDoubted = incoming.isUnproven && this.#members !== null && this.#clusterId !== null;
-      if (other !== null && isDoubted && other.address !== address)
+      const mayBeForeign =
+        incoming.isUnproven && this.#members !== null && this.#clusterId !== null;
+      if (other !== null && mayBeForeign && other.address !== address)
         return `node ${from} of this cluster is already connected, from ${other.address}`;
       other?.stream.destroy(`node ${from} has connected again`);
       if (service !== null) this.#services.set(from, service);
@@ -258,14 +259,14 @@ export class TcpTransport implements Transport {
       const known = this.#addressesOf(from);
       if (link !== undefined) link.reconnectNow();
       else if (address !== null) this.#link(from, [...known, parseAddress(address)]);
-      this.#strangers.delete(incoming);
+      this.#unidentified.delete(incoming);
       return null;
     },
     admitClient: (incoming: Incoming): string | null => {
       const { id, maxStreams } = this.#options;
       if (this.#clients.size >= maxStreams)
         return `node ${id} already has ${maxStreams} clients, which is the limit`;
-      this.#strangers.delete(incoming);
+      this.#unidentified.delete(incoming);
       this.#clients.add(incoming);
       return null;
     },
@@ -278,7 +279,7 @@ export class TcpTransport implements Transport {
       this.#receiver?.deliver(message);
     },
     left: (incoming: Incoming): void => {
-      for (const streams of [this.#incoming, this.#strangers, this.#clients])
+      for (const streams of [this.#incoming, this.#unidentified, this.#clients])
         streams.delete(incoming);
       if (incoming.node !== null) this.#unlinkUnlessWanted(incoming.node);
     },
