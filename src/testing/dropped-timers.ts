@@ -1,15 +1,18 @@
 /**
- * Timers of the platform that are pending when a run ends. A run drops them. But a package may remember that its timer
- * is pending, and then never starts it again: a clock that it caches stands still in all later runs, which pass falsely.
+ * Keeps the timers that one run leaves pending from breaking the later runs of an exploration.
  *
- * So an exploration repeats a run that drops a new kind of timer. If the repetition does not start that timer, it
- * belongs to state outside the program:
+ * A run drops its pending timers when it ends. Suppose that a package caches `Date.now()`, starts a timeout to clear
+ * the cache, and remembers that this timeout is pending. If the first run drops it, the package never starts another.
+ * Its clock then stands still in all later runs, which may pass although they should fail.
+ *
+ * Timers are of the same kind if their callbacks have the same name and source text. An exploration repeats a run that
+ * drops a new kind of timer. If the repetition does not start that timer, it belongs to state outside the program:
  * - A timeout is fired once a run has reached it: one of its kind has fired, or a later run has outlasted it. If it
- *   then ends, its kind is fired at the end of every later run.
+ *   neither restarts itself nor fails, its kind is fired at the end of every later run.
  * - A timer that repeats or restarts itself stays dropped, with a warning. In a later run, its function would see the
  *   objects of an earlier one and a clock that has gone back, and could fail a correct test.
  *
- * Invariant: a timer that no run has reached never fires. It may be a watchdog that exits.
+ * Invariant: a timer that no run has reached never fires. It may be a watchdog that exits the process.
  */
 
 import { startTimer } from "../runtime/clock.ts";
@@ -36,7 +39,7 @@ export class DroppedTimers {
     return this.#unreached.size > 0 && this.#missedBy(ended).length > 0;
   }
 
-  /** Fires the timeouts that a run has outlasted. That run has lacked them, so the caller repeats it. */
+  /** Fires the timeouts that a run has outlasted. They should have fired during that run, so the caller repeats it. */
   async fireMissed(ended: Attempt<unknown>): Promise<void> {
     for (const [timer, { name, serial }] of this.#missedBy(ended)) {
       this.#unreached.delete(timer);

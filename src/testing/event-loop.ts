@@ -1,6 +1,6 @@
 /**
- * The timeouts and immediates of the platform, on the clock of a simulation. Unlike the timers of this package they
- * have an order, on which programs may rely.
+ * Simulates `setTimeout`, `setInterval` and `setImmediate` on the virtual clock. This package's own timers may fire in
+ * any order when they are due together, but the platform's have an order on which programs rely, so it is kept here.
  *
  * Invariants:
  * - Timeouts of equal delay fire in the order of their start. Only the first of each delay is on the clock.
@@ -21,7 +21,7 @@ export const IMMEDIATE = 0;
 
 /** The number of batches of immediates that take a millisecond, about as in reality. */
 const BATCHES_PER_MS = 1000;
-/** After each so many batches without a rest, time passes twice as fast, so that a loop that polls comes to an end. */
+/** Time passes twice as fast after every this many batches without an idle point, so that a polling loop ends. */
 const BATCHES_PER_DOUBLING = 20_000;
 const MOST_DOUBLINGS = 20;
 /** A prime, so that the checks do not keep meeting the same phase of a periodic program. */
@@ -49,7 +49,7 @@ export class EventLoop {
   readonly #due = new Set<Timeout>();
   /** The goroutines that run before the next immediate. */
   readonly #ahead = new Set<Wakeable>();
-  /** The timeouts whose number the program has taken. */
+  /** The timeouts that the program has converted to a number, which it may later pass to `clearTimeout`. */
   readonly numbered: Map<number, Timeout> = new Map();
   /** The number of times that an interval has fired. */
   intervalFirings = 0;
@@ -59,7 +59,7 @@ export class EventLoop {
   readonly firings: Map<string, Firings> = new Map();
   #checkedFirings = 0;
   #idleFirings = 0;
-  /** The serial that follows the immediates of the current batch. */
+  /** Immediates with a lower serial than this belong to the current batch. */
   #batchEnd = 0;
   #batches = 0;
 
@@ -90,7 +90,7 @@ export class EventLoop {
     return this.#hasOnly((timeout) => !timeout.hasRef());
   }
 
-  /** Returns about how many of the beats so far came while only intervals would have kept a process alive. */
+  /** Estimates how often intervals have fired while only intervals would have kept a process alive. */
   countIdleFirings(): number {
     const intervalFirings = this.intervalFirings - this.#checkedFirings;
     if (intervalFirings >= FIRINGS_PER_CHECK) {
@@ -116,7 +116,10 @@ export class EventLoop {
     return this.#lists.get(timeout.delayMs)?.has(timeout) ?? false;
   }
 
-  /** Yields the callbacks that still run at the end of a run: those of `firedAtEnd`, the prompt ones, and those that they start. */
+  /**
+   * Yields the callbacks that still run at the end of a run: those of `firedAtEnd`, immediates, timeouts without a
+   * delay, and those that they start.
+   */
   *leftovers(): Generator<Timeout, void> {
     if (firedAtEnd.size > 0)
       for (const each of this.pending())

@@ -33,7 +33,8 @@ export async function explainSeed(
   const paste = (switches?: string) =>
     `\n\nReplay: await simulate(${seed}, ${name}${optionsText(options, switches)});`;
   if (failed.steps > LONGEST_RUN) return { text: paste() };
-  // The rule of switches is unfair, so it would turn any loop that polls into a livelock.
+  // Shrinking falls back on the default rule of switches.ts, which is unfair and would turn any loop that polls into a
+  // livelock.
   const isLivelock = "error" in failed && failed.error instanceof StepLimitError;
   if (isLivelock || seeded(seed).order === "real") {
     return { text: `${await explainSchedule(seeded(seed), failed, fn, options)}${paste()}` };

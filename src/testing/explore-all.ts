@@ -2,9 +2,10 @@
  * `exploreAll`: runs a small program under every possible schedule.
  *
  * Invariants:
- * - There are searches in each order (path.ts). If the first finds no gap, every run is a series of whole steps, and the
- *   searches with overlapping steps and with pauses would add nothing.
- * - All choices that a seed would otherwise make are enumerated: which ready goroutine runs, and after which gap,
+ * - The schedules are divided into searches (path.ts), with at least one for each order (schedule.ts). If the first
+ *   finds no microtask offset to try, no goroutine can run in the middle of another's step, so the searches with
+ *   overlapping steps and with pauses would add nothing.
+ * - All choices that a seed would otherwise make are enumerated: which ready goroutine runs, and after which offset,
  *   which due timer fires, which ready case a select takes, and the results of `randomBelow`.
  * - Anything that was left out makes `complete` false.
  */
@@ -34,9 +35,9 @@ export interface FullExploration {
   /** The number of schedules tried, without the runs in the real order. */
   readonly schedules: number;
   /**
-   * True if `outcomes` has the result of every seed and every real run. False if `maxSchedules` or `from` left schedules
-   * out, with `stepMs`, if the program drew from `Math.random` or `randomUnit`, if two timers were so close that real
-   * lateness could swap them, and on platforms other than Node, which do not show their promise jobs.
+   * True if `outcomes` has the result of every seed and every real run. False if `maxSchedules` or `from` left
+   * schedules out, with `stepMs`, if the program drew from `Math.random` or `randomUnit`, if two timers were so close
+   * that real lateness could swap them, and on platforms other than Node, which do not show their microtasks.
    *
    * Each wait before a timer's start may make that timer 1 ms late. With `stepMs`, only some timings are tried: a timer
    * fires before a step or after it, and wake-ups are all on time or all late.
@@ -63,7 +64,7 @@ const DEFAULT_MAX_SCHEDULES = 100_000;
  *
  * The search tries all combinations of these choices:
  * - the ready goroutine that runs next, or the due timer that fires;
- * - the moment at which it runs, if promise jobs or ticks of other goroutines are still queued;
+ * - the moment at which it runs, if microtasks or ticks of other goroutines are still queued;
  * - the ready case that a select takes, and each result of `randomBelow`;
  * - in the order of a real run: the kind of code that calls `fn`, and up to two operations at which a time slice ends.
  *
@@ -103,7 +104,10 @@ class Explorer<T> {
   readonly outcomes = new Outcomes<{ count: number; readonly schedule: readonly number[] }>();
   schedules = 0;
   complete: boolean;
-  /** True if it has stopped at a run that lacked a dropped timer. With that timer, the schedules may be others. */
+  /**
+   * True if the search has stopped because a run missed a dropped timer (dropped-timers.ts). It must then start over,
+   * since that timer may change the schedules.
+   */
   hasMissedTimer = false;
   readonly #fn: Program<T>;
   readonly #options: Options;
@@ -155,7 +159,7 @@ class Explorer<T> {
       const traits = this.#traits.size;
       await this.#tryOne(path);
       await yieldBetweenRuns();
-      // The runs so far have passed over gaps that count after all.
+      // The run has shown a new trait (offset-finder.ts), so earlier runs have skipped offsets that count. Start over.
       if (this.#traits.size > traits && search.order === "overlap") path = new Path(search);
       else if (!path.advance()) return;
     }

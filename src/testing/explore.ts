@@ -4,7 +4,7 @@
  * Invariants:
  * - Seeds are tried in the given order, each in a simulation of its own. The first failure ends the exploration.
  * - Further runs follow, in the other orders (schedule.ts). Each has a seed too, derived from a given one.
- * - The event loop turns between seeds now and then, so a test runner can time out, and other calls can simulate.
+ * - The event loop runs between seeds now and then, so a test runner can time out, and other calls can simulate.
  */
 
 import { warnOfExtra } from "../runtime/options.ts";
@@ -50,20 +50,23 @@ export interface Occurrences {
 
 /** The number of given seeds for each further run in the other orders. */
 const SEEDS_PER_RUN = { overlap: 8, real: 50 } as const;
-/** The work between two turns of the event loop, about a millisecond, and the work of a run beside its steps. */
+/**
+ * The steps between two yields to the event loop, about a millisecond, and the fixed cost of a run, counted in steps.
+ */
 const STEPS_PER_LOOP_ITERATION = 2000;
 const STEPS_PER_RUN = 20;
 
 /**
- * Simulates `fn` under each of `seeds`, and counts the different results. About a seventh as many runs follow, at least
- * five: in which goroutines interleave at plain awaits, in the order of a real run, and to check that a seed replays.
+ * Simulates `fn` under each of `seeds`, and counts the different results. It then adds about a seventh as many runs,
+ * and at least five. These interleave goroutines at plain awaits, follow the order of a real run, or check that a seed
+ * replays.
  *
- * A plain await is one of a promise that is no operation of this package. The kinds of run have their own seeds:
+ * A plain await is one of a promise that is not an operation of this package. The kinds of run have their own seeds:
  * - Below 2 ** 32: any ready goroutine may run after each operation, and then runs through its plain awaits.
  * - From 10 billion, one run for every 8 seeds: a goroutine may also run during the plain awaits of others.
  * - From 20, 30 and 40 billion, one run for every 50 seeds and at least three: the order of a real run on an idle
- *   machine. The program is called from a goroutine, a promise job or a callback, which decides whether goroutines,
- *   promise jobs or ticks run first. A test that awaits a program usually calls it from a promise job.
+ *   machine. The program is called from a goroutine, a microtask or a callback, which decides whether goroutines,
+ *   microtasks or ticks run first. A test that awaits a program usually calls it from a microtask.
  *
  * For more runs of one kind, give seeds of its range: `explore({ from: 1e10, to: 1e10 + 999 }, fn)`. A failing run of
  * more than 5,000 steps is neither shrunk nor listed. Livelocks and runs in the real order are listed, but not shrunk.
@@ -73,15 +76,15 @@ const STEPS_PER_RUN = 20;
  * - A timeout is fired once a run has lasted long enough to reach it, and at the end of every later run. One that no
  *   run reaches, such as a watchdog, never fires.
  * - An interval, or a timeout that restarts itself or throws, stays dropped and causes a warning. It may be a harmless
- *   sweeper, or update a cached clock.
+ *   cleanup timer, or update a cached clock.
  *
  * This check sees only the `setTimeout` and `setInterval` of the exploration's own runs. If other code has started the
  * package's timer before, reset the package, or explore in a file of its own.
  *
- * @throws {ExploreError} (as a rejection) for the first seed that fails, with a shrunk schedule; its `cause`
- * is what `simulate` throws for that seed. {NotRepeatableError} if a run depends on earlier ones; {SeedsError} if `seeds` is
- * not valid; {SeedError} when it comes to an invalid seed; {ConcurrentSimulationError}, {ProgramError} and
- * {OptionError} as `simulate`; the reason of the option `signal`.
+ * @throws {ExploreError} (as a rejection) for the first seed that fails, with a shrunk schedule; its `cause` is what
+ * `simulate` throws for that seed. {NotRepeatableError} if a run depends on earlier ones; {SeedsError} if `seeds` is
+ * not valid; {SeedError} when it reaches an invalid seed; {ConcurrentSimulationError}, {ProgramError} and {OptionError}
+ * as `simulate`; the reason of the option `signal`.
  */
 export async function explore<T>(
   seeds: Seeds,

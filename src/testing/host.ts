@@ -7,7 +7,7 @@
 import { attempt, node as realProcess, realTimer, unfaked } from "../runtime/platform/host.ts";
 import { READY } from "../runtime/scheduler.ts";
 
-/** The program's `process`; undefined where the event loop turns during a run, as in a browser. */
+/** The program's `process`; undefined where the event loop keeps running during a run, as in a browser. */
 export const node: NodeJS.Process | undefined =
   attempt(() => realProcess?.getBuiltinModule("node:timers")) && realProcess;
 
@@ -26,16 +26,16 @@ export const timerPromises: { readonly scheduler?: object } | undefined =
 export const nextTick: ((callback: () => void) => void) | undefined =
   hostProcess && unfaked(hostProcess, "nextTick").bind(hostProcess);
 
-/** Queues a promise job that does not throw. */
+/** Queues a microtask that does not throw. */
 export function enqueueMicrotask(microtask: () => void): void {
   // oxlint-disable-next-line typescript/no-floating-promises
   READY.then(microtask);
 }
 
 /**
- * Runs all ticks and promise jobs, and makes Node emit `unhandledRejection` for those that are due. Node itself does
- * so only when its tick queue is empty, which it never is during a run, and has no public function for it. Call it
- * from a tick.
+ * Runs all ticks and microtasks, and makes Node emit `unhandledRejection` for those that are due. Node itself does so
+ * only when its tick queue is empty, which it never is during a run, and has no public function for it. Call it from a
+ * tick.
  */
 export function flushRejections(): void {
   if (isNode) hostProcess?._tickCallback?.();
@@ -44,7 +44,7 @@ export function flushRejections(): void {
 interface PromiseHooks {
   /** A promise was created; `parent` is the one whose `then` or `await` did that. */
   init(promise: unknown, parent: unknown): void;
-  /** A job for `promise` begins. */
+  /** A microtask for `promise` begins. */
   before(promise: unknown): void;
 }
 

@@ -1,12 +1,15 @@
 /**
- * Installs the stand-ins (stand-ins.ts), and restores the originals.
+ * Replaces the platform's timers, clocks and I/O functions with the wrappers of wrappers.ts, and restores the originals
+ * afterwards.
  *
  * Invariants:
  * - Globals and the exports of the timer modules are restored at once.
- * - So are named imports and the stand-ins that note real I/O, except in a long loop of `simulate`. They cost as much
- *   as ten short runs, so there they stay until the event loop turns. They only call their originals meanwhile.
+ * - So are named imports and the wrappers that detect real I/O, unless `simulate` is called in a long loop. Replacing
+ *   those costs as much as ten short runs, so in such a loop they stay until the next iteration of the event loop.
+ *   Between runs, they only call their originals.
  * - Installations may overlap: the first installs, and the last restores.
- * - Nothing is replaced in a browser. Its event loop turns during a run, so the page's timers would be caught too.
+ * - Nothing is replaced in a browser. Its event loop keeps running during a run, so the page's timers would be caught
+ *   too.
  */
 
 import { originals } from "../runtime/clock.ts";
@@ -25,7 +28,7 @@ import {
 
 type Undo = () => void;
 
-/** The number of installations in one turn of the event loop that make a long loop. */
+/** The number of installations in one iteration of the event loop that make a long loop. */
 const LONG_LOOP = 16;
 
 let installations = 0;
@@ -35,7 +38,7 @@ let repairs: Undo[] = [];
 let installationsInIteration = 0;
 let undoDetectors: Undo[] | null = null;
 
-/** Installs the stand-ins, except on frozen objects. Returns a function that restores the originals. */
+/** Installs the wrappers, except on frozen objects. Returns a function that restores the originals. */
 export function installWrappers(): Undo {
   if (node === undefined) return () => {};
   if (installations === 0) install();
@@ -60,7 +63,7 @@ function install(): void {
   if (installationsInIteration++ === 0) macrotask(endIteration);
 }
 
-/** Removes the fake timers and mocks that were installed over the stand-ins. */
+/** Removes the fake timers and mocks that were installed over the wrappers. */
 export function removeFakes(): void {
   for (const each of repairs) each();
 }

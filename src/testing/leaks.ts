@@ -27,11 +27,11 @@ import { LeakCheckInSimulationError, LeakError } from "./errors.ts";
 import { hasFileRequest } from "./host.ts";
 import { current } from "./run.ts";
 
-// A goroutine that is not parked may await the platform, and end when that has finished. It is given this many turns of
-// the event loop.
+// A goroutine that is not parked may await the platform, and end when that has finished. It is given this many
+// iterations of the event loop.
 const ITERATIONS_FOR_THE_PLATFORM = 1000;
 
-// Turns during a file operation do not count, since a busy disk outlasts them. They are bounded too, because the
+// Iterations during a file operation do not count, since a busy disk outlasts them. They are bounded too, because the
 // operation may be unrelated and never end.
 const ITERATIONS_FOR_FILES = 100_000;
 
@@ -47,8 +47,9 @@ export class LeakCheck implements AsyncDisposable {
   }
 
   /**
-   * Waits until all goroutines that were started during the check have ended, or can no longer go on by themselves.
-   * One that awaits an ordinary promise gets 1,000 turns of the event loop, and more while the platform reports file I/O.
+   * Waits until all goroutines that were started during the check have ended, or can no longer go on by themselves. One
+   * that awaits an ordinary promise gets 1,000 iterations of the event loop, and more while the platform reports file
+   * I/O.
    *
    * @throws {LeakError} (as a rejection) if any are left; its `dump` lists each with its wait and source line.
    */
@@ -77,13 +78,13 @@ export class LeakCheck implements AsyncDisposable {
         continue;
       }
       iterations++;
-      // Probing is too slow for every turn.
+      // Finding the goroutine of each wait (wait-stacks.ts) is too slow to do in every iteration.
       if (this.#mayAllBeParked() && isPowerOfTwo(iterations) && (await this.#areAllParked()))
         return;
     }
   }
 
-  /** Counts waits without probing. One that cannot be attributed may be that of any goroutine, or of none. */
+  /** A cheap test that only counts waits. A wait with an unknown goroutine may belong to any goroutine, or to none. */
   #mayAllBeParked(): boolean {
     const { goroutines, unattributed } = snapshot();
     const silent = goroutines.filter((g) => !this.#before.has(g.id) && g.waits.length === 0);
@@ -126,7 +127,7 @@ export function leakCheck(): LeakCheck {
   return new LeakCheck();
 }
 
-// Waits for one turn of the event loop and all its promise jobs.
+// Waits for one iteration of the event loop and all its microtasks.
 function nextLoopIteration(): Promise<void> {
   return new Promise((resolve) => macrotask(() => afterMicrotasks(resolve)));
 }

@@ -1,15 +1,35 @@
 /**
- * Finds the gaps (schedule.ts) that `exploreAll` must try after a step, by counting the promise jobs that follow it.
+ * Finds the microtask offsets (schedule.ts) that `exploreAll` must try after a step.
  *
- * Terms:
- * - A piece is a promise job, or the code that a step runs at once. An epilogue (runtime/goroutine.ts) is none, unless
- *   the program can see it.
+ * A goroutine that awaits an ordinary promise continues in a microtask, which the simulation does not schedule. In a
+ * real run, another goroutine can run before that microtask. To try each such interleaving, `exploreAll` must know how
+ * many there are, so this file counts the microtasks that follow a step.
+ *
+ * Suppose that goroutines A and B are both ready to start, and that the step starts A:
+ *
+ *     A: const seen = count; await null; await null; count = seen + 1;
+ *     B: count++;
+ *
+ * A reads `count` at once and queues microtask A1, which queues A2, which writes `count`. B can start at three points:
+ *
+ *     offset 0 batches:  A reads, B, A1, A2 writes    B's update is lost
+ *     offset 1 batch:    A reads, A1, B, A2 writes    B's update is lost
+ *     DRAINED:           A reads, A1, A2 writes, B    both updates count
+ *
+ * The first run uses DRAINED. Meanwhile, `follow` queues a marker microtask behind each batch, and promise hooks count
+ * the microtasks between two markers: one (A1), one (A2), and then none. B was ready before both batches, so the finder
+ * reports the offsets 0 and 1, and later runs try them.
+ *
+ * Only visible work counts: a microtask, or the code that a step runs synchronously. The exception is an exit callback
+ * (runtime/goroutine.ts), which only records that a goroutine has ended. It is visible only if the program can tell
+ * whether it has run.
  *
  * Invariants:
- * - A gap is found if a goroutine is ready at its end while a piece of the step is still to run.
- * - A resumption is a promise job. If it is the step's only piece, the gap before it is left out: a second resumption
- *   would only queue up behind it, and a step that runs at once might as well be chosen first. That gap does count if the
- *   piece awaits an older promise, which the second resumption may settle, or if such a step may queue jobs behind it.
+ * - An offset is reported if another goroutine is ready at that point, and visible work of the step is still to run.
+ * - An async goroutine resumes in a microtask. If that is the step's only visible work, the offset before it is left
+ *   out, because it gives no new order: a second resumption would only queue up behind it, and a step that runs
+ *   synchronously might as well have been chosen first. That offset does count if the microtask awaits an older
+ *   promise, which the second resumption may settle, or if a synchronous step may queue microtasks behind it.
  */
 
 import { collectExitCallbacks, type ExitCallbacks } from "../runtime/goroutine.ts";
@@ -18,22 +38,24 @@ import { START } from "../runtime/waiter.ts";
 import { enqueueMicrotask, watchPromises } from "./host.ts";
 import { MICROTASKS, TICKS } from "./schedule.ts";
 
+/** Reports whether a ready goroutine would run synchronously: a generator, or one that has not started. */
 function isRunnablePostponed(): boolean {
   for (let i = postponedCount() - 1; i >= 0; i--) if (postponedAt(i).mode <= START) return true;
   return false;
 }
 
 /**
- * The traits of a program that make more gaps count, in all its runs: it can see its epilogues, or a step that runs at
- * once (a start or a generator's) has further pieces.
+ * Facts about a program that make more offsets count. Once a run has shown one, it applies to all later runs.
+ * - `"sees epilogues"`: the program can tell whether its exit callbacks have run.
+ * - `"queues jobs at once"`: a synchronous step (a start, or a step of a generator) queues visible microtasks.
  */
 export type Traits = Set<"sees epilogues" | "queues jobs at once">;
 
-/** The way in which a step begins: as a promise job, at once, or among the jobs of the step before. */
+/** How a step begins: in a microtask (`"job"`), synchronously, or among the microtasks of the previous step. */
 export type Beginning = "job" | "at once" | "overlap";
 
 export class OffsetFinder {
-  /** True if there may be gaps that were not found. */
+  /** True if there may be offsets that were not found. */
   hasMissed = false;
   readonly #traits: Traits;
   readonly #found: (offset: number) => void;
@@ -41,16 +63,17 @@ export class OffsetFinder {
   /** The promises that the current step has created. */
   readonly #createdInStep = new Set<unknown>();
   #awaitsOlder = false;
+  /** The microtasks that have run in the current batch, and how many of them were visible. */
   #microtasks = 0;
   #visible = 0;
 
-  /** Adds to `traits` what the run shows. */
+  /** Adds the facts that the run shows to `traits`, and calls `found` with each offset to try. */
   constructor(traits: Traits, found: (offset: number) => void) {
     this.#traits = traits;
     this.#found = found;
   }
 
-  /** Starts to count promise jobs. Returns a function that stops it. */
+  /** Starts to count microtasks. Returns a function that stops it. */
   start(): () => void {
     const countsExitCallbacks = this.#traits.has("sees epilogues");
     const stop = watchPromises({
@@ -73,21 +96,25 @@ export class OffsetFinder {
     };
   }
 
-  /** Notes that a step follows another with no gap at all, as those after a generator do in the order `"steps"`. */
+  /**
+   * Notes that a step directly follows another, with no microtasks between them. In the order `"steps"`, this happens
+   * after a generator or a timer.
+   */
   skipOffset(): void {
     enqueueMicrotask(() => {
-      // This job is one itself.
+      // Don't count this marker microtask.
       this.#microtasks--;
       if (--this.#visible > 0) this.#traits.add("queues jobs at once");
     });
   }
 
-  /** Watches the promise jobs of a step, then calls `done`. */
+  /** Counts the microtasks of a step, batch by batch, until none is left. Then reports the offsets and calls `done`. */
   follow(beginning: Beginning, hasTicks: () => boolean, done: () => void): void {
+    // The batches before which another goroutine was ready.
     const open: number[] = [];
     const isOvertaken = this.#traits.has("queues jobs at once") && isRunnablePostponed();
     let visible = beginning === "job" ? 0 : 1;
-    /** The number of rounds up to the last piece that another step may precede. */
+    /** The number of batches up to the last visible microtask that another step may precede. */
     let lastBusy = 0;
     this.#createdInStep.clear();
     this.#awaitsOlder = false;
@@ -97,7 +124,7 @@ export class OffsetFinder {
       enqueueMicrotask(() => endBatch(batch + 1));
     };
     const endBatch = (batches: number) => {
-      // This job is one itself.
+      // Don't count this marker microtask.
       const [microtasks, newVisible] = [this.#microtasks - 1, this.#visible - 1];
       visible += newVisible;
       if (newVisible > 0 && (visible > 1 || isOvertaken || this.#awaitsOlder)) lastBusy = batches;
@@ -113,7 +140,7 @@ export class OffsetFinder {
     startBatch(0);
   }
 
-  /** Notes that `batches` batches of ticks have run since the step, and that their jobs have not. */
+  /** Notes that `batches` batches of ticks have run since the step, and that their microtasks have not. */
   ticked(batches: number): void {
     if (postponedCount() > 0) this.#found(TICKS + batches);
   }

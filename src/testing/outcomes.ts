@@ -1,5 +1,7 @@
 /**
- * The different results of an exploration, and the texts that stand for them.
+ * Groups the results of an exploration into distinct outcomes. Each run returns new objects, so results are compared as
+ * text. JSON is easy to read but hides differences, such as the contents of a Map, so each result has both a short text
+ * and an exact one.
  *
  * Invariants:
  * - Results are one outcome if their exact texts are equal. That text shows types, classes, enumerable properties and

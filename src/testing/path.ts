@@ -1,10 +1,15 @@
 /**
  * The position of `exploreAll` in its tree of choices.
  *
+ * A run cannot be forked at a choice, so each schedule is a new run from the start. It repeats the choices of a path,
+ * and takes the first alternative of any further ones. With two choices of two alternatives each, the paths are [0, 0],
+ * [0, 1], [1, 0] and [1, 1]. There is one tree, called a search, for each entry of SEARCHES.
+ *
  * Invariants:
  * - Schedules are tried depth first: the next one changes the last choice that has an alternative left.
- * - The first alternative of a gap is DRAINED. The run that takes it finds the others (gap-finder.ts).
- * - A written schedule begins with the tag of its search: its index in SEARCHES, negated. The first search has none.
+ * - The first alternative of an offset is DRAINED. The run that takes it finds the others (offset-finder.ts).
+ * - A schedule that is shown to the user begins with the negated index of its search in SEARCHES. The first search
+ *   omits it.
  */
 
 import { NotRepeatableError, OptionError } from "./errors.ts";
@@ -15,7 +20,10 @@ import type { Strategy } from "./strategy.ts";
 /** One tree of choices. */
 export type Search = Pick<Strategy, "order" | "caller" | "pauses">;
 
-/** The pauses (steps.ts) in one run. A real slice that follows one has a whole millisecond, so a third is rare. */
+/**
+ * The maximum number of pauses (steps.ts) in one run. In reality, the time slice after a pause has a whole millisecond,
+ * so a third pause is rare.
+ */
 const PAUSES = 2;
 
 export const SEARCHES: readonly Search[] = [
@@ -29,9 +37,9 @@ export const SEARCHES: readonly Search[] = [
 
 interface Choice {
   chosen: number;
-  /** The number of alternatives; 0 until a run has come here, and for a gap. */
+  /** The number of alternatives; 0 until a run has reached this choice, and for an offset. */
   count: number;
-  /** For a gap: the alternatives that were not tried yet. */
+  /** For an offset: the alternatives that were not tried yet. */
   offsets?: number[];
 }
 
@@ -40,7 +48,7 @@ export class Path {
   readonly search: Search;
   readonly #choices: Choice[];
   #at = 0;
-  /** The alternatives of the latest gap, if this run is the first to come to it. */
+  /** The alternatives of the latest offset, if this run is the first to reach it. */
   #newOffsets: number[] | null = null;
   #mismatch: NotRepeatableError | null = null;
 
@@ -67,7 +75,7 @@ export class Path {
     return index === 0 ? choices : [-index, ...choices];
   }
 
-  /** True if a step begins before the jobs of the one before are done. */
+  /** True if a step begins before the microtasks of the one before are done. */
   get overlaps(): boolean {
     return this.#choices.some(({ chosen, offsets }) => offsets !== undefined && chosen !== DRAINED);
   }
@@ -106,12 +114,12 @@ export class Path {
     return this.#choices[this.#at++] as Choice;
   }
 
-  /** Adds an alternative to the latest gap. */
+  /** Adds an alternative to the latest offset. */
   offerOffset(offset: number): void {
     this.#newOffsets?.push(offset);
   }
 
-  /** @throws {NotRepeatableError} if the run did not come to the choices that it was given. */
+  /** @throws {NotRepeatableError} if the run did not reach the choices that it was given. */
   checkFollowed(hasFailed: boolean): void {
     if (this.#mismatch !== null) throw this.#mismatch;
     if (hasFailed || this.#at === this.#choices.length) return;

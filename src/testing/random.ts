@@ -25,7 +25,7 @@ export function randomUnit(): number {
   return stream.randomUnit();
 }
 
-/** Random numbers that follow a seed, and leave the stream of its schedule alone. */
+/** A second stream of random numbers from a run's seed. Drawing from it does not change the run's schedule. */
 export class SideStream {
   #state: number;
 

@@ -1,4 +1,7 @@
-/** The checks that the runs of an exploration do not depend on each other. */
+/**
+ * Checks that the runs of an exploration do not depend on each other. If a program keeps state from one run to the
+ * next, a failing seed may pass when it is run alone. Replaying the first run reveals this.
+ */
 
 import { textOf } from "../runtime/panic.ts";
 import { NotRepeatableError } from "./errors.ts";

@@ -64,7 +64,7 @@ export async function exclusively<R>(
   return await withSimulationLock(signal, runs);
 }
 
-/** A run that has ended, well or not. */
+/** A run that has ended, with a value or an error. */
 export type Attempt<T> = Omit<Run<T>, "value"> & {
   /** True if it depended on something that `exploreAll` does not vary. */
   readonly isInexact: boolean;
@@ -90,7 +90,7 @@ export async function attempt<T>(
   running = simulation as Simulation<unknown>;
   const outcome = await simulation.run((finish) => mainOf(fn, finish));
   running = null;
-  // A program that fails does not come to the line that removes its fake timers.
+  // A program that fails does not reach the line that removes its fake timers.
   if ("error" in outcome) removeFakes();
   if (signal?.aborted) throw signal.reason;
   if (simulation.needsRecheck) return attempt({ ...strategy, defersIOCheck: false }, fn, options);

@@ -4,9 +4,11 @@
  * in which one goroutine must be late by many steps.
  *
  * Terms:
- * - A plain await is one of a promise that is no operation of this package.
- * - A round runs the promise jobs that are queued at its start.
- * - A gap is the time between a step and the next: until all jobs are done, or a number of rounds or batches of ticks.
+ * - A plain await is one of a promise that is not an operation of this package.
+ * - A batch of microtasks consists of those that are queued when it begins. The microtasks that they queue form the
+ *   next batch. A tick is a callback of `process.nextTick`.
+ * - The microtask offset, or offset, says how much runs between a step (steps.ts) and the next: all microtasks, or only
+ *   a number of batches of microtasks or of ticks. offset-finder.ts has an example.
  *
  * Invariants:
  * - Every choice is drawn from the random numbers of the simulation, and from nothing else.
@@ -25,7 +27,7 @@ export type Order = "steps" | "overlap" | "real";
 
 /**
  * The code that calls the program in the real order. It decides what follows the program's first lines: the goroutines
- * that they have started, their promise jobs, or their ticks. A callback is a timer, an immediate, a tick or an event.
+ * that they have started, their microtasks, or their ticks. A callback is a timer, an immediate, a tick or an event.
  */
 export const CALLERS = ["goroutine", "promise job", "callback"] as const;
 export type Caller = (typeof CALLERS)[number];
@@ -57,17 +59,17 @@ export function seedIn(order: Order, seed: number, caller: Caller = "goroutine")
   return (FIRST_RANGE[order] + CALLERS.indexOf(caller)) * RANGE + streamOf(seed);
 }
 
-/** The gap that lasts until all jobs are done. */
+/** The offset that lasts until all microtasks are done. */
 export const DRAINED = 0;
-/** The gap of `n` rounds is `ROUNDS + n`, for `n` from 0. */
+/** The offset of `n` batches of microtasks is `MICROTASKS + n`, for `n` from 0. */
 export const MICROTASKS = 1;
-/** The gap of `n` batches of ticks is `TICKS + n`, for `n` from 1. */
+/** The offset of `n` batches of ticks is `TICKS + n`, for `n` from 1. */
 export const TICKS = 1000;
 
 export interface Schedule {
   /** Chooses one of `count` candidates. `goroutineAt` returns the goroutine id of each, 0 for a timer. */
   choose(count: number, goroutineAt: (index: number) => number): number;
-  /** Chooses the gap after a step; only in the order `"overlap"`. */
+  /** Chooses the offset after a step; only in the order `"overlap"`. */
   offset?(usesTicks: boolean): number;
 }
 
@@ -88,7 +90,10 @@ export function drawSchedule(order: Order): Schedule {
 /** All candidates are equally likely at every step. */
 export const even: Schedule = { choose: (count) => randomBelow(count) };
 
-/** Each run draws one. Most chains of plain awaits are short, and some races need several short gaps in a row. */
+/**
+ * Upper limits for the length of an offset, of which each run draws one. Most chains of plain awaits are short, and
+ * some races need several short offsets in a row.
+ */
 const OFFSET_LIMITS = [2, 4, 8, 64];
 
 function drawOffset(limit: number, usesTicks: boolean): number {

@@ -32,8 +32,8 @@ import { asExternal } from "./wrappers.ts";
  *
  * These are virtual: the timer globals, `node:timers`, `node:timers/promises`, `AbortSignal.timeout`, `Date`,
  * `performance.now`, `process.hrtime` and `process.uptime`. Time starts at midnight UTC on 1 January 2000. A loop that
- * polls with `setImmediate` or `Date.now()` slowly moves it. Promise jobs, ticks, immediates and timeouts of equal
- * delay keep their order. Timeouts of different delays that are due at the same instant fire in either order.
+ * polls with `setImmediate` or `Date.now()` slowly moves it. Promise microtasks, ticks, immediates and timeouts of
+ * equal delay keep their order. Timeouts of different delays that are due at the same instant fire in either order.
  *
  * Fake timers that were installed before the run return after it. Those that `fn` installs replace the virtual timers,
  * so only `fn` advances them; a run that fails removes them. `vi.waitFor`, `vi.waitUntil` and `expect.poll` use real
@@ -142,8 +142,8 @@ export async function preload<T>(load: () => PromiseLike<T> | T): Promise<T> {
 }
 
 /**
- * Waits until everything else in the simulation is blocked, as Go's `synctest.Wait`: no goroutine is ready, no timer
- * is due, and no promise job, tick or immediate is pending. The clock does not jump meanwhile.
+ * Waits until everything else in the simulation is blocked, as Go's `synctest.Wait`: no goroutine is ready, no timer is
+ * due, and no microtask, tick or immediate is pending. The clock does not jump meanwhile.
  *
  * @throws {NoSimulationError} (as a rejection) outside a simulation.
  */

@@ -3,7 +3,7 @@
  * thread.
  *
  * Invariants:
- * - The platform's stand-ins are installed for as long as the lock is held.
+ * - The platform's wrappers are installed for as long as the lock is held.
  * - Calls get the lock in the order in which they asked. An exploration releases it between its runs if another call
  *   waits, so one that a test runner has given up holds up nobody.
  */
@@ -86,7 +86,7 @@ export async function withSimulationLock<R>(
   }
 }
 
-/** Lets the event loop turn between two runs, and the waiting calls simulate. Call it within `withSimulationLock`. */
+/** Yields to the event loop between two runs, and lets waiting calls simulate. Call it within `withSimulationLock`. */
 export async function yieldBetweenRuns(): Promise<void> {
   const yielding = holder?.isWanted ? holder : null;
   yielding?.leave();

@@ -6,12 +6,12 @@
  *   testing/synctest). All parked goroutines are. A goroutine that awaits real I/O is not.
  *
  * Invariants:
- * - The clock jumps only when no step (steps.ts) is possible, all promise jobs and ticks have run, and no real I/O is
+ * - The clock jumps only when no step (steps.ts) is possible, all microtasks and ticks have run, and no real I/O is
  *   known to be pending.
  * - A rejection is unhandled if it has no handler when no goroutine is ready, or when the run ends.
- * - The event loop does not turn during a run, unless `external` asks for it. So no promise of the platform settles
- *   in a run, which would make two runs of one seed differ. (In a browser it does turn: there is no other way to know
- *   that promise jobs have run.)
+ * - The event loop does not advance during a run, unless `external` asks for it. So no promise of the platform settles
+ *   in a run, which would make two runs of one seed differ. (In a browser it does advance: there is no other way to
+ *   know that microtasks have run.)
  * - However a run ends, the clock, the random numbers, the goroutines and the waits of the program around it are
  *   restored, and nothing that the run leaves behind goes on afterwards.
  * - Pending immediates run before that, but cannot change the outcome. A package that batches its callbacks behind one
@@ -62,8 +62,8 @@ import { activate, forgetExternal } from "./wrappers.ts";
 /** The outcome of a run. The error is created where the caller awaits it, so that the stack trace leads there. */
 type Outcome<T> = { readonly value: T; texts?: Texts } | { readonly error: () => unknown };
 
-// The number of steps of generators and timers before the promise jobs that they caused run; the same as
-// in the real run queue.
+// The number of steps of generators and timers before the microtasks that they caused run; the same as in the real run
+// queue.
 const STEPS_PER_MICROTASK = 64;
 /** The ticks that one step may cause however low `maxSteps` is. */
 const LEAST_TICKS = 100_000;
@@ -94,7 +94,7 @@ export class Simulation<T> {
   /** Restores the program around the run, and reports the outcome. */
   #leave: () => void = () => {};
   #outcome: Outcome<T> | null = null;
-  /** The gap after the latest step, and the batches of ticks since then. */
+  /** The offset after the latest step, and the batches of ticks since then. */
   #offset = DRAINED;
   #tickBatches = 0;
   #jumps = 0;
@@ -158,7 +158,7 @@ export class Simulation<T> {
   #start(main: GoroutineFunction): void {
     const { caller } = this.#strategy;
     if (caller === "goroutine") return spawn(main, []);
-    // Postponed and resumed, it runs without the run queue, like a function that is called.
+    // Postponing it and then resuming it bypasses the run queue, so it runs like a function that is called.
     sched.stepping = true;
     spawn(main, []);
     sched.stepping = false;
@@ -262,7 +262,7 @@ export class Simulation<T> {
     }
   };
 
-  /** Takes steps until promise jobs must run. Those that were due have run. */
+  /** Takes steps until microtasks must run. Call it when the earlier microtasks have run. */
   #takeSteps(): void {
     if (this.#leftovers !== null) return this.#runLeftover(true);
     if (isIdle()) flushRejections();
@@ -287,7 +287,7 @@ export class Simulation<T> {
     else this.#awaitOffset(last === "resumption" ? "job" : "at once");
   }
 
-  /** Goes on after the gap that follows a step. */
+  /** Goes on after the offset that follows a step. */
   #awaitOffset(beginning: Beginning): void {
     const { order, offsetFinder } = this.#strategy;
     const offset =
@@ -306,7 +306,7 @@ export class Simulation<T> {
     else enqueueMicrotask(() => this.#overlapAfter(batches - 1));
   }
 
-  /** Runs a goroutine although jobs of the step before may be left. */
+  /** Runs a goroutine although microtasks of the step before may be left. */
   #overlap(): void {
     const mayStep = this.#external.empty && !this.#over() && this.steps < this.#options.maxSteps;
     if (!mayStep || postponedCount() === 0) return this.#drain();
@@ -324,7 +324,7 @@ export class Simulation<T> {
     );
   }
 
-  /** Goes on when no step is possible. Returns whether it has woken callers of `allBlocked`. */
+  /** With no step possible: fails the run, moves the clock, or wakes callers of `allBlocked` and returns true. */
   #rest(): boolean {
     const { nextMs } = this.#clock;
     const { maxTimeMs } = this.#options;
@@ -374,7 +374,7 @@ export class Simulation<T> {
     this.#runLeftover(false);
   }
 
-  /** Runs the next leftover and its promise jobs, or leaves. */
+  /** Runs the next leftover and its microtasks, or leaves. */
   #runLeftover(hasRunAny: boolean): void {
     const next = this.#leftovers?.next().value;
     if (next === undefined) {
@@ -434,7 +434,7 @@ export class Simulation<T> {
   }
 }
 
-/** Calls `next` once the jobs, ticks and rejections of the program around a run are done, so that none counts as its. */
+/** Calls `next` after the surrounding program's microtasks, ticks and rejections, so none is blamed on the run. */
 function afterOutside(next: () => void): void {
   afterMicrotasks(() => {
     flushRejections();

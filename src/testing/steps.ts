@@ -1,6 +1,7 @@
 /**
  * Chooses and takes the steps of a run. A step runs one ready goroutine until it waits again or ends, or fires one
- * timer. In the real order, a step fires one timer or begins a slice, and goroutines run as soon as they are ready.
+ * timer. In the real order (schedule.ts), a step fires one timer or begins a time slice, and goroutines run as soon as
+ * they are ready.
  *
  * Invariants:
  * - The candidates are numbered: ready goroutines, then due timers, then callbacks of the event loop.
@@ -8,7 +9,9 @@
  * - No time passes while a timer is due, and none beyond `maxTimeMs`.
  *
  * Terms:
- * - A pause is the early end of a slice. A real slice ends by the clock, so on a busy machine at any operation.
+ * - A pause is the early end of a time slice. A real slice ends after a fixed time, so on a busy machine it can end at
+ *   any operation.
+ * - A serial is a timer's rank in the order in which the run's timers were started.
  */
 
 import { observed } from "../runtime/diagnostics/observer.ts";
@@ -33,7 +36,10 @@ export type Step = "generator" | "start" | "resumption" | "timer" | "callback" |
 
 /** The length of a time slice in the real order: about the work of a millisecond. */
 const OPERATIONS_PER_SLICE = 8192;
-/** The steps that a used-up slice counts for, so that `maxSteps` ends a livelock. Fewer than it would take singly. */
+/**
+ * A used-up slice counts as this many steps, so that `maxSteps` ends a livelock. One step for each operation would be
+ * more.
+ */
 const STEPS_PER_SLICE = OPERATIONS_PER_SLICE / 4;
 /** The latest wake-up of the event loop, as a multiple of `stepMs`. */
 const LATEST_STEPS = 3;
@@ -49,7 +55,9 @@ export class Steps {
   readonly #clock: VirtualClock;
   readonly #platform: VirtualPlatform;
   readonly #transcript: Transcript | null;
-  /** In the real order: the serial that follows the timers that come before the next slice; null while a slice lasts. */
+  /**
+   * In the real order: due timers with a lower serial than this fire before the next slice. Null while a slice lasts.
+   */
   #sliceAt: number | null = null;
   /** True if a timer has fired since the last immediate. Immediates then come before later timers. */
   #followsTimer = false;
@@ -87,7 +95,7 @@ export class Steps {
     );
   }
 
-  /** True if promise jobs must run before the next step: none is possible, or it may be a callback. */
+  /** True if microtasks must run before the next step: none is possible, or it may be a callback. */
   get needsDrain(): boolean {
     return this.#platform.loop !== null || this.isIdle;
   }
@@ -127,7 +135,7 @@ export class Steps {
       : this.#call(callbacks[choice - own] as Timeout);
   }
 
-  /** Runs a ready goroutine. Timers never fire among promise jobs. */
+  /** Runs a ready goroutine. Timers never fire among microtasks. */
   takeOverlapping(): void {
     this.count++;
     this.#run(this.schedule.choose(postponedCount(), goroutineAt), true);
@@ -198,7 +206,7 @@ export class Steps {
     resumePostponed(index);
     platform.isInGoroutine = false;
     if (w instanceof Goroutine) return "generator";
-    // Unless steps overlap, only this goroutine runs until the promise jobs are done, so all of them belong to it.
+    // Unless steps overlap, only this goroutine runs until the microtasks are done, so all of them belong to it.
     if (sched.ambient === null && this.#order === "steps") sched.running = goroutineOf(w);
     return w.mode === START ? "start" : "resumption";
   }

@@ -1,11 +1,13 @@
 /**
- * Schedules that are written as switches: the exceptions to a simple rule. By the rule, a goroutine runs for as long
- * as it is ready, then the oldest ready one does; timers come last, and steps do not overlap.
+ * A notation for schedules that can be shrunk. A seed cannot be made simpler, so explain.ts rewrites a failing run as a
+ * list of switches, which are the exceptions to a default rule, and then removes as many as it can. By the rule, a
+ * goroutine runs for as long as it is ready, then the oldest ready one does; timers come last, and steps do not
+ * overlap.
  *
  * Format: switches are separated by spaces. Timers count as goroutine 0.
  * - `2.3>4`: after the third step of goroutine 2, goroutine 4 runs.
  * - `2.3>0:1`: the same, for the second of several candidates with that id.
- * - `2.3+1`: the gap (schedule.ts) after that step is 1.
+ * - `2.3+1`: the offset (schedule.ts) after that step is 1.
  *
  * Invariant: every subset of a schedule's switches is a schedule too, since one that does not apply is ignored.
  */
@@ -23,7 +25,7 @@ export function parseSwitches(text: unknown): string[] {
   throw new OptionError("switches", text, 'the text that an ExploreError prints, such as "2.1>3"');
 }
 
-/** Directs a run by its seed alone. */
+/** Returns the strategy in which the seed makes all choices. */
 export function seeded(seed: number, defersIOCheck = false): Strategy {
   const order = orderOf(seed);
   return {
@@ -35,7 +37,10 @@ export function seeded(seed: number, defersIOCheck = false): Strategy {
   };
 }
 
-/** Directs a run by `switches`, or by its seed if that is null. Adds those that the run takes to `taken`. */
+/**
+ * Returns the strategy that follows `switches`, or the seed if that is null. Adds the switches that the run takes to
+ * `taken`.
+ */
 export function following(
   seed: number,
   switches: readonly string[] | null,

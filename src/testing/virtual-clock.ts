@@ -206,7 +206,7 @@ export class VirtualClock implements Clock {
     return root;
   }
 
-  // Fills the gap of `timer` with the last timer of the heap.
+  // Removes `timer`, and fills the hole with the last timer of the heap.
   #cut(timer: VirtualTimer): void {
     const hole = timer.at;
     const end = this.#heap.pop() as VirtualTimer;

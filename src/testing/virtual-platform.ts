@@ -30,13 +30,13 @@ export class VirtualPlatform {
   readonly failures: Failures;
   /** Null until the program starts a timer of the platform. */
   loop: EventLoop | null = null;
-  /** True if a tick was queued or has run since this was last cleared, so that promise jobs may be left. */
+  /** True if a tick was queued or has run since this was last cleared, so that microtasks may be left. */
   hasTicked = false;
   usesTicks = false;
   /** True if a goroutine is being called from the simulation's own tick. */
   isInGoroutine = false;
   drew = false;
-  /** The real work that stand-ins have noticed, and that has not ended. */
+  /** The real work that wrappers have noticed, and that has not ended. */
   readonly realWork: Set<{ readonly kind: string }> = new Set();
   readonly #clock: VirtualClock;
   readonly #deferred: (() => void)[] = [];
@@ -95,7 +95,8 @@ export class VirtualPlatform {
         this.hasTicked = true;
         this.call(callback);
       });
-    // A real goroutine runs in a promise job, so its ticks come after all promise jobs. Later ticks stay behind them.
+    // Outside a simulation, a goroutine runs in a microtask, so its ticks come after all microtasks. Here it is called
+    // from a tick, so its ticks are queued from a microtask to get the same order. Later ticks stay behind them.
     if (!this.isInGoroutine && this.#deferred.length === 0) queue();
     else if (this.#deferred.push(bindScope(queue)) === 1) {
       enqueueMicrotask(() => {

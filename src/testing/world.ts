@@ -1,5 +1,6 @@
 /**
- * Gives a simulation a world of its own, and ends the waits that it leaves behind.
+ * Isolates a simulation from the program around it. A world consists of the goroutines, waits, clock and random numbers
+ * of a program. Each run gets a new one, and the waits that it leaves behind are abandoned at its end.
  *
  * Invariants:
  * - No waiter of an abandoned wait is in a queue, so nothing outside the simulation (a send, close, unlock or abort)

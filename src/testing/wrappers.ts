@@ -1,10 +1,10 @@
 /**
- * Stand-ins for the platform's timers, clocks and `Math.random`, so that code that knows nothing of this package runs
- * in virtual time.
+ * Wrappers for the platform's timers, clocks and `Math.random`, so that code that knows nothing of this package runs in
+ * virtual time.
  *
  * Invariants:
- * - A stand-in calls its original unless a run is taking steps, and for callers within `external`. So it stays
- *   installed between the runs of an exploration, and a module that has saved it works in and after later ones.
+ * - A wrapper calls its original unless a run is taking steps, and for callers within `external`. So it stays installed
+ *   between the runs of an exploration, and a module that has saved it works in and after later ones.
  * - Invalid arguments go to the original, which throws the platform's own error.
  */
 
@@ -34,7 +34,7 @@ const externalCalls = asyncLocal<object>();
 /** Marks the calls of `external` in this run; null if there was none. */
 let externalMark: object | null = null;
 
-/** Directs the stand-ins to `platform`, or to their originals if it is null. */
+/** Directs the wrappers to `platform`, or to their originals if it is null. */
 export function activate(platform: VirtualPlatform | null): void {
   active = platform;
 }
@@ -61,7 +61,7 @@ function platformOfCaller(): VirtualPlatform | null {
 
 // -------------------------------------------------------------------------------- virtual functions
 
-/** Node's reading of a delay. */
+/** Converts a delay as Node does: to whole milliseconds, and to 1 if it is out of range. */
 function whole(delayMs: unknown): number {
   const ms = Number(delayMs);
   return ms >= 1 && ms <= LONGEST_DELAY_MS ? Math.trunc(ms) : 1;
@@ -147,7 +147,7 @@ const date: Virtual = (p) => new Date(wallMs(p)).toString();
 
 let knownDetectors: [object | undefined, Virtuals][] | undefined;
 
-/** The objects with functions that only note their call. */
+/** The objects with functions that start real I/O. Their wrappers record the call, so that the run can report it. */
 export function realWorkDetectors(): [object | undefined, Virtuals][] {
   knownDetectors ??= unlistedWork().map((unlisted) => {
     function detect(this: never, _: VirtualPlatform, ...args: unknown[]): unknown {
@@ -158,7 +158,7 @@ export function realWorkDetectors(): [object | undefined, Virtuals][] {
   return knownDetectors;
 }
 
-/** A notice's result: the call goes to the original, and starts real work. */
+/** Returned by a detector to say that the call should go to the original, and that it starts real work. */
 class RealWork {
   readonly kind: string;
 
@@ -166,7 +166,9 @@ class RealWork {
     this.kind = kind;
   }
 
-  /** Notes the work until `result` settles; some promises do so by jobs alone. Returns the result for the caller. */
+  /**
+   * Notes the work until `result` settles; some promises do so by microtasks alone. Returns the result for the caller.
+   */
   note(p: VirtualPlatform, result: unknown): unknown {
     p.realWork.add(this);
     const promise = result as Partial<Promise<unknown>> | null | undefined;
@@ -202,7 +204,7 @@ export function targets(): [object | undefined, Virtuals][] {
   ];
 }
 
-// ---------------------------------------------------------------------------------------- stand-ins
+// ----------------------------------------------------------------------------------------- wrappers
 
 const wrappers = new WeakMap<Fn, Fn>();
 
