@@ -1,14 +1,14 @@
 /**
- * The channels between the goroutines of a node, with the owner of the state in the middle: it is at one end
- * of each.
+ * The channels between the goroutines of a node, all of which lead to or from the owner (owner.ts), the goroutine that
+ * holds the node's state.
  *
  * Invariants:
  * - Only the owner sends on `toYield`, `toWrite`, `toApply`, `toSave` and `toRead`. It closes them when it ends,
  *   which also ends their receivers.
  * - The owner waits for other goroutines only in its select, where it can both send and receive. So no two
  *   goroutines can block each other.
- * - The yielder, the writer and the applier get no more work until the owner has received their report. So its buffer has room, even
- *   after the owner has ended.
+ * - The yielder, the writer and the applier get no more work until the owner has received their report. So the buffer
+ *   of a report channel always has room, and sending a report cannot block even after the owner has ended.
  */
 
 import { type Chan, chan } from "../../index.ts";
@@ -33,11 +33,11 @@ export interface Channels<Answer> {
   readonly inbox: Chan<Input>;
   /** From callers. It always has room; node/batching.ts says why. */
   readonly proposals: Chan<Proposal<Answer>>;
-  /** Signals that many callers have cancelled, whose commands may still be in `proposals`. */
+  /** Tells the owner that so many callers have cancelled that it should prune their commands from `proposals`. */
   readonly cancelled: Chan<true>;
   /** From callers, who wait while the buffer is full. */
   readonly requests: Chan<Request>;
-  /** To the yielder, with whether it is to wait for the sockets too, and back. */
+  /** To the yielder (proposals.ts) and back. The value is true if it should also wait for the sockets to be read. */
   readonly toYield: Chan<boolean>;
   readonly yielded: Chan<true>;
   /** To the disk writer and back. */
@@ -52,7 +52,7 @@ export interface Channels<Answer> {
   readonly reports: Chan<SnapshotReport>;
 }
 
-/** A buffer grows on demand, and memory ends before this one is full. V8 stores larger numbers in a slower way. */
+/** In effect no limit: a buffer grows on demand, and memory runs out first. V8 stores larger numbers in a slower way. */
 const UNLIMITED = 2 ** 30 - 1;
 
 export function newChannels<Answer>(

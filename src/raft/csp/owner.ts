@@ -1,13 +1,16 @@
 /**
- * The goroutine that owns a node's state. It selects over all events, handles them and carries out their
- * effects. The other goroutines communicate with it over channels, so there are no locks.
+ * The goroutine that owns a node's state. It selects over all events, handles them and carries out their effects. The
+ * other goroutines communicate with it over channels, so there are no locks.
+ *
+ * Each pass of the loop is a turn: it handles one event and the messages that have arrived by then, and then carries
+ * out their effects together, so that they share appends and disk writes.
  *
  * Invariants:
  * - Only this goroutine touches the Raft state and the pending requests.
  * - It waits only in its select.
- * - A turn handles one event, and the messages that have arrived by then. They share appends and writes.
- * - A case is nil while it must not fire. So proposals wait while the leader has no room, and work for another goroutine
- *   is offered only if there is some. The owner never blocks on a single goroutine.
+ * - Every turn ends with `finishTurn`, before the next select.
+ * - A case is nil while it must not fire. So proposals wait while the leader has no room, and work for another
+ *   goroutine is offered only if there is some. A slow goroutine therefore never blocks the owner.
  */
 
 import { type Context, newTimer, recv, select, send, type Timer } from "../../index.ts";
@@ -33,7 +36,7 @@ export class Owner<Answer> {
   readonly #pending: PendingWork<Answer>;
   /** The first command of the next batch. */
   #first: Proposal<Answer> | null = null;
-  /** True while the yielder lets the callers run, whose commands then gather in `proposals`. */
+  /** True while the yielder (proposals.ts) lets the callers run. Meanwhile, their commands accumulate in `proposals`. */
   #isYielding = false;
 
   constructor(
@@ -137,7 +140,10 @@ export class Owner<Answer> {
     return this.#first === null && !this.#isYielding && hasRoom(this.#raft);
   }
 
-  /** Lets the callers run before a batch ends. So it does before it sends the commit index, which an append carries for free. */
+  /**
+   * Yields to the callers before closing a batch or broadcasting the commit index. If they propose more commands, the
+   * new append carries that index, and the broadcast is not needed.
+   */
   #yieldIfDue(): void {
     const [raft, ch] = [this.#raft, this.#channels];
     const hasBatch = this.#first !== null && hasRoom(raft);
@@ -146,7 +152,9 @@ export class Owner<Answer> {
     ch.toYield.trySend(expectsMore(raft, 1 + ch.proposals.len, this.#maxTurnInputs));
   }
 
-  /** Appends the commands that have gathered. */
+  /**
+   * Appends the commands that have accumulated during the yield, and broadcasts the commit index if it is still unsent.
+   */
   #endBatch(): void {
     const [raft, { proposals }] = [this.#raft, this.#channels];
     this.#isYielding = false;

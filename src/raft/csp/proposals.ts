@@ -1,6 +1,9 @@
 /**
- * Batches of commands (node/batching.ts). The owner receives a first command from the channel `proposals`, the yielder lets
- * the other callers run, and the owner appends all that they have sent.
+ * The goroutine and functions that collect commands from the channel `proposals` into batches (node/batching.ts).
+ *
+ * When the owner has received a first command, other callers may be about to send theirs. The owner must not stop to
+ * wait for them, so it asks another goroutine, the yielder, to do so. When the yielder reports back, the owner appends
+ * all the commands that have arrived.
  *
  * Invariants:
  * - Commands enter the log in the order in which they were proposed.
@@ -14,7 +17,9 @@ import type { Proposal } from "../node/commands.ts";
 import type { PendingWork } from "../node/pending-work.ts";
 import { yieldToCallers } from "../node/yield.ts";
 
-/** The yielder. It waits in the owner's place, so that the owner goes on handling messages and timers. */
+/**
+ * The yielder. It yields to the callers on the owner's behalf, so that the owner can keep handling messages and timers.
+ */
 export async function yieldOnRequest(
   ctx: Context,
   toYield: RecvChan<boolean>,

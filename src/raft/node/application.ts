@@ -1,7 +1,8 @@
 /**
- * The state machine as part of a node: applies commands, serves reads and captures states for snapshots. It
- * is used by one party at a time: the applier, a goroutine or thread beside the rest of the node, or
- * whoever runs the current turn.
+ * Drives the user's state machine: applies committed commands, serves reads and captures states for snapshots.
+ *
+ * A little work is done at once, within the node's turn (`carryOutNow`). More would delay heartbeats, so it goes to the
+ * applier, a separate goroutine or thread (`carryOut`). The two never run at the same time.
  *
  * Invariants:
  * - Commands are applied in log order, each once, without gaps.
@@ -189,7 +190,8 @@ function answerForOneSlice(reads: readonly ConfirmedRead[]): ConfirmedRead[] {
   return [];
 }
 
-// The clock costs as much as a quick step, so it is not read for a single step, and otherwise only after every eighth.
+// Reading the clock costs as much as a quick entry or read. So it is not read for a single one, and otherwise only
+// after every eighth.
 function sliceFor(steps: readonly unknown[]): WorkSlice | null {
   return steps.length > 1 ? new WorkSlice() : null;
 }

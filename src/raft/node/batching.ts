@@ -1,18 +1,21 @@
 /**
- * The conditions for batches of proposals. Commands enter the log together, so that one append and one write serve them
- * all. Each idiom waits for a first command, yields to the other callers, and takes up to `maxTurnInputs` of those that
- * have arrived. Both ask the same questions, so a commit takes the same messages and writes in each.
+ * Decides when proposals are batched. A message and a disk write for every command would be slow, so commands enter the
+ * log together and share them. Each node implementation waits for a first command, yields to the other callers, and
+ * takes up to `maxTurnInputs` of those that have arrived. Both use the conditions in this file, so a commit takes the
+ * same messages and writes in each.
  *
  * Invariants:
- * - The queue of commands has no limit: a caller that waited for room would hold its command too, and cost twice as much.
- * - Only cancelled commands could pile up. A sweep keeps them to `maxQueuedRequests` or half of the queue.
+ * - The queue of commands has no limit. A limit would save no memory: a caller that waited for room would still hold
+ *   its command, and would cost twice as much.
+ * - Only cancelled commands could pile up without a caller. They are pruned when they exceed both `maxQueuedRequests`
+ *   and half of the queue.
  */
 
 import type { Raft } from "../rules/index.ts";
 
 /**
- * Reports whether a leader accepts a command of any size before it has committed some. Otherwise callers wait,
- * since the rules would refuse a command that does not fit.
+ * Reports whether the leader has room for a command of the maximum size under `maxUncommittedBytes`. If not, callers
+ * wait until more is committed, since the rules would refuse a command that does not fit.
  */
 export function hasRoom({ uncommittedBytes, options }: Raft): boolean {
   const { maxCommandBytes, maxUncommittedBytes } = options;
@@ -28,14 +31,18 @@ export function expectsMore(raft: Raft, commands: number, maxTurnInputs: number)
 }
 
 /**
- * Reports whether followers are to learn the commit index before the next heartbeat. The next append carries it for free,
- * so a leader first yields to the callers that it has just answered.
+ * Reports whether the leader should broadcast a new commit index instead of leaving it to the next heartbeat. Any
+ * append carries that index too, so the leader first yields to the callers that it has just answered, who may propose
+ * again.
  */
 export function needsCommitBroadcast({ commitUnsent, options }: Raft): boolean {
   return commitUnsent && options.commitNotice === "prompt";
 }
 
-/** Counts the callers that have cancelled, to sweep their commands from the queue at a constant cost for each. */
+/**
+ * Counts the callers that have cancelled. Pruning their commands takes a pass over the whole queue, so it is done only
+ * after enough cancellations to make the average cost of each constant.
+ */
 export class Cancellations {
   readonly #maxQueuedRequests: number;
   #count = 0;
@@ -44,7 +51,7 @@ export class Cancellations {
     this.#maxQueuedRequests = maxQueuedRequests;
   }
 
-  /** Counts one. Returns true if the queue, which has `queued` commands, is due for a sweep. */
+  /** Counts one. Returns true if the queue, which has `queued` commands, should now be pruned. */
   add(queued: number): boolean {
     if (++this.#count <= Math.max(this.#maxQueuedRequests, queued / 2)) return false;
     this.#count = 0;

@@ -1,6 +1,9 @@
 /**
  * The checks and copies that keep a command the same on every node.
  *
+ * Suppose that a caller reuses its buffer after `propose`, or that `apply` modifies a command. If the log shared that
+ * memory, a follower that is sent the entry later would get different bytes, and the replicas would diverge.
+ *
  * Invariants, if the transport or the storage declares that it serializes commands:
  * - A command enters the log only if it fits the storage and, while the cluster has other members, the transport.
  * - Neither the caller of `propose` nor the state machine shares memory with the log.
@@ -27,7 +30,7 @@ export interface Proposal<Answer> {
   readonly isInSlab: boolean;
 }
 
-/** The parts of a node that carry its commands. */
+/** The transport and the storage through which a node's commands pass. */
 export interface CommandRoute {
   readonly transport: Transport;
   readonly storage: Storage;
@@ -43,7 +46,8 @@ export function declaresLimit(part: Transport | Storage): boolean {
   return declaredLimit(part) !== undefined;
 }
 
-// A Proxy that takes every property for a method returns a function here, or throws when it tries to bind one.
+// The transport or storage may be wrapped in a Proxy that treats every property as a method. Such a Proxy returns a
+// function here, or throws when it tries to bind the value. Both count as no declared limit.
 function declaredLimit(part: Transport | Storage): number | undefined {
   try {
     const limit = part.maxCommandBytes;
@@ -58,7 +62,10 @@ export function copiesForApply(route: CommandRoute): boolean {
   return serializes(route) && !route.sharesCommands;
 }
 
-/** The commands in a log that are applied as Buffers. A transport may deliver Buffers too, so the class does not tell. */
+/**
+ * The commands that `apply` must get as Buffers. Checking the class would not do, since a transport may deliver Buffers
+ * too.
+ */
 const keptBuffers = new WeakSet<Uint8Array>();
 
 function isBuffer(command: Uint8Array): boolean {

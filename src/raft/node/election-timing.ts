@@ -1,12 +1,13 @@
 /**
- * The timing of elections (Raft paper 5.2). A node that has not heard from a leader for a random time between one
- * and two election timeouts campaigns, and a leader checks that it still has a quorum (thesis 6.2). Each
- * idiom waits for `waitMs` in its own way, calls `expired`, and waits again.
+ * The timing of elections (Raft paper 5.2). A node that has not heard from a leader for a random time between one and
+ * two election timeouts campaigns, and a leader checks that it still has a quorum (thesis 6.2). Each node
+ * implementation waits for `waitMs` in its own way, calls `expired`, and waits again.
  *
  * Invariants:
- * - Hearing from the leader does not restart the wait. If a wait ends early, the next is for the remainder.
- * - A timeout is drawn for each attempt and each term. The losers of an election drew the longer timeouts, so keeping
- *   those would delay the next election.
+ * - Hearing from the leader does not restart the wait; the rules only record the time. If the timeout has therefore not
+ *   expired when the wait ends, the next wait is for the remainder.
+ * - A new random timeout is drawn for each attempt and each term. The losers of an election drew the longer timeouts,
+ *   so keeping those would delay the next election.
  * - No wait exceeds the minimum timeout, so the timeout of a new term is drawn before it can expire.
  */
 
@@ -50,7 +51,8 @@ export class ElectionTiming {
       checkQuorum(raft, nowMs);
       return this.#options.electionTimeoutMs;
     }
-    // A new term alone does not restart the timer (figure 2), so the running timeout stands until a vote or a leader does.
+    // A new term alone does not restart the timer (figure 2). So keep the current timeout until this node has voted or
+    // heard from a leader.
     const hasRestarted = raft.votedFor !== null || raft.leader !== null;
     if (raft.term > this.#drawnTerm && hasRestarted) this.#draw(raft.term);
     const restMs = raft.timerMs + this.#drawnMs - nowMs;

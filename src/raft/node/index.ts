@@ -1,5 +1,5 @@
 /**
- * Raft nodes, in either idiom. To make one, call `newNode` of `goroutine-kit/raft/csp` or
+ * Raft nodes, written with goroutines or with threads. To make one, call `newNode` of `goroutine-kit/raft/csp` or
  * `goroutine-kit/raft/threads`, with a storage from `goroutine-kit/raft/storage` and a transport from
  * `goroutine-kit/raft/transport`.
  */

@@ -1,5 +1,5 @@
 /**
- * The interface of a node. Both idioms implement it and pass the same tests.
+ * The interface of a node. Both the goroutine node and the thread node implement it and pass the same tests.
  *
  * Cancelling a request ends the wait for it. What has already begun may still take effect.
  */
@@ -197,11 +197,11 @@ export interface StateMachine<Answer> {
   apply(command: Uint8Array, index: number): Answer;
 
   /**
-   * Captures the current state and returns at once. The returned function is called once, later, and encodes
-   * the captured state, while the state machine keeps applying commands. It may return the bytes in pieces,
-   * so that the node can do other work in between.
+   * Captures the current state and returns at once. The returned function is called once, later, and encodes the
+   * captured state, while the state machine keeps applying commands. It may return the bytes in chunks, so that the
+   * node can do other work in between.
    *
-   * The encoded state, or each piece of it, must be a Uint8Array. MemoryStorage and DiskStorage copy it. They refuse a
+   * The encoded state, or each chunk of it, must be a Uint8Array. MemoryStorage and DiskStorage copy it. They refuse a
    * string, a Float64Array or another iterable that does not yield bytes: the node then warns, skips the snapshot and
    * keeps its log. Any other value stops the node with a TypeError.
    *
@@ -219,8 +219,8 @@ export interface StateMachine<Answer> {
   restore(state: Uint8Array): void | Promise<void>;
 
   /**
-   * If present, called instead of `restore`, with the state in pieces. So it can be larger than one array, which has
-   * at most 4 GiB on Node 20. If `chunks` throws, reject with that error and leave the state unchanged.
+   * If present, called instead of `restore`, with the state in chunks. So it can be larger than one array, which has at
+   * most 4 GiB on Node 20. If `chunks` throws, reject with that error and leave the state unchanged.
    */
   restoreFrom?(chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }

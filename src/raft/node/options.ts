@@ -1,4 +1,4 @@
-/** The options of a node, in either idiom. */
+/** The options of a node, for both implementations. */
 
 import { now } from "../../runtime/clock.ts";
 import { describe } from "../../runtime/describe.ts";
@@ -54,8 +54,8 @@ export interface NodeOptions<Answer> {
    */
   readonly snapshotEveryBytes?: number | undefined;
   /**
-   * The maximum number of queued requests. Further callers wait. A command waits with its caller however many there
-   * are, and this bounds only the cancelled ones that the node keeps for a while. Default: 1,024.
+   * The maximum number of queued requests. Further callers wait. The queue of proposals has no limit; there, this only
+   * bounds the cancelled commands that the node keeps for a while. Default: 1,024.
    */
   readonly maxQueuedRequests?: number | undefined;
   /** The maximum number of queued messages. Further messages are dropped. Default: 4,096. */
@@ -71,7 +71,7 @@ export interface NodeOptions<Answer> {
     | undefined;
   /** Observes every turn of the node. */
   readonly observer?: NodeObserver | undefined;
-  /** The decisions of the Raft rules. Only for checkers that prove themselves on an incorrect node. */
+  /** The decisions of the Raft rules. Replace them only to plant a bug that a checker should find. */
   readonly decisions?: Decisions | undefined;
   /**
    * Skips the copies that protect each command if the transport or storage serializes it, for higher throughput. Neither the

@@ -1,13 +1,15 @@
 /**
- * The work that results from a turn of a node: one round of taking in input and carrying out the effects.
- * Quick work is done within the turn: writes to a storage that does not block, and applying a moderate number
- * of entries. The rest goes to the disk writer, the applier and the snapshot worker of the node. It
- * accumulates here while they are busy, so one write, one sync and one batch of applied entries serve all
- * that has come in meanwhile (group commit, thesis 10.2.1).
+ * The work that results from a node's turns. A turn is one pass over the input that has arrived. The rules do no I/O,
+ * so they only record its effects: messages to send, entries to write and entries to apply.
+ *
+ * Quick work is done within the turn: writes to a storage that does not block, and applying a moderate number of
+ * entries. The rest goes to the disk writer, the applier and the snapshot worker of the node. It accumulates here while
+ * they are busy, so one write, one sync and one batch of applied entries serve all that has come in meanwhile (group
+ * commit, thesis 10.2.1).
  *
  * Invariants:
  * - Like the Raft state, it is touched only by the select loop, or under the lock.
- * - Each piece of work is taken once, in the order in which it arose.
+ * - Each item of work is taken once, in the order in which it arose.
  * - While a worker has not reported its work, later work of the same kind is neither done nor offered.
  */
 
@@ -203,7 +205,10 @@ export class PendingWork<Answer> {
     return true;
   }
 
-  /** Applies the pending entries unless there are more than `most`. Returns how many it applied, or -1 if time ran out. */
+  /**
+   * Applies the pending entries unless there are more than `most`. Returns how many it applied, or -1 if the time slice
+   * ended first.
+   */
   #applyNow(most: number): number {
     const work = this.#work;
     const count = work.entries.length;
@@ -256,7 +261,8 @@ export class PendingWork<Answer> {
       this.#backlog = null;
       return;
     }
-    // The array of the rules is copied once. A copy in every turn would take quadratic time while the applier is busy.
+    // The first array belongs to the rules, so it is copied before entries are added, but only once. A copy in every
+    // turn would take quadratic time while the applier is busy.
     const backlog = work.entries === this.#backlog ? this.#backlog : [...work.entries];
     for (const entry of committed) backlog.push(entry);
     work.entries = this.#backlog = backlog;

@@ -1,6 +1,7 @@
 /**
- * The callers that wait for a reply from a node. Both idioms keep this same account of them, so that they differ only
- * in what carries the reply: a channel or a Future. Nothing here waits.
+ * The callers that wait for a reply from a node. The node tracks them so that it can reject them all when it ends. Both
+ * implementations use this list, and differ only in the sink, the object that carries the reply: a channel, a queue or
+ * a Future. Nothing here waits.
  *
  * Invariants:
  * - A sink is completed once: by the node, by the caller's cancellation, or by the end of the node.
@@ -17,7 +18,7 @@ export interface Reply<T> {
   reject(error: unknown): void;
 }
 
-/** The channel or Future that takes one reply to its caller. Neither method blocks. */
+/** The channel, queue or Future that carries one reply to its caller. Neither method blocks. */
 export interface ReplySink<T> {
   setResult(value: T): void;
   setException(error: unknown): void;
@@ -28,7 +29,10 @@ interface Link {
   later: Link;
 }
 
-/** The head of a circular list. A Set would have to hash each reply, which takes a good part of a commit. */
+/**
+ * The head of a circular list of replies. A Set would have to hash each reply, which takes much of the time of a
+ * commit.
+ */
 export class PendingReplies implements Link {
   earlier: Link = this;
   later: Link = this;
@@ -102,7 +106,7 @@ class PendingReply<T> implements Reply<T>, Link {
     this.#unfollow = () => signal.removeEventListener("abort", abort);
   }
 
-  /** Returns false if the reply has left the list before. */
+  /** Removes the reply from the list, which settles it. Returns false if it was already settled. */
   #leave(): boolean {
     if (this.settled) return false;
     this.earlier.later = this.later;

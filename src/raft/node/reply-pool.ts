@@ -1,4 +1,7 @@
-/** The reuse of the channels and queues that carry replies. Both nodes have it, so that it favours neither in a benchmark. */
+/**
+ * A pool of the channels or queues that carry replies, which saves an allocation for each proposal. Both nodes use it,
+ * so that it favours neither in a benchmark.
+ */
 
 /**
  * A value, or an error as a rejected promise, which makes the caller's wait throw. A record `{ value, error }` would need a
@@ -15,7 +18,9 @@ export function failure(error: unknown): Outcome<never> {
 /** About 2 MB. */
 const MAX_POOLED = 8_192;
 
-/** Like Go's sync.Pool. With many callers, a new carrier for each reply would keep the collector busy. */
+/**
+ * Like Go's sync.Pool. With many callers, a new channel or queue for each reply would keep the garbage collector busy.
+ */
 export class ReplyPool<Slot> {
   readonly #free: Slot[] = [];
   readonly #Slot: new (

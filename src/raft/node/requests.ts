@@ -137,7 +137,7 @@ export class MembershipChanges {
     } catch (error) {
       reply.reject(error);
     }
-    // At once, so that a second change in the same turn finds this one in progress.
+    // Advance it now, so that a second change in the same turn finds this one in progress.
     this.advance(raft);
   }
 

@@ -1,4 +1,4 @@
-/** Saves a captured state as a snapshot, in either idiom. */
+/** Saves a captured state as a snapshot, for both node implementations. */
 
 import { warnOnce } from "../../runtime/options.ts";
 import { StateNotBytesError, typeOf } from "../storage/captured-state.ts";

@@ -5,7 +5,7 @@ import { type Entry, isBytes, type Message, type Raft } from "../rules/index.ts"
 import { describeConfiguration, inForce } from "../rules/membership/configuration.ts";
 import { type CommandRoute, declaresLimit, serializes } from "./commands.ts";
 
-/** Warns if the node starts with its storage's founders, although `bootstrap` names other members. */
+/** Warns if `bootstrap` is ignored because the storage has recorded other founders, that is, other initial voters. */
 export function warnIfBootstrapIgnored({ options, history, snapshot }: Raft): void {
   const { index, configuration } = inForce(history);
   if (snapshot !== null || index > 0 || options.bootstrap.voters.length === 0) return;

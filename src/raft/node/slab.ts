@@ -4,7 +4,8 @@
  *
  * Invariants:
  * - Bytes that are in use are never overwritten. The collector frees a slab once no view refers to it.
- * - Copies follow each other without gaps, and a slab is left only when at most an eighth of it is free.
+ * - Copies follow each other without gaps, and a new slab is started only when at most an eighth of the current one is
+ *   free.
  */
 
 /** V8 keeps an array up to this size in its own heap, which is cheaper than a view. */

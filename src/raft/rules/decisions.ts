@@ -1,7 +1,7 @@
 /**
- * The decisions on which Raft's safety rests, each a pure function with the section it comes from. The other
- * rules carry these decisions out and make none of their own. So a reader can check them on one screen, and a
- * checker can prove itself on a node that gets one of them wrong.
+ * The decisions on which Raft's safety rests, each a pure function with the section it comes from. The other rules
+ * carry these decisions out and make none of their own. So a reader can check them on one screen, and a checker can be
+ * tested on a node that gets one of them wrong.
  */
 
 import { jointTally, jointValue, type Tally } from "./election/quorum.ts";

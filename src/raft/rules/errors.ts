@@ -99,7 +99,7 @@ export class OptionError extends BadInputError {
   override name = "OptionError";
 }
 
-/** A message is malformed, addressed to another node, or such as no correct node sends. */
+/** A message is malformed, addressed to another node, or one that no correct node would send. */
 export class MessageError extends BadInputError {
   override name = "MessageError";
 }

@@ -1,8 +1,8 @@
 /**
- * The messages between nodes, with their validation and text. The RPCs of figure 2 (AppendEntries,
- * RequestVote) and figure 13 (InstallSnapshot) are split into requests and replies, because a pipelining
- * leader does not wait for replies. The others are pre-vote (thesis 9.6), TimeoutNow (3.10), heartbeats with
- * read rounds and reads through a follower (6.4), and the notice to a removed node.
+ * The messages between nodes, with their validation and text. The RPCs of figure 2 (AppendEntries, RequestVote) and
+ * figure 13 (InstallSnapshot) are split into requests and replies, because a pipelining leader does not wait for
+ * replies. The others are pre-vote (thesis 9.6), TimeoutNow (3.10), heartbeats with read rounds and reads through a
+ * follower (6.4), and the message that tells a node of its removal.
  *
  * Messages may be lost, delayed, duplicated or reordered. Raft stays safe.
  *

@@ -7,7 +7,7 @@
  *   current term.
  * - A message from a later term makes this node a follower in that term. Exceptions are pre-votes, and vote
  *   requests while there is a working leader (thesis 4.2.3).
- * - The notice of a removal is independent of terms, since it is about a committed entry.
+ * - A `removed` message is independent of terms, since it is about a committed entry.
  */
 
 import { confirmReads, receiveReadReply, receiveReadRequest } from "./clients/reads.ts";

@@ -148,7 +148,7 @@ function lastNotKept(log: Log, index: number, { keptEntries, keptBytes }: Checke
 //
 // Invariants of the leader:
 // - For each follower, one chunk is read at a time, and a window of chunks is in flight.
-// - All chunks are of the same snapshot. The leader puts off newer ones (see compaction.ts); if storage has one
+// - All chunks are of the same snapshot. The leader puts off newer ones (see `maySaveSnapshot`); if storage has one
 //   anyway, the transfer starts over.
 //
 // Invariants of the follower:

@@ -43,7 +43,7 @@ export const nothingRecovered: Recovered = {
 /**
  * Returns a node as of `nowMs`, a time on a clock that never goes back.
  *
- * @param decisions the default is Raft's. Others make an incorrect node, on which a checker can prove itself.
+ * @param decisions the default is Raft's. Others make an incorrect node, on which a checker can be tested.
  * @throws {OptionError} if an option is out of range.
  * @throws {ConfigurationError} if a configuration is invalid.
  * @throws {RangeOfStateError} if the recovered state is inconsistent.

@@ -29,7 +29,7 @@ interface Declaring {
 
 const always: ViewCheck = () => true;
 
-// A Proxy that takes every property for a method returns a function here, or throws when it tries to bind one.
+// A Proxy that treats every property as a method returns a function here, or throws when it tries to bind the value.
 function declarationOf(part: Declaring): unknown {
   try {
     return part.acceptsViews;

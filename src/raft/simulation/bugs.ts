@@ -1,6 +1,6 @@
 /**
- * Known bugs of Raft implementations, which test the simulator: it must catch each of them. A bug is either a wrong
- * decision or a disk that loses data; everything else in the cluster is correct.
+ * Known bugs of Raft implementations. They are planted to test the simulator, which must catch each of them. A bug is
+ * either a wrong decision or a disk that loses data; everything else in the cluster is correct.
  *
  * The tests of the rules plant these too, and some more, such as a membership change that begins too early (4.1). A
  * node starts a change only after it has heard from a majority, which nearly always hides that bug here.

@@ -34,7 +34,7 @@ interface Summary {
 }
 
 interface RareState {
-  /** The number of seeds of which at least one should reach the state. */
+  /** The state should be reached at least once within this many seeds. */
   readonly within: number;
   readonly isReached: (turn: Turn) => boolean;
 }

@@ -8,14 +8,14 @@ import { describe } from "../../runtime/describe.ts";
 import { isBytes } from "../rules/index.ts";
 import type { StateBytes } from "./storage.ts";
 
-/** A captured state has a piece that is not bytes. Nothing was saved, and the storage is still usable. */
+/** A captured state has a chunk that is not bytes. Nothing was saved, and the storage is still usable. */
 export class StateNotBytesError extends TypeError {}
 
 /**
- * Yields a copy of each piece of a state, as a plain Uint8Array.
+ * Yields a copy of each chunk of a state, as a plain Uint8Array.
  *
  * @throws {TypeError} if the state is not iterable.
- * @throws {StateNotBytesError} at the first piece that is not bytes.
+ * @throws {StateNotBytesError} at the first chunk that is not bytes.
  */
 export async function* copiedChunks(
   state: Exclude<StateBytes, Uint8Array>,
@@ -42,7 +42,7 @@ export function copyOfState(state: Uint8Array, start = 0, end: number = state.le
   return Object.setPrototypeOf(copy, Object.getPrototypeOf(state));
 }
 
-/** Reports whether `new Uint8Array(piece)` loses nothing. */
+/** Reports whether `new Uint8Array(chunk)` loses nothing. */
 function holdsBytes(chunk: unknown): boolean {
   if (ArrayBuffer.isView(chunk)) return Reflect.get(chunk, "length") === chunk.byteLength;
   return chunk === "" || (Array.isArray(chunk) && chunk.every(isByte));

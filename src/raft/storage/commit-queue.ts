@@ -1,5 +1,6 @@
 /**
- * Group commit: steps that are requested while others are being committed share the next sync.
+ * Group commit. A sync is slow, so the steps that are requested while one is in flight share the next. A step is one
+ * request to change the log: a write, a snapshot, a purge or a seal.
  *
  * Invariants:
  * - Steps are committed in the order of the requests, one batch at a time.

@@ -21,9 +21,9 @@ export interface DiskOptions {
    */
   readonly maxWriteBytes?: number | undefined;
   /**
-   * The idle time after which the log is sealed, in milliseconds. Default: 1,000. If the last write of a
-   * sealed log is corrupted, that is reported as damage. In an unsealed log it cannot be told from a write
-   * that was torn by a crash.
+   * The idle time after which the log is sealed, in milliseconds. Default: 1,000. Sealing appends an empty record. If
+   * the last write of a sealed log is corrupted, that is reported as damage. In an unsealed log it cannot be told from
+   * a write that was torn by a crash.
    */
   readonly sealAfterMs?: number | undefined;
   /** Called after each sync with its duration in milliseconds. */

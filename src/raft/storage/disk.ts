@@ -66,7 +66,7 @@ export class DiskStorage implements Storage, ClusterMemory {
   #newest: SnapshotFile | null = null;
   #incoming: SnapshotWriter | null = null;
   #temporaries = 0;
-  /** True if something follows the last write, which proves that it was synced. */
+  /** True if the log is sealed: a frame follows the last write, which proves that it was synced (recovery.ts). */
   #sealed = true;
   #framesWritten = 0;
   #sealTimer: ClockTimer | null = null;
@@ -145,7 +145,7 @@ export class DiskStorage implements Storage, ClusterMemory {
       await this.#writeTogether(writes, bytes);
       return;
     }
-    // While the disk was busy, the others may have committed any number of entries without this node.
+    // A batch can be of any size: while this disk was busy, the other nodes may have kept committing entries.
     const parts = writes.flatMap((write) => dividedWrite(write, maxWriteBytes));
     await Promise.all(parts.map((part) => this.#writeTogether([part], recordBytes(part))));
   }
@@ -296,7 +296,7 @@ export class DiskStorage implements Storage, ClusterMemory {
     });
   }
 
-  // The next operation will throw the error.
+  // A disk failure is ignored here, because the next operation will throw it.
   async #seal(): Promise<void> {
     try {
       await this.#queue.ask(0, async () => [emptyRecord]);

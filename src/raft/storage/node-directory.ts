@@ -10,8 +10,9 @@
  * - Once `lock` has resolved, the directory survives a crash, as do the parent directories that it created.
  * - New files and directories are accessible only to their owner. On Windows they inherit the rights of their
  *   parent.
- * - `sync` of a file fails once its name leads to another file or none, since a restart would not find the data.
- *   The real path from the time of opening counts too, so a link on the way can be replaced.
+ * - `sync` of a file fails once its name leads to another file or none, since a restart would not find the data. The
+ *   name is looked up under both the given path and the real path at the time of opening, so replacing a symbolic link
+ *   in the path does no harm.
  * - The lock is the lock file with the highest number. It is held while a process listens on it.
  * - Only the holder removes files with lower numbers, and nobody removes the one with the highest. So if two
  *   processes try to take over an abandoned lock, only one can create the next number. A process so slow that

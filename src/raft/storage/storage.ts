@@ -28,7 +28,7 @@ export interface ClusterMemory {
   keepClusterId(id: string): Promise<void>;
 }
 
-/** An encoded state, as a whole or in pieces. */
+/** An encoded state, as a whole or in chunks. */
 export type StateBytes = Uint8Array | AsyncIterable<Uint8Array>;
 
 /**

@@ -33,8 +33,8 @@ export class WorkSlice {
 const BYTES_PER_MS = 1 << 20;
 
 /**
- * Divides the steps of many parties into slices. With a `WorkSlice`, each party would take a step in every slice, so the
- * length of a slice would grow with their number.
+ * Shares one time slice among many concurrent jobs, which run in small steps. With a `WorkSlice`, each job would take
+ * at least one step in every slice, so the length of a slice would grow with the number of jobs.
  */
 export class WorkQueue {
   readonly #steps: Fifo<() => void> = new Fifo();

@@ -1,7 +1,10 @@
 /**
- * A node's state and the lock that guards it: a monitor. Any thread may change the state. It acquires the
- * lock, handles an event, carries out the effects and releases the lock. Conditions tell the other threads
- * that there is work for them.
+ * A node's state and the lock that guards it: a monitor. Any thread may change the state. It acquires the lock, handles
+ * an event, carries out the effects and releases the lock. Conditions tell the other threads that there is work for
+ * them.
+ *
+ * One such pass is a turn. The events of a turn have their effects carried out together, so that they share appends and
+ * disk writes.
  *
  * Invariants:
  * - Only the thread that holds the lock changes the Raft state, the pending work and the fields below. A queue needs
@@ -29,7 +32,7 @@ export class Monitor<Answer> {
   readonly pending: PendingWork<Answer>;
   readonly clock: NodeClock;
   readonly options: CheckedNodeOptions<Answer>;
-  /** The commands of callers. A null only wakes the thread that gets them. */
+  /** The commands of callers. A null is not a command: it only wakes the thread that reads this queue (proposals.ts). */
   readonly proposals: Queue<Proposal<Answer> | null> = new Queue();
   readonly #lock: Lock = new Lock();
   /** Work for the disk writer, the applier, and the two threads for snapshots. */
@@ -43,7 +46,7 @@ export class Monitor<Answer> {
   readonly roleChanged: Condition = new Condition(this.#lock);
   /** The node is stopping. The election thread waits here with a timeout, as its timer. */
   readonly stopped: Condition = new Condition(this.#lock);
-  /** Aborted when the node stops, for the one wait that is at no Condition. */
+  /** Aborted when the node stops. It interrupts `yieldToCallers`, which does not wait on a Condition. */
   readonly interrupted: AbortController = new AbortController();
   stopping = false;
   failure: Failure | null = null;
@@ -74,7 +77,7 @@ export class Monitor<Answer> {
     return this.#lock.tryAcquire() !== false && this.#turnAndRelease(change);
   }
 
-  // Without `using`, which is compiled to code that allocates in every turn.
+  // Avoids `using`, because that compiles to code that would allocate in every turn.
   #turnAndRelease(change: () => void): boolean {
     try {
       if (this.stopping) return false;

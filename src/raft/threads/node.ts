@@ -1,6 +1,6 @@
 /**
- * A Raft node made of Threads, a Lock and Conditions. This is the object that callers use. It starts the
- * threads, lets callers change the state between their turns, and joins them all.
+ * A Raft node made of Threads, a Lock and Conditions. This is the object that callers use. It starts the threads, runs
+ * the callers' requests under the same lock, and joins the threads at the end.
  *
  * Invariants:
  * - `#ended` is set once all threads have been joined, transport and storage are closed, and all pending

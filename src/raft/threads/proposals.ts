@@ -1,11 +1,14 @@
 /**
  * The thread that gets commands from the queue `proposals`, and appends them to the log in batches (node/batching.ts).
  *
+ * When it has got a first command, other callers may be about to put theirs. So it yields to them before it takes the
+ * lock, and then appends all the commands that have arrived.
+ *
  * Invariants:
  * - Commands enter the log in the order in which they were proposed.
  * - While the leader has too many uncommitted bytes, commands wait in the queue. A command whose caller has
  *   cancelled is skipped.
- * - A null in the queue is no command. It only wakes the thread: to send the commit index, or to stop.
+ * - A null in the queue is not a command. It only wakes the thread, so that it broadcasts the commit index or stops.
  */
 
 import { expectsMore, hasRoom, needsCommitBroadcast } from "../node/batching.ts";
@@ -23,7 +26,7 @@ export async function appendProposals<Answer>(
   const { maxTurnInputs } = monitor.options;
   for (;;) {
     const first = await proposals.get(); // site: proposals
-    // Reads the state without the lock, but only for a hint.
+    // This reads the state without the lock. That is safe, because the result only decides how long to yield.
     const readSockets = expectsMore(raft, 1 + proposals.qsize(), maxTurnInputs);
     await yieldToCallers(readSockets, monitor.interrupted); // site: yield
     using _ = await monitor.acquire();

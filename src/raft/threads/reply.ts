@@ -19,6 +19,7 @@ export class ReplyQueue<T> implements ReplySink<T> {
 
   setResult(value: T): void {
     this.#queue.put(value);
+    // If the queue is still empty, the value went directly to the waiting caller, so the queue can be reused.
     if (this.#queue.empty()) this.#pool.put(this);
   }
 
@@ -28,7 +29,8 @@ export class ReplyQueue<T> implements ReplySink<T> {
 
   /** Gets the value, or rejects with the error. */
   outcome(): Promise<T> {
-    // A failure in the queue is marked as handled, so a caller that ignores it needs a new promise to be told.
+    // A queued failure is a promise that is already marked as handled. `then` derives a new one, so that a caller that
+    // ignores the error still gets an unhandled rejection.
     return (this.#queue.empty() ? this.#queue.get() : this.#queue.get().then()) as Promise<T>;
   }
 }

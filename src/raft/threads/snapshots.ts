@@ -2,8 +2,8 @@
  * Two threads beside the rest of the node: one saves captured states as snapshots (Raft paper 7), the other
  * reads chunks of the snapshot for followers that need it.
  *
- * Invariant: neither holds the lock while it waits for the disk. They take pending work and report
- * the result to it.
+ * Invariant: neither holds the lock while it waits for the disk. They hold it only to take their work and to report the
+ * result.
  */
 
 import type { SnapshotToSave } from "../node/pending-work.ts";

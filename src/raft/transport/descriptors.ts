@@ -1,8 +1,8 @@
 /**
- * The file descriptors of this process, as far as the connections of nodes use them.
+ * Keeps connections from using up the file descriptors of this process.
  *
  * Invariant: connections leave KEPT_FOR_FILES descriptors free, since a node that cannot open its next segment or
- * snapshot must stop. Clients also leave some for forwarded requests, and those leave some for other nodes.
+ * snapshot must stop. As descriptors run out, clients are refused first, then forwarded requests, and other nodes last.
  */
 
 const KEPT_FOR_FILES = 48;
@@ -40,7 +40,7 @@ export class Descriptors {
     connection.once("close", () => this.#used--);
   }
 
-  /** Returns the reason why this user may not have another connection, or null if it may. */
+  /** Returns the reason why this kind of user may not have another connection, or null if it may. */
   refusalFor(user: keyof typeof margins): string | null {
     if (this.#limit === Number.POSITIVE_INFINITY) return null;
     const { share, most } = margins[user];

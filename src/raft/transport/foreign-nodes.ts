@@ -2,6 +2,10 @@
  * Protection of a cluster from nodes that have founded another one by mistake. Different ids keep two clusters apart,
  * but a new cluster has a leader before it has an id. That leader would overwrite the log of any node that follows it.
  *
+ * Suppose that node 4 should join a running cluster, but is started with an empty log as the founder of a new one. It
+ * elects itself, and calls node 1 before it has an id. The handshake has no two ids to compare, so without the rules
+ * here node 1 could accept it as its leader.
+ *
  * Invariants:
  * - A node without an id may follow any leader: it may be joining, or starting late.
  * - A member without an id may lead if it has a log: its storage may not keep the id.

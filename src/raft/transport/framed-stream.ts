@@ -8,7 +8,9 @@
 
 import { FrameReader, frameOf } from "./frames.ts";
 
-/** The ByteStream of sockets.ts, whose own declaration would need Node's types in every program that imports this. */
+/**
+ * The interface of sockets.ts's ByteStream. Importing that class would make every user of this file need Node's types.
+ */
 interface Bytes {
   readonly remote: string;
   readonly bufferedBytes: number;

@@ -38,7 +38,10 @@ export interface Acceptor {
 
 export class Incoming {
   readonly stream: FramedStream;
-  /** True while its node could have named the id of its cluster, but has shown no sign of belonging to this one. */
+  /**
+   * True if the node's version supports cluster ids, but it has neither named one nor shown that it belongs to this
+   * cluster.
+   */
   isUnproven = false;
   readonly #options: CheckedTcpOptions;
   readonly #acceptor: Acceptor;

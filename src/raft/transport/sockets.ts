@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - `closed` of a handler is called once, and nothing after it.
- * - All data written within a round of the event loop is sent by one system call.
+ * - All data written within an iteration of the event loop is sent by one system call.
  */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";

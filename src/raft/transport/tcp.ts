@@ -11,7 +11,7 @@
  *   order of sending.
  * - A node is called at the addresses from the options and `setPeer`, whichever answers. If there are none,
  *   it is called at the address in its hello.
- * - Clients cannot take the room of nodes, and neither can streams that send no hello.
+ * - Neither clients nor streams that send no hello can use up the connections that nodes need.
  * - Once the members are known, any other node is called only while it has a stream to this one.
  * - A stream is closed once it turns out that its node belongs to another cluster. For nodes that do not know
  *   the id of theirs yet, see foreign-nodes.ts.
@@ -99,7 +99,7 @@ export class TcpTransport implements Transport {
     const { maxStreams } = this.#options;
     const isFull = () => this.#incoming.size - this.#clients.size >= maxStreams;
     const reason = `there are already ${maxStreams} connections of nodes and unknown callers, which is the limit`;
-    // A node sends its hello at once, so the oldest stranger is the least likely to be one.
+    // A node sends its hello at once, so the oldest unidentified stream is the least likely to be one.
     const [oldest] = isFull() ? this.#unidentified : [];
     oldest?.stream.destroy(reason);
     if (isFull()) {
@@ -158,7 +158,7 @@ export class TcpTransport implements Transport {
     }
   }
 
-  /** A node that is no member needs answers too: it may have been removed, or added without this node's knowledge. */
+  /** A node that is not a member needs answers too: it may have been removed, or added without this node's knowledge. */
   #isWanted(node: NodeId): boolean {
     return this.#members === null || this.#members.has(node) || this.#streamFrom(node) !== null;
   }
@@ -184,7 +184,7 @@ export class TcpTransport implements Transport {
     for (const { clusterId, stream, node } of this.#incoming)
       if (areDifferentClusters(clusterId, own))
         stream.destroy(`node ${node} belongs to the cluster with id ${clusterId}, not ${own}`);
-    // A node that does not call back may belong to another cluster too, and has had a hello without the id.
+    // A node that has not called back may belong to another cluster too. If our hello to it had no id, call it again.
     for (const link of this.#links.values())
       if (this.#streamFrom(link.node) === null) link.announceClusterId();
   }

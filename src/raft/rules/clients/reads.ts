@@ -1,6 +1,6 @@
 /**
- * Linearizable reads without log entries (Raft paper 8, thesis 6.4). Either a round of heartbeats confirms
- * the read index, or a lease does (6.4.1). All waiting reads share one round.
+ * Linearizable reads without log entries (Raft paper 8, thesis 6.4). Either a heartbeat round confirms the read index,
+ * or a lease does (6.4.1). All waiting reads share one round.
  *
  * Invariants:
  * - The read index is the leader's commit index at some time after the read arrived, in a term in which the
@@ -77,8 +77,9 @@ export function holdsLease(raft: Raft): boolean {
 }
 
 /**
- * Returns the time since which the follower elects no other leader. Replies to heartbeats do not wait for its
- * disk. Until it has acknowledged an entry, that may be empty, and after a restart the node would vote at once.
+ * Returns the time from which the follower's promise to elect no other leader counts. A follower that has not
+ * acknowledged an entry promises nothing: heartbeat replies do not wait for its disk, so that may still be empty, and
+ * after a restart the node would vote at once.
  */
 function promisedSinceMs(follower: Progress | undefined): number {
   if (follower === undefined || follower.matchIndex === 0) return Number.NEGATIVE_INFINITY;

@@ -92,19 +92,18 @@ function dropFollower(raft: Raft, follower: Progress): void {
 
 // ----------------------------------------------------------------------------------- removed nodes
 
-// Tells a node that it has been removed. The leader sends nothing to a node once the configuration without it
-// is in the log (thesis 4.1). So the node's election timer expires, it asks for a pre-vote or a vote, and the
-// leader's reply to that is the notice.
+// Tells a node that it has been removed. The leader sends nothing to a node once the configuration without it is in the
+// log (thesis 4.1). So the node's election timer expires, it asks for a pre-vote or a vote, and the leader replies with
+// a `removed` message.
 //
 // Invariants:
-// - Only a leader sends the notice, and only once the configuration in force is committed. The bootstrap
-//   configuration has removed nobody: a node that is missing from it belongs to another cluster or has yet to
-//   be added.
+// - Only a leader sends that message, and only once the configuration in force is committed. The bootstrap
+//   configuration has removed nobody: a node that is missing from it belongs to another cluster or has yet to be added.
 // - Committed configurations are compared by log index, whatever the term. A node that has a later one has
 //   been added again.
 
 /**
- * Sends the notice if `node`, which has asked for votes, has been removed. Does nothing unless this node is
+ * Sends a `removed` message if `node`, which has asked for votes, has been removed. Does nothing unless this node is
  * the leader.
  */
 export function notifyIfRemoved(raft: Raft, node: NodeId): void {

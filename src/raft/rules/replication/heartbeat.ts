@@ -28,8 +28,9 @@ export function heartbeatTimeout(raft: Raft, nowMs: number): void {
   observeTime(raft, nowMs);
   if (raft.role !== "leader") return;
   expireTransfer(raft);
-  // Appends in flight are ahead of this heartbeat, so their acknowledgements should be ahead of its reply. Entries that
-  // the leader is still writing do not count, since the follower's disk is likely to take as long.
+  // The appends in flight were sent before this heartbeat, so they should be acknowledged before it is answered. If
+  // not, they may be lost (`resumeAppends`). Entries that the leader is still writing do not count, since the
+  // follower's disk is likely to take as long.
   for (const follower of raft.progress.values())
     follower.expectedIndex = Math.min(follower.nextIndex - 1, raft.durability.stableIndex);
   sendHeartbeats(raft);

@@ -24,7 +24,7 @@ export interface Sending {
   nextOffset: number;
   /** The offset of the chunk that storage is reading, if any. */
   readingOffset: number | null;
-  /** The chunks that are not acknowledged yet, in order, and the number that there may be. */
+  /** The chunks that are not acknowledged yet, in order, and the limit on their number. */
   readonly inflight: { readonly end: number; readonly done: boolean; readonly sentMs: number }[];
   window: number;
   /** The time since which the leader has waited for an acknowledgement. */
