@@ -20,7 +20,7 @@ import {
   BATCH,
   collections,
   countCollections,
-  mayAge,
+  mayWeaken,
   OLDEST_KEPT,
 } from "./diagnostics/weak-references.ts";
 import { startStack } from "./panic.ts";
@@ -141,7 +141,7 @@ let list: Live = emptyList();
 let count = 0;
 let weaklyHeld = new WeaklyHeld();
 /** The length of the list at which goroutines start to age. */
-let ageAt = OLDEST_KEPT + 2 * BATCH;
+let weakenAt = OLDEST_KEPT + 2 * BATCH;
 let lastId = 0;
 let numbers: Map<string, number> = new Map();
 
@@ -170,7 +170,7 @@ export function registerGoroutine(g: Live): void {
   g.newer = list;
   if (older !== null) older.newer = g;
   list.older = g;
-  if (++count >= ageAt) age();
+  if (++count >= weakenAt) weaken();
   if (observed.watch !== null) observed.watch.started(g);
   if (starts.hasSubscribers) starts.publish({ goroutine: identityOf(g) });
 }
@@ -232,11 +232,11 @@ export function liveGoroutines(): AnyGoroutine[] {
 }
 
 /** Ages goroutines between the BATCH newest and the OLDEST_KEPT oldest. */
-function age(): void {
-  ageAt = count + BATCH;
+function weaken(): void {
+  weakenAt = count + BATCH;
   countCollections();
   // After a burst of starts, wait to see which goroutines are long-lived.
-  if (!mayAge() || runQueueLength() > BATCH) return;
+  if (!mayWeaken() || runQueueLength() > BATCH) return;
   const reasons = new Map<AnyGoroutine, string>();
   const waiters = findWaitReasons(reasons);
   let place = 0;
@@ -253,7 +253,7 @@ function age(): void {
     g = older;
   }
   // Aged goroutines stay in a queue that many share, such as that of a context. The starts must pay for walking it.
-  ageAt = count + Math.max(BATCH, (waiters + count) >> 2);
+  weakenAt = count + Math.max(BATCH, (waiters + count) >> 2);
 }
 
 /** Adds the wait reasons of the goroutines that may age to `reasons`. Returns the number of waiters that it has visited. */
@@ -270,7 +270,7 @@ function findWaitReasons(reasons: Map<AnyGoroutine, string>): number {
 }
 
 afterCollection(() => {
-  if (count >= OLDEST_KEPT + 2 * BATCH) age();
+  if (count >= OLDEST_KEPT + 2 * BATCH) weaken();
   weaklyHeld.count();
 });
 
@@ -318,7 +318,7 @@ export function swapWorld(world: World): World {
   lastId = world.lastId;
   numbers = world.numbers;
   weaklyHeld = world.weaklyHeld;
-  ageAt = Math.max(OLDEST_KEPT + BATCH, count) + BATCH;
+  weakenAt = Math.max(OLDEST_KEPT + BATCH, count) + BATCH;
   return before;
 }
 

@@ -14,7 +14,7 @@
 import {
   type Cancel,
   cancelWith,
-  firstWanted,
+  firstUncancelled,
   signalOf,
 } from "../../runtime/cancellation/cancel.ts";
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
@@ -214,7 +214,7 @@ export class RateLimiter {
   #serve(): void {
     this.#timer?.stop();
     this.#count(nowNs());
-    for (let w = firstWanted(this.#waiters); w !== null; w = firstWanted(this.#waiters)) {
+    for (let w = firstUncancelled(this.#waiters); w !== null; w = firstUncancelled(this.#waiters)) {
       const ticket = w.value as Ticket;
       const delayNs = this.#nsUntil(ticket);
       if (delayNs > ROUNDING_NS) {

@@ -105,7 +105,7 @@ export class Stream<T>
   /** Starts the producer; null once it has. */
   #start: (() => void) | null;
   /** The producer, while it waits for a receiver to ask. */
-  #unasked: WaitQueue | null = null;
+  #awaitingDemand: WaitQueue | null = null;
   /** Collects the values if the stream is awaited as a whole from its start. */
   #all: T[] | null = null;
   #cancel: CancelFunc | null = null;
@@ -159,7 +159,7 @@ export class Stream<T>
     const start = this.#start;
     this.#start = null;
     start?.();
-    this.#unasked?.drain(ready);
+    this.#awaitingDemand?.drain(ready);
   }
 
   *#run(inputs: readonly Input[], producer: Producer<T>): Generator<Parked, void, unknown> {
@@ -200,14 +200,14 @@ export class Stream<T>
       channel,
       all,
       parent: this.#cancellation.context,
-      asked: (cancel) => operation(cancellable((g) => this.#parkUnlessAsked(g), cancel)),
+      asked: (cancel) => operation(cancellable((g) => this.#parkUntilDemand(g), cancel)),
       fail: (error) => this.#fail(error),
     };
   }
 
-  #parkUnlessAsked(g: Goroutine): boolean {
+  #parkUntilDemand(g: Goroutine): boolean {
     if (this.hasReceiver) return true;
-    park(g, (this.#unasked ??= new WaitQueue("chan send", this.#channel)));
+    park(g, (this.#awaitingDemand ??= new WaitQueue("chan send", this.#channel)));
     return false;
   }
 
@@ -274,11 +274,11 @@ export class Stream<T>
   // --------------------------------------------------------------------------------------- receiving
 
   recv(cancel?: Cancel): Promise<T | undefined> {
-    return this.#refusal() ?? this.#channel.recv(cancel);
+    return this.#rejectionIfFailed() ?? this.#channel.recv(cancel);
   }
 
   recvOk(cancel?: Cancel): Promise<Received<T>> {
-    return this.#refusal() ?? this.#channel.recvOk(cancel);
+    return this.#rejectionIfFailed() ?? this.#channel.recvOk(cancel);
   }
 
   tryRecv(): T | undefined {
@@ -301,7 +301,7 @@ export class Stream<T>
 
   [Symbol.asyncIterator](): ChannelIterator<T> {
     const inner = this.#channel[Symbol.asyncIterator]();
-    return this.#loop(() => this.#refusal() ?? inner.next());
+    return this.#loop(() => this.#rejectionIfFailed() ?? inner.next());
   }
 
   #loop(next: () => Promise<IteratorResult<T, undefined>>): ChannelIterator<T> {
@@ -321,7 +321,7 @@ export class Stream<T>
   }
 
   /** As `check`, for methods that return a promise. */
-  #refusal(): Promise<never> | undefined {
+  #rejectionIfFailed(): Promise<never> | undefined {
     if (this.#failure !== null) return Promise.reject(this.#thrown(this.#failure));
     this.#begin();
     return undefined;

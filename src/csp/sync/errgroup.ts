@@ -324,14 +324,14 @@ export class Group<R = void> implements WaitedOn, AsyncDisposable {
     const failure = { error, isCancellation: verdict !== "failure" };
     if (outranks(failure, this.#failure)) this.#failure = failure;
     const previous = this.#unhandled;
-    const owed = previous === null || outranks(failure, previous) ? failure : previous;
-    this.#unhandled = owed;
-    const displaced = owed === failure ? previous : failure;
-    if (displaced !== null && displaced.error !== owed.error) this.#suppress(displaced.error);
+    const unhandled = previous === null || outranks(failure, previous) ? failure : previous;
+    this.#unhandled = unhandled;
+    const displaced = unhandled === failure ? previous : failure;
+    if (displaced !== null && displaced.error !== unhandled.error) this.#suppress(displaced.error);
     // Also for the same error again: a goroutine that throws `cause(ctx)` has not handled it.
-    if (!owed.isCancellation && Object.is(owed.error, error))
-      noteFailure(this, owed, this.#heading);
-    if (!owed.isCancellation) this.#settleAmbiguous(false);
+    if (!unhandled.isCancellation && Object.is(unhandled.error, error))
+      noteFailure(this, unhandled, this.#heading);
+    if (!unhandled.isCancellation) this.#settleAmbiguous(false);
     else if (verdict === "doubtful" && this.#ambiguous === null)
       noteAmbiguousError(this, (this.#ambiguous = failure));
     this.#cancel?.(error);

@@ -6,7 +6,7 @@
  * - No goroutine owns it: one may lock it and another unlock it, as in Go.
  */
 
-import { firstWanted } from "../../runtime/cancellation/cancel.ts";
+import { firstUncancelled } from "../../runtime/cancellation/cancel.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
 import { ready } from "../../runtime/scheduler.ts";
@@ -63,7 +63,7 @@ export class Mutex extends Locker {
    */
   unlock(): void {
     if (!this.#locked) throw new UnlockOfUnlockedMutexError();
-    if (firstWanted(this.waiters) === null) this.#locked = false;
+    if (firstUncancelled(this.waiters) === null) this.#locked = false;
     else ready(this.waiters.shift() as Waiter);
   }
 

@@ -10,7 +10,7 @@
  * - Writers wait only while a writer or a reader holds the lock.
  */
 
-import { type Cancel, firstWanted } from "../../runtime/cancellation/cancel.ts";
+import { type Cancel, firstUncancelled } from "../../runtime/cancellation/cancel.ts";
 import { afterCancelBatch } from "../../runtime/cancellation/cancel-batch.ts";
 import { printAs } from "../../runtime/diagnostics/printing.ts";
 import { nextWaitedOnId } from "../../runtime/diagnostics/wait-registry.ts";
@@ -125,7 +125,7 @@ export class RWMutex extends Locker {
 
   // Call this only while nobody holds the lock.
   #admitWriter(): void {
-    if (firstWanted(this.waiters) === null) return;
+    if (firstUncancelled(this.waiters) === null) return;
     this.#writing = true;
     ready(this.waiters.shift() as Waiter);
   }
@@ -176,6 +176,6 @@ class ReadSide extends Locker {
 
   /** Removes all waiting readers from the queue and calls `wake` with each. */
   drain(wake: (reader: Waiter) => void): void {
-    while (firstWanted(this.waiters) !== null) wake(this.waiters.shift() as Waiter);
+    while (firstUncancelled(this.waiters) !== null) wake(this.waiters.shift() as Waiter);
   }
 }

@@ -12,7 +12,7 @@
 import {
   type Cancel,
   cancellable,
-  firstWanted,
+  firstUncancelled,
   parkCancellable,
   rejectionIfAborted,
 } from "../../runtime/cancellation/cancel.ts";
@@ -189,7 +189,7 @@ export class Semaphore implements WaitedOn {
   };
 
   #serve(): void {
-    for (let w = firstWanted(this.#waiters); w !== null; w = firstWanted(this.#waiters)) {
+    for (let w = firstUncancelled(this.#waiters); w !== null; w = firstUncancelled(this.#waiters)) {
       const { weight } = permitOf(w);
       const fits = weight <= this.size - this.#inUse;
       if (!fits && (weight <= this.size || this.size === 0)) return;

@@ -34,7 +34,7 @@ const ready = scheduler.ready;
 const INTERCEPTED = waiters.INTERCEPTED;
 const CALL_FAILURE = waiters.CALL_FAILURE;
 
-/** The `resume` of an interruptible waiter. It leads `firstWanted` to the wait, which saves a field in every waiter. */
+/** The `resume` of an interruptible waiter. It leads `firstUncancelled` to the wait, which saves a field in every waiter. */
 interface Resumer extends Interceptor {
   wait?: Interruptible;
 }
@@ -111,7 +111,7 @@ export function cancelWith(w: Waiter, signal: CancelSignal, onCancel?: () => voi
  * Returns the first waiter of `queue`, after ending the waits before it whose signals have aborted. An earlier listener
  * of such a signal may release a lock, which they must not get. It sees only waits that have an `onCancel`.
  */
-export function firstWanted(queue: WaitQueue): Waiter | null {
+export function firstUncancelled(queue: WaitQueue): Waiter | null {
   if (queue.first?.mode === INTERCEPTED) abortDue(queue);
   return queue.first;
 }

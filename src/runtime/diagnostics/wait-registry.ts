@@ -12,7 +12,7 @@ import {
   afterCollection,
   BATCH,
   countCollections,
-  mayAge,
+  mayWeaken,
   OLDEST_KEPT,
 } from "./weak-references.ts";
 
@@ -53,7 +53,7 @@ function prune(): void {
     else occupied[kept++] = queue;
   }
   occupied.length = kept;
-  if (kept >= OLDEST_KEPT + YOUNG + BATCH && mayAge()) age();
+  if (kept >= OLDEST_KEPT + YOUNG + BATCH && mayWeaken()) weaken();
   pruneAt = nextPruneAt();
 }
 
@@ -66,7 +66,7 @@ function nextPruneAt(): number {
  * Ages the queues between the OLDEST_KEPT oldest and the YOUNG newest, except those in which the oldest goroutines
  * wait, because `main` is one of them. Whoever can wake a waiter also references its queue.
  */
-function age(): void {
+function weaken(): void {
   const young = occupied.length - YOUNG;
   let kept = OLDEST_KEPT;
   for (let i = OLDEST_KEPT; i < occupied.length; i++) {
@@ -93,7 +93,7 @@ export function beforeWeakening(listener: (queue: ListedQueue) => void): void {
 
 afterCollection(() => {
   // Also in a quiet program, since an empty queue keeps its channel and the values in its buffer alive.
-  if (mayAge()) prune();
+  if (mayWeaken()) prune();
   weaklyHeld = weaklyHeld.filter((ref) => ref.deref() !== undefined);
 });
 

@@ -24,7 +24,7 @@ export const BATCH = 1000;
 let pauses = typeof WeakRef === "function" && typeof FinalizationRegistry === "function" ? 0 : 1;
 
 /** Reports whether entries may age now. */
-export function mayAge(): boolean {
+export function mayWeaken(): boolean {
   return pauses === 0 && !sched.simulated;
 }
 

@@ -81,7 +81,7 @@ function failAtExit(): void {
 }
 
 let hasFailed = false;
-let failureFlag: Int32Array | undefined;
+let mainErrorBuffer: Int32Array | undefined;
 
 /** Makes sure that the exit status of the process will not be 0, and lets it run on. Works on any thread. */
 export function failLater(): void {
@@ -104,22 +104,22 @@ export interface Report {
 
 /** On a worker thread: makes the main thread print `text` and fail when the process exits. */
 export function reportAtExitOfMain(text: string): Report {
-  const notice = post(workersErrorBuffer(), text);
+  const sharedError = post(workersErrorBuffer(), text);
   return {
     print() {
       failLater();
       const isForwarded = printsThroughMain();
-      if (isForwarded) notice.handOver();
+      if (isForwarded) sharedError.handOver();
       writeReport(text);
-      if (!isForwarded) notice.withdraw();
+      if (!isForwarded) sharedError.withdraw();
     },
-    withdraw: () => notice.withdraw(),
+    withdraw: () => sharedError.withdraw(),
   };
 }
 
 /** Notes a part of a worker's standard error that this thread has passed on. */
 export function noteWorkerOutput(output: { toString(): string }): void {
-  if (isMainThread && failureFlag !== undefined) withdrawPrinted(failureFlag, output);
+  if (isMainThread && mainErrorBuffer !== undefined) withdrawPrinted(mainErrorBuffer, output);
 }
 
 function workersErrorBuffer(): Int32Array {
@@ -129,12 +129,12 @@ function workersErrorBuffer(): Int32Array {
 /** The memory in which worker threads report failures (failure-board.ts). Each gets it in its start data. */
 export function sharedFailureFlag(): Int32Array {
   if (!isMainThread) return workersErrorBuffer();
-  if (failureFlag !== undefined) return failureFlag;
+  if (mainErrorBuffer !== undefined) return mainErrorBuffer;
   const errorBuffer = newErrorBuffer();
   onExit(() => {
     const texts = postedTexts(errorBuffer);
     for (const text of texts) writeReport(text);
     if (texts.length > 0 || Atomics.load(errorBuffer, FAILED) !== 0) failAtExit();
   });
-  return (failureFlag = errorBuffer);
+  return (mainErrorBuffer = errorBuffer);
 }
